@@ -26,6 +26,7 @@ export interface Client {
   closeConsumer(): Promise<unknown>;
 }
 
+export const PARTITIONS = 3;
 const value = "x".repeat(200);
 
 export function clientOptions({ bootstrap, caFile, password }: Access) {
@@ -67,7 +68,16 @@ export async function kafkajs({ bootstrap, caFile, password, topic, onRecord, on
   await consumer.subscribe({ topic, fromBeginning: true });
   consumer.run({ eachMessage: async ({ message }) => onRecord(String(message.key)) }).catch(onError);
   return {
-    send: (keys) => producer.send({ topic, messages: keys.map((key) => ({ key, value })) }),
+    // A retry of kafkajs skips the brokers that have answered. If one of them has become the leader of a failed partition meanwhile, the
+    // send resolves without its records. Source: kafkajs 2.2, src/producer/sendMessages.js.
+    async send(keys) {
+      let messages = keys.map((key) => ({ key, value, partition: +key % PARTITIONS }));
+      while (messages.length > 0) {
+        const written = (await producer.send({ topic, messages })).map(({ partition }) => partition);
+        messages = messages.filter(({ partition }) => !written.includes(partition));
+        if (messages.length > 0) console.log(`        kafkajs has left out ${messages.length} records; sending again`);
+      }
+    },
     closeProducer: () => producer.disconnect(),
     closeConsumer: () => consumer.disconnect(),
   };
