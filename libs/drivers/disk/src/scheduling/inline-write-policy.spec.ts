@@ -41,6 +41,18 @@ it("pauses after a slow write, twice as long after the next one, and starts agai
   expect(pace.mayWriteNow(100, nowMs)).toBe(true);
 });
 
+it.each([
+  { delaysMs: [60], goesOn: true },
+  { delaysMs: [60, 0.03, 25], goesOn: false },
+  { delaysMs: [150], goesOn: false },
+])("tells a preempted thread from a slow disk: $delaysMs ms after many quick writes", ({ delaysMs, goesOn }) => {
+  const pace = new InlineWritePolicy();
+  pace.observe(undefined);
+  for (let i = 0; i < 100; i++) pace.took(0.03, 100, 0);
+  for (const delayMs of delaysMs) pace.took(delayMs, 100, 0);
+  expect(pace.mayWriteNow(100, 1)).toBe(goesOn);
+});
+
 it("uses the thread pool while a copy takes longer than its overhead, and probes", () => {
   const pace = new InlineWritePolicy();
   pace.observe(undefined);

@@ -1,5 +1,11 @@
 /** An operation in memory takes microseconds; one that took this long has waited for the disk. */
 const SLOW_MS = 20;
+/**
+ * A thread also stands still while another process, a container's CPU limit or a virtual machine's host has its processor. A delay below
+ * this, after so many quick operations in a row, is taken for that: a disk that is behind delays the next operations too.
+ */
+const PREEMPTED_MS = 100;
+const QUICK_IN_ROW = 100;
 const SHORTEST_REST_MS = 1_000;
 const LONGEST_REST_MS = 60_000;
 /** After this long without a slow operation, the pause starts at its minimum again. */
@@ -10,6 +16,7 @@ export class StallBackoff {
   #untilMs = 0;
   #restMs = SHORTEST_REST_MS;
   #slowAtMs = -Infinity;
+  #quickInRow = 0;
 
   isOver(nowMs: number): boolean {
     return nowMs >= this.#untilMs;
@@ -17,7 +24,9 @@ export class StallBackoff {
 
   /** Records a synchronous operation that ended at `nowMs`. */
   took(durationMs: number, nowMs: number): void {
-    if (durationMs < SLOW_MS) return;
+    const isHarmless = durationMs < (this.#quickInRow >= QUICK_IN_ROW ? PREEMPTED_MS : SLOW_MS);
+    this.#quickInRow = durationMs < SLOW_MS ? this.#quickInRow + 1 : 0;
+    if (isHarmless) return;
     this.#restMs = nowMs - this.#slowAtMs > FORGET_MS ? SHORTEST_REST_MS : Math.min(LONGEST_REST_MS, 2 * this.#restMs);
     this.#slowAtMs = nowMs;
     this.#untilMs = nowMs + this.#restMs;
