@@ -4,6 +4,7 @@ import { type BufferPool, FileRange, type Piece, timerMs } from "@moldau/base";
 import type { Connection, EndedBy, FrameHandler } from "./connection";
 import { ConnectionEnd } from "./connection-end";
 import { framed, FrameError, FrameReader } from "./frame-reader";
+import type { GatheredRequests } from "./gathered-requests";
 import type { Limits } from "./limits";
 import { type MemoryBudget, type MemoryHolder, SMALL_REQUEST_BYTES } from "./memory-budget";
 import { SendQueue } from "./send-queue";
@@ -29,6 +30,7 @@ export interface ConnectionOptions<D> {
   memory: BufferPool;
   nowMs: () => number;
   turn: SharedTurn;
+  gathered: GatheredRequests;
   open(connection: Connection<D>): D;
   handle: FrameHandler<D>;
   pipeline?: ((frame: Uint8Array) => number | undefined) | undefined;
@@ -94,7 +96,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   private waitsForTurn = false;
   private waitsForBudget = false;
   private waitsForDrain = false;
-  private corkedUntil: "tick" | "turn" | undefined;
+  private isCorked = false;
   private muteTimer: NodeJS.Timeout | undefined;
   private mutedUntilMs = 0;
   private muteStartedMs = 0;
@@ -363,14 +365,20 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     const nowMs = this.options.nowMs();
     const slot = new Slot(frame, nowMs, this.sendFile);
     // A muted connection is not read, so the next request has been waiting in the socket, or at the client.
-    if (nowMs - this.muteEndedMs < AFTER_MUTE_MS) this.heldSinceMs = this.muteStartedMs;
+    const heldSinceMs = nowMs - this.muteEndedMs < AFTER_MUTE_MS ? this.muteStartedMs : 0;
     this.muteEndedMs = -Infinity;
     this.slots.push(slot);
     this.inFlightBytes += frame.length;
     this.takenInTurn++;
+    if (this.pipeline === undefined) this.start(slot, heldSinceMs);
+    else this.options.gathered.add(frame.length, () => this.start(slot, heldSinceMs));
+  }
+
+  private start(slot: Slot, heldSinceMs: number): void {
+    this.heldSinceMs = heldSinceMs;
     let answer: Promise<Piece[] | null>;
     try {
-      answer = this.options.handle(frame, this, slot);
+      answer = this.options.handle(slot.frame, this, slot);
     } catch (error) {
       answer = Promise.reject(error instanceof Error ? error : new Error(String(error)));
     }
@@ -435,25 +443,17 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     });
   }
 
-  /**
-   * Lets answers share a write: those that become ready together and, while the next request is already arriving, those until the end
-   * of this turn of the event loop. Each write also wakes the client.
-   */
+  /** Lets answers that become ready together share a write, since each write also wakes the client. */
   private cork(): void {
-    const until = this.reader.midFrame ? "turn" : "tick";
-    if (this.corkedUntil === "tick" || this.corkedUntil === until) return;
-    if (this.corkedUntil === undefined) this.socket.cork();
-    this.corkedUntil = until;
-    if (until === "tick") process.nextTick(() => this.uncork());
-    else setImmediate(() => this.uncork());
-  }
-
-  private uncork(): void {
-    if (this.corkedUntil === undefined) return;
-    this.corkedUntil = undefined;
-    this.socket.uncork();
-    this.sendQueue?.advance();
-    this.account();
+    if (this.isCorked) return;
+    this.isCorked = true;
+    this.socket.cork();
+    process.nextTick(() => {
+      this.isCorked = false;
+      this.socket.uncork();
+      this.sendQueue?.advance();
+      this.account();
+    });
   }
 
   private write(answer: Piece[], slot: Slot): void {
@@ -509,6 +509,8 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   }
 
   private gone(): void {
+    // The handler gets the accepted requests before it hears of the end.
+    if (this.slots.length > 0) this.options.gathered.startAll();
     if (this.closed) return;
     this.closed = true;
     clearTimeout(this.muteTimer);

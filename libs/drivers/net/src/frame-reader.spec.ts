@@ -85,7 +85,7 @@ it("reads a large frame in place: its memory is what the socket was given", () =
   expect(reader.space().length).toBe(4);
 });
 
-it.each([0, 1])("reads %i bytes of the next length with a pooled frame, also if the next one has to wait", (extra) => {
+it.each([0, 1])("keeps %i bytes behind a pooled frame while the next one has to wait", (extra) => {
   const bodies = [body(40_000), body(0), body(65_534), body(50_000), body(7)];
   const bytes = stream(...bodies);
   const frames: Uint8Array[] = [];
@@ -97,7 +97,7 @@ it.each([0, 1])("reads %i bytes of the next length with a pooled frame, also if 
     onFrame: (frame) => frames.push(frame),
   });
   reader.push(bytes.subarray(0, 4));
-  expect(reader.space().length).toBe(40_001);
+  expect(reader.space().length).toBe(40_000);
   readInto(reader, bytes.subarray(4, 40_004 + extra), (space) => space);
   expect(frames).toHaveLength(1);
   wanted = Infinity;

@@ -107,7 +107,7 @@ export class FrameReader implements StreamReader {
     if (this.rest !== undefined) return (this.given = shared);
     if (this.frame !== undefined && this.filledBytes === this.frame.length) this.grow(0);
     if (this.frame !== undefined && this.frame.length - this.filledBytes >= DIRECT_BYTES / 2) {
-      this.given = this.withNextByte(this.frame).subarray(
+      this.given = this.frame.subarray(
         this.filledBytes,
         this.filledBytes + (this.options.ahead?.readBytesMax ?? Infinity),
       );
@@ -121,15 +121,11 @@ export class FrameReader implements StreamReader {
 
   /** Reports that `bytes` more bytes are in `space()`. Throws FrameError. */
   filled(bytes: number): void {
-    const given = this.given;
-    if (given.buffer === shared.buffer) {
+    if (this.given.buffer === shared.buffer) {
       this.take(shared.subarray(0, bytes));
     } else {
-      const hasNextByte = this.filledBytes + bytes > this.length;
-      this.filledBytes += hasNextByte ? bytes - 1 : bytes;
-      if (hasNextByte) shared[0] = given[bytes - 1]!;
+      this.filledBytes += bytes;
       if (this.filledBytes === this.length) this.complete();
-      if (hasNextByte) this.take(shared.subarray(0, 1));
     }
   }
 
@@ -153,15 +149,6 @@ export class FrameReader implements StreamReader {
     this.returnAhead();
     if (this.frame !== undefined) this.options.memory?.give(this.frame);
     this.frame = this.rest = undefined;
-  }
-
-  /**
-   * A pooled buffer usually has room behind its frame. One byte more is read there, so that `midFrame` shows whether another frame
-   * follows. The whole length would begin that frame, before the owner could apply its limits.
-   */
-  private withNextByte(frame: Buffer): Buffer {
-    const hasRoom = frame.length === this.length && frame.buffer.byteLength > frame.length;
-    return hasRoom && this.options.memory !== undefined ? Buffer.from(frame.buffer, 0, frame.length + 1) : frame;
   }
 
   private take(chunk: Buffer): void {

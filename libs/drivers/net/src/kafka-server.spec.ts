@@ -56,6 +56,22 @@ describe("requests and answers", () => {
     expect(client.texts).toEqual(["a1", "a2", "b1", "b2", "x1", "x2", "a3"]);
   });
 
+  it.each(["an end", "garbage"])("of one pipeline all reach the handler before %s behind them", async (last) => {
+    const seen: [number, boolean][] = [];
+    const { port, closed } = await serve({
+      pipeline: () => 0,
+      handle: (frame, connection) => {
+        seen.push([frame.length, connection.closed]);
+        return Promise.resolve(null);
+      },
+    });
+    const lengths = [20_000, 10, 200_000, 20_001, 20_002];
+    const frames = lengths.flatMap((length) => framed([Buffer.alloc(length)]));
+    new Client(port).socket.end(Buffer.concat([...frames, Buffer.alloc(last === "garbage" ? 4 : 0, 0xff)]));
+    await until(() => closed.length === 1, "the end");
+    expect(seen).toEqual(lengths.map((length) => [length, false]));
+  });
+
   it("know since when they were held back by a mute", async () => {
     const held: number[] = [];
     const { port } = await serve({
@@ -259,6 +275,7 @@ describe("a connection that leaves", () => {
     await until(() => client.closed, "the end");
     clearInterval(talking);
     expect(client.frames).toHaveLength(handled);
+    await until(() => endedBy.length > 0, "the server's side has closed");
     expect(endedBy).toEqual(["moved"]);
   });
 

@@ -7,6 +7,7 @@ import { type ConnectionLimits, defaultLimits, type Limits } from "./limits";
 import { MemoryBudget } from "./memory-budget";
 import { MemoryReclaimer } from "./memory-reclaimer";
 import { remoteAddressOf } from "./remote-address";
+import { GatheredRequests } from "./gathered-requests";
 import { SharedTurn } from "./shared-turn";
 import { sizeBuffers } from "./socket-handle";
 import { HandshakePace } from "./tls/handshake-pace";
@@ -114,6 +115,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
   private readonly budget: MemoryBudget;
   private readonly reclaimer: MemoryReclaimer;
   private readonly turn: SharedTurn;
+  private readonly gathered = new GatheredRequests();
   private readonly sweeper: NodeJS.Timeout;
   private readonly perIp = new Map<string, number>();
   private readonly perLabel = new Map<string, number>();
@@ -255,7 +257,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
   }
 
   private openConnection(accepted: Socket, port: PortOptions, acceptedMs: number): ClientConnection<D> {
-    const { limits, budget, memory, nowMs, turn, options } = this;
+    const { limits, budget, memory, nowMs, turn, gathered, options } = this;
     return new ClientConnection<D>({
       id: this.nextId++,
       accepted,
@@ -268,6 +270,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
       memory,
       nowMs,
       turn,
+      gathered,
       open: options.open,
       handle: options.handle,
       pipeline: options.pipeline,
