@@ -218,7 +218,9 @@ function connectionMoves(
       const found = new Set<string>();
       for (const policy of policies) {
         for (let share = 0; share < CLIENT_SHARES; share++) {
-          for (const { nodeId, host, port } of gateway.endpointsFor(policy.listener, share).all()) {
+          const endpoints = gateway.endpointsFor(policy.listener, share);
+          // The clients of a broker that has stopped stay: their requests reach the new leaders from here.
+          for (const { nodeId, host, port } of [...endpoints.all(), ...endpoints.fenced()]) {
             const own = addressAt(policy.own, nodeId, policy);
             if (host === own.host && port === own.port) found.add(addressOf(policy.listener, nodeId, share));
           }

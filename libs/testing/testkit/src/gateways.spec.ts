@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { Kafka, logLevel, Partitioners } from "kafkajs";
-import { createConsumer, createProducer } from "@moldau/client";
+import { createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { loadConfig } from "@moldau/config";
 import {
   chooseFreePorts,
@@ -56,19 +56,43 @@ async function until(condition: () => boolean | Promise<boolean>, what: () => st
   }
 }
 
-it("a gateway that joins takes clients over, and gives them back when it stops, without an error for them", async () => {
+async function plan(counts: Pick<ClusterShape, "brokers" | "gateways">): Promise<readonly NodePlan[]> {
   const shape = await chooseFreePorts<ClusterShape>({
     split: true,
     controllers: 1,
-    brokers: 4,
     coordinators: 1,
-    gateways: 2,
     advertise: "ports",
-    dataDir,
+    dataDir: mkdtempSync(join(dataDir, "cluster-")),
     port: 0,
     overrides: new Map([["offsets.topic.num.partitions", "4"]]),
+    ...counts,
   });
-  const plans = planTopology(shape);
+  return planTopology(shape);
+}
+
+it("a broker that stops costs the clients of a gateway no connection", async () => {
+  const plans = await plan({ brokers: 2, gateways: 1 });
+  const rest = await start(plans.filter(({ nodeId }) => nodeId !== 2));
+  const broker = await start(plans.filter(({ nodeId }) => nodeId === 2));
+  const bootstrap = rest.host.kafkaAddresses();
+  const admin = createAdmin({ bootstrap });
+  await admin.createTopic({ name: "orders", assignments: [[2, 1]] });
+  await admin.close();
+  const events: string[] = [];
+  const producer = createProducer({ bootstrap, onEvent: ({ type }) => events.push(type) });
+  await producer.send({ topic: "orders", value: "before" });
+
+  hosts.delete(broker.host);
+  await broker.host.stop();
+  // Longer than a gateway takes to move a connection.
+  await delay(500);
+  expect((await producer.send({ topic: "orders", value: "after" })).offset).toBe(1);
+  expect(events).not.toContain("disconnected");
+  await producer.close();
+}, 60_000);
+
+it("a gateway that joins takes clients over, and gives them back when it stops, without an error for them", async () => {
+  const plans = await plan({ brokers: 4, gateways: 2 });
   const second = plans.filter(({ roles }) => roles.includes("gateway")).at(-1)!;
   const first = await start(plans.filter((plan) => plan !== second));
 
