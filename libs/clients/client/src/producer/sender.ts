@@ -264,7 +264,9 @@ export class Sender {
       queue.notBeforeMs = nowMs + Math.min(CONCURRENT_MS, backoffMs(batch.attempts++));
       return;
     }
-    queue.notBeforeMs = nowMs + backoffMs(batch.attempts++);
+    // A leader or an address that has moved is known within milliseconds, so these retries begin at a quarter of the back-off.
+    const hasMoved = code === KafkaError.NOT_LEADER_OR_FOLLOWER || code === KafkaError.NETWORK_EXCEPTION;
+    queue.notBeforeMs = nowMs + backoffMs(batch.attempts++ - (hasMoved ? 2 : 0));
     if (!lost) this.refresh([queue.topic], 0);
   }
 
