@@ -94,7 +94,7 @@ export function planOf(scale: Scale, rounds: number): Step[] {
   const counts = isFull ? [10, 100, 1_000, 5_000] : [10, 50];
   return [
     ...fullOneBroker(scale, few, counts).map(one),
-    ...overTls(few).map(one),
+    ...overTls(rounds).map(one),
     ...threeBrokers(scale, everyKind, rounds, few).map(three),
   ];
 }

@@ -3,8 +3,9 @@
 // One process has two listeners: producers use the one with TLS, others log in at the one with TLS and SCRAM. Both meet in its event
 // loop. Rounds with and without logins take turns, at the same load.
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { constants, setPriority, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -58,6 +59,7 @@ if (options.help) {
 const moldau = join(__dirname, "../../../apps/cli/bin/moldau.cjs");
 const dir = options.at === undefined ? mkdtempSync(join(tmpdir(), "moldau-bench-")) : "";
 const port = Number(options.port);
+const WARM_UP_LOGINS = 500;
 const login = { mechanism: "SCRAM-SHA-256", username: "bench", password: "bench-secret" } as const;
 
 async function startServer(): Promise<System> {
@@ -153,43 +155,43 @@ async function logIn(address: string): Promise<void> {
   connection.close();
 }
 
-/** The process that logs in, apart from the load generator because salting passwords takes milliseconds. Ends with SIGTERM. */
-async function logInAllTheTime(address: string): Promise<void> {
-  // Clients are elsewhere in reality: these get the time that server and producers leave.
-  setPriority(constants.priority.PRIORITY_LOW);
+/**
+ * The process that logs in, apart from the load generator because salting passwords takes milliseconds. Its parent's messages start and
+ * stop it in turn; it answers each stop with the number of logins.
+ */
+async function logInOnRequest(address: string): Promise<void> {
   const everyMs = 60_000 / Number(options.logins);
-  let isOver = false;
-  process.once("SIGTERM", () => (isOver = true));
-  const startedMs = performance.now();
-  const all: Promise<void>[] = [];
-  await logIn(address);
-  console.log("begun");
-  while (!isOver) {
-    all.push(logIn(address));
-    await delay(Math.max(0, startedMs + all.length * everyMs - performance.now()));
+  for (let i = 0; i < (options.smoke ? 1 : WARM_UP_LOGINS); i++) await logIn(address);
+  process.send!(0);
+  for (;;) {
+    await once(process, "message");
+    let isOver = false;
+    process.once("message", () => (isOver = true));
+    const startedMs = performance.now();
+    const all: Promise<void>[] = [];
+    while (!isOver) {
+      all.push(logIn(address));
+      await delay(Math.max(0, startedMs + all.length * everyMs - performance.now()));
+    }
+    process.send!((await Promise.all(all)).length);
   }
-  await Promise.all(all);
-  console.log(all.length);
 }
 
-/** Starts that process, and waits for its first login. `stop` resolves with their number. */
-async function startLogins(): Promise<{ stop(): Promise<number> }> {
-  const args = [...process.execArgv, __filename, "--at", `tls://127.0.0.1:${port + 1}`, "--logins", options.logins];
-  const child = start(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
-  const ended = new Promise<never>((_, reject) => child.once("exit", () => reject(new Error("the logins failed"))));
-  ended.catch(() => undefined);
-  let said = "";
-  const begun = new Promise<void>((resolve) =>
-    child.stdout!.on("data", (data) => {
-      said += String(data);
-      resolve();
-    }),
-  );
-  await Promise.race([begun, ended]);
+/** Starts that process once: the compiler of a new one would disturb the producers. `stop` resolves with the number of logins. */
+async function prepareLogins(): Promise<{ start(): void; stop(): Promise<number> }> {
+  const args = [...process.execArgv, __filename, ...process.argv.slice(2), "--at", `tls://127.0.0.1:${port + 1}`];
+  // Clients are elsewhere in reality: all threads of these get the time that server and producers leave.
+  const child = start("chrt", ["--idle", "0", process.execPath, ...args], {
+    stdio: ["ignore", "ignore", "inherit", "ipc"],
+  });
+  const ended = once(child, "exit").then(() => Promise.reject(new Error("the logins failed")));
+  const answer = async () => (await Promise.race([once(child, "message"), ended]))[0] as number;
+  await answer();
   return {
-    stop: async () => {
-      await end(child);
-      return Number(said.split("\n")[1]);
+    start: () => void child.send("start"),
+    stop() {
+      child.send("stop");
+      return answer();
     },
   };
 }
@@ -209,16 +211,18 @@ async function main(): Promise<void> {
     group: new Map(),
     fresh: () => system,
   };
+  const logins = await prepareLogins();
   await warmUp(bench);
+  for (let i = 0; i < 3; i++) await peak(base)(bench);
   const { figures } = (await peak(base)(bench)) as Outcome;
   const half = figures["requestsPerSecond"]! / 2;
   const p99 = { alone: new Map<number, number>(), beside: new Map<number, number>() };
   let count = 0;
   for (let round = 1; round <= Number(options.rounds); round++) {
     for (const turn of ["alone", "beside"] as const) {
-      const logins = turn === "beside" ? await startLogins() : undefined;
+      if (turn === "beside") logins.start();
       const measured = await atRate(bench, base, half);
-      count += (await logins?.stop()) ?? 0;
+      if (turn === "beside") count += await logins.stop();
       p99[turn].set(round, measured.figures["ackP99Ms"]!);
     }
     process.stderr.write(`round ${round} of ${options.rounds}\r`);
@@ -238,7 +242,7 @@ async function main(): Promise<void> {
 if (options.at === undefined) {
   endChildrenOnExit(() => rmSync(dir, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 }));
 }
-(options.at === undefined ? main() : logInAllTheTime(options.at)).then(
+(options.at === undefined ? main() : logInOnRequest(options.at)).then(
   () => process.exit(),
   (error: unknown) => {
     console.error(error);

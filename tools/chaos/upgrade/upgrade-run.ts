@@ -107,11 +107,14 @@ async function whyNotReady(node: Node): Promise<string> {
 function describeSteps(events: readonly HistoryEvent[], steps: readonly Step[]) {
   const all = sendsWithin(events, { fromMs: 0, toMs: Infinity });
   const ms = (value: number) => Math.round(value);
+  const isOwn = (event: HistoryEvent) => event.type === "send" && /^p\d/.test(event.process);
+  const byClient = [events.filter(isOwn), events.filter((event) => !isOwn(event))];
   const lines = steps.map((step) => {
     const { times } = sendsWithin(events, step);
     // Apart from the start, which takes the processor from the clients of a small machine.
-    const stopping = sendsWithin(events, { fromMs: step.fromMs, toMs: step.fromMs + step.stop.tookMs }).times;
-    const figures = [step.stop.tookMs, Math.max(0, ...stopping), percentile(times, 0.99), percentile(times, 1)];
+    const stop = { fromMs: step.fromMs, toMs: step.fromMs + step.stop.tookMs };
+    const longest = byClient.map((own) => Math.max(0, ...sendsWithin(own, stop).times));
+    const figures = [step.stop.tookMs, ...longest, percentile(times, 0.99), percentile(times, 1)];
     return [step.process, step.to, ...figures.map(ms)];
   });
   return {
@@ -126,6 +129,7 @@ function describeSteps(events: readonly HistoryEvent[], steps: readonly Step[]) 
           "to the release",
           "clean stop, ms",
           "its longest send, ms",
+          "of librdkafka",
           "with the start: p99, ms",
           "longest, ms",
         ],

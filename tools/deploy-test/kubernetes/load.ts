@@ -2,7 +2,16 @@ import assert from "node:assert/strict";
 import { createAdmin, createConsumer } from "@moldau/client";
 import { delay, monotonicMs } from "../../chaos/cluster/machine";
 import { available, eventually } from "../check";
-import { type Access, type Client, clientOptions, type ClientTask, kafkajs, kcat, ownClient, PARTITIONS } from "./clients";
+import {
+  type Access,
+  type Client,
+  clientOptions,
+  type ClientTask,
+  kafkajs,
+  kcat,
+  ownClient,
+  PARTITIONS,
+} from "./clients";
 
 const PAUSE_MS = 100;
 const BATCH = 20;
