@@ -28,7 +28,18 @@ it("lets only the clients leave whose address another gateway has now", () => {
   expect(left).toEqual([]);
   advertise("1 0", "3 0");
   jest.runAllTimers();
-  expect(left).toEqual(["2 0 #1", "2 0 #2"]);
+  expect(left.sort()).toEqual(["2 0 #1", "2 0 #2"]);
+});
+
+it("moves clients to a second new gateway while those of the first still wait", () => {
+  const { left, advertise } = setUp(Array.from({ length: 1_000 }, (_, i) => `${1 + (i % 2)} 0`));
+  advertise("2 0");
+  jest.advanceTimersByTime(100);
+  advertise();
+  jest.advanceTimersByTime(100);
+  expect(left.at(-1)).toMatch(/^2 0/);
+  jest.advanceTimersByTime(900);
+  expect(left).toHaveLength(1_000);
 });
 
 it("spreads them over a second, and has settled when the last one was told", async () => {

@@ -25,6 +25,7 @@ export interface ConnectionMovesOptions {
 export class ConnectionMoves {
   private here: ReadonlySet<string> = new Set();
   private moving: MovableConnection["connection"][] = [];
+  private perStep = 0;
   private timer: NodeJS.Timeout | undefined;
   private settle: (() => void)[] = [];
 
@@ -38,7 +39,9 @@ export class ConnectionMoves {
     for (const { connection, address } of this.options.connections()) {
       if (before.has(address) && !this.here.has(address)) this.moving.push(connection);
     }
-    if (this.moving.length > 0) this.timer ??= this.step(Math.ceil((this.moving.length * STEP_MS) / SPREAD_MS));
+    if (this.moving.length === 0) return;
+    this.perStep = Math.ceil((this.moving.length * STEP_MS) / SPREAD_MS);
+    this.timer ??= this.step();
   }
 
   /** Resolves when all connections that had to leave were told to. */
@@ -57,12 +60,13 @@ export class ConnectionMoves {
     for (const resolve of this.settle.splice(0)) resolve();
   }
 
-  private step(atOnce: number): NodeJS.Timeout {
+  private step(): NodeJS.Timeout {
     return setTimeout(() => {
-      for (const connection of this.moving.splice(0, atOnce)) {
+      // The latest first: of two gateways that come together, the second does not wait for all clients of the first.
+      for (const connection of this.moving.splice(-this.perStep)) {
         if (!connection.closed) connection.leave("another gateway has the node's address");
       }
-      if (this.moving.length > 0) this.timer = this.step(atOnce);
+      if (this.moving.length > 0) this.timer = this.step();
       else this.end();
     }, STEP_MS);
   }
