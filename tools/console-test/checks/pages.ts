@@ -39,6 +39,8 @@ export async function checkPages(tester: Tester, cluster: Cluster, size: Size): 
   await visit("node", "nodes/2", "log.dirs");
   await visit("configuration", "configuration", "log.dirs");
   await visit("quotas", "quotas", "5 MB/s");
+  // The first visit has also waited for the process to load the console.
+  await visit("overview again", "", healthy);
   let trace = "";
   await tester.check("requests are sampled on demand", async () => {
     await tester.open(cluster, "traces?q=Produce");
