@@ -217,9 +217,8 @@ async function writeMeanwhile(name, cluster, perClient, shapeName, disturb) {
       const wanted = new Set(readLines(acked));
       assert(wanted.size > 0, "no record was acknowledged");
       const file = join(folder, "kill-out.ndjson");
-      // A JVM that logs in over TLS needs some seconds for its first record.
-      const idleMs = cluster.login ? 15_000 : 6000;
-      await runTask(client, { op: "consume", ...connect(client), topic, out: file, idleMs }).finished;
+      const reading = { op: "consume", topic, out: file, expected: wanted.size, idleMs: 6000 };
+      await runTask(client, { ...reading, ...connect(client) }).finished;
       const seen = valuesOf([file]).map((v) => Buffer.from(v, "base64").toString());
       const have = new Set(seen);
       const lost = [...wanted].filter((value) => !have.has(value));

@@ -10,6 +10,8 @@
 //                 revocations and records to `out` as they happen (see ../group-log.mjs)
 //   transform     {from, to, factor, add, group, transactionalId, abortPercent}   reads `from` with read_committed, writes
 //                 `id:n * factor + add` for each `id:n` to `to` and commits offsets, in transactions, until SIGTERM
+// A consumer ends after `idleMs` without a record. Until `expected` records have come, by default one, it waits at least a minute: a
+// client's start, its login and its group's first rebalance take long on a busy machine.
 // With `login` {mechanism, username, password, trusted}, the client uses TLS and trusts the authority in the file `trusted`. For OAUTHBEARER there
 // are `token` and `tokenFile` instead of name and password.
 // A record file has one record per line: {k, v: base64 | null, h: [[name, base64]], p: partition}.
@@ -101,13 +103,14 @@ export class Collected {
 
   /** Resolves when there are `count` records, none arrived for `idleMs`, or SIGTERM was received. */
   async done() {
-    // The start of a JVM and its login over TLS are not idleness, and take long on a busy machine.
-    this.lastAt = Date.now() + (task.login && this.count === 0 ? 60_000 : 0);
+    this.lastAt = Date.now();
     for (;;) {
       await new Promise((resolve) => setTimeout(resolve, 20));
       if (stopped()) return "stopped";
       if (task.count !== undefined && this.count >= task.count) return "count";
-      if (Date.now() - this.lastAt > (task.idleMs ?? 30_000)) return "idle";
+      const idleMs = task.idleMs ?? 30_000;
+      const isOwedRecords = this.count < (task.expected ?? 1);
+      if (Date.now() - this.lastAt > (isOwedRecords ? Math.max(idleMs, 60_000) : idleMs)) return "idle";
     }
   }
 }

@@ -61,7 +61,10 @@ class Collected:
             return "stopped"
         if task.get("count") is not None and self.count >= task["count"]:
             return "count"
-        if (time.monotonic() - self.last) * 1000 > task.get("idleMs", 30000):
+        idle_ms = task.get("idleMs", 30000)
+        if self.count < task.get("expected", 1):
+            idle_ms = max(idle_ms, 60000)
+        if (time.monotonic() - self.last) * 1000 > idle_ms:
             return "idle"
         return None
 

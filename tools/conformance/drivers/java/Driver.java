@@ -173,6 +173,7 @@ public class Driver {
     String topic = task.get("topic");
     int count = Integer.parseInt(task.getOrDefault("count", "-1"));
     long idleMs = Long.parseLong(task.getOrDefault("idleMs", "30000"));
+    int expected = Integer.parseInt(task.getOrDefault("expected", "1"));
     int got = 0;
     String why = null;
     try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
@@ -205,7 +206,7 @@ public class Driver {
         if (!records.isEmpty()) last = System.nanoTime();
         if (stopped) why = "stopped";
         else if (count >= 0 && got >= count) why = "count";
-        else if ((System.nanoTime() - last) / 1_000_000 > idleMs) why = "idle";
+        else if ((System.nanoTime() - last) / 1_000_000 > (got < expected ? Math.max(idleMs, 60_000) : idleMs)) why = "idle";
       }
     }
     return "\"count\":" + got + ",\"why\":\"" + why + "\"";
