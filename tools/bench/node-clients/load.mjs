@@ -111,11 +111,13 @@ const used = clients[client]();
 let result;
 if (role === "consume") {
   let left = records;
-  // Begins with the first records, so that joining the group is not measured.
+  let measured = 0;
+  // Begins behind the first records, so that joining the group is not measured.
   await used.consume((count) => {
-    if (began === undefined && count > 0) begin();
+    if (began !== undefined) measured += count;
+    else if (count > 0) begin();
     left -= count;
-    if (left <= 0) result ??= { records: records - left, ...spent() };
+    if (left <= 0) result ??= { records: measured, ...spent() };
     return left > 0;
   });
 } else {

@@ -1,21 +1,24 @@
-// npm run bench -- clients: the project's client beside others for Node. Prints figures, asserts nothing.
+// npm run bench -- --clients: the project's client beside others for Node. Prints figures; fails only if a client could not take part.
 //
 // Each client loads the same cluster in a process of its own, in turns; ratios are those of one round. What counts first is CPU time: on a
 // busy machine it is what a program has left for its own work.
 import { execFile } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
 import { createAdmin } from "@moldau/client";
 import { Cluster } from "../../conformance/cluster.mjs";
 import { median } from "../figures/statistics";
+import { install, manifest, ownClient } from "./install";
 
 const { values: options } = parseArgs({
   options: {
     rounds: { type: "string", default: "5" },
     port: { type: "string", default: "39092" },
     bootstrap: { type: "string" },
+    only: { type: "string", default: "" },
+    "install-only": { type: "boolean" },
     help: { type: "boolean", short: "h" },
   },
 });
@@ -24,13 +27,13 @@ if (options.help) {
 time, small and large records, both ways, and the latency of single records. Installs the others on first use.
 
   --rounds N          rounds; in each one every client has its turn (default 5)
+  --only TEXT         only the loads with this in their title, e.g. "10 KB" or produce
+  --install-only      install the clients, and measure nothing
   --bootstrap H:P     measure against this cluster instead of one process of Moldau
   --port N            bootstrap port of that process (default 39092)`);
   process.exit(0);
 }
 
-const root = join(__dirname, "../../..");
-const work = join(__dirname, "../.work/node-clients");
 const others = ["kafkajs", "@platformatic/kafka", "@confluentinc/kafka-javascript"] as const;
 const call = promisify(execFile);
 
@@ -58,29 +61,9 @@ const loads: readonly Load[] = [
   { title: "one at a time, 100 B", role: "latency", recordBytes: 100, records: 300, perSend: 1 },
 ];
 
-async function install(): Promise<void> {
-  const wanted = readFileSync(join(__dirname, "package.json"), "utf8");
-  const manifest = join(work, "package.json");
-  if (existsSync(manifest) && readFileSync(manifest, "utf8") === wanted) return;
-  console.error("installing the other clients; one of them may be compiled for some minutes …");
-  rmSync(work, { recursive: true, force: true });
-  mkdirSync(work, { recursive: true });
-  writeFileSync(manifest, wanted);
-  const flags = ["install", "--no-audit", "--no-fund", "--no-package-lock", "--engine-strict=false"];
-  await call("npm", [...flags, "--ignore-scripts"], { cwd: work });
-  // Its binary comes from GitHub, or is compiled. Without it the client is reported as skipped.
-  const prefix = dirname(dirname(process.execPath));
-  const headers = existsSync(join(prefix, "include/node")) ? { npm_config_nodedir: prefix } : {};
-  await call("npm", ["run", "install", "--ignore-scripts=false"], {
-    cwd: join(work, "node_modules/@confluentinc/kafka-javascript"),
-    env: { ...process.env, ...headers },
-    maxBuffer: 64 << 20,
-  }).catch(() => undefined);
-}
-
 async function run(client: string, load: Load, more: object): Promise<Result | string> {
-  const request = { client, ...load, inFlight: 5, modules: join(work, "package.json"), ...more };
-  const env = { ...process.env, MOLDAU_CLIENT: join(root, "dist/client.js") };
+  const request = { client, ...load, inFlight: 5, modules: manifest, ...more };
+  const env = { ...process.env, MOLDAU_CLIENT: ownClient };
   try {
     const { stdout } = await call(process.execPath, [join(__dirname, "load.mjs"), JSON.stringify(request)], {
       env,
@@ -92,8 +75,10 @@ async function run(client: string, load: Load, more: object): Promise<Result | s
   }
 }
 
-async function main(): Promise<void> {
+/** Returns the exit status. */
+async function main(): Promise<number> {
   await install();
+  if (options["install-only"]) return 0;
   const dir = mkdtempSync(join(tmpdir(), "moldau-bench-"));
   const port = Number(options.port);
   const shape = { title: "one process", args: [], replicationFactor: 1 };
@@ -102,27 +87,35 @@ async function main(): Promise<void> {
     await own?.start();
     const bootstrap = options.bootstrap ?? own!.bootstrap;
     const clients = ["moldau", ...others];
-    const skipped = new Map<string, string>();
+    const failed = new Map<string, string>();
     const figures = new Map<string, Result[]>();
     const rounds = Number(options.rounds);
     const admin = createAdmin({ bootstrap: [bootstrap] });
     for (let round = 0; round < rounds; round++) {
-      for (const load of loads) {
+      const topics = new Set<string>();
+      for (const load of loads.filter(({ title }) => title.includes(options.only))) {
+        const topic = `bench-${load.role === "latency" ? load.role : load.recordBytes}-${round}`;
+        if (!topics.has(topic)) {
+          topics.add(topic);
+          await admin.createTopic({ name: topic, partitions: 3 });
+          if (load.role === "consume") await run("moldau", { ...load, role: "produce" }, { bootstrap, topic });
+        }
         for (let i = 0; i < clients.length; i++) {
           const client = clients[(i + round) % clients.length]!;
-          if (skipped.has(client)) continue;
+          if (failed.has(client)) continue;
           process.stderr.write(`round ${round + 1} of ${rounds}: ${load.title}, ${client}          \r`);
-          const topic = `${load.role === "consume" ? "produce" : load.role}-${load.recordBytes}-${round}`;
-          if (load.role !== "consume" && i === 0) await admin.createTopic({ name: topic, partitions: 3 });
           const result = await run(client, load, { bootstrap, topic, group: `${client}-${topic}` });
-          if (typeof result === "string") skipped.set(client, result);
+          if (typeof result === "string") failed.set(client, result);
           else figures.set(`${load.title} ${client}`, [...(figures.get(`${load.title} ${client}`) ?? []), result]);
         }
       }
+      // A round writes a gigabyte.
+      for (const topic of topics) await admin.deleteTopic(topic);
     }
     await admin.close();
     print(clients, figures);
-    for (const [client, why] of skipped) console.log(`SKIPPED ${client}: ${why}`);
+    for (const [client, why] of failed) console.log(`FAILED ${client}: ${why}`);
+    return failed.size === 0 ? 0 : 1;
   } finally {
     await own?.stop();
     rmSync(dir, { recursive: true, force: true });
@@ -153,7 +146,7 @@ function print(clients: readonly string[], figures: ReadonlyMap<string, Result[]
 }
 
 main().then(
-  () => process.exit(),
+  (status) => process.exit(status),
   (error: unknown) => {
     console.error(error);
     process.exit(2);
