@@ -42,6 +42,8 @@ export interface BatchDraft {
   /** 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd. All but 0 need `compress`. */
   codec?: number;
   compress?: Compress;
+  /** Provides exactly so many bytes for the uncompressed batch. They need not be cleared. */
+  allocate?: ((bytes: number) => Uint8Array) | undefined;
   /** The last offset delta if it is above the last record's, because compaction removed later ones. */
   lastOffsetDelta?: number;
 }
@@ -69,7 +71,7 @@ export function buildBatch(draft: BatchDraft): Uint8Array {
   let maxTimestamp = baseTimestamp;
   for (const { timestamp = NO_TIMESTAMP } of records) if (timestamp > maxTimestamp) maxTimestamp = timestamp;
 
-  let batch = new Uint8Array(HEADER_BYTES + bodyBytes);
+  let batch = draft.allocate?.(HEADER_BYTES + bodyBytes) ?? new Uint8Array(HEADER_BYTES + bodyBytes);
   let at = HEADER_BYTES as number;
   let headerKey = 0;
   for (let i = 0; i < records.length; i++) {

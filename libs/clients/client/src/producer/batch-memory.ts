@@ -1,0 +1,34 @@
+/** Smaller batches cost less to allocate than to keep, and larger ones are rare. */
+const BYTES_MIN = 8 * 1024;
+const BYTES_MAX = 1024 * 1024;
+/** Unused memory that a producer keeps, at most. */
+const FREE_BYTES_MAX = 4 * 1024 * 1024;
+
+/**
+ * Memory of acknowledged batches, for the next ones. New memory has to be cleared and mapped, and counts towards the next full garbage
+ * collection: with large records that costs more than copying them.
+ */
+export class BatchMemory {
+  /** By size, which is a power of two. */
+  private readonly free = new Map<number, ArrayBufferLike[]>();
+  private freeBytes = 0;
+
+  /** The content is undefined. */
+  readonly take = (bytes: number): Uint8Array => {
+    if (bytes < BYTES_MIN || bytes > BYTES_MAX) return new Uint8Array(bytes);
+    const size = 1 << (32 - Math.clz32(bytes - 1));
+    const used = this.free.get(size)?.pop();
+    if (used !== undefined) this.freeBytes -= size;
+    return new Uint8Array(used ?? new ArrayBuffer(size), 0, bytes);
+  };
+
+  /** `taken` is from `take`, and nothing reads it any more. */
+  giveBack({ buffer, length }: Uint8Array): void {
+    const size = buffer.byteLength;
+    if (length < BYTES_MIN || length > BYTES_MAX || this.freeBytes + size > FREE_BYTES_MAX) return;
+    this.freeBytes += size;
+    const list = this.free.get(size);
+    if (list === undefined) this.free.set(size, [buffer]);
+    else list.push(buffer);
+  }
+}
