@@ -11,7 +11,9 @@ import type {
   GroupDescription,
   IncomingRecord,
   OutgoingRecord,
+  Producer,
   ProducerOptions,
+  RecordSink,
   QuotaEntity,
   QuorumReplica,
   TopicDescription,
@@ -112,11 +114,11 @@ export class FakeCluster {
       createProducer: (options) => {
         this.producers.push(options);
         return {
-          send: async (record) => {
+          send: oneByOne(async (record) => {
             this.produced.push(record);
             await this.onSend(record);
             return this.append(record);
-          },
+          }),
           flush: () => Promise.resolve(),
           metrics: () => [],
           close: () => this.close(),
@@ -135,12 +137,12 @@ export class FakeCluster {
         return {
           initTransactions: () => Promise.resolve(),
           beginTransaction: () => Promise.resolve(),
-          send: async (record) => {
+          send: oneByOne(async (record) => {
             this.produced.push(record);
             await this.onSend(record);
             open.push(record);
             return { partition: record.partition ?? 0, offset: -1 };
-          },
+          }),
           sendOffsetsToTransaction: () => Promise.resolve(),
           commitTransaction: () => this.onCommit().then(() => end(true, open.splice(0))),
           abortTransaction: () => end(false, open.splice(0)),
@@ -552,4 +554,9 @@ interface FakeReplica {
   logEndOffset: number;
   role: string;
   lastFetchTimestamp: number;
+}
+
+/** The commands send no lists. */
+function oneByOne(send: RecordSink["send"]): Producer["send"] {
+  return send as Producer["send"];
 }

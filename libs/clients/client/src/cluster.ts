@@ -100,7 +100,7 @@ export class Cluster {
     if (options.bootstrap.length === 0) {
       throw new KafkaClientError("no bootstrap address; give at least one host:port", KafkaError.INVALID_REQUEST);
     }
-    this.bootstrap = options.bootstrap.map(parseAddress);
+    this.bootstrap = options.bootstrap.map((address) => parseAddress(address, options));
     this.tls = options.tls ? new TlsConnector(options.tls === true ? {} : options.tls) : undefined;
     this.sasl = options.sasl;
     this.clientId = options.clientId ?? "moldau-client";
@@ -369,7 +369,10 @@ export class Cluster {
   private connection(key: string, address: Address): Promise<Connection> {
     if (this.ended.signal.aborted) return Promise.reject(closedError());
     const known = this.connections.get(key);
-    if (known !== undefined) return known.ready;
+    if (known !== undefined) {
+      if (known.connection?.hasRested) known.ready = known.connection.probe();
+      return known.ready;
+    }
     const forget = (): void => {
       if (this.connections.get(key) === opening) this.connections.delete(key);
     };
@@ -441,7 +444,7 @@ export class Cluster {
 /** A connection, or the attempt to open one. */
 interface Opening {
   connection: Connection | undefined;
-  readonly ready: Promise<Connection>;
+  ready: Promise<Connection>;
 }
 
 export function closedError(): KafkaClientError {

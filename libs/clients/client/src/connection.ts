@@ -30,6 +30,11 @@ import { Traffic } from "./traffic";
 /** Maximum size of an answer. A fetch answers with its byte limit or one batch, whichever is larger. */
 const ANSWER_BYTES_MAX = 128 * 1024 * 1024;
 const CONNECT_MS = 10_000;
+/** Load balancers forget a connection that is idle for a minute or more, and tell neither side. */
+const KEEP_ALIVE_MS = 30_000;
+/** A connection that was not used for so long has to answer a probe in time before it is trusted with a request. */
+const RESTED_MS = 10_000;
+const PROBE_MS = 3_000;
 const SOFTWARE_NAME = "moldau-client";
 const SOFTWARE_VERSION = "0.1.0";
 
@@ -70,6 +75,7 @@ export class Connection {
   private readonly waiting: Waiting[] = [];
   private failHandshake: ((reason: Error) => void) | undefined;
   private nextCorrelationId = 0;
+  private usedMs = performance.now();
   private closedBy: Error | undefined;
   private readonly throttleQueue = new ThrottleQueue();
   private readonly traffic: Traffic;
@@ -114,6 +120,7 @@ export class Connection {
 
   private use(socket: Socket): void {
     this.socket = socket;
+    socket.setKeepAlive(true, KEEP_ALIVE_MS);
     socket.on("connect", () => (this.stage = this.options.tls === undefined ? "first answer" : "TLS handshake"));
     socket.on("error", (error) => this.lost(this.failureOf(error)));
     socket.on("close", () => this.lost(this.connectionError("the connection was closed by the other side")));
@@ -157,6 +164,21 @@ export class Connection {
   /** Pending requests. */
   get pending(): number {
     return this.waiting.length;
+  }
+
+  /** Nothing was sent or received for a while, so the way to the node may be gone. */
+  get hasRested(): boolean {
+    const isIdle = this.stage === "in use" && this.waiting.length === 0 && !this.throttleQueue.isThrottled;
+    return isIdle && performance.now() - this.usedMs > RESTED_MS;
+  }
+
+  /** Asks what a node answers at once. Without an answer the connection is closed, and this rejects like a request. */
+  async probe(): Promise<Connection> {
+    this.usedMs = performance.now();
+    await this.request(calls.apiVersions, versionsRequest, PROBE_MS).catch((error: unknown) => {
+      if (this.closed) throw error;
+    });
+    return this;
   }
 
   /** Highest version that both sides support; undefined if there is none. */
@@ -312,9 +334,7 @@ export class Connection {
 
   private askVersions(version: number, timeoutMs: number): Promise<ApiVersionsResponse> {
     return new Promise((resolve, reject) => {
-      const request =
-        version >= 3 ? { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: SOFTWARE_VERSION } : {};
-      this.send(calls.apiVersions, version, request, {
+      this.send(calls.apiVersions, version, versionsRequest, {
         timeoutMs,
         take: (reader) => {
           const at = reader.offset;
@@ -379,6 +399,7 @@ export class Connection {
   private write(chunks: readonly Uint8Array[], written?: (error?: Error | null) => void): void {
     const socket = this.socket!;
     this.traffic.requests++;
+    this.usedMs = performance.now();
     for (const { length } of chunks) this.traffic.bytesOut += length;
     const last = chunks.length - 1;
     if (last > 0) socket.cork();
@@ -391,6 +412,7 @@ export class Connection {
     if (waiting === undefined) return this.close(this.connectionError("an answer without a request"));
     clearTimeout(waiting.timer);
     this.traffic.responses++;
+    this.usedMs = performance.now();
     if (this.stage === "first request") this.stage = "in use";
     try {
       const reader = new Reader(frame, 0, ANSWER_BUDGET);
@@ -424,6 +446,10 @@ export class Connection {
     const what = this.apiVersions === undefined ? "cannot reach" : "lost";
     return new KafkaClientError(`${what} ${this.address}: ${why}`, KafkaError.NETWORK_EXCEPTION, { cause });
   }
+}
+
+function versionsRequest(version: number): { clientSoftwareName?: string; clientSoftwareVersion?: string } {
+  return version >= 3 ? { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: SOFTWARE_VERSION } : {};
 }
 
 const reasons: Readonly<Record<string, string>> = {

@@ -1,15 +1,23 @@
 import type { ClientEvent, ClientOptions } from "./api";
 
-/** Tells the program what its client notices. A listener that throws does not disturb the client. */
+/** Tells the program what its client notices. A listener that throws or rejects does not disturb the client: that is a warning, once. */
 export class Events {
+  private isWarned = false;
+
   constructor(private readonly listener: ClientOptions["onEvent"]) {}
 
   emit(event: ClientEvent): void {
     if (this.listener === undefined) return;
     try {
-      this.listener(event);
+      const result: unknown = this.listener(event);
+      if (result instanceof Promise) result.catch((error: unknown) => this.warn(error));
     } catch (error) {
-      process.emitWarning(`the option onEvent threw ${String(error)}`);
+      this.warn(error);
     }
+  }
+
+  private warn(error: unknown): void {
+    if (!this.isWarned) process.emitWarning(`the option onEvent threw ${String(error)}`);
+    this.isWarned = true;
   }
 }

@@ -55,3 +55,27 @@ it("takes logins and certificates as other clients have them, and shows no secre
   expect(() => read({ sasl: "alice:secret" })).toThrow(/^sasl: expected .*, not this$/);
   expect(() => read({ sasl: { mechanism: "GSSAPI", ...login } })).toThrow(/with PLAIN, SCRAM/);
 });
+
+it("takes Kafka's and kafkajs's words for times, sizes and where to start", () => {
+  const options = { "linger.ms": "20", sessionTimeout: 6_000, fromBeginning: true, readUncommitted: false };
+  expect(read(options)).toMatchObject({
+    lingerMs: 20,
+    sessionTimeoutMs: 6_000,
+    offsetReset: "earliest",
+    isolation: "read_committed",
+  });
+  expect(read({ "security.protocol": "SSL", ssl: true })).toMatchObject({ tls: true });
+});
+
+it.each([
+  [{ "security.protocol": "sasl_ssl" }, "SASL_SSL needs the options tls and sasl"],
+  [
+    { "sasl.password": "secret" },
+    "sasl.password: this client has no such option; optionsFromProperties makes tls and sasl of it",
+  ],
+  [{ "enable.auto.commit": true }, "enable.auto.commit: this client has no such option"],
+  [{ createPartitioner: () => 0 }, "give a record its partition"],
+  [{ fromBeginning: "yes" }, "fromBeginning: expected true or false"],
+])("does not pass over %j", (options, message) => {
+  expect(() => read(options)).toThrow(message);
+});

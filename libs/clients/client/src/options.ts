@@ -1,5 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import { KafkaClientError } from "./client-error";
+import { checkProtocol } from "./parse-address";
 import { readSasl, readTls } from "./security/read-options";
 
 /** Returns the value that is meant, or undefined if it cannot be told. */
@@ -125,6 +126,45 @@ const otherNames: Readonly<Record<string, string>> = {
   "enable.idempotence": "idempotent",
   "group.instance.id": "groupInstanceId",
   "group.protocol": "groupProtocol",
+  "group.remote.assignor": "serverAssignor",
+  "partition.assignment.strategy": "assignor",
+  "metadata.broker.list": "bootstrap",
+  "request.required.acks": "acks",
+  "compression.codec": "compression",
+  "linger.ms": "lingerMs",
+  "batch.size": "batchBytesMax",
+  "buffer.memory": "bufferBytesMax",
+  "delivery.timeout.ms": "timeoutMs",
+  "default.api.timeout.ms": "timeoutMs",
+  "transaction.timeout.ms": "transactionTimeoutMs",
+  "session.timeout.ms": "sessionTimeoutMs",
+  "heartbeat.interval.ms": "heartbeatIntervalMs",
+  "fetch.max.wait.ms": "maxWaitMs",
+  "fetch.wait.max.ms": "maxWaitMs",
+  "fetch.max.bytes": "fetchBytesMax",
+  bootstrapBrokers: "bootstrap",
+  rackId: "rack",
+  sessionTimeout: "sessionTimeoutMs",
+  heartbeatInterval: "heartbeatIntervalMs",
+  transactionTimeout: "transactionTimeoutMs",
+  maxWaitTimeInMs: "maxWaitMs",
+  maxBytes: "fetchBytesMax",
+};
+
+/** Flags of kafkajs, and what they mean if they are true and if they are false. */
+const otherFlags: Readonly<Record<string, readonly [name: string, ifTrue: string, ifFalse: string]>> = {
+  fromBeginning: ["offsetReset", "earliest", "latest"],
+  readUncommitted: ["isolation", "read_uncommitted", "read_committed"],
+};
+
+/** Options of other clients that decide where records go or what is committed: passing over them would change what a program does. */
+const absent: Readonly<Record<string, string>> = {
+  createPartitioner: "give a record its partition",
+  partitioner: "give a record its partition",
+  serializers: "use typedProducer",
+  deserializers: "use typed",
+  autoCommit: "each and for await commit what was handled, poll commits nothing",
+  autocommit: "each and for await commit what was handled, poll commits nothing",
 };
 
 /**
@@ -140,6 +180,10 @@ export function readOptions<O extends object>(options: O): O {
   for (const [other, name] of Object.entries(otherNames)) {
     if (read[other] !== undefined && read[name] === undefined) read[name] = readOption(name, read[other]);
   }
+  for (const [other, [name, ifTrue, ifFalse]] of Object.entries(otherFlags)) {
+    if (read[other] !== undefined) read[name] ??= readOption(other, read[other], flag) ? ifTrue : ifFalse;
+  }
+  refuseUnknown(read);
   if (read.bootstrap === undefined) {
     const what = 'bootstrap: no address of the cluster; give at least one, e.g. bootstrap: ["127.0.0.1:9092"]';
     throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
@@ -147,8 +191,19 @@ export function readOptions<O extends object>(options: O): O {
   return read as O;
 }
 
-function readOption(name: string, given: unknown): unknown {
-  const rule = rules[name];
+/** A name with dots is meant for a Kafka client. Other unknown names may be the program's own, in an object that it uses for more. */
+function refuseUnknown(read: Readonly<Record<string, unknown>>): void {
+  for (const [name, given] of Object.entries(read)) {
+    if (name === "security.protocol") checkProtocol(name, String(given), read);
+    else if (Object.hasOwn(absent, name) || (name.includes(".") && otherNames[name] === undefined)) {
+      const isSecurity = /^(ssl|sasl)\./.test(name);
+      const remedy = absent[name] ?? (isSecurity ? "optionsFromProperties makes tls and sasl of it" : "leave it out");
+      throw new KafkaClientError(`${name}: this client has no such option; ${remedy}`, KafkaError.INVALID_REQUEST);
+    }
+  }
+}
+
+function readOption(name: string, given: unknown, rule = rules[name]): unknown {
   if (rule === undefined) return given;
   const value = rule.read(given);
   if (value !== undefined) return value;

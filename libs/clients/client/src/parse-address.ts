@@ -1,4 +1,5 @@
 import { KafkaError } from "@moldau/base";
+import type { ClientOptions } from "./api";
 import { KafkaClientError } from "./client-error";
 
 export interface Address {
@@ -6,10 +7,26 @@ export interface Address {
   port: number;
 }
 
-export function parseAddress(text: string): Address {
-  const match = /^(?:[A-Z_]+:\/\/)?\[?([^\]]+?)\]?:(\d{1,5})$/.exec(text.trim());
+type Security = Pick<ClientOptions, "tls" | "sasl">;
+
+/** Reads `host:port`, with or without a listener's name before it. @throws KafkaClientError, also if the name asks for more than `security` has */
+export function parseAddress(text: string, security: Security): Address {
+  const match = /^(?:(\w+):\/\/)?\[?([^\]/]+?)\]?:(\d{1,5})$/.exec(text.trim());
   if (match === null) {
     throw new KafkaClientError(`not a host:port: ${JSON.stringify(text)}`, KafkaError.INVALID_REQUEST);
   }
-  return { host: match[1]!, port: Number(match[2]) };
+  checkProtocol(text.trim(), match[1] ?? "", security);
+  return { host: match[2]!, port: Number(match[3]) };
+}
+
+/** Who names a secured protocol must not be served in plaintext, or without a login. `where` begins the message. @throws KafkaClientError */
+export function checkProtocol(where: string, protocol: string, { tls, sasl }: Security): void {
+  const name = protocol.trim().toUpperCase();
+  const missing = [
+    ...((name === "SSL" || name === "SASL_SSL") && !tls ? ["tls"] : []),
+    ...(name.startsWith("SASL_") && sasl === undefined ? ["sasl"] : []),
+  ];
+  if (missing.length === 0) return;
+  const what = `${where}: ${name} needs the option${missing.length > 1 ? "s" : ""} ${missing.join(" and ")}`;
+  throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
 }

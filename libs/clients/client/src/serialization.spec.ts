@@ -58,3 +58,11 @@ it("records keep their order while serializers wait or fail", async () => {
   expect(outcomes.map(({ status }) => status)).toEqual(["fulfilled", "rejected", "fulfilled"]);
   expect(sent).toEqual(["slow", null]);
 });
+
+it("undefined does not become null by way of a serializer", async () => {
+  const send = jest.fn();
+  const value = { ...text, serialize: (given: string | null) => given ?? null };
+  const producer = typedProducer({ send }, { topic: "orders", value });
+  await expect(producer.send({ value: undefined as never })).rejects.toThrow("send null");
+  expect(send).not.toHaveBeenCalled();
+});

@@ -4,7 +4,7 @@ import type {
   HandlerContext,
   IncomingRecord,
   OutgoingRecord,
-  Producer,
+  RecordSink,
   Serde,
   Serdes,
   TypedProducer,
@@ -48,12 +48,17 @@ export function typed<K = Uint8Array | null, V = Uint8Array | null>(
 
 /** A producer of typed records, on top of one for bytes, which it leaves open. */
 export function typedProducer<K = Uint8Array | string | null, V = Uint8Array | string | null>(
-  producer: Pick<Producer, "send">,
+  producer: RecordSink,
   { topic: always, ...serdes }: Serdes<K, V> & { topic?: string },
 ): TypedProducer<K, V> {
   const { key, value } = complete(serdes);
   const serialize = async (record: Parameters<TypedProducer<K, V>["send"]>[0]): Promise<OutgoingRecord> => {
     const topic = record.topic ?? always ?? "";
+    // A serializer may write it as null, which deletes the key.
+    if (record.value === undefined) {
+      const what = "record refused: value: undefined; to delete the key in a compacted topic, send null";
+      throw new KafkaClientError(what, KafkaError.INVALID_RECORD);
+    }
     const headers = readHeaders(record.headers ?? []).map((header) => ({ name: header.key, value: header.value }));
     const [writtenKey, writtenValue] = await Promise.all([
       record.key === undefined ? null : key.serialize(record.key, { topic, isKey: true, headers }),

@@ -278,3 +278,16 @@ it("a loop outlasts an outage that is longer than the client's time limit", asyn
   await producer.close();
   await away.stop();
 });
+
+it("close tells a handler that waits for its signal, and its record is delivered again", async () => {
+  await fill("asked", 2);
+  const consumer = await join("asked");
+  let isWaiting = false;
+  const loop = consumer.each(async ({ offset }, { signal }) => {
+    isWaiting = offset === 1;
+    if (isWaiting) await delay(3_600_000, undefined, { signal });
+  });
+  while (!isWaiting) await delay(10);
+  await Promise.all([consumer.close(), loop]);
+  expect(await committed("asked")).toBe(1);
+});

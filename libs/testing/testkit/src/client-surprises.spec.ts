@@ -1,3 +1,4 @@
+import { setTimeout as delay } from "node:timers/promises";
 import { type Consumer, type ConsumerOptions, createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { startCluster, type TestCluster } from "./start-cluster";
 
@@ -117,4 +118,83 @@ it("each send ends in time while the cluster is away, also those that wait for r
   expect(Math.min(...ends)).toBeGreaterThan(0);
   expect(Math.max(...ends)).toBeLessThan(4 * timeoutMs);
   await producer.close();
+});
+
+it("a member hears of new partitions without waiting for its next heartbeat", async () => {
+  const topic = "between-heartbeats";
+  await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 1 }));
+  const rarely = { heartbeatIntervalMs: 200_000, sessionTimeoutMs: 600_000 };
+  await using consumer = createConsumer({ bootstrap: cluster.bootstrap, groupId: topic, ...rarely });
+  await consumer.subscribe([topic]);
+  while (consumer.assignment().length === 0) await consumer.poll(100);
+  await withAdmin((admin) => admin.createPartitions(topic, 2));
+  await write(topic, ["behind"], 1);
+  expect(await read(consumer, 1)).toEqual(["behind"]);
+});
+
+it("a producer that keeps sending uses partitions that are added", async () => {
+  const topic = "grows-under-producer";
+  await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 1 }));
+  await using producer = createProducer({ bootstrap: cluster.bootstrap });
+  await producer.send({ topic, key: "first", value: "" });
+  await withAdmin((admin) => admin.createPartitions(topic, 2));
+  let partition = 0;
+  for (let key = 0, untilMs = Date.now() + 20_000; partition === 0 && Date.now() < untilMs; key++) {
+    ({ partition } = await producer.send({ topic, key: String(key), value: "" }));
+    await delay(20);
+  }
+  expect(partition).toBe(1);
+});
+
+describe("what is written as for other clients", () => {
+  const topic = "habits";
+  beforeAll(async () => {
+    await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 1 }));
+    await using producer = createProducer({ bootstrap: cluster.bootstrap });
+    await producer.send([{ topic, value: "a", headers: { trace: "1" } }]);
+    await producer.send({ messages: [{ topic, value: "b" }] } as never);
+  });
+
+  it("fromBeginning reads from the start", async () => {
+    await using consumer = createConsumer({ bootstrap: cluster.bootstrap, groupId: "from-beginning" });
+    await consumer.subscribe({ topics: [topic], fromBeginning: true } as never);
+    expect(await read(consumer, 2)).toEqual(["a", "b"]);
+  });
+
+  it("partitions and offsets may be digits, and a topic stands for its partitions", async () => {
+    await using consumer = createConsumer({ bootstrap: cluster.bootstrap, groupId: "digits" });
+    const at = { topic, partition: "0", offset: "1" } as never;
+    await consumer.assign([at]);
+    expect(await read(consumer, 1)).toEqual(["b"]);
+    await consumer.commit([at]);
+    expect(await withAdmin((admin) => admin.committedOffsets("digits"))).toMatchObject([{ partition: 0, offset: 1 }]);
+    consumer.pause([{ topic }] as never);
+    consumer.seek(at);
+    expect(await consumer.poll(200)).toEqual([]);
+    consumer.resume([{ topic, partitions: [0] }] as never);
+    expect(await read(consumer, 1)).toEqual(["b"]);
+  });
+
+  it("a number that is none is refused", async () => {
+    await using consumer = createConsumer({ bootstrap: cluster.bootstrap, groupId: "no-numbers" });
+    await consumer.assign([{ topic, partition: 0, offset: 0 }]);
+    for (const offset of [NaN, undefined, null, 1.5, "next"]) {
+      await expect(consumer.commit([{ topic, partition: 0, offset } as never])).rejects.toThrow("an offset is");
+    }
+    await expect(consumer.commit([{ topic, offset: 1 } as never])).rejects.toThrow("expected { topic, partition }");
+    await expect(consumer.poll(0, NaN)).rejects.toThrow("a number of records");
+    expect(await withAdmin((admin) => admin.committedOffsets("no-numbers"))).toEqual([]);
+  });
+});
+
+it("large records stay whole although their batches share memory one after the other", async () => {
+  const topic = "large";
+  await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 3 }));
+  const values = Array.from({ length: 300 }, (_, i) => `${i} `.repeat(2_000 + 17 * i));
+  await using producer = createProducer({ bootstrap: cluster.bootstrap });
+  await producer.send(values.map((value, i) => ({ topic, partition: i % 3, value })));
+  await using consumer = createConsumer({ bootstrap: cluster.bootstrap });
+  await consumer.assign([0, 1, 2].map((partition) => ({ topic, partition, offset: 0 })));
+  const found = new Set(await read(consumer, values.length));
+  expect(values.filter((value) => !found.has(value)).length).toBe(0);
 });

@@ -1,5 +1,5 @@
 // Public types for sending records.
-import type { OutgoingRecord, RecordPlace } from "./records";
+import type { RecordPlace, RecordToSend } from "./records";
 import type { ClientMetric, ClientOptions, ConsumerGroupMetadata, OffsetToCommit } from "./common";
 import type { Consumer } from "./consuming";
 
@@ -20,10 +20,12 @@ export interface ProducerOptions extends ClientOptions {
 }
 
 export interface Producer {
+  /** Several records, as with `sendAll`. */
+  send(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
   /** Resolves when the record is acknowledged (with acks=0: when it was written to the socket). */
-  send(record: OutgoingRecord): Promise<RecordPlace>;
+  send(record: RecordToSend): Promise<RecordPlace>;
   /** Resolves when all have ended, with their places in the same order, or rejects with the first failure. */
-  sendAll(records: readonly OutgoingRecord[]): Promise<RecordPlace[]>;
+  sendAll(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
   /** Resolves when all records sent so far are acknowledged. */
   flush(): Promise<void>;
   /** Totals since the producer was created, and current values. */
@@ -45,9 +47,10 @@ export interface TransactionalProducerOptions extends Omit<ProducerOptions, "ack
 
 /** What `transaction` offers its function. */
 export interface Transaction {
+  send(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
   /** Need not be awaited: the commit waits for all records. */
-  send(record: OutgoingRecord): Promise<RecordPlace>;
-  sendAll(records: readonly OutgoingRecord[]): Promise<RecordPlace[]>;
+  send(record: RecordToSend): Promise<RecordPlace>;
+  sendAll(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
   /**
    * Commits the positions behind the records that this consumer's `poll` has returned, together with the transaction. If that fails, the
    * consumer goes back to them: call it before anything that may throw.
@@ -68,9 +71,10 @@ export interface TransactionalProducer extends Producer {
    * of it go back, and rejects.
    */
   transaction<T>(work: (transaction: Transaction) => Promise<T>): Promise<T>;
+  send(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
   /** Only within a transaction. Resolves when the record is written; it becomes visible with the commit. */
-  send(record: OutgoingRecord): Promise<RecordPlace>;
-  sendAll(records: readonly OutgoingRecord[]): Promise<RecordPlace[]>;
+  send(record: RecordToSend): Promise<RecordPlace>;
+  sendAll(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
   /** These offsets are committed together with the transaction (KIP-447). */
   sendOffsetsToTransaction(offsets: readonly OffsetToCommit[], group: ConsumerGroupMetadata): Promise<void>;
   /** Waits for all records first; rejects if one of them failed, and then nothing is committed. */

@@ -15,6 +15,19 @@ export interface OutgoingRecord {
   timestampMs?: number;
 }
 
+type HeaderValue = Uint8Array | string | null;
+
+/** What `send` takes: headers may be text, and an object by name, in which a list is a header that appears several times. */
+export interface RecordToSend extends Omit<OutgoingRecord, "headers"> {
+  headers?:
+    readonly { name: string; value: HeaderValue }[] | Readonly<Record<string, HeaderValue | readonly HeaderValue[]>>;
+}
+
+/** The part of a producer that others write through. */
+export interface RecordSink {
+  send(record: OutgoingRecord): Promise<RecordPlace>;
+}
+
 /** Where a record was written; offset -1 if the cluster did not say. */
 export interface RecordPlace {
   partition: number;

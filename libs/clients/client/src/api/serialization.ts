@@ -1,5 +1,5 @@
 // Public types for records whose keys and values are more than bytes.
-import type { Header, IncomingRecord, OutgoingRecord, RecordPlace } from "./records";
+import type { Header, IncomingRecord, RecordPlace, RecordToSend } from "./records";
 
 /** Where a value goes to or comes from. */
 export interface SerdeContext {
@@ -26,6 +26,6 @@ export type TypedRecord<K, V> = Omit<IncomingRecord, "key" | "value"> & { key: K
 export interface TypedProducer<K, V> {
   /** `topic` may be left out if the producer was made for one. */
   send(
-    record: Omit<OutgoingRecord, "key" | "value" | "topic"> & { topic?: string; key?: K; value: V },
+    record: Omit<RecordToSend, "key" | "value" | "topic"> & { topic?: string; key?: K; value: V },
   ): Promise<RecordPlace>;
 }

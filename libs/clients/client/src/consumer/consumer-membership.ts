@@ -11,6 +11,7 @@ import { timedOut, within } from "../retry";
 import type { TopicPartition } from "../topic-partition";
 import { ConsumerMember, type ConsumerMemberOptions, type GroupSubscription, type MemberStep } from "./consumer-member";
 import type { GroupMembership, MembershipEvents } from "./group-membership";
+import { HURRIED_BEAT_MS, HURRIED_FOR_MS } from "./topic-watch";
 
 const LEAVE_MS = 3_000;
 /** Delay after a heartbeat that reached no coordinator. */
@@ -33,6 +34,7 @@ export class ConsumerMembership implements GroupMembership {
   /** Names of the topics that partitions are or were owned of; a re-created topic has a new id. */
   private readonly names = new Map<Uuid, string>();
   private gone = false;
+  private hurriedUntilMs = 0;
 
   constructor(
     private readonly cluster: Cluster,
@@ -67,6 +69,11 @@ export class ConsumerMembership implements GroupMembership {
   notice(errorCode: number): void {
     // The group has moved on: the next answer has the new epoch, or says that this member is fenced.
     if (outdated.includes(errorCode)) this.beat();
+  }
+
+  hurry(): void {
+    this.hurriedUntilMs = performance.now() + HURRIED_FOR_MS;
+    this.beat();
   }
 
   async leave(): Promise<void> {
@@ -105,7 +112,9 @@ export class ConsumerMembership implements GroupMembership {
     clearTimeout(this.timer);
     if (this.gone || !this.member.speaks) return;
     if (pauseMs === 0 && this.member.isUrgent) return this.beat();
-    this.timer = setTimeout(() => this.beat(), timerMs(pauseMs || this.member.heartbeatIntervalMs));
+    const longestMs = performance.now() < this.hurriedUntilMs ? HURRIED_BEAT_MS : Infinity;
+    const intervalMs = Math.min(this.member.heartbeatIntervalMs, longestMs);
+    this.timer = setTimeout(() => this.beat(), timerMs(pauseMs || intervalMs));
   }
 
   private async sendHeartbeat(): Promise<void> {

@@ -16,6 +16,7 @@ import { isClientError, KafkaClientError } from "../client-error";
 import { closedError, Cluster } from "../cluster";
 import { readOptions } from "../options";
 import { partitionName, type TopicPartition } from "../topic-partition";
+import { readOffsets, readPartition } from "../read-offsets";
 import { timedOut, within } from "../retry";
 import { type AssignedPartition, assignedPartition, seek } from "./assigned-partition";
 import { checkPartitions } from "./check-partitions";
@@ -26,16 +27,25 @@ import { looping } from "../handling/looping";
 import { Fetcher } from "./fetcher";
 import type { GroupSubscription } from "./consumer-member";
 import { KnownPartitions } from "./known-partitions";
-import { COMMIT_EVERY_MS, readEachOptions, readPollTime, readStart, readSubscription } from "./read-arguments";
+import {
+  COMMIT_EVERY_MS,
+  readEachOptions,
+  readFromBeginning,
+  readPartitions,
+  readPollRecords,
+  readPollTime,
+  readStart,
+  readSubscription,
+} from "./read-arguments";
 import type { GroupMembership, MembershipEvents } from "./group-membership";
 import { membershipOf } from "./membership-of";
 import { findPositions, type PositionRules } from "./positions";
+import { TopicWatch } from "./topic-watch";
 import { Waker } from "./waker";
 import type { OffsetAt, Work } from "../handling/work-order";
 
 const MAX_WAIT_MS = 500;
 const FETCH_BYTES_MAX = 16 * 1024 * 1024;
-const MAX_RECORDS = 500;
 const LAG_EVERY_MS = 10_000;
 
 /** Creates a consumer. Only one `poll` may run at a time. */
@@ -46,6 +56,8 @@ class PollingConsumer implements Consumer {
   private readonly fetcher: Fetcher;
   private readonly rules: PositionRules;
   private membership: GroupMembership | undefined;
+  private subscription: GroupSubscription | undefined;
+  private watch: TopicWatch | undefined;
   private partitions: AssignedPartition[] = [];
   private readonly known: KnownPartitions;
   private finding: Promise<void> | undefined;
@@ -116,6 +128,7 @@ class PollingConsumer implements Consumer {
     let subscription: GroupSubscription;
     try {
       subscription = readSubscription(topics);
+      this.rules.offsetReset = readFromBeginning(topics) ?? this.rules.offsetReset;
     } catch (error) {
       return Promise.reject(error as Error);
     }
@@ -127,15 +140,22 @@ class PollingConsumer implements Consumer {
     }
     if (subscription.pattern === undefined) this.known.remember(subscription.topics);
     else this.known.rememberAll();
+    this.subscription = subscription;
+    this.watch ??= new TopicWatch(
+      this.cluster,
+      () => [...new Set([...this.subscription!.topics, ...this.partitions.map(({ topic }) => topic)])],
+      () => this.membership!.hurry(),
+    );
     return Promise.resolve();
   }
 
-  async assign(partitions: Parameters<Consumer["assign"]>[0]): Promise<void> {
+  async assign(given: Parameters<Consumer["assign"]>[0]): Promise<void> {
     if (this.closed !== undefined) throw closedError();
     if (this.membership !== undefined) {
       await refusal("subscribe was called; a consumer cannot use both");
     }
-    const starts = partitions.map(({ offset }) => readStart(offset));
+    const partitions = given.map((each) => readPartition("assign", each));
+    const starts = given.map(({ offset }) => readStart(offset));
     await checkPartitions(this.cluster, partitions);
     await this.finding?.catch(() => undefined);
     for (const each of this.partitions) this.delivery?.moved(each);
@@ -144,23 +164,24 @@ class PollingConsumer implements Consumer {
     await this.find();
   }
 
-  poll(timeoutMs: number, maxRecords = MAX_RECORDS): Promise<IncomingRecord[]> {
+  poll(timeoutMs: number, maxRecords?: number): Promise<IncomingRecord[]> {
     if (this.delivery !== undefined) return refusal("each, or for await, takes the records of this consumer");
     if (this.closed !== undefined) return Promise.reject(closedError());
     return this.take(timeoutMs, maxRecords);
   }
 
-  private async take(timeoutMs: number, maxRecords: number): Promise<IncomingRecord[]> {
+  private async take(timeoutMs: number, maxRecords: number | undefined): Promise<IncomingRecord[]> {
     if (this.polling) return refusal("another poll is running; call one at a time");
     this.polling = true;
     this.tellLag();
     try {
       const deadlineMs = performance.now() + readPollTime(timeoutMs);
+      const most = readPollRecords(maxRecords);
       for (;;) {
         if (this.isClosed) throw closedError();
         this.membership?.advance();
         this.findInBackground();
-        const records = this.revoking > 0 ? [] : this.fetcher.take(maxRecords);
+        const records = this.revoking > 0 ? [] : this.fetcher.take(most);
         this.consumed += records.length;
         if (records.length > 0) return records;
         const error = this.errors.shift();
@@ -184,7 +205,7 @@ class PollingConsumer implements Consumer {
 
   async commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
     if (this.closed !== undefined) throw closedError();
-    if (offsets !== undefined) await this.commitOffsets(offsets);
+    if (offsets !== undefined) await this.commitOffsets(readOffsets("commit", offsets));
     // Records that a loop has taken ahead are not handled.
     else await (this.delivery?.commit() ?? this.commitPositions());
   }
@@ -212,10 +233,10 @@ class PollingConsumer implements Consumer {
     }
   }
 
-  seek({ topic, partition, offset }: SeekTarget): void {
-    const start = readStart(offset);
-    const [at] = this.assigned([{ topic, partition }]);
-    this.delivery?.moved({ topic, partition });
+  seek(to: SeekTarget): void {
+    const start = readStart(to.offset, "seek");
+    const [at] = this.assigned("seek", [readPartition("seek", to)]);
+    this.delivery?.moved(at!);
     if (typeof start === "number") seek(at!, start);
     else at!.start = start;
     this.findInBackground();
@@ -224,13 +245,13 @@ class PollingConsumer implements Consumer {
   }
 
   pause(partitions?: readonly TopicPartition[]): void {
-    const list = this.assigned(partitions);
+    const list = this.assigned("pause", partitions);
     for (const each of list) each.isPaused = true;
     this.delivery?.pause(list);
   }
 
   resume(partitions?: readonly TopicPartition[]): void {
-    for (const each of this.assigned(partitions)) each.isPaused = false;
+    for (const each of this.assigned("resume", partitions)) each.isPaused = false;
     this.fetcher.pump();
     this.wake();
   }
@@ -363,9 +384,9 @@ class PollingConsumer implements Consumer {
   }
 
   /** These partitions, or all. @throws KafkaClientError if one is not assigned */
-  private assigned(partitions?: readonly TopicPartition[]): AssignedPartition[] {
+  private assigned(call: string, partitions?: readonly TopicPartition[]): AssignedPartition[] {
     if (partitions === undefined) return this.partitions;
-    return partitions.map((wanted) => {
+    return readPartitions(call, partitions, this.partitions).map((wanted) => {
       const found = this.partitions.find(
         ({ topic, partition }) => topic === wanted.topic && partition === wanted.partition,
       );

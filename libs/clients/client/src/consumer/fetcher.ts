@@ -14,7 +14,7 @@ import { type AssignedPartition, UNREAD } from "./assigned-partition";
 import { FetchedRecords } from "./fetched-records";
 
 /** The part of `Cluster` that the fetcher needs. */
-export type FetchCluster = Pick<Cluster, "signal" | "topic" | "metadata" | "call">;
+export type FetchCluster = Pick<Cluster, "signal" | "events" | "topic" | "metadata" | "call">;
 
 export interface FetcherOptions {
   maxWaitMs: number;
@@ -177,8 +177,7 @@ export class Fetcher {
       if (!this.cluster.signal.aborted) {
         const failure = error instanceof Error ? error : new Error(String(error));
         for (const partition of partitions) this.pauseAfter(partition);
-        if (isClientError(failure) && failure.retriable)
-          this.refresh([...new Set(partitions.map(({ topic }) => topic))]);
+        if (isClientError(failure) && failure.retriable) this.retry(partitions, failure);
         else this.events.onError(failure);
       }
     } finally {
@@ -244,7 +243,7 @@ export class Fetcher {
       // Buffered records are returned first; then the next fetch fails again.
       if (partition.buffered.length === 0) this.events.onOutOfRange(partition);
     } else if (error.retriable || wasNear) {
-      this.refresh([partition.topic]);
+      this.retry([partition], error);
     } else {
       this.events.onError(error);
     }
@@ -254,6 +253,14 @@ export class Fetcher {
     // A follower may be behind, or gone: the leader knows more.
     partition.nearReplica = -1;
     partition.notBeforeMs = performance.now() + backoffMs(partition.failures++);
+  }
+
+  /** Tells the program, once for these partitions, and looks for their leaders while they pause. */
+  private retry(partitions: readonly AssignedPartition[], error: Error): void {
+    const { failures, notBeforeMs } = partitions[0]!;
+    const pauseMs = Math.max(0, notBeforeMs - performance.now());
+    this.cluster.events.emit({ type: "retry", error, attempt: failures, pauseMs });
+    this.refresh([...new Set(partitions.map(({ topic }) => topic))]);
   }
 
   private refresh(topics: readonly string[]): void {

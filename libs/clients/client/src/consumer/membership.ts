@@ -23,6 +23,7 @@ import type { GroupMembership, MembershipEvents } from "./group-membership";
 import { assignRanges, RANGE } from "./range-assignor";
 import { assignCooperatively, COOPERATIVE_STICKY } from "./sticky-assignor";
 import { TopicPattern } from "./topic-pattern";
+import { HURRIED_BEAT_MS, HURRIED_FOR_MS } from "./topic-watch";
 
 export interface MembershipOptions {
   groupId: string;
@@ -70,6 +71,7 @@ export class Membership implements GroupMembership {
   private spread: ReadonlyMap<string, number> | undefined;
   private topicsCheckedMs = 0;
   private isChecking = false;
+  private hurriedUntilMs = 0;
 
   constructor(
     private readonly cluster: Cluster,
@@ -118,6 +120,12 @@ export class Membership implements GroupMembership {
     if (!forgotten.includes(errorCode) && !moved.includes(errorCode)) return;
     this.rejoin = true;
     this.events.onNews();
+  }
+
+  hurry(): void {
+    this.hurriedUntilMs = performance.now() + HURRIED_FOR_MS;
+    this.topicsCheckedMs = -Infinity;
+    if (this.active && !this.left && !this.isAsking) this.beatLater(0);
   }
 
   async leave(): Promise<void> {
@@ -319,7 +327,8 @@ export class Membership implements GroupMembership {
 
   private beatLater(ms: number): void {
     clearTimeout(this.timer);
-    this.timer = setTimeout(() => void this.beat(), timerMs(ms));
+    const pauseMs = performance.now() < this.hurriedUntilMs ? Math.min(ms, HURRIED_BEAT_MS) : ms;
+    this.timer = setTimeout(() => void this.beat(), timerMs(pauseMs));
   }
 
   private async beat(): Promise<void> {

@@ -1,9 +1,12 @@
 import { KafkaError } from "@moldau/base";
 import type { Consumer, EachOptions } from "../api";
 import { KafkaClientError } from "../client-error";
+import { readPartition, wholeNumberOf } from "../read-offsets";
+import type { TopicPartition } from "../topic-partition";
 import type { GroupSubscription } from "./consumer-member";
 
 const DEFAULT_POLL_MS = 1_000;
+const DEFAULT_POLL_RECORDS = 500;
 
 /** What `subscribe` was given: a list, one name, an object as other clients take it, or a regular expression. @throws KafkaClientError */
 export function readSubscription(given: Parameters<Consumer["subscribe"]>[0]): GroupSubscription {
@@ -22,6 +25,30 @@ export function readSubscription(given: Parameters<Consumer["subscribe"]>[0]): G
   throw refusal("subscribe: expected a list of topics, or { pattern }");
 }
 
+/** Where kafkajs's `fromBeginning` in a subscription says to start; undefined if it is absent. @throws KafkaClientError */
+export function readFromBeginning(given: unknown): "earliest" | "latest" | undefined {
+  const { fromBeginning } = given as { fromBeginning?: unknown };
+  if (fromBeginning === undefined) return undefined;
+  if (fromBeginning === true || fromBeginning === "true") return "earliest";
+  if (fromBeginning === false || fromBeginning === "false") return "latest";
+  throw refusal(`subscribe: fromBeginning is true or false, not ${String(fromBeginning)}`);
+}
+
+/** The partitions of `pause` and `resume`, also as kafkajs names them: a topic with a list, or alone for all that are `assigned`. */
+export function readPartitions(
+  call: string,
+  given: readonly TopicPartition[],
+  assigned: readonly TopicPartition[],
+): TopicPartition[] {
+  if (!Array.isArray(given)) throw refusal(`${call}: expected a list of { topic, partition }`);
+  return given.flatMap((each: TopicPartition & { partitions?: unknown }) => {
+    if (typeof each?.topic !== "string" || "partition" in (each as object)) return [readPartition(call, each)];
+    const { topic, partitions } = each;
+    if (partitions === undefined) return assigned.filter((at) => at.topic === topic);
+    return ([partitions].flat() as number[]).map((partition) => readPartition(call, { topic, partition }));
+  });
+}
+
 function nameOf(given: unknown): string {
   if (typeof given === "string" && given !== "") return given;
   throw refusal(`subscribe: ${given === "" ? "an empty text" : String(given)} is not the name of a topic`);
@@ -29,12 +56,12 @@ function nameOf(given: unknown): string {
 
 type Start = number | "earliest" | "latest" | "committed";
 
-/** An offset in `assign`. @throws KafkaClientError */
-export function readStart(given: unknown): Start {
+/** An offset in `assign` or `seek`. @throws KafkaClientError */
+export function readStart(given: unknown, call = "assign"): Start {
   if (given === "earliest" || given === "latest" || given === "committed") return given;
-  const offset = typeof given === "string" && /^\d+$/.test(given) ? Number(given) : given;
-  if (typeof offset === "number" && Number.isSafeInteger(offset) && offset >= 0) return offset;
-  throw refusal(`assign: an offset is a whole number, "earliest", "latest" or "committed", not ${String(given)}`);
+  const offset = wholeNumberOf(given);
+  if (offset !== undefined) return offset;
+  throw refusal(`${call}: an offset is a whole number, "earliest", "latest" or "committed", not ${String(given)}`);
 }
 
 /** How long `poll` waits; a second if it was not told. */
@@ -42,6 +69,13 @@ export function readPollTime(given: unknown): number {
   const ms = Number(given ?? DEFAULT_POLL_MS);
   if (Number.isNaN(ms)) throw refusal(`poll: expected a number of milliseconds, not ${String(given)}`);
   return ms;
+}
+
+/** How many records `poll` returns at most. @throws KafkaClientError */
+export function readPollRecords(given: unknown): number {
+  const count = Number(given ?? DEFAULT_POLL_RECORDS);
+  if (!(count >= 0)) throw refusal(`poll: expected a number of records, not ${String(given)}`);
+  return count;
 }
 
 /** Of a loop that says nothing else. */

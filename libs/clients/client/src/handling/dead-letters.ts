@@ -1,4 +1,4 @@
-import type { EachOptions, Header, IncomingRecord, Producer } from "../api";
+import type { EachOptions, Header, IncomingRecord, RecordSink } from "../api";
 
 /** The headers of a record in a dead-letter topic, beside its own. */
 export const DeadLetterHeader = {
@@ -10,7 +10,7 @@ export const DeadLetterHeader = {
 
 export interface DeadLetterOptions {
   /** Stays open; its `send` has to be acknowledged before the record counts as handled. */
-  producer: Pick<Producer, "send">;
+  producer: RecordSink;
   /** Default: the record's topic with `.dead-letters` behind it. */
   topic?: string | ((record: IncomingRecord) => string);
 }

@@ -1,4 +1,5 @@
 // Hands the records of a consumer to whoever asks for the next one, and commits what was handled.
+import { setMaxListeners } from "node:events";
 import { timerMs } from "@moldau/base";
 import type { IncomingRecord } from "../api";
 import { partitionName, type TopicPartition } from "../topic-partition";
@@ -41,7 +42,7 @@ export class Delivery {
   private readonly committed = new Map<string, number>();
   private waitingBytes = 0;
   private failure: { error: unknown } | undefined;
-  private isEnding = false;
+  private readonly ending = new AbortController();
   private ended: Promise<void> | undefined;
   private readonly polling: Promise<void>;
   private readonly timer: NodeJS.Timeout;
@@ -54,10 +55,21 @@ export class Delivery {
     private readonly options: DeliveryOptions,
   ) {
     this.work = new WorkOrder(options.order);
+    // Every handler may add a listener.
+    setMaxListeners(0, this.ending.signal);
     this.timer = setInterval(() => {
       this.commit().catch(() => undefined);
     }, timerMs(options.commitEveryMs));
     this.polling = this.poll();
+  }
+
+  /** Aborted when no further records are taken, whoever has asked for that. */
+  get signal(): AbortSignal {
+    return this.ending.signal;
+  }
+
+  private get isEnding(): boolean {
+    return this.ending.signal.aborted;
   }
 
   /** The next record to handle; undefined after the end. */
@@ -131,7 +143,7 @@ export class Delivery {
   }
 
   private stop(): void {
-    this.isEnding = true;
+    this.ending.abort();
     this.source.endPoll();
     this.free(this.work.trim());
     this.handOut();

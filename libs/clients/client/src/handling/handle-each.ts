@@ -5,10 +5,9 @@ import type { Delivery } from "./delivery";
 /** Handles records until the delivery ends: by `close`, the signal, or a failure that nobody takes care of. Then rejects with the first one. */
 export async function handleEach(delivery: Delivery, handle: Handler, options: EachOptions): Promise<void> {
   const { concurrency = 1, signal: asked, onFailure } = options;
-  const ending = new AbortController();
+  const { signal } = delivery;
   const failures: unknown[] = [];
   const end = (isFailed = false): void => {
-    ending.abort();
     // Its own failure is collected below.
     delivery.end({ isFailed }).catch(() => undefined);
   };
@@ -19,21 +18,20 @@ export async function handleEach(delivery: Delivery, handle: Handler, options: E
       let isHandled = false;
       try {
         try {
-          await inProcessSpan(record, () => handle(record, { signal: ending.signal }));
+          await inProcessSpan(record, () => handle(record, { signal }));
         } catch (error) {
-          if (onFailure === undefined || ending.signal.aborted) throw error;
+          if (onFailure === undefined || signal.aborted) throw error;
           await onFailure(record, error);
         }
         isHandled = true;
       } catch (error) {
         // A handler that stops because it was asked to has not failed.
-        if (!ending.signal.aborted) failures.push(error);
+        if (!signal.aborted) failures.push(error);
         end(true);
       } finally {
         delivery.done(work, isHandled);
       }
     }
-    ending.abort();
   };
   if (asked?.aborted) end();
   asked?.addEventListener("abort", endAsAsked);

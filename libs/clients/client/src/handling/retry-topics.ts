@@ -1,13 +1,13 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
-import type { EachOptions, Handler, Header, IncomingRecord, PatientHandler, Producer } from "../api";
+import type { EachOptions, Handler, Header, IncomingRecord, PatientHandler, RecordSink } from "../api";
 import { deadLetters } from "./dead-letters";
 
 const ATTEMPT = "retry.attempt";
 const DUE = "retry.due-ms";
 
 export interface RetryTopicsOptions {
-  producer: Pick<Producer, "send">;
+  producer: RecordSink;
   /** The topic whose records are tried again. */
   topic: string;
   /** The pause before each further attempt, e.g. `[10_000, 60_000, 600_000]`. */

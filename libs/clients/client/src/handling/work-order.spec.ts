@@ -128,3 +128,15 @@ it("after restart only what comes from then on counts", () => {
   expect(work.handled()).toEqual([{ topic: "t", partition: 0, offset: 3, leaderEpoch: -1 }]);
   expect(work.size).toBe(0);
 });
+
+it("a record from before its partition was lost does not count for the partition's next turn", () => {
+  const at = [{ topic: "t", partition: 0 }];
+  const work = new WorkOrder("key");
+  work.add([record(0, 0, "a")]);
+  const old = work.take()!;
+  work.forget(at);
+  work.add([record(0, 1, "b")]);
+  work.take();
+  work.done(old);
+  expect(work.isBusy(at)).toBe(true);
+});

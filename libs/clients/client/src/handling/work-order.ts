@@ -10,6 +10,8 @@ export interface Work {
   readonly record: IncomingRecord;
   readonly lane: Lane | undefined;
   readonly place: Place;
+  /** Of its partition when it was added; a partition that is lost and comes back has another one. */
+  readonly progress: Progress;
 }
 
 /** Records that wait for each other; the first one is being handled, or may be. */
@@ -68,37 +70,32 @@ export class WorkOrder {
       this.size++;
       const id = this.laneOf(record);
       if (id === undefined) {
-        this.ready.push({ record, lane: undefined, place });
+        this.ready.push({ record, lane: undefined, place, progress });
         continue;
       }
       const lane = this.lanes.get(id);
       if (lane !== undefined) {
-        lane.waiting.push({ record, lane, place });
+        lane.waiting.push({ record, lane, place, progress });
         continue;
       }
       const opened: Lane = { id, waiting: [] };
       this.lanes.set(id, opened);
-      this.ready.push({ record, lane: opened, place });
+      this.ready.push({ record, lane: opened, place, progress });
     }
   }
 
   /** The next record that may be handled now; undefined if all others wait for one that is being handled. */
   take(): Work | undefined {
     const work = this.ready.shift();
-    if (work !== undefined) {
-      const progress = this.progressOf(work.record);
-      progress.lastBegun = Math.max(progress.lastBegun, work.record.offset);
-    }
+    if (work !== undefined) work.progress.lastBegun = Math.max(work.progress.lastBegun, work.record.offset);
     return work;
   }
 
   /** The record was handled, or given up for good if not `isHandled`: then nothing behind it will be committed. */
-  done({ record, lane, place }: Work, isHandled = true): void {
+  done({ lane, place, progress }: Work, isHandled = true): void {
     place.isHandled = isHandled;
     this.size--;
-    // The partition may have been forgotten.
-    const progress = this.partitions.get(partitionName(record));
-    if (progress !== undefined) progress.left--;
+    progress.left--;
     if (lane === undefined) return;
     const next = lane.waiting.shift();
     if (next !== undefined) this.ready.push(next);
@@ -161,7 +158,7 @@ export class WorkOrder {
     const keep = (work: Work): boolean => {
       if (!isDropped(work.record)) return true;
       dropped.push(work.record);
-      this.progressOf(work.record).left--;
+      work.progress.left--;
       return false;
     };
     for (const lane of this.lanes.values()) lane.waiting.splice(0, Infinity, ...lane.waiting.filter(keep));

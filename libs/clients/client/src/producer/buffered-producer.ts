@@ -1,7 +1,7 @@
 import { KafkaError, timerMs } from "@moldau/base";
 import { compressionId } from "@moldau/compression";
 import { estimateRecordBytes } from "@moldau/record-batch";
-import type { ClientMetric, OutgoingRecord, Producer, ProducerOptions, RecordPlace } from "../api";
+import type { ClientMetric, Producer, ProducerOptions, RecordPlace, RecordToSend } from "../api";
 import { activeTraceparent } from "../active-traceparent";
 import { KafkaClientError, refused } from "../client-error";
 import { closedError, type Cluster } from "../cluster";
@@ -18,8 +18,8 @@ import { StickyPartition } from "./sticky-partition";
 const LINGER_MS = 5;
 const BATCH_BYTES_MAX = 128 * 1024;
 const BUFFER_BYTES_MAX = 32 * 1024 * 1024;
-/** How often the number of partitions of a topic is refreshed. */
-const METADATA_AGE_MS = 60_000;
+/** How often the numbers of partitions are refreshed, of the topics that records are sent to. */
+const METADATA_AGE_MS = 2_000;
 /** Attempts for a topic that a node does not know: it may just have been created. */
 const UNKNOWN_TOPIC_ATTEMPTS = 6;
 
@@ -32,7 +32,6 @@ interface Waiting extends PendingRecord {
 
 interface TopicState {
   sticky: StickyPartition;
-  refreshedMs: number;
   /** Records that wait for the topic's metadata; undefined once it is there. */
   waiting: Waiting[] | undefined;
 }
@@ -42,6 +41,9 @@ export class BufferedProducer implements Producer {
   private readonly sender: Sender;
   private readonly outstanding = new Outstanding();
   private readonly topics = new Map<string, TopicState>();
+  /** Topics that got records since the last refresh. */
+  private readonly used = new Set<string>();
+  private refreshedMs = performance.now();
   /** Records that wait for room in the buffer, in order. */
   private readonly queued: Waiting[] = [];
   /** Ends the first of them when its time is over. */
@@ -80,15 +82,14 @@ export class BufferedProducer implements Producer {
     this.sender = new Sender(this.cluster, this.accumulator, settings, () => this.admitQueued());
   }
 
-  send(record: OutgoingRecord): Promise<RecordPlace> {
-    // Plain JavaScript may hand over several, as other clients take them.
-    const records = severalOf(record);
-    return records === undefined
-      ? this.sendOne(record)
-      : (this.sendAll(records) as Promise<unknown> as Promise<RecordPlace>);
+  send(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
+  send(record: RecordToSend): Promise<RecordPlace>;
+  send(given: RecordToSend | readonly RecordToSend[]): Promise<RecordPlace | RecordPlace[]> {
+    const records = severalOf(given);
+    return records === undefined ? this.sendOne(given as RecordToSend) : this.sendAll(records);
   }
 
-  async sendAll(records: readonly OutgoingRecord[]): Promise<RecordPlace[]> {
+  async sendAll(records: readonly RecordToSend[]): Promise<RecordPlace[]> {
     // Waits for all, so that no failure of another record stays unhandled.
     const ends = await Promise.allSettled(records.map((record) => this.sendOne(record)));
     return ends.map((end) => {
@@ -97,7 +98,7 @@ export class BufferedProducer implements Producer {
     });
   }
 
-  private sendOne(record: OutgoingRecord): Promise<RecordPlace> {
+  private sendOne(record: RecordToSend): Promise<RecordPlace> {
     if (this.closed !== undefined) return Promise.reject(closedError());
     return new Promise((resolve, reject) => {
       const { topic, partition, draft } = readRecord(record);
@@ -234,12 +235,21 @@ export class BufferedProducer implements Producer {
       return;
     }
     const nowMs = performance.now();
+    this.used.add(record.topic);
+    if (nowMs - this.refreshedMs > METADATA_AGE_MS) this.refresh(nowMs);
     if (this.accumulator.append(record.topic, partition, record, nowMs)) this.sender.wake();
     if (this.flushes > 0) {
       // The record may have waited for metadata or for room when the flush began.
       this.accumulator.flush(nowMs);
       this.sender.wake();
     }
+  }
+
+  /** One request for all topics. Without an answer records go on to the partitions that are known. */
+  private refresh(nowMs: number): void {
+    this.refreshedMs = nowMs;
+    this.cluster.metadata([...this.used]).catch(() => undefined);
+    this.used.clear();
   }
 
   private partitionOf({ partition, draft, topic, bytes }: Waiting, info: TopicInfo): number {
@@ -251,12 +261,9 @@ export class BufferedProducer implements Producer {
   private topicState(topic: string): TopicState {
     let state = this.topics.get(topic);
     if (state === undefined) {
-      state = { sticky: new StickyPartition(this.batchBytesMax), refreshedMs: 0, waiting: undefined };
+      state = { sticky: new StickyPartition(this.batchBytesMax), waiting: undefined };
       this.topics.set(topic, state);
       this.lookUp(topic, state, performance.now() + this.cluster.timeoutMs);
-    } else if (state.waiting === undefined && performance.now() - state.refreshedMs > METADATA_AGE_MS) {
-      state.refreshedMs = performance.now();
-      this.cluster.metadata([topic], { autoCreate: true }).catch(() => undefined);
     }
     return state;
   }
@@ -276,7 +283,6 @@ export class BufferedProducer implements Producer {
     });
     within(deadlineMs, found, () => timedOut(`produce to ${topic}: the cluster did not say who leads it`)).then(
       () => {
-        state.refreshedMs = performance.now();
         for (const record of take()) this.admit({ isLookedUp: true, ...record });
       },
       (error: Error) => {

@@ -1,6 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import type { RecordDraft } from "@moldau/record-batch";
-import type { OutgoingRecord } from "../api";
+import type { RecordToSend } from "../api";
 import { KafkaClientError } from "../client-error";
 
 /** A record as it is sent, read from what the program handed over. */
@@ -18,7 +18,7 @@ type Headers = NonNullable<RecordDraft["headers"]>;
  * `timestamp` and the `key` of a header as other clients call them, digits for a number. Anything else is refused here, before it can spoil
  * the batch of others. @throws KafkaClientError
  */
-export function readRecord(record: OutgoingRecord): ReadRecord {
+export function readRecord(record: RecordToSend): ReadRecord {
   const given = record as unknown;
   if (typeof given !== "object" || given === null) throw wrong("a record is an object with topic and value", given);
   const { topic, partition, key, value, headers, timestampMs } = record;
@@ -35,12 +35,12 @@ export function readRecord(record: OutgoingRecord): ReadRecord {
   };
 }
 
-/** The records, if several were handed over: as a list, or as `messages` of one topic, as kafkajs takes them. */
-export function severalOf(given: OutgoingRecord): readonly OutgoingRecord[] | undefined {
-  if (Array.isArray(given)) return given as readonly OutgoingRecord[];
+/** The records, if several were handed over: as a list, or as `messages`, as kafkajs and @platformatic/kafka take them. */
+export function severalOf(given: RecordToSend | readonly RecordToSend[]): readonly RecordToSend[] | undefined {
+  if (Array.isArray(given)) return given as readonly RecordToSend[];
   const { topic, messages } = (given ?? {}) as { topic: string; messages?: unknown };
   if (!Array.isArray(messages)) return undefined;
-  return messages.map((message: OutgoingRecord) => ({ ...message, topic }));
+  return messages.map((message: RecordToSend) => ({ ...message, topic: topic ?? message?.topic }));
 }
 
 function readPartition(given: unknown): number | undefined {

@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import type { Consumer, Transaction, TransactionalProducer } from "../api";
+import type { Consumer, RecordToSend, Transaction, TransactionalProducer } from "../api";
 import { isClientError, KafkaClientError } from "../client-error";
 import { looping } from "../handling/looping";
 
@@ -19,7 +19,7 @@ export async function runTransaction<T>(
   await producer.beginTransaction();
   try {
     const result = await work({
-      send: (record) => handled(producer.send(record)),
+      send: ((given: RecordToSend) => handled(producer.send(given))) as Transaction["send"],
       sendAll: (records) => handled(producer.sendAll(records)),
       commitPositionsOf: async (consumer) => {
         if (looping.has(consumer)) {

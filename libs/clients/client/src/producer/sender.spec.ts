@@ -1,8 +1,10 @@
 import { KafkaError } from "@moldau/base";
 import type { Draft, ProduceRequest, ProduceResponsePartitionProduceResponse } from "@moldau/protocol";
 import { isTransactional, readBatchHeader, readRecords } from "@moldau/record-batch";
+import type { ClientEvent } from "../api";
 import type { Call, RequestFor } from "../calls";
 import { KafkaClientError } from "../client-error";
+import { Events } from "../events";
 import type { TopicInfo } from "../topic-info";
 import { Accumulator, sequenceAfter } from "./accumulator";
 import { type ProduceCluster, Sender, type SenderTransaction } from "./sender";
@@ -21,6 +23,8 @@ type Answer = Partial<ProduceResponsePartitionProduceResponse> | "lost";
 class FakeCluster implements ProduceCluster {
   timeoutMs = 2_000;
   readonly signal = new AbortController().signal;
+  readonly told: ClientEvent[] = [];
+  readonly events = new Events((event) => this.told.push(event));
   readonly got: Got[] = [];
   readonly transactionalIds: (string | null | undefined)[] = [];
   /** Highest permitted version of Produce, per request. */
@@ -148,6 +152,15 @@ it("retries a batch unchanged, with the same sequence number, before later ones"
     ["a", 0],
     ["a", 0],
     ["b", 1],
+  ]);
+});
+
+it("tells the program of each retry", async () => {
+  const { cluster, send } = start(["lost", { errorCode: KafkaError.NOT_ENOUGH_REPLICAS }]);
+  await send("a");
+  expect(cluster.told).toMatchObject([
+    { type: "retry", attempt: 1, error: { code: KafkaError.NETWORK_EXCEPTION } },
+    { type: "retry", attempt: 2, error: { code: KafkaError.NOT_ENOUGH_REPLICAS } },
   ]);
 });
 

@@ -3,7 +3,7 @@
 import { KafkaError, timerMs } from "@moldau/base";
 import { compress } from "@moldau/compression";
 import type { ProduceResponse, ProduceResponsePartitionProduceResponse } from "@moldau/protocol";
-import { buildBatch } from "@moldau/record-batch";
+import { buildBatch, Codec } from "@moldau/record-batch";
 import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
@@ -18,11 +18,12 @@ import {
   type ProducerIdentity,
   sequenceAfter,
 } from "./accumulator";
+import { BatchMemory } from "./batch-memory";
 
 /** The part of `Cluster` that the sender needs. */
 export type ProduceCluster = Pick<
   Cluster,
-  "timeoutMs" | "signal" | "topic" | "metadata" | "call" | "callAny" | "callWithoutAnswer" | "retry"
+  "timeoutMs" | "signal" | "events" | "topic" | "metadata" | "call" | "callAny" | "callWithoutAnswer" | "retry"
 >;
 
 export interface SenderOptions {
@@ -81,6 +82,7 @@ const doubtful: readonly number[] = [
 
 export class Sender {
   private readonly requestsByNode = new Map<number, number>();
+  private readonly memory = new BatchMemory();
   private identity: ProducerIdentity | undefined;
   private identifying = false;
   private refreshing = false;
@@ -266,12 +268,16 @@ export class Sender {
     }
     // A leader or an address that has moved is known within milliseconds, so these retries begin at a quarter of the back-off.
     const hasMoved = code === KafkaError.NOT_LEADER_OR_FOLLOWER || code === KafkaError.NETWORK_EXCEPTION;
-    queue.notBeforeMs = nowMs + backoffMs(batch.attempts++ - (hasMoved ? 2 : 0));
+    const pauseMs = backoffMs(batch.attempts++ - (hasMoved ? 2 : 0));
+    queue.notBeforeMs = nowMs + pauseMs;
+    this.cluster.events.emit({ type: "retry", error, attempt: batch.attempts, pauseMs });
     if (!lost) this.refresh([queue.topic], 0);
   }
 
   private acknowledge(queue: PartitionQueue, baseOffset: number): void {
     const batch = this.accumulator.remove(queue);
+    // No socket reads it any more: each attempt was answered, or has lost its connection.
+    if (this.options.codec === Codec.none) this.memory.giveBack(batch.encoded!.bytes);
     queue.nextSequence = sequenceAfter(queue.nextSequence, batch.records.length);
     batch.records.forEach(({ resolve }, index) =>
       resolve({ partition: queue.partition, offset: baseOffset < 0 ? -1 : baseOffset + index }),
@@ -340,7 +346,8 @@ export class Sender {
       const records = batch.records.map(({ draft }: PendingRecord) => draft);
       const { codec } = this.options;
       const transactional = this.options.transaction !== undefined;
-      const bytes = buildBatch({ records, codec, compress, transactional, ...identity, baseSequence });
+      const allocate = codec === Codec.none ? this.memory.take : undefined;
+      const bytes = buildBatch({ records, codec, compress, allocate, transactional, baseSequence, ...identity });
       batch.encoded = { bytes, identity, baseSequence };
       return true;
     } catch (error) {

@@ -4,14 +4,15 @@ import type {
   Consumer,
   ConsumerGroupMetadata,
   OffsetToCommit,
-  OutgoingRecord,
   RecordPlace,
+  RecordToSend,
   Transaction,
   TransactionalProducer,
   TransactionalProducerOptions,
 } from "../api";
 import { KafkaClientError } from "../client-error";
 import { Cluster } from "../cluster";
+import { readOffsets } from "../read-offsets";
 import { BufferedProducer } from "./buffered-producer";
 import { runTransaction } from "./run-transaction";
 import type { TransactionCore } from "./transaction-core";
@@ -49,12 +50,14 @@ export class TransactionalBufferedProducer implements TransactionalProducer {
     await this.driver.drive(this.core.begin());
   }
 
-  send(record: OutgoingRecord): Promise<RecordPlace> {
+  send(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
+  send(record: RecordToSend): Promise<RecordPlace>;
+  send(given: RecordToSend | readonly RecordToSend[]): Promise<RecordPlace | RecordPlace[]> {
     const { refusal } = this.core;
-    return refusal === undefined ? this.records.send(record) : Promise.reject(refusal);
+    return refusal === undefined ? this.records.send(given as RecordToSend) : Promise.reject(refusal);
   }
 
-  sendAll(records: readonly OutgoingRecord[]): Promise<RecordPlace[]> {
+  sendAll(records: readonly RecordToSend[]): Promise<RecordPlace[]> {
     const { refusal } = this.core;
     return refusal === undefined ? this.records.sendAll(records) : Promise.reject(refusal);
   }
@@ -71,8 +74,8 @@ export class TransactionalBufferedProducer implements TransactionalProducer {
     return this.records.metrics();
   }
 
-  sendOffsetsToTransaction(offsets: readonly OffsetToCommit[], group: ConsumerGroupMetadata): Promise<void> {
-    return this.driver.drive(this.core.sendOffsets(offsets, group));
+  async sendOffsetsToTransaction(offsets: readonly OffsetToCommit[], group: ConsumerGroupMetadata): Promise<void> {
+    await this.driver.drive(this.core.sendOffsets(readOffsets("sendOffsetsToTransaction", offsets), group));
   }
 
   async commitTransaction(): Promise<void> {

@@ -25,7 +25,7 @@ export function examineConnections(options: ClientOptions): Promise<ConnectionRe
   const tls = given ? new TlsConnector(given === true ? {} : given) : undefined;
   return Promise.all(
     bootstrap.map(async (address): Promise<ConnectionReport> => {
-      const node = parseAddress(address);
+      const node = parseAddress(address, { tls: given, sasl });
       const { connection, ready } = Connection.open({
         ...node,
         clientId,

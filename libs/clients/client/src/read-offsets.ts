@@ -1,0 +1,35 @@
+import { KafkaError } from "@moldau/base";
+import type { OffsetToCommit } from "./api";
+import { KafkaClientError } from "./client-error";
+import type { TopicPartition } from "./topic-partition";
+
+/** A whole number from 0 on, also as digits or a bigint, as other clients have offsets; else undefined. */
+export function wholeNumberOf(given: unknown): number | undefined {
+  const isDigits = typeof given === "bigint" || (typeof given === "string" && /^\d+$/.test(given));
+  const number = isDigits ? Number(given) : given;
+  return typeof number === "number" && Number.isSafeInteger(number) && number >= 0 ? number : undefined;
+}
+
+/** A partition that the program names in `call`. @throws KafkaClientError */
+export function readPartition(call: string, given: TopicPartition): TopicPartition {
+  const partition = wholeNumberOf(given?.partition);
+  if (typeof given?.topic === "string" && partition !== undefined) return { topic: given.topic, partition };
+  const shown = `${String(given?.topic)} and ${String(given?.partition)}`;
+  throw refusal(`${call}: expected { topic, partition } with a name and a whole number, not ${shown}`);
+}
+
+/** Offsets that the program wants committed. One that means nothing would move its group to another place. @throws KafkaClientError */
+export function readOffsets(call: string, given: readonly OffsetToCommit[]): OffsetToCommit[] {
+  if (!Array.isArray(given)) throw refusal(`${call}: expected a list of { topic, partition, offset }`);
+  return given.map((each: OffsetToCommit) => {
+    const at = readPartition(call, each);
+    const offset = wholeNumberOf(each.offset);
+    if (offset === undefined)
+      throw refusal(`${call}: an offset is a whole number from 0 on, not ${String(each.offset)}`);
+    return { ...each, ...at, offset };
+  });
+}
+
+function refusal(what: string): KafkaClientError {
+  return new KafkaClientError(what, KafkaError.INVALID_REQUEST);
+}
