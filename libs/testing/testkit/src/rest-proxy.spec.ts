@@ -304,6 +304,8 @@ describe("version 3", () => {
     expect((await ok(`GET ${topic}?include_authorized_operations=true`)).authorized_operations).toContain(
       "ALTER_CONFIGS",
     );
+    const listed = (await rows("topics?includeAuthorizedOperations=true")).find((row) => row.topic_name === "wide");
+    expect(listed?.authorized_operations).toContain("ALTER_CONFIGS");
     await ok(`DELETE ${topic}`);
     await eventually(async () => expect((await ask(`GET ${topic}`)).status).toBe(404));
     expect(await refusal("GET /v3/clusters/other/topics")).toMatch(/^404 Cluster other/);
@@ -325,6 +327,33 @@ describe("version 3", () => {
     expect(await refusal(`PUT ${v3}/${path}/${name}`, { value: "long" })).toMatch(/^40002/);
     await ok(`DELETE ${v3}/${path}/${name}`);
     await eventually(async () => expect(await count(path)).toBe(0));
+  });
+
+  it("changes several topics in one request, and names those that fail", async () => {
+    for (const topic of ["left", "right"]) await create(topic);
+    const line = `POST ${v3}/topics/-/configs:alter`;
+    const set = (topic_name: string, value?: string) => ({ topic_name, configs: [{ name: "retention.ms", value }] });
+    const have = (...expected: string[]) =>
+      eventually(async () => {
+        const entries = ["left", "right"].map((topic) => ok(`GET ${v3}/topics/${topic}/configs/retention.ms`));
+        expect((await Promise.all(entries)).map(({ value }) => value)).toEqual(expected);
+      });
+    expect(await ask(line, { data: [set("left", "1000"), set("right", "2000")] })).toMatchObject({ status: 204 });
+    await have("1000", "2000");
+
+    await ok(line, { data: [set("left", "3")], validate_only: true });
+    expect(await refusal(line, { data: [set("left", "4"), set("right")] })).toMatch(/^400 retention.ms needs a value/);
+    expect(await refusal(line, { data: [set("left", "5"), set("left", "6")] })).toMatch(/^400 a topic is named twice/);
+    expect(await ask(line, { data: [set("left", "long"), set("absent", "7"), set("right", "8000")] })).toMatchObject({
+      status: 207,
+      body: {
+        failures: [
+          { topic_name: "left", error_code: 40002 },
+          { topic_name: "absent", error_code: 40403 },
+        ],
+      },
+    });
+    await have("1000", "8000");
   });
 
   it("creates, finds and deletes ACLs", async () => {

@@ -30,7 +30,10 @@ function described(operation: Operation): object {
     const types = version === "v3" ? ["application/json"] : hasFormat ? formats.map(mediaTypeOf) : [mediaTypeOf()];
     return Object.fromEntries(types.map((type) => [type, { schema }]));
   };
-  const success = { description: "Success", content: answers && content(answers, formatIn === "answer") };
+  const success = (status: number): object => ({
+    description: "Success",
+    content: status === 204 ? undefined : answers && content(answers, formatIn === "answer"),
+  });
   return {
     operationId: `${version} ${summary}`.replace(/\W+(\w)/g, (_, first: string) => first.toUpperCase()),
     summary,
@@ -41,7 +44,7 @@ function described(operation: Operation): object {
     ],
     requestBody: body && { required: !body.isOptional, content: content(body, formatIn === "request") },
     responses: {
-      ...Object.fromEntries(statusesOf(operation).map((status) => [status, success])),
+      ...Object.fromEntries(statusesOf(operation).map((status) => [status, success(status)])),
       default: { description: "Failure", content: content({ schema: { $ref: "#/components/schemas/Error" } }) },
     },
   };

@@ -1,9 +1,9 @@
 // Version 3: the configuration of a topic, of a broker, and of all brokers. The three have the same operations.
 import type { ConfigEntry, ConfigResourceName } from "@moldau/client";
-import { HttpError } from "@moldau/http-service";
+import { HttpError, Reply } from "@moldau/http-service";
 import { found, httpErrorOf } from "../api/errors";
 import { type Asked, type Operation, operation } from "../api/operation";
-import { flag, integer, list, name, object, oneOf, optional, setting, text } from "../api/shape";
+import { flag, integer, list, name, object, oneOf, optional, setting, text, type ValueOf } from "../api/shape";
 import { brokerOf, brokersOf } from "./clusters";
 import { BROKER, CLUSTER, type Resource, resource, TOPIC } from "./resource";
 
@@ -61,8 +61,21 @@ const ofCluster = resource("KafkaClusterConfig", { config_type: text, ...fields 
 }));
 
 const change = object({ name, value: optional(setting), operation: optional(oneOf(["SET", "DELETE"])) });
+const changesOfTopics = object({
+  data: list(object({ topic_name: name, configs: list(change) })),
+  validate_only: optional(flag),
+});
 
 export const configOperations = [
+  operation({
+    method: "POST",
+    path: `${CLUSTER}/topics/-/configs:alter`,
+    summary: "Change the configs of several topics",
+    body: changesOfTopics,
+    answers: object({ failures: list(object({ topic_name: text, error_code: integer, message: text })) }),
+    statuses: [204, 207],
+    answer: alterTopics,
+  }),
   ...operationsOf(ofTopic, { path: `${TOPIC}/configs`, title: "topic" }, async ({ params }) => ({
     type: "topic",
     name: params.topic_name!,
@@ -115,16 +128,37 @@ function operationsOf(
       path: `${path}:alter`,
       summary: `Change several ${title} configs`,
       body: object({ data: list(change), validate_only: optional(flag) }),
-      answer(asked) {
-        const changes = asked.body.data.map(({ name: key, value = null, operation: kind }) => {
-          if (kind === "DELETE") return [key, null] as const;
-          if (value === null) throw new HttpError(400, `${key} needs a value, or the operation DELETE`);
-          return [key, String(value)] as const;
-        });
-        return alter(asked, Object.fromEntries(changes), asked.body.validate_only ?? false);
-      },
+      answer: (asked) => alter(asked, changesOf(asked.body.data), asked.body.validate_only ?? false),
     }),
   ];
+}
+
+/** Null resets a key. */
+function changesOf(changes: readonly ValueOf<typeof change>[]): Record<string, string | null> {
+  return Object.fromEntries(
+    changes.map(({ name: key, value = null, operation: kind }) => {
+      if (kind === "DELETE") return [key, null];
+      if (value === null) throw new HttpError(400, `${key} needs a value, or the operation DELETE`);
+      return [key, String(value)];
+    }),
+  );
+}
+
+/** A mistake in the request changes nothing. After that, each topic succeeds or fails on its own. */
+async function alterTopics({ clients, body }: Asked<ValueOf<typeof changesOfTopics>>): Promise<Reply | void> {
+  const wanted = new Map(body.data.map(({ topic_name, configs }) => [topic_name, changesOf(configs)]));
+  if (wanted.size < body.data.length) throw new HttpError(400, "a topic is named twice; give its configs in one entry");
+  const options = { validateOnly: body.validate_only ?? false };
+  const failures = await fewAtATime([...wanted], async ([topic, changes]) => {
+    try {
+      await clients.admin.alterConfigs({ type: "topic", name: topic }, changes, options);
+      return [];
+    } catch (error) {
+      const { code, message } = httpErrorOf(error, "v3");
+      return [{ topic_name: topic, error_code: code, message }];
+    }
+  });
+  return failures.length === 0 ? undefined : Reply.json(207, { failures });
 }
 
 async function entriesOf({ clients }: Asked, owner: ConfigResourceName): Promise<Entry[]> {
@@ -139,12 +173,16 @@ async function entriesOfAllTopics(asked: Asked): Promise<Entry[]> {
     if ([403, 404].includes(httpErrorOf(error, "v3").status)) return [];
     throw error;
   };
-  const entries: Entry[][] = [];
-  while (topics.length > 0) {
-    const some = topics
-      .splice(0, PARALLEL_MAX)
-      .map(({ name }) => entriesOf(asked, { type: "topic", name }).catch(skip));
-    entries.push(...(await Promise.all(some)));
+  return fewAtATime(topics, ({ name }) => entriesOf(asked, { type: "topic", name }).catch(skip));
+}
+
+async function fewAtATime<Item, Found>(
+  items: readonly Item[],
+  ask: (item: Item) => Promise<Found[]>,
+): Promise<Found[]> {
+  const answers: Found[][] = [];
+  for (let at = 0; at < items.length; at += PARALLEL_MAX) {
+    answers.push(...(await Promise.all(items.slice(at, at + PARALLEL_MAX).map(ask))));
   }
-  return entries.flat();
+  return answers.flat();
 }

@@ -18,6 +18,7 @@ interface Topic {
 
 const LOOK_AGAIN_MS = 50;
 const LOOKS_MAX = 10;
+const ADDS_RIGHTS = "true adds the caller's rights.";
 
 const topics = resource(
   "KafkaTopic",
@@ -58,17 +59,17 @@ const newTopic = object({
 });
 
 export const topicOperations = [
-  topics.list({ path: `${CLUSTER}/topics`, summary: "List topics" }, async ({ clients }) =>
-    (await clients.admin.describeTopics()).filter(({ internal }) => !internal).map(summaryOf),
+  topics.list(
+    { path: `${CLUSTER}/topics`, summary: "List topics", query: { includeAuthorizedOperations: ADDS_RIGHTS } },
+    async (asked) => {
+      const all = (await asked.clients.admin.describeTopics()).filter(({ internal }) => !internal);
+      return withRightsIf("includeAuthorizedOperations", asked, all.map(summaryOf));
+    },
   ),
   topics.get(
-    { path: TOPIC, summary: "Get a topic", query: { include_authorized_operations: "true adds the caller's rights." } },
-    async (asked) => {
-      const topic = summaryOf(await topicOf(asked));
-      if (asked.query.get("include_authorized_operations")?.toLowerCase() !== "true") return topic;
-      const rights = await asked.clients.admin.authorizedOperations([topic.name]);
-      return { allowed: rights.topics.get(topic.name), ...topic };
-    },
+    { path: TOPIC, summary: "Get a topic", query: { include_authorized_operations: ADDS_RIGHTS } },
+    async (asked) =>
+      (await withRightsIf("include_authorized_operations", asked, [summaryOf(await topicOf(asked))]))[0]!,
   ),
   operation({
     method: "POST",
@@ -98,6 +99,13 @@ export const topicOperations = [
     answer: ({ clients, params }) => clients.admin.deleteTopic(params.topic_name!),
   }),
 ];
+
+/** Confluent's API spells the parameter in two ways, for the list and for one topic. */
+async function withRightsIf(parameter: string, { query, clients }: Asked, all: Topic[]): Promise<Topic[]> {
+  if (query.get(parameter)?.toLowerCase() !== "true") return all;
+  const rights = await clients.admin.authorizedOperations(all.map((topic) => topic.name));
+  return all.map((topic) => ({ allowed: rights.topics.get(topic.name), ...topic }));
+}
 
 async function create(asked: Asked<ValueOf<typeof newTopic>>): Promise<Reply> {
   const { body } = asked;
