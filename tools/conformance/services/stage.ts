@@ -33,6 +33,7 @@ export interface StagedCluster {
 }
 
 export const moldau = join(__dirname, "../../../apps/cli/bin/moldau.cjs");
+const STOP_MS = 20_000;
 const running = new Set<ChildProcess>();
 process.on("exit", () => running.forEach((child) => signalGroup(child, "SIGKILL")));
 
@@ -88,16 +89,19 @@ export class Stage {
     });
     closeSync(log);
     running.add(child);
-    const ended = once(child, "exit").finally(() => running.delete(child));
+    const ended = once(child, "exit").finally(() => signalGroup(child, 0));
     const program: Program = {
       pid: child.pid!,
       ended,
       output: () => readFileSync(path, "utf8"),
       async stop(signal = "SIGTERM") {
         signalGroup(child, signal);
-        const late = setTimeout(() => signalGroup(child, "SIGKILL"), 20_000);
+        // A shell ends at once, while the server that it has started still holds its port.
+        const deadlineMs = Date.now() + STOP_MS;
+        while (signalGroup(child, 0) && Date.now() < deadlineMs) await delay(20);
+        signalGroup(child, "SIGKILL");
+        running.delete(child);
         await ended;
-        clearTimeout(late);
       },
     };
     this.programs.push(program);
@@ -119,6 +123,12 @@ export async function freePort(): Promise<number> {
   return port;
 }
 
-function signalGroup(child: ChildProcess, signal: NodeJS.Signals): void {
-  if (running.has(child)) process.kill(-child.pid!, signal);
+/** Whether the group still has a process. An empty one is forgotten, since its number may be given again. */
+function signalGroup(child: ChildProcess, signal: NodeJS.Signals | 0): boolean {
+  try {
+    return running.has(child) && process.kill(-child.pid!, signal);
+  } catch {
+    running.delete(child);
+    return false;
+  }
 }
