@@ -10,6 +10,7 @@ import { Cluster, moldau } from "./cluster.mjs";
 const user = "conformance";
 const password = "of-the=conformance/run";
 const audience = "moldau";
+const issuer = "conformance";
 const keyId = "key-1";
 const run = (...args) => promisify(execFile)(process.execPath, [moldau, ...args]);
 /** What `--secure` allows at the first start. */
@@ -44,6 +45,7 @@ export class SecuredCluster extends Cluster {
       "sasl.enabled.mechanisms": this.#mechanisms.join(","),
       "sasl.oauthbearer.jwks.endpoint.url": `file://${join(this.#certificates, "keys.json")}`,
       "sasl.oauthbearer.expected.audience": audience,
+      "sasl.oauthbearer.expected.issuer": issuer,
     };
     this.options = [...own, ...Object.entries(more).flatMap(([key, value]) => ["-o", `${key}=${value}`])];
     ms += await super.start();
@@ -99,7 +101,7 @@ export class SecuredCluster extends Cluster {
     writeFileSync(join(this.#certificates, "keys.json"), JSON.stringify({ keys: [jwk] }));
     const part = (value) => Buffer.from(JSON.stringify(value)).toString("base64url");
     const now = Math.floor(Date.now() / 1000);
-    const claims = { iss: "conformance", sub: user, aud: audience, iat: now, exp: now + 3 * 3600, scope: "kafka" };
+    const claims = { iss: issuer, sub: user, aud: audience, iat: now, exp: now + 3 * 3600, scope: "kafka" };
     const signed = `${part({ alg: "RS256", typ: "JWT", kid: keyId })}.${part(claims)}`;
     this.token = `${signed}.${createSign("RSA-SHA256").update(signed).sign(privateKey, "base64url")}`;
     writeFileSync(join(this.#certificates, "token.jwt"), this.token, { mode: 0o600 });

@@ -50,6 +50,7 @@ beforeAll(async () => {
       "listener.name.plaintext.plain.sasl.jaas.config":
         'org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="admin-secret" user_bob="bob-secret";',
       "sasl.oauthbearer.expected.audience": "kafka",
+      "sasl.oauthbearer.expected.issuer": "spec",
       "sasl.oauthbearer.jwks.endpoint.url": issuer.url,
       "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
       "super.users": "User:admin",
@@ -88,7 +89,7 @@ it("takes a token that the cluster takes", async () => {
     const now = Math.floor(Date.now() / 1000);
     const parts = [
       { alg: "ES256", kid: "k" },
-      { aud: "kafka", sub: "ann", iat: now - 7200, exp: now + lifeSeconds },
+      { iss: "spec", aud: "kafka", sub: "ann", iat: now - 7200, exp: now + lifeSeconds },
     ];
     const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
     const signature = sign("sha256", Buffer.from(signed), { key: privateKey, dsaEncoding: "ieee-p1363" });

@@ -74,6 +74,18 @@ export const loginRows: readonly ConfigDefinition[] = [
   ),
   define("string", "sasl.oauthbearer.expected.issuer", null, "The issuer (iss) that a token must name.", high),
   define(
+    "boolean",
+    "sasl.oauthbearer.allow.unverified.audience",
+    false,
+    "Whether sasl.oauthbearer.expected.audience may be left out. Tokens for other services are then accepted.",
+  ),
+  define(
+    "boolean",
+    "sasl.oauthbearer.allow.unverified.issuer",
+    false,
+    "Whether sasl.oauthbearer.expected.issuer may be left out. Tokens of all issuers that share the keys are then accepted.",
+  ),
+  define(
     "string",
     "sasl.oauthbearer.jwks.endpoint.url",
     null,
@@ -193,8 +205,6 @@ export const loginRows: readonly ConfigDefinition[] = [
     ["int", "sasl.login.read.timeout.ms", null, "low", "How long the issuer of tokens may take to answer."],
     ["long", "sasl.login.retry.backoff.ms", 100, "low", "First pause after a failed request to the issuer."],
     ["long", "sasl.login.retry.backoff.max.ms", 10_000, "low", "The longest such pause."],
-    ["boolean", "sasl.oauthbearer.allow.unverified.audience", false, "medium", "Whether own tokens need no audience."],
-    ["boolean", "sasl.oauthbearer.allow.unverified.issuer", false, "medium", "Whether own tokens need no issuer."],
     ["string", "sasl.oauthbearer.assertion.algorithm", "RS256", "medium", "Algorithm of own assertions."],
     ["string", "sasl.oauthbearer.assertion.claim.aud", null, "medium", "Audience of own assertions."],
     ["int", "sasl.oauthbearer.assertion.claim.exp.seconds", 300, "low", "Life of own assertions.", 0, 86_400],

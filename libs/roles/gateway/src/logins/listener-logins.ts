@@ -47,7 +47,7 @@ export class ListenerLogins {
 
   /** The mechanisms that are enabled and exist. */
   get mechanisms(): readonly Mechanism[] {
-    const enabled = splitList(this.security.read("sasl.enabled.mechanisms") ?? "");
+    const enabled = splitList((this.security.read("sasl.enabled.mechanisms") ?? "").toUpperCase());
     return knownMechanisms.filter((mechanism) => enabled.includes(mechanism));
   }
 
@@ -93,14 +93,21 @@ export class ListenerLogins {
 
   private tokenRules(): TokenRules {
     const read = (key: string) => this.security.read(key, "OAUTHBEARER") ?? "";
+    const isTrue = (key: string) => read(key).trim().toLowerCase() === "true";
     const audiences = splitList(read("sasl.oauthbearer.expected.audience"));
-    if (audiences.length === 0) {
+    const issuer = read("sasl.oauthbearer.expected.issuer") || undefined;
+    if (audiences.length === 0 && !isTrue("sasl.oauthbearer.allow.unverified.audience")) {
       const remedy = `sasl.oauthbearer.expected.audience must name this cluster's (or be ${ANY_AUDIENCE})`;
       throw this.problem(`whoever gets a token for another service could log in here: ${remedy}`);
     }
+    // Large providers sign the tokens of all their customers with the same keys.
+    if (issuer === undefined && !isTrue("sasl.oauthbearer.allow.unverified.issuer")) {
+      const remedy = "set sasl.oauthbearer.expected.issuer (or sasl.oauthbearer.allow.unverified.issuer=true)";
+      throw this.problem(`whoever gets a token from another issuer with these keys could log in here: ${remedy}`);
+    }
     return {
-      audiences: audiences.includes(ANY_AUDIENCE) ? "any" : audiences,
-      issuer: read("sasl.oauthbearer.expected.issuer") || undefined,
+      audiences: audiences.length === 0 || audiences.includes(ANY_AUDIENCE) ? "any" : audiences,
+      issuer,
       skewMs: Number(read("sasl.oauthbearer.clock.skew.seconds")) * 1000,
       subjectClaim: read("sasl.oauthbearer.sub.claim.name"),
     };
