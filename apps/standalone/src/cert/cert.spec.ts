@@ -1,8 +1,12 @@
 import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import type { ServerResponse } from "node:http";
+import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createAuthority } from "@moldau/tls";
+import { createAuthority, issueCertificate } from "@moldau/tls";
 import { certificatesIn, issuedFolders, readAuthority, readCertificate } from "./certificate-folder";
 import { invite } from "./invite";
 import { issueInto, nodeRequest, renew, serverRequest } from "./issue";
@@ -72,13 +76,30 @@ describe("a token", () => {
     await expect(joinCluster(token, join(directory, "second"))).rejects.toThrow("cannot be reached");
   });
 
+  it("keeps its secret from others who have a certificate of the same authority", async () => {
+    const authority = await createAuthority("cluster");
+    const { token } = await invite(authority, nodeRequest(broker, []), where);
+    const { key, certificate } = await issueCertificate(authority, { subject: "CN=invitation" });
+    const asked = jest.fn((_request, response: ServerResponse) => void response.writeHead(403).end());
+    const other = createServer({ key, cert: certificate + authority.certificate }, asked).listen(0, "127.0.0.1");
+    await once(other, "listening");
+    try {
+      const diverted = formatToken({ ...parseToken(token), port: (other.address() as AddressInfo).port });
+      await expect(joinCluster(diverted, join(directory, "new"))).rejects.toThrow("nothing was sent to it");
+      expect(asked).not.toHaveBeenCalled();
+    } finally {
+      other.close();
+      await joinCluster(token, join(directory, "second"));
+    }
+  });
+
   it("is useless with another secret, and keeps its own from another authority", async () => {
     const authority = await createAuthority("cluster");
     const { token, accepted } = await invite(authority, nodeRequest(broker, []), where);
     const parsed = parseToken(token);
     const folder = join(directory, "new");
     const foreign = formatToken({ ...parsed, authority: "00".repeat(32) });
-    await expect(joinCluster(foreign, folder)).rejects.toThrow("does not belong to the authority");
+    await expect(joinCluster(foreign, folder)).rejects.toThrow("nothing was sent to it");
     const wrong = formatToken({ ...parsed, secret: "guess" });
     for (let i = 0; i < 5; i++) await expect(joinCluster(wrong, folder)).rejects.toThrow("secret is wrong");
     await expect(accepted).rejects.toThrow("several attempts");

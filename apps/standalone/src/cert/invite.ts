@@ -85,6 +85,7 @@ export async function invite(
       host: advertised,
       port: (server.address() as AddressInfo).port,
       authority: fingerprintOf(new X509Certificate(authority.certificate)),
+      inviter: fingerprintOf(new X509Certificate(own.certificate)),
       secret,
     }),
   };

@@ -29,7 +29,7 @@ export async function join(text: string, folder: string): Promise<NodeIdentity> 
 }
 
 function notTrusted({ host, port }: Token): UsageError {
-  return new UsageError(`${host}:${port} does not belong to the authority of this token; nothing was sent to it`);
+  return new UsageError(`${host}:${port} is not the moldau cert token that made this token; nothing was sent to it`);
 }
 
 function ask(token: Token, asked: JoinRequest): Promise<JoinAnswer> {
@@ -64,10 +64,10 @@ function ask(token: Token, asked: JoinRequest): Promise<JoinAnswer> {
   });
 }
 
-/** Whether the server's certificate was issued by the authority of the token. */
-function isTrusted(socket: TLSSocket, { authority }: Token): boolean {
+/** Whether the server's certificate is the one that the token names, and was issued by its authority. */
+function isTrusted(socket: TLSSocket, { authority, inviter }: Token): boolean {
   const own = socket.getPeerX509Certificate();
   const issuer = own?.issuerCertificate;
   if (own === undefined || issuer === undefined || fingerprintOf(issuer) !== authority) return false;
-  return own.checkIssued(issuer) && own.verify(issuer.publicKey);
+  return fingerprintOf(own) === inviter && own.checkIssued(issuer) && own.verify(issuer.publicKey);
 }

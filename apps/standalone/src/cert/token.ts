@@ -6,13 +6,15 @@ export interface Token {
   readonly port: number;
   /** SHA-256 of the authority's certificate, in hex: the new node trusts nobody else. */
   readonly authority: string;
+  /** The same of the certificate at that port. Clients and nodes have certificates of the authority too, and must not learn the secret. */
+  readonly inviter: string;
   readonly secret: string;
 }
 
 const PREFIX = "moldau1.";
 
-export function formatToken({ host, port, authority, secret }: Token): string {
-  return PREFIX + Buffer.from(JSON.stringify([host, port, authority, secret])).toString("base64url");
+export function formatToken({ host, port, authority, inviter, secret }: Token): string {
+  return PREFIX + Buffer.from(JSON.stringify([host, port, authority, inviter, secret])).toString("base64url");
 }
 
 /** @throws UsageError */
@@ -20,10 +22,10 @@ export function parseToken(text: string): Token {
   try {
     if (!text.startsWith(PREFIX)) throw new Error();
     const parts = JSON.parse(Buffer.from(text.slice(PREFIX.length), "base64url").toString()) as unknown[];
-    const [host, port, authority, secret] = parts;
+    const [host, port, authority, inviter, secret] = parts;
     if (typeof host !== "string" || typeof port !== "number") throw new Error();
-    if (typeof authority !== "string" || typeof secret !== "string") throw new Error();
-    return { host, port, authority, secret };
+    if (typeof authority !== "string" || typeof inviter !== "string" || typeof secret !== "string") throw new Error();
+    return { host, port, authority, inviter, secret };
   } catch {
     throw new UsageError("this is not a token of moldau cert token, or a part of it is missing");
   }
