@@ -163,7 +163,8 @@ class Host implements RunningHost {
       return { ...node, config, access, audit };
     });
     followTraceSettings(nodes[0]!.config, this.options.telemetry.tracing);
-    observer.subscribe((delta) => {
+    observer.subscribe((delta, { clusterId }) => {
+      if (clusterId !== "") for (const security of this.securities) security.joined(clusterId);
       for (const nodeId of lostNodes(delta)) for (const { peers } of this.nodes) peers.failCalls(nodeId);
     });
     await this.startRoles("controller", nodes, observer);

@@ -8,6 +8,17 @@ import { storageCommand } from "@moldau/offline";
 
 const META = "meta.properties";
 
+const controllersOf = (plans: readonly NodePlan[]) => plans.filter(({ role }) => role === "controller");
+const directoryOf = ({ config }: NodePlan): string => config.get("metadata.log.dir")!;
+
+/** The id that the cluster's controllers have; for a new cluster the configured one, or else a random one. */
+export function clusterIdOf(plans: readonly NodePlan[]): string {
+  const files = controllersOf(plans).map((plan) => join(directoryOf(plan), META));
+  const formatted = files.find((file) => existsSync(file));
+  const known = formatted && /^cluster\.id=(.+)$/m.exec(readFileSync(formatted, "utf8"))?.[1]?.trim();
+  return known || plans[0]!.config.get("moldau.cluster.id") || randomUuid(systemEnvironment.random);
+}
+
 /**
  * Puts an account into the first records of a new cluster, as `kafka-storage format --add-scram` does on each controller: without it nobody
  * could log in to make one. Controllers that have a directory already are left alone.
@@ -15,17 +26,12 @@ const META = "meta.properties";
 export async function addFirstAccount(
   folder: string,
   plans: readonly NodePlan[],
-  { name, password }: { name: string; password: string },
+  { clusterId, name, password }: { clusterId: string; name: string; password: string },
 ): Promise<void> {
-  const controllers = plans.filter(({ role }) => role === "controller");
-  const directoryOf = ({ config }: NodePlan): string => config.get("metadata.log.dir")!;
-  const formatted = controllers.map((plan) => join(directoryOf(plan), META)).find((file) => existsSync(file));
-  const known = formatted && /^cluster\.id=(.+)$/m.exec(readFileSync(formatted, "utf8"))?.[1]?.trim();
-  const clusterId = known ?? randomUuid(systemEnvironment.random);
   const quiet = new Writable({ write: (_chunk, _encoding, done) => done() });
   const file = join(folder, "first-account");
   try {
-    for (const plan of controllers) {
+    for (const plan of controllersOf(plans)) {
       const directory = directoryOf(plan);
       if (existsSync(join(directory, META))) continue;
       writeFileSync(

@@ -8,7 +8,7 @@ import { issuedFolders, openAuthority, readCertificate } from "../../cert/certif
 import { issueInto, nodeRequest, renew, serverRequest } from "../../cert/issue";
 import { show } from "../../cert/show";
 import { writeClientFiles } from "./client-files";
-import { addFirstAccount } from "./first-account";
+import { addFirstAccount, clusterIdOf } from "./first-account";
 
 /** The user who may do everything. */
 export const ADMINISTRATOR = "admin";
@@ -70,9 +70,10 @@ export function findSecureCluster(
     ]),
     settingsOf: ({ nodeId }) => [["moldau.cluster.certificates", join(folder, `node-${nodeId}`)]],
     async create(plans) {
-      await createCertificates(folder, plans);
+      const clusterId = clusterIdOf(plans);
+      await createCertificates(folder, plans, clusterId);
       const password = administratorsPassword(folder);
-      await addFirstAccount(folder, plans, { name: ADMINISTRATOR, password });
+      await addFirstAccount(folder, plans, { clusterId, name: ADMINISTRATOR, password });
       return password;
     },
     writeClientFiles(bootstrap, password, registryUrl) {
@@ -84,10 +85,10 @@ export function findSecureCluster(
   };
 }
 
-function isFor(folder: string, roles: NodePlan["roles"]): boolean {
+function isFor(folder: string, roles: NodePlan["roles"], clusterId: string): boolean {
   if (!existsSync(folder)) return false;
   const identity = identityOf(readCertificate(folder).subjectAltName);
-  return roles.every((role) => identity?.roles.includes(role));
+  return identity?.clusterId === clusterId && roles.every((role) => identity.roles.includes(role));
 }
 
 /** It is kept beside the client files, which contain it too: a first start that was interrupted can go on. */
@@ -100,7 +101,7 @@ function administratorsPassword(folder: string): string {
   return password;
 }
 
-async function createCertificates(folder: string, plans: readonly NodePlan[]): Promise<void> {
+async function createCertificates(folder: string, plans: readonly NodePlan[], clusterId: string): Promise<void> {
   // Beside it are all records, and the keys of logins. Only at the first start: a user may have reasons to open it.
   if (!existsSync(folder)) chmodSync(dirname(folder), 0o700);
   await openAuthority(folder);
@@ -115,9 +116,9 @@ async function createCertificates(folder: string, plans: readonly NodePlan[]): P
   if (!existsSync(join(folder, SERVER))) await issueInto(folder, SERVER, serverRequest(hosts));
   for (const { nodeId, roles } of plans) {
     const name = `node-${nodeId}`;
-    // In another shape of the cluster, a node has other roles.
-    if (isFor(join(folder, name), roles)) continue;
+    // In another shape of the cluster, a node has other roles; with new data, the cluster has another id.
+    if (isFor(join(folder, name), roles, clusterId)) continue;
     rmSync(join(folder, name), { recursive: true, force: true });
-    await issueInto(folder, name, nodeRequest({ clusterId: undefined, roles, nodeId }, []));
+    await issueInto(folder, name, nodeRequest({ clusterId, roles, nodeId }, []));
   }
 }

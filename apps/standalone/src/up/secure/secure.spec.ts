@@ -1,4 +1,5 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { X509Certificate } from "node:crypto";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { get } from "node:https";
 import { createRequire } from "node:module";
@@ -124,6 +125,13 @@ it.each([
   },
   120_000,
 );
+
+it("takes the configured id of the cluster, and the certificates of nodes name it", async () => {
+  const id = "ciWo7IWazngRchmPES6q5A";
+  expect(await start("--secure", "-o", `moldau.cluster.id=${id}`)).toMatch(/^moldau ready:/m);
+  const { subjectAltName } = new X509Certificate(readFileSync(adminFile("../node-1/tls.crt")));
+  expect(subjectAltName).toContain(`moldau://${id}/`);
+}, 60_000);
 
 it("touches nothing if there is data, or a security setting", async () => {
   mkdirSync(join(directory, "data/broker-1"), { recursive: true });

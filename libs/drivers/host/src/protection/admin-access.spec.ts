@@ -1,6 +1,6 @@
 import { request as plain } from "node:http";
 import { request } from "node:https";
-import type { SecureContext } from "node:tls";
+import { createSecureContext, type SecureContext } from "node:tls";
 import { type ClusterTls } from "@moldau/rpc";
 import { type CertificateAndKey, createAuthority } from "@moldau/tls";
 import { type AdminServer, startAdminServer } from "../admin-server";
@@ -41,18 +41,25 @@ beforeAll(async () => (authority = await createAuthority("cluster")));
 afterEach(() => admin.close());
 
 it("beyond loopback, answers probes to everybody and the rest to processes of the cluster", async () => {
-  await start(true, await clusterTls(authority, { roles: ["broker"], nodeId: 1 }));
+  await start(true, await clusterTls(authority, { roles: ["broker"], nodeId: 1, clusterId: "ours" }));
   const client = await contextOf(authority, undefined);
   const foreign = await contextOf(await createAuthority("other"), { roles: ["broker"], nodeId: 1 });
   const gateway = await contextOf(authority, { roles: ["gateway"], nodeId: 3 });
+  const neighbour = await contextOf(authority, { roles: ["broker"], nodeId: 1, clusterId: "theirs" });
+  const monitor = await contextOf(authority, { roles: ["monitor"] });
+  // Of those who speak TLS without a certificate.
+  const none = createSecureContext();
   for (const path of ["/livez", "/readyz"]) {
-    for (const context of [undefined, client, foreign, gateway]) expect(await get(path, context)).toBe("200 ok\n");
+    for (const context of [undefined, none, client, foreign, neighbour, gateway])
+      expect(await get(path, context)).toBe("200 ok\n");
   }
   for (const path of ["/metrics", "/traces"]) {
     expect(await get(path)).toMatch(/^403 use https, with a certificate of this cluster/);
     expect(await get(path, client)).toMatch(/^403 .*names no role/);
     expect(await get(path, foreign)).toMatch(/^403 .*issued by CN=other/);
-    expect(await get(path, gateway)).toMatch(/^200 /);
+    expect(await get(path, none)).toMatch(/^403 .*shown no certificate/);
+    expect(await get(path, neighbour)).toMatch(/^403 .*is for cluster theirs/);
+    for (const context of [gateway, monitor]) expect(await get(path, context)).toMatch(/^200 /);
   }
 });
 

@@ -94,3 +94,23 @@ it("takes up changed files, and keeps the former certificate if they cannot be u
   await until(() => security.tls!.context !== first);
   expect(security.tls!.identity.roles).toEqual(["broker", "gateway"]);
 });
+
+describe("a node with a certificate for any cluster knows its own", () => {
+  it("by its configuration", async () => {
+    const security = await start({ ...(await writeCertificate(1)), "moldau.cluster.id": "ciWo7IWazngRchmPES6q5A" });
+    expect(security.tls!.identity.clusterId).toBe("ciWo7IWazngRchmPES6q5A");
+  });
+
+  it("by its data, as soon as it has some", async () => {
+    const security = await start(await writeCertificate(1));
+    expect(security.tls!.identity.clusterId).toBeUndefined();
+    writeFileSync(join(directory, "meta.properties"), "version=1\ncluster.id=stored\n");
+    expect(security.tls!.identity.clusterId).toBe("stored");
+  });
+
+  it("by the metadata", async () => {
+    const security = await start(await writeCertificate(1));
+    security.joined("told");
+    expect(security.tls!.identity.clusterId).toBe("told");
+  });
+});

@@ -5,6 +5,7 @@ import type { Logger, Metrics } from "@moldau/telemetry";
 import { decideProtection, type Protection } from "./decide";
 import { hasEarlierData, markProtected } from "./earlier-data";
 import { type NodeCertificate, readNodeCertificate, stampOf } from "./node-certificate";
+import { storedClusterId } from "./own-cluster";
 import { refusalLog } from "./refusal-log";
 
 /** The protection of a node's connections to other processes, while it runs. */
@@ -14,6 +15,8 @@ export interface ClusterSecurity {
   readonly tls: ClusterTls | undefined;
   /** Call it when the node has its data. From then on it does not open its ports by itself, unless it always did. */
   started(): void;
+  /** Call it when the metadata name the cluster. From then on certificates for other clusters are refused, whatever this node's own says. */
+  joined(clusterId: string): void;
   /** Logs it, once a minute at most. */
   onRefused(refusal: Refusal): void;
   close(): void;
@@ -48,8 +51,10 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
       `INSECURE: ${protection.where} without certificates, since ${protection.because}. Whoever reaches the roles' ports can read and change everything. moldau cert node makes certificates`,
     );
   }
+  let clusterId: string | undefined;
+  const joined = (id: string): void => void (clusterId = id);
   if (protection.kind !== "certificates")
-    return { protection, tls: undefined, started, onRefused, close: () => undefined };
+    return { protection, tls: undefined, started, joined, onRefused, close: () => undefined };
   const certificate = await followedCertificate(protection.folder, options);
   const { acceptsPlaintext } = protection;
   if (acceptsPlaintext) {
@@ -63,10 +68,12 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
       return certificate.now.credentials.context;
     },
     get identity() {
-      return certificate.now.identity;
+      const { identity } = certificate.now;
+      // A certificate for any cluster does not open this one to the nodes of another that has the same authority.
+      return { ...identity, clusterId: identity.clusterId ?? (clusterId ??= storedClusterId(config)) };
     },
   };
-  return { protection, tls, started, onRefused, close: certificate.close };
+  return { protection, tls, started, joined, onRefused, close: certificate.close };
 }
 
 /** The certificate in a folder as it is now. After a change that cannot be used, the former one stays. */

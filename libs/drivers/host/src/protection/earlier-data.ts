@@ -8,7 +8,8 @@ const MARKER_TEXT = `This node's data were made, or have been used with certific
 open them to other machines unless its configuration says so: see moldau.cluster.certificates and moldau.cluster.insecure.
 `;
 
-function directoriesOf(config: Pick<Config, "list">): string[] {
+/** Where a node keeps its data. */
+export function directoriesOf(config: Pick<Config, "list">): string[] {
   return [...new Set([...config.list("metadata.log.dir"), ...config.list("log.dirs")])];
 }
 

@@ -118,7 +118,7 @@ const senders: Record<string, object> = {
 
 beforeAll(async () => {
   authority = await createAuthority("cluster");
-  await serve(await clusterTls(authority, { roles, nodeId: 1 }));
+  await serve(await clusterTls(authority, { roles, nodeId: 1, clusterId: "ours" }));
 });
 beforeEach(() => {
   called.length = atServer.length = 0;
@@ -126,24 +126,31 @@ beforeEach(() => {
 afterEach(() => open.splice(0).forEach((peers) => peers.close()));
 afterAll(() => server.stop(0));
 
-const refused = {
-  "without a certificate": async () => undefined,
-  "with a client's certificate": () => clusterTls(authority, undefined),
-  "with the certificate of another cluster": async () =>
-    clusterTls(await createAuthority("other"), { roles, nodeId: 7 }, { trusted: [authority] }),
-};
+const refused: [string, RegExp, () => Promise<ClusterTls | undefined>][] = [
+  ["without a certificate", /plaintext/, async () => undefined],
+  ["with a client's certificate", /names no role/, () => clusterTls(authority, undefined)],
+  [
+    "with the certificate of another cluster",
+    /issued by CN=other/,
+    async () => clusterTls(await createAuthority("other"), { roles, nodeId: 7 }, { trusted: [authority] }),
+  ],
+  [
+    "of another cluster that has the same authority",
+    /is for cluster theirs/,
+    async () => {
+      const tls = await clusterTls(authority, { roles, nodeId: 7, clusterId: "theirs" });
+      // Otherwise the caller would be the one that refuses.
+      return { ...tls, identity: { ...tls.identity, clusterId: undefined } };
+    },
+  ],
+];
 
-describe.each(Object.entries(refused))("a caller %s", (kind, certificate) => {
+describe.each(refused)("a caller %s", (kind, why, certificate) => {
   it("is refused by every method, and both sides know why", async () => {
     const peers = peersWith(await certificate());
     const outcomes = await Promise.all(methods.map((each) => call(peers, each)));
     expect(outcomes).not.toContain("served");
     expect(called).toEqual([]);
-    const why = kind.startsWith("without")
-      ? /plaintext/
-      : kind.includes("client")
-        ? /names no role/
-        : /issued by CN=other/;
     // The caller of the test before may have tried once more.
     const noted = atServer.find(({ reason }) => why.test(reason));
     expect(noted).toBeDefined();
@@ -168,6 +175,19 @@ it.each(roles)("a %s may call just the methods of its role", async (role) => {
   }
   expect([...called].sort()).toEqual([...served].sort());
   expect(served).toMatchSnapshot();
+});
+
+it("a monitor may call no method", async () => {
+  const peers = peersWith(await clusterTls(authority, { roles: ["monitor"] }));
+  for (const each of methods) expect(await call(peers, each)).toContain(`refused: ${nameOf(each)}: it is open to`);
+  expect(called).toEqual([]);
+});
+
+it("a controller may ask controllers for nothing that clients ask, and coordinators for nothing", async () => {
+  const peers = peersWith(await clusterTls(authority, { roles: ["controller"], nodeId: 7 }));
+  for (const each of methods.filter(({ method }) => method.key === "handle"))
+    expect(await call(peers, each)).toContain(`refused: ${nameOf(each)}: `);
+  expect(called).toEqual([]);
 });
 
 it("a node cannot speak in the name of another, nor for a role that it does not have", async () => {

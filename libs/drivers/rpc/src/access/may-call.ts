@@ -23,5 +23,5 @@ export function claimRefusal(caller: NodeIdentity, rule: Rule, request: unknown)
 /** Why two processes do not belong together; undefined if they do. */
 export function clusterRefusal(peer: NodeIdentity, own: NodeIdentity): string | undefined {
   if (peer.clusterId === undefined || own.clusterId === undefined || peer.clusterId === own.clusterId) return undefined;
-  return `its certificate is for cluster ${peer.clusterId}, and this node's for cluster ${own.clusterId}`;
+  return `its certificate is for cluster ${peer.clusterId}, and this node belongs to cluster ${own.clusterId}`;
 }
