@@ -4,6 +4,8 @@ import { timerMs } from "@moldau/base";
 
 /** Changes come in groups: several files, or one that is written in pieces. */
 const SETTLE_MS = 200;
+/** A directory may never come to rest, for example with a log in it. */
+const SETTLE_MS_MAX = 800;
 /** Network file systems report no changes, and a link may lead to another directory. */
 const POLL_MS = 60_000;
 
@@ -15,6 +17,8 @@ export class WatchedFiles {
   private readonly watchers: FSWatcher[];
   private readonly poll: NodeJS.Timeout;
   private soon: NodeJS.Timeout | undefined;
+  /** When the first change came that has not been checked. Unit: monotonic ms. */
+  private changedMs: number | undefined;
 
   constructor(
     files: readonly string[],
@@ -27,7 +31,10 @@ export class WatchedFiles {
   /** Checks again after a while. */
   checkIn(ms: number): void {
     clearTimeout(this.soon);
-    this.soon = setTimeout(this.check, timerMs(ms)).unref();
+    this.soon = setTimeout(() => {
+      this.changedMs = undefined;
+      this.check();
+    }, timerMs(ms)).unref();
   }
 
   close(): void {
@@ -36,9 +43,15 @@ export class WatchedFiles {
     for (const watcher of this.watchers) watcher.close();
   }
 
+  private changed(): void {
+    const nowMs = performance.now();
+    this.changedMs ??= nowMs;
+    if (nowMs - this.changedMs <= SETTLE_MS_MAX - SETTLE_MS) this.checkIn(SETTLE_MS);
+  }
+
   private watch(directory: string): FSWatcher | undefined {
     try {
-      const watcher = watch(directory, { persistent: false }, () => this.checkIn(SETTLE_MS));
+      const watcher = watch(directory, { persistent: false }, () => this.changed());
       return watcher.on("error", () => watcher.close());
     } catch {
       // The system watches no more directories for this user: changes are seen within a minute.
