@@ -1,6 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { KafkaError } from "@moldau/base";
 import { createAdmin, createProducer } from "@moldau/client";
 import { loadConfig } from "@moldau/config";
 import { createTelemetry } from "@moldau/telemetry";
@@ -68,5 +69,52 @@ it("logs, traces, metrics and configurations keep secrets", async () => {
   } finally {
     await cluster.stop();
     rmSync(directory, { recursive: true, force: true });
+  }
+});
+
+it("a change of the configuration looks at no value before the right, and resolves none after it", async () => {
+  const cluster = await startCluster({
+    offsetsTopic: false,
+    config: {
+      "listener.security.protocol.map": "PLAINTEXT:SASL_PLAINTEXT",
+      "sasl.enabled.mechanisms": "PLAIN",
+      [own("plain.sasl.jaas.config")]:
+        'org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="pw" user_eve="pw";',
+      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "super.users": "User:admin",
+    },
+  });
+  const directory = mkdtempSync(join(tmpdir(), "moldau-secrets-"));
+  const file = join(directory, "secret.properties");
+  writeFileSync(file, `key=${secrets.store}\n`);
+  const reference = `\${file:${file}:key}`;
+  const provider = {
+    "config.providers": "file",
+    "config.providers.file.class": "org.apache.kafka.common.config.provider.FileConfigProvider",
+  };
+  const broker = { type: "broker", name: "1" } as const;
+  const changes: Record<string, string>[] = [
+    { ...provider, "log.retention.ms": reference },
+    { "log.retention.ms": reference },
+    { [own("ssl.keystore.location")]: file },
+    { [own("ssl.keystore.location")]: join(directory, "missing") },
+  ];
+  const adminOf = (username: string) =>
+    createAdmin({ bootstrap: cluster.bootstrap, sasl: { username, password: "pw", mechanism: "PLAIN" } });
+  try {
+    await using eve = adminOf("eve");
+    for (const change of changes)
+      await expect(eve.alterConfigs(broker, change)).rejects.toMatchObject({
+        code: KafkaError.CLUSTER_AUTHORIZATION_FAILED,
+      });
+    await using admin = adminOf("admin");
+    for (const change of changes.slice(0, 2))
+      await expect(admin.alterConfigs(broker, change)).rejects.toThrow(/^((?!store-5Nc0).)*$/);
+    await admin.alterConfigs(broker, { [own("ssl.keystore.location")]: reference });
+    const configs = await admin.describeConfigs(broker);
+    expect(configs.find(({ name }) => name === own("ssl.keystore.location"))).toMatchObject({ value: reference });
+  } finally {
+    await cluster.stop();
+    rmSync(directory, { recursive: true });
   }
 });

@@ -1,4 +1,4 @@
-import { createHmac } from "node:crypto";
+import crypto, { createHmac } from "node:crypto";
 import { imageOf, type MetadataImage, record } from "@moldau/metadata";
 import { credentialOf, saltPassword, saslClient, type ScramMechanism, scramServer } from "@moldau/sasl";
 import { Accounts } from "./accounts";
@@ -137,6 +137,30 @@ describe("a delegation token", () => {
   it("is no user", async () => {
     expect(await login(open(), false)).toMatchObject({ state: "refused", reason: "no such user" });
   });
+});
+
+it("wrong passwords are compared in constant time, as often for an unknown user as for a known one", async () => {
+  const { accounts, check } = open();
+  const compared = jest.spyOn(crypto, "timingSafeEqual");
+  const byScram = async (user: string): Promise<void> => {
+    const mechanism = "SCRAM-SHA-256";
+    const find = (name: string) => accounts.forScram(mechanism, name, false, "127.0.0.1");
+    const server = scramServer({ mechanism, nonce: "b", find });
+    await server.next(Buffer.from(`n,,n=${user},r=a`));
+    await server.next(Buffer.from(`c=biws,r=ab,p=${Buffer.alloc(32).toString("base64")}`));
+  };
+  const byPlain = (user: string) => check(user, "wrong", { dave: "configured" });
+  try {
+    for (const [login, each] of [[byScram, 1] as const, [byPlain, 2] as const]) {
+      for (const user of ["alice", "dave", "nobody"]) {
+        compared.mockClear();
+        await login(user);
+        expect([user, compared.mock.calls.length]).toEqual([user, each]);
+      }
+    }
+  } finally {
+    compared.mockRestore();
+  }
 });
 
 it("whoever floods the queue of passwords leaves room for others", async () => {
