@@ -1,5 +1,5 @@
 import type { Admin, CommittedOffset, GroupDescription } from "@moldau/client";
-import { endOffsetsWhereKnown, partitionName, type TopicPartition } from "./offsets";
+import { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName, type TopicPartition } from "./offsets";
 
 export interface PartitionLag extends TopicPartition {
   /** Null if nothing was committed. */
@@ -8,7 +8,7 @@ export interface PartitionLag extends TopicPartition {
   end: number | null;
   /** Records between the two; null if one of them is. */
   lag: number | null;
-  /** Age of the oldest of these records; null if unknown. */
+  /** Age of the oldest of these records that still exists; null if unknown. */
   lagSeconds: number | null;
   memberId: string | null;
   clientId: string | null;
@@ -27,7 +27,7 @@ interface LagFacts {
   committed: readonly CommittedOffset[];
   /** Known end offsets, by partition name. */
   ends: ReadonlyMap<string, number>;
-  /** Known timestamps of the records at the committed offsets, by partition name. */
+  /** Known timestamps of the first unread records, by partition name. */
   times: ReadonlyMap<string, number>;
   nowMs: number;
 }
@@ -40,10 +40,35 @@ export async function readGroupLag(admin: Admin, id: string, nowMs: number): Pro
   const assigned = group.members.flatMap((member) =>
     member.assignment.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition }))),
   );
-  const ends = await endOffsetsWhereKnown(admin, [...committed, ...assigned]);
+  const ends = await endOffsetsWhereKnown(admin, await withLeaders(admin, [...committed, ...assigned]));
   const behind = committed.filter((at) => at.offset >= 0 && at.offset < (ends.get(partitionName(at)) ?? 0));
-  const times = await admin.recordTimestamps(behind).catch(() => new Map<string, number>());
-  return groupLag(group, { committed, ends, times, nowMs });
+  return groupLag(group, { committed, ends, times: await unreadTimes(admin, behind), nowMs });
+}
+
+/** A request for offsets waits for a partition without a leader until its time limit, and then fails for all of them. */
+async function withLeaders(admin: Admin, partitions: readonly TopicPartition[]): Promise<TopicPartition[]> {
+  if (partitions.length === 0) return [];
+  const topics = await admin
+    .describeTopics([...new Set(partitions.map(({ topic }) => topic))])
+    // The list of all topics leaves out those that are deleted or closed to this user, instead of failing.
+    .catch(() => admin.describeTopics())
+    .catch(() => []);
+  const byName = new Map(topics.map(({ name, partitions }) => [name, partitions]));
+  return partitions.filter(({ topic, partition }) => (byName.get(topic)?.[partition]?.leader ?? -1) >= 0);
+}
+
+/** Timestamps of the records that a group reads next. Where retention has overtaken it, that is the first one left. */
+async function unreadTimes(admin: Admin, behind: readonly CommittedOffset[]): Promise<Map<string, number>> {
+  const timesAt = (positions: readonly CommittedOffset[]) =>
+    admin.recordTimestamps(positions).catch(() => new Map<string, number>());
+  const times = await timesAt(behind);
+  const unknown = behind.filter((at) => !times.has(partitionName(at)));
+  const starts = await firstOffsetsWhereKnown(admin, unknown);
+  const overtaken = unknown.flatMap((at) => {
+    const offset = starts.get(partitionName(at)) ?? 0;
+    return offset > at.offset ? [{ ...at, offset }] : [];
+  });
+  return overtaken.length === 0 ? times : new Map([...times, ...(await timesAt(overtaken))]);
 }
 
 /** Combines committed offsets, assignments and end offsets: one row for each partition that is committed or assigned. */
