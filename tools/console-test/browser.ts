@@ -5,6 +5,15 @@ import { type Browser, chromium, type Locator, type Page } from "playwright-core
 
 const WIDE = { width: 1440, height: 900 };
 const NARROW = { width: 390, height: 844 };
+/** The numbers and times below a page's title that take more than one line. */
+const BROKEN_FIGURES = `[...document.querySelectorAll(".facts dd")].flatMap(({ firstChild: text }) =>
+  [...(text?.data ?? "").matchAll(/\\d[\\d.,:]*/g)].flatMap(({ 0: figure, index }) => {
+    const range = new Range();
+    range.setStart(text, index);
+    range.setEnd(text, index + figure.length);
+    return range.getClientRects().length > 1 ? [figure] : [];
+  }),
+)`;
 
 export function findChromium(): string | undefined {
   const folders = (process.env.PATH ?? "").split(delimiter);
@@ -132,8 +141,10 @@ export class Tester {
     await page.setViewportSize(NARROW);
     await shoot("narrow");
     const width = await page.evaluate<number>("document.documentElement.scrollWidth");
+    const broken = await page.evaluate<string[]>(BROKEN_FIGURES);
     await page.setViewportSize(WIDE);
     assert(width <= NARROW.width, `${name} is ${width} px wide on a phone`);
+    assert.deepEqual(broken, [], `on a phone, ${name} breaks ${broken.join(" and ")} between digits`);
   }
 
   close(): Promise<void> {

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { createProducer } from "@moldau/client";
 import type { Tester } from "../browser";
 import type { Cluster } from "../programs";
 
@@ -31,6 +32,20 @@ export async function checkChanges(tester: Tester, cluster: Cluster): Promise<vo
     await tester.press("Reset offsets");
     await tester.press("Preview");
     await tester.sees("Stop the group's 2 members first");
+  });
+
+  await tester.check("a group that retention has overtaken still has a lag in seconds", async () => {
+    const at = { topic: "expiring", partition: 0 };
+    await admin.createTopic({ name: at.topic, partitions: 1 });
+    const producer = createProducer(cluster.client);
+    await producer.sendAll(
+      [300, 20].map((minutes) => ({ ...at, value: "tea", timestampMs: Date.now() - minutes * 60_000 })),
+    );
+    await producer.close();
+    await admin.commitOffsets("overtaken", [{ ...at, offset: 0 }]);
+    await admin.deleteRecords([{ ...at, beforeOffset: 1 }]);
+    await tester.open(cluster, "groups/overtaken");
+    await tester.sees(/^2\d min$/);
   });
 
   await tester.check("a configuration is refused, set and unset", async () => {

@@ -56,7 +56,14 @@ function resourceOf({ resourceType, resourceName, patternType }: AclRow) {
 }
 
 const aclColumns: Column<AclRow>[] = [
-  { title: "Principal", look: "long", cell: ({ principal }) => principal },
+  {
+    title: "Principal",
+    look: "long",
+    cell: ({ principal }) =>
+      visible(principal)
+        .split(/(?<=[:,])/)
+        .map((part) => [part, <wbr />]),
+  },
   {
     title: "Right",
     look: "long",

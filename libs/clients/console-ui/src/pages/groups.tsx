@@ -149,7 +149,7 @@ function Rebalances({ of }: { of: Rebalance[] }) {
           <small>
             {time(startedAtMs).slice(0, 19)}
             {generation !== null && ` · generation ${generation}`} ·{" "}
-            {tookMs === null ? "under way" : `took ${millis(tookMs)}`}
+            <span class="unbroken">{tookMs === null ? "under way" : `took ${millis(tookMs)}`}</span>
           </small>
           <p>{visible(reason)}</p>
           {slowest && slowest.tookMs > 0 && (
