@@ -79,8 +79,8 @@ export function createMetrics(options: MetricsOptions = {}): Metrics {
 
   const metrics: Metrics = {
     counter: (name, help, labels = []) => family(name, "counter", labels, () => new CounterFamily(name, help, labels)),
-    gauge(name, help, labels, read) {
-      family(name, "gauge", labels, () => new GaugeFamily(name, help, labels)).readers.push(read);
+    gauge(name, help, labels, read, combine = (a, b) => a + b) {
+      family(name, "gauge", labels, () => new GaugeFamily(name, help, labels, combine)).readers.push(read);
     },
     histogram: (name, help, labels = [], buckets = DEFAULT_BUCKETS) =>
       family(name, "histogram", labels, () => new HistogramFamily(name, help, labels, buckets)),
@@ -171,6 +171,7 @@ class GaugeFamily implements Family {
     private readonly name: string,
     private readonly help: string,
     readonly labels: readonly string[],
+    private readonly combine: (a: number, b: number) => number,
   ) {}
 
   *read(): Generator<GaugeReading> {
@@ -185,8 +186,9 @@ class GaugeFamily implements Family {
     for (const read of this.readers) {
       for (const [labels, value] of read()) {
         const key = labelText(this.labels, labels);
-        if (sums.size >= max && !sums.has(key)) omitted++;
-        else sums.set(key, (sums.get(key) ?? 0) + value);
+        const before = sums.get(key);
+        if (sums.size >= max && before === undefined) omitted++;
+        else sums.set(key, before === undefined ? value : this.combine(before, value));
         yield;
       }
     }

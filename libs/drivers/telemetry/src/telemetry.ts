@@ -27,8 +27,14 @@ export type GaugeReading = readonly [labels: readonly string[], value: number];
 export interface Metrics {
   /** A family of counters. `cell("orders")` is the counter with these label values, created on first use. */
   counter(name: string, help: string, labels?: readonly string[]): { cell(...labelValues: string[]): Cell };
-  /** A gauge that is read at each scrape. */
-  gauge(name: string, help: string, labels: readonly string[], read: () => Iterable<GaugeReading>): void;
+  /** A gauge that is read at each scrape. Readings with the same labels, as of several nodes in a process, are added up unless `combine` is given. */
+  gauge(
+    name: string,
+    help: string,
+    labels: readonly string[],
+    read: () => Iterable<GaugeReading>,
+    combine?: (a: number, b: number) => number,
+  ): void;
   /** A family of histograms in milliseconds (or bytes). `observe` increments one bucket. */
   histogram(
     name: string,

@@ -133,6 +133,17 @@ it("takes the configured id of the cluster, and the certificates of nodes name i
   expect(subjectAltName).toContain(`moldau://${id}/`);
 }, 60_000);
 
+it("tells when the first certificate expires, however many nodes a process has", async () => {
+  const [, admin] = /^moldau ready:.* admin=(\S+)/m.exec(await start("--secure", "--brokers", "2"))!;
+  const metrics = await (await fetch(`${admin}/metrics`)).text();
+  const valueOf = (name: string) => Number(new RegExp(`^${name}\\S* (\\S+)$`, "m").exec(metrics)![1]);
+  const endOf = (folder: string) =>
+    Date.parse(new X509Certificate(readFileSync(adminFile(`../${folder}/tls.crt`))).validTo) / 1000;
+  const nodes = readdirSync(adminFile("..")).filter((name) => name.startsWith("node-"));
+  expect(valueOf("moldau_cluster_certificate_expires_seconds")).toBe(Math.min(...nodes.map(endOf)));
+  expect(valueOf("moldau_certificate_expiry_days")).toBeCloseTo((endOf("server") - Date.now() / 1000) / 86_400, 1);
+}, 60_000);
+
 it("touches nothing if there is data, or a security setting", async () => {
   mkdirSync(join(directory, "data/broker-1"), { recursive: true });
   expect(await start("--secure")).toMatch(/--secure is for a new cluster, and \S+broker-1 has data already/);

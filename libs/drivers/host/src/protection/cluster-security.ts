@@ -95,6 +95,7 @@ async function followedCertificate(
     "When the certificate for the other roles expires, in seconds since 1970",
     [],
     () => [[[], expiresAtMs() / 1000]],
+    Math.min,
   );
   let complaint = "";
   const check = async (): Promise<void> => {

@@ -30,7 +30,13 @@ export class ListenerDoors {
     private readonly logins: Pick<Logins, "prepare">,
   ) {
     const help = "Days until the certificate of a listener expires.";
-    context.telemetry.metrics.gauge("moldau_certificate_expiry_days", help, ["listener"], () => this.expiryDays());
+    context.telemetry.metrics.gauge(
+      "moldau_certificate_expiry_days",
+      help,
+      ["listener"],
+      () => this.expiryDays(),
+      Math.min,
+    );
   }
 
   /**
