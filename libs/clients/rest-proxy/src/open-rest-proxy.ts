@@ -66,7 +66,7 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
   const get = (path: string, answer: Route["answer"]): Route => ({ method: "GET", path, answer });
   const routes = [
     ...operations.map((operation) => routeOf(operation, parts)),
-    get("/", () => ({})),
+    ...(["GET", "POST"] as const).map((method): Route => ({ method, path: "/", answer: () => ({}) })),
     get("/livez", () => ({ status: "alive" })),
     get("/readyz", async () => {
       await probe?.describeCluster().catch((error: Error) => {

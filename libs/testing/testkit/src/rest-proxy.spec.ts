@@ -132,6 +132,7 @@ describe("version 2", () => {
     expect(await ok("GET /topics/shown/partitions/0")).toEqual(partition);
     expect(await refusal("GET /topics/shown/partitions/1")).toMatch(/^40402/);
     expect((await callerOf(cluster.restUrl!)("GET /readyz")).status).toBe(200);
+    for (const line of ["GET /", "POST /"]) expect((await callerOf(cluster.restUrl!)(line)).text).toBe("{}");
   });
 });
 
