@@ -2,7 +2,16 @@
 // a kill.
 import { appendFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-import { createConsumer, createProducer, deadLetters, json, terminationSignal, text, typed } from "@moldau/client";
+import {
+  type Consumer,
+  createConsumer,
+  createProducer,
+  deadLetters,
+  json,
+  terminationSignal,
+  text,
+  typed,
+} from "@moldau/client";
 
 /** Passed as JSON in the first argument. */
 export interface DayTask {
@@ -19,13 +28,22 @@ export interface DayTask {
 export type DayLine =
   | { kind: "written"; partition: number; offset: number }
   | { kind: "refused"; error: string }
-  | { kind: "handled"; partition: number; offset: number; key: string }
-  /** The member may have handled records whose offsets are not committed. */
-  | { kind: "unclean"; why: string }
+  /** Times are those of the machine's monotonic clock, which all processes share. */
+  | { kind: "handled"; partition: number; offset: number; key: string; beganMs: number; endedMs: number }
+  /** The group has taken this offset from this member. */
+  | { kind: "committed"; partition: number; offset: number }
+  /** What the member has handled and not committed may be handled again. */
+  | { kind: "unclean"; why: string; atMs: number }
   | { kind: "memory"; residentMb: number };
 
 interface Value {
   isBad: boolean;
+}
+
+class BadRecord extends Error {
+  constructor(readonly beganMs: number) {
+    super("a record that cannot be handled");
+  }
 }
 
 const KEYS = 40;
@@ -33,6 +51,8 @@ const PAUSE_MS = 100;
 const task = JSON.parse(process.argv[2]!) as DayTask;
 const { bootstrap, topic } = task;
 const note = (line: DayLine) => appendFileSync(task.file, `${JSON.stringify(line)}\n`);
+const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
+const noteUnclean = (why: string) => note({ kind: "unclean", why, atMs: nowMs() });
 const ending = terminationSignal();
 
 setInterval(() => note({ kind: "memory", residentMb: Math.round(process.memoryUsage.rss() / 1e6) }), 2_000).unref();
@@ -57,21 +77,32 @@ async function produce(): Promise<void> {
 async function consume(): Promise<void> {
   const producer = createProducer({ bootstrap, clientId: "day-dead-letters" });
   const { group: groupId, groupProtocol } = task;
-  const consumer = createConsumer({
+  const noteCommitted = (): void => {
+    for (const { partition, committed } of consumer.assignment())
+      note({ kind: "committed", partition, offset: committed });
+  };
+  const consumer: Consumer = createConsumer({
     bootstrap,
     groupId,
     groupProtocol,
     ...(groupProtocol === "classic" ? { assignor: "cooperative-sticky", sessionTimeoutMs: 10_000 } : {}),
     offsetReset: "earliest",
+    onRevoked: noteCommitted,
     onEvent: (event) => {
-      if (event.type === "lost" || event.type === "commit-failed") note({ kind: "unclean", why: event.type });
+      if (event.type === "lost" || event.type === "commit-failed") noteUnclean(event.type);
     },
   });
   await consumer.subscribe([topic]);
+  setInterval(noteCommitted, 1_000).unref();
   const handle = typed({ key: text, value: json<Value>() }, async ({ partition, offset, key, value }) => {
+    const beganMs = nowMs();
     await delay(Math.random() < 0.001 ? 3_000 : Math.random() * 20);
-    if (value.isBad && Math.random() < 0.5) throw new Error("a record that cannot be handled");
-    note({ kind: "handled", partition, offset, key: key! });
+    if (value.isBad && Math.random() < 0.5) {
+      // `onFailure` is not asked any more: this record is delivered again, with those behind it.
+      if (ending.aborted) noteUnclean("a handler failed while its loop was ending");
+      throw new BadRecord(beganMs);
+    }
+    note({ kind: "handled", partition, offset, key: key!, beganMs, endedMs: nowMs() });
   });
   const toDeadLetters = deadLetters({ producer, topic: `${topic}.dead-letters` });
   await consumer.each(handle, {
@@ -80,7 +111,9 @@ async function consume(): Promise<void> {
     signal: ending,
     async onFailure(record, error) {
       await toDeadLetters(record, error);
-      note({ kind: "handled", partition: record.partition, offset: record.offset, key: String(record.key) });
+      const { partition, offset, key } = record;
+      const { beganMs } = error as BadRecord;
+      note({ kind: "handled", partition, offset, key: String(key), beganMs, endedMs: nowMs() });
     },
   });
   await consumer.close();
@@ -90,7 +123,7 @@ async function consume(): Promise<void> {
 (task.role === "producer" ? produce() : consume()).then(
   () => process.exit(0),
   (error: unknown) => {
-    note({ kind: "unclean", why: String(error) });
+    noteUnclean(String(error));
     console.error(error);
     process.exit(1);
   },

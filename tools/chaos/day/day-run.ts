@@ -1,4 +1,4 @@
-// A day of ordinary trouble in a few minutes: brokers restart, freeze and lose partitions to others, a topic grows, handlers are slow or fail, members
+// A day of ordinary trouble in a few minutes: brokers restart, freeze and lose partitions to others, addresses move, a topic grows, handlers are slow or fail, members
 // of groups come and go. Checks what this repository's client makes of it.
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
@@ -19,6 +19,8 @@ const groups = [
 ] as const;
 const membersAtStart = 2;
 const membersMax = 4;
+/** Within the ports of the run, and used by none of its processes. */
+const MOVED_BY_PORTS = 600;
 const settleMs = 180_000;
 const stopMs = 40_000;
 
@@ -104,6 +106,7 @@ function actsOf(
   const one = (role: string) => pick(cluster.nodes.filter((node) => node.role === role))!;
   const members = () =>
     clients.filter(({ task, child }) => task.role === "member" && child.exitCode === null && child.signalCode === null);
+  let isMoved = false;
   const restart = (role: string): Act => ({
     name: `a ${role} restarts`,
     async run() {
@@ -133,6 +136,20 @@ function actsOf(
     restart("controller"),
     freeze("broker"),
     freeze("coordinator"),
+    freeze("gateway"),
+    {
+      name: "a gateway moves to other ports",
+      async run() {
+        // The first one stays, so that a member that starts later knows an address.
+        const node = cluster.nodes.filter(({ role }) => role === "gateway").at(-1)!;
+        await node.stop(15_000);
+        const byPorts = (isMoved = !isMoved) ? MOVED_BY_PORTS : -MOVED_BY_PORTS;
+        const move = (_: string, start: string, port: string) => `${start}${Number(port) + byPorts}`;
+        const { config } = node.plan;
+        config.set("listeners", config.get("listeners")!.replace(/(PLAINTEXT:\/\/[^:,]+:)(\d+)/, move));
+        node.start();
+      },
+    },
     {
       name: "partitions are added",
       run: () =>

@@ -1,8 +1,9 @@
 import type { DayLine } from "./day-client";
 import { type DayFile, judgeDay } from "./day-verdict";
 
+let nowMs = 0;
 const handled = (...offsets: number[]): DayLine[] =>
-  offsets.map((offset) => ({ kind: "handled", partition: 0, offset, key: "k" }));
+  offsets.map((offset) => ({ kind: "handled", partition: 0, offset, key: "k", beganMs: nowMs++, endedMs: nowMs++ }));
 const member = (name: string, lines: DayLine[], wasKilled = false): DayFile => ({ name, group: "g", wasKilled, lines });
 const written: DayFile = {
   name: "producer",
@@ -27,6 +28,28 @@ it("a killed member explains repeated records", () => {
   const { violations, groups } = judgeDay([written, member("a", handled(0, 1), true), member("b", handled(1, 2))]);
   expect(violations).toEqual([]);
   expect(groups[0]!.repeated).toBe(1);
+});
+
+it("finds disorder between members, and in one that was killed later", () => {
+  for (const members of [
+    [member("a", handled(1)), member("b", handled(0, 2))],
+    [member("a", handled(1, 0, 2), true)],
+  ]) {
+    expect(judgeDay([written, ...members]).violations.join()).toContain("handled before earlier ones");
+  }
+});
+
+it("a kill does not explain the repetition of what was committed", () => {
+  const killed = member("a", [...handled(0, 1), { kind: "committed", partition: 0, offset: 1 }], true);
+  const { groups } = judgeDay([written, killed, member("b", handled(0, 1, 2))]);
+  expect(groups[0]).toMatchObject({ repeated: 2, unexplained: 1 });
+});
+
+it("lost partitions explain the repetition of what was begun before, not of what came later", () => {
+  const [begun] = handled(0);
+  const lost = member("a", [{ kind: "unclean", why: "lost", atMs: nowMs++ }, begun!, ...handled(1)]);
+  const { groups } = judgeDay([written, lost, member("b", handled(0, 1, 2))]);
+  expect(groups[0]).toMatchObject({ repeated: 2, unexplained: 1 });
 });
 
 it("finds memory that grows", () => {

@@ -46,7 +46,9 @@ export function judgeDay(files: readonly DayFile[]): DayVerdict {
     if (result.disordered > 0)
       violations.push(`${group}: ${result.disordered} records were handled before earlier ones of their key`);
     if (result.unexplained > 0)
-      violations.push(`${group}: ${result.unexplained} records were handled twice although their member ended cleanly`);
+      violations.push(
+        `${group}: ${result.unexplained} records were handled twice although their member could commit them`,
+      );
     return { group, ...result };
   });
   const memory = files.flatMap((file) => memoryOf(file));
@@ -62,32 +64,50 @@ export function judgeDay(files: readonly DayFile[]): DayVerdict {
   };
 }
 
+type Handled = Extract<DayLine, { kind: "handled" }>;
+
 function judgeGroup(files: readonly DayFile[], written: ReadonlySet<string>) {
-  const first = new Map<string, DayFile>();
+  const inDoubt = new Set(files.flatMap((file) => inDoubtOf(file)));
+  const all = files.flatMap(({ lines }) => lines.filter((line) => line.kind === "handled"));
+  /** By record: how often it was handled with nothing to excuse another time. */
+  const certain = new Map<string, number>();
+  const lastOfKey = new Map<string, number>();
   let repeated = 0;
-  let unexplained = 0;
   let disordered = 0;
-  for (const file of files) {
-    const isUnclean = file.wasKilled || file.lines.some(({ kind }) => kind === "unclean");
-    const last = new Map<string, number>();
-    for (const line of file.lines) {
-      if (line.kind !== "handled") continue;
-      const at = `${line.partition}:${line.offset}`;
-      const other = first.get(at);
-      if (other === undefined) first.set(at, file);
-      else {
-        repeated++;
-        const isOtherUnclean = other.wasKilled || other.lines.some(({ kind }) => kind === "unclean");
-        if (!isUnclean && !isOtherUnclean) unexplained++;
-      }
-      const lane = `${line.partition} ${line.key}`;
-      // A member that lost a partition may get it again, from an earlier offset on.
-      if (line.offset < (last.get(lane) ?? -1) && !isUnclean) disordered++;
-      last.set(lane, line.offset);
+  for (const line of all.sort((a, b) => a.endedMs - b.endedMs)) {
+    const at = `${line.partition}:${line.offset}`;
+    const before = certain.get(at);
+    certain.set(at, (before ?? 0) + (inDoubt.has(line) ? 0 : 1));
+    if (before !== undefined) {
+      repeated++;
+      continue;
+    }
+    // Whichever member it was, and whatever became of it: the first time for each record is in the order of its key.
+    const lane = `${line.partition} ${line.key}`;
+    if (line.offset < (lastOfKey.get(lane) ?? -1)) disordered++;
+    lastOfKey.set(lane, line.offset);
+  }
+  const unexplained = [...certain.values()].filter((count) => count > 1).length;
+  const missing = [...written].filter((at) => !certain.has(at)).length;
+  return { handled: certain.size, missing, repeated, unexplained, disordered };
+}
+
+/** What a member had begun and not committed when it was killed, lost its partitions, or could not commit. */
+function inDoubtOf({ lines, wasKilled }: DayFile): Handled[] {
+  const inDoubt: Handled[] = [];
+  let open: Handled[] = [];
+  let uncleanMs = -Infinity;
+  for (const line of lines) {
+    if (line.kind === "handled") (line.beganMs <= uncleanMs ? inDoubt : open).push(line);
+    if (line.kind === "committed") {
+      open = open.filter(({ partition, offset }) => partition !== line.partition || offset >= line.offset);
+    }
+    if (line.kind === "unclean") {
+      inDoubt.push(...open.splice(0));
+      uncleanMs = line.atMs;
     }
   }
-  const missing = [...written].filter((at) => !first.has(at)).length;
-  return { handled: first.size, missing, repeated, unexplained, disordered };
+  return wasKilled ? [...inDoubt, ...open] : inDoubt;
 }
 
 function memoryOf({ name, lines }: DayFile): DayVerdict["memory"] {
