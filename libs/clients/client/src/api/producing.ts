@@ -14,6 +14,7 @@ export interface ProducerOptions extends ClientOptions {
    * 8 KB, else not at all: a program that awaits each record waits for nobody.
    */
   lingerMs?: number;
+  /** Default: 128 KiB, and 512 KiB for records from 4 KiB on. */
   batchBytesMax?: number;
   /** Bytes of records that may be buffered; `send` waits while the buffer is full. */
   bufferBytesMax?: number;

@@ -31,3 +31,14 @@ it("with a time of its own it always waits", () => {
   expect(ready(0)).toEqual([]);
   expect(accumulator.ready(0).nextMs).toBe(5);
 });
+
+it.each([
+  [1_000, 20],
+  [5_000, 8],
+])("records of %d bytes fill batches of %d", (bytes, count) => {
+  const limits = { batchBytesMax: 20_000, largeBatchBytesMax: 40_000 };
+  const accumulator = new Accumulator({ lingerMs: 0, lingersAlone: true, ...limits });
+  const pending = { draft: {}, bytes, deadlineMs: 1, resolve: jest.fn(), reject: jest.fn() };
+  for (let i = 0; i < 30; i++) accumulator.append("t", 0, pending, 0);
+  expect([...accumulator.waiting()][0]!.batches[0]!.records.length).toBe(count);
+});

@@ -67,7 +67,11 @@ export interface AccumulatorOptions {
   /** Whether a batch lingers although no other record is on its way, or it is worth a request. */
   lingersAlone: boolean;
   batchBytesMax: number;
+  /** Batches of large records may be this large instead: a request costs the same for few records as for many. */
+  largeBatchBytesMax?: number;
 }
+
+const LARGE_RECORD_BYTES = 4 * 1024;
 
 /** A batch of this size is worth a request, so it does not linger unless it has to. */
 const WORTH_BYTES = 8 * 1024;
@@ -90,8 +94,8 @@ export class Accumulator {
   /** Adds a record to its partition; true if the sender should check for work: a batch is new, or full. */
   append(topic: string, partition: number, record: PendingRecord, nowMs: number): boolean {
     const queue = this.queue(topic, partition);
-    const { batchBytesMax, lingersAlone } = this.options;
-    const isAlone = this.bytes === 0 && !lingersAlone;
+    const batchBytesMax = this.batchBytesMaxFor(record.bytes);
+    const isAlone = this.bytes === 0 && !this.options.lingersAlone;
     this.bytes += record.bytes;
     this.active.add(queue);
     const last = queue.batches.at(-1);
@@ -103,6 +107,12 @@ export class Accumulator {
     if (last !== undefined) last.sealed = true;
     queue.batches.push({ ...newBatch([record], nowMs), isAlone });
     return true;
+  }
+
+  /** How large a batch may become with a record of this size. */
+  batchBytesMaxFor(recordBytes: number): number {
+    const { batchBytesMax, largeBatchBytesMax = batchBytesMax } = this.options;
+    return recordBytes < LARGE_RECORD_BYTES ? batchBytesMax : largeBatchBytesMax;
   }
 
   /** The current batches need not linger. */

@@ -17,6 +17,8 @@ import { StickyPartition } from "./sticky-partition";
 
 const LINGER_MS = 5;
 const BATCH_BYTES_MAX = 128 * 1024;
+/** Half of what a topic takes by default. */
+const LARGE_BATCH_BYTES_MAX = 512 * 1024;
 const BUFFER_BYTES_MAX = 32 * 1024 * 1024;
 /** How often the numbers of partitions are refreshed, of the topics that records are sent to. */
 const METADATA_AGE_MS = 2_000;
@@ -76,6 +78,7 @@ export class BufferedProducer implements Producer {
       lingerMs: options.lingerMs ?? LINGER_MS,
       lingersAlone: options.lingerMs !== undefined,
       batchBytesMax: this.batchBytesMax,
+      largeBatchBytesMax: options.batchBytesMax ?? LARGE_BATCH_BYTES_MAX,
     });
     const codec = compressionId(compression) ?? 0;
     const settings = { acks, codec, idempotent, transaction };
@@ -255,7 +258,7 @@ export class BufferedProducer implements Producer {
   private partitionOf({ partition, draft, topic, bytes }: Waiting, info: TopicInfo): number {
     if (partition !== undefined) return partition;
     if (draft.key) return partitionOfKey(draft.key, info.partitions.length);
-    return this.topicState(topic).sticky.next(info, bytes);
+    return this.topicState(topic).sticky.next(info, bytes, this.accumulator.batchBytesMaxFor(bytes));
   }
 
   private topicState(topic: string): TopicState {

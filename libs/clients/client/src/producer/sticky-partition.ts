@@ -13,8 +13,8 @@ export class StickyPartition {
     private readonly random: () => number = Math.random,
   ) {}
 
-  next(topic: TopicInfo, recordBytes: number): number {
-    if (this.bytes >= this.bytesMax || !this.usable(topic)) {
+  next(topic: TopicInfo, recordBytes: number, bytesMax = this.bytesMax): number {
+    if (this.bytes >= bytesMax || !this.usable(topic)) {
       this.partition = this.choose(topic);
       this.bytes = 0;
     }
