@@ -11,10 +11,9 @@ import { type ExportedSpan as Span, readExportedSpans } from "./testing/read-exp
 // A cluster of real processes that sends its spans to a collector, and clients that know nothing of the project.
 
 const moldau = join(__dirname, "../../../cli/bin/moldau.cjs");
-const traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
-const producerSpanId = "00f067aa0ba902b7";
 const spans: Span[] = [];
 let collector: Server;
+let collectorUrl: string;
 let dir: string;
 let cluster: ChildProcess;
 let bootstrap: string[];
@@ -41,9 +40,10 @@ beforeAll(async () => {
     });
   });
   await new Promise<void>((resolve) => collector.listen(0, "127.0.0.1", resolve));
+  collectorUrl = `http://127.0.0.1:${(collector.address() as AddressInfo).port}`;
   dir = mkdtempSync(join(tmpdir(), "moldau-traces-"));
   const settings = [
-    `moldau.otlp.endpoint=http://127.0.0.1:${(collector.address() as AddressInfo).port}`,
+    `moldau.otlp.endpoint=${collectorUrl}`,
     "moldau.trace.sample.ratio=1",
     "default.replication.factor=2",
   ];
@@ -73,33 +73,26 @@ afterAll(async () => {
 }, 30_000);
 
 it("one trace leads from a producer's own span through gateway, broker and follower to the consumer", async () => {
-  const kafka = new Kafka({ brokers: bootstrap, logLevel: logLevel.NOTHING, clientId: "shop" });
+  const kafka = new Kafka({ brokers: bootstrap, logLevel: logLevel.NOTHING });
   const operator = kafka.admin();
   await operator.connect();
   await operator.createTopics({ topics: [{ topic: "orders", numPartitions: 1, replicationFactor: 2 }] });
   await operator.disconnect();
-  const producer = kafka.producer();
-  await producer.connect();
-  const headers = { traceparent: `00-${traceId}-${producerSpanId}-01` };
-  await producer.send({ topic: "orders", acks: -1, messages: [{ value: "tea", headers }] });
-  await producer.disconnect();
-  const consumer = kafka.consumer({ groupId: "billing" });
-  await consumer.connect();
-  await consumer.subscribe({ topic: "orders", fromBeginning: true });
-  const received = new Promise<string>((resolve) => {
-    void consumer.run({ eachMessage: ({ message }) => Promise.resolve(resolve(String(message.value))) });
-  });
-  expect(await received).toBe("tea");
-  await consumer.disconnect();
+  const program = join(__dirname, "testing/instrumented-kafkajs.cjs");
+  const env = { ...process.env, OTEL_EXPORTER_OTLP_ENDPOINT: collectorUrl };
+  const { stdout } = await promisify(execFile)(process.execPath, [program, bootstrap.join(",")], { env });
+  expect(stdout).toBe("tea\n");
 
+  const { traceId, spanId: producerSpanId } = spans.find(({ name }) => name === "send orders")!;
   const inTrace = (name: string) => spans.find((span) => span.traceId === traceId && span.name === name);
   const deliver = await until("the delivery", () => inTrace("deliver"));
   const write = await until("the follower's write", () => inTrace("follower write"));
-  const request = await until("the request", () => inTrace("kafka.Produce"));
+  await until("the request", () => inTrace("kafka.Produce"));
   const above = (span: Span) => spans.find(({ spanId }) => spanId === span.parentSpanId);
   const path: Span[] = [write];
   while (above(path[0]!)) path.unshift(above(path[0]!)!);
   expect(path.map(({ service, name }) => `${service}: ${name}`)).toEqual([
+    "shop: send orders",
     "moldau-gateway: kafka.Produce",
     "moldau-gateway: broker call",
     "moldau-broker: broker append",
@@ -107,7 +100,7 @@ it("one trace leads from a producer's own span through gateway, broker and follo
     "moldau-broker: wait for follower",
     "moldau-broker: follower write",
   ]);
-  expect(request.parentSpanId).toBe(producerSpanId);
+  expect(inTrace("process orders")).toMatchObject({ service: "shop", parentSpanId: producerSpanId });
   expect(deliver.parentSpanId).toBe(producerSpanId);
   expect(deliver.attributes).toMatchObject({ "messaging.destination.name": "orders", "messaging.client.id": "shop" });
   // The consumer's own request has a trace of its own, which names the producer's.
@@ -118,7 +111,7 @@ it("one trace leads from a producer's own span through gateway, broker and follo
   expect(fetch.links).toMatchObject([{ traceId, spanId: producerSpanId }]);
   // Followers ask for records all the time.
   const roots = spans.filter(({ parentSpanId }) => parentSpanId === undefined || parentSpanId === "");
-  expect([...new Set(roots.map(({ service }) => service))]).toEqual(["moldau-gateway"]);
+  expect([...new Set(roots.map(({ service }) => service))].sort()).toEqual(["moldau-gateway", "shop"]);
 }, 60_000);
 
 it("a group's requests show what they waited for at the coordinator", async () => {
