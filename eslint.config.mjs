@@ -71,6 +71,19 @@ export default tseslint.config(
     },
   },
   {
+    // Scripts that run without a compiler.
+    files: ["**/*.{mjs,cjs}"],
+    rules: {
+      eqeqeq: "error",
+      "no-dupe-keys": "error",
+      "no-fallthrough": "error",
+      "no-unreachable": "error",
+      "no-unused-vars": ["error", { argsIgnorePattern: "^_", varsIgnorePattern: "^_" }],
+      "no-var": "error",
+      "prefer-const": "error",
+    },
+  },
+  {
     files: forBrowsers.map((path) => `${path}/src/**/*.{ts,tsx}`),
     languageOptions: { parserOptions: { project: ["./tsconfig.browser.json"] } },
     rules: {
