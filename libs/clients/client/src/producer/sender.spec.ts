@@ -29,6 +29,7 @@ class FakeCluster implements ProduceCluster {
   readonly transactionalIds: (string | null | undefined)[] = [];
   /** Highest permitted version of Produce, per request. */
   readonly versionsMax: number[] = [];
+  readonly memories: ArrayBufferLike[] = [];
   inFlight = 0;
   inFlightMost = 0;
   private producerId = 100;
@@ -68,6 +69,7 @@ class FakeCluster implements ProduceCluster {
     this.inFlight--;
     const partitionResponses = (topicData![0]!.partitionData ?? []).map(({ index = 0, records }) => {
       const bytes = records as Uint8Array;
+      this.memories.push(bytes.buffer);
       const { producerId, baseSequence, recordCount, attributes } = readBatchHeader(bytes, 0);
       expect(isTransactional(attributes)).toBe(typeof transactionalId === "string");
       const values = readRecords(bytes).map(({ value }) => Buffer.from(value!).toString());
@@ -162,6 +164,21 @@ it("tells the program of each retry", async () => {
     { type: "retry", attempt: 1, error: { code: KafkaError.NETWORK_EXCEPTION } },
     { type: "retry", attempt: 2, error: { code: KafkaError.NOT_ENOUGH_REPLICAS } },
   ]);
+});
+
+it("uses the memory of an acknowledged batch again, and never that of an expired one (CVE-2026-35554)", async () => {
+  const { cluster, send } = start([{}, "lost"]);
+  const large = "x".repeat(10_000);
+  await send(large);
+  const call = cluster.call.bind(cluster);
+  const now = jest.spyOn(performance, "now");
+  jest.spyOn(cluster, "call").mockImplementationOnce((...args) => {
+    now.mockReturnValue(performance.now() + cluster.timeoutMs);
+    return call(...args);
+  });
+  await expect(send(large).finally(() => now.mockRestore())).rejects.toThrow();
+  await send(large);
+  expect(cluster.memories.map((memory) => memory === cluster.memories[0])).toEqual([true, true, false]);
 });
 
 it("takes a duplicate for success", async () => {

@@ -276,7 +276,7 @@ export class Sender {
 
   private acknowledge(queue: PartitionQueue, baseOffset: number): void {
     const batch = this.accumulator.remove(queue);
-    // No socket reads it any more: each attempt was answered, or has lost its connection.
+    // No socket reads it any more: each attempt was answered, or has lost its connection. Not so for one that fails (CVE-2026-35554).
     if (this.options.codec === Codec.none) this.memory.giveBack(batch.encoded!.bytes);
     queue.nextSequence = sequenceAfter(queue.nextSequence, batch.records.length);
     batch.records.forEach(({ resolve }, index) =>
