@@ -116,14 +116,20 @@ function threeBrokers(system: string, group: string): Goal[] {
   ];
 }
 
+function overTls(system: string, group: string): Goal[] {
+  const kafka = { system: "kafka-tls" };
+  return [workloads.produce, workloads.consume].flatMap((workload) => [
+    ratio(group, `${workload}, MB/s`, "≥", 1.2, at(workload, points.tls, system, "mbPerSecond"), kafka),
+    ratio(group, `${workload}, CPU-s/GB`, "≤", 0.7, cpuAt(workload, points.tls, system), kafka),
+  ]);
+}
+
 const one = "One process, to Apache Kafka";
 const apart = "Gateway apart, to one process";
 const bare = "One process, to a bare socket and file in Node";
 const growth = "Growth, one process";
 const kafka = { system: "kafka" };
 const toOne = { system: "one" };
-const tls = "One process, to Apache Kafka, both with TLS";
-const kafkaTls = { system: "kafka-tls" };
 
 function producing(point: string): Goal[] {
   const name = point === points.base ? "produce" : `produce, ${point}`;
@@ -168,10 +174,8 @@ export const goals: readonly Goal[] = [
     kafka,
   ),
   ratio(one, "RSS after the run, MB", "≤", 0.3, at(workloads.memory, points.afterAll, "one", "rssMb"), kafka),
-  ratio(tls, "produce, MB/s", "≥", 1.2, at(workloads.produce, points.tls, "one-tls", "mbPerSecond"), kafkaTls),
-  ratio(tls, "consume, MB/s", "≥", 1.2, at(workloads.consume, points.tls, "one-tls", "mbPerSecond"), kafkaTls),
-  ratio(tls, "produce, CPU-s/GB", "≤", 0.7, at(workloads.produce, points.tls, "one-tls", "cpuSecondsPerGb"), kafkaTls),
-  ratio(tls, "consume, CPU-s/GB", "≤", 0.7, at(workloads.consume, points.tls, "one-tls", "cpuSecondsPerGb"), kafkaTls),
+  ...overTls("one-tls", "One process, to Apache Kafka, both with TLS"),
+  ...overTls("cores-tls", "A broker for each core, to Apache Kafka, both with TLS"),
   ...threeBrokers("self-3", "Three brokers in three processes, replication 3, acks=all, to Apache Kafka"),
   ratio(
     apart,

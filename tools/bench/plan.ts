@@ -68,7 +68,7 @@ export function amountsFor(scale: Scale, brokers: 1 | 3): Amounts {
 const everyKind: readonly Kind[] = ["one", "ports", "self", "kafka"];
 const pair: readonly Kind[] = ["one", "kafka"];
 const shapes: readonly Kind[] = ["one", "ports", "kafka"];
-const encrypted: readonly Kind[] = ["one-tls", "kafka-tls"];
+const encrypted: readonly Kind[] = ["one-tls", "cores-tls", "kafka-tls"];
 
 /** Slightly less than 1 MB of values, since the batch would otherwise exceed message.max.bytes. */
 const largeBatches: ProducePoint = { ...base, batchBytes: 1_000_000 };

@@ -1,10 +1,11 @@
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { ApacheKafka, apacheKafkaVersion, whyNoApacheKafka } from "./apache-kafka";
 import { Moldau } from "./moldau";
 import type { Place, System } from "./system";
 
 /** A system, regardless of its number of brokers. */
-export type Kind = "one" | "ports" | "self" | "kafka" | "one-tls" | "kafka-tls";
+export type Kind = "one" | "ports" | "self" | "kafka" | "one-tls" | "cores-tls" | "kafka-tls";
 
 export const kinds: Readonly<Record<Kind, { title: string; args: readonly string[] }>> = {
   one: { title: "Moldau, one process", args: [] },
@@ -12,6 +13,7 @@ export const kinds: Readonly<Record<Kind, { title: string; args: readonly string
   self: { title: "Moldau, split, --advertise self", args: ["--split", "--advertise", "self"] },
   kafka: { title: `Apache Kafka ${apacheKafkaVersion}`, args: [] },
   "one-tls": { title: "Moldau, one process, TLS", args: [] },
+  "cores-tls": { title: "Moldau, a broker for each core, TLS", args: ["--split", "--advertise", "self"] },
   "kafka-tls": { title: `Apache Kafka ${apacheKafkaVersion}, TLS`, args: [] },
 };
 
@@ -47,5 +49,7 @@ export function systemOf(
   };
   const title = systemTitle(kind, brokers);
   if (isKafka(kind)) return new ApacheKafka(name, title, brokers, place);
-  return new Moldau(name, title, brokers, kinds[kind].args, place, at.profiles);
+  // As with `--brokers auto`, but no more than the ports of a slot allow.
+  const processes = kind === "cores-tls" ? Math.min(9, availableParallelism()) : brokers;
+  return new Moldau(name, title, processes, kinds[kind].args, place, at.profiles);
 }
