@@ -16,6 +16,11 @@ it("upgrades from the first release by default", () => {
   expect(parse()).toMatchObject({ upgradeFrom: undefined });
 });
 
+it("has transactions in a full upgrade, and elsewhere on request", () => {
+  const runs = [["--upgrade"], ["--txn"], ["--upgrade", "--no-txn"], ["--upgrade", "--brief"], []];
+  expect(runs.map((args) => parse(...args)!.transactions)).toEqual([true, true, false, false, false]);
+});
+
 it("returns undefined for --help", () => {
   expect(parse("--help")).toBeUndefined();
 });

@@ -67,7 +67,8 @@ clients in other processes use it, and checks the recorded history of these clie
                        the latency of well-behaved clients and the memory of each process
   --seed S             seed of the schedule (default: from the time; it is printed)
   --rate N             operations a second of all clients together (default 100)
-  --txn                also run transactional producers and read_committed consumers (librdkafka)
+  --txn                also run transactional producers and read_committed consumers (librdkafka); a full upgrade does
+                       unless --no-txn
   --durability MODE    os (default; one storage node at a time loses power) or fsync (several or all may lose it at once)
   --failover N         instead of faults: kill -9 a partition's leader N times; measure the time to the next acknowledged write
   --upgrade            instead of faults: start the cluster from an older release, replace process after process by this
@@ -112,7 +113,7 @@ export function parseOptions(args: readonly string[], nowMs: number): ChaosOptio
       ? { faults: [], hostile: true }
       : { faults: parseFaults(values.faults), hostile: false }),
     seed: values.seed === undefined ? Math.floor(nowMs / 1000) % 1_000_000 : whole("--seed", values.seed, 0),
-    transactions: values.txn,
+    transactions: values.txn ?? (values.upgrade && !values.brief),
     durability: oneOf("--durability", values.durability, ["os", "fsync"] as const),
     keep: values.keep,
     mutant: values.mutant,
@@ -142,7 +143,7 @@ function parse(args: readonly string[]) {
         faults: { type: "string", default: faultClasses.join(",") },
         seed: { type: "string" },
         rate: { type: "string", default: "100" },
-        txn: { type: "boolean", default: false },
+        txn: { type: "boolean" },
         durability: { type: "string", default: "os" },
         failover: { type: "string" },
         upgrade: { type: "boolean", default: false },
@@ -160,6 +161,7 @@ function parse(args: readonly string[]) {
         help: { type: "boolean", short: "h", default: false },
       },
       strict: true,
+      allowNegative: true,
     }).values;
   } catch (error) {
     throw new UsageError(`${(error as Error).message}; see npm run chaos -- --help`);
