@@ -26,7 +26,7 @@ test("the full plan measures all goals, and the shorter ones leave out only what
   const main = (scale: Scale) => missingIn(scale).filter((name) => !/10 KB|\d partition|acks=\d|lz4|zstd/.test(name));
   expect(missingIn("full")).toEqual([]);
   expect(main("table").filter((name) => !name.includes("TLS"))).toEqual([]);
-  expect(main("quick").filter((name) => !/100 B|Kafka: produce, 1 MB/.test(name))).toEqual([]);
+  expect(main("quick").filter((name) => !/100 B|Kafka: produce, 1 MB|for each core/.test(name))).toEqual([]);
 });
 
 test("the table warms before every throughput, a quick run before none", () => {

@@ -68,7 +68,6 @@ export function amountsFor(scale: Scale, brokers: 1 | 3): Amounts {
 const everyKind: readonly Kind[] = ["one", "ports", "self", "kafka"];
 const pair: readonly Kind[] = ["one", "kafka"];
 const shapes: readonly Kind[] = ["one", "ports", "kafka"];
-const encrypted: readonly Kind[] = ["one-tls", "cores-tls", "kafka-tls"];
 
 /** Slightly less than 1 MB of values, since the batch would otherwise exceed message.max.bytes. */
 const largeBatches: ProducePoint = { ...base, batchBytes: 1_000_000 };
@@ -86,7 +85,7 @@ export function planOf(scale: Scale, rounds: number): Step[] {
   if (scale === "quick")
     return [
       ...quickOneBroker(few).map(one),
-      ...overTls(few).map(one),
+      ...overTls(["one-tls", "kafka-tls"], few).map(one),
       ...threeBrokers(scale, ["self", "kafka"], few, 1).map(three),
     ];
   if (scale === "table")
@@ -94,7 +93,7 @@ export function planOf(scale: Scale, rounds: number): Step[] {
   const counts = isFull ? [10, 100, 1_000, 5_000] : [10, 50];
   return [
     ...fullOneBroker(scale, few, counts).map(one),
-    ...overTls(rounds).map(one),
+    ...overTls(["one-tls", "cores-tls", "kafka-tls"], rounds).map(one),
     ...threeBrokers(scale, everyKind, rounds, few).map(three),
   ];
 }
@@ -219,7 +218,7 @@ const idling = (kinds: readonly Kind[], seconds: number): Draft => ({
 });
 
 /** The base point between systems that both have TLS. */
-function overTls(rounds: number): Draft[] {
+function overTls(encrypted: readonly Kind[], rounds: number): Draft[] {
   const { tls: point } = points;
   const steps = [
     { workload: "warm-up", point, kinds: encrypted, seconds: 3, always: true, run: warmUp },
