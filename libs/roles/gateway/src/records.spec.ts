@@ -104,6 +104,18 @@ describe("produce", () => {
     },
   );
 
+  it.each([KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER, KafkaError.UNKNOWN_PRODUCER_ID])(
+    "tells a gap in the sequence (%i) only to a client that has addressed the leader",
+    async (gap) => {
+      const send = startGateway({ append: async (_broker, request) => appended(request, -1, gap) });
+      const answer = await send(ApiKey.Produce, 10, produceTo([0, 1])(10), "PLAINTEXT", 1);
+      expect(read(answer, true, readProduceResponse, 10).responses[0]!.partitionResponses).toMatchObject([
+        { errorCode: gap },
+        { errorCode: KafkaError.NOT_LEADER_OR_FOLLOWER, currentLeader: { leaderId: 2 } },
+      ]);
+    },
+  );
+
   it("names the new leader and its address from version 10 on", async () => {
     const send = startGateway({
       append: async (_broker, request) => appended(request, -1, KafkaError.NOT_LEADER_OR_FOLLOWER),

@@ -116,7 +116,10 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
   // After a timeout the append may still be in the log's queue and read this memory.
   const failed = items.find(({ result }) => result!.errorCode !== KafkaError.NONE);
   if (failed === undefined) call.memory.frameIsFree();
-  else noteFailure(call, failed.result!.errorCode);
+  else {
+    noteFailure(call, failed.result!.errorCode);
+    for (const item of items) redirectAfterGap(call, gateway, item);
+  }
   if (request.acks === 0) {
     // With acks=0 there is no answer: closing the connection is the only way to report that records were refused.
     const refused = items.find((item) => item.result!.errorCode !== 0);
@@ -152,6 +155,19 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
       endpoints,
     ),
   });
+}
+
+/**
+ * While a leader moves, one request of a connection can fail at the old leader and the next one reach the new leader, which sees a gap in
+ * the sequence. librdkafka would then raise its epoch, and write again what the old leader has written. So the client gets what the node
+ * that it has addressed answers in Kafka. Source: rd_kafka_handle_idempotent_Produce_error.
+ */
+function redirectAfterGap(call: Call, gateway: Gateway, item: Item): void {
+  const { errorCode } = item.result!;
+  if (errorCode !== KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER && errorCode !== KafkaError.UNKNOWN_PRODUCER_ID) return;
+  const addressed = gateway.addressedNode(call);
+  const moved = addressed !== undefined && leaderAfter(gateway.image, item.append, addressed);
+  if (moved) item.result = { ...newAppendResult(item.append, KafkaError.NOT_LEADER_OR_FOLLOWER), ...moved };
 }
 
 function* recordsOf({ topicData }: ProduceRequest): Generator<Uint8Array | null, void, undefined> {
