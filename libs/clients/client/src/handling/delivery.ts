@@ -63,7 +63,7 @@ export class Delivery {
     this.polling = this.poll();
   }
 
-  /** Aborted when no further records are taken, whoever has asked for that. */
+  /** Aborted when the delivery takes no further records, for any reason. */
   get signal(): AbortSignal {
     return this.ending.signal;
   }
