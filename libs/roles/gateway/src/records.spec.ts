@@ -116,6 +116,47 @@ describe("produce", () => {
     },
   );
 
+  it.each([KafkaError.NOT_LEADER_OR_FOLLOWER, KafkaError.REQUEST_TIMED_OUT])(
+    "hides a gap behind a request that missed the leader (%i), as long as the client may not know of that",
+    async (missed) => {
+      const gap = KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER;
+      let calls = 0;
+      const send = startGateway({
+        append: async (_broker, request) => {
+          if (calls++ > 0) return appended(request, -1, gap);
+          // The old leader answers after the new one.
+          await new Promise(setImmediate);
+          return appended(request, -1, missed);
+        },
+      });
+      const codeOf = async (partition: number) => {
+        const answer = await send(ApiKey.Produce, 10, produceTo([partition])(10), "PLAINTEXT", partition + 1);
+        return read(answer, true, readProduceResponse, 10).responses[0]!.partitionResponses[0]!.errorCode;
+      };
+      const redirected = KafkaError.NOT_LEADER_OR_FOLLOWER;
+      expect(await Promise.all([0, 0, 1].map(codeOf))).toEqual([missed, redirected, gap]);
+      expect([await codeOf(0), await codeOf(0), await codeOf(0)]).toEqual([redirected, redirected, gap]);
+    },
+  );
+
+  it("passes on a refusal when it has the broker's metadata, or has waited for them in vain", async () => {
+    const events: string[] = [];
+    const send = startGateway({
+      append: async (_broker, request) => {
+        events.push(`asked by ${request.metadataOffset}`);
+        return { ...appended(request, -1, KafkaError.NOT_LEADER_OR_FOLLOWER), metadataOffset: 12 };
+      },
+      waitForMetadata: async (offset) => {
+        await new Promise(setImmediate);
+        events.push(`waited for ${offset}`);
+        throw new Error("timed out");
+      },
+    });
+    const response = read(await send(ApiKey.Produce, 9, produceTo([0])(9)), true, readProduceResponse, 9);
+    expect(events).toEqual(["asked by 9", "waited for 12"]);
+    expect(response.responses[0]!.partitionResponses[0]!.errorCode).toBe(KafkaError.NOT_LEADER_OR_FOLLOWER);
+  });
+
   it("names the new leader and its address from version 10 on", async () => {
     const send = startGateway({
       append: async (_broker, request) => appended(request, -1, KafkaError.NOT_LEADER_OR_FOLLOWER),

@@ -58,6 +58,7 @@ const appendRequest = fc.record<AppendRequest>({
   ),
   produceVersion: int32,
   internal: fc.boolean(),
+  metadataOffset: fc.option(int64, { nil: undefined }),
 });
 const appendReply = fc.record<AppendReply>({
   partitions: few(
@@ -74,6 +75,7 @@ const appendReply = fc.record<AppendReply>({
       currentLeaderEpoch: int32,
     }),
   ),
+  metadataOffset: fc.option(int64, { nil: undefined }),
 });
 const readRequest = fc.record<ReadRequest>({
   replicaId: int32,

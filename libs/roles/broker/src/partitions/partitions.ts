@@ -1,4 +1,4 @@
-import { KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
+import { KafkaError, type KafkaErrorCode, type NodeId, type Uuid } from "@moldau/base";
 import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { HostedPartition } from "./hosted-partition";
 import type { TimerWheel } from "../timer-wheel";
@@ -64,14 +64,28 @@ export class Partitions {
     return undefined;
   }
 
+  /**
+   * The same for an append. A leader's move reaches its caller, whose metadata end at `metadataOffset`, and the new leader at slightly
+   * different times; a refusal in between would cost the client a back-off.
+   */
+  whenReadyToLead(address: Address, nodeId: NodeId, metadataOffset: number): Promise<void> | undefined {
+    const hosted = this.get(address.topicId, address.partition);
+    if (hosted?.replica.isLeader && !hosted.isBusy) return undefined;
+    const isBehind = () => {
+      const { image } = this.#observer;
+      return image.offset < metadataOffset && image.partition(address.topicId, address.partition)?.leader !== nodeId;
+    };
+    return isBehind() ? this.#whenReady([address], isBehind) : this.whenReady([address]);
+  }
+
   #isExpected(topicId: Uuid, partition: number): boolean {
     return this.#opening.get(topicId)?.has(partition) || !this.#observer.image.partition(topicId, partition);
   }
 
-  async #whenReady(addresses: readonly Address[]): Promise<void> {
+  async #whenReady(addresses: readonly Address[], isBehind = () => false): Promise<void> {
     const unknown = ({ topicId, partition }: Address) => !this.#observer.image.partition(topicId, partition);
     const metadataTimer = this.#timeout(METADATA_WAIT_MS);
-    while (addresses.some(unknown) && !metadataTimer.isOver()) {
+    while ((isBehind() || addresses.some(unknown)) && !metadataTimer.isOver()) {
       await Promise.race([this.#whenNextImage(), metadataTimer.over]);
     }
     metadataTimer.cancel();

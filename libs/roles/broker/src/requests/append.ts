@@ -37,6 +37,8 @@ interface AppendTerms {
   /** "" if the client has none. */
   transactionalId: string;
   nowMs: number;
+  /** Of the caller's metadata. */
+  metadataOffset?: number | undefined;
   /** If the request is sampled. */
   span?: Span | undefined;
 }
@@ -66,21 +68,19 @@ export function createAppend(core: BrokerCore): (request: AppendRequest, call: C
     const arrivedMs = core.clock.monotonicMs();
     const hasToWait = turn !== undefined;
     while (turn !== undefined) await turn;
-    const waiting = core.partitions.whenReady(request.partitions);
-    if (waiting) await waiting;
     const full = fullLogOf(core, request.partitions);
     if (full) {
       turn ??= full.whenWritable().finally(() => (turn = undefined));
       while (turn !== undefined) await turn;
     }
     if (span === undefined) {
-      const begunMs = hasToWait || waiting || full ? core.clock.monotonicMs() : arrivedMs;
+      const begunMs = hasToWait || full ? core.clock.monotonicMs() : arrivedMs;
       const reply = await appendAll(core, request);
       if (core.clock.monotonicMs() - arrivedMs > core.tracing.slowMs)
         recordSlowAppend(core, request, arrivedMs, begunMs);
       return freeing(call, reply);
     }
-    if (hasToWait || waiting || full) span.child("queue", { startMs: arrivedMs }).end();
+    if (hasToWait || full) span.child("queue", { startMs: arrivedMs }).end();
     span.setAttribute("partitions", request.partitions.length);
     span.setAttribute("moldau.node.id", core.nodeId);
     const reply = await appendAll(core, request, span);
@@ -107,7 +107,7 @@ function appendAll(core: BrokerCore, request: AppendRequest, span?: Span): Appen
   const results = request.partitions.map((asked) => newAppendResult(asked));
   if (request.acks !== 0 && request.acks !== 1 && request.acks !== -1) {
     for (const result of results) result.errorCode = KafkaError.INVALID_REQUIRED_ACKS;
-    return { partitions: results };
+    return replyOf(core, results);
   }
   const terms: AppendTerms = {
     acks: request.acks,
@@ -115,6 +115,7 @@ function appendAll(core: BrokerCore, request: AppendRequest, span?: Span): Appen
     produceVersion: request.produceVersion === 0 ? undefined : request.produceVersion,
     transactionalId: request.transactionalId,
     nowMs: core.clock.nowMs(),
+    metadataOffset: request.metadataOffset,
     // A request with thousands of partitions would fill a trace.
     span: request.partitions.length <= TRACED_PARTITIONS_MAX ? span : undefined,
   };
@@ -135,7 +136,7 @@ function appendAll(core: BrokerCore, request: AppendRequest, span?: Span): Appen
       if (--pending === 0) answer?.();
     };
     if (isLate) return finish(timedOut);
-    const cancel = appendOne(core, asked, terms, finish);
+    const cancel = appendWhenReady(core, asked, terms, finish);
     if (cancel && !over) {
       cancels[index] = () => {
         cancel();
@@ -151,7 +152,7 @@ function appendAll(core: BrokerCore, request: AppendRequest, span?: Span): Appen
     later = beginLater(core, request.partitions, index + 1, turn, begin);
     break;
   }
-  if (pending === 0) return { partitions: results };
+  if (pending === 0) return replyOf(core, results);
   return new Promise((resolve, reject) => {
     later?.catch(reject);
     const timer = core.timers.after(request.timeoutMs, () => {
@@ -160,9 +161,14 @@ function appendAll(core: BrokerCore, request: AppendRequest, span?: Span): Appen
     });
     answer = () => {
       timer.cancel();
-      resolve({ partitions: results });
+      resolve(replyOf(core, results));
     };
   });
+}
+
+function replyOf(core: BrokerCore, partitions: AppendResult[]): AppendReply {
+  const hasMoved = partitions.some(({ errorCode }) => errorCode === KafkaError.NOT_LEADER_OR_FOLLOWER);
+  return { partitions, metadataOffset: hasMoved ? core.observer.image.offset : undefined };
 }
 
 const timedOut: Outcome = {
@@ -191,7 +197,31 @@ async function beginLater(
   }
 }
 
-/** Starts one partition's append; returns how to stop waiting for it, or undefined if it is over. */
+/**
+ * Starts one partition's append; returns how to stop waiting for it, or undefined if it is over. Each partition waits for itself: if a
+ * whole request waited, the next one could overtake it in another partition.
+ */
+function appendWhenReady(
+  core: BrokerCore,
+  asked: AppendPartition,
+  terms: AppendTerms,
+  finish: (outcome: Outcome) => void,
+): (() => void) | undefined {
+  const waiting = core.partitions.whenReadyToLead(asked, core.nodeId, terms.metadataOffset ?? -1);
+  if (waiting === undefined) return appendOne(core, asked, terms, finish);
+  const span = terms.span?.child("queue");
+  let over = false;
+  let stop: (() => void) | undefined;
+  void waiting.then(() => {
+    span?.end();
+    if (!over) stop = appendOne(core, asked, { ...terms, nowMs: core.clock.nowMs() }, finish);
+  });
+  return () => {
+    over = true;
+    stop?.();
+  };
+}
+
 function appendOne(
   core: BrokerCore,
   asked: AppendPartition,

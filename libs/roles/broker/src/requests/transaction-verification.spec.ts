@@ -95,6 +95,8 @@ describe("a leader", () => {
       ...appendOf(topic, first(), { transactionalId }),
       partitions: [part(topic, 0, first()), part(topic, 1, first()), part(other, 0, plain)],
     };
+    // Partitions that are still being opened begin their appends one by one.
+    await cluster.broker(1).describeProducers({ partitions: request.partitions }, noContext);
     const reply = cluster.broker(1).append(request, noContext);
     await asked(1);
     expect(questions[0]!.partitions).toEqual([

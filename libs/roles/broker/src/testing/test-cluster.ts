@@ -94,6 +94,17 @@ export class TestCluster {
     for (const observer of this.#observers.values()) observer.update(image, delta);
   }
 
+  /** The broker gets no metadata until the returned function is called. */
+  holdMetadata(nodeId: NodeId): () => void {
+    const observer = this.#observers.get(nodeId)!;
+    const held: Parameters<TestObserver["update"]>[] = [];
+    observer.update = (...update) => void held.push(update);
+    return () => {
+      observer.update = (...update) => TestObserver.prototype.update.apply(observer, update);
+      for (const update of held) observer.update(...update);
+    };
+  }
+
   async startBroker(nodeId: NodeId, directories = [join(this.#root, String(nodeId))]): Promise<Broker> {
     const observer = new TestObserver();
     observer.image = this.image;

@@ -25,6 +25,7 @@ import { type Answer, answer, type Call, decode, nodeEndpoints, callContext } fr
 import { mayUse, TOPIC_DENIED, TRANSACTIONAL_ID } from "../requests/rights";
 import { joinProducer, noteFailure, openHop } from "../requests/request-trace";
 import { givesTopicIds } from "../requests/visible-error";
+import { AppendWindow, isSequenceGap } from "../routing/append-window";
 import { askLeader } from "../routing/ask-leader";
 import { codeOf, deadlineFor } from "../routing/forward";
 import type { Gateway } from "../gateway";
@@ -32,6 +33,8 @@ import { groupByNode, leaderAfter, routeToLeader } from "../routing/routes";
 
 /** From this version on, the answer names the new leader and its endpoint. */
 const leaderHintVersion = 10;
+/** How long a refusal waits for the metadata by which the broker is not the leader any more. */
+const METADATA_WAIT_MS = 250;
 
 interface LeaderHint {
   leaderId: NodeId;
@@ -112,13 +115,18 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
       letOthersOn();
     }
   }
-  await Promise.all(appending);
+  const appended = appending.length === 1 ? appending[0]! : Promise.all(appending);
+  const window = (client.appends ??= new AppendWindow());
+  const place = window.enter(appended);
+  await appended;
   // After a timeout the append may still be in the log's queue and read this memory.
   const failed = items.find(({ result }) => result!.errorCode !== KafkaError.NONE);
   if (failed === undefined) call.memory.frameIsFree();
   else {
     noteFailure(call, failed.result!.errorCode);
-    for (const item of items) redirectAfterGap(call, gateway, item);
+    const results = items.map(({ result }) => result!);
+    window.note(place, results);
+    if (results.some(isSequenceGap)) redirectAfterGaps(call, gateway, items, await window.missedBefore(place));
   }
   if (request.acks === 0) {
     // With acks=0 there is no answer: closing the connection is the only way to report that records were refused.
@@ -158,16 +166,23 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
 }
 
 /**
- * While a leader moves, one request of a connection can fail at the old leader and the next one reach the new leader, which sees a gap in
- * the sequence. librdkafka would then raise its epoch, and write again what the old leader has written. So the client gets what the node
- * that it has addressed answers in Kafka. Source: rd_kafka_handle_idempotent_Produce_error.
+ * Hides the gaps in a producer's sequence that the move of a leader has made: librdkafka would raise its epoch, and write again what the
+ * old leader has written. The client gets what a node that is not the leader answers in Kafka, and sends its requests again in order.
+ * Source: rd_kafka_handle_idempotent_Produce_error.
  */
-function redirectAfterGap(call: Call, gateway: Gateway, item: Item): void {
-  const { errorCode } = item.result!;
-  if (errorCode !== KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER && errorCode !== KafkaError.UNKNOWN_PRODUCER_ID) return;
+function redirectAfterGaps(
+  call: Call,
+  gateway: Gateway,
+  items: readonly Item[],
+  wasMissed: (partition: AppendPartition) => boolean,
+): void {
   const addressed = gateway.addressedNode(call);
-  const moved = addressed !== undefined && leaderAfter(gateway.image, item.append, addressed);
-  if (moved) item.result = { ...newAppendResult(item.append, KafkaError.NOT_LEADER_OR_FOLLOWER), ...moved };
+  for (const item of items) {
+    if (!isSequenceGap(item.result!)) continue;
+    const moved = addressed !== undefined && leaderAfter(gateway.image, item.append, addressed);
+    if (!moved && !wasMissed(item.append)) continue;
+    item.result = { ...newAppendResult(item.append, KafkaError.NOT_LEADER_OR_FOLLOWER), ...moved };
+  }
 }
 
 function* recordsOf({ topicData }: ProduceRequest): Generator<Uint8Array | null, void, undefined> {
@@ -211,12 +226,20 @@ function append(
     partitions: items.map((item) => item.append),
     produceVersion: call.version,
     internal: false,
+    metadataOffset: gateway.image.offset,
   };
   const hop = openHop(call, gateway, "broker call", leaderId);
   const context = callContext(call, gateway, deadlineFor(timeoutMs), hop);
   return askLeader(call, gateway, leaderId, items, {
     hop,
-    ask: async (broker) => (await broker.append(request, context)).partitions,
+    ask: async (broker) => {
+      const { partitions, metadataOffset = -1 } = await broker.append(request, context);
+      // A client repeats its request at once only the first time, so that one has to reach the new leader.
+      if (metadataOffset > request.metadataOffset) {
+        await gateway.context.observer.waitFor(metadataOffset, METADATA_WAIT_MS).catch(() => undefined);
+      }
+      return partitions;
+    },
     missing: (item) => newAppendResult(item.append, KafkaError.UNKNOWN_SERVER_ERROR),
     failed: (item, unavailable, error) => {
       const moved = unavailable && leaderAfter(gateway.image, item.append, leaderId);

@@ -78,6 +78,7 @@ export interface Brokers {
   deleteRecords?(brokerId: number, request: DeleteRecordsRequest): Promise<unknown>;
   read?(brokerId: number, request: ReadRequest, call: CallContext): Promise<unknown>;
   coordinate?(request: KafkaCall): Promise<unknown>;
+  waitForMetadata?(offset: number): Promise<void>;
   control?(request: KafkaCall): Promise<unknown>;
 }
 
@@ -105,7 +106,8 @@ export function startGateway(
   { monotonicMs = () => 0, overrides, tracing = noTracing, access = openAccess, identity }: GatewayParts = {},
 ) {
   const telemetry = { ...createTestTelemetry(), tracing };
-  const observer = { image: known, caughtUp: true, leaderId: 201 };
+  const waitFor = (offset: number) => brokers.waitForMetadata!(offset);
+  const observer = { image: known, caughtUp: true, leaderId: 201, waitFor };
   const context = {
     nodeId: 301,
     config: new DynamicConfig(

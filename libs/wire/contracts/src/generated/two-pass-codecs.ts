@@ -17,7 +17,8 @@ function sizeAppendRequest(message: AppendRequest): number {
     numberFieldSize(message.timeoutMs) +
     stringFieldSize(message.transactionalId) +
     numberFieldSize(message.produceVersion) +
-    numberFieldSize(message.internal ? 1 : 0);
+    numberFieldSize(message.internal ? 1 : 0) +
+    optionalFieldSize(message.metadataOffset);
   for (const item of message.partitions) size += delimitedSize(sizeAppendPartition(item));
   return size;
 }
@@ -33,6 +34,7 @@ function writeAppendRequest(message: AppendRequest, target: Buffer, position: nu
   }
   position = writeNumberField(target, position, 0x28, message.produceVersion);
   position = writeNumberField(target, position, 0x30, message.internal ? 1 : 0);
+  position = writeOptionalField(target, position, 0x38, message.metadataOffset);
   return position;
 }
 
@@ -44,6 +46,7 @@ function readAppendRequest(reader: WireReader): AppendRequest {
     partitions: [],
     produceVersion: 0,
     internal: false,
+    metadataOffset: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.acks = reader.int32();
@@ -56,6 +59,7 @@ function readAppendRequest(reader: WireReader): AppendRequest {
     }
     else if (tag === 0x28) message.produceVersion = reader.int32();
     else if (tag === 0x30) message.internal = reader.bool();
+    else if (tag === 0x38) message.metadataOffset = reader.int64();
     else reader.skip(tag);
   }
   return message;
@@ -108,7 +112,7 @@ export const appendReply: TwoPasses<AppendReply> = {
 };
 
 function sizeAppendReply(message: AppendReply): number {
-  let size = 0;
+  let size = optionalFieldSize(message.metadataOffset);
   for (const item of message.partitions) size += delimitedSize(sizeAppendResult(item));
   return size;
 }
@@ -119,12 +123,14 @@ function writeAppendReply(message: AppendReply, target: Buffer, position: number
     position = writeVarint(target, position + 1, sizeAppendResult(item));
     position = writeAppendResult(item, target, position);
   }
+  position = writeOptionalField(target, position, 0x10, message.metadataOffset);
   return position;
 }
 
 function readAppendReply(reader: WireReader): AppendReply {
   const message: AppendReply = {
     partitions: [],
+    metadataOffset: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) {
@@ -132,6 +138,7 @@ function readAppendReply(reader: WireReader): AppendReply {
       message.partitions.push(readAppendResult(reader));
       reader.leave(outer);
     }
+    else if (tag === 0x10) message.metadataOffset = reader.int64();
     else reader.skip(tag);
   }
   return message;

@@ -18,6 +18,11 @@ export interface AppendRequest {
   produceVersion: number;
   /** Set by the coordinator role: control batches and internal topics are allowed. */
   internal: boolean;
+  /**
+   * Offset of the metadata by which the caller has chosen this broker. A broker that is behind waits briefly for them
+   * before it says that it is not the leader.
+   */
+  metadataOffset?: number | undefined;
 }
 
 export interface AppendPartition {
@@ -38,6 +43,8 @@ export interface AppendPartition {
 
 export interface AppendReply {
   partitions: AppendResult[];
+  /** Offset of the broker's metadata if it is not the leader of some partition. */
+  metadataOffset?: number | undefined;
 }
 
 export interface AppendResult {
@@ -275,7 +282,15 @@ export interface ClaimReply {
 }
 
 function createBaseAppendRequest(): AppendRequest {
-  return { acks: 0, timeoutMs: 0, transactionalId: "", partitions: [], produceVersion: 0, internal: false };
+  return {
+    acks: 0,
+    timeoutMs: 0,
+    transactionalId: "",
+    partitions: [],
+    produceVersion: 0,
+    internal: false,
+    metadataOffset: undefined,
+  };
 }
 
 export const AppendRequest: MessageFns<AppendRequest> = {
@@ -297,6 +312,9 @@ export const AppendRequest: MessageFns<AppendRequest> = {
     }
     if (message.internal !== false) {
       writer.uint32(48).bool(message.internal);
+    }
+    if (message.metadataOffset !== undefined) {
+      writer.uint32(56).int64(message.metadataOffset);
     }
     return writer;
   },
@@ -360,6 +378,14 @@ export const AppendRequest: MessageFns<AppendRequest> = {
             }
 
             message.internal = reader.bool();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.metadataOffset = longToNumber(reader.int64());
             continue;
           }
         }
@@ -477,13 +503,16 @@ export const AppendPartition: MessageFns<AppendPartition> = {
 };
 
 function createBaseAppendReply(): AppendReply {
-  return { partitions: [] };
+  return { partitions: [], metadataOffset: undefined };
 }
 
 export const AppendReply: MessageFns<AppendReply> = {
   encode(message: AppendReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.partitions) {
       AppendResult.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.metadataOffset !== undefined) {
+      writer.uint32(16).int64(message.metadataOffset);
     }
     return writer;
   },
@@ -507,6 +536,14 @@ export const AppendReply: MessageFns<AppendReply> = {
             }
 
             message.partitions.push(AppendResult.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.metadataOffset = longToNumber(reader.int64());
             continue;
           }
         }

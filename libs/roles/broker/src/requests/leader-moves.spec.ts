@@ -1,0 +1,49 @@
+import { KafkaError, type Uuid } from "@moldau/base";
+import { buildBatch } from "@moldau/record-batch";
+import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
+
+let cluster: TestCluster;
+let topicId: Uuid;
+
+/** Broker 1 leads partition 0, broker 2 partition 1. */
+beforeEach(async () => {
+  cluster = new TestCluster();
+  await Promise.all([cluster.startBroker(1), cluster.startBroker(2)]);
+  topicId = cluster.createTopic("t", 2, [1, 2]);
+  cluster.elect(topicId, 0, 1);
+  cluster.elect(topicId, 1, 2);
+  await Promise.all([append(1, [0]), append(2, [1])]);
+});
+afterEach(() => cluster.stop());
+
+/** Appends a record to each partition, for a caller that has the newest metadata. */
+function append(nodeId: number, partitions: number[]) {
+  const records = () => buildBatch({ records: [{ key: null, value: Buffer.from("v"), timestamp: Date.now() }] });
+  const requests = partitions.map((partition) => appendOf(topicId, records(), { partition }));
+  const all = { partitions: requests.flatMap((each) => each.partitions), metadataOffset: cluster.image.offset };
+  return cluster.broker(nodeId).append({ ...requests[0]!, ...all }, noContext);
+}
+
+it("accepts appends that reach a new leader before its metadata do, and keeps their order in every partition", async () => {
+  const release = cluster.holdMetadata(2);
+  cluster.elect(topicId, 0, 2);
+  const replies = [append(2, [0, 1]), append(2, [1]), append(2, [0])];
+  await new Promise(setImmediate);
+  release();
+  const offsets = (await Promise.all(replies)).map(({ partitions }) => partitions.map(({ baseOffset }) => baseOffset));
+  expect(offsets).toEqual([[1, 1], [2], [2]]);
+});
+
+it("refuses them if the metadata stay away", async () => {
+  cluster.holdMetadata(2);
+  cluster.elect(topicId, 0, 2);
+  expect((await append(2, [0])).partitions[0]!.errorCode).toBe(KafkaError.NOT_LEADER_OR_FOLLOWER);
+});
+
+it("tells by which metadata it is not the leader", async () => {
+  cluster.elect(topicId, 0, 2);
+  expect(await append(1, [0])).toMatchObject({
+    partitions: [{ errorCode: KafkaError.NOT_LEADER_OR_FOLLOWER, currentLeaderId: 2 }],
+    metadataOffset: cluster.image.offset,
+  });
+});
