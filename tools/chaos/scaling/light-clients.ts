@@ -14,6 +14,8 @@ export interface LightClientsTask {
 export interface LightClientsProgress {
   /** Open connections by `host:port`. */
   connections: Record<string, number>;
+  /** When the first one was opened. Unit: ms of the machine's monotonic clock. */
+  firstMs: Record<string, number>;
   answered: number;
   /** Requests whose connection closed before the answer came. Their clients ask again. */
   interrupted: number;
@@ -25,7 +27,7 @@ const version = 12;
 const everyMs = 5_000;
 const arrivalsPerSecond = 1_000;
 const retryMs = 100;
-const progress: LightClientsProgress = { connections: {}, answered: 0, interrupted: 0, tookMs: [] };
+const progress: LightClientsProgress = { connections: {}, firstMs: {}, answered: 0, interrupted: 0, tookMs: [] };
 
 /** A connection with one request at a time. */
 class Line {
@@ -39,6 +41,7 @@ class Line {
     address: string,
   ) {
     progress.connections[address] = (progress.connections[address] ?? 0) + 1;
+    progress.firstMs[address] ??= monotonicMs();
     socket.on("data", (chunk) => this.take(chunk as Buffer));
     this.closed = new Promise((resolve) =>
       socket.on("close", () => {

@@ -56,11 +56,7 @@ export async function scalingRun(run: Run, clients: number): Promise<number> {
   };
   await measure("two gateways");
   say("starting two more gateways");
-  await start(late);
-  const fromMs = monotonicMs();
-  const isReached = await until(() => late.every((_, at) => fleet.at(cluster.bootstrap[2 + at]!) > 0), 30_000);
-  const tookMs = monotonicMs() - fromMs;
-  say(isReached ? `clients at both, ${tookMs.toFixed(0)} ms after they were ready` : "a new gateway got no client");
+  const isReached = await letJoin(run, fleet, late);
   await measure("four gateways");
   say("stopping two gateways");
   for (const gateway of late) await gateway.stop(stopTimeoutMs);
@@ -80,6 +76,22 @@ export async function scalingRun(run: Run, clients: number): Promise<number> {
   return isReached && interrupted <= answered * interruptedMax ? 0 : 1;
 }
 
+/** Starts further gateways; returns whether each got clients. */
+async function letJoin({ cluster, say }: Run, fleet: Fleet, late: readonly Node[]): Promise<boolean> {
+  const startedMs = monotonicMs();
+  const reached = late.map(async (gateway, at) => {
+    await start([gateway]);
+    const readyMs = monotonicMs();
+    const firstMs = () => fleet.firstAt(cluster.bootstrap[2 + at]!);
+    const isReached = await until(() => firstMs() < Infinity, 30_000);
+    const after = (ms: number) => `${(ms - startedMs).toFixed(0)} ms`;
+    const clients = isReached ? `its first client after ${after(firstMs())}` : "no client";
+    say(`${gateway.name}: ready ${after(readyMs)} after the start of its process, ${clients}`);
+    return isReached;
+  });
+  return (await Promise.all(reached)).every(Boolean);
+}
+
 async function start(nodes: readonly Node[]): Promise<void> {
   for (const node of nodes) node.start();
   let missing: string[] = [];
@@ -97,6 +109,8 @@ interface Fleet {
   takeTimes(): number[];
   /** Connections to the ports of the gateway with this bootstrap address. */
   at(bootstrap: string): number;
+  /** When the first of these was opened; Infinity if none was. */
+  firstAt(bootstrap: string): number;
 }
 
 function startClients({ directory, slot }: Run, task: LightClientsTask): Fleet {
@@ -108,7 +122,7 @@ function startClients({ directory, slot }: Run, task: LightClientsTask): Fleet {
   });
   closeSync(log);
   if (child.pid !== undefined) slot.noteProcess(child.pid);
-  let progress: LightClientsProgress = { connections: {}, answered: 0, interrupted: 0, tookMs: [] };
+  let progress: LightClientsProgress = { connections: {}, firstMs: {}, answered: 0, interrupted: 0, tookMs: [] };
   let times: number[] = [];
   child.on("message", (message: LightClientsProgress) => {
     progress = message;
@@ -122,21 +136,19 @@ function startClients({ directory, slot }: Run, task: LightClientsTask): Fleet {
       times = [];
       return taken;
     },
-    at(bootstrap) {
-      const colon = bootstrap.lastIndexOf(":");
-      const [host, first] = [bootstrap.slice(0, colon), Number(bootstrap.slice(colon + 1))];
-      const isThere = ([address]: [string, number]) => {
-        const port = Number(address.slice(address.lastIndexOf(":") + 1));
-        // A gateway has the ports of all nodes above its own, and the next gateway's begin 200 higher.
-        return address.startsWith(`${host}:`) && port >= first && port < first + 200;
-      };
-      return sum(
-        Object.entries(progress.connections)
-          .filter(isThere)
-          .map(([, count]) => count),
-      );
-    },
+    at: (bootstrap) => sum(ofGateway(bootstrap, progress.connections)),
+    firstAt: (bootstrap) => Math.min(...ofGateway(bootstrap, progress.firstMs)),
   };
+}
+
+/** The values of a gateway's addresses. It has the ports of all nodes above its own, and the next gateway's begin 200 higher. */
+function ofGateway(bootstrap: string, byAddress: Record<string, number>): number[] {
+  const colon = bootstrap.lastIndexOf(":");
+  const [host, first] = [bootstrap.slice(0, colon), Number(bootstrap.slice(colon + 1))];
+  return Object.entries(byAddress).flatMap(([address, value]) => {
+    const port = Number(address.slice(address.lastIndexOf(":") + 1));
+    return address.startsWith(`${host}:`) && port >= first && port < first + 200 ? [value] : [];
+  });
 }
 
 const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
