@@ -13,7 +13,7 @@ import { remoteAddressOf } from "./remote-address";
 import { Slot } from "./slot";
 import { descriptorOf, isSecure, queuedInHandle, readInto } from "./socket-handle";
 import type { SharedTurn } from "./shared-turn";
-import { type SendFile, systemCalls } from "./system-calls";
+import { systemCalls } from "./system-calls";
 
 export interface ConnectionOptions<D> {
   id: number;
@@ -363,7 +363,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
 
   private take(frame: Uint8Array): void {
     const nowMs = this.options.nowMs();
-    const slot = new Slot(frame, nowMs, this.sendFile);
+    const slot = new Slot(frame, nowMs, this.sendsFiles);
     // A muted connection is not read, so the next request has been waiting in the socket, or at the client.
     const heldSinceMs = nowMs - this.muteEndedMs < AFTER_MUTE_MS ? this.muteStartedMs : 0;
     this.muteEndedMs = -Infinity;
@@ -424,15 +424,15 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     return socket.writableLength > this.options.limits.maxUnsentBytes && socket.writableNeedDrain;
   }
 
-  /** The system call that sends ranges of files; undefined where it is not available. */
-  private readonly sendFile = (): SendFile | undefined =>
-    descriptorOf(this.socket) === undefined ? undefined : systemCalls()?.sendFile;
+  /** With TLS, a file is read part by part, so that each is encrypted and sent while it is in the processor's cache. */
+  private readonly sendsFiles = (): boolean =>
+    isSecure(this.socket) || (descriptorOf(this.socket) !== undefined && systemCalls() !== undefined);
 
-  private makeSendQueue(sendFile: SendFile): SendQueue {
+  private makeSendQueue(): SendQueue {
     return new SendQueue({
       socket: this.socket,
       memory: this.options.memory,
-      sendFile,
+      sendFile: systemCalls()?.sendFile,
       moved: () => (this.lastWrittenMs = this.options.nowMs()),
       emptied: () => {
         this.waitsForDrain = this.isFull();
@@ -462,9 +462,8 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     for (const { length } of pieces) this.bytesOut += length;
     if (this.sendQueue?.isBusy || pieces.some((piece) => piece instanceof FileRange)) {
       // `acceptsFileRanges` said that ranges of files cannot be sent here; the handler ignored it.
-      const sendFile = this.sendFile();
-      if (sendFile === undefined) return this.close("ranges of files cannot be sent here");
-      this.sendQueue ??= this.makeSendQueue(sendFile);
+      if (!this.sendsFiles()) return this.close("ranges of files cannot be sent here");
+      this.sendQueue ??= this.makeSendQueue();
       this.lentSlots.add(slot);
       return this.sendQueue.push(pieces, () => this.left(slot));
     }

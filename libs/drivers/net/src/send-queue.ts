@@ -5,11 +5,10 @@ import { PipeRange } from "./parcels/kernel-pipes";
 import { type SendFile, systemCalls } from "./system-calls";
 import { descriptorOf } from "./socket-handle";
 
-/**
- * While the socket is full, this much of a file is read and written the usual way: the end of that write tells that there is room
- * again.
- */
-const COPY_BYTES = 64 * 1024;
+/** Without sendfile, a file is read and written in parts of this size. */
+const COPY_BYTES = 256 * 1024;
+/** While the socket is full, this much of a file is written the usual way: the end of that write tells that there is room again. */
+const PROBE_BYTES = 256;
 /** The most that is sent at a time, so that other connections get their turn. */
 const TURN_BYTES = 4 * 1024 * 1024;
 
@@ -72,8 +71,7 @@ export class SendQueue {
     while (this.queue.length > 0) {
       const { piece } = this.queue[0]!;
       if (!(piece instanceof FileRange)) {
-        this.write(piece);
-        this.taken(piece.length);
+        this.taken(this.sendAhead(piece) ?? this.write(piece));
         continue;
       }
       // The callback of the write before it continues.
@@ -121,13 +119,31 @@ export class SendQueue {
     if (piece instanceof FileRange) left?.();
   }
 
-  private write(piece: Uint8Array): void {
+  /** Lets a header leave in one packet with the range behind it. Returns how much the socket took; undefined if nothing. */
+  private sendAhead(piece: Uint8Array): number | undefined {
+    const { queue } = this;
+    const { socket } = this.options;
+    const isHeader = queue[1]?.piece instanceof FileRange || queue[2]?.piece instanceof FileRange;
+    if (!isHeader || queue[0]!.left !== undefined || this.sent > 0 || socket.writableLength > 0) return undefined;
+    const descriptor = descriptorOf(socket);
+    try {
+      const took = descriptor === undefined ? undefined : systemCalls()?.sendAhead(descriptor, piece);
+      return took === "full" ? undefined : took;
+    } catch {
+      // The usual write reports what is wrong.
+      return undefined;
+    }
+  }
+
+  private write(piece: Uint8Array): number {
     const { left } = this.queue[0]!;
-    this.options.socket.write(piece, (error) => {
+    const rest = this.sent === 0 ? piece : piece.subarray(this.sent);
+    this.options.socket.write(rest, (error) => {
       if (error) return;
       left?.();
       this.resume();
     });
+    return rest.length;
   }
 
   /** Returns how many bytes were sent; undefined if sending cannot continue here. */
@@ -135,7 +151,7 @@ export class SendQueue {
     const { socket, sendFile } = this.options;
     const descriptor = descriptorOf(socket);
     const position = range instanceof PipeRange ? null : range.position + this.sent;
-    let took: number | "full" = "full";
+    let took: number | "full" | undefined;
     try {
       if (descriptor !== undefined && sendFile !== undefined) {
         if (position === null) took = systemCalls()!.splice(range.descriptor, descriptor, length);
@@ -147,15 +163,16 @@ export class SendQueue {
       // The file system does not support sendfile, or the disk is bad: reading the file works, or reports the error.
     }
     if (took === 0) return this.fail(`a file ended ${length} bytes before the end of what was to be sent of it`);
-    return took === "full" ? this.copy(range.descriptor, position, length) : took;
+    if (typeof took === "number") return took;
+    return this.copy(range.descriptor, position, length, took === "full" ? PROBE_BYTES : COPY_BYTES);
   }
 
-  private copy(descriptor: number, position: number | null, length: number): number | undefined {
+  private copy(descriptor: number, position: number | null, length: number, mostBytes: number): number | undefined {
     const { socket, memory } = this.options;
-    const buffer = memory.take(COPY_BYTES);
+    const buffer = memory.take(mostBytes);
     let count: number;
     try {
-      count = readSync(descriptor, buffer, 0, Math.min(length, COPY_BYTES), position);
+      count = readSync(descriptor, buffer, 0, Math.min(length, mostBytes), position);
     } catch (error) {
       return this.fail((error as Error).message);
     }

@@ -1,6 +1,5 @@
 import { Lent, type Piece } from "@moldau/base";
 import type { ExchangeMemory } from "./connection";
-import type { SendFile } from "./system-calls";
 
 /** A request's place in the order of answers. */
 export class Slot extends Lent implements ExchangeMemory {
@@ -11,13 +10,13 @@ export class Slot extends Lent implements ExchangeMemory {
   constructor(
     readonly frame: Uint8Array,
     readonly takenMs: number,
-    private readonly sendFile: () => SendFile | undefined,
+    private readonly sendsFiles: () => boolean,
   ) {
     super();
   }
 
   get acceptsFileRanges(): boolean {
-    return this.sendFile() !== undefined;
+    return this.sendsFiles();
   }
 
   frameIsFree(): void {

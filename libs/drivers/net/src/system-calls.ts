@@ -17,6 +17,10 @@ export interface KernelPipe {
 /** System calls on sockets that Node does not offer. Sockets and files are given by their descriptors. */
 export interface SystemCalls {
   readonly sendFile: SendFile;
+  /** Like `sendFile`, for bytes that wait in the socket for those that follow, to share a packet. Source: send(2), MSG_MORE. */
+  sendAhead(socket: number, bytes: Uint8Array): number | "full";
+  /** Like `sendFile`, from a socket to memory. The bytes stay in the socket for its next read. Source: recv(2), MSG_PEEK. */
+  peek(socket: number, into: Uint8Array): number | "full";
   /** Sets the size of a socket's buffer; the kernel doubles it for its own needs. Source: socket(7), SO_SNDBUF, SO_RCVBUF. */
   setBuffer(socket: number, which: "send" | "receive", sizeBytes: number): void;
   /** Like `sendFile`, from a socket to a pipe or from a pipe to a socket. "full" also if `from` has nothing. Source: splice(2). */
@@ -44,6 +48,8 @@ const options = { send: 7, receive: 8 };
 const O_CLOEXEC = 0x80000;
 const F_SETPIPE_SZ = 1031;
 const FIONREAD = 0x541b;
+const MSG_PEEK = 2;
+const MSG_MORE = 0x8000;
 const SPLICE_F_NONBLOCK = 2;
 
 function load(): SystemCalls | undefined {
@@ -53,6 +59,8 @@ function load(): SystemCalls | undefined {
     const koffi = createRequire(__filename)("koffi") as typeof Koffi;
     const libc = koffi.load(null);
     const sendFile = libc.func("int64_t sendfile(int out, int in, void *offset, size_t count)");
+    const send = libc.func("int64_t send(int socket, void *bytes, size_t count, int flags)");
+    const receive = libc.func("int64_t recv(int socket, void *bytes, size_t count, int flags)");
     const setOption = libc.func("int setsockopt(int socket, int level, int name, void *value, uint32_t length)");
     const splice = libc.func("int64_t splice(int in, void *inAt, int out, void *outAt, size_t count, uint32_t flags)");
     const pipe = libc.func("int pipe2(void *ends, int flags)");
@@ -67,6 +75,8 @@ function load(): SystemCalls | undefined {
         offset[0] = BigInt(position);
         return transfer("sendfile", () => sendFile(socket, file, offset, length));
       },
+      sendAhead: (socket, bytes) => transfer("send", () => send(socket, bytes, bytes.length, MSG_MORE)),
+      peek: (socket, into) => transfer("recv", () => receive(socket, into, into.length, MSG_PEEK)),
       splice: (from, to, length) => transfer("splice", () => splice(from, null, to, null, length, SPLICE_F_NONBLOCK)),
       openPipe(sizeBytes) {
         const ends = new Int32Array(2);

@@ -4,6 +4,6 @@ import { speakTls } from "../testing/serve";
 
 speakTls(tlsPort(identity("localhost")));
 
-describe.each(["kafka-server", "connection-limits", "exchange-memory"])("%s, with TLS", (name) => {
+describe.each(["kafka-server", "connection-limits", "exchange-memory", "file-answers"])("%s, with TLS", (name) => {
   jest.requireActual(`../${name}.spec`);
 });

@@ -92,10 +92,26 @@ it("returns whole batches as ranges of files to a sequential reader, with the sa
 
 const sixty = Array.from({ length: 60 }, () => 60_000);
 
-it("returns ranges for most of a log, except for the first read and the ends of segments", async () => {
-  const { log, disk, store } = await filled(sixty, 10_000 * KB);
+it.each([
+  ["many batches in a read", sixty],
+  ["one batch in a read", Array<number>(4).fill(900_000)],
+])("returns ranges for all of a log with %s", async (_what, sizes) => {
+  const { log, disk, store } = await filled(sizes, 10_000 * KB);
   const { bytes, inFiles } = await readThrough(log, disk);
-  expect(inFiles.reduce((sum, sizeBytes) => sum + sizeBytes, 0) / bytes.length).toBeGreaterThan(0.5);
+  expect(inFiles.reduce((sum, sizeBytes) => sum + sizeBytes, 0)).toBe(bytes.length);
+  await store.close();
+});
+
+it("begins a range with the wanted batch, wherever a reader begins", async () => {
+  const { log, disk, store } = await filled([100, 3_000, 60_000, 100, 100, 100, 100, ...sixty.slice(40)]);
+  const begun: boolean[] = [];
+  for (let fetchOffset = 8; fetchOffset >= 0; fetchOffset--) {
+    const read = await log.read(request({ fetchOffset }));
+    const expected = Buffer.concat((await log.read(request({ fetchOffset, acceptsFileRanges: false }))).chunks);
+    expect((await bytesOf(disk, read)).subarray(0, 500 * KB).equals(expected.subarray(0, 500 * KB))).toBe(true);
+    begun.push(read.inFile !== undefined);
+  }
+  expect(new Set(begun)).toEqual(new Set([true, false]));
   await store.close();
 });
 
@@ -109,9 +125,8 @@ it("reads into memory if the bytes may not be in the page cache, or the reader d
 
 it("keeps a lent file open until its release, even if the log is deleted", async () => {
   const { log, disk, store, clock } = await filled(sixty);
-  const first = await log.read(request({ fetchOffset: 0 }));
-  const lent = await log.read(request({ fetchOffset: first.nextOffset }));
-  const expected = await log.read(request({ fetchOffset: first.nextOffset, acceptsFileRanges: false }));
+  const lent = await log.read(request({ fetchOffset: 0 }));
+  const expected = await log.read(request({ fetchOffset: 0, acceptsFileRanges: false }));
   expect(lent.inFile).toBeDefined();
   await store.deleteLog(TOPIC_ID, 0);
   clock.ms += 10 * 60_000;
@@ -125,22 +140,20 @@ it("keeps a lent file open until its release, even if the log is deleted", async
 
 it("limits the number of lent files, and reads into memory beyond it", async () => {
   const { log, store } = await filled(sixty);
-  const { nextOffset } = await log.read(request({ fetchOffset: 0 }));
   const lent: ReadResult[] = [];
-  for (let i = 0; i < 257; i++) lent.push(await log.read(request({ fetchOffset: nextOffset })));
+  for (let i = 0; i < 257; i++) lent.push(await log.read(request({ fetchOffset: 0 })));
   expect(lent.map(({ inFile }) => inFile !== undefined)).toEqual([...Array<boolean>(256).fill(true), false]);
   lent[7]!.release();
-  expect((await log.read(request({ fetchOffset: nextOffset }))).inFile).toBeDefined();
+  expect((await log.read(request({ fetchOffset: 0 }))).inFile).toBeDefined();
   await store.close();
 });
 
 it("reads into memory if the index does not match the batches", async () => {
   const { log, disk, store } = await filled(sixty);
-  const { nextOffset } = await log.read(request({ fetchOffset: 0 }));
-  const { inFile } = await log.read(request({ fetchOffset: nextOffset }));
+  const { inFile } = await log.read(request({ fetchOffset: 0 }));
   const path = "/data/orders-0/00000000000000000000.log";
   // The header after the range is not the indexed batch any more.
   disk.contentOf(path).writeBigInt64BE(1_000n, inFile!.position + inFile!.length);
-  expect((await log.read(request({ fetchOffset: nextOffset }))).inFile).toBeUndefined();
+  expect((await log.read(request({ fetchOffset: 0 }))).inFile).toBeUndefined();
   await store.close();
 });

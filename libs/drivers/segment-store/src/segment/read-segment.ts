@@ -73,11 +73,11 @@ export async function readSegment(
   const file = await segment.openToRead(environment);
   if (!file) return { kind: "removed" };
   try {
-    if (selection.acceptsFileRanges && known !== undefined) {
+    if (selection.acceptsFileRanges) {
       const { offset: index } = await segment.indexesOf(environment);
       const found = findRange(environment, { file, index, position, end, selection: { ...selection, maxBytes } });
       if (found !== undefined) {
-        positions.remember(found.nextOffset, segment, position + found.sizeBytes);
+        positions.remember(found.nextOffset, segment, found.inFile.position + found.sizeBytes);
         return { kind: "batches", result: found };
       }
     }

@@ -1,0 +1,119 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Piece } from "@moldau/base";
+import { bytesOf, CONTENT, onLinux, range, truncateFile } from "./testing/answer-file";
+import { Client, serve, until } from "./testing/serve";
+
+describe("answers with pieces of files", () => {
+  onLinux("are sent in the order of the requests, mixed with others, and their lent memory is given back", async () => {
+    const answers: Piece[][] = [
+      [Buffer.from("small")],
+      [Buffer.from("head"), range(0, 300_000), Buffer.from("between"), range(1_000_001, 1)],
+      [Buffer.from("small, behind a file")],
+      [Buffer.alloc(50_000, "m"), range(7, 9_000_000)],
+      [range(19_000_000, 1_000_000), Buffer.from("tail")],
+      [range(3, 5), range(8, 1), Buffer.alloc(20_000, "l")],
+    ];
+    let given = 0;
+    let told: boolean | undefined;
+    const { port, server } = await serve({
+      handle: (frame, _connection, memory) => {
+        told = memory.acceptsFileRanges;
+        memory.lend(() => given++);
+        return Promise.resolve(answers[frame[0]!]!);
+      },
+    });
+    const client = new Client(port);
+    for (let round = 0; round < 5; round++) client.send(...answers.map((_, i) => Buffer.from([i])));
+    await until(() => client.frames.length === 5 * answers.length, "all answers");
+    expect(told).toBe(true);
+    for (const [i, frame] of client.frames.entries()) {
+      expect([i, frame.equals(bytesOf(answers[i % answers.length]!))]).toEqual([i, true]);
+    }
+    await until(() => given === 5 * answers.length, "the lent memory");
+    const [connection] = server.connections;
+    expect(connection!.bytesOut).toBe(client.frames.reduce((sum, { length }) => sum + 4 + length, 0));
+  });
+
+  onLinux("wait for a client that does not read, and so do its next requests", async () => {
+    let taken = 0;
+    let given = 0;
+    const answer = [range(0, CONTENT.length), Buffer.from("end")];
+    const { port } = await serve({
+      handle: (_frame, _connection, memory) => {
+        taken++;
+        memory.lend(() => given++);
+        return Promise.resolve(answer);
+      },
+    });
+    const client = new Client(port);
+    client.socket.pause();
+    client.send("one");
+    await until(() => taken === 1, "the request");
+    await sleep(20);
+    client.send("two");
+    await sleep(50);
+    expect([taken, given]).toEqual([1, 0]);
+    client.socket.resume();
+    await until(() => client.frames.length === 2, "both answers");
+    for (const frame of client.frames) expect(frame.equals(bytesOf(answer))).toBe(true);
+    await until(() => given === 2, "the lent memory");
+  });
+
+  onLinux("give their lent memory back once if the client disconnects in the middle", async () => {
+    let given = 0;
+    const { port, closed } = await serve({
+      handle: (_frame, _connection, memory) => {
+        memory.lend(() => given++);
+        return Promise.resolve([range(0, CONTENT.length)]);
+      },
+    });
+    const client = new Client(port);
+    client.send("go");
+    await until(() => client.socket.bytesRead > 100_000, "the beginning");
+    client.socket.destroy();
+    await until(() => closed.length === 1, "the end");
+    await sleep(20);
+    expect(given).toBe(1);
+  });
+
+  onLinux("are sent completely before a closing server closes the connection", async () => {
+    const { port, server } = await serve({ handle: () => Promise.resolve([range(0, CONTENT.length)]) });
+    const client = new Client(port);
+    client.socket.pause();
+    client.send("go");
+    await until(() => [...server.connections].some(({ bytesOut }) => bytesOut > 0), "the answer");
+    const ended = server.close(10_000);
+    await sleep(20);
+    client.socket.resume();
+    await ended;
+    await until(() => client.closed, "the end");
+    expect(client.frames[0]!.equals(CONTENT)).toBe(true);
+  });
+
+  onLinux("close the connection if the file is shorter than the range", async () => {
+    const { port, closed } = await serve({ handle: () => Promise.resolve([range(0, CONTENT.length)]) });
+    truncateFile(1_000_000);
+    const client = new Client(port);
+    client.send("go");
+    await until(() => closed.length === 1, "the end");
+    expect(closed[0]![1]).toMatch(/^a file ended \d+ bytes before the end of what was to be sent of it$/);
+    expect(client.frames).toEqual([]);
+  });
+
+  onLinux("close the connection if the client reads nothing of them for too long", async () => {
+    let given = 0;
+    const { port, closed } = await serve({
+      limits: { maxStallMs: 200 },
+      handle: (_frame, _connection, memory) => {
+        memory.lend(() => given++);
+        return Promise.resolve([range(0, CONTENT.length)]);
+      },
+    });
+    const client = new Client(port, false);
+    client.socket.pause();
+    client.send("go");
+    await until(() => closed.length === 1, "the end");
+    expect(closed[0]![1]).toMatch(/reads none of its answers: \d+ bytes wait/);
+    expect(given).toBe(1);
+  });
+});
