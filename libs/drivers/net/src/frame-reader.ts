@@ -49,6 +49,8 @@ const SMALL_BYTES = 4 * 1024;
 
 /** All readers of the process read small frames into this buffer. It is free again when `filled` returns. */
 const shared = Buffer.allocUnsafeSlow(64 * 1024);
+/** Room for the rest of a length, by how many of its bytes have arrived. */
+const sharedHeads = [4, 3, 2, 1].map((bytes) => shared.subarray(0, bytes));
 
 /**
  * Cuts a stream into Kafka's frames: a length of four bytes, big-endian, and as many bytes. Either pass in the bytes that arrived
@@ -67,7 +69,8 @@ export class FrameReader implements StreamReader {
   /** What the current frame has taken of `ahead`. */
   private aheadBytes = 0;
   private bulk = false;
-  private given: Buffer = shared;
+  /** Whether `space` gave the memory of the frame, not the shared buffer. */
+  private isDirect = false;
   /** Bytes that were read and not yet cut into frames, and the buffer they lie in if it is their own. */
   private rest: Buffer | undefined;
   private restMemory: ArrayBufferLike | undefined;
@@ -104,25 +107,19 @@ export class FrameReader implements StreamReader {
 
   /** Memory for the next bytes of the stream, valid until the next call of `filled`, also across calls of `resume`. */
   space(): Uint8Array {
-    if (this.rest !== undefined) return (this.given = shared);
-    if (this.frame !== undefined && this.filledBytes === this.frame.length) this.grow(0);
-    if (this.frame !== undefined && this.frame.length - this.filledBytes >= DIRECT_BYTES / 2) {
-      this.given = this.frame.subarray(
-        this.filledBytes,
-        this.filledBytes + (this.options.ahead?.readBytesMax ?? Infinity),
-      );
-    } else if (this.frame === undefined && this.bulk) {
-      this.given = shared.subarray(0, 4 - this.headBytes);
-    } else {
-      this.given = shared;
-    }
-    return this.given;
+    this.isDirect = false;
+    if (this.rest !== undefined) return shared;
+    if (this.frame === undefined) return this.bulk ? sharedHeads[this.headBytes]! : shared;
+    if (this.filledBytes === this.frame.length) this.grow(0);
+    this.isDirect = this.length >= DIRECT_BYTES || this.frame.length - this.filledBytes >= DIRECT_BYTES / 2;
+    if (!this.isDirect) return shared;
+    return this.frame.subarray(this.filledBytes, this.filledBytes + (this.options.ahead?.readBytesMax ?? Infinity));
   }
 
   /** Reports that `bytes` more bytes are in `space()`. Throws FrameError. */
   filled(bytes: number): void {
-    if (this.given.buffer === shared.buffer) {
-      this.take(shared.subarray(0, bytes));
+    if (!this.isDirect) {
+      this.take(bytes === 4 ? sharedHeads[0]! : shared.subarray(0, bytes));
     } else {
       this.filledBytes += bytes;
       if (this.filledBytes === this.length) this.complete();
@@ -156,10 +153,7 @@ export class FrameReader implements StreamReader {
     while (position < chunk.length) {
       if (this.frame === undefined) {
         if (this.headBytes === 0 && this.options.wantsMore?.() === false) return this.keep(chunk, position);
-        const wanted = Math.min(4 - this.headBytes, chunk.length - position);
-        chunk.copy(this.head, this.headBytes, position, position + wanted);
-        this.headBytes += wanted;
-        position += wanted;
+        while (this.headBytes < 4 && position < chunk.length) this.head[this.headBytes++] = chunk[position++]!;
         if (this.headBytes === 4) this.begin(chunk.length - position);
       } else {
         if (this.filledBytes === this.frame.length) this.grow(chunk.length - position);

@@ -7,6 +7,10 @@ export interface Handle {
   fd?: number;
   /** With TLS: the handle of the connection itself. */
   _parent?: Handle;
+  onread?: () => void;
+  useUserBuffer?(buffer: Uint8Array): void;
+  readStart(): void;
+  readStop(): void;
 }
 
 export interface WithHandle {

@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
+import { onFirstBytes } from "./first-bytes";
 import { certificateProblem, handshakeProblem, notTls } from "./handshake-problem";
 import { SecureSocket } from "./secure-socket";
 
@@ -56,14 +57,13 @@ export class Handshakes {
     const lost = () => handshake.fail("the client disconnected before the TLS handshake");
     const failedBy = (error: Error) => handshake.fail(handshakeProblem(error));
     accepted.on("error", failedBy).on("close", lost).on("end", lost);
-    accepted.once("readable", () => {
-      const first = accepted.read() as Buffer | null;
-      if (first === null || !this.underWay.has(handshake)) return;
-      const problem = notTls(first);
+    onFirstBytes(accepted, ({ bytes, areRead }) => {
+      if (!this.underWay.has(handshake)) return;
+      const problem = notTls(bytes);
       if (problem !== undefined) return handshake.fail(problem);
       accepted.off("close", lost).off("end", lost);
       const requireCert = port.clientAuth === "required";
-      const secure = new SecureSocket(accepted, first, {
+      const secure = new SecureSocket(accepted, areRead ? bytes : new Uint8Array(0), {
         context: port.context,
         requestCert: port.clientAuth !== "none",
         requireCert,

@@ -36,6 +36,8 @@ interface Internals {
   _tlsOptions: { handle: Handle };
 }
 const internals = TLSSocket.prototype as unknown as Partial<Internals>;
+/** Whether this version of Node lets a `SecureSocket` take over the handle of an accepted socket. */
+export const takesOverHandles = internals._wrapHandle !== undefined;
 
 /**
  * The server's side of TLS over an accepted connection. It decrypts straight into the memory of its requests, which takes a third of the
@@ -49,7 +51,7 @@ export class SecureSocket extends TLSSocket {
   /** `first` are bytes that were already read from `accepted`. */
   constructor(accepted: Socket, first: Uint8Array, { context, requestCert, requireCert }: SecureSocketOptions) {
     const target: Target = {};
-    const isDirect = internals._wrapHandle !== undefined;
+    const isDirect = takesOverHandles;
     if (!isDirect) accepted.unshift(first);
     super(isDirect ? (undefined as unknown as Socket) : accepted, {
       secureContext: context,
