@@ -27,7 +27,8 @@ export class AppendWaits {
     if (first === undefined || first.requiredOffset > offset) return undefined;
     this.#head++;
     if (this.#head === this.#queue.length) {
-      this.#queue.length = 0;
+      // Assigning the length would be a call into the runtime, for each append.
+      while (this.#queue.length > 0) this.#queue.pop();
       this.#head = 0;
     } else if (this.#head > 256 && this.#head * 2 > this.#queue.length) {
       this.#queue = this.#queue.slice(this.#head);

@@ -37,8 +37,8 @@ export class UncommittedBytes {
   }
 
   clear(): void {
-    this.#startOffsets.length = 0;
-    this.#bytes.length = 0;
+    // Assigning the lengths would be calls into the runtime, for each append.
+    while (this.#bytes.pop() !== undefined) this.#startOffsets.pop();
     this.#head = 0;
   }
 }

@@ -37,6 +37,16 @@ describe("TimerWheel", () => {
     expect(jest.getTimerCount()).toBe(0);
   });
 
+  it("fires the others of a slot in whatever order timers are cancelled, also twice", () => {
+    const wheel = new TimerWheel(clock);
+    const fired: number[] = [];
+    const timers = [0, 1, 2, 3, 4].map((i) => wheel.after(100, () => fired.push(i)));
+    for (const i of [3, 0, 4, 4]) timers[i]!.cancel();
+    pass(200);
+    expect(fired).toEqual([1, 2]);
+    expect(jest.getTimerCount()).toBe(0);
+  });
+
   it("wakes when a timer is due, and not before", () => {
     const wheel = new TimerWheel(clock);
     const set = jest.spyOn(global, "setTimeout");

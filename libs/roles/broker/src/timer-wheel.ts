@@ -14,9 +14,11 @@ class Entry implements WheelTimer {
     readonly dueTick: number,
     /** Dropped when cancelled: the closure may hold a request's bytes. */
     public run: (() => void) | undefined,
+    private readonly cancelled: (dueTick: number) => void,
   ) {}
   cancel(): void {
     this.run = undefined;
+    this.cancelled(this.dueTick);
   }
 }
 
@@ -44,7 +46,7 @@ export class TimerWheel {
     const now = this.#now();
     if (this.#entries === 0) this.#tick = now;
     const dueTick = now + Math.max(1, Math.ceil(delayMs / SLOT_MS));
-    const entry = new Entry(dueTick, run);
+    const entry = new Entry(dueTick, run, this.#dropCancelled);
     this.#slots[dueTick % SLOTS]!.push(entry);
     this.#entries++;
     if (dueTick < this.#wakeTick) this.#sleepUntil(dueTick);
@@ -57,6 +59,12 @@ export class TimerWheel {
     this.#entries = 0;
     for (const slot of this.#slots) slot.length = 0;
   }
+
+  /** Most timers are cancelled at once. Left in their slots, they would be copied by every garbage collection. */
+  readonly #dropCancelled = (dueTick: number): void => {
+    const slot = this.#slots[dueTick % SLOTS]!;
+    for (; slot.length > 0 && slot[slot.length - 1]!.run === undefined; this.#entries--) slot.pop();
+  };
 
   #now(): number {
     return Math.floor(this.#clock.monotonicMs() / SLOT_MS);

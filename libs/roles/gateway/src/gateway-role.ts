@@ -131,7 +131,9 @@ async function startGateway(context: RoleContext): Promise<RunningRole> {
       if (!gate.isOpen) await gate.wait(connection.signal);
       const { signal, data } = connection;
       if (!entrance.admits(data, frame)) return await entrance.receive(frame, connection);
-      return await dispatch(frame, { signal, memory, channel: connection, ...data }, gateway, metrics);
+      const { identity, client, listener, targetNode } = data;
+      const origin = { identity, client, listener, targetNode, signal, memory, channel: connection };
+      return await dispatch(frame, origin, gateway, metrics);
     } catch (error) {
       if (!connection.signal.aborted) records.failed(connection, error);
       throw error;

@@ -7,6 +7,7 @@ import {
   type FoundRecord,
   HEADER_BYTES,
   Layout,
+  readInt32,
   type RecordCursor,
   type RecordSearch,
   rewriteBatch,
@@ -103,7 +104,7 @@ function smallFirst<T>(
 }
 
 function recordCount(bytes: Uint8Array): number {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getInt32(Layout.recordCount);
+  return readInt32(bytes, Layout.recordCount);
 }
 
 /** Levels above the codec's default. */

@@ -53,10 +53,10 @@ it.each([
   expect(pace.mayWriteNow(100, 1)).toBe(goesOn);
 });
 
-it("uses the thread pool while a copy takes longer than its overhead, and probes", () => {
+it("uses the thread pool while copies are slow, and probes", () => {
   const pace = new InlineWritePolicy();
   pace.observe(undefined);
-  const [block, dearMs, cheapMs] = [64 * 1024, 0.4, 0.03];
+  const [block, dearMs, cheapMs] = [64 * 1024, 0.8, 0.03];
   // A single interrupted copy does not change the decision.
   pace.took(cheapMs, block, 0);
   pace.took(5, block, 0);

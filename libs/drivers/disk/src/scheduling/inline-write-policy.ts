@@ -4,11 +4,11 @@ import { StallBackoff } from "./stall-backoff";
 /** Above this size the thread pool costs nothing compared with the copy. */
 const LARGEST_BYTES = 128 * 1024;
 /**
- * A write that would probably take longer goes to the thread pool, which itself costs a third of this. A copy of 64 KB takes 0.03
- * ms, but ten times that if the kernel has no free pages: in a virtual machine that returned its free memory to its host, or if
- * the page cache must be cleared first.
+ * A write that would probably take longer goes to the thread pool. A copy of 64 KB takes 0.03 ms. On a busy host it takes several times
+ * that, but so does the way through the pool. It takes more than ten times that if the kernel has no free pages: in a virtual machine
+ * that returned its free memory to its host, or if the page cache must be cleared first.
  */
-const EXPENSIVE_MS = 0.15;
+const EXPENSIVE_MS = 0.35;
 /** How much is used of the room that the kernel leaves before it makes writers wait for the disk. */
 const SAFE_SHARE = 0.6;
 

@@ -95,7 +95,8 @@ export class LogWriter {
       const { segment, position } = batch[0]!;
       try {
         if (segment.isNew) await this.#owner.prepare(segment);
-        const file = await this.#environment.files.acquire(segment.logPath);
+        const acquired = this.#environment.files.acquire(segment.logPath);
+        const file = acquired instanceof Promise ? await acquired : acquired;
         try {
           const { disk } = this.#environment;
           const parts = batch.map((queued) => queued.bytes);
@@ -137,10 +138,11 @@ export class LogWriter {
   }
 
   #wake(): void {
+    const waiters = this.#waiters;
     let done = 0;
-    while (done < this.#waiters.length && this.#waiters[done]!.endOffset <= this.#writtenOffset) done += 1;
-    for (const waiter of this.#waiters.splice(0, done)) waiter.resolve();
-    for (const resolve of this.#drained.splice(0)) resolve();
+    while (done < waiters.length && waiters[done]!.endOffset <= this.#writtenOffset) waiters[done++]!.resolve();
+    this.#waiters = done === waiters.length ? [] : waiters.slice(done);
+    if (this.#drained.length > 0) for (const resolve of this.#drained.splice(0)) resolve();
   }
 
   #fail(failure: unknown): void {

@@ -70,7 +70,7 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
   let letOthersOn: (() => void) | undefined;
   const turn = new LoopTurn(gateway.clock);
   const items: Item[] = [];
-  let appending: Promise<void>[];
+  let appended: Promise<unknown>;
   try {
     for (const topic of request.topicData) {
       const name = byId ? image.topicsById.get(topic.topicId)?.name : topic.name;
@@ -104,18 +104,13 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
         items.push({ append, leaderId, result: error === undefined ? undefined : newAppendResult(append, error) });
       }
     }
-    const byLeader = groupByNode(
-      items.filter((item) => item.result === undefined),
-      (item) => item.leaderId,
-    );
-    appending = [...byLeader].map(([leaderId, batch]) => append(call, gateway, leaderId, batch, request));
+    appended = appendAll(call, gateway, items, request);
   } finally {
     if (letOthersOn) {
       beingSplit.delete(client);
       letOthersOn();
     }
   }
-  const appended = appending.length === 1 ? appending[0]! : Promise.all(appending);
   const window = (client.appends ??= new AppendWindow());
   const place = window.enter(appended);
   await appended;
@@ -135,7 +130,6 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
     if (refused) throw new Error(`a produce request with acks=0 failed with error ${refused.result!.errorCode}`);
     return null;
   }
-  const endpoints = gateway.endpointsForClient(call);
   const hint = (item: Item) => {
     const { errorCode, currentLeaderId, currentLeaderEpoch } = item.result!;
     return call.version >= leaderHintVersion &&
@@ -155,13 +149,11 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
     }
     responses.push({ name, topicId, partitionResponses });
   }
+  const hinted = failed && items.flatMap((item) => hint(item)?.leaderId ?? []);
   return answer(call, writeProduceResponse, {
     throttleTimeMs: quotas.produceThrottleMs(call, bandwidthThrottleMs),
     responses,
-    nodeEndpoints: nodeEndpoints(
-      items.flatMap((item) => hint(item)?.leaderId ?? []),
-      endpoints,
-    ),
+    nodeEndpoints: hinted === undefined ? [] : nodeEndpoints(hinted, gateway.endpointsForClient(call)),
   });
 }
 
@@ -210,6 +202,16 @@ function partitionResponse({ append, result: appended }: Item, currentLeader: Le
 function isOfTransaction(records: Uint8Array | null): boolean {
   const flags = records?.[Layout.attributes + 1];
   return flags !== undefined && isTransactional(flags);
+}
+
+/** Sends the items without a result to their leaders. */
+function appendAll(call: Call, gateway: Gateway, items: Item[], request: ProduceRequest): Promise<unknown> {
+  const leaderId = items[0]?.leaderId ?? -1;
+  const haveOneLeader = leaderId >= 0 && items.every((item) => item.result === undefined && item.leaderId === leaderId);
+  if (haveOneLeader) return append(call, gateway, leaderId, items, request);
+  const open = items.filter((item) => item.result === undefined);
+  const byLeader = groupByNode(open, (item) => item.leaderId);
+  return Promise.all([...byLeader].map(([nodeId, own]) => append(call, gateway, nodeId, own, request)));
 }
 
 function append(
