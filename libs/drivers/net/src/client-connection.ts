@@ -424,7 +424,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     return socket.writableLength > this.options.limits.maxUnsentBytes && socket.writableNeedDrain;
   }
 
-  /** With TLS, a file is read part by part, so that each is encrypted and sent while it is in the processor's cache. */
+  /** With TLS, a file is read part by part, when its turn has come: the bytes are then in the cache, and take little memory. */
   private readonly sendsFiles = (): boolean =>
     isSecure(this.socket) || (descriptorOf(this.socket) !== undefined && systemCalls() !== undefined);
 

@@ -5,8 +5,8 @@ import { PipeRange } from "./parcels/kernel-pipes";
 import { type SendFile, systemCalls } from "./system-calls";
 import { descriptorOf } from "./socket-handle";
 
-/** Without sendfile, a file is read and written in parts of this size. */
-const COPY_BYTES = 256 * 1024;
+/** Without sendfile, a file is read and written in parts of this size. Smaller ones cost more with TLS. */
+const COPY_BYTES = 1024 * 1024;
 /** While the socket is full, this much of a file is written the usual way: the end of that write tells that there is room again. */
 const PROBE_BYTES = 256;
 /** The most that is sent at a time, so that other connections get their turn. */
