@@ -2,7 +2,8 @@
 // close in time.
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { standsStill, WARM_UP_RUNS_MAX } from "./figures/steady";
+import { compilerSeconds, cpuSeconds } from "./figures/process";
+import { COMPILING_SHARE_MAX, standsStill, WARM_UP_RUNS_MAX } from "./figures/steady";
 import type { Failure, Measurement, Skipped, WarmUp } from "./measurement";
 import { timeLimitFor, withTimeLimit } from "./time-limit";
 import { type Kind, systemName, systemOf, whyNot } from "./systems/catalog";
@@ -113,16 +114,25 @@ async function runStep(
   for (const bench of step.warms ? able : []) {
     const system = bench.system.name;
     const costs: number[] = [];
+    let isSteady = false;
+    const sumOf = (of: typeof cpuSeconds) => bench.system.processes().reduce((sum, { pid }) => sum + of(pid), 0);
     const run = async () => {
+      const before = { all: sumOf(cpuSeconds), compiling: sumOf(compilerSeconds) };
       const outcomes = [await step.run(bench)].flat();
       costs.push(outcomes.reduce((sum, { figures }) => sum + figures.cpuSecondsPerGb!, 0));
+      const compiling = sumOf(compilerSeconds) - before.compiling;
+      isSteady = standsStill(costs) && compiling <= COMPILING_SHARE_MAX * (sumOf(cpuSeconds) - before.all);
     };
     bench.round = 0;
-    while (able.has(bench) && !standsStill(costs) && costs.length < WARM_UP_RUNS_MAX) {
+    while (able.has(bench) && !isSteady && costs.length < WARM_UP_RUNS_MAX) {
       options.say(`${workload}, ${point}: ${system}, warm-up ${costs.length + 1}`, leftSeconds());
       if (!(await guarded(bench, 0, run))) able.delete(bench);
     }
-    if (able.has(bench)) (result.warmUps ??= []).push({ workload, point, system, costs, isSteady: standsStill(costs) });
+    if (able.has(bench)) (result.warmUps ??= []).push({ workload, point, system, costs, isSteady });
+  }
+  // The others have waited for the last one, and a machine may take back the pages of an idle process's program.
+  for (const bench of step.warms ? [...able].slice(0, -1) : []) {
+    if (!(await guarded(bench, 0, async () => void (await step.run(bench))))) able.delete(bench);
   }
   for (let round = 1; round <= step.rounds; round++) {
     for (const bench of able) {

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** Ticks per second in `/proc/<pid>/stat`; USER_HZ is 100 on common Linux systems. */
@@ -6,8 +6,26 @@ const ticksPerSecond = 100;
 
 /** User and kernel CPU time of a process so far. Unit: seconds. */
 export function cpuSeconds(pid: number): number {
+  return secondsIn(readFileSync(`/proc/${pid}/stat`, "utf8"));
+}
+
+/** The part of `cpuSeconds` that the compilers of a JVM have taken. */
+export function compilerSeconds(pid: number): number {
+  let seconds = 0;
+  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+    try {
+      const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, "utf8");
+      if (/\(C[12] CompilerThre/.test(stat)) seconds += secondsIn(stat);
+    } catch {
+      // The thread has ended.
+    }
+  }
+  return seconds;
+}
+
+function secondsIn(stat: string): number {
   // Fields after the name, which may contain spaces: state is field 3, utime and stime are 14 and 15.
-  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]!.split(" ");
+  const fields = stat.slice(stat.lastIndexOf(") ") + 2).split(" ");
   return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond;
 }
 

@@ -1,9 +1,9 @@
-// A Kafka connection that costs the generator as little as possible: frames are sent unchanged, the socket reads into one buffer,
-// and answers are assembled in another one that the next answer overwrites.
+// A Kafka connection that costs the generator as little as possible: frames are sent unchanged, and answers are read into one buffer
+// that the next answer overwrites; only short ones and the beginnings of long ones are copied there.
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 
-const READ_BYTES = 256 * 1024;
+const READ_BYTES = 16 * 1024;
 
 /** Receives an answer without its length prefix; the buffer is valid until the callback returns. */
 export type OnAnswer = (body: Buffer) => void;
@@ -29,26 +29,29 @@ export class WireConnection {
   static open(address: string, onFailure: (error: Error) => void = raise): Promise<WireConnection> {
     const { isEncrypted, host, port } = placeOf(address);
     return new Promise((resolve, reject) => {
+      const shared = Buffer.allocUnsafe(READ_BYTES);
+      let connection: WireConnection | undefined = undefined;
       const options = {
         host,
         port,
         noDelay: true,
         onread: {
-          buffer: Buffer.allocUnsafe(READ_BYTES),
+          buffer: () => connection?.restOfBody() ?? shared,
           callback: (length: number, buffer: Uint8Array) => {
-            connection.take(buffer as Buffer, length);
+            if (buffer === shared) connection!.take(shared, length);
+            else connection!.filled(length);
             return true;
           },
         },
       };
       const socket = isEncrypted ? connectTls({ ...options, rejectUnauthorized: false }) : connect(options);
-      const connection = new WireConnection(socket, onFailure);
+      const opened = (connection = new WireConnection(socket, onFailure));
       socket.once("error", reject);
       socket.once(isEncrypted ? "secureConnect" : "connect", () => {
         socket.off("error", reject);
-        socket.on("error", (error) => connection.fail(error));
-        socket.on("close", () => connection.fail(new Error(`${address} closed the connection`)));
-        resolve(connection);
+        socket.on("error", (error) => opened.fail(error));
+        socket.on("close", () => opened.fail(new Error(`${address} closed the connection`)));
+        resolve(opened);
       });
     });
   }
@@ -91,13 +94,21 @@ export class WireConnection {
       const part = Math.min(this.need - this.have, length - at);
       bytes.copy(this.body, this.have, at, at + part);
       at += part;
-      this.have += part;
-      if (this.have < this.need) return;
-      const answer = this.body.subarray(0, this.need);
-      this.need = -1;
-      this.have = 0;
-      this.waiting.shift()!(answer);
+      this.filled(part);
     }
+  }
+
+  private restOfBody(): Buffer | undefined {
+    return this.need - this.have >= READ_BYTES ? this.body.subarray(this.have, this.need) : undefined;
+  }
+
+  private filled(length: number): void {
+    this.have += length;
+    if (this.have < this.need) return;
+    const answer = this.body.subarray(0, this.need);
+    this.need = -1;
+    this.have = 0;
+    this.waiting.shift()!(answer);
   }
 }
 
