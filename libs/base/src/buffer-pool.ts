@@ -3,6 +3,12 @@ import { assert } from "./assert";
 const SMALLEST = 4 * 1024;
 const LARGEST = 4 * 1024 * 1024;
 
+interface Pooled {
+  readonly bytes: Uint8Array;
+  /** If a buffer were given back twice, it would get two users. */
+  isLent: boolean;
+}
+
 /**
  * Reusable buffers for data in transit, with sizes in powers of two. A new buffer costs page faults, and V8 counts buffers as
  * growth of its heap, so that it would collect the whole heap every dozen megabytes. A buffer that is not given back is garbage
@@ -10,9 +16,9 @@ const LARGEST = 4 * 1024 * 1024;
  */
 export class BufferPool {
   readonly #limitBytes: number;
-  readonly #idle = new Map<number, Uint8Array[]>();
-  /** The pool's own buffers, and whether each is in use: if one were given back twice, it would get two users. */
-  readonly #lent = new WeakMap<ArrayBufferLike, boolean>();
+  readonly #idle = new Map<number, Pooled[]>();
+  /** The pool's own buffers. */
+  readonly #own = new WeakMap<ArrayBufferLike, Pooled>();
   #idleBytes = 0;
 
   constructor(limitBytes: number) {
@@ -29,26 +35,27 @@ export class BufferPool {
     if (sizeBytes > LARGEST) return new Uint8Array(sizeBytes);
     let size = SMALLEST;
     while (size < sizeBytes) size *= 2;
-    let buffer = this.#idle.get(size)?.pop();
-    if (buffer) this.#idleBytes -= size;
-    else buffer = new Uint8Array(size);
-    this.#lent.set(buffer.buffer, true);
-    return buffer;
+    let pooled = this.#idle.get(size)?.pop();
+    if (pooled) this.#idleBytes -= size;
+    else {
+      pooled = { bytes: new Uint8Array(size), isLent: false };
+      this.#own.set(pooled.bytes.buffer, pooled);
+    }
+    pooled.isLent = true;
+    return pooled.bytes;
   }
 
   /** Takes back the memory of `view`; the caller must keep no view of it. Memory that does not belong to the pool is ignored. */
   give(view: Uint8Array): void {
-    const { buffer } = view;
-    const size = buffer.byteLength;
-    const isLent = this.#lent.get(buffer);
-    if (isLent === undefined) return;
-    assert(isLent, "a buffer was given back twice");
-    this.#lent.set(buffer, false);
+    const pooled = this.#own.get(view.buffer);
+    if (pooled === undefined) return;
+    assert(pooled.isLent, "a buffer was given back twice");
+    pooled.isLent = false;
+    const size = pooled.bytes.length;
     if (this.#idleBytes + size > this.#limitBytes) return;
-    const whole = view.length === size ? view : new Uint8Array(buffer);
     const same = this.#idle.get(size);
-    if (same) same.push(whole);
-    else this.#idle.set(size, [whole]);
+    if (same) same.push(pooled);
+    else this.#idle.set(size, [pooled]);
     this.#idleBytes += size;
   }
 

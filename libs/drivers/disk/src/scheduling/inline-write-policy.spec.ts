@@ -7,8 +7,8 @@ it("writes nothing synchronously before it knows the page cache's state, and nev
   expect(pace.mayWriteNow(100, 0)).toBe(false);
   pace.observe(room);
   expect(pace.mayWriteNow(100, 0)).toBe(true);
-  expect(pace.mayWriteNow(128 * 1024, 0)).toBe(true);
-  expect(pace.mayWriteNow(128 * 1024 + 1, 0)).toBe(false);
+  expect(pace.mayWriteNow(384 * 1024, 0)).toBe(true);
+  expect(pace.mayWriteNow(384 * 1024 + 1, 0)).toBe(false);
 });
 
 it("stops well before the kernel makes writers wait, and resumes", () => {

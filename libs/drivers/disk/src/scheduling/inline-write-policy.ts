@@ -2,7 +2,7 @@ import { CopyCost } from "./copy-cost";
 import { StallBackoff } from "./stall-backoff";
 
 /** Above this size the thread pool costs nothing compared with the copy. */
-const LARGEST_BYTES = 128 * 1024;
+const LARGEST_BYTES = 384 * 1024;
 /**
  * A write that would probably take longer goes to the thread pool. A copy of 64 KB takes 0.03 ms. On a busy host it takes several times
  * that, but so does the way through the pool. It takes more than ten times that if the kernel has no free pages: in a virtual machine
