@@ -11,6 +11,8 @@ import type { ReplicationThrottles } from "./replication-throttles";
 
 /** Delay after an error that the next metadata update will explain. */
 const RETRY_MS = 100;
+/** A new leader hears of its role within milliseconds of its followers, and producers wait for them: the first delays are shorter. */
+const FIRST_RETRY_MS = 5;
 
 /** The `replica.fetch.*` settings. Times in milliseconds. */
 export interface FetchSettings {
@@ -29,6 +31,8 @@ export interface Following {
   lastRecordsMs: number;
   /** It is not fetched before this time (monotonic ms). */
   notBeforeMs: number;
+  /** How often the leader has refused it. */
+  refusals: number;
   /** At the last answer it had all records that the leader had committed. */
   inSync: boolean;
 }
@@ -61,6 +65,8 @@ export class FetchLoop {
   /** Ends the read that waits at the leader when the partitions to fetch change. */
   #abort = new AbortController();
   #unreachable = false;
+  /** When the partitions of this round were chosen (monotonic ms). */
+  #dueAtMs = 0;
   maxLag = 0;
 
   /** `onRound` is called when a round's records are written, with the partitions that got some. */
@@ -116,7 +122,7 @@ export class FetchLoop {
     while (!this.#stopped) {
       const asked = this.#due();
       if (asked.length === 0) {
-        await this.#sleep(this.#following.size === 0 ? undefined : this.#settings.backoffMs);
+        await this.#sleep(this.#following.size === 0 ? undefined : this.#untilNextDue(this.#settings.backoffMs));
         continue;
       }
       this.#abort = new AbortController();
@@ -136,7 +142,7 @@ export class FetchLoop {
   }
 
   #due(): Following[] {
-    const nowMs = this.#context.clock.monotonicMs();
+    const nowMs = (this.#dueAtMs = this.#context.clock.monotonicMs());
     return [...this.#following.values()].filter(
       ({ hosted, notBeforeMs, inSync }) =>
         !hosted.isBusy &&
@@ -144,6 +150,17 @@ export class FetchLoop {
         this.#registration.nodeEpoch >= 0 &&
         !this.#throttles.holdsBackFetch(hosted, inSync),
     );
+  }
+
+  /** Shortens a wait, so that it ends when a partition that is left out for now may be fetched. */
+  #untilNextDue(waitMs: number): number {
+    const nowMs = this.#context.clock.monotonicMs();
+    let shortestMs = waitMs;
+    for (const { hosted, notBeforeMs } of this.#following.values()) {
+      if (notBeforeMs > this.#dueAtMs) shortestMs = Math.min(shortestMs, Math.max(1, Math.ceil(notBeforeMs - nowMs)));
+      else if (hosted.isBusy) shortestMs = Math.min(shortestMs, RETRY_MS);
+    }
+    return shortestMs;
   }
 
   async #round(asked: readonly Following[], signal: AbortSignal): Promise<void> {
@@ -190,7 +207,7 @@ export class FetchLoop {
       {
         replicaId: nodeId,
         replicaEpoch: this.#registration.nodeEpoch,
-        maxWaitMs: waitMaxMs,
+        maxWaitMs: this.#untilNextDue(waitMaxMs),
         minBytes,
         maxBytes: responseMaxBytes,
         isolationLevel: 0,
@@ -239,7 +256,8 @@ export class FetchLoop {
           { partition: hosted.name, leader: this.#leaderId, error: kafkaErrorName(result.errorCode) },
           "the leader refused a fetch",
         );
-        following.notBeforeMs = this.#context.clock.monotonicMs() + RETRY_MS;
+        following.notBeforeMs =
+          this.#context.clock.monotonicMs() + Math.min(RETRY_MS, FIRST_RETRY_MS * 2 ** following.refusals++);
         return undefined;
     }
   }

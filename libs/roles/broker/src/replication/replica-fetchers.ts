@@ -47,7 +47,7 @@ export class ReplicaFetchers {
     let loops = this.#loops.get(leaderId);
     if (!loops) this.#loops.set(leaderId, (loops = this.#newLeaderLoops(leaderId)));
     this.#leaderOf.set(hosted, leaderId);
-    loops.busy.add([{ hosted, leaderEpoch, lastRecordsMs: this.#nowMs(), notBeforeMs: 0, inSync: false }]);
+    loops.busy.add([{ hosted, leaderEpoch, lastRecordsMs: this.#nowMs(), notBeforeMs: 0, refusals: 0, inSync: false }]);
   }
 
   unfollow(hosted: HostedPartition): void {

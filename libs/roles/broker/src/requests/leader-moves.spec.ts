@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { KafkaError, type Uuid } from "@moldau/base";
 import { buildBatch } from "@moldau/record-batch";
 import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
@@ -7,7 +8,8 @@ let topicId: Uuid;
 
 /** Broker 1 leads partition 0, broker 2 partition 1. */
 beforeEach(async () => {
-  cluster = new TestCluster();
+  // A follower that waited for one of these would outlast the appends.
+  cluster = new TestCluster({ "replica.fetch.wait.max.ms": "20000", "replica.fetch.backoff.ms": "20000" });
   await Promise.all([cluster.startBroker(1), cluster.startBroker(2)]);
   topicId = cluster.createTopic("t", 2, [1, 2]);
   cluster.elect(topicId, 0, 1);
@@ -34,7 +36,19 @@ it("accepts appends that reach a new leader before its metadata do, and keeps th
   expect(offsets).toEqual([[1, 1], [2], [2]]);
 });
 
-it("refuses them if the metadata stay away", async () => {
+it.each([
+  ["beside a partition that it follows already", 0],
+  ["and has nothing else to fetch", 1],
+])("is followed at once by a broker that has heard of the move first, %s", async (_how, moved) => {
+  if (moved === 1) cluster.elect(topicId, 1, 1);
+  const release = cluster.holdMetadata(2);
+  cluster.elect(topicId, moved, 2);
+  await sleep(20);
+  release();
+  expect((await append(2, [moved])).partitions[0]!.errorCode).toBe(KafkaError.NONE);
+});
+
+it("refuses appends if the metadata stay away", async () => {
   cluster.holdMetadata(2);
   cluster.elect(topicId, 0, 2);
   expect((await append(2, [0])).partitions[0]!.errorCode).toBe(KafkaError.NOT_LEADER_OR_FOLLOWER);
