@@ -169,10 +169,11 @@ export class SendQueue {
 
   private copy(descriptor: number, position: number | null, length: number, mostBytes: number): number | undefined {
     const { socket, memory } = this.options;
-    const buffer = memory.take(mostBytes);
+    const wanted = Math.min(length, mostBytes);
+    const buffer = memory.take(wanted);
     let count: number;
     try {
-      count = readSync(descriptor, buffer, 0, Math.min(length, mostBytes), position);
+      count = readSync(descriptor, buffer, 0, wanted, position);
     } catch (error) {
       return this.fail((error as Error).message);
     }
