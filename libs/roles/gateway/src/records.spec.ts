@@ -139,6 +139,24 @@ describe("produce", () => {
     },
   );
 
+  it("hides such a gap even if the client has sent further requests before the new leader answers", async () => {
+    let calls = 0;
+    const send = startGateway({
+      append: async (_broker, request) => {
+        const number = calls++;
+        if (number !== 1) return appended(request, 0, number === 0 ? KafkaError.NOT_LEADER_OR_FOLLOWER : 0);
+        await new Promise(setImmediate);
+        return appended(request, -1, KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
+      },
+    });
+    const sendTo = (partition: number) => send(ApiKey.Produce, 10, produceTo([partition])(10), "PLAINTEXT", 1);
+    const [missed, gap] = [0, 0, 1, 1, 1].map(sendTo);
+    await missed;
+    await sendTo(1);
+    const [result] = read(await gap!, true, readProduceResponse, 10).responses[0]!.partitionResponses;
+    expect(result!.errorCode).toBe(KafkaError.NOT_LEADER_OR_FOLLOWER);
+  });
+
   it("passes on a refusal when it has the broker's metadata, or has waited for them in vain", async () => {
     const events: string[] = [];
     const send = startGateway({

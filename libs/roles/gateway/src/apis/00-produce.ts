@@ -111,8 +111,7 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
       letOthersOn();
     }
   }
-  const window = (client.appends ??= new AppendWindow());
-  const place = window.enter(appended);
+  const place = (client.appends ??= new AppendWindow()).enter(appended);
   await appended;
   // After a timeout the append may still be in the log's queue and read this memory.
   const failed = items.find(({ result }) => result!.errorCode !== KafkaError.NONE);
@@ -120,8 +119,8 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
   else {
     noteFailure(call, failed.result!.errorCode);
     const results = items.map(({ result }) => result!);
-    window.note(place, results);
-    if (results.some(isSequenceGap)) redirectAfterGaps(call, gateway, items, await window.missedBefore(place));
+    place.note(results);
+    if (results.some(isSequenceGap)) redirectAfterGaps(call, gateway, items, await place.missedBefore());
   }
   if (request.acks === 0) {
     // With acks=0 there is no answer: closing the connection is the only way to report that records were refused.

@@ -4,9 +4,7 @@ import type { AppendResult } from "@moldau/contracts";
 /** The most requests that an idempotent producer has in flight on a connection (KIP-98). */
 const IN_FLIGHT_MAX = 5;
 
-/** One Produce request in the window of its connection. */
-export interface WindowPlace {
-  readonly number: number;
+interface Request {
   /** Settles when the request has all its results. */
   readonly appended: Promise<unknown>;
   /** The partitions whose leader was gone or did not answer. */
@@ -25,27 +23,35 @@ export function isSequenceGap({ errorCode }: AppendResult): boolean {
  * moves, one of them can fail at the old leader and the next one reach the new leader, which sees a gap in the sequence.
  */
 export class AppendWindow {
-  readonly #places: WindowPlace[] = [];
-  #count = 0;
+  #last: readonly Request[] = [];
 
   enter(appended: Promise<unknown>): WindowPlace {
-    const number = this.#count++;
-    return (this.#places[number % IN_FLIGHT_MAX] = { number, appended, missed: undefined });
+    const earlier = this.#last;
+    const own: Request = { appended, missed: undefined };
+    this.#last = [own, ...earlier.slice(0, IN_FLIGHT_MAX - 2)];
+    return new WindowPlace(own, earlier);
   }
+}
 
-  /** Call this as soon as `appended` has settled, with what the leaders have answered. */
-  note(place: WindowPlace, results: readonly AppendResult[]): void {
+/** One request with those before it. It keeps them, since the window moves on while the request waits for its leader. */
+class WindowPlace {
+  constructor(
+    private readonly own: Request,
+    private readonly earlier: readonly Request[],
+  ) {}
+
+  /** Call this as soon as the request has its results. */
+  note(results: readonly AppendResult[]): void {
     for (const result of results) {
       const { errorCode } = result;
       if (errorCode !== KafkaError.NOT_LEADER_OR_FOLLOWER && errorCode !== KafkaError.REQUEST_TIMED_OUT) continue;
-      (place.missed ??= new Set()).add(keyOf(result));
+      (this.own.missed ??= new Set()).add(keyOf(result));
     }
   }
 
   /** Waits for the requests before this one. The result tells whether one of them has missed the leader of a partition. */
-  async missedBefore({ number }: WindowPlace): Promise<(partition: Partition) => boolean> {
-    const earlier = this.#places.filter((place) => place.number < number);
-    await Promise.allSettled(earlier.map((place) => place.appended));
-    return (partition) => earlier.some((place) => place.missed?.has(keyOf(partition)));
+  async missedBefore(): Promise<(partition: Partition) => boolean> {
+    await Promise.allSettled(this.earlier.map(({ appended }) => appended));
+    return (partition) => this.earlier.some(({ missed }) => missed?.has(keyOf(partition)));
   }
 }
