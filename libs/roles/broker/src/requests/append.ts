@@ -210,15 +210,26 @@ function appendWhenReady(
   const waiting = core.partitions.whenReadyToLead(asked, core.nodeId, terms.metadataOffset ?? -1);
   if (waiting === undefined) return appendOne(core, asked, terms, finish);
   const span = terms.span?.child("queue");
-  let over = false;
-  let stop: (() => void) | undefined;
+  const { begin, cancel } = postponed(() => appendOne(core, asked, { ...terms, nowMs: core.clock.nowMs() }, finish));
   void waiting.then(() => {
     span?.end();
-    if (!over) stop = appendOne(core, asked, { ...terms, nowMs: core.clock.nowMs() }, finish);
+    begin();
   });
-  return () => {
-    over = true;
-    stop?.();
+  return cancel;
+}
+
+/** A step of an append that begins later. `cancel` prevents it, or stops waiting for it if it has begun. */
+function postponed<Given extends unknown[]>(step: (...given: Given) => (() => void) | undefined) {
+  let isCancelled = false;
+  let stop: (() => void) | undefined;
+  return {
+    begin: (...given: Given): void => {
+      if (!isCancelled) stop = step(...given);
+    },
+    cancel: (): void => {
+      isCancelled = true;
+      stop?.();
+    },
   };
 }
 
@@ -240,15 +251,9 @@ function appendOne(
     return undefined;
   }
   if (hosted.appendQueue.isFree) return prepareAndAppend(core, hosted, asked, terms, finish);
-  let over = false;
-  let stop: (() => void) | undefined;
-  hosted.appendQueue.enter(() => {
-    if (!over) stop = prepareAndAppend(core, hosted, asked, terms, finish);
-  });
-  return () => {
-    over = true;
-    stop?.();
-  };
+  const { begin, cancel } = postponed(() => prepareAndAppend(core, hosted, asked, terms, finish));
+  hosted.appendQueue.enter(begin);
+  return cancel;
 }
 
 /** Why the partition accepts no append now; undefined if it does. */
@@ -281,24 +286,19 @@ function prepareAndAppend(
     schemaRules && !terms.internal ? core.schemas.prepare(hosted, work, schemaRules) : prepareForAppend(work);
   if (!(prepared instanceof Promise)) validation?.end();
   if (!(prepared instanceof Promise)) return appendPrepared(core, hosted, asked, prepared, terms, finish);
-  let over = false;
-  let stop: (() => void) | undefined;
+  const { begin, cancel } = postponed((batch: PreparedBatch) => {
+    const refusal = refusalNow(hosted, asked);
+    if (!refusal) return appendPrepared(core, hosted, asked, batch, { ...terms, nowMs: core.clock.nowMs() }, finish);
+    finish(refusal);
+    return undefined;
+  });
   const goOn = (batch: PreparedBatch): void => {
     validation?.end();
-    hosted.appendQueue.release(() => {
-      if (over) return;
-      const later = { ...terms, nowMs: core.clock.nowMs() };
-      const refusal = refusalNow(hosted, asked);
-      if (refusal) finish(refusal);
-      else stop = appendPrepared(core, hosted, asked, batch, later, finish);
-    });
+    hosted.appendQueue.release(() => begin(batch));
   };
   hosted.appendQueue.hold();
   prepared.then(goOn, (error: unknown) => goOn({ ok: false, recordErrors: [], ...refusalOf(error) }));
-  return () => {
-    over = true;
-    stop?.();
-  };
+  return cancel;
 }
 
 function appendPrepared(

@@ -8,8 +8,8 @@ let topicId: Uuid;
 
 /** Broker 1 leads partition 0, broker 2 partition 1. */
 beforeEach(async () => {
-  // A follower that waited for one of these would outlast the appends.
-  cluster = new TestCluster({ "replica.fetch.wait.max.ms": "20000", "replica.fetch.backoff.ms": "20000" });
+  // A follower that stayed in its long poll would outlast the appends.
+  cluster = new TestCluster({ "replica.fetch.wait.max.ms": "20000" });
   await Promise.all([cluster.startBroker(1), cluster.startBroker(2)]);
   topicId = cluster.createTopic("t", 2, [1, 2]);
   cluster.elect(topicId, 0, 1);
@@ -19,9 +19,9 @@ beforeEach(async () => {
 afterEach(() => cluster.stop());
 
 /** Appends a record to each partition, for a caller that has the newest metadata. */
-function append(nodeId: number, partitions: number[]) {
+function append(nodeId: number, partitions: number[], timeoutMs?: number) {
   const records = () => buildBatch({ records: [{ key: null, value: Buffer.from("v"), timestamp: Date.now() }] });
-  const requests = partitions.map((partition) => appendOf(topicId, records(), { partition }));
+  const requests = partitions.map((partition) => appendOf(topicId, records(), { partition, timeoutMs }));
   const all = { partitions: requests.flatMap((each) => each.partitions), metadataOffset: cluster.image.offset };
   return cluster.broker(nodeId).append({ ...requests[0]!, ...all }, noContext);
 }
@@ -52,6 +52,15 @@ it("refuses appends if the metadata stay away", async () => {
   cluster.holdMetadata(2);
   cluster.elect(topicId, 0, 2);
   expect((await append(2, [0])).partitions[0]!.errorCode).toBe(KafkaError.NOT_LEADER_OR_FOLLOWER);
+});
+
+it("does not write an append that has timed out while it waited for the metadata", async () => {
+  const release = cluster.holdMetadata(2);
+  cluster.elect(topicId, 0, 2);
+  expect((await append(2, [0], 1)).partitions[0]!.errorCode).toBe(KafkaError.REQUEST_TIMED_OUT);
+  release();
+  await new Promise(setImmediate);
+  expect((await append(2, [0])).partitions[0]!.baseOffset).toBe(1);
 });
 
 it("tells by which metadata it is not the leader", async () => {
