@@ -38,11 +38,8 @@ export class DescriptorCache {
     const file = this.#files.get(path);
     if (file) {
       file.users += 1;
-      // The order matters only when files are about to be closed.
-      if (2 * this.#files.size > this.#limit) {
-        this.#files.delete(path);
-        this.#files.set(path, file);
-      }
+      this.#files.delete(path);
+      this.#files.set(path, file);
       return file;
     }
     return this.#open(path, options);

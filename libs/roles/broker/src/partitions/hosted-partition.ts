@@ -5,7 +5,6 @@ import { AppendQueue } from "./append-queue";
 import { loadProducers, ProducerSnapshots } from "./producer-snapshots";
 import { WaitLists } from "./read-wait";
 import type { TracedAppends } from "./traced-appends";
-import { WaitingAppends } from "./waiting-appends";
 import type { TopicCells } from "../broker-metrics";
 import type { TopicSettings } from "./topic-settings";
 
@@ -69,7 +68,7 @@ export class HostedPartition {
   #isMoving = false;
   /** Requests that wait for the low watermark to reach an offset. */
   #startWaits: Set<{ offset: number; done: (error: KafkaErrorCode) => void }> | undefined;
-  #appendWaits: WaitingAppends | undefined;
+  #appendWaits: Map<number, (error: KafkaErrorCode) => void> | undefined;
   #step: Promise<void> | undefined;
   #removed = false;
 
@@ -120,12 +119,12 @@ export class HostedPartition {
 
   /** Calls `done` when the append is replicated as its acks ask, or has failed. */
   onAppendOver(waitId: number, done: (error: KafkaErrorCode) => void): void {
-    (this.#appendWaits ??= new WaitingAppends()).add(waitId, done);
+    (this.#appendWaits ??= new Map()).set(waitId, done);
   }
 
   /** The client's timeout has passed. */
   cancelAppendWait(waitId: number): void {
-    this.#appendWaits?.take(waitId);
+    this.#appendWaits?.delete(waitId);
     this.replica.cancelWait(waitId);
   }
 
@@ -159,7 +158,11 @@ export class HostedPartition {
     const effects = this.replica.takeEffects();
     if (!effects) return;
     if (effects.highWatermarkMoved) this.log.highWatermark = this.replica.highWatermark;
-    for (const { waitId, error } of effects.completed) this.#appendWaits?.take(waitId)?.(error);
+    for (const { waitId, error } of effects.completed) {
+      const done = this.#appendWaits?.get(waitId);
+      this.#appendWaits?.delete(waitId);
+      done?.(error);
+    }
     const { written, committed, stable, changes } = this.readWaits;
     if (effects.wakeReaders) {
       this.changes++;
