@@ -1,5 +1,7 @@
+import { writeSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Piece } from "@moldau/base";
+import { KernelPipes, PipeRange } from "./parcels/kernel-pipes";
 import { bytesOf, CONTENT, onLinux, range, truncateFile } from "./testing/answer-file";
 import { Client, serve, until } from "./testing/serve";
 
@@ -32,6 +34,29 @@ describe("answers with pieces of files", () => {
     await until(() => given === 5 * answers.length, "the lent memory");
     const [connection] = server.connections;
     expect(connection!.bytesOut).toBe(client.frames.reduce((sum, { length }) => sum + 4 + length, 0));
+  });
+
+  onLinux("are sent whole if the socket takes only a part of what precedes a range", async () => {
+    const answer = [CONTENT.subarray(1, 2_000_000), range(0, 300_000)];
+    const { port } = await serve({ limits: { sendBufferBytes: 65_536 }, handle: () => Promise.resolve(answer) });
+    const client = new Client(port);
+    client.send("go");
+    await until(() => client.frames.length === 1, "the answer");
+    expect(client.frames[0]!.equals(bytesOf(answer))).toBe(true);
+  });
+
+  onLinux("may lie in kernel pipes, as at a gateway apart", async () => {
+    const pipes = new KernelPipes(1);
+    const pipe = pipes.take()!;
+    const passedOn = CONTENT.subarray(0, writeSync(pipe.writeEnd, CONTENT, 0, 700_000));
+    const tail = Buffer.from("tail");
+    const { port } = await serve({ handle: () => Promise.resolve([new PipeRange(pipe, passedOn.length), tail]) });
+    const client = new Client(port);
+    client.send("go");
+    await until(() => client.frames.length === 1, "the answer");
+    expect(client.frames[0]!.equals(Buffer.concat([passedOn, tail]))).toBe(true);
+    pipes.give(pipe);
+    pipes.shrink();
   });
 
   onLinux("wait for a client that does not read, and so do its next requests", async () => {

@@ -102,6 +102,17 @@ it.each([
   await store.close();
 });
 
+it("ends a range below the bound of the reader, wherever that lies", async () => {
+  const { log, store } = await filled(sixty.slice(50));
+  for (let upToOffset = 1; upToOffset <= log.logEndOffset; upToOffset++) {
+    // First with room for the batch at the bound and hardly more, then for all.
+    const read = await log.read(request({ fetchOffset: 0, upToOffset, maxBytes: (upToOffset + 1) * 60_000 + 10_000 }));
+    const withRoom = await log.read(request({ fetchOffset: 0, upToOffset }));
+    expect([read.nextOffset, withRoom.nextOffset]).toEqual([upToOffset, upToOffset]);
+  }
+  await store.close();
+});
+
 it("begins a range with the wanted batch, wherever a reader begins", async () => {
   const { log, disk, store } = await filled([100, 3_000, 60_000, 100, 100, 100, 100, ...sixty.slice(40)]);
   const begun: boolean[] = [];
