@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { nodeDisk } from "./node-disk";
+import { LARGEST_INLINE_WRITE_BYTES } from "./scheduling/inline-write-policy";
 
 let directory: string;
 beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "moldau-disk-"))));
@@ -24,7 +25,7 @@ it("writes the same synchronously as through the thread pool, or returns false",
     await sleep(2);
   }
   // Too large for the calling thread, whatever the state of the page cache.
-  expect(nodeDisk.writeNow(descriptor, [Buffer.alloc(200_000)], expected.length)).toBe(false);
+  expect(nodeDisk.writeNow(descriptor, [Buffer.alloc(LARGEST_INLINE_WRITE_BYTES + 1)], expected.length)).toBe(false);
   await nodeDisk.close(descriptor);
   expect(expected).toHaveLength(20 * sizeBytes);
   expect(readFileSync(join(directory, "log")).equals(expected)).toBe(true);

@@ -2,7 +2,7 @@ import { CopyCost } from "./copy-cost";
 import { StallBackoff } from "./stall-backoff";
 
 /** Above this size the thread pool costs nothing compared with the copy. */
-const LARGEST_BYTES = 384 * 1024;
+export const LARGEST_INLINE_WRITE_BYTES = 384 * 1024;
 /**
  * A write that would probably take longer goes to the thread pool. A copy of 64 KB takes 0.03 ms. On a busy host it takes several times
  * that, but so does the way through the pool. It takes more than ten times that if the kernel has no free pages: in a virtual machine
@@ -38,7 +38,7 @@ export class InlineWritePolicy {
   }
 
   mayWriteNow(sizeBytes: number, nowMs: number): boolean {
-    if (!this.#hasRoom || sizeBytes > LARGEST_BYTES || !this.#backoff.isOver(nowMs)) return false;
+    if (!this.#hasRoom || sizeBytes > LARGEST_INLINE_WRITE_BYTES || !this.#backoff.isOver(nowMs)) return false;
     return this.#cost.isWorth(sizeBytes, nowMs);
   }
 
