@@ -10,12 +10,12 @@ import { Doors } from "./doors";
 import { Events } from "./events";
 import { firstAnswer } from "./first-answer";
 import { type Address, parseAddress } from "./parse-address";
-import { type RetryOptions, withRetries } from "./retry";
+import { backoffAfter, type RetryOptions, withRetries } from "./retry";
 import { settingsThatDoNotFit } from "./security/closed-early";
 import type { EarlyStage } from "./security/early-stage";
 import { isRefusal } from "./security/refusal";
 import { TlsConnector } from "./security/tls-connector";
-import { mergeTopic, type TopicInfo } from "./topic-info";
+import { type LeaderHint, mergeTopic, type TopicInfo, withLeader } from "./topic-info";
 import type { TopicPartition } from "./topic-partition";
 import { Traffic } from "./traffic";
 import { whileRight } from "./while-right";
@@ -129,6 +129,16 @@ export class Cluster {
   /** Cached metadata of a topic; undefined before the first metadata answer, and for a deleted topic. */
   topic(name: string): TopicInfo | undefined {
     return this.topics.get(name);
+  }
+
+  /** Takes over the leader and its address from an answer that refuses a request, if they are news (KIP-951). */
+  followHint({ topic, partition }: TopicPartition, hint: LeaderHint, endpoints: readonly NodeInfo[]): void {
+    const known = this.topics.get(topic);
+    const hinted = known && withLeader(known, partition, hint);
+    if (hinted === undefined || hinted === known) return;
+    this.topics.set(topic, hinted);
+    const node = endpoints.find(({ nodeId }) => nodeId === hint.leaderId);
+    if (node !== undefined) this.rememberNode(node);
   }
 
   /** The topic's name, if this id is known; a re-created topic has a new id. */
@@ -277,29 +287,35 @@ export class Cluster {
     options: Partial<RetryOptions> & { of?: CoordinatorOf } = {},
   ): Promise<T> {
     const { of = "group" } = options;
-    return this.retry(async () => {
-      const node = await this.coordinator(id, of);
-      try {
-        return await work((call, request, { lane = "group", timeoutMs = this.timeoutMs } = {}) => {
-          const key = laneKey(lane, node, node.nodeId);
-          const ask = async () => {
-            const connection = await this.connection(key, node);
-            return connection.request(call, request, timeoutMs, this.traceparent());
-          };
-          return whileRight(ask(), {
-            patienceMs: SILENT_MS,
-            isRight: async () => (await this.findCoordinator(id, of)).nodeId === node.nodeId,
-            giveUp: () => this.closeOne(key, `node ${node.nodeId} is silent, and ${of} ${id} has another coordinator`),
+    const pauseMs = (error: KafkaClientError, attempt: number) =>
+      options.pauseMs?.(error, attempt) ?? (this.reached ? backoffAfter(error.code, attempt) : undefined);
+    return this.retry(
+      async () => {
+        const node = await this.coordinator(id, of);
+        try {
+          return await work((call, request, { lane = "group", timeoutMs = this.timeoutMs } = {}) => {
+            const key = laneKey(lane, node, node.nodeId);
+            const ask = async () => {
+              const connection = await this.connection(key, node);
+              return connection.request(call, request, timeoutMs, this.traceparent());
+            };
+            return whileRight(ask(), {
+              patienceMs: SILENT_MS,
+              isRight: async () => (await this.findCoordinator(id, of)).nodeId === node.nodeId,
+              giveUp: () =>
+                this.closeOne(key, `node ${node.nodeId} is silent, and ${of} ${id} has another coordinator`),
+            });
           });
-        });
-      } catch (error) {
-        const key = `${of}:${id}`;
-        if (isClientError(error, ...coordinatorMoved) && this.coordinators.get(key) === node) {
-          this.coordinators.delete(key);
+        } catch (error) {
+          const key = `${of}:${id}`;
+          if (isClientError(error, ...coordinatorMoved) && this.coordinators.get(key) === node) {
+            this.coordinators.delete(key);
+          }
+          throw error;
         }
-        throw error;
-      }
-    }, options);
+      },
+      { ...options, pauseMs },
+    );
   }
 
   /** The coordinator of a group or transactional id, from the cache after the first lookup. One attempt. */
@@ -342,12 +358,16 @@ export class Cluster {
 
   private remember(answer: MetadataResponse): void {
     this.nodesById.clear();
-    for (const { nodeId, host, port, rack } of answer.brokers) this.nodesById.set(nodeId, { nodeId, host, port, rack });
+    for (const node of answer.brokers) this.rememberNode(node);
     for (const topic of answer.topics) {
       if (topic.name === null) continue;
       if (topic.errorCode === 0) this.topics.set(topic.name, mergeTopic(this.topics.get(topic.name), topic));
       else this.topics.delete(topic.name);
     }
+  }
+
+  private rememberNode({ nodeId, host, port, rack }: NodeInfo): void {
+    this.nodesById.set(nodeId, { nodeId, host, port, rack });
   }
 
   private async node(nodeId: number): Promise<NodeInfo> {

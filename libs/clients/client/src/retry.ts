@@ -11,6 +11,20 @@ export function backoffMs(attempt: number): number {
   return full * (0.8 + 0.4 * Math.random());
 }
 
+/** Errors of a leader, a coordinator or an address that has moved. */
+const ofMoves: readonly number[] = [
+  KafkaError.NOT_LEADER_OR_FOLLOWER,
+  KafkaError.FENCED_LEADER_EPOCH,
+  KafkaError.UNKNOWN_LEADER_EPOCH,
+  KafkaError.NOT_COORDINATOR,
+  KafkaError.NETWORK_EXCEPTION,
+];
+
+/** The delay after this error. A move is known within milliseconds, so those delays begin at a quarter. */
+export function backoffAfter(errorCode: number, attempt: number): number {
+  return backoffMs(ofMoves.includes(errorCode) ? attempt - 2 : attempt);
+}
+
 export interface RetryOptions {
   /** Deadline on the clock of `performance.now()`. A running attempt may end a little later. */
   deadlineMs: number;

@@ -21,6 +21,19 @@ export interface TopicInfo {
   partitions: PartitionInfo[];
 }
 
+/** The leader that a node names when it refuses a request for a partition (KIP-951); -1 if it names none. */
+export interface LeaderHint {
+  leaderId: number;
+  leaderEpoch: number;
+}
+
+/** The topic with the hinted leader; unchanged unless the hint is newer than what is known. */
+export function withLeader(topic: TopicInfo, partition: number, { leaderId, leaderEpoch }: LeaderHint): TopicInfo {
+  const known = topic.partitions[partition];
+  if (known === undefined || leaderId < 0 || leaderEpoch <= known.leaderEpoch) return topic;
+  return { ...topic, partitions: topic.partitions.with(partition, { ...known, leader: leaderId, leaderEpoch }) };
+}
+
 /**
  * Merges a metadata answer into the cache. Partitions with a lower leader epoch than the known one come from a node with outdated
  * metadata and are ignored; a topic with another id replaces the old one. Source: KIP-320.

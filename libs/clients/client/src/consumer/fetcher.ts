@@ -8,13 +8,13 @@ import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
 import { groupBy } from "../group-by";
-import { backoffMs } from "../retry";
+import { backoffAfter, backoffMs } from "../retry";
 import { partitionName } from "../topic-partition";
 import { type AssignedPartition, UNREAD } from "./assigned-partition";
 import { FetchedRecords } from "./fetched-records";
 
 /** The part of `Cluster` that the fetcher needs. */
-export type FetchCluster = Pick<Cluster, "signal" | "events" | "topic" | "metadata" | "call">;
+export type FetchCluster = Pick<Cluster, "signal" | "events" | "topic" | "followHint" | "metadata" | "call">;
 
 export interface FetcherOptions {
   maxWaitMs: number;
@@ -35,6 +35,13 @@ const SHORT_WAIT_MS = 20;
 const NEAR_MS = 5 * 60_000;
 /** No session: every request lists all partitions (KIP-227). */
 const NO_SESSION_EPOCH = -1;
+
+/** A partition as it was when a request was sent. */
+interface Asked {
+  partition: AssignedPartition;
+  offset: number;
+  leaderEpoch: number;
+}
 
 export class Fetcher {
   private partitions: AssignedPartition[] = [];
@@ -119,7 +126,7 @@ export class Fetcher {
       const room = list.filter(({ bufferedBytes }) => bufferedBytes < PARTITION_BYTES_MAX);
       if (room.length > 0) void this.fetch(nodeId, room, room.length < list.length);
     }
-    if (leaderless.size > 0) this.refresh([...leaderless]);
+    if (leaderless.size > 0) this.refresh([...leaderless], backoffMs(1));
     if (laterMs < Infinity) this.timer = setTimeout(() => this.pump(), timerMs(laterMs - nowMs + 1));
   }
 
@@ -146,7 +153,9 @@ export class Fetcher {
     const waitMs = some ? Math.min(SHORT_WAIT_MS, maxWaitMs) : maxWaitMs;
     const first = this.turn % partitions.length;
     const inTurn = [...partitions.slice(first), ...partitions.slice(0, first)];
-    const askedFor = new Map(partitions.map((partition) => [partition, partition.fetchOffset]));
+    const asked = partitions.map((partition): Asked => {
+      return { partition, offset: partition.fetchOffset, leaderEpoch: this.leaderEpochOf(partition) };
+    });
     try {
       const response = await this.cluster.call(
         nodeId,
@@ -161,10 +170,10 @@ export class Fetcher {
           topics: [...groupBy(inTurn, ({ topic }) => topic)].map(([topic, list]) => ({
             topic,
             topicId: this.cluster.topic(topic)?.topicId,
-            partitions: list.map(({ partition, fetchOffset }) => ({
-              partition,
-              fetchOffset,
-              currentLeaderEpoch: this.cluster.topic(topic)?.partitions[partition]?.leaderEpoch,
+            partitions: list.map((one) => ({
+              partition: one.partition,
+              fetchOffset: one.fetchOffset,
+              currentLeaderEpoch: this.leaderEpochOf(one),
               partitionMaxBytes: Math.min(PARTITION_BYTES_MAX, fetchBytesMax),
             })),
           })),
@@ -172,11 +181,12 @@ export class Fetcher {
         { lane: "fetch", timeoutMs: waitMs + 2 * ANSWER_SLACK_MS, asLeader: { partitions, waitMs } },
       );
       check(`fetch from node ${nodeId}`, response.errorCode);
-      for (const [partition, offset] of askedFor) this.settle(partition, offset, response);
+      for (const one of asked) this.settle(one, response);
     } catch (error) {
       if (!this.cluster.signal.aborted) {
         const failure = error instanceof Error ? error : new Error(String(error));
-        for (const partition of partitions) this.pauseAfter(partition);
+        const code = isClientError(failure) ? failure.code : undefined;
+        for (const partition of partitions) this.pauseAfter(partition, code);
         if (isClientError(failure) && failure.retriable) this.retry(partitions, failure);
         else this.events.onError(failure);
       }
@@ -188,17 +198,24 @@ export class Fetcher {
     }
   }
 
-  private settle(partition: AssignedPartition, askedFor: number, { responses }: FetchResponse): void {
+  private leaderEpochOf({ topic, partition }: AssignedPartition): number {
+    return this.cluster.topic(topic)?.partitions[partition]?.leaderEpoch ?? -1;
+  }
+
+  private settle({ partition, offset, leaderEpoch }: Asked, { responses, nodeEndpoints }: FetchResponse): void {
     // The partition was revoked or repositioned since the request was sent: records from elsewhere would hide those in between.
     if (!this.partitions.includes(partition) || partition.start !== undefined) return;
-    if (partition.fetchOffset !== askedFor) return;
+    if (partition.fetchOffset !== offset) return;
     const topicId = this.cluster.topic(partition.topic)?.topicId;
     const topic = responses.find(({ topic: name, topicId: id }) =>
       name === "" ? id === topicId : name === partition.topic,
     );
     const data = topic?.partitions.find(({ partitionIndex }) => partitionIndex === partition.partition);
     if (data === undefined) return this.pauseAfter(partition);
-    if (data.errorCode !== 0) return this.settleError(partition, data.errorCode);
+    if (data.errorCode !== 0) {
+      this.cluster.followHint(partition, data.currentLeader, nodeEndpoints);
+      return this.settleError(partition, data.errorCode, this.leaderEpochOf(partition) > leaderEpoch);
+    }
     try {
       this.keep(partition, data);
     } catch (error) {
@@ -235,9 +252,11 @@ export class Fetcher {
     partition.fetchOffset = fetched.endOffset;
   }
 
-  private settleError(partition: AssignedPartition, errorCode: number): void {
+  private settleError(partition: AssignedPartition, errorCode: number, hasNewLeader: boolean): void {
     const wasNear = partition.nearReplica >= 0;
-    this.pauseAfter(partition);
+    this.pauseAfter(partition, errorCode);
+    // It is asked at once (KIP-951).
+    if (hasNewLeader) partition.notBeforeMs = 0;
     const error = refused(`fetch ${partitionName(partition)} at ${partition.fetchOffset}`, errorCode);
     if (errorCode === KafkaError.OFFSET_OUT_OF_RANGE && !wasNear) {
       // Buffered records are returned first; then the next fetch fails again.
@@ -249,10 +268,10 @@ export class Fetcher {
     }
   }
 
-  private pauseAfter(partition: AssignedPartition): void {
+  private pauseAfter(partition: AssignedPartition, errorCode: number = KafkaError.UNKNOWN_SERVER_ERROR): void {
     // A follower may be behind, or gone: the leader knows more.
     partition.nearReplica = -1;
-    partition.notBeforeMs = performance.now() + backoffMs(partition.failures++);
+    partition.notBeforeMs = performance.now() + backoffAfter(errorCode, partition.failures++);
   }
 
   /** Tells the program, once for these partitions, and looks for their leaders while they pause. */
@@ -260,23 +279,21 @@ export class Fetcher {
     const { failures, notBeforeMs } = partitions[0]!;
     const pauseMs = Math.max(0, notBeforeMs - performance.now());
     this.cluster.events.emit({ type: "retry", error, attempt: failures, pauseMs });
-    this.refresh([...new Set(partitions.map(({ topic }) => topic))]);
+    this.refresh([...new Set(partitions.map(({ topic }) => topic))], 0);
   }
 
-  private refresh(topics: readonly string[]): void {
+  /** Refreshes leaders; the next refresh is possible after `pauseMs`. */
+  private refresh(topics: readonly string[], pauseMs: number): void {
     if (this.refreshing || this.cluster.signal.aborted) return;
     this.refreshing = true;
     void this.cluster
       .metadata(topics)
       .catch(() => undefined)
       .finally(() =>
-        setTimeout(
-          () => {
-            this.refreshing = false;
-            this.pump();
-          },
-          timerMs(backoffMs(1)),
-        ),
+        setTimeout(() => {
+          this.refreshing = false;
+          this.pump();
+        }, timerMs(pauseMs)),
       );
   }
 }

@@ -44,6 +44,8 @@ class FakeCluster implements ProduceCluster {
     return { name, topicId: "", internal: false, partitions: [partition(0), partition(1)] };
   }
 
+  followHint(): void {}
+
   retry<T>(attempt: (number: number) => Promise<T>): Promise<T> {
     return attempt(0);
   }

@@ -8,7 +8,7 @@ import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
 import { groupBy } from "../group-by";
-import { backoffMs } from "../retry";
+import { backoffAfter, backoffMs } from "../retry";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import {
   type Accumulator,
@@ -23,7 +23,16 @@ import { BatchMemory } from "./batch-memory";
 /** The part of `Cluster` that the sender needs. */
 export type ProduceCluster = Pick<
   Cluster,
-  "timeoutMs" | "signal" | "events" | "topic" | "metadata" | "call" | "callAny" | "callWithoutAnswer" | "retry"
+  | "timeoutMs"
+  | "signal"
+  | "events"
+  | "topic"
+  | "followHint"
+  | "metadata"
+  | "call"
+  | "callAny"
+  | "callWithoutAnswer"
+  | "retry"
 >;
 
 export interface SenderOptions {
@@ -184,6 +193,7 @@ export class Sender {
     const request = { transactionalId: transaction?.transactionalId ?? null, acks, timeoutMs, topicData };
     const call = transaction === undefined ? calls.produce : transaction.isV2 ? produceV2 : produceV1;
     const open = new Set(queues);
+    const epochs = queues.map((queue) => this.leaderEpochOf(queue));
     // The sender serves many callers: the trace is that of the records, not of the call that woke it.
     const traceparent = queues
       .map(({ batches }) => batches[0]!.records[0]?.traceparent)
@@ -203,15 +213,20 @@ export class Sender {
         asLeader: { partitions: queues, waitMs: 0 },
       };
       const response = await this.cluster.call(nodeId, call, request, options);
-      for (const queue of queues) {
+      for (const [i, queue] of queues.entries()) {
         const answer = this.answerFor(queue, response);
         open.delete(queue);
-        this.settle(queue, answer);
+        if (answer.errorCode !== 0) this.cluster.followHint(queue, answer.currentLeader, response.nodeEndpoints);
+        this.settle(queue, answer, epochs[i]!);
       }
     } catch (error) {
       const failure = error instanceof Error ? error : new Error(String(error));
       for (const queue of open) this.broken(queue, failure);
     }
+  }
+
+  private leaderEpochOf({ topic, partition }: TopicPartition): number {
+    return this.cluster.topic(topic)?.partitions[partition]?.leaderEpoch ?? -1;
   }
 
   private answerFor(queue: PartitionQueue, { responses }: ProduceResponse): ProduceResponsePartitionProduceResponse {
@@ -222,7 +237,8 @@ export class Sender {
     throw new KafkaClientError(`no answer for ${partitionName(queue)}`, KafkaError.NETWORK_EXCEPTION);
   }
 
-  private settle(queue: PartitionQueue, answer: ProduceResponsePartitionProduceResponse): void {
+  /** `sentInEpoch`: the leader epoch that was known when the batch was sent. */
+  private settle(queue: PartitionQueue, answer: ProduceResponsePartitionProduceResponse, sentInEpoch: number): void {
     const { errorCode, baseOffset, errorMessage, recordErrors } = answer;
     // The broker recognised a repeated batch but no longer knows its offset: the batch is in the log.
     if (errorCode === 0) return this.acknowledge(queue, baseOffset);
@@ -246,12 +262,12 @@ export class Sender {
       });
       this.accumulator.replaceFirst(queue, [good.length < batch.records.length ? good : []]);
     } else {
-      this.broken(queue, error);
+      this.broken(queue, error, this.leaderEpochOf(queue) > sentInEpoch);
     }
   }
 
-  /** Handles a failed attempt: retry, or fail the batch. */
-  private broken(queue: PartitionQueue, error: Error): void {
+  /** Handles a failed attempt: retry, or fail the batch. A new leader is tried at once (KIP-951). */
+  private broken(queue: PartitionQueue, error: Error, hasNewLeader = false): void {
     const batch = queue.batches[0]!;
     const code = isClientError(error) ? error.code : KafkaError.UNKNOWN_SERVER_ERROR;
     if (doubtful.includes(code)) batch.inDoubt = true;
@@ -266,9 +282,8 @@ export class Sender {
       queue.notBeforeMs = nowMs + Math.min(CONCURRENT_MS, backoffMs(batch.attempts++));
       return;
     }
-    // A leader or an address that has moved is known within milliseconds, so these retries begin at a quarter of the back-off.
-    const hasMoved = code === KafkaError.NOT_LEADER_OR_FOLLOWER || code === KafkaError.NETWORK_EXCEPTION;
-    const pauseMs = backoffMs(batch.attempts++ - (hasMoved ? 2 : 0));
+    const pauseMs = hasNewLeader ? 0 : backoffAfter(code, batch.attempts);
+    batch.attempts++;
     queue.notBeforeMs = nowMs + pauseMs;
     this.cluster.events.emit({ type: "retry", error, attempt: batch.attempts, pauseMs });
     if (!lost) this.refresh([queue.topic], 0);
