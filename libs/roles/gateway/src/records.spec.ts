@@ -104,6 +104,54 @@ describe("produce", () => {
     },
   );
 
+  describe("when the leader moves during an append", () => {
+    const { NONE, NOT_LEADER_OR_FOLLOWER, OUT_OF_ORDER_SEQUENCE_NUMBER } = KafkaError;
+    const idempotent = { producerId: 7, producerEpoch: 0, baseSequence: 200 };
+
+    /** Broker 1 loses partition 0 to broker 2, which answers with `codes`. */
+    function moving(producer: object, codes: number[], leaderOf0 = 2) {
+      const asked: number[] = [];
+      const send = startGateway({
+        append: async (brokerId, request, observer) => {
+          asked.push(brokerId);
+          observer.image = image({ leaderOf0 });
+          return brokerId === 1 ? appended(request, -1, NOT_LEADER_OR_FOLLOWER) : appended(request, 40, codes.shift());
+        },
+      });
+      const batch = buildBatch({ records: [{ value: Buffer.from("v"), timestamp: 1 }], ...producer });
+      const produce = async () => {
+        const answer = await send(ApiKey.Produce, 10, produceTo([0], -1, batch)(10));
+        return read(answer, true, readProduceResponse, 10).responses[0]!.partitionResponses[0]!;
+      };
+      return { asked, produce };
+    }
+
+    it("sends an idempotent producer's batch to the new leader", async () => {
+      const { asked, produce } = moving(idempotent, [NONE]);
+      expect([await produce(), asked]).toMatchObject([{ errorCode: NONE, baseOffset: 40 }, [1, 2]]);
+    });
+
+    it("answers with the first refusal if the new leader does not take it", async () => {
+      const { asked, produce } = moving(idempotent, [OUT_OF_ORDER_SEQUENCE_NUMBER]);
+      expect([await produce(), asked]).toMatchObject([{ errorCode: NOT_LEADER_OR_FOLLOWER }, [1, 2]]);
+    });
+
+    it("still hides the gap of a request that has overtaken it", async () => {
+      const { produce } = moving(idempotent, [OUT_OF_ORDER_SEQUENCE_NUMBER, NONE]);
+      const answers = await Promise.all([produce(), produce()]);
+      expect(answers.map(({ errorCode }) => errorCode)).toEqual([NONE, NOT_LEADER_OR_FOLLOWER]);
+    });
+
+    it.each([
+      ["has no sequence number", {}, 2],
+      ["has no new leader", idempotent, -1],
+      ["has the same leader", idempotent, 1],
+    ])("does not repeat a batch that %s", async (_why, producer, leaderOf0) => {
+      const { asked, produce } = moving(producer, [NONE], leaderOf0);
+      expect([await produce(), asked]).toMatchObject([{ errorCode: NOT_LEADER_OR_FOLLOWER }, [1]]);
+    });
+  });
+
   it.each([KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER, KafkaError.UNKNOWN_PRODUCER_ID])(
     "tells a gap in the sequence (%i) only to a client that has addressed the leader",
     async (gap) => {

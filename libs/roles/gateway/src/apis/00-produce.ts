@@ -1,9 +1,9 @@
 /**
  * Produce, versions 3–13 (0 is advertised, as Kafka 4.1 does for old librdkafka). Splits the request by partition leader and
  * joins the answers. Refuses appends to internal topics, unknown acks, and transactional records without a transactional id.
- * An append that may have reached a broker is never repeated here: only the client knows whether that is safe. It gets
- * NOT_LEADER_OR_FOLLOWER with the new leader if the partition has moved (as in Kafka, that does not mean that nothing was
- * written), else REQUEST_TIMED_OUT.
+ * If a leader moves during an append, an idempotent producer's batch is sent once more, to the new leader. Other appends are never
+ * repeated here: only the client knows whether that is safe. It gets NOT_LEADER_OR_FOLLOWER with the new leader if the partition has
+ * moved (as in Kafka, that does not mean that nothing was written), else REQUEST_TIMED_OUT.
  * Needs Write on each topic, and on the transactional id of transactional records.
  * Quota: the bytes of the request and, if it is answered, the processing time. KIPs: 13, 124 (quotas), 98 (idempotence), 467
  * (record errors), 951 (leader hints), 516 (topic ids, v13).
@@ -12,7 +12,7 @@ import { KafkaError, type NodeId, ZERO_UUID } from "@moldau/base";
 import { newAppendResult, type AppendPartition, type AppendResult } from "@moldau/contracts";
 import { LoopTurn } from "@moldau/host";
 import { isInternalTopic } from "@moldau/metadata";
-import { isTransactional, Layout } from "@moldau/record-batch";
+import { HEADER_BYTES, isTransactional, Layout } from "@moldau/record-batch";
 import { AclOperation } from "@moldau/security";
 import {
   type Draft,
@@ -114,19 +114,20 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
   const place = (client.appends ??= new AppendWindow()).enter(appended);
   await appended;
   // After a timeout the append may still be in the log's queue and read this memory.
-  const failed = items.find(({ result }) => result!.errorCode !== KafkaError.NONE);
+  let failed = items.find(hasFailed);
   if (failed === undefined) call.memory.frameIsFree();
   else {
-    noteFailure(call, failed.result!.errorCode);
     const results = items.map(({ result }) => result!);
     place.note(results);
+    await repeatAtNewLeaders(call, gateway, items, request);
     if (results.some(isSequenceGap)) redirectAfterGaps(call, gateway, items, await place.missedBefore());
+    failed = items.find(hasFailed);
+    if (failed !== undefined) noteFailure(call, failed.result!.errorCode);
   }
   if (request.acks === 0) {
     // With acks=0 there is no answer: closing the connection is the only way to report that records were refused.
-    const refused = items.find((item) => item.result!.errorCode !== 0);
     quotas.countExemptWork(call);
-    if (refused) throw new Error(`a produce request with acks=0 failed with error ${refused.result!.errorCode}`);
+    if (failed) throw new Error(`a produce request with acks=0 failed with error ${failed.result!.errorCode}`);
     return null;
   }
   const hint = (item: Item) => {
@@ -154,6 +155,31 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
     responses,
     nodeEndpoints: hinted === undefined ? [] : nodeEndpoints(hinted, gateway.endpointsForClient(call)),
   });
+}
+
+function hasFailed({ result }: Item): boolean {
+  return result!.errorCode !== KafkaError.NONE;
+}
+
+/**
+ * Spares idempotent producers their back-off: the new leader recognises a batch that the old one has written (KIP-98). If it does not
+ * take the batch, the client gets the first refusal, and repeats its requests itself, in order.
+ */
+async function repeatAtNewLeaders(call: Call, gateway: Gateway, items: Item[], request: ProduceRequest): Promise<void> {
+  const repeats = items.flatMap((item) => {
+    const { append, result } = item;
+    if (result!.errorCode !== KafkaError.NOT_LEADER_OR_FOLLOWER || !hasSequence(append.records)) return [];
+    const leaderId = leaderAfter(gateway.image, append, item.leaderId)?.currentLeaderId ?? -1;
+    const again: Item = { append, leaderId, result: undefined };
+    return leaderId < 0 ? [] : [{ item, again }];
+  });
+  await appendAll(
+    call,
+    gateway,
+    repeats.map(({ again }) => again),
+    request,
+  );
+  for (const { item, again } of repeats) if (!hasFailed(again)) item.result = again.result;
 }
 
 /**
@@ -201,6 +227,11 @@ function partitionResponse({ append, result: appended }: Item, currentLeader: Le
 function isOfTransaction(records: Uint8Array | null): boolean {
   const flags = records?.[Layout.attributes + 1];
   return flags !== undefined && isTransactional(flags);
+}
+
+/** Whether a client's records claim to have a producer id and a sequence number: neither is negative. */
+function hasSequence(records: Uint8Array): boolean {
+  return records.length >= HEADER_BYTES && (records[Layout.producerId]! | records[Layout.baseSequence]!) < 0x80;
 }
 
 /** Sends the items without a result to their leaders. */

@@ -42,7 +42,7 @@ it("moves clients to a second new gateway while those of the first still wait", 
   expect(left).toHaveLength(1_000);
 });
 
-it("spreads them over a second, and has settled when the last one was told", async () => {
+it("spreads them over a second, and has settled a moment after the last one was told", async () => {
   const { moves, left, advertise } = setUp(Array.from({ length: 1_000 }, () => "1 0"));
   await moves.settled();
   advertise();
@@ -51,5 +51,7 @@ it("spreads them over a second, and has settled when the last one was told", asy
   await jest.advanceTimersByTimeAsync(500);
   expect([left.length, isSettled]).toEqual([500, false]);
   await jest.advanceTimersByTimeAsync(500);
-  expect([left.length, isSettled]).toEqual([1_000, true]);
+  expect([left.length, isSettled]).toEqual([1_000, false]);
+  await jest.advanceTimersByTimeAsync(500);
+  expect(isSettled).toBe(true);
 });

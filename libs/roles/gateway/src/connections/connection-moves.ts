@@ -3,6 +3,11 @@ import type { Connection } from "@moldau/net";
 /** Connections are moved over this time, in steps, so that their clients do not all connect to the other gateway at once. */
 const SPREAD_MS = 1_000;
 const STEP_MS = 50;
+/**
+ * librdkafka connects to the old address again before it asks for the new one, and each refusal doubles its back-off: up to more than a
+ * second, even for the new address. Source: rd_kafka_broker_update_reconnect_backoff.
+ */
+const COME_BACK_MS = 500;
 
 /** A connection to the port of a node. */
 export interface MovableConnection {
@@ -26,6 +31,7 @@ export class ConnectionMoves {
   private here: ReadonlySet<string> = new Set();
   private moving: MovableConnection["connection"][] = [];
   private perStep = 0;
+  private hasMovedAny = false;
   private timer: NodeJS.Timeout | undefined;
   private settle: (() => void)[] = [];
 
@@ -40,13 +46,15 @@ export class ConnectionMoves {
       if (before.has(address) && !this.here.has(address)) this.moving.push(connection);
     }
     if (this.moving.length === 0) return;
+    this.hasMovedAny = true;
     this.perStep = Math.ceil((this.moving.length * STEP_MS) / SPREAD_MS);
     this.timer ??= this.step();
   }
 
-  /** Resolves when all connections that had to leave were told to. */
-  settled(): Promise<void> {
-    return this.timer === undefined ? Promise.resolve() : new Promise((resolve) => this.settle.push(resolve));
+  /** Resolves when all connections that had to leave were told to, and their clients have had time to learn the new addresses. */
+  async settled(): Promise<void> {
+    if (this.timer !== undefined) await new Promise<void>((resolve) => this.settle.push(resolve));
+    if (this.hasMovedAny) await new Promise((resolve) => setTimeout(resolve, COME_BACK_MS));
   }
 
   stop(): void {

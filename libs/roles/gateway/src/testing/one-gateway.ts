@@ -193,7 +193,7 @@ export const appended = (request: AppendRequest, baseOffset: number, errorCode =
 });
 /** Encodes a Produce request for partitions of topic t. */
 export const produceTo =
-  (partitions: number[], acks = -1) =>
+  (partitions: number[], acks = -1, records: Uint8Array = Buffer.from("batch")) =>
   (version: number) =>
   (writer: Writer) =>
     writeProduceRequest(
@@ -201,9 +201,7 @@ export const produceTo =
       {
         acks,
         timeoutMs: 1000,
-        topicData: [
-          { name: "t", topicId, partitionData: partitions.map((index) => ({ index, records: Buffer.from("batch") })) },
-        ],
+        topicData: [{ name: "t", topicId, partitionData: partitions.map((index) => ({ index, records })) }],
       },
       version,
     );
