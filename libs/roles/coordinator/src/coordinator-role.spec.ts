@@ -48,13 +48,32 @@ describe("the coordinator role", () => {
     await expect(commit(one, "g", 5)).rejects.toThrow("NOT_COORDINATOR");
   });
 
-  it("refuses requests while it loads, and reports that it is not ready", async () => {
-    cluster.shardOf("g").claimFaults = Array.from({ length: 3 }, () => KafkaError.NOT_ENOUGH_REPLICAS);
+  it("lets requests wait for a short load, in their order", async () => {
+    cluster.shardOf("g").claimFaults = [KafkaError.NOT_ENOUGH_REPLICAS];
+    const one = await cluster.startCoordinator(1);
+    cluster.assignAll(1, 1);
+    expect(await Promise.all([commit(one, "g", 5), commit(one, "g", 6)])).toEqual([NONE, NONE]);
+    expect(await fetched(one, "g")).toBe(6);
+  });
+
+  it("refuses requests that wait for a load when the shard moves on", async () => {
+    cluster.shardOf("g").claimFaults = Array.from({ length: 100 }, () => KafkaError.NOT_ENOUGH_REPLICAS);
+    const one = await cluster.startCoordinator(1);
+    cluster.assignAll(1, 1);
+    const waiting = commit(one, "g", 5);
+    await new Promise((resolve) => setImmediate(resolve));
+    cluster.assignAll(2, 2);
+    expect(await waiting).toBe(NOT_COORDINATOR);
+  });
+
+  it("refuses requests during a long load, and reports that it is not ready", async () => {
+    cluster.shardOf("g").claimFaults = Array.from({ length: 100 }, () => KafkaError.NOT_ENOUGH_REPLICAS);
     const one = await cluster.startCoordinator(1);
     cluster.assignAll(1, 1);
     expect(await commit(one, "g", 5)).toBe(COORDINATOR_LOAD_IN_PROGRESS);
     expect((await one.call(apis.list, {})).errorCode).toBe(COORDINATOR_LOAD_IN_PROGRESS);
     expect(one.role.notReady().join()).toContain("loading");
+    cluster.shardOf("g").claimFaults = [];
     await one.ready();
     expect(await commit(one, "g", 5)).toBe(NONE);
   });

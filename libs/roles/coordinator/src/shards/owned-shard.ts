@@ -10,6 +10,7 @@ import {
 } from "@moldau/shards";
 import { type Logger, rateLimited, type Span } from "@moldau/telemetry";
 import type { Timeline } from "@moldau/timeline";
+import { LoadWait } from "./load-wait";
 import type { ReadBounds, ShardEntries } from "./log-batches";
 import type { AppendOutcome, ShardIdentity, ShardLog } from "./shard-log";
 
@@ -76,6 +77,7 @@ const PROGRESS_EVERY_MS = 1_000;
 export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
   private readonly shard: Shard<RequestOf<C>, ReplyOf<C>, Entry, Event>;
   private readonly calls = new Map<CallId, (answer: Answer<ReplyOf<C>>) => void>();
+  private readonly loadWait = new LoadWait();
   private lastCall = 0;
   private machine: StatefulMachine<C, Entry, Event, State> | undefined;
   private loadStartedAtMs = 0;
@@ -121,14 +123,30 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
   }
 
   start(): void {
-    this.loadStartedAtMs = this.context.monotonicMs();
+    this.beginLoad();
     this.run(() => this.shard.start());
+  }
+
+  private beginLoad(): void {
+    this.loadStartedAtMs = this.context.monotonicMs();
+    this.loadWait.begin();
   }
 
   /** Resolves when the answer is committed. Rejects only if `signal` is aborted. */
   ask<K extends keyof C>(call: K, ask: C[K]["ask"], signal?: AbortSignal, span?: Span): Promise<Answer<C[K]["reply"]>> {
-    if (signal?.aborted === true) return Promise.reject(signal.reason as Error);
     const askedAtMs = span === undefined ? 0 : this.context.monotonicMs();
+    const submit = () => this.submit(call, ask, askedAtMs, signal, span);
+    return this.loadWait.over?.then(submit) ?? submit();
+  }
+
+  private submit<K extends keyof C>(
+    call: K,
+    ask: C[K]["ask"],
+    askedAtMs: number,
+    signal?: AbortSignal,
+    span?: Span,
+  ): Promise<Answer<C[K]["reply"]>> {
+    if (signal?.aborted === true) return Promise.reject(signal.reason as Error);
     return new Promise((resolve, reject) => {
       const id = ++this.lastCall;
       const giveUp = (): void => {
@@ -168,6 +186,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
 
   /** The shard moved to another node, or this node stops. */
   close(): void {
+    this.loadWait.end();
     if (this.shard.phase !== "closed") this.run(() => this.shard.close(KafkaError.NOT_COORDINATOR));
   }
 
@@ -194,6 +213,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
         this.background(this.append(effect.entries));
         return;
       case "open":
+        this.loadWait.end();
         this.reportOpen();
         return;
       case "reply":
@@ -267,7 +287,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
           this.name(),
           `append to the shard's log may or may not be written: ${outcome.why}; it is loaded again`,
         );
-        this.loadStartedAtMs = this.context.monotonicMs();
+        this.beginLoad();
         return this.run(() => this.shard.onUnknownOutcome(KafkaError.COORDINATOR_NOT_AVAILABLE));
       default:
         assert(false, `append ended as ${outcome.is}`);
@@ -321,6 +341,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
 
   private fail(error: Error): void {
     this.context.log.error({ ...this.name(), err: error }, "shard stopped by an error; it will be loaded again");
+    this.loadWait.end();
     try {
       for (const effect of this.shard.close(KafkaError.COORDINATOR_NOT_AVAILABLE)) this.perform(effect);
     } finally {

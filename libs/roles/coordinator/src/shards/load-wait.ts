@@ -1,0 +1,25 @@
+/** Most shards load in less. Clients that are refused try again after 100 ms to a second. */
+const LOAD_WAIT_MS = 500;
+
+/**
+ * Holds back the calls that come while a shard loads, but only in the first moments of that: so they take little memory, and a request
+ * with many calls waits once.
+ */
+export class LoadWait {
+  /** Resolves when the calls may go on; undefined if they need not wait. */
+  over: Promise<void> | undefined;
+  private release: (() => void) | undefined;
+  private timer: NodeJS.Timeout | undefined;
+
+  begin(): void {
+    this.end();
+    this.over = new Promise((resolve) => (this.release = resolve));
+    this.timer = setTimeout(() => this.end(), LOAD_WAIT_MS);
+  }
+
+  end(): void {
+    clearTimeout(this.timer);
+    this.release?.();
+    this.over = this.release = undefined;
+  }
+}
