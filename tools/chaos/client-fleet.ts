@@ -20,6 +20,8 @@ export interface FleetOptions {
   /** Operations a second of all clients together. */
   rate: number;
   group: string;
+  /** How often members of groups commit; by default once a second. */
+  commitEveryMs?: number;
   transactions: boolean;
   say(line: string): void;
 }
@@ -230,6 +232,7 @@ export class ClientFleet {
       originMs: options.originMs,
       rate: (options.rate * sendShare) / Math.max(1, producers),
       group: client.kind === "next-group-consumer" ? `${options.group}-next` : options.group,
+      commitEveryMs: options.commitEveryMs ?? 1_000,
       transactions: options.transactions,
       fencesDirectory: this.fencesDirectory,
     };

@@ -39,6 +39,8 @@ export interface ClientTask {
   /** Sends a second, of a producer. */
   rate: number;
   group: string;
+  /** How often a member of a group commits. */
+  commitEveryMs: number;
   /** Some records belong to transactions: the final reader also reads with read_committed. */
   transactions: boolean;
   /** Transactional producers register here once initialised, so that the next one with the same id knows which it fenced. */

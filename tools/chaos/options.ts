@@ -33,6 +33,8 @@ export interface ChaosOptions {
   rate: number;
   /** Number of leaders to kill; undefined: a run with a fault schedule. */
   failover: number | undefined;
+  /** How often each process is stopped cleanly; undefined: no such run. */
+  stops: number | undefined;
   /** Commit whose programs the cluster starts with; undefined: no upgrade. */
   upgradeFrom: string | undefined;
   /** Upgrade one process of each role, and not back again. */
@@ -71,6 +73,7 @@ clients in other processes use it, and checks the recorded history of these clie
                        unless --no-txn
   --durability MODE    os (default; one storage node at a time loses power) or fsync (several or all may lose it at once)
   --failover N         instead of faults: kill -9 a partition's leader N times; measure the time to the next acknowledged write
+  --stops N            instead of faults: stop each process cleanly N times; measure the slowest send, poll and commit
   --upgrade            instead of faults: start the cluster from an older release, replace process after process by this
                        checkout's, and then each by the older one again
   --from COMMIT        with --upgrade: the older release (default ${firstRelease}, the first one)
@@ -96,6 +99,7 @@ Examples:
   npm run chaos -- --minutes 1 --faults hostile
   npm run chaos -- --failover 50
   npm run chaos -- --failover 10 --how vanish
+  npm run chaos -- --stops 3
   npm run chaos -- --clients 10000
   npm run chaos -- --day --minutes 10 --seed 7
   npm run upgrade -- --from HEAD~20`;
@@ -119,6 +123,7 @@ export function parseOptions(args: readonly string[], nowMs: number): ChaosOptio
     mutant: values.mutant,
     rate: positive("--rate", values.rate),
     failover: values.failover === undefined ? undefined : whole("--failover", values.failover, 1),
+    stops: values.stops === undefined ? undefined : whole("--stops", values.stops, 1),
     upgradeFrom: values.upgrade ? values.from : undefined,
     brief: values.brief,
     clients: values.clients === undefined ? undefined : whole("--clients", values.clients, 1),
@@ -146,6 +151,7 @@ function parse(args: readonly string[]) {
         txn: { type: "boolean" },
         durability: { type: "string", default: "os" },
         failover: { type: "string" },
+        stops: { type: "string" },
         upgrade: { type: "boolean", default: false },
         from: { type: "string", default: firstRelease },
         brief: { type: "boolean", default: false },

@@ -7,15 +7,27 @@ import { failoverRun } from "./failover";
 import { faultRun } from "./fault-run";
 import { hostileRun } from "./hostile-run";
 import { scalingRun } from "./scaling/scaling-run";
+import { stopsRun } from "./stops/stops-run";
 import { upgradeRun } from "./upgrade/upgrade-run";
 import { monotonicMs } from "./cluster/machine";
 import { help, parseOptions, UsageError } from "./options";
-import { prepare } from "./cluster/prepare";
+import { prepare, type Run } from "./cluster/prepare";
 import { RunSlot } from "./cluster/slot";
 
 const startedMs = monotonicMs();
 const say = (line: string) =>
   void process.stderr.write(`${((monotonicMs() - startedMs) / 1000).toFixed(1).padStart(7)} ${line}\n`);
+
+/** Returns the exit status. */
+function chosenRun(run: Run): Promise<number> {
+  const { failover, stops, hostile, upgradeFrom, clients, day } = run.options;
+  if (failover !== undefined) return failoverRun(run, failover);
+  if (stops !== undefined) return stopsRun(run, stops);
+  if (hostile) return hostileRun(run);
+  if (upgradeFrom !== undefined) return upgradeRun(run, upgradeFrom);
+  if (clients !== undefined) return scalingRun(run, clients);
+  return day ? dayRun(run) : faultRun(run);
+}
 
 async function main(): Promise<number> {
   const options = parseOptions(process.argv.slice(2), Date.now());
@@ -47,18 +59,7 @@ async function main(): Promise<number> {
     });
   }
   const run = await prepare(options, directory, slot, say);
-  const status =
-    options.failover !== undefined
-      ? await failoverRun(run, options.failover)
-      : options.hostile
-        ? await hostileRun(run)
-        : options.upgradeFrom !== undefined
-          ? await upgradeRun(run, options.upgradeFrom)
-          : options.clients !== undefined
-            ? await scalingRun(run, options.clients)
-            : options.day
-              ? await dayRun(run)
-              : await faultRun(run);
+  const status = await chosenRun(run);
   if (status === 0 && options.keep === undefined) {
     slot.release();
     rmSync(directory, { recursive: true, force: true });

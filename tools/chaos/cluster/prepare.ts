@@ -49,6 +49,7 @@ export async function prepare(
 ): Promise<Run> {
   const withoutFaults =
     options.failover !== undefined ||
+    options.stops !== undefined ||
     options.upgradeFrom !== undefined ||
     options.clients !== undefined ||
     options.day ||

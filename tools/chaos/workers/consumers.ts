@@ -98,9 +98,9 @@ export async function pollOnce(consumer: Client, reading: Reading): Promise<Map<
   return ends;
 }
 
-/** A member of a group that commits about once a second and before its partitions are revoked. */
+/** A member of a group that commits at intervals and before its partitions are revoked. */
 export async function member(groupProtocol: "classic" | "consumer"): Promise<void> {
-  const commitEveryMs = 1_000;
+  const { commitEveryMs } = task;
   let generation: number | undefined;
   const consumer = createConsumer({
     bootstrap: task.bootstrap,
