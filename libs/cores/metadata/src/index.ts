@@ -10,4 +10,5 @@ export * from "./image";
 export { emptyImage } from "./image-data";
 export * from "./records";
 export { commitPreparedChange } from "./prepared-change";
+export { type ShardMove, shardMoves } from "./shard-moves";
 export { recordsOf } from "./snapshot";

@@ -28,6 +28,7 @@ type PendingOutput<Reply, Event> =
  * One coordinator shard, from the moment its node owns it. Its methods return effects for the driver to carry out.
  *
  * Transitions:
+ * - new → new: `replayAhead` replays committed entries while another node still owns the shard.
  * - new → claiming: `start` asks for a claim, which fences older owners.
  * - claiming → loading: `onClaimed` begins to replay the log up to the claim's marker; → active if there is nothing.
  * - loading → loading: `onEntries` replays and asks for more; → active once the marker is reached. Requests that come
@@ -52,6 +53,8 @@ export class Shard<Request, Reply, Entry, Event> {
   private machine: ShardMachine<Request, Reply, Entry, Event>;
   private timers: Timers;
   private readEnd = 0;
+  /** Where the entries of `replayAhead` end; undefined without any. */
+  private aheadOffset: number | undefined;
 
   /** Counts the steps that wrote. The snapshot `epoch` is the state before the next such step. */
   private epoch = 1;
@@ -87,6 +90,13 @@ export class Shard<Request, Reply, Entry, Event> {
     return this.phaseNow === "active" ? this.timers.nextDeadlineMs() : Infinity;
   }
 
+  /** Committed entries from the beginning of the log up to `nextOffset` (exclusive), in order. Loading goes on behind them. */
+  replayAhead(entries: Iterable<Entry>, nextOffset: number): void {
+    assert(this.phaseNow === "new", `replayAhead in phase ${this.phaseNow}`);
+    for (const entry of entries) this.machine.replay(entry);
+    this.aheadOffset = nextOffset;
+  }
+
   start(): ShardEffect<Reply, Entry, Event>[] {
     assert(this.phaseNow === "new", `start in phase ${this.phaseNow}`);
     this.phaseNow = "claiming";
@@ -102,7 +112,9 @@ export class Shard<Request, Reply, Entry, Event> {
     assert(this.phaseNow === "claiming", `onClaimed in phase ${this.phaseNow}`);
     this.phaseNow = "loading";
     this.readEnd = claim.markerOffset;
-    this.continueLoading(claim.logStartOffset, nowMs);
+    const { aheadOffset = claim.logStartOffset } = this;
+    if (aheadOffset < claim.logStartOffset || aheadOffset > claim.markerOffset) this.forgetState();
+    this.continueLoading(this.aheadOffset ?? claim.logStartOffset, nowMs);
     return this.takeEffects();
   }
 
@@ -334,6 +346,7 @@ export class Shard<Request, Reply, Entry, Event> {
     this.machine = this.factory(this.timeline);
     this.timers = new Timers(this.timeline);
     this.epoch = 1;
+    this.aheadOffset = undefined;
   }
 
   private takeEffects(): ShardEffect<Reply, Entry, Event>[] {

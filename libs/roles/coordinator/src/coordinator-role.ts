@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import { CoordinatorDefinition, type KafkaAnswer } from "@moldau/contracts";
+import { CoordinatorDefinition, type KafkaAnswer, type PrepareShardsRequest } from "@moldau/contracts";
 import {
   seesOwnRegistration,
   type Role,
@@ -10,6 +10,7 @@ import {
   startProducerIds,
 } from "@moldau/host";
 import type { GroupEvent } from "@moldau/groups";
+import { shardMoves } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import { type Cell, startChildSpan } from "@moldau/telemetry";
 import type { ApiContext } from "./apis/api";
@@ -27,6 +28,7 @@ import { servedApis } from "./coordinator-apis";
 import { steadyClock } from "./shards/steady-clock";
 import { transactionConfigOf } from "./transactions/transaction-config-of";
 import { TransactionCoordinator } from "./transactions/transaction-coordinator";
+import { prepareSuccessors } from "./shards/prepare-successors";
 import { registerTransactionMetrics } from "./transactions/transaction-metrics";
 import { verifyTransaction } from "./transactions/verify-transaction";
 import { writeMarkers } from "./transactions/write-markers";
@@ -57,10 +59,17 @@ function startCoordinator(context: RoleContext): RunningRole {
   const parts = createParts(context);
   const { topics, matcher, shards, transactions, lag } = parts;
   let serves = false;
-  services.offer(
-    CoordinatorDefinition,
-    coordinatorService(context, apiContext(context, parts), () => serves),
-  );
+  let isLeaving = false;
+  const prepareShards = async ({ leavingNodeId }: PrepareShardsRequest) => {
+    if (isLeaving) return {};
+    const moves = shardMoves(observer.image, leavingNodeId).filter(({ ownerId }) => ownerId === context.nodeId);
+    await Promise.all([shards.expect(moves), transactions.shards.expect(moves)]);
+    return {};
+  };
+  services.offer(CoordinatorDefinition, {
+    prepareShards,
+    ...coordinatorService(context, apiContext(context, parts), () => serves),
+  });
   const registration = startNodeRegistration(context, "coordinator");
   const unsubscribe = observer.subscribe((delta, image) => {
     topics.onImage(delta);
@@ -81,7 +90,10 @@ function startCoordinator(context: RoleContext): RunningRole {
       ];
     },
     async drain() {
-      await registration?.shutDown(stopTimes(context.config).handoverMs);
+      const { readAheadMs, handoverMs } = stopTimes(context.config);
+      isLeaving = true;
+      await prepareSuccessors(context, readAheadMs);
+      await registration?.shutDown(handoverMs);
     },
     stop() {
       unsubscribe();
@@ -192,7 +204,7 @@ function coordinatorService(
   { nodeId, telemetry }: RoleContext,
   api: ApiContext,
   serves: () => boolean,
-): Service<typeof CoordinatorDefinition> {
+): Omit<Service<typeof CoordinatorDefinition>, "prepareShards"> {
   return {
     async handle(call, { signal, traceparent }): Promise<KafkaAnswer> {
       if (!serves()) return { body: new Uint8Array(0), errorCode: KafkaError.NOT_COORDINATOR };

@@ -1,5 +1,12 @@
 import fc from "fast-check";
-import { applyRecords, GROUP_METADATA_TOPIC, hasRole, isActive, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
+import {
+  applyRecords,
+  GROUP_METADATA_TOPIC,
+  hasRole,
+  isActive,
+  shardMoves,
+  TRANSACTION_STATE_TOPIC,
+} from "@moldau/metadata";
 import { assignShards } from "./shard-owners";
 import { on, World } from "../testing/world";
 
@@ -84,3 +91,21 @@ it("gives no shard to a node that is not a coordinator, or is fenced", () => {
   balance(world);
   expect(ownersOf(world, GROUP_METADATA_TOPIC)).toEqual(Array(3).fill({ ownerId: -1, ownerEpoch: 2 }));
 });
+
+it.each([["coordinator"], ["broker", "coordinator"]])(
+  "foresees who gets the shards of a %s that leaves",
+  (...roles) => {
+    fc.assert(
+      fc.property(fc.constantFrom(...COORDINATORS), fc.integer({ min: 1, max: 30 }), (leavingId, numPartitions) => {
+        const world = new World();
+        for (const nodeId of [1, 2, 3]) if (!roles.includes("broker")) world.node(nodeId);
+        for (const nodeId of COORDINATORS) world.node(nodeId, { roles });
+        world.create({ name: GROUP_METADATA_TOPIC, numPartitions, replicationFactor: 3 });
+        balance(world);
+        const foreseen = shardMoves(world.image, leavingId);
+        world.fence(leavingId);
+        expect(foreseen).toEqual(shardMoves(world.image));
+      }),
+    );
+  },
+);

@@ -34,6 +34,9 @@ function run(shard: Shard<NotebookRequest, string, Note, string>, words: string[
   const number = (index: number): number => Number(args[index]);
   const error = (index: number): (typeof KafkaError)[KafkaErrorName] => KafkaError[args[index] as KafkaErrorName];
   switch (command) {
+    case "ahead":
+      shard.replayAhead(args.slice(1).map(parseNote), number(0));
+      return [];
     case "start":
       return shard.start().map(show);
     case "claimed":

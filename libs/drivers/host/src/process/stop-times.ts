@@ -4,6 +4,8 @@ import type { Config } from "@moldau/config";
 export interface StopTimes {
   /** The process ends after this time, whatever is left to do: a little before its supervisor would kill it. */
   readonly processMs: number;
+  /** How long a coordinator waits for its successors to read the logs of its shards. */
+  readonly readAheadMs: number;
   /** How long a node waits for the controller to move its leaders, shards or addresses. The rest is for flushing and closing. */
   readonly handoverMs: number;
   /** How long a gateway may take to send its clients to the others. */
@@ -12,5 +14,10 @@ export interface StopTimes {
 
 export function stopTimes(config: Pick<Config, "number">): StopTimes {
   const timeoutMs = config.number("moldau.shutdown.timeout.ms");
-  return { processMs: timeoutMs - 500, handoverMs: 0.4 * timeoutMs, clientsMs: 0.3 * timeoutMs };
+  return {
+    processMs: timeoutMs - 500,
+    readAheadMs: 0.2 * timeoutMs,
+    handoverMs: 0.4 * timeoutMs,
+    clientsMs: 0.3 * timeoutMs,
+  };
 }

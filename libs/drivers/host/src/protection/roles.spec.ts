@@ -107,6 +107,7 @@ function nameOf({ service, method }: (typeof methods)[number]): string {
 const senders: Record<string, object> = {
   "Broker.read": { replicaId: -1 },
   "Broker.claim": { ownerId: 7 },
+  "Coordinator.prepareShards": { leavingNodeId: 7 },
   "Controller.registerNode": { nodeId: 7 },
   "Controller.heartbeat": { nodeId: 7 },
   "Controller.alterPartition": { brokerId: 7 },

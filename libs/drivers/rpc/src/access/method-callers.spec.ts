@@ -47,6 +47,7 @@ it("shows who may call what", () => {
     "Coordinator.handle: gateway",
     "Coordinator.verifyTransaction: broker coordinator",
     "Coordinator.writeMarkers: coordinator gateway",
+    "Coordinator.prepareShards: coordinator",
     "Node.describe: gateway",
     "Node.alterLoggers: gateway",
     "Node.traces: controller broker coordinator gateway",

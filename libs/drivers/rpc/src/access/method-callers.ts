@@ -86,6 +86,7 @@ const coordinator: Rules<typeof CoordinatorDefinition> = {
   handle: { callers: ["gateway"] },
   verifyTransaction: { callers: ["broker", "coordinator"] },
   writeMarkers: { callers: ["coordinator", "gateway"] },
+  prepareShards: { callers: ["coordinator"], claims: ({ leavingNodeId }) => ({ nodeId: leavingNodeId }) },
 };
 
 const node: Rules<typeof NodeDefinition> = {

@@ -40,7 +40,7 @@ export function controller(
 export function coordinator(
   methods: Partial<Service<typeof CoordinatorDefinition>>,
 ): Service<typeof CoordinatorDefinition> {
-  return { handle: unused, verifyTransaction: unused, writeMarkers: unused, ...methods };
+  return { handle: unused, verifyTransaction: unused, writeMarkers: unused, prepareShards: unused, ...methods };
 }
 
 function unused(): Promise<never> {

@@ -325,7 +325,7 @@ export class TestCluster {
       const coordinator = this.coordinators.get(nodeId);
       if (!coordinator) throw new PeerUnavailable(`coordinator ${nodeId} is not there`, false);
       const others = () => Promise.reject(new Error("not in this test"));
-      return { handle: others, writeMarkers: others, ...coordinator };
+      return { handle: others, writeMarkers: others, prepareShards: others, ...coordinator };
     },
     quorum: () => {
       throw new Error("not in this test");

@@ -12,6 +12,7 @@ import { type Logger, rateLimited, type Span } from "@moldau/telemetry";
 import type { Timeline } from "@moldau/timeline";
 import { LoadWait } from "./load-wait";
 import type { ReadBounds, ShardEntries } from "./log-batches";
+import { ReadAhead } from "./read-ahead";
 import type { AppendOutcome, ShardIdentity, ShardLog } from "./shard-log";
 
 type RequestOf<C extends ShardCalls<C>> = { [K in keyof C]: { readonly call: K } & C[K]["ask"] }[keyof C];
@@ -72,12 +73,14 @@ const PROGRESS_EVERY_MS = 1_000;
 
 /**
  * One shard that this node owns: carries out the effects of its `Shard` (claim, read, append, reply) and reports the results to it.
- * Exists as long as the metadata assign the shard to this node.
+ * Exists as long as the metadata assign the shard to this node, and a moment before if it is read ahead.
  */
 export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
   private readonly shard: Shard<RequestOf<C>, ReplyOf<C>, Entry, Event>;
   private readonly calls = new Map<CallId, (answer: Answer<ReplyOf<C>>) => void>();
   private readonly loadWait = new LoadWait();
+  /** From `readAhead` until the first claim. */
+  private ahead: ReadAhead | undefined;
   private lastCall = 0;
   private machine: StatefulMachine<C, Entry, Event, State> | undefined;
   private loadStartedAtMs = 0;
@@ -122,7 +125,18 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
     return this.shard.phase === "active" ? this.machine?.state : undefined;
   }
 
+  /** Before `start`: loads what is committed so far. If this rejects, the shard must not be started. */
+  readAhead(): Promise<void> {
+    this.ahead = new ReadAhead(this.shardLog, this.context.loadBytes);
+    return this.ahead.run((bytes, bounds) => {
+      const { entries, nextOffset } = this.kind.read(bytes, bounds);
+      this.shard.replayAhead(entries, nextOffset);
+      this.loadedEntries += entries.length;
+    });
+  }
+
   start(): void {
+    this.ahead?.stop();
     this.beginLoad();
     this.run(() => this.shard.start());
   }
@@ -186,6 +200,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
 
   /** The shard moved to another node, or this node stops. */
   close(): void {
+    this.ahead?.stop();
     this.loadWait.end();
     if (this.shard.phase !== "closed") this.run(() => this.shard.close(KafkaError.NOT_COORDINATOR));
   }
@@ -235,7 +250,14 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
     const outcome = await this.shardLog.claim();
     if (this.isOver(outcome.is === "lost")) return;
     assert(outcome.is === "claimed", `claim ended as ${outcome.is}`);
-    this.loadedEntries = 0;
+    const { ahead } = this;
+    this.ahead = undefined;
+    if (ahead === undefined) this.loadedEntries = 0;
+    else {
+      const isValid = await ahead.isInLogOf(outcome.leaderEpoch);
+      if (this.isOver(false)) return;
+      if (!isValid) return this.run(() => this.shard.restartLoad());
+    }
     this.progressAtMs = this.context.monotonicMs() + PROGRESS_EVERY_MS;
     this.run(() => this.shard.onClaimed(outcome, this.context.nowMs()));
   }

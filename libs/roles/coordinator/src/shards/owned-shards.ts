@@ -1,6 +1,6 @@
 import { mapInTurns } from "@moldau/host";
 import { KafkaError, type NodeId, shardOf, type Uuid } from "@moldau/base";
-import type { MetadataDelta, MetadataImage, ShardOwner } from "@moldau/metadata";
+import type { MetadataDelta, MetadataImage, ShardMove, ShardOwner } from "@moldau/metadata";
 import type { Peers } from "@moldau/rpc";
 import type { ShardCalls } from "@moldau/shards";
 import type { Logger, Span } from "@moldau/telemetry";
@@ -34,10 +34,14 @@ const REOPEN_PAUSE_MS = 1_000;
  * old one of its own that arrived late, and the shard is claimed again.
  */
 const LOST_PAUSE_MS = 100;
+/** A shard that was read ahead and is not assigned within this time went to another node, or has stayed where it was. */
+const EXPECTED_MS = 30_000;
 
 /** The shards of one topic that the metadata assign to this node. Routes calls by group or transactional id. */
 export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
   private readonly shards = new Map<number, ShardHandle<C, Entry, Event, State>>();
+  /** Shards that are read ahead, by partition. */
+  private readonly expected = new Map<number, ShardHandle<C, Entry, Event, State> & { timer: NodeJS.Timeout }>();
   private readonly watch = new ImageWatch();
   private readonly alarm: Alarm;
   private topicId: Uuid | undefined;
@@ -81,6 +85,36 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
     this.watch.changed();
   }
 
+  /** Reads ahead those of these shards that belong to this topic. Never rejects: a shard that fails here is loaded as a whole later. */
+  async expect(moves: readonly ShardMove[]): Promise<void> {
+    const own = moves.filter(({ topicId, partition }) => topicId === this.topicId && !this.shards.has(partition));
+    await Promise.all(this.stopped ? [] : own.map((move) => this.readAhead(move)));
+  }
+
+  private async readAhead({ topicId, partition, ownerEpoch }: ShardMove): Promise<void> {
+    this.forgetExpected(partition);
+    const timer = setTimeout(() => this.forgetExpected(partition), EXPECTED_MS);
+    const expected = { timer, ...this.create(topicId, partition, ownerEpoch) };
+    this.expected.set(partition, expected);
+    try {
+      await expected.shard.readAhead();
+    } catch (error) {
+      this.context.log.warn({ topic: this.kind.topic, shard: partition, err: error }, "cannot read a shard ahead");
+      if (this.expected.get(partition) === expected) this.forgetExpected(partition);
+    }
+  }
+
+  private takeExpected(partition: number): ShardHandle<C, Entry, Event, State> | undefined {
+    const expected = this.expected.get(partition);
+    this.expected.delete(partition);
+    clearTimeout(expected?.timer);
+    return expected;
+  }
+
+  private forgetExpected(partition: number): void {
+    this.takeExpected(partition)?.shard.close();
+  }
+
   /** The same shards for one sampled request: what its calls wait for is recorded below `span`. */
   tracedBelow(span: Span): this {
     return Object.create(this, { span: { value: span } }) as this;
@@ -119,6 +153,7 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
   stop(): void {
     this.stopped = true;
     for (const partition of [...this.shards.keys()]) this.drop(partition);
+    for (const partition of [...this.expected.keys()]) this.forgetExpected(partition);
     this.alarm.stop();
   }
 
@@ -136,6 +171,14 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
   }
 
   private take(topicId: Uuid, partition: number, ownerEpoch: number): void {
+    const foreseen = this.expected.get(partition)?.shard.identity;
+    if (foreseen?.topicId !== topicId || foreseen.ownerEpoch !== ownerEpoch) this.forgetExpected(partition);
+    const owned = this.takeExpected(partition) ?? this.create(topicId, partition, ownerEpoch);
+    this.shards.set(partition, owned);
+    owned.shard.start();
+  }
+
+  private create(topicId: Uuid, partition: number, ownerEpoch: number): ShardHandle<C, Entry, Event, State> {
     const { context } = this;
     const stop = new AbortController();
     const identity = { topicId, partition, ownerId: context.nodeId, ownerEpoch };
@@ -155,8 +198,7 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
       },
       stop.signal,
     );
-    this.shards.set(partition, { shard, stop });
-    shard.start();
+    return { shard, stop };
   }
 
   private reopen(partition: number, closed: OwnedShard<C, Entry, Event, State>): void {

@@ -24,7 +24,12 @@ export interface ShardLogContext {
 
 /** `lost`: another node owns the shard. */
 export type ClaimOutcome =
-  | { readonly is: "claimed"; readonly logStartOffset: number; readonly markerOffset: number }
+  | {
+      readonly is: "claimed";
+      readonly logStartOffset: number;
+      readonly markerOffset: number;
+      readonly leaderEpoch: number;
+    }
   | { readonly is: "lost" }
   | { readonly is: "stopped" };
 
@@ -48,7 +53,8 @@ export type AppendOutcome =
   | { readonly is: "stopped" };
 
 export type ReadOutcome =
-  { readonly is: "records"; readonly bytes: Uint8Array } | { readonly is: "failed"; readonly why: string };
+  | { readonly is: "records"; readonly bytes: Uint8Array; readonly highWatermark: number }
+  | { readonly is: "failed"; readonly why: string; readonly logStartOffset?: number };
 
 const RETRY_MS_MIN = 20;
 const RETRY_MS_MAX = 250;
@@ -104,9 +110,9 @@ export class ShardLog {
             .broker(leader.nodeId)
             .claim({ topicId, partition, ownerId, ownerEpoch }, this.call(CALL_TIMEOUT_MS));
           if (reply.errorCode === KafkaError.NONE) {
-            const { logStartOffset, markerOffset } = reply;
+            const { logStartOffset, markerOffset, leaderEpoch } = reply;
             this.claimOffset = markerOffset;
-            return { is: "claimed", logStartOffset, markerOffset };
+            return { is: "claimed", logStartOffset, markerOffset, leaderEpoch };
           }
           if (reply.errorCode === KafkaError.NOT_COORDINATOR) return { is: "lost" };
           why = kafkaErrorName(reply.errorCode);
@@ -152,8 +158,9 @@ export class ShardLog {
       );
       const result = reply.partitions[0];
       if (result === undefined) return { is: "failed", why: "the answer lacks the partition" };
-      if (result.errorCode !== KafkaError.NONE) return { is: "failed", why: kafkaErrorName(result.errorCode) };
-      return { is: "records", bytes: joined(result.records) };
+      const { errorCode, logStartOffset, highWatermark } = result;
+      if (errorCode !== KafkaError.NONE) return { is: "failed", why: kafkaErrorName(errorCode), logStartOffset };
+      return { is: "records", bytes: joined(result.records), highWatermark };
     } catch (error) {
       return { is: "failed", why: messageOf(error) };
     }

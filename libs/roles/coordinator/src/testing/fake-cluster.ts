@@ -53,7 +53,7 @@ export class FakeCluster {
   verify: (request: VerifyTransactionRequest) => number | Promise<number> = () => 0;
   private image: MetadataImage = emptyImage();
   private readonly listeners = new Set<MetadataListener>();
-  private readonly coordinators: { service: CoordinatorService; role: RunningRole }[] = [];
+  private readonly coordinators: { nodeId: NodeId; service: CoordinatorService; role: RunningRole }[] = [];
   private offset = 0;
 
   constructor(shards: number) {
@@ -132,7 +132,10 @@ export class FakeCluster {
           const errorCode = await this.verify(request);
           return { partitions: request.partitions.map((partition) => ({ ...partition, errorCode })) };
         };
-        return { handle: unused, writeMarkers: unused, verifyTransaction };
+        const started = this.coordinators.find((each) => each.nodeId === asked)?.service;
+        const prepareShards: CoordinatorService["prepareShards"] = (request, call) =>
+          started?.prepareShards(request, call) ?? unused();
+        return { handle: unused, writeMarkers: unused, verifyTransaction, prepareShards };
       },
       controller: () => {
         throw new Error("not part of this test");
@@ -208,7 +211,7 @@ export class FakeCluster {
       },
     };
     const role = await coordinatorRole.start(context);
-    this.coordinators.push({ service: service!, role });
+    this.coordinators.push({ nodeId, service: service!, role });
     return new FakeCoordinator(service!, role, () => (frozen = this.image));
   }
 

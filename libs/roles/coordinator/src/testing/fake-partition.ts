@@ -14,6 +14,9 @@ export class FakePartition {
   claimOffset = -1;
   endOffset = 0;
   logStartOffset = 0;
+  leaderEpoch = 0;
+  /** Undefined: everything is committed. */
+  highWatermark: number | undefined;
   faults: AppendFault[] = [];
   claimFaults: KafkaErrorCode[] = [];
   reads = 0;
@@ -31,10 +34,18 @@ export class FakePartition {
   append(records: Uint8Array): number {
     const bytes = Uint8Array.from(records);
     const baseOffset = this.endOffset;
-    patchBatch(bytes, 0, { baseOffset, partitionLeaderEpoch: 0 });
+    patchBatch(bytes, 0, { baseOffset, partitionLeaderEpoch: this.leaderEpoch });
     this.batches.push(bytes);
     this.endOffset = lastOffset(readBatchHeader(bytes, 0)) + 1;
     return baseOffset;
+  }
+
+  /** Another leader takes over, which has only the first `batches`. */
+  elect(batches = this.batches.length): void {
+    this.batches.length = batches;
+    this.endOffset = lastOffset(readBatchHeader(this.batches.at(-1)!, 0)) + 1;
+    this.highWatermark = undefined;
+    this.leaderEpoch++;
   }
 
   /** Keys of all records as strings, to find records that are missing or were written twice. */
@@ -74,7 +85,7 @@ export function fakeBroker(topicId: string, partitions: readonly FakePartition[]
           errorCode,
           markerOffset,
           logStartOffset: log?.logStartOffset ?? -1,
-          leaderEpoch: 0,
+          leaderEpoch: log?.leaderEpoch ?? -1,
           currentLeaderId: -1,
         });
       if (log === undefined) return answer(KafkaError.UNKNOWN_TOPIC_ID, -1);
@@ -122,8 +133,8 @@ export function fakeBroker(topicId: string, partitions: readonly FakePartition[]
       const result: ReadResult = {
         topicId,
         partition,
-        errorCode: KafkaError.NONE,
-        highWatermark: log.endOffset,
+        errorCode: fetchOffset < log.logStartOffset ? KafkaError.OFFSET_OUT_OF_RANGE : KafkaError.NONE,
+        highWatermark: log.highWatermark ?? log.endOffset,
         lastStableOffset: log.endOffset,
         logStartOffset: log.logStartOffset,
         divergingEpoch: -1,

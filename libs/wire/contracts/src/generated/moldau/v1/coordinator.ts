@@ -16,6 +16,13 @@ import {
   WriteMarkersRequest,
 } from "./common";
 
+export interface PrepareShardsRequest {
+  leavingNodeId: number;
+}
+
+export interface PrepareShardsReply {
+}
+
 export interface VerifyTransactionRequest {
   transactionalId: string;
   producerId: number;
@@ -28,6 +35,87 @@ export interface VerifyTransactionRequest {
 export interface VerifyTransactionReply {
   partitions: PartitionResult[];
 }
+
+function createBasePrepareShardsRequest(): PrepareShardsRequest {
+  return { leavingNodeId: 0 };
+}
+
+export const PrepareShardsRequest: MessageFns<PrepareShardsRequest> = {
+  encode(message: PrepareShardsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.leavingNodeId !== 0) {
+      writer.uint32(8).int32(message.leavingNodeId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PrepareShardsRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePrepareShardsRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.leavingNodeId = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBasePrepareShardsReply(): PrepareShardsReply {
+  return {};
+}
+
+export const PrepareShardsReply: MessageFns<PrepareShardsReply> = {
+  encode(_: PrepareShardsReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PrepareShardsReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePrepareShardsReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
 
 function createBaseVerifyTransactionRequest(): VerifyTransactionRequest {
   return { transactionalId: "", producerId: 0, producerEpoch: 0, partitions: [], add: false };
@@ -202,6 +290,15 @@ export const CoordinatorDefinition = {
       requestType: WriteMarkersRequest as typeof WriteMarkersRequest,
       requestStream: false,
       responseType: WriteMarkersReply as typeof WriteMarkersReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Called by a coordinator before it shuts down. Returns when this node has read the logs of the shards that it expects to get. */
+    prepareShards: {
+      name: "PrepareShards",
+      requestType: PrepareShardsRequest as typeof PrepareShardsRequest,
+      requestStream: false,
+      responseType: PrepareShardsReply as typeof PrepareShardsReply,
       responseStream: false,
       options: {},
     },

@@ -1,0 +1,28 @@
+import { NO_NODE, timerMs } from "@moldau/base";
+import type { RoleContext } from "@moldau/host";
+import { shardMoves } from "@moldau/metadata";
+
+/**
+ * Asks the nodes that will get this one's shards to read their logs now, while this one still serves them. Waits for them at most
+ * `withinMs`. A node that fails, or is of a release without this call, loads the shards after they have moved.
+ */
+export async function prepareSuccessors(
+  { nodeId, observer, peers, telemetry }: Pick<RoleContext, "nodeId" | "observer" | "peers" | "telemetry">,
+  withinMs: number,
+): Promise<void> {
+  const successors = new Set(shardMoves(observer.image, nodeId).map(({ ownerId }) => ownerId));
+  successors.delete(NO_NODE);
+  const call = { traceparent: "", deadlineMs: withinMs, callerNodeId: nodeId };
+  const ask = async (successor: number) => {
+    try {
+      await peers.coordinator(successor).prepareShards({ leavingNodeId: nodeId }, call);
+    } catch (error) {
+      telemetry.log.debug({ successor }, `shards move to a node that has not read them ahead: ${String(error)}`);
+    }
+  };
+  // Calls within a process have no deadline.
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise((resolve) => (timer = setTimeout(resolve, timerMs(withinMs))));
+  await Promise.race([Promise.all([...successors].map(ask)), late]);
+  clearTimeout(timer);
+}
