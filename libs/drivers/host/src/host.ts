@@ -58,7 +58,7 @@ export interface RunningHost {
   traces(query: SpanQuery): Promise<FinishedSpan[]>;
   /** The nodes and their load, for the console. */
   readonly view: ClusterView;
-  /** Clean stop: gateways first, the quorum last. */
+  /** Clean stop: leaders and shards move away, then gateways stop first and the quorum last. */
   stop(): Promise<void>;
 }
 
@@ -315,10 +315,15 @@ class Host implements RunningHost {
 
   private async stopAll(): Promise<void> {
     await this.view.stop();
-    for (const name of [...startOrder].reverse()) {
+    const all = async (name: string, step: "drain" | "stop") => {
       const roles = this.started.filter((item) => item.name === name);
-      await Promise.all(roles.map((item) => this.quietly(item, "drain", () => item.role.drain())));
-      await Promise.all(roles.map((item) => this.quietly(item, "stop", () => item.role.stop())));
+      await Promise.all(roles.map((item) => this.quietly(item, step, () => item.role[step]())));
+    };
+    const stopOrder = [...startOrder].reverse();
+    // Every role serves until leaders and shards have moved, so that clients find them at once.
+    for (const name of stopOrder) await all(name, "drain");
+    for (const name of stopOrder) {
+      await all(name, "stop");
       if (name === "broker") await this.observer?.stop();
     }
     await Promise.all(this.servers.map((server) => server.stop(rpcGraceMs)));
