@@ -8,6 +8,7 @@ import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
 import { groupBy } from "../group-by";
+import { LeaderRefresh } from "../leader-refresh";
 import { backoffAfter, backoffMs } from "../retry";
 import { partitionName } from "../topic-partition";
 import { type AssignedPartition, UNREAD } from "./assigned-partition";
@@ -47,7 +48,7 @@ export class Fetcher {
   private partitions: AssignedPartition[] = [];
   /** Nodes with a request in flight. */
   private readonly busy = new Set<number>();
-  private refreshing = false;
+  private readonly refresh: LeaderRefresh;
   private timer: NodeJS.Timeout | undefined;
   private turn = 0;
 
@@ -64,7 +65,9 @@ export class Fetcher {
       /** The offset belongs to a deleted topic whose name another one has. */
       onOtherTopic(partition: AssignedPartition): void;
     },
-  ) {}
+  ) {
+    this.refresh = new LeaderRefresh(cluster, () => this.pump());
+  }
 
   /** Replaces the set of partitions; answers for others are dropped. */
   assign(partitions: readonly AssignedPartition[]): void {
@@ -126,7 +129,7 @@ export class Fetcher {
       const room = list.filter(({ bufferedBytes }) => bufferedBytes < PARTITION_BYTES_MAX);
       if (room.length > 0) void this.fetch(nodeId, room, room.length < list.length);
     }
-    if (leaderless.size > 0) this.refresh([...leaderless], backoffMs(1));
+    if (leaderless.size > 0) this.refresh.ofLeaderless(leaderless, backoffMs(1));
     if (laterMs < Infinity) this.timer = setTimeout(() => this.pump(), timerMs(laterMs - nowMs + 1));
   }
 
@@ -275,26 +278,12 @@ export class Fetcher {
   }
 
   /** Tells the program, once for these partitions, and looks for their leaders while they pause. */
-  private retry(partitions: readonly AssignedPartition[], error: Error): void {
+  private retry(partitions: readonly AssignedPartition[], error: KafkaClientError): void {
     const { failures, notBeforeMs } = partitions[0]!;
     const pauseMs = Math.max(0, notBeforeMs - performance.now());
     this.cluster.events.emit({ type: "retry", error, attempt: failures, pauseMs });
-    this.refresh([...new Set(partitions.map(({ topic }) => topic))], 0);
-  }
-
-  /** Refreshes leaders; the next refresh is possible after `pauseMs`. */
-  private refresh(topics: readonly string[], pauseMs: number): void {
-    if (this.refreshing || this.cluster.signal.aborted) return;
-    this.refreshing = true;
-    void this.cluster
-      .metadata(topics)
-      .catch(() => undefined)
-      .finally(() =>
-        setTimeout(() => {
-          this.refreshing = false;
-          this.pump();
-        }, timerMs(pauseMs)),
-      );
+    for (const partition of partitions)
+      this.refresh.afterFailure(partition, error.code === KafkaError.NETWORK_EXCEPTION);
   }
 }
 

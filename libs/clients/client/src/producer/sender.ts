@@ -8,6 +8,7 @@ import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
 import { groupBy } from "../group-by";
+import { LeaderRefresh } from "../leader-refresh";
 import { backoffAfter, backoffMs } from "../retry";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import {
@@ -94,7 +95,7 @@ export class Sender {
   private readonly memory = new BatchMemory();
   private identity: ProducerIdentity | undefined;
   private identifying = false;
-  private refreshing = false;
+  private readonly refresh: LeaderRefresh;
   private leaderlessRounds = 0;
   private scheduled = false;
   private timer: NodeJS.Timeout | undefined;
@@ -105,7 +106,9 @@ export class Sender {
     private readonly options: SenderOptions,
     /** Called when records have left the accumulator. */
     private readonly onRoom: () => void,
-  ) {}
+  ) {
+    this.refresh = new LeaderRefresh(cluster, () => this.wake());
+  }
 
   /** Checks for batches to send, after the current turn of the event loop has added its records. */
   wake(): void {
@@ -142,8 +145,8 @@ export class Sender {
       return leader;
     });
     byLeader.delete(-1);
-    if (leaderless.size > 0) this.refresh([...leaderless], backoffMs(this.leaderlessRounds));
-    else this.leaderlessRounds = 0;
+    if (leaderless.size === 0) this.leaderlessRounds = 0;
+    else if (this.refresh.ofLeaderless(leaderless, backoffMs(this.leaderlessRounds))) this.leaderlessRounds++;
     for (const [nodeId, list] of byLeader) this.dispatch(nodeId, list);
   }
 
@@ -286,7 +289,7 @@ export class Sender {
     batch.attempts++;
     queue.notBeforeMs = nowMs + pauseMs;
     this.cluster.events.emit({ type: "retry", error, attempt: batch.attempts, pauseMs });
-    if (!lost) this.refresh([queue.topic], 0);
+    if (!lost) this.refresh.afterFailure(queue, !hasNewLeader && code === KafkaError.NETWORK_EXCEPTION);
   }
 
   private acknowledge(queue: PartitionQueue, baseOffset: number): void {
@@ -397,22 +400,5 @@ export class Sender {
         this.identifying = false;
         this.wake();
       });
-  }
-
-  /** Refreshes leaders; the next refresh is possible after `pauseMs`. */
-  private refresh(topics: readonly string[], pauseMs: number): void {
-    if (this.refreshing || this.cluster.signal.aborted) return;
-    this.refreshing = true;
-    if (pauseMs > 0) this.leaderlessRounds++;
-    this.cluster
-      .metadata(topics)
-      // No answer changes nothing; the batch's own time limit ends the retries.
-      .catch(() => undefined)
-      .finally(() =>
-        setTimeout(() => {
-          this.refreshing = false;
-          this.wake();
-        }, timerMs(pauseMs)),
-      );
   }
 }

@@ -1,0 +1,64 @@
+import type { Cluster } from "./cluster";
+import { pause } from "./retry";
+
+/** Metadata usually come within milliseconds. If they do not, the known leader may still be the right one. */
+const HOLD_MS = 200;
+
+/** A partition that pauses after a failure. */
+interface Pausing {
+  readonly topic: string;
+  notBeforeMs: number;
+}
+
+/** Asks for the leaders of topics, one request at a time. Topics that are wanted meanwhile share the next one. */
+export class LeaderRefresh {
+  private topics = new Set<string>();
+  /** Partitions that wait for the next answer, and when their own back-off ends. */
+  private held = new Map<Pausing, number>();
+  private pauseMs = 0;
+  private isRunning = false;
+
+  /** `onRefreshed` is called after each answer or failure, and again when its pause is over. */
+  constructor(
+    private readonly cluster: Pick<Cluster, "signal" | "metadata">,
+    private readonly onRefreshed: () => void,
+  ) {}
+
+  /** For partitions without a leader: asks unless a request is under way, and not again within `pauseMs`. Returns whether it asks. */
+  ofLeaderless(topics: Iterable<string>, pauseMs: number): boolean {
+    if (this.isRunning || this.cluster.signal.aborted) return false;
+    for (const topic of topics) this.topics.add(topic);
+    this.pauseMs = pauseMs;
+    void this.run();
+    return true;
+  }
+
+  /** For a partition whose request failed. If its node is `unreachable`, the pause lasts until the answer: a second refusal costs more. */
+  afterFailure(partition: Pausing, unreachable: boolean): void {
+    this.topics.add(partition.topic);
+    if (unreachable) {
+      this.held.set(partition, partition.notBeforeMs);
+      partition.notBeforeMs += HOLD_MS;
+    }
+    if (!this.isRunning) void this.run();
+  }
+
+  private async run(): Promise<void> {
+    this.isRunning = true;
+    // The partitions of one request fail in the same turn.
+    await Promise.resolve();
+    while (this.topics.size > 0 && !this.cluster.signal.aborted) {
+      const { topics, held, pauseMs } = this;
+      this.topics = new Set();
+      this.held = new Map();
+      this.pauseMs = 0;
+      // No answer changes nothing; the time limits of the callers end their retries.
+      await this.cluster.metadata([...topics]).catch(() => undefined);
+      for (const [partition, dueMs] of held) partition.notBeforeMs = Math.min(partition.notBeforeMs, dueMs);
+      this.onRefreshed();
+      if (pauseMs > 0) await pause(pauseMs, this.cluster.signal);
+    }
+    this.isRunning = false;
+    this.onRefreshed();
+  }
+}
