@@ -127,7 +127,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
 
   /** Before `start`: loads what is committed so far. If this rejects, the shard must not be started. */
   readAhead(): Promise<void> {
-    this.ahead = new ReadAhead(this.shardLog, this.context.loadBytes);
+    this.ahead = new ReadAhead(this.shardLog);
     return this.ahead.run((bytes, bounds) => {
       const { entries, nextOffset } = this.kind.read(bytes, bounds);
       this.shard.replayAhead(entries, nextOffset);

@@ -85,10 +85,12 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
     this.watch.changed();
   }
 
-  /** Reads ahead those of these shards that belong to this topic. Never rejects: a shard that fails here is loaded as a whole later. */
+  /** Reads ahead those of these shards that belong to this topic, in turn. Never rejects: a shard that fails here is loaded as a whole later. */
   async expect(moves: readonly ShardMove[]): Promise<void> {
-    const own = moves.filter(({ topicId, partition }) => topicId === this.topicId && !this.shards.has(partition));
-    await Promise.all(this.stopped ? [] : own.map((move) => this.readAhead(move)));
+    for (const move of moves) {
+      if (!this.stopped && move.topicId === this.topicId && !this.shards.has(move.partition))
+        await this.readAhead(move);
+    }
   }
 
   private async readAhead({ topicId, partition, ownerEpoch }: ShardMove): Promise<void> {

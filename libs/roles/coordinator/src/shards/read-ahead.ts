@@ -2,22 +2,22 @@ import { type BatchHeader, batchesOf, lastOffset } from "@moldau/record-batch";
 import type { ReadBounds } from "./log-batches";
 import type { ShardLog } from "./shard-log";
 
+/** Small, since this node serves clients meanwhile, and they wait while a part is replayed. */
+const PART_BYTES = 64 * 1024;
+
 /** Reads the committed part of a shard's log while another node still owns the shard, so that little is left when it moves. */
 export class ReadAhead {
   /** The last batch that was handed on. */
   private last: BatchHeader | undefined;
   private isStopped = false;
 
-  constructor(
-    private readonly log: Pick<ShardLog, "read">,
-    private readonly loadBytes: number,
-  ) {}
+  constructor(private readonly log: Pick<ShardLog, "read">) {}
 
   /** Hands the log to `replay`, part by part. Ends at the high watermark of its first read, at a read that fails, or at `stop`. */
   async run(replay: (bytes: Uint8Array, bounds: ReadBounds) => void): Promise<void> {
     let goal = Infinity;
     for (let offset = 0; offset < goal;) {
-      const outcome = await this.log.read(offset, this.loadBytes);
+      const outcome = await this.log.read(offset, PART_BYTES);
       if (this.isStopped) return;
       if (outcome.is === "failed") {
         const { logStartOffset = -1 } = outcome;
@@ -33,6 +33,8 @@ export class ReadAhead {
       this.last = last;
       offset = endOffset;
       goal = Math.min(goal, highWatermark);
+      // A leader in the same process answers without a turn of the event loop.
+      await new Promise((resolve) => setImmediate(resolve));
     }
   }
 
