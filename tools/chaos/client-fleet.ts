@@ -22,6 +22,7 @@ export interface FleetOptions {
   group: string;
   /** How often members of groups commit; by default once a second. */
   commitEveryMs?: number;
+  librdkafkaSettings?: ClientTask["librdkafkaSettings"];
   transactions: boolean;
   say(line: string): void;
 }
@@ -233,6 +234,7 @@ export class ClientFleet {
       rate: (options.rate * sendShare) / Math.max(1, producers),
       group: client.kind === "next-group-consumer" ? `${options.group}-next` : options.group,
       commitEveryMs: options.commitEveryMs ?? 1_000,
+      librdkafkaSettings: options.librdkafkaSettings ?? {},
       transactions: options.transactions,
       fencesDirectory: this.fencesDirectory,
     };

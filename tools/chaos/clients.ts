@@ -41,6 +41,8 @@ export interface ClientTask {
   group: string;
   /** How often a member of a group commits. */
   commitEveryMs: number;
+  /** Settings for clients of librdkafka, beside those of their kind. */
+  librdkafkaSettings: Readonly<Record<string, number>>;
   /** Some records belong to transactions: the final reader also reads with read_committed. */
   transactions: boolean;
   /** Transactional producers register here once initialised, so that the next one with the same id knows which it fenced. */

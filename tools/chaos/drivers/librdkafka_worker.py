@@ -61,6 +61,7 @@ common = {
     "client.id": task["process"],
     "error_cb": note_error,
     "topic.metadata.refresh.interval.ms": 5000,
+    **task["librdkafkaSettings"],
 }
 
 

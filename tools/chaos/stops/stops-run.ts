@@ -15,6 +15,8 @@ import { describeStops, type Observed } from "./stop-costs";
 /** One partition, so that every send and poll needs its leader. */
 const topics = [{ name: "orders", partitions: 1 }];
 const commitEveryMs = 50;
+/** By default librdkafka waits 100 ms, and twice as long for each connection that it lost within ten seconds of the last one. */
+const librdkafkaSettings = { "retry.backoff.ms": 10, "reconnect.backoff.ms": 10, "reconnect.backoff.max.ms": 20 };
 const stopTimeoutMs = 30_000;
 const backTimeoutMs = 60_000;
 const settleMs = 2_000;
@@ -39,6 +41,7 @@ export async function stopsRun(run: Run, rounds: number): Promise<number> {
     rate: options.rate,
     group: "stops",
     commitEveryMs,
+    librdkafkaSettings,
     transactions: false,
     say,
   });
