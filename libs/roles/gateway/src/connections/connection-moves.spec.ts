@@ -15,6 +15,7 @@ function setUp(clients: readonly string[]) {
   return {
     moves,
     left,
+    connections,
     advertise(...addresses: string[]) {
       here = new Set(addresses);
       moves.follow();
@@ -42,8 +43,8 @@ it("moves clients to a second new gateway while those of the first still wait", 
   expect(left).toHaveLength(1_000);
 });
 
-it("spreads them over a second, and has settled a moment after the last one was told", async () => {
-  const { moves, left, advertise } = setUp(Array.from({ length: 1_000 }, () => "1 0"));
+it("spreads them over a second, and before a stop once more those that came back", async () => {
+  const { moves, left, connections, advertise } = setUp(Array.from({ length: 1_000 }, () => "1 0"));
   await moves.settled();
   advertise();
   let isSettled = false;
@@ -52,6 +53,9 @@ it("spreads them over a second, and has settled a moment after the last one was 
   expect([left.length, isSettled]).toEqual([500, false]);
   await jest.advanceTimersByTimeAsync(500);
   expect([left.length, isSettled]).toEqual([1_000, false]);
+  connections.length = 2;
   await jest.advanceTimersByTimeAsync(500);
+  expect([left.length, isSettled]).toEqual([1_002, false]);
+  await jest.advanceTimersByTimeAsync(100);
   expect(isSettled).toBe(true);
 });

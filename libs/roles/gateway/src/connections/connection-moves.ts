@@ -4,10 +4,11 @@ import type { Connection } from "@moldau/net";
 const SPREAD_MS = 1_000;
 const STEP_MS = 50;
 /**
- * librdkafka connects to the old address again before it asks for the new one, and each refusal doubles its back-off: up to more than a
- * second, even for the new address. Source: rd_kafka_broker_update_reconnect_backoff.
+ * librdkafka connects to the old address again before it asks for the new one, and each refusal doubles its back-off, even for the new
+ * address. If it had no other connection, it asks only when it loses one again. Source: rd_kafka_broker_update_reconnect_backoff,
+ * rd_kafka_metadata_refresh_topics.
  */
-const COME_BACK_MS = 500;
+const COME_BACK_MS = 250;
 
 /** A connection to the port of a node. */
 export interface MovableConnection {
@@ -42,19 +43,28 @@ export class ConnectionMoves {
     const before = this.here;
     this.here = this.options.addressesHere();
     if ([...before].every((address) => this.here.has(address))) return;
-    for (const { connection, address } of this.options.connections()) {
-      if (before.has(address) && !this.here.has(address)) this.moving.push(connection);
-    }
+    this.move((address) => before.has(address) && !this.here.has(address));
+  }
+
+  /** For a gateway that stops. Resolves when its clients were told to leave, twice if they came back, and have had time to. */
+  async settled(): Promise<void> {
+    await this.pause();
+    if (!this.hasMovedAny) return;
+    this.move((address) => !this.here.has(address));
+    await this.pause();
+  }
+
+  private async pause(): Promise<void> {
+    if (this.timer !== undefined) await new Promise<void>((resolve) => this.settle.push(resolve));
+    if (this.hasMovedAny) await new Promise((resolve) => setTimeout(resolve, COME_BACK_MS));
+  }
+
+  private move(isGone: (address: string) => boolean): void {
+    for (const { connection, address } of this.options.connections()) if (isGone(address)) this.moving.push(connection);
     if (this.moving.length === 0) return;
     this.hasMovedAny = true;
     this.perStep = Math.ceil((this.moving.length * STEP_MS) / SPREAD_MS);
     this.timer ??= this.step();
-  }
-
-  /** Resolves when all connections that had to leave were told to, and their clients have had time to learn the new addresses. */
-  async settled(): Promise<void> {
-    if (this.timer !== undefined) await new Promise<void>((resolve) => this.settle.push(resolve));
-    if (this.hasMovedAny) await new Promise((resolve) => setTimeout(resolve, COME_BACK_MS));
   }
 
   stop(): void {
