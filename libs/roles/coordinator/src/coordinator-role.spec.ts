@@ -187,6 +187,26 @@ describe("the coordinator role", () => {
       expect(cluster.shardOf("g").appends).toBe(4);
     });
 
+    it("writes it again, without loading the shard, if the leader moves after it was written", async () => {
+      const one = await cluster.startCoordinator(1);
+      cluster.assignAll(1, 1);
+      await one.ready();
+      const log = cluster.shardOf("g");
+      log.faults = ["leader moves"];
+      expect(await commit(one, "g", 5)).toBe(NONE);
+      expect([log.keys().length, log.reads]).toEqual([2, 0]);
+    });
+
+    it("reads the log again if no leader accepts it in time after such a move", async () => {
+      const one = await cluster.startCoordinator(1);
+      cluster.assignAll(1, 1);
+      await one.ready();
+      cluster.shardOf("g").faults = ["leader moves", ...Array.from({ length: 20 }, () => "unreachable" as const)];
+      expect(await commit(one, "g", 5)).toBe(COORDINATOR_NOT_AVAILABLE);
+      await one.ready();
+      expect(await fetched(one, "g")).toBe(5);
+    });
+
     it("rolls it back if no leader accepts it in time", async () => {
       const one = await cluster.startCoordinator(1);
       cluster.assignAll(1, 1);

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { ConsumerWorld, type WorldMember } from "../testing/consumer-world";
+import { type AppendEnd, ConsumerWorld, type WorldMember } from "../testing/consumer-world";
 
 type Action =
   | {
@@ -12,7 +12,7 @@ type Action =
   | { do: "heartbeat"; member: number; lose: "nothing" | "request" | "answer" }
   | { do: "reconcile" | "leave" | "crash"; member: number }
   | { do: "subscribe"; member: number; topics: readonly string[]; regex: string | null }
-  | { do: "append"; outcome: "committed" | "refused" | "written, outcome lost" | "not written, outcome lost" }
+  | { do: "append"; outcome: AppendEnd }
   | { do: "die" }
   | { do: "round" }
   | { do: "topic"; name: string; count: number }
@@ -60,6 +60,7 @@ const action: fc.Arbitrary<Action> = fc.oneof(
         "committed" as const,
         "committed" as const,
         "refused" as const,
+        "committed twice" as const,
         "written, outcome lost" as const,
         "not written, outcome lost" as const,
       ),

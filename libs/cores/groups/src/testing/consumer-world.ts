@@ -18,6 +18,10 @@ import { Timeline } from "@moldau/timeline";
 import { FakeTopics, nameOf } from "./fake-topics";
 import { testGroupConfig } from "./group-config";
 
+/** A batch is written twice if the leader of the shard's partition moves during the append. */
+export type AppendEnd =
+  "committed" | "committed twice" | "refused" | "written, outcome lost" | "not written, outcome lost";
+
 type Effect = ShardEffect<GroupReply, GroupRecord, GroupEvent>;
 type Reply = Draft<ConsumerGroupHeartbeatResponse>;
 
@@ -205,12 +209,14 @@ export class ConsumerWorld {
   }
 
   /** Ends the current append with this outcome. */
-  append(outcome: "committed" | "refused" | "written, outcome lost" | "not written, outcome lost"): void {
+  append(outcome: AppendEnd): void {
     while (this.pending !== undefined) {
       const records = this.pending;
       this.pending = undefined;
-      if (outcome === "committed" || outcome === "written, outcome lost") this.log.push(...records.map(throughTheLog));
-      if (outcome === "committed") this.perform(this.shard.onAppended());
+      const copies =
+        outcome === "committed twice" ? 2 : Number(outcome === "committed" || outcome === "written, outcome lost");
+      for (let i = 0; i < copies; i++) this.log.push(...records.map(throughTheLog));
+      if (outcome.startsWith("committed")) this.perform(this.shard.onAppended());
       else if (outcome === "refused")
         this.perform(this.shard.onRefused(KafkaError.COORDINATOR_NOT_AVAILABLE, this.nowMs));
       else this.die();

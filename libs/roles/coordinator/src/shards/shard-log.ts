@@ -46,7 +46,7 @@ export type AppendOutcome =
       readonly why: string;
       /** Set if a retry cannot succeed: the error for the waiting clients. */
       readonly permanentError?: KafkaErrorCode;
-      /** The broker was not the leader. After a retry the batch is in the log once or, at worst, twice in a row, which means the same. */
+      /** The broker is not the leader any more. After a retry the batch is in the log once or, at worst, twice in a row, which means the same. */
       readonly leaderChanged?: boolean;
     }
   | { readonly is: "lost" }
@@ -167,21 +167,22 @@ export class ShardLog {
   }
 
   /**
-   * Appends one batch with acks=all. Retries within `appendTimeoutMs`, but only if the last attempt certainly wrote nothing. The broker
-   * records its part below `traceparent`.
+   * Appends one batch with acks=all. Retries within `appendTimeoutMs`, but only if the last attempt certainly wrote nothing or the
+   * leader has changed. The broker records its part below `traceparent`.
    */
   async append(records: Uint8Array, traceparent = ""): Promise<AppendOutcome> {
     const { monotonicMs, appendTimeoutMs } = this.context;
     const endMs = monotonicMs() + appendTimeoutMs;
     let leaderChanged = false;
     for (let attempt = 0; !this.signal.aborted; attempt++) {
+      const askedEpoch = this.leader()?.epoch;
       const tried = await this.tryAppend(records, traceparent);
       if (tried.is !== "refused") return tried;
       leaderChanged ||= tried.leaderChanged === true;
       if (tried.permanentError !== undefined || monotonicMs() >= endMs)
         return leaderChanged ? { ...tried, is: "unknown" } : tried;
       this.context.log.debug({ attempt }, `append to the shard's log not accepted yet: ${tried.why}`);
-      await this.pause(attempt);
+      if (this.leader()?.epoch === askedEpoch) await this.pause(attempt);
     }
     return { is: "stopped" };
   }
@@ -207,6 +208,7 @@ export class ShardLog {
           ],
           produceVersion: 0,
           internal: true,
+          metadataOffset: this.context.image().offset,
         },
         this.call(appendTimeoutMs + 1_000, traceparent),
       );
@@ -230,8 +232,8 @@ export class ShardLog {
   }
 }
 
-function judgeAppend(result: { errorCode: number; errorMessage: string; baseOffset: number }): AppendOutcome {
-  const { errorCode, baseOffset } = result;
+function judgeAppend(result: { errorCode: number; errorMessage: string }): AppendOutcome {
+  const { errorCode } = result;
   if (errorCode === KafkaError.NONE) return { is: "committed" };
   if (errorCode === KafkaError.NOT_COORDINATOR) return { is: "lost" };
   const why = `${kafkaErrorName(errorCode)} ${result.errorMessage}`.trim();
@@ -240,10 +242,8 @@ function judgeAppend(result: { errorCode: number; errorMessage: string; baseOffs
     return { is: "refused", why: `${why}; raise max.message.bytes of the shard's topic`, permanentError: clientError! };
   }
   if (clientError !== undefined) return { is: "refused", why, permanentError: clientError };
-  // A broker that lost leadership after it wrote the batch returns the batch's offset. Without one, nothing was written.
-  if (errorCode === KafkaError.NOT_LEADER_OR_FOLLOWER && baseOffset < 0) {
-    return { is: "refused", why, leaderChanged: true };
-  }
+  // The next leader may have the batch. Finding out would take a load of the shard, at each move of a leader.
+  if (errorCode === KafkaError.NOT_LEADER_OR_FOLLOWER) return { is: "refused", why, leaderChanged: true };
   return { is: notWritten.has(errorCode) ? "refused" : "unknown", why };
 }
 

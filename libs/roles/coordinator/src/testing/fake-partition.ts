@@ -4,7 +4,7 @@ import { batchesOf, buildControlBatch, lastOffset, patchBatch, readBatchHeader, 
 import { PeerUnavailable, type Service } from "@moldau/rpc";
 
 /** Fault of the next append. `lost reply` writes it and `lost request` does not; the caller cannot tell them apart. */
-export type AppendFault = KafkaErrorCode | "lost reply" | "lost request" | "unreachable" | "hang";
+export type AppendFault = KafkaErrorCode | "lost reply" | "lost request" | "unreachable" | "hang" | "leader moves";
 
 /** A partition of `__consumer_offsets` in memory that checks claims and owner epochs. */
 export class FakePartition {
@@ -124,7 +124,7 @@ export function fakeBroker(topicId: string, partitions: readonly FakePartition[]
       if (ownerEpoch < log.ownerEpoch || claimOffset !== log.claimOffset) return answer(KafkaError.NOT_COORDINATOR);
       const baseOffset = log.append(records);
       if (fault === "lost reply") throw new PeerUnavailable("connection lost", true);
-      return answer(KafkaError.NONE, baseOffset);
+      return answer(fault === "leader moves" ? KafkaError.NOT_LEADER_OR_FOLLOWER : KafkaError.NONE, baseOffset);
     },
     read({ replicaId, partitions: asked }) {
       expect(replicaId).toBe(-2);
