@@ -59,6 +59,8 @@ export class FetchLoop {
   readonly #leaderId: NodeId;
   readonly #onRound: (received: readonly Following[]) => void;
   readonly #following = new Map<HostedPartition, Following>();
+  /** Busy partitions whose step will end the wait. */
+  readonly #awaited = new Set<HostedPartition>();
   #running: Promise<void> | undefined;
   #stopped = false;
   #wake: (() => void) | undefined;
@@ -152,15 +154,25 @@ export class FetchLoop {
     );
   }
 
-  /** Shortens a wait, so that it ends when a partition that is left out for now may be fetched. */
+  /** Shortens a wait or has it interrupted, so that it ends when a partition that is left out for now may be fetched. */
   #untilNextDue(waitMs: number): number {
     const nowMs = this.#context.clock.monotonicMs();
     let shortestMs = waitMs;
     for (const { hosted, notBeforeMs } of this.#following.values()) {
       if (notBeforeMs > this.#dueAtMs) shortestMs = Math.min(shortestMs, Math.max(1, Math.ceil(notBeforeMs - nowMs)));
-      else if (hosted.isBusy) shortestMs = Math.min(shortestMs, RETRY_MS);
+      else if (hosted.isBusy) this.#fetchWhenIdle(hosted);
     }
     return shortestMs;
+  }
+
+  /** After a move of its leader, producers wait for a follower that truncates its log. */
+  #fetchWhenIdle(hosted: HostedPartition): void {
+    if (this.#awaited.has(hosted)) return;
+    this.#awaited.add(hosted);
+    void hosted.whenIdle().then(() => {
+      this.#awaited.delete(hosted);
+      this.#interrupt();
+    });
   }
 
   async #round(asked: readonly Following[], signal: AbortSignal): Promise<void> {

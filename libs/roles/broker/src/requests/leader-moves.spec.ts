@@ -48,6 +48,17 @@ it.each([
   expect((await append(2, [moved])).partitions[0]!.errorCode).toBe(KafkaError.NONE);
 });
 
+it("is followed at once by a broker that has to truncate its log, beside another partition", async () => {
+  // Broker 2 leads before broker 1 knows, so it does not fetch what that one writes meanwhile.
+  const release = cluster.holdMetadata(1);
+  cluster.elect(topicId, 0, 2);
+  const lost = append(1, [0]);
+  await sleep(20);
+  release();
+  expect((await lost).partitions[0]!.errorCode).toBe(KafkaError.NOT_LEADER_OR_FOLLOWER);
+  expect((await append(2, [0])).partitions[0]).toMatchObject({ errorCode: KafkaError.NONE, baseOffset: 1 });
+});
+
 it("refuses appends if the metadata stay away", async () => {
   cluster.holdMetadata(2);
   cluster.elect(topicId, 0, 2);
