@@ -107,6 +107,8 @@ describe("produce", () => {
   describe("when the leader moves during an append", () => {
     const { NONE, NOT_LEADER_OR_FOLLOWER, OUT_OF_ORDER_SEQUENCE_NUMBER } = KafkaError;
     const idempotent = { producerId: 7, producerEpoch: 0, baseSequence: 200 };
+    const batchOf = (producer: object) =>
+      buildBatch({ records: [{ value: Buffer.from("v"), timestamp: 1 }], ...producer });
 
     /** Broker 1 loses partition 0 to broker 2, which answers with `codes`. */
     function moving(producer: object, codes: number[], leaderOf0 = 2) {
@@ -118,9 +120,8 @@ describe("produce", () => {
           return brokerId === 1 ? appended(request, -1, NOT_LEADER_OR_FOLLOWER) : appended(request, 40, codes.shift());
         },
       });
-      const batch = buildBatch({ records: [{ value: Buffer.from("v"), timestamp: 1 }], ...producer });
       const produce = async () => {
-        const answer = await send(ApiKey.Produce, 10, produceTo([0], -1, batch)(10));
+        const answer = await send(ApiKey.Produce, 10, produceTo([0], -1, batchOf(producer))(10));
         return read(answer, true, readProduceResponse, 10).responses[0]!.partitionResponses[0]!;
       };
       return { asked, produce };
@@ -129,6 +130,21 @@ describe("produce", () => {
     it("sends an idempotent producer's batch to the new leader", async () => {
       const { asked, produce } = moving(idempotent, [NONE]);
       expect([await produce(), asked]).toMatchObject([{ errorCode: NONE, baseOffset: 40 }, [1, 2]]);
+    });
+
+    it("gives the new leader bytes of its own, without the offset that the old one has set", async () => {
+      const given: Uint8Array[] = [];
+      const send = startGateway({
+        append: async (brokerId, request, observer) => {
+          const { records } = request.partitions[0]!;
+          given.push(records);
+          records[7]! += brokerId;
+          observer.image = image({ leaderOf0: 2 });
+          return appended(request, 0, brokerId === 1 ? NOT_LEADER_OR_FOLLOWER : NONE);
+        },
+      });
+      await send(ApiKey.Produce, 10, produceTo([0], -1, batchOf(idempotent))(10));
+      expect(given.map((records) => records[7])).toEqual([1, 2]);
     });
 
     it("answers with the first refusal if the new leader does not take it", async () => {

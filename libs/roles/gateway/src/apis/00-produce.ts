@@ -170,8 +170,11 @@ async function repeatAtNewLeaders(call: Call, gateway: Gateway, items: Item[], r
     const { append, result } = item;
     if (result!.errorCode !== KafkaError.NOT_LEADER_OR_FOLLOWER || !hasSequence(append.records)) return [];
     const leaderId = leaderAfter(gateway.image, append, item.leaderId)?.currentLeaderId ?? -1;
-    const again: Item = { append, leaderId, result: undefined };
-    return leaderId < 0 ? [] : [{ item, again }];
+    if (leaderId < 0) return [];
+    // A leader in this process sets the offset in place, and the old one may still be writing these bytes.
+    const records = Buffer.from(append.records).fill(0, Layout.baseOffset, Layout.batchLength);
+    const again: Item = { append: { ...append, records }, leaderId, result: undefined };
+    return [{ item, again }];
   });
   await appendAll(
     call,
