@@ -48,7 +48,7 @@ const { values: options } = parseArgs({
 if (options.help) {
   console.log(`Latencies of producers at half load, with and without clients that log in with SCRAM over TLS.
 
-  --rounds N   rounds, about 6 seconds each (default 8)
+  --rounds N   rounds, about 8 seconds each (default 8)
   --logins N   logins a minute (default 2000)
   --cpu-prof D write a CPU profile of the server to this folder
   --smoke      every step briefly, to test the benchmark itself
@@ -214,11 +214,12 @@ async function main(): Promise<void> {
   const logins = await prepareLogins();
   await warmUp(bench);
   for (let i = 0; i < 3; i++) await peak(base)(bench);
-  const { figures } = (await peak(base)(bench)) as Outcome;
-  const half = figures["requestsPerSecond"]! / 2;
   const p99 = { alone: new Map<number, number>(), beside: new Map<number, number>() };
   let count = 0;
   for (let round = 1; round <= Number(options.rounds); round++) {
+    // Anew in each round: on a shared machine, half of an earlier peak can be more than the present one.
+    const { figures } = (await peak(base)(bench)) as Outcome;
+    const half = figures["requestsPerSecond"]! / 2;
     for (const turn of ["alone", "beside"] as const) {
       if (turn === "beside") logins.start();
       const measured = await atRate(bench, base, half);
