@@ -106,7 +106,7 @@ export const controllerMutants: readonly Mutant[] = [
   {
     name: "new-owner-in-the-same-epoch",
     arena: "cluster",
-    file: "libs/cores/control/src/nodes/shard-owners.ts",
+    file: "libs/cores/metadata/src/shard-moves.ts",
     find: "ownerEpoch: (is?.ownerEpoch ?? 0) + 1",
     replace: "ownerEpoch: is?.ownerEpoch ?? 1",
     breaks: ["one-owner-per-shard-epoch"],
