@@ -7,8 +7,8 @@ beforeEach(() => void (cluster = new FakeCluster(1)));
 afterEach(() => cluster.stop());
 
 /** Node 1 owns the shard, whose log has a claim and the offsets 1 to 20, each in a batch that is read alone. */
-async function withTwoNodes() {
-  const one = await cluster.startCoordinator(1);
+async function withTwoNodes(shutdownTimeoutMs = 100_000) {
+  const one = await cluster.startCoordinator(1, { "moldau.shutdown.timeout.ms": String(shutdownTimeoutMs) });
   const two = await cluster.startCoordinator(2);
   cluster.assignAll(1, 1);
   for (let offset = 1; offset <= 20; offset++) expect(await commit(one, "g", offset)).toBe(KafkaError.NONE);
@@ -76,5 +76,26 @@ it("stops although the next owner cannot read the log", async () => {
   const read = jest.spyOn(log, "readFrom").mockReturnValue([new Uint8Array(100)]);
   await one.role.drain();
   read.mockRestore();
+  expect(await move()).toEqual({ offset: 20, reads: 21 });
+});
+
+it("stops although the next owner never reaches the end of the log", async () => {
+  const { one, log } = await withTwoNodes(2_000);
+  log.highWatermark = Number.MAX_SAFE_INTEGER;
+  jest.spyOn(log, "readFrom").mockImplementation(() => {
+    log.append(log.batches[0]!);
+    return log.batches.slice(-1);
+  });
+  await one.role.drain();
+  expect(log.batches.length).toBeGreaterThan(21);
+});
+
+it("frees what it has read if the shard does not come in time", async () => {
+  const { one, move } = await withTwoNodes();
+  const timers = jest.spyOn(globalThis, "setTimeout");
+  await one.role.drain();
+  const [expire] = timers.mock.calls.find(([, delayMs]) => delayMs === 30_000)!;
+  timers.mockRestore();
+  expire();
   expect(await move()).toEqual({ offset: 20, reads: 21 });
 });
