@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
-import { type BufferPool, FileRange, type Piece, timerMs } from "@moldau/base";
+import { type BufferPool, FileRange, InFlightSet, type Piece, timerMs } from "@moldau/base";
 import type { Connection, EndedBy, FrameHandler } from "./connection";
 import { ConnectionEnd } from "./connection-end";
 import { framed, FrameError, FrameReader } from "./frame-reader";
@@ -88,7 +88,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   /** Sends answers that contain ranges of files, and all answers behind them. Created for the first such answer. */
   private sendQueue: SendQueue | undefined;
   /** Answers in the socket's buffers whose memory is lent. */
-  private readonly lentSlots = new Set<Slot>();
+  private readonly lentSlots = new InFlightSet<Slot>();
   private inFlightBytes = 0;
   /** Requests handed over in turn `turnNumber` of the event loop. */
   private takenInTurn = 0;
@@ -519,7 +519,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     // Requests still in the handler give their memory back when it answers.
     for (const slot of this.slots.splice(0)) if (slot.done) slot.giveBack();
     // The socket is closed, so it no longer reads this memory.
-    for (const slot of this.lentSlots) slot.giveBack();
+    for (const slot of this.lentSlots.values()) slot.giveBack();
     this.lentSlots.clear();
     this.sendQueue?.close();
     this.options.budget.leave(this);

@@ -63,8 +63,7 @@ function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>):
       const reads = new Set<ReadWait>();
       for (const hosted of all()) {
         appends += hosted.waitingAppends;
-        const { written, committed, stable, changes } = hosted.readWaits;
-        for (const waits of [written, committed, stable, changes]) for (const wait of waits) reads.add(wait);
+        for (const wait of hosted.readWaits.all()) reads.add(wait);
       }
       return [
         [["Produce"], appends],

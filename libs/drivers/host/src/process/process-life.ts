@@ -2,6 +2,7 @@ import { isatty } from "node:tty";
 import { timerMs } from "@moldau/base";
 import { raiseFileThreads } from "@moldau/disk";
 import { type OwnedTelemetry, writeStandard } from "@moldau/telemetry";
+import { keepTicksFast } from "./fast-ticks";
 import { returnFreeMemory } from "./free-memory";
 import { raiseGcThreshold } from "./gc-threshold";
 import type { StopTimes } from "./stop-times";
@@ -61,6 +62,7 @@ export async function runUntilStopped(
   start: (life: ProcessLife) => Promise<RunningProcess>,
 ): Promise<void> {
   raiseGcThreshold();
+  keepTicksFast();
   returnFreeMemory();
   let end!: (outcome: { reason: string; error?: Error }) => void;
   const ended = new Promise<{ reason: string; error?: Error }>((resolve) => (end = resolve));

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import type { Piece } from "@moldau/base";
+import { InFlightSet, type Piece } from "@moldau/base";
 import { SendQueue } from "../send-queue";
 import { descriptorOf, readInto } from "../socket-handle";
 import { systemCalls } from "../system-calls";
@@ -20,7 +20,7 @@ export class ParcelSocket {
   private readonly socket: Socket;
   private readonly reader: ParcelReader;
   private readonly queue: SendQueue;
-  private readonly unsent = new Set<() => void>();
+  private readonly unsent = new InFlightSet<() => void>();
   private state: "open" | "ending" | "closed" = "open";
   private flushes = false;
   /** Counts the reads. Node's count of bytes leaves out those that were spliced. */
@@ -93,7 +93,7 @@ export class ParcelSocket {
     this.socket.destroy();
     this.queue.close();
     this.reader.close();
-    for (const left of this.unsent) left();
+    for (const left of this.unsent.values()) left();
     this.options.closed(reason);
   }
 

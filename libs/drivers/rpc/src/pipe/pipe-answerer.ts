@@ -1,4 +1,4 @@
-import { Lent, type NodeId } from "@moldau/base";
+import { InFlightMap, InFlightSet, Lent, type NodeId } from "@moldau/base";
 import { codecs, FrameKind, type Frame } from "@moldau/contracts";
 import type { ReceivedParcel } from "@moldau/net";
 import { type CallGuard, CallRefused, REFUSED } from "../access/call-guard";
@@ -96,12 +96,12 @@ interface Reply {
 export class PipeAnswerer {
   private readonly methods: ReadonlyMap<string, Method>;
   private readonly flows = new Map<string, Flow>();
-  private readonly answering = new Map<number, Answering>();
+  private readonly answering = new InFlightMap<number, Answering>();
   /** Requests that wait, in order: for their parcels, or because too many replies are waiting. */
   private held: Answering[] = [];
   private replies: Reply[] = [];
   /** The memory of replies that the stream has not copied yet. */
-  private readonly uncopied = new Set<Lent>();
+  private readonly uncopied = new InFlightSet<Lent>();
   private replyBytes = 0;
   private creditBytes = 0;
   private pongWaits = false;
@@ -180,7 +180,7 @@ export class PipeAnswerer {
     this.options.transport.bulk?.close();
     for (const { lent } of this.replies.splice(0)) lent?.giveBack();
     // Stream and bulk lane will not send these bytes any more.
-    for (const lent of this.uncopied) lent.giveBack();
+    for (const lent of this.uncopied.values()) lent.giveBack();
     this.uncopied.clear();
     for (const call of this.answering.values()) call.cancel();
     this.answering.clear();

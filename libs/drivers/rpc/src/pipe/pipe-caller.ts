@@ -1,4 +1,4 @@
-import { timerMs } from "@moldau/base";
+import { InFlightMap, offAbort, onAbort, timerMs } from "@moldau/base";
 import { codecs, FrameKind, type Frame, type Outgoing } from "@moldau/contracts";
 import type { ReceivedParcel } from "@moldau/net";
 import { REFUSED } from "../access/call-guard";
@@ -92,7 +92,7 @@ export class PipeCaller {
   private state: State = { at: "down" };
   private readonly flows = new Map<string, Flow>();
   /** Calls that were sent and not answered. Those that have ended early stay until the answer frees their part of the window. */
-  private readonly sent = new Map<number, Call>();
+  private readonly sent = new InFlightMap<number, Call>();
   private queuedBytes = 0;
   private nextId = 1;
   private peerWindowBytes = 0;
@@ -174,7 +174,7 @@ export class PipeCaller {
       }
       if (signal !== undefined) {
         call.onAbort = () => this.giveUp(call, abortReason(signal));
-        signal.addEventListener("abort", call.onAbort, { once: true });
+        onAbort(signal, call.onAbort);
       }
     });
   }
@@ -195,7 +195,7 @@ export class PipeCaller {
     if (this.heardTicks >= SILENT_TICKS) this.tell("silent");
     if (this.heardTicks < (this.options.failAfterTicks ?? Infinity) || state.silent) return;
     state.silent = true;
-    for (const call of [...this.sent.values()]) this.giveUp(call, this.unavailable(this.silence(), true));
+    for (const call of this.sent.values()) this.giveUp(call, this.unavailable(this.silence(), true));
     for (const flow of this.flows.values()) {
       for (const call of [...flow.queue]) this.giveUp(call, this.unavailable(this.silence(), false));
     }
@@ -260,7 +260,7 @@ export class PipeCaller {
   }
 
   private rejectAll(reason: string): void {
-    const sent = [...this.sent.values()];
+    const sent = this.sent.values();
     const queued = [...this.flows.values()].flatMap((flow) => flow.queue);
     this.sent.clear();
     this.flows.clear();
@@ -424,7 +424,7 @@ export class PipeCaller {
     if (call.settled) return;
     call.settled = true;
     if (call.timer !== undefined) clearTimeout(call.timer);
-    if (call.onAbort !== undefined) call.signal?.removeEventListener("abort", call.onAbort);
+    if (call.onAbort !== undefined) offAbort(call.signal, call.onAbort);
     how();
   }
 

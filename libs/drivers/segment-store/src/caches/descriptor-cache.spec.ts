@@ -17,6 +17,13 @@ it("opens a file once for all users, also for concurrent calls", async () => {
   expect(disk.counts.get("open")).toBe(1);
 });
 
+it("keeps a file that is used again while others come and go", async () => {
+  const { disk, cache } = await cacheOf(2);
+  for (const name of ["busy", "busy", "a", "b", "busy", "c", "busy", "d", "busy"])
+    cache.release(await open(cache, name));
+  expect([cache.openCount, disk.counts.get("open")]).toEqual([2, 5]);
+});
+
 it("closes the least recently used idle file, never one in use", async () => {
   const { disk, cache } = await cacheOf(2);
   const pinned = await open(cache, "pinned");

@@ -5,6 +5,8 @@ export interface OpenFile {
   readonly path: string;
   readonly descriptor: number;
   users: number;
+  /** It was acquired again since it was opened, or since eviction last passed it. */
+  isInDemand: boolean;
   /** It cannot be acquired again, and is closed when the last user releases it. */
   forgotten: boolean;
 }
@@ -19,7 +21,7 @@ const LENT_MAX = 256;
 export class DescriptorCache {
   readonly #disk: Disk;
   readonly #limit: number;
-  /** In order of last use: a Map keeps insertion order and a hit is inserted again. */
+  /** In the order of eviction. A file in demand gets a second chance: moving it at each hit would make the Map rebuild its table. */
   readonly #files = new Map<string, OpenFile>();
   #lent = 0;
   readonly #opening = new Map<string, { file: Promise<OpenFile>; forgotten: boolean }>();
@@ -38,8 +40,7 @@ export class DescriptorCache {
     const file = this.#files.get(path);
     if (file) {
       file.users += 1;
-      this.#files.delete(path);
-      this.#files.set(path, file);
+      file.isInDemand = true;
       return file;
     }
     return this.#open(path, options);
@@ -112,7 +113,7 @@ export class DescriptorCache {
   #opened(path: string, descriptor: number): OpenFile {
     // If the path was renamed during the call, this may be the old or the new file. Only this caller gets it.
     const { forgotten } = this.#opening.get(path)!;
-    const file: OpenFile = { path, descriptor, users: 1, forgotten };
+    const file: OpenFile = { path, descriptor, users: 1, isInDemand: false, forgotten };
     if (forgotten) return file;
     this.#files.set(path, file);
     if (this.#files.size > this.#limit) this.#evict(this.#files.size - this.#limit);
@@ -125,6 +126,11 @@ export class DescriptorCache {
       if (evicted >= wanted) break;
       if (file.users > 0) continue;
       this.#files.delete(file.path);
+      if (file.isInDemand) {
+        file.isInDemand = false;
+        this.#files.set(file.path, file);
+        continue;
+      }
       closing.push(this.#close(file));
       evicted += 1;
     }

@@ -1,4 +1,4 @@
-import { KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
+import { InFlightMap, KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
 import { PartitionReplica } from "@moldau/partition";
 import type { PartitionLog } from "@moldau/segment-store";
 import { AppendQueue } from "./append-queue";
@@ -68,7 +68,7 @@ export class HostedPartition {
   #isMoving = false;
   /** Requests that wait for the low watermark to reach an offset. */
   #startWaits: Set<{ offset: number; done: (error: KafkaErrorCode) => void }> | undefined;
-  #appendWaits: Map<number, (error: KafkaErrorCode) => void> | undefined;
+  readonly #appendWaits = new InFlightMap<number, (error: KafkaErrorCode) => void>();
   #step: Promise<void> | undefined;
   #removed = false;
 
@@ -119,18 +119,18 @@ export class HostedPartition {
 
   /** Calls `done` when the append is replicated as its acks ask, or has failed. */
   onAppendOver(waitId: number, done: (error: KafkaErrorCode) => void): void {
-    (this.#appendWaits ??= new Map()).set(waitId, done);
+    this.#appendWaits.set(waitId, done);
   }
 
   /** The client's timeout has passed. */
   cancelAppendWait(waitId: number): void {
-    this.#appendWaits?.delete(waitId);
+    this.#appendWaits.delete(waitId);
     this.replica.cancelWait(waitId);
   }
 
   /** Appends that wait for replicas or the disk. */
   get waitingAppends(): number {
-    return this.#appendWaits?.size ?? 0;
+    return this.#appendWaits.size;
   }
 
   /** Calls `done` when no in-sync replica has records below `offset`. Returns how to stop waiting. */
@@ -159,19 +159,21 @@ export class HostedPartition {
     if (!effects) return;
     if (effects.highWatermarkMoved) this.log.highWatermark = this.replica.highWatermark;
     for (const { waitId, error } of effects.completed) {
-      const done = this.#appendWaits?.get(waitId);
-      this.#appendWaits?.delete(waitId);
+      const done = this.#appendWaits.get(waitId);
+      this.#appendWaits.delete(waitId);
       done?.(error);
     }
-    const { written, committed, stable, changes } = this.readWaits;
+    const { readWaits } = this;
     if (effects.wakeReaders) {
       this.changes++;
-      for (const waits of [written, committed, stable, changes]) for (const wait of waits) wait.end();
+      for (const wait of readWaits.all()) wait.end();
     } else {
-      if (effects.writtenBytes > 0) for (const wait of written) wait.onBytes(effects.writtenBytes);
-      if (effects.committedBytes > 0) for (const wait of committed) wait.onBytes(effects.committedBytes);
-      if (effects.stableMoved) for (const wait of stable) wait.end();
-      if (effects.highWatermarkMoved) for (const wait of written) if (wait.wantsHighWatermark) wait.end();
+      if (effects.writtenBytes > 0) for (const wait of readWaits.on("written")) wait.onBytes(effects.writtenBytes);
+      if (effects.committedBytes > 0)
+        for (const wait of readWaits.on("committed")) wait.onBytes(effects.committedBytes);
+      if (effects.stableMoved) for (const wait of readWaits.on("stable")) wait.end();
+      if (effects.highWatermarkMoved)
+        for (const wait of readWaits.on("written")) if (wait.wantsHighWatermark) wait.end();
     }
     if (effects.isrShrinks + effects.isrExpands > 0) {
       this.#host.onIsrChanged(effects.isrShrinks, effects.isrExpands);

@@ -1,52 +1,37 @@
+import { InFlightSet } from "@moldau/base";
 import type { TimerWheel, WheelTimer } from "../timer-wheel";
 
 /** Which event may end a wait: records were written (followers, coordinators), committed (consumers), or stable (read_committed). */
 export type ReadEvents = "written" | "committed" | "stable";
 
-const NO_WAITS: ReadonlySet<ReadWait> = new Set();
+const NO_WAITS: readonly ReadWait[] = [];
 
 /**
  * The reads that wait on a partition, by the event that may end them; only a new role or epoch ends those under `changes`. The sets
  * are made on first use: a broker may have thousands of idle partitions.
  */
 export class WaitLists {
-  #written: Set<ReadWait> | undefined;
-  #committed: Set<ReadWait> | undefined;
-  #stable: Set<ReadWait> | undefined;
-  #changes: Set<ReadWait> | undefined;
+  readonly #waits: Record<ReadEvents | "changes", InFlightSet<ReadWait> | undefined> = {
+    written: undefined,
+    committed: undefined,
+    stable: undefined,
+    changes: undefined,
+  };
 
-  get written(): ReadonlySet<ReadWait> {
-    return this.#written ?? NO_WAITS;
+  on(events: ReadEvents | "changes"): readonly ReadWait[] {
+    return this.#waits[events]?.values() ?? NO_WAITS;
   }
-  get committed(): ReadonlySet<ReadWait> {
-    return this.#committed ?? NO_WAITS;
-  }
-  get stable(): ReadonlySet<ReadWait> {
-    return this.#stable ?? NO_WAITS;
-  }
-  get changes(): ReadonlySet<ReadWait> {
-    return this.#changes ?? NO_WAITS;
+
+  all(): ReadWait[] {
+    return Object.values(this.#waits).flatMap((waits) => waits?.values() ?? []);
   }
 
   add(events: ReadEvents | "changes", wait: ReadWait): void {
-    this.#of(events).add(wait);
+    (this.#waits[events] ??= new InFlightSet()).add(wait);
   }
 
   delete(events: ReadEvents | "changes", wait: ReadWait): void {
-    this.#of(events).delete(wait);
-  }
-
-  #of(events: ReadEvents | "changes"): Set<ReadWait> {
-    switch (events) {
-      case "written":
-        return (this.#written ??= new Set());
-      case "committed":
-        return (this.#committed ??= new Set());
-      case "stable":
-        return (this.#stable ??= new Set());
-      case "changes":
-        return (this.#changes ??= new Set());
-    }
+    this.#waits[events]?.delete(wait);
   }
 }
 

@@ -127,7 +127,7 @@ export class FetchLoop {
         await this.#sleep(this.#following.size === 0 ? undefined : this.#untilNextDue(this.#settings.backoffMs));
         continue;
       }
-      this.#abort = new AbortController();
+      if (this.#abort.signal.aborted) this.#abort = new AbortController();
       const { signal } = this.#abort;
       try {
         await this.#round(asked, signal);

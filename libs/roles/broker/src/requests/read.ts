@@ -1,4 +1,4 @@
-import { KafkaError, type KafkaErrorCode } from "@moldau/base";
+import { KafkaError, type KafkaErrorCode, offAbort, onAbort } from "@moldau/base";
 import {
   newReadResult,
   type LocalReadResult,
@@ -98,12 +98,12 @@ function untilReadable(core: BrokerCore, request: ReadRequest, pass: ReadPass, c
       wantsHighWatermark: request.replicaId >= 0,
       timers: core.timers,
       done: () => {
-        call.signal?.removeEventListener("abort", giveUp);
+        offAbort(call.signal, giveUp);
         resolve();
       },
     });
     const giveUp = () => wait.end();
-    call.signal?.addEventListener("abort", giveUp);
+    onAbort(call.signal, giveUp);
     // The log read is asynchronous: a partition may have changed between the read and this wait.
     const { kind } = readerOf(request);
     const hasChanged = ({ replica, changes }: HostedPartition, i: number) =>
