@@ -13,7 +13,7 @@ import { BULK_PROTOCOL, ROLES_PROTOCOL } from "./access/greeting";
 import type { NodeIdentity, RoleName } from "./access/node-identity";
 import type { DialSecurity } from "./access/secure-dial";
 import { LaneOpener } from "./bulk/lane-opener";
-import { TICKET_KEY } from "./bulk/preface";
+import { LOCAL_SOCKET_KEY, TICKET_KEY } from "./bulk/preface";
 import type { Received } from "./connections/receive-activity";
 import { Dialer } from "./connections/dialer";
 import { dialledBy, replaceConnect } from "./connections/grpc-connections";
@@ -253,7 +253,8 @@ export class Link {
     const greeted = (metadata: Metadata): void => {
       events.frameLimit(peerMessageLimit(metadata));
       if (metadata.get(BUNDLES_KEY).length > 0) bundler.enable(peerMessageLimit(metadata));
-      for (const ticket of metadata.get(TICKET_KEY)) bulk?.offered(String(ticket));
+      const [ticket, localSocket] = [TICKET_KEY, LOCAL_SOCKET_KEY].map((key) => metadata.get(key)[0]?.toString());
+      if (ticket !== undefined) bulk?.offered(ticket, localSocket);
     };
     stream.once("metadata", greeted);
     stream.on("data", events.receive);

@@ -15,7 +15,7 @@ import type { ClusterTls, Refusal } from "./access/cluster-tls";
 import { BULK_PROTOCOL } from "./access/greeting";
 import { secureConnections } from "./access/secure-server";
 import { type LaneOffer, LaneOffers } from "./bulk/lane-offers";
-import { TICKET_KEY } from "./bulk/preface";
+import { LOCAL_SOCKET_KEY, TICKET_KEY } from "./bulk/preface";
 import { peerOf } from "./connections/peer-of";
 import { prepareHttp2Server } from "./connections/http2-server";
 import { sortConnection, type Sorted } from "./connections/sort-connections";
@@ -253,6 +253,7 @@ function addService(
       const bulk = offerLane(call.getPeer(), definition);
       const metadata = greeting.clone();
       if (bulk !== undefined) metadata.set(TICKET_KEY, bulk.ticket);
+      if (bulk?.localSocket !== undefined) metadata.set(LOCAL_SOCKET_KEY, bulk.localSocket);
       call.sendMetadata(metadata);
       collectReceived(call);
       const bundler = new Bundler(poolSent(call));

@@ -1,3 +1,5 @@
+import type { Socket } from "node:net";
+import { connectLocally } from "@moldau/net";
 import type { Dialer } from "../connections/dialer";
 import { kernelPipes } from "../pipe/message-memory";
 import { TICK_MS } from "../pipe/pipe";
@@ -19,6 +21,7 @@ export class LaneOpener {
   lane: BulkLane | undefined;
   /** Undefined while there is no pipe whose server offers a lane. */
   private ticket: string | undefined;
+  private localSocket: string | undefined;
   /** A lane is open, or being opened. */
   private isBusy = false;
   private attempts = 0;
@@ -32,9 +35,10 @@ export class LaneOpener {
     private readonly onFailure: (reason: string) => void,
   ) {}
 
-  /** A new pipe's server offers a lane. */
-  offered(ticket: string): void {
+  /** A new pipe's server offers a lane, perhaps also at a Unix socket. */
+  offered(ticket: string, localSocket: string | undefined): void {
     this.ticket = ticket;
+    this.localSocket = this.wire.localLanes === false ? undefined : localSocket;
   }
 
   /** A message has passed that a lane would have carried. */
@@ -48,7 +52,7 @@ export class LaneOpener {
       this.pause(this.ticks - begunTick);
       if (this.ticket === ticket) this.onFailure(reason);
     };
-    this.dialer.dial().then(
+    this.dial().then(
       (socket) => {
         if (this.ticket !== ticket) {
           socket.destroy();
@@ -75,6 +79,11 @@ export class LaneOpener {
     const { lane } = this;
     this.ticket = this.lane = undefined;
     lane?.close("its pipe has closed");
+  }
+
+  private async dial(): Promise<Socket> {
+    const local = this.localSocket === undefined ? undefined : await connectLocally(this.localSocket);
+    return local ?? this.dialer.dial();
   }
 
   private pause(lastedTicks: number): void {
