@@ -9,7 +9,7 @@ import { MemoryReclaimer } from "./memory-reclaimer";
 import { remoteAddressOf } from "./remote-address";
 import { GatheredRequests } from "./gathered-requests";
 import { SharedTurn } from "./shared-turn";
-import { sizeBuffers } from "./socket-handle";
+import { tuneSocket } from "./socket-handle";
 import { HandshakePace } from "./tls/handshake-pace";
 import { Handshakes, type TlsPort } from "./tls/handshakes";
 
@@ -234,7 +234,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
       return;
     }
     perIp.set(address, fromThere + 1);
-    sizeBuffers(socket, limits);
+    tuneSocket(socket, limits, { isTls: port.tls !== undefined });
     const acceptedMs = this.nowMs();
     if (port.tls === undefined) return this.welcome(socket, port, acceptedMs);
     this.handshakes.begin(socket, port.port, port.tls, {

@@ -42,6 +42,8 @@ export interface Limits extends ConnectionLimits {
   /** Size of the kernel's buffers for a connection's answers and requests (socket.send.buffer.bytes, …); -1: the system's default. */
   sendBufferBytes: number;
   receiveBufferBytes: number;
+  /** Takes the place of `sendBufferBytes` with TLS. */
+  tlsSendBufferBytes?: number;
   /**
    * Memory of all connections together: requests, as far as they have arrived, and answers that clients have not read
    * (queued.max.request.bytes). One request at a time may exceed it, even one that is longer than the whole budget.

@@ -2,6 +2,7 @@ import { Socket } from "node:net";
 import type { StreamReader } from "./frame-reader";
 import type { Limits } from "./limits";
 import { takeHandle, type WithHandle } from "./native-handle";
+import { remoteAddressOf } from "./remote-address";
 import { systemCalls } from "./system-calls";
 import type { SecureSocket } from "./tls/secure-socket";
 
@@ -28,12 +29,15 @@ export function isSecure(socket: Socket): socket is SecureSocket {
   return (socket as Partial<SecureSocket>).encrypted === true;
 }
 
-/** Sets the sizes of the kernel's buffers. */
-export function sizeBuffers(accepted: Socket, { sendBufferBytes, receiveBufferBytes }: Limits): void {
+/** Sets the sizes of the kernel's buffers, and lets it send to a client on this machine without pauses. */
+export function tuneSocket(accepted: Socket, limits: Limits, { isTls }: { isTls: boolean }): void {
   const descriptor = descriptorOf(accepted);
   if (descriptor === undefined) return;
-  if (sendBufferBytes > 0) systemCalls()?.setBuffer(descriptor, "send", sendBufferBytes);
-  if (receiveBufferBytes > 0) systemCalls()?.setBuffer(descriptor, "receive", receiveBufferBytes);
+  const sendBytes = (isTls ? limits.tlsSendBufferBytes : undefined) ?? limits.sendBufferBytes;
+  if (sendBytes > 0) systemCalls()?.setBuffer(descriptor, "send", sendBytes);
+  if (limits.receiveBufferBytes > 0) systemCalls()?.setBuffer(descriptor, "receive", limits.receiveBufferBytes);
+  // Where BBR is the default, it sets a timer for each packet, although loopback has no link to spare.
+  if (/^(127\.|::1$)/.test(remoteAddressOf(accepted))) systemCalls()?.stopPacing(descriptor);
 }
 
 /**

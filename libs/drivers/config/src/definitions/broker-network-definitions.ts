@@ -74,10 +74,16 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     inert: "listeners open when they can serve",
   }),
   // 102,400 in Kafka. This much is still in the processor's cache when the client reads it, and needs half as many calls.
-  define("int", "socket.send.buffer.bytes", 262_144, "SO_SNDBUF of client connections; -1 for the system's default.", {
-    ...high,
-    min: -1,
-  }),
+  define(
+    "int",
+    "socket.send.buffer.bytes",
+    262_144,
+    "SO_SNDBUF of client connections; -1 lets the system size it, as it does without TLS unless this key is set.",
+    {
+      ...high,
+      min: -1,
+    },
+  ),
   // 102,400 in Kafka, which makes producers slower without a benefit.
   define("int", "socket.receive.buffer.bytes", -1, "SO_RCVBUF of client connections; -1 for the system's default.", {
     ...high,

@@ -2,12 +2,16 @@ import type { DynamicConfig } from "@moldau/config";
 import { type ConnectionLimits, defaultLimits, type Limits } from "@moldau/net";
 import { lookup } from "node:dns/promises";
 
+const SEND_BUFFER = "socket.send.buffer.bytes";
 const TOTAL = "max.connections";
 const PER_ADDRESS = "max.connections.per.ip";
 const OVERRIDES = "max.connections.per.ip.overrides";
 
 /** The limits for clients of this process, from its configuration. `isApart`: other gateways can take its clients. */
-export function clientLimits(config: Pick<DynamicConfig, "number" | "list">, { isApart = false } = {}): Limits {
+export function clientLimits(
+  config: Pick<DynamicConfig, "number" | "list" | "isSet">,
+  { isApart = false } = {},
+): Limits {
   const idleMs = config.number("connections.max.idle.ms");
   const ageMs = config.number("moldau.connection.max.age.ms");
   const memoryBytes = config.number("queued.max.request.bytes");
@@ -21,7 +25,9 @@ export function clientLimits(config: Pick<DynamicConfig, "number" | "list">, { i
     loginTimeoutMs: config.number("moldau.login.timeout.ms"),
     maxHandshakeRate: config.number("moldau.tls.max.handshake.rate"),
     maxQueuedBytes: memoryBytes > 0 ? memoryBytes : defaultLimits.maxQueuedBytes,
-    sendBufferBytes: config.number("socket.send.buffer.bytes"),
+    // With sendfile the buffer holds only references to pages, and a large one saves wake-ups.
+    sendBufferBytes: config.isSet(SEND_BUFFER) ? config.number(SEND_BUFFER) : -1,
+    tlsSendBufferBytes: config.number(SEND_BUFFER),
     receiveBufferBytes: config.number("socket.receive.buffer.bytes"),
     ...connectionLimits(config),
   };
