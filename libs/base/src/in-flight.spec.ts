@@ -1,3 +1,5 @@
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { InFlightMap, InFlightSet } from "./in-flight";
 import { SeededRandom } from "./seeded-random";
 
@@ -11,6 +13,23 @@ test.each([2, 10, 200])("with %i keys it is like a Map, also in its order", (key
     expect([map.size, map.has(key), map.get(key)]).toEqual([model.size, model.has(key), model.get(key)]);
     expect(map.values().join()).toBe([...model.values()].join());
   }
+});
+
+test("deleted entries do not survive collections of the young generation", () => {
+  setFlagsFromString("--expose-gc");
+  const collect = runInNewContext("gc") as (options?: { type: "minor" }) => void;
+  const map = new InFlightMap<number, number[]>();
+  map.set(0, []);
+  collect();
+  collect();
+  const before = getHeapStatistics().used_heap_size;
+  for (let id = 1; id <= 10_000; id++) {
+    map.set(id, Array<number>(1_000).fill(id));
+    map.delete(id - 3);
+  }
+  collect({ type: "minor" });
+  // The entries had 80 MB.
+  expect(getHeapStatistics().used_heap_size - before).toBeLessThan(8e6);
 });
 
 test("values may be deleted while they are visited", () => {

@@ -48,7 +48,7 @@ export function createPeers(options: PeersOptions): OwnedPeers {
   const configured = byId(options.controllers);
   let learned = new Map<NodeId, RpcAddress>();
   const links = new Map<NodeId, Link>();
-  const stubs = new Map<string, object>();
+  const stubs = new Map<ServiceDefinition, Map<NodeId, object>>();
   const states = new PeerStates();
   // One timer for all pipes; it runs only while there are any.
   let ticking: NodeJS.Timeout | undefined;
@@ -82,8 +82,9 @@ export function createPeers(options: PeersOptions): OwnedPeers {
   function service<D extends ServiceDefinition>(nodeId: NodeId, definition: D): Service<D> {
     const local = options.localNode(nodeId)?.implementation(definition);
     if (local !== undefined) return local;
-    const key = `${nodeId}/${definition.fullName}`;
-    let stub = stubs.get(key) as Service<D> | undefined;
+    let byNode = stubs.get(definition);
+    if (byNode === undefined) stubs.set(definition, (byNode = new Map()));
+    let stub = byNode.get(nodeId) as Service<D> | undefined;
     if (stub === undefined) {
       const now = (): Service<D> => {
         const here = options.localNode(nodeId);
@@ -99,7 +100,7 @@ export function createPeers(options: PeersOptions): OwnedPeers {
             }
           : async (request, call) => implementationOf(now())[method.key]!(request, call),
       );
-      stubs.set(key, stub);
+      byNode.set(nodeId, stub);
     }
     return stub;
   }

@@ -2,9 +2,9 @@ import { isatty } from "node:tty";
 import { timerMs } from "@moldau/base";
 import { raiseFileThreads } from "@moldau/disk";
 import { type OwnedTelemetry, writeStandard } from "@moldau/telemetry";
-import { keepTicksFast } from "./fast-ticks";
 import { returnFreeMemory } from "./free-memory";
 import { raiseGcThreshold } from "./gc-threshold";
+import { allocateYoung, keepTicksFast } from "./short-lived";
 import type { StopTimes } from "./stop-times";
 
 /** The user's input cannot be used. The message is one line that says what to do; the exit status is 2. */
@@ -62,6 +62,7 @@ export async function runUntilStopped(
   start: (life: ProcessLife) => Promise<RunningProcess>,
 ): Promise<void> {
   raiseGcThreshold();
+  allocateYoung();
   keepTicksFast();
   returnFreeMemory();
   let end!: (outcome: { reason: string; error?: Error }) => void;
