@@ -17,6 +17,8 @@ export interface GoalResult {
   met: boolean | undefined;
   /** For a comparison: the medians of both sides, the result with its range, and the number of rounds. */
   pairs?: { ours: number; theirs: number; shown: string; count: number };
+  /** What a system that does less achieves in Moldau's place; see `STAND_INS`. */
+  bound?: { shown: string; met: boolean };
 }
 
 interface Found {
@@ -245,8 +247,27 @@ export const goals: readonly Goal[] = [
   ]),
 ];
 
+/** By group of goals: the system that is judged, and the one that shows what the machine allows (`systems/bounds.ts`). */
+const STAND_INS: Readonly<Record<string, { judged: string; standIn: string }>> = {
+  [one]: { judged: "one", standIn: "bare" },
+  [apart]: { judged: "ports", standIn: "proxy" },
+};
+
 /** All goals with their measured values. */
 export function goalResults(measurements: readonly Measurement[]): GoalResult[] {
+  const results = judge(measurements);
+  for (const [group, { judged, standIn }] of Object.entries(STAND_INS)) {
+    const replaced = measurements
+      .filter(({ system }) => system !== judged)
+      .map((each) => (each.system === standIn ? { ...each, system: judged } : each));
+    judge(replaced).forEach(({ group: own, pairs, met }, i) => {
+      if (own === group && pairs !== undefined) results[i]!.bound = { shown: pairs.shown, met: met! };
+    });
+  }
+  return results;
+}
+
+function judge(measurements: readonly Measurement[]): GoalResult[] {
   return goals.map(({ group, goal, compare, limit, unit, of }) => {
     const wanted = `${compare} ${limit}${unit}`;
     const found = of(measurements);

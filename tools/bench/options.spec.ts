@@ -3,7 +3,7 @@ import { readOptions } from "./options";
 test("the default is everything", () => {
   expect(readOptions([])).toMatchObject({
     scale: "full",
-    kinds: ["one", "ports", "self", "kafka", "one-tls", "cores-tls", "kafka-tls"],
+    kinds: ["one", "ports", "self", "kafka", "one-tls", "cores-tls", "kafka-tls", "bare", "proxy"],
     brokers: [1, 3],
     workloads: undefined,
   });

@@ -240,15 +240,17 @@ function smallOfRealClients(): Draft[] {
 
 /** The rows of the manual's table. */
 function tableOneBroker(few: number): Draft[] {
+  const all: readonly Kind[] = ["proxy", "ports", "one", "kafka", "bare"];
+  const toKafka: readonly Kind[] = ["one", "kafka", "bare"];
   return [
-    ...warmUps(shapes, "table", 1),
-    producing(points.base, base, shapes),
-    producing(points.largeBatches, largeBatches, shapes),
+    ...warmUps(all, "table", 1),
+    producing(points.base, base, all),
+    producing(points.largeBatches, largeBatches, all),
     producing(points.smallRecords, { ...base, ...variations[points.smallRecords] }),
-    consuming(new FilledTopic(), shapes, true),
-    peaking(few),
-    atSameHalf(),
-    atLowLoad(["one", "ports"]),
+    consuming(new FilledTopic(), all, true),
+    peaking(few, toKafka),
+    atSameHalf(toKafka),
+    atLowLoad(["proxy", "one", "ports"]),
     ...smallOfRealClients(),
     remembering(shapes),
     starting(few),

@@ -18,8 +18,15 @@ const results: Results = {
 
 test("a row has both sides, the range of the ratio, and a goal that is missed", () => {
   expect(manualTable(results).at(-1)).toBe(
-    "| produce, MB/s | 1,200 | 1,000 | 1.20 (1.10 to 1.50) | 3 | ≥ 1.3, not met |",
+    "| produce, MB/s | 1,200 | 1,000 | 1.20 (1.10 to 1.50) | 3 | ≥ 1.3, not met |  |",
   );
+});
+
+test("a row shows what the bare broker achieves in Moldau's place, and says if that misses the goal too", () => {
+  const rowWith = (rates: number[]) =>
+    manualTable({ ...results, measurements: [...results.measurements, ...of("bare", rates)] }).at(-1);
+  expect(rowWith([1_250, 1_250, 1_250])).toMatch("| ≥ 1.3, not met, nor by the bound | 1.25 (1.25 to 1.25) |");
+  expect(rowWith([2_000, 2_000, 2_000])).toMatch("| 1.20 (1.10 to 1.50) | 3 | ≥ 1.3, not met | 2.00 (2.00 to 2.00) |");
 });
 
 test("the method names a system that was not warm", () => {

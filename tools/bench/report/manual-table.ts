@@ -10,17 +10,26 @@ const figure = (value: number): string =>
 /** The table of docs/performance.md with its method, in markdown: every comparison that was measured, met or not. */
 export function manualTable(results: Results): string[] {
   const { machine, systems, measurements } = results;
-  const rows = [["", "Moldau", "The other", "Ratio", "Pairs", "Goal"]];
+  const rows = [["", "Moldau", "The other", "Ratio", "Pairs", "Goal", "Bound"]];
   let lastGroup = "";
-  for (const { group, goal, wanted, met, pairs } of goalResults(measurements)) {
+  for (const { group, goal, wanted, met, pairs, bound } of goalResults(measurements)) {
     if (pairs === undefined) continue;
-    if (group !== lastGroup) rows.push([`**${group}**`, "", "", "", "", ""]);
+    if (group !== lastGroup) rows.push([`**${group}**`, "", "", "", "", "", ""]);
     lastGroup = group;
     const { ours, theirs, shown, count } = pairs;
-    rows.push([goal, figure(ours), figure(theirs), shown, String(count), met ? wanted : `${wanted}, not met`]);
+    const verdict = met ? wanted : `${wanted}, not met${bound?.met === false ? ", nor by the bound" : ""}`;
+    rows.push([goal, figure(ours), figure(theirs), shown, String(count), verdict, bound?.shown ?? ""]);
   }
   const kafka = systems.find(({ name }) => name === "kafka")?.title;
-  const setting = [kafka, `Node ${machine.Node}`, machine.JVM, machine.CPU, machine.Memory].filter(Boolean);
+  const congestion = machine["TCP congestion control"];
+  const setting = [
+    kafka,
+    `Node ${machine.Node}`,
+    machine.JVM,
+    machine.CPU,
+    machine.Memory,
+    congestion && `TCP with ${congestion}`,
+  ].filter(Boolean);
   return [
     `\`npm run bench -- --table\`: ${setting.join(", ")}.`,
     `Unless a row says otherwise, the load is the ${baseIs}.`,

@@ -1,11 +1,12 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { ApacheKafka, apacheKafkaVersion, whyNoApacheKafka } from "./apache-kafka";
+import { BareBroker, BehindProxy, whyNoHaproxy } from "./bounds";
 import { Moldau } from "./moldau";
 import type { Place, System } from "./system";
 
 /** A system, regardless of its number of brokers. */
-export type Kind = "one" | "ports" | "self" | "kafka" | "one-tls" | "cores-tls" | "kafka-tls";
+export type Kind = "one" | "ports" | "self" | "kafka" | "one-tls" | "cores-tls" | "kafka-tls" | "bare" | "proxy";
 
 export const kinds: Readonly<Record<Kind, { title: string; args: readonly string[] }>> = {
   one: { title: "Moldau, one process", args: [] },
@@ -15,6 +16,8 @@ export const kinds: Readonly<Record<Kind, { title: string; args: readonly string
   "one-tls": { title: "Moldau, one process, TLS", args: [] },
   "cores-tls": { title: "Moldau, a broker for each core, TLS", args: ["--split", "--advertise", "self"] },
   "kafka-tls": { title: `Apache Kafka ${apacheKafkaVersion}, TLS`, args: [] },
+  bare: { title: "a bare broker: network, CRC and a file", args: [] },
+  proxy: { title: "Moldau, one process, behind HAProxy", args: [] },
 };
 
 export const kindNames = Object.keys(kinds) as Kind[];
@@ -28,7 +31,10 @@ export function systemTitle(kind: Kind, brokers: number): string {
 }
 
 /** Why a system cannot run on this machine; undefined if it can. */
-export const whyNot = (kind: Kind): string | undefined => (isKafka(kind) ? whyNoApacheKafka() : undefined);
+export function whyNot(kind: Kind): string | undefined {
+  if (kind === "proxy") return whyNoHaproxy();
+  return isKafka(kind) ? whyNoApacheKafka() : undefined;
+}
 
 const isKafka = (kind: Kind): boolean => kind === "kafka" || kind === "kafka-tls";
 
@@ -49,6 +55,8 @@ export function systemOf(
   };
   const title = systemTitle(kind, brokers);
   if (isKafka(kind)) return new ApacheKafka(name, title, brokers, place);
+  if (kind === "bare") return new BareBroker(name, title, place);
+  if (kind === "proxy") return new BehindProxy(name, title, place);
   // As with `--brokers auto`, but no more than the ports of a slot allow.
   const processes = kind === "cores-tls" ? Math.min(9, availableParallelism()) : brokers;
   return new Moldau(name, title, processes, kinds[kind].args, place, at.profiles);
