@@ -22,7 +22,7 @@ export interface Options {
 export const usage = `Compares Moldau in its different shapes with Apache Kafka on this machine, and reports which goals are met.
 
   --quick              the main goals in about 5 minutes, against a JVM that is still cold
-  --table              the table of docs/performance.md, warm, in about 25 minutes (everything takes longer)
+  --table              the table of docs/performance.md, warm, in about 30 minutes (everything takes longer)
   --smoke              run every step briefly, to test the benchmark itself
   --systems LIST       systems to measure: ${kindNames.join(", ")} (default: all available)
   --workloads LIST     only these; --list names them

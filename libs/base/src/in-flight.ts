@@ -6,7 +6,7 @@ const DELETIONS_MAX = 32;
  *
  * V8 reclaims the room of deleted entries by moving to a new table, and leaves the old table with its entries and a pointer to the new
  * one. Once one table is in the old generation, that chain keeps all later ones and their requests alive until the next full collection,
- * and each collection of the young generation copies them: 10 ms instead of 1. So this class replaces its `Map` often, which ends the
+ * and each collection of the young generation copies them. So this class replaces its `Map` often, which ends the
  * chain. Source: v8/src/objects/ordered-hash-table.h, "next table".
  */
 export class InFlightMap<K, V> {

@@ -1,5 +1,5 @@
 // The least that a broker has to do for the load generator: it checks a batch's CRC, appends it to a file, and sends ranges of that file
-// with sendfile. It has no index, no replica, no producer state, no quota and no metric, so a real broker in Node cannot be faster.
+// with sendfile. It has no index, no replica, no producer state, no quota and no metric.
 //   bare-broker DIR PORT
 import { join } from "node:path";
 import { KafkaError, type Piece } from "@moldau/base";

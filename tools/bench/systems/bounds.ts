@@ -1,4 +1,4 @@
-// Two systems that do less than Moldau must, and so show what a machine allows. A goal that they miss is out of reach there.
+// Two systems that do less than Moldau must, and so show what a machine allows.
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
