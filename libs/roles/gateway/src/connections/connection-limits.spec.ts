@@ -1,6 +1,12 @@
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import type { ConnectionLimits } from "@moldau/net";
-import { followConnectionLimits } from "./connection-limits";
+import { clientLimits, followConnectionLimits } from "./connection-limits";
+
+it("leaves the send buffer of a connection without TLS to the system, unless its key is set", () => {
+  expect(clientLimits(loadConfig({}))).toMatchObject({ sendBufferBytes: -1, tlsSendBufferBytes: 262_144 });
+  const overrides = new Map([["socket.send.buffer.bytes", "5000"]]);
+  expect(clientLimits(loadConfig({ overrides }))).toMatchObject({ sendBufferBytes: 5_000, tlsSendBufferBytes: 5_000 });
+});
 
 it("follows changes at run time, and resolves host names", async () => {
   const config = new DynamicConfig(loadConfig({ overrides: new Map([["max.connections.per.ip", "7"]]) }));
