@@ -51,8 +51,7 @@ export class Profiles {
   }
 
   async around<T>(system: System, step: Step, work: () => Promise<T>): Promise<T> {
-    // Apache Kafka's JVMs have profilers of their own.
-    const processes = system.name.startsWith("kafka") ? [] : system.processes().filter(({ name }) => name !== "up");
+    const processes = system.isProfiled ? system.processes().filter(({ name }) => name !== "up") : [];
     for (const { pid } of processes) process.kill(pid, "SIGUSR2");
     try {
       return await work();

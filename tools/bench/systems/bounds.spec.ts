@@ -7,8 +7,11 @@ import { batchOf } from "../generator/batches";
 import { produceAtPeak } from "../generator/closed-loop";
 import { readBatches } from "../generator/consumer";
 import { makeTopic } from "../generator/topics";
+import { Profiles } from "../profiles";
 import { base } from "../workloads/produce";
+import type { Step } from "../workloads/step";
 import { BareBroker } from "./bounds";
+import { systemOf } from "./catalog";
 import { untilReady } from "./ready";
 
 async function freePort(): Promise<number> {
@@ -18,6 +21,15 @@ async function freePort(): Promise<number> {
   await once(server.close(), "close");
   return port;
 }
+
+test.each(["bare", "proxy", "kafka"] as const)("a run with CPU profiles sends no signal to %s", async (kind) => {
+  const at = { dir: tmpdir(), port: 1, slot: 0, profiles: tmpdir() };
+  const system = systemOf(kind, 1, at);
+  const processes = jest.spyOn(system, "processes").mockReturnValue([]);
+  await new Profiles(at.profiles, () => undefined).around(system, {} as Step, () => Promise.resolve());
+  expect(processes).not.toHaveBeenCalled();
+  expect(systemOf("one", 1, at).isProfiled).toBe(true);
+});
 
 const onLinux = process.platform === "linux" ? test : test.skip;
 

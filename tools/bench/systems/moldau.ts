@@ -29,6 +29,10 @@ export class Moldau implements System {
     this.bootstrap = `${place.isEncrypted ? "tls://" : ""}127.0.0.1:${place.port}`;
   }
 
+  get isProfiled(): boolean {
+    return this.profiles !== undefined;
+  }
+
   async prepare(): Promise<void> {
     mkdirSync(this.dir, { recursive: true });
     if (!this.place.isEncrypted) return;
