@@ -1,8 +1,11 @@
+import { createRequire } from "node:module";
 import { createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
+import type Koffi from "koffi";
 import { BufferPool, FileRange, type Piece } from "@moldau/base";
 import type { ClientConnection } from "./client-connection";
 import { SendQueue } from "./send-queue";
+import { descriptorOf } from "./socket-handle";
 import type { SendFile } from "./system-calls";
 import { bytesOf, CONTENT, onLinux, range } from "./testing/answer-file";
 import { Client, serve, until } from "./testing/serve";
@@ -21,6 +24,19 @@ onLinux("the kernel buffers no more of answers than socket.send.buffer.bytes all
     return connection().bytesOut - connection().unsentBytes;
   };
   expect(await heldWith(16 * 1024)).toBeLessThan((await heldWith(-1)) / 2);
+});
+
+onLinux("the kernel sends to a client on loopback with Reno", async () => {
+  const { port, server } = await serve();
+  new Client(port).send("hello");
+  await until(() => server.connections.size === 1, "the connection");
+  const { socket } = [...server.connections][0] as ClientConnection<undefined>;
+  const libc = (createRequire(__filename)("koffi") as typeof Koffi).load(null);
+  const getOption = libc.func("int getsockopt(int socket, int level, int name, void *value, void *length)");
+  const [IPPROTO_TCP, TCP_CONGESTION] = [6, 13];
+  const name = Buffer.alloc(16);
+  getOption(descriptorOf(socket), IPPROTO_TCP, TCP_CONGESTION, name, Uint32Array.of(name.length));
+  expect(name.toString().replaceAll("\0", "")).toBe("reno");
 });
 
 describe("sendQueue", () => {
