@@ -34,6 +34,17 @@ it("goes on to the next node and stays there", async () => {
   ]);
 });
 
+it("does not ask again with too little time for an answer", async () => {
+  answer = () => [503, {}];
+  const now = jest.spyOn(performance, "now").mockReturnValueOnce(0).mockReturnValueOnce(0).mockReturnValue(29_940);
+  await expect(
+    clientOf()
+      .subjects()
+      .finally(() => now.mockRestore()),
+  ).rejects.toMatchObject({ status: 503 });
+  expect(asked).toHaveLength(1);
+});
+
 it("sends the password of a URL once, and keeps it out of errors", async () => {
   answer = () => [401, {}];
   const failure = { status: 401, message: `http://${host} answered 401` };

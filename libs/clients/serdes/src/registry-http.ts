@@ -10,6 +10,8 @@ const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 const CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
 /** Before each further round over all nodes. */
 const PAUSES_MS = [50, 250, 1000];
+/** No round begins with less time left: its timeout would hide the reason that the one before it gave. */
+const ROUND_MIN_MS = 50;
 
 interface Node {
   /** Without a password, so it can be shown. */
@@ -55,7 +57,8 @@ export class RegistryHttp {
       } catch (error) {
         const pauseMs = attempt % length === 0 ? (PAUSES_MS[attempt / length - 1] ?? Infinity) : 0;
         const mayHelp = error instanceof SchemaRegistryError && error.retriable && !this.isClosed;
-        if (!mayHelp || performance.now() + pauseMs >= deadlineMs) throw error;
+        const neededMs = pauseMs > 0 ? pauseMs + ROUND_MIN_MS : 0;
+        if (!mayHelp || performance.now() + neededMs >= deadlineMs) throw error;
         await sleep(timerMs(pauseMs));
       }
     }

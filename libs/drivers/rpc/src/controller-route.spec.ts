@@ -6,7 +6,7 @@ import {
   type NodeHeartbeatReply,
 } from "@moldau/contracts";
 import { followController } from "./controller-route";
-import { PeerUnavailable, type Service } from "./service";
+import { type CallContext, PeerUnavailable, type Service } from "./service";
 import { context, controller } from "./testing/services";
 
 /** A quorum whose answers the test defines; time passes only in pauses. */
@@ -107,6 +107,41 @@ it("tries another voter while one is down, and gives up at the deadline with the
   expect(quorum.nowMs).toBeGreaterThan(2000);
   expect(quorum.nowMs).toBeLessThanOrEqual(3000);
   expect(Math.max(...quorum.deadlines)).toBeLessThanOrEqual(5000);
+});
+
+describe("near the deadline", () => {
+  /** The only voter refuses every call; `answerMs` is how long that takes. */
+  function refusing(answerMs: (attempt: number) => number) {
+    let nowMs = 0;
+    let attempts = 0;
+    const answer = (_: unknown, { deadlineMs }: CallContext): Promise<never> => {
+      const tookMs = answerMs(++attempts);
+      nowMs += Math.min(tookMs, deadlineMs);
+      const isLate = tookMs > deadlineMs;
+      return Promise.reject(new PeerUnavailable(isLate ? "no answer" : "refused", isLate));
+    };
+    return followController({
+      voters: [201],
+      nodeId: 1,
+      monotonicMs: () => nowMs,
+      sleep: (ms) => Promise.resolve(void (nowMs += ms)),
+      at: () => controller({ heartbeat: answer, handle: answer }),
+    });
+  }
+
+  it("makes no attempt that has too little time for an answer", async () => {
+    for (let deadlineMs = 10; deadlineMs < 2000; deadlineMs += 3) {
+      const failing = refusing(() => 10).handle(call, context({ deadlineMs }));
+      await expect(failing).rejects.toMatchObject({ message: "refused", mayHaveBeenSent: false });
+    }
+  });
+
+  it("names the earlier reason beside a timeout", async () => {
+    const slowAtLast = () => refusing((attempt) => (attempt < 4 ? 10 : Infinity));
+    const both = { message: "no answer; before that: refused", mayHaveBeenSent: true };
+    await expect(slowAtLast().heartbeat(heartbeat, context())).rejects.toMatchObject(both);
+    await expect(slowAtLast().handle(call, context())).rejects.toMatchObject(both);
+  });
 });
 
 it("repeats a call that may have arrived only if it is idempotent", async () => {

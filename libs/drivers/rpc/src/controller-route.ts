@@ -19,6 +19,10 @@ export interface ControllerRouteOptions {
 
 const PAUSE_MIN_MS = 50;
 const PAUSE_MAX_MS = 500;
+/** No pause is made if less time would be left after it: the attempt would only time out, and might take effect unanswered. */
+const ATTEMPT_MIN_MS = 50;
+/** An error names this many of the latest reasons. */
+const REASONS_MAX = 3;
 
 /** Methods that have no further effect if they are repeated. They are sent again even if the first request may have arrived. */
 const repeatable: ReadonlySet<string> = new Set([
@@ -51,6 +55,7 @@ export function followController(options: ControllerRouteOptions): Service<typeo
     let target = active !== NO_NODE ? active : (options.preferred ?? votersNow()[0]!);
     let pauseMs = PAUSE_MIN_MS;
     let failedInARow = 0;
+    let reasons: string[] = [];
     for (;;) {
       const leftMs = Math.max(1, timeoutMs - (options.monotonicMs() - start));
       let refusal: unknown;
@@ -67,8 +72,10 @@ export function followController(options: ControllerRouteOptions): Service<typeo
         hint = leaderId ?? NO_NODE;
       } catch (error) {
         if (!(error instanceof PeerUnavailable)) throw error;
-        if (error.mayHaveBeenSent && !repeatable.has(method.key)) throw error;
-        failure = error;
+        // The last attempt may fail only because little time was left, so those before it are named too.
+        reasons = [error.message, ...reasons.filter((each) => each !== error.message)].slice(0, REASONS_MAX);
+        failure = new PeerUnavailable(reasons.join("; before that: "), error.mayHaveBeenSent);
+        if (error.mayHaveBeenSent && !repeatable.has(method.key)) throw failure;
       }
       if (active === target) active = NO_NODE;
       failedInARow++;
@@ -78,7 +85,7 @@ export function followController(options: ControllerRouteOptions): Service<typeo
       // The first hint is followed at once. Without one, all voters are tried before each pause.
       const pause = hinted ? failedInARow > voters.length : failedInARow % voters.length === 0;
       const spentMs = options.monotonicMs() - start;
-      if (spentMs + (pause ? pauseMs : 0) >= timeoutMs) {
+      if (spentMs + (pause ? pauseMs + ATTEMPT_MIN_MS : 0) >= timeoutMs) {
         if (failure !== undefined) throw failure;
         return refusal;
       }
