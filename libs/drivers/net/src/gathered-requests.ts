@@ -1,3 +1,5 @@
+import { workAtEndOfTurn } from "./end-of-turn";
+
 /** Shorter requests share a read, and so run together anyway. Longer ones would leave the processor's cache while they wait. */
 const FRAME_BYTES_MIN = 16 * 1024;
 const FRAME_BYTES_MAX = 128 * 1024;
@@ -15,7 +17,7 @@ export class GatheredRequests {
   add(frameBytes: number, start: () => void): void {
     const count = this.starts.push(start);
     if (count >= REQUESTS_MAX || frameBytes < FRAME_BYTES_MIN || frameBytes > FRAME_BYTES_MAX) this.startAll();
-    else if (count === 1) setImmediate(() => this.startAll());
+    else if (count === 1) workAtEndOfTurn(() => this.startAll());
   }
 
   startAll(): void {

@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { InFlightSet, type Piece } from "@moldau/base";
+import { writeAtEndOfTurn } from "../end-of-turn";
 import { SendQueue } from "../send-queue";
 import { descriptorOf, readInto } from "../socket-handle";
 import { systemCalls } from "../system-calls";
@@ -72,7 +73,7 @@ export class ParcelSocket {
     this.queue.push(pieces, left);
     if (this.flushes) return;
     this.flushes = true;
-    setImmediate(this.flush);
+    writeAtEndOfTurn(this.flush);
   }
 
   /** Sends a sign of life, unless other bytes wait to be sent. */

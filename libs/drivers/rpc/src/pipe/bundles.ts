@@ -1,4 +1,5 @@
 import { codecs, FrameKind, type Outgoing } from "@moldau/contracts";
+import { writeAtEndOfTurn } from "@moldau/net";
 import { headOf, type PipeTransport } from "./pipe";
 
 /** Metadata key, in both directions: its sender understands BUNDLE frames. */
@@ -35,7 +36,7 @@ export class Bundler {
     const isAlone = frame.length > Math.min(FRAME_BYTES_MAX, this.bytesMax);
     if (isAlone || this.bytes + frame.length + AROUND_BYTES > this.bytesMax) this.flush();
     if (isAlone) return this.write(frame, copied);
-    if (this.frames.length === 0) setImmediate(this.flush);
+    if (this.frames.length === 0) writeAtEndOfTurn(this.flush);
     this.frames.push(frame);
     this.bytes += frame.length + AROUND_BYTES;
     if (copied !== undefined) this.callbacks.push(copied);

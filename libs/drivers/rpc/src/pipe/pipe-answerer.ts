@@ -17,6 +17,7 @@ import {
   receivedCost,
   SILENT_TICKS,
 } from "./pipe";
+import { TurnAllowance } from "./turn-allowance";
 import type { CallContext } from "../service";
 
 export interface PipeAnswererOptions {
@@ -97,8 +98,9 @@ export class PipeAnswerer {
   private readonly methods: ReadonlyMap<string, Method>;
   private readonly flows = new Map<string, Flow>();
   private readonly answering = new InFlightMap<number, Answering>();
-  /** Requests that wait, in order: for their parcels, or because too many replies are waiting. */
+  /** Requests that wait, in order: for their parcels, for their turn, or because too many replies are waiting. */
   private held: Answering[] = [];
+  private readonly allowance = new TurnAllowance(() => this.startHeld(false));
   private replies: Reply[] = [];
   /** The memory of replies that the stream has not copied yet. */
   private readonly uncopied = new InFlightSet<Lent>();
@@ -229,7 +231,7 @@ export class PipeAnswerer {
 
   /** `isOverloaded`: they have waited because of the replies. */
   private startHeld(isOverloaded: boolean): void {
-    while (this.held[0]?.parcels !== undefined && this.replyBytes <= this.windowBytes) {
+    while (this.held[0]?.parcels !== undefined && this.replyBytes <= this.windowBytes && !this.allowance.isUsedUp) {
       const call = this.held.shift()!;
       // A CANCEL can overtake parcels. The request still runs, as it would have with the records in its frame.
       if (call.cancelled && isOverloaded) this.finish(call, () => this.error(call.id, "cancelled"));
@@ -238,6 +240,7 @@ export class PipeAnswerer {
   }
 
   private start(call: Answering): void {
+    this.allowance.use(call.cost);
     let outcome: Promise<unknown>;
     try {
       const request = unpack(call.frame, call.method.request, call.parcels!);
