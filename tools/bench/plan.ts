@@ -1,5 +1,5 @@
 // The measured points: one parameter is varied at a time around a base point, instead of all combinations.
-import { javaPerf } from "./clients/java-perf";
+import { javaPerf, WarmJavaProducer } from "./clients/java-perf";
 import { kafkajs } from "./clients/kafkajs";
 import { rdkafkaPerf } from "./clients/rdkafka-perf";
 import { points, realClients, variations, workloads } from "./points";
@@ -229,12 +229,14 @@ function overTls(encrypted: readonly Kind[], rounds: number): Draft[] {
 }
 
 function smallOfRealClients(): Draft[] {
+  const java = new WarmJavaProducer();
   // Each gets as many records as it sends in a few seconds.
-  const clients = { kafkajs: [kafkajs, 0.015], Java: [javaPerf, 0.04], librdkafka: [rdkafkaPerf, 0.06] } as const;
+  const clients = { kafkajs: [kafkajs, 0.015], Java: [java, 0.1], librdkafka: [rdkafkaPerf, 0.06] } as const;
   return realClients.map((point) => {
     const [client, part] = clients[point];
     const run = smallRequestsOf(client, part);
-    return { workload: workloads.small, point, seconds: 2.5, warms: true, whyNot: () => client.whyNot(), run };
+    const after = client === java ? () => java.stop() : undefined;
+    return { workload: workloads.small, point, seconds: 2.5, warms: true, whyNot: () => client.whyNot(), run, after };
   });
 }
 

@@ -1,6 +1,9 @@
+import type { ChildProcess } from "node:child_process";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
 import type { Figures } from "../measurement";
 import { apacheKafkaVersion, classPath, whyNoApacheKafka } from "../systems/apache-kafka";
-import { run } from "../systems/children";
+import { end, run, start } from "../systems/children";
 import type { ClientTask, OtherClient } from "./client";
 import { javaConsumer, javaProducer } from "./parse";
 
@@ -12,17 +15,49 @@ async function tool(name: string, args: string[], parse: (output: string) => Fig
   return parse((await run("java", [...jvm, "-cp", classPath, main, ...args])).stdout);
 }
 
+function producerArguments({ bootstrap, topic, records, recordBytes, batchBytes }: ClientTask): string[] {
+  const args = ["--topic", topic, "--num-records", String(records), "--record-size", String(recordBytes)];
+  args.push("--throughput", "-1", "--producer-props", `bootstrap.servers=${bootstrap}`);
+  return [...args, "acks=all", `batch.size=${batchBytes}`];
+}
+
 export const javaPerf: OtherClient = {
   name: `Java's perf tools ${apacheKafkaVersion}`,
   whyNot: whyNoApacheKafka,
-  produce({ bootstrap, topic, records, recordBytes, batchBytes }: ClientTask): Promise<Figures> {
-    const args = ["--topic", topic, "--num-records", String(records), "--record-size", String(recordBytes)];
-    args.push("--throughput", "-1", "--producer-props", `bootstrap.servers=${bootstrap}`);
-    args.push("acks=all", `batch.size=${batchBytes}`);
-    return tool("ProducerPerformance", args, javaProducer);
-  },
+  produce: (task) => tool("ProducerPerformance", producerArguments(task), javaProducer),
   consume({ bootstrap, topic, records, group }: ClientTask): Promise<Figures> {
     const args = ["--bootstrap-server", bootstrap, "--topic", topic, "--messages", String(records), "--group", group];
     return tool("ConsumerPerformance", [...args, "--timeout", "60000"], javaConsumer);
   },
 };
+
+/** Java's producer in one JVM for all runs. In a new one, the compilers take more CPU than a broker does for small requests. */
+export class WarmJavaProducer {
+  private running: { child: ChildProcess; lines: AsyncIterator<string> } | undefined;
+
+  readonly whyNot = whyNoApacheKafka;
+
+  async produce(task: ClientTask): Promise<Figures> {
+    const { child, lines } = (this.running ??= this.start());
+    child.stdin!.write(`${producerArguments(task).join(" ")}\n`);
+    let output = "";
+    for (let line = await lines.next(); !line.done && line.value !== "end of run"; line = await lines.next()) {
+      output += `${line.value}\n`;
+    }
+    return javaProducer(output);
+  }
+
+  async stop(): Promise<void> {
+    const child = this.running?.child;
+    this.running = undefined;
+    if (child !== undefined) await end(child);
+  }
+
+  private start() {
+    const args = [...jvm, "-cp", classPath, join(__dirname, "RepeatedProducer.java")];
+    const child = start("java", args, { stdio: ["pipe", "pipe", "ignore"] });
+    // If the JVM has ended, the missing summary reports that.
+    child.stdin!.on("error", () => undefined);
+    return { child, lines: createInterface(child.stdout!)[Symbol.asyncIterator]() };
+  }
+}

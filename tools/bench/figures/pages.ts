@@ -13,22 +13,22 @@ const STEP_MS = 20;
 /** How far ahead pages are freed, in time at the run's rate. */
 const AHEAD_MS = 500;
 
-const piece = Buffer.alloc(PIECE_BYTES, "bench");
+const usualPiece = Buffer.alloc(PIECE_BYTES, "bench");
 const fileIn = (dir: string): string => join(dir, "page-cache");
 /** Upper limit, so that the systems keep enough memory. */
 const bounded = (bytes: number): number => Math.floor(Math.min(bytes, 2e9, freemem() / 4));
 
-function fill(descriptor: number, bytes: number): void {
+function fill(descriptor: number, bytes: number, piece = usualPiece): void {
   for (let written = 0; written < bytes; written += piece.length) writeSync(descriptor, piece);
 }
 
-/** Writes `bytes` to a new file below `dir` in pieces of 64 KB and deletes it; returns CPU seconds per GB. */
-export function fillAndFree(dir: string, bytes: number): number {
+/** Writes `bytes` to a new file below `dir` and deletes it; returns CPU seconds per GB. */
+export function fillAndFree(dir: string, bytes: number, piece = usualPiece): number {
   const file = fileIn(dir);
   const descriptor = openSync(file, "w");
   try {
     const before = process.cpuUsage();
-    fill(descriptor, bytes);
+    fill(descriptor, bytes, piece);
     const { user, system } = process.cpuUsage(before);
     return (user + system) / 1e6 / (bytes / 1e9);
   } finally {
@@ -37,11 +37,22 @@ export function fillAndFree(dir: string, bytes: number): number {
   }
 }
 
+/** What a run writes: in all, and at a time. */
+export interface Writes {
+  bytes: number;
+  batchBytes: number;
+}
+
 /**
  * Frees pages for `work`, which writes `bytes` at full speed. Other pages in between stay allocated meanwhile: otherwise whole 2
- * MB pieces would return to the host, or go to the end of the kernel's lists.
+ * MB pieces would return to the host, or go to the end of the kernel's lists. A large write takes its pages in one run, which such
+ * gaps are too small for.
  */
-export async function withPages<T>(dir: string, bytes: number, work: () => Promise<T>): Promise<T> {
+export async function withPages<T>(dir: string, { bytes, batchBytes }: Writes, work: () => Promise<T>): Promise<T> {
+  if (batchBytes > BETWEEN_BYTES) {
+    fillAndFree(dir, bounded(bytes), Buffer.alloc(batchBytes, "bench"));
+    return work();
+  }
   const keptFile = `${fileIn(dir)}-kept`;
   const kept = openSync(keptFile, "w");
   try {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 
 /** Ticks per second in `/proc/<pid>/stat`; USER_HZ is 100 on common Linux systems. */
@@ -9,13 +9,20 @@ export function cpuSeconds(pid: number): number {
   return secondsIn(readFileSync(`/proc/${pid}/stat`, "utf8"));
 }
 
-/** The part of `cpuSeconds` that the compilers of a JVM have taken. */
+/** Node starts V8's threads first: one for timers, and four that compile and help to collect garbage. They have no names of their own. */
+const V8_THREADS = 5;
+
+/** The part of `cpuSeconds` that the compilers of a JVM, or the threads of V8, have taken. */
 export function compilerSeconds(pid: number): number {
+  const isNode = readlinkSync(`/proc/${pid}/exe`) === process.execPath;
   let seconds = 0;
-  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+  const threads = readdirSync(`/proc/${pid}/task`)
+    .map(Number)
+    .sort((a, b) => a - b);
+  for (const [i, thread] of threads.entries()) {
     try {
       const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, "utf8");
-      if (/\(C[12] CompilerThre/.test(stat)) seconds += secondsIn(stat);
+      if (isNode ? i >= 1 && i <= V8_THREADS : /\(C[12] CompilerThre/.test(stat)) seconds += secondsIn(stat);
     } catch {
       // The thread has ended.
     }

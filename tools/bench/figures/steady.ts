@@ -1,11 +1,11 @@
 /** A cost that falls by less than this stands still. */
 const TOLERANCE = 0.05;
-/** A JVM that spends more of a run's CPU time on compiling is not warm, even if a disturbance hides that its cost still falls. */
+/** A system that spends more of a run's CPU time on compiling is not warm, even if a disturbance hides that its cost still falls. */
 export const COMPILING_SHARE_MAX = 0.05;
 /** After this many runs a system is measured as it is, and the report says so. */
 export const WARM_UP_RUNS_MAX = 25;
 
-export const steadyMeans = `its CPU time per byte fell by less than ${100 * TOLERANCE} % over the last runs, and a JVM's compilers took less than ${100 * COMPILING_SHARE_MAX} % of it`;
+export const steadyMeans = `its CPU time per byte fell by less than ${100 * TOLERANCE} % over the last runs, and its compilers took less than ${100 * COMPILING_SHARE_MAX} % of it`;
 
 /**
  * Whether a cost has stopped falling, by its values in consecutive runs: the best of the last runs is hardly below the best before them.

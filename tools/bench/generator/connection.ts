@@ -4,6 +4,10 @@ import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 
 const READ_BYTES = 16 * 1024;
+const BODY_BYTES_MIN = 64 * 1024;
+
+/** The large buffers of closed connections. A new one costs page faults, which would count as the system's time. */
+const spareBodies: Buffer[] = [];
 
 /** Receives an answer without its length prefix; the buffer is valid until the callback returns. */
 export type OnAnswer = (body: Buffer) => void;
@@ -11,7 +15,7 @@ export type OnAnswer = (body: Buffer) => void;
 export class WireConnection {
   private readonly waiting: OnAnswer[] = [];
   private readonly prefix = Buffer.alloc(4);
-  private body = Buffer.allocUnsafe(64 * 1024);
+  private body: Buffer = spareBodies.pop() ?? Buffer.allocUnsafe(BODY_BYTES_MIN);
   private have = 0;
   /** Length of the current answer; -1 while the length itself is being read. */
   private need = -1;
@@ -50,7 +54,10 @@ export class WireConnection {
       socket.once(isEncrypted ? "secureConnect" : "connect", () => {
         socket.off("error", reject);
         socket.on("error", (error) => opened.fail(error));
-        socket.on("close", () => opened.fail(new Error(`${address} closed the connection`)));
+        socket.on("close", () => {
+          if (opened.body.length > BODY_BYTES_MIN) spareBodies.push(opened.body);
+          opened.fail(new Error(`${address} closed the connection`));
+        });
         resolve(opened);
       });
     });

@@ -9,7 +9,7 @@ import { produceAtRate } from "../generator/open-loop";
 import { metered } from "../figures/meter";
 import { withPages, withPagesAtPace } from "../figures/pages";
 import { median } from "../figures/statistics";
-import { bytesAtPeak, type ProducePoint } from "./produce";
+import { writesAtPeak, type ProducePoint } from "./produce";
 import { type Bench, GB, type Outcome } from "./step";
 import { withTopic } from "./topic";
 
@@ -48,7 +48,7 @@ export function peak(point: ProducePoint): (bench: Bench) => Promise<Outcome> {
       };
       const { result, systemCpuSeconds, generatorCpuSeconds, rssMb, processes } = await withPages(
         bench.system.dir,
-        bytesAtPeak(bench, point),
+        writesAtPeak(bench, point),
         () => metered(bench.system, atPeak),
       );
       consumer.close();

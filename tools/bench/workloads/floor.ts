@@ -118,7 +118,10 @@ export async function measureFloor(
     const add = (point: string, figures: Figures) =>
       measurements.push({ workload: workloads.floor, system: floorSystem.name, round, point, figures });
     for (const [size, chunk] of forGoals ? chunks.slice(0, 1) : chunks) {
-      add(`socket to file, ${size}`, figuresOf(await withPages(dir, bytes, () => pushed(file, bytes, chunk)), bytes));
+      add(
+        `socket to file, ${size}`,
+        figuresOf(await withPages(dir, { bytes, batchBytes: chunk }, () => pushed(file, bytes, chunk)), bytes),
+      );
       if (!forGoals) {
         add(`file to socket, ${size}`, figuresOf(await pulled("well", file, chunk), bytes));
         add(`file to socket to socket, ${size}`, figuresOf(await pulled("relay", file, chunk), bytes));

@@ -27,7 +27,10 @@ export function otherClient(client: OtherClient, part: number): (bench: Bench) =
 }
 
 /** Writes records of 100 B with this client, each in a request of its own. One partition, or clients would join several batches. */
-export function smallRequestsOf(client: OtherClient, part: number): (bench: Bench) => Promise<Outcome> {
+export function smallRequestsOf(
+  client: Pick<OtherClient, "produce">,
+  part: number,
+): (bench: Bench) => Promise<Outcome> {
   return (bench) =>
     withTopic(bench, 1, async ({ name: topic }) => {
       const records = Math.round(bench.amounts.clientRecords * part);

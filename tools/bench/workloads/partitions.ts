@@ -41,7 +41,9 @@ export class PartitionGrowth {
       // Earlier topics still exist: write their dirty pages, which would slow down this one.
       execFileSync("sync");
       const bytes = bench.amounts.bytesMax * bench.replicationFactor;
-      const load = await withPages(bench.system.dir, bytes, () => produceInto(bench, topic, pointOf(topic.partitions)));
+      const point = pointOf(topic.partitions);
+      const writes = { bytes, batchBytes: point.batchBytes };
+      const load = await withPages(bench.system.dir, writes, () => produceInto(bench, topic, point));
       outcomes.push({
         point: partitionsPoint(topic.partitions),
         figures: produceFigures(load),

@@ -2,7 +2,7 @@ import { batchOf, type BatchShape } from "../generator/batches";
 import { type Load, produceAtPeak } from "../generator/closed-loop";
 import type { Topic } from "../generator/topics";
 import { type Metered, metered } from "../figures/meter";
-import { withPages } from "../figures/pages";
+import { withPages, type Writes } from "../figures/pages";
 import { type Bench, GB, type Outcome } from "./step";
 import { withTopic } from "./topic";
 
@@ -65,9 +65,9 @@ async function begin(topic: Topic, point: ProducePoint): Promise<void> {
 const REQUESTS_PER_MS_MAX = 500;
 
 /** The most that a run at full speed writes to all replicas. */
-export function bytesAtPeak({ amounts, replicationFactor }: Bench, point: ProducePoint): number {
+export function writesAtPeak({ amounts, replicationFactor }: Bench, point: ProducePoint): Writes {
   const inTime = amounts.durationMs * REQUESTS_PER_MS_MAX * point.partitionsPerRequest * point.batchBytes;
-  return Math.min(amounts.bytesMax, inTime) * replicationFactor;
+  return { bytes: Math.min(amounts.bytesMax, inTime) * replicationFactor, batchBytes: point.batchBytes };
 }
 
 /** A producer's peak throughput on a new topic. */
@@ -75,8 +75,9 @@ export function produce(point: ProducePoint): (bench: Bench) => Promise<Outcome>
   return (bench) =>
     withTopic(bench, point.partitions, async (topic) => {
       await begin(topic, point);
-      const bytes = bytesAtPeak(bench, point);
-      const load = await withPages(bench.system.dir, bytes, () => produceInto(bench, topic, point));
+      const load = await withPages(bench.system.dir, writesAtPeak(bench, point), () =>
+        produceInto(bench, topic, point),
+      );
       return { figures: produceFigures(load), processes: load.processes };
     });
 }
