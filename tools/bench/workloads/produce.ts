@@ -61,6 +61,12 @@ async function begin(topic: Topic, point: ProducePoint): Promise<void> {
   await produceAtPeak(topic, batchOf(point), { ...point, acks: -1 }, { inFlight: 1, durationMs: 60_000, bytesMax });
 }
 
+/** Writes a tenth of a run. While the other systems had their turns, this one may have released the memory that the load needs. */
+async function leadIn({ amounts }: Bench, topic: Topic, point: ProducePoint): Promise<void> {
+  const limits = { inFlight: point.inFlight, durationMs: amounts.durationMs / 10, bytesMax: amounts.bytesMax / 10 };
+  await produceAtPeak(topic, batchOf(point), point, limits);
+}
+
 /** More than the generator can send. */
 const REQUESTS_PER_MS_MAX = 500;
 
@@ -75,6 +81,7 @@ export function produce(point: ProducePoint): (bench: Bench) => Promise<Outcome>
   return (bench) =>
     withTopic(bench, point.partitions, async (topic) => {
       await begin(topic, point);
+      await leadIn(bench, topic, point);
       const load = await withPages(bench.system.dir, writesAtPeak(bench, point), () =>
         produceInto(bench, topic, point),
       );
