@@ -104,6 +104,10 @@ describe("requests", () => {
   });
 
   describe("that arrive together", () => {
+    let now: jest.SpyInstance<number, []>;
+    beforeEach(() => void (now = jest.spyOn(performance, "now").mockReturnValue(0)));
+    afterEach(() => now.mockRestore());
+
     /** Delivers 12 requests at once. Returns, for each, how many replies had been sent when it started. */
     async function repliesBefore(bytes: number, { givesUp = false } = {}): Promise<number[]> {
       const counts: number[] = [];
@@ -128,6 +132,11 @@ describe("requests", () => {
 
     it("start in order, the later ones after the first replies, if they are large", async () => {
       expect(await repliesBefore(TURN_BYTES / 4)).toEqual([0, 0, 0, 0, 4, 4, 4, 4, 8, 8, 8, 8]);
+    });
+
+    it("catch up after a pause that other work has made long", async () => {
+      now.mockImplementation(() => 10 * now.mock.calls.length);
+      expect(await repliesBefore(TURN_BYTES / 4)).toEqual([0, 0, 0, 0, 4, 4, 4, 4, 4, 4, 4, 4]);
     });
 
     it("start at once if they are small", async () => {
