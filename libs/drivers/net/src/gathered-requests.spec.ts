@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { writeAtEndOfTurn } from "./end-of-turn";
 import { GatheredRequests } from "./gathered-requests";
 
 function started(...lengths: number[]): number[] {
@@ -24,4 +25,11 @@ it("lets no more than 16 wait", async () => {
   expect(order).toHaveLength(16);
   await nextTurn();
   expect(order).toHaveLength(20);
+});
+
+it("lets what the requests send leave in the same turn", async () => {
+  const write = jest.fn();
+  new GatheredRequests().add(64_000, () => writeAtEndOfTurn(write));
+  await nextTurn();
+  expect(write).toHaveBeenCalledTimes(1);
 });

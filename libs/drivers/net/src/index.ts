@@ -12,4 +12,4 @@ export { KernelPipes } from "./parcels/kernel-pipes";
 export { connectLocally, listenLocally } from "./parcels/local-socket";
 export type { OutgoingParcel, ReceivedParcel } from "./parcels/parcel";
 export { ParcelSocket } from "./parcels/parcel-socket";
-export { writeAtEndOfTurn } from "./end-of-turn";
+export { workAtEndOfTurn, writeAtEndOfTurn } from "./end-of-turn";

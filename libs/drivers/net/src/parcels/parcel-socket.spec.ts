@@ -4,9 +4,11 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
 import { BufferPool, FileRange, type Piece } from "@moldau/base";
 import fc from "fast-check";
+import { workAtEndOfTurn } from "../end-of-turn";
+import { SendQueue } from "../send-queue";
 import { systemCalls } from "../system-calls";
 import { KernelPipes, PipeRange } from "./kernel-pipes";
 import { type ReceivedParcel, writeHeader } from "./parcel";
@@ -168,4 +170,12 @@ it("closes if a file is shorter than its range, and frees all that waited", asyn
     await until(() => reasons.length > 0);
     expect(pipes.taken).toBe(0);
   });
+});
+
+it("sends the parcels of gathered work in the turn of that work", async () => {
+  const [near] = (await connection()).map((socket) => endOf(socket));
+  const advance = jest.spyOn(SendQueue.prototype, "advance");
+  workAtEndOfTurn(() => near!.socket.send([parcelOf(content.subarray(0, 10))]));
+  await nextTurn();
+  expect(advance).toHaveBeenCalled();
 });

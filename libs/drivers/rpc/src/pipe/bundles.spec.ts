@@ -1,4 +1,6 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { codecs, FrameKind } from "@moldau/contracts";
+import { workAtEndOfTurn } from "@moldau/net";
 import fc from "fast-check";
 import { bytesOf } from "../testing/pipe-pair";
 import { Bundler } from "./bundles";
@@ -39,4 +41,13 @@ it("keeps the order, the peer's limit, and bundles out of pooled memory", () => 
       expect(messages.every(({ length }) => length <= limit && HEAD_BYTES + length < LARGE_BYTES)).toBe(true);
     }),
   );
+});
+
+it("sends the frames of gathered work in the turn of that work", async () => {
+  const write = jest.fn();
+  const bundler = new Bundler(write);
+  bundler.enable(1 << 20);
+  workAtEndOfTurn(() => bundler.send(controlFrame(FrameKind.FRAME_KIND_PING, {})));
+  await nextTurn();
+  expect(write).toHaveBeenCalledTimes(1);
 });

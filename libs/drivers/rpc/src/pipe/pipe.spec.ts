@@ -11,7 +11,6 @@ import fc from "fast-check";
 import { methodsOf, type Implementation, type Method } from "../method";
 import { controlFrame, headOf } from "./pipe";
 import { PipeAnswerer } from "./pipe-answerer";
-import { TURN_BYTES } from "./turn-allowance";
 import { MessageTooLong, type CallContext } from "../service";
 import { deferred } from "../testing/services";
 import { bytesOf, PipePair } from "../testing/pipe-pair";
@@ -101,51 +100,6 @@ describe("requests", () => {
       await pair.settle();
     }
     expect(asked.map((one) => one.id)).toEqual(Array.from({ length: 20 }, (_, id) => id));
-  });
-
-  describe("that arrive together", () => {
-    let now: jest.SpyInstance<number, []>;
-    beforeEach(() => void (now = jest.spyOn(performance, "now").mockReturnValue(0)));
-    afterEach(() => now.mockRestore());
-
-    /** Delivers 12 requests at once. Returns, for each, how many replies had been sent when it started. */
-    async function repliesBefore(bytes: number, { givesUp = false } = {}): Promise<number[]> {
-      const counts: number[] = [];
-      const pair: PipePair = new PipePair(methods, {
-        bulk: (request) => {
-          expect((request as KafkaCall).apiKey).toBe(counts.length);
-          counts.push(pair.back.frames.length);
-          return Promise.resolve({ body: new Uint8Array(1) });
-        },
-        small: echo.small!,
-      });
-      outcome(pair.caller.call(small, call(1), context));
-      await pair.settle();
-      const giveUp = new AbortController();
-      for (let id = 0; id < 12; id++)
-        outcome(pair.caller.call(bulk, call(bytes, id), { ...context, signal: giveUp.signal }));
-      if (givesUp) giveUp.abort();
-      pair.there.flush();
-      for (let turn = 0; turn < 12; turn++) await new Promise((resolve) => setImmediate(resolve));
-      return counts;
-    }
-
-    it("start in order, the later ones after the first replies, if they are large", async () => {
-      expect(await repliesBefore(TURN_BYTES / 4)).toEqual([0, 0, 0, 0, 4, 4, 4, 4, 8, 8, 8, 8]);
-    });
-
-    it("catch up after a pause that other work has made long", async () => {
-      now.mockImplementation(() => 10 * now.mock.calls.length);
-      expect(await repliesBefore(TURN_BYTES / 4)).toEqual([0, 0, 0, 0, 4, 4, 4, 4, 4, 4, 4, 4]);
-    });
-
-    it("start at once if they are small", async () => {
-      expect(await repliesBefore(1000)).toEqual(Array(12).fill(0));
-    });
-
-    it("all run if their caller gives up meanwhile, as a producer with acks=0 does", async () => {
-      expect(await repliesBefore(TURN_BYTES / 4, { givesUp: true })).toHaveLength(12);
-    });
   });
 
   it("of another method do not wait behind them", async () => {
