@@ -1,4 +1,3 @@
-import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Figures } from "../measurement";
@@ -33,17 +32,23 @@ export const javaPerf: OtherClient = {
 
 /** Java's producer in one JVM for all runs. In a new one, the compilers take more CPU than a broker does for small requests. */
 export class WarmJavaProducer {
-  private running: { child: ChildProcess; lines: AsyncIterator<string> } | undefined;
+  private running: ReturnType<WarmJavaProducer["start"]> | undefined;
 
   readonly whyNot = whyNoApacheKafka;
 
   async produce(task: ClientTask): Promise<Figures> {
-    const { child, lines } = (this.running ??= this.start());
+    // After a run that failed or exceeded its time limit, the next summary might be its own.
+    if (this.running?.isInRun) await this.stop();
+    const running = (this.running ??= this.start());
+    const { child, lines } = running;
+    running.isInRun = true;
     child.stdin!.write(`${producerArguments(task).join(" ")}\n`);
     let output = "";
-    for (let line = await lines.next(); !line.done && line.value !== "end of run"; line = await lines.next()) {
+    for (let line = await lines.next(); line.value !== "end of run"; line = await lines.next()) {
+      if (line.done) throw new Error(`Java's producer has ended: ${running.said.trim()}`);
       output += `${line.value}\n`;
     }
+    running.isInRun = false;
     return javaProducer(output);
   }
 
@@ -55,9 +60,12 @@ export class WarmJavaProducer {
 
   private start() {
     const args = [...jvm, "-cp", classPath, join(__dirname, "RepeatedProducer.java")];
-    const child = start("java", args, { stdio: ["pipe", "pipe", "ignore"] });
-    // If the JVM has ended, the missing summary reports that.
+    const child = start("java", args, { stdio: "pipe" });
+    // If the JVM has ended, the end of its output reports that.
     child.stdin!.on("error", () => undefined);
-    return { child, lines: createInterface(child.stdout!)[Symbol.asyncIterator]() };
+    const lines = createInterface(child.stdout!)[Symbol.asyncIterator]();
+    const running = { child, lines, isInRun: false, said: "" };
+    child.stderr!.on("data", (data) => (running.said = (running.said + data).slice(-500)));
+    return running;
   }
 }
