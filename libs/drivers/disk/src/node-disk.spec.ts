@@ -53,6 +53,21 @@ it("reads synchronously what it has just written or read, and nothing else", asy
   await nodeDisk.close(descriptor);
 });
 
+it("truncates a file to nothing, but not an empty one, which ext4 would then write to the disk when it is closed", async () => {
+  const path = join(directory, "log");
+  const descriptor = await nodeDisk.open(path, { create: true });
+  // ftruncate(2) would set the time of the last change.
+  const longAgo = new Date(1_000_000_000_000);
+  fs.futimesSync(descriptor, longAgo, longAgo);
+  await nodeDisk.truncate(descriptor, 0);
+  expect(await nodeDisk.facts(path)).toEqual({ sizeBytes: 0, modifiedMs: longAgo.getTime() });
+  for (const sizeBytes of [5, 2, 0]) {
+    await nodeDisk.truncate(descriptor, sizeBytes);
+    expect(readFileSync(path)).toHaveLength(sizeBytes);
+  }
+  await nodeDisk.close(descriptor);
+});
+
 it("repeats a read that a signal interrupted", async () => {
   const path = join(directory, "log");
   writeFileSync(path, "some bytes");

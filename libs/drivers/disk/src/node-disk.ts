@@ -164,7 +164,13 @@ export const nodeDisk: Disk = {
     return true;
   },
 
-  truncate: (descriptor, sizeBytes) => callVoid((done) => fs.ftruncate(descriptor, sizeBytes, done)),
+  async truncate(descriptor, sizeBytes) {
+    // ext4 takes a file that is truncated to nothing for one that is being replaced, and its next close writes all of it to the disk,
+    // even a log that is about to be deleted. A new file must not look like that. Source: ext4(5), auto_da_alloc.
+    if (sizeBytes === 0 && (await call<fs.Stats>((done) => fs.fstat(descriptor, done))).size === 0) return;
+    await callVoid((done) => fs.ftruncate(descriptor, sizeBytes, done));
+  },
+
   sync: (descriptor) => semaphoreOf("syncs").run(() => callVoid((done) => fs.fdatasync(descriptor, done))),
 
   async syncDirectory(path) {
