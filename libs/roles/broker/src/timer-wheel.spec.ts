@@ -15,7 +15,7 @@ describe("TimerWheel", () => {
     }
   };
 
-  it("fires each timer once, never early, in the order of the deadlines", () => {
+  it("fires each timer once, in the order of the deadlines", () => {
     const wheel = new TimerWheel(clock);
     const fired: number[] = [];
     for (const delayMs of [5, 50, 5_200, 12_000, 100]) wheel.after(delayMs, () => fired.push(delayMs));

@@ -25,7 +25,7 @@ class Entry implements WheelTimer {
 /**
  * Deadlines of waiting requests: there are thousands, and nearly all are cancelled. Setting one is a push, cancelling sets a field. One
  * Node timer fires at the next slot that has entries, so that an idle broker is not woken a hundred times a second. Timers fire up to
- * 10 ms late, never early.
+ * 10 ms early or late.
  */
 export class TimerWheel {
   readonly #clock: Clock;
@@ -41,7 +41,7 @@ export class TimerWheel {
     this.#tick = this.#now();
   }
 
-  /** Runs `run` once, `delayMs` from now or a little later, unless cancelled. */
+  /** Runs `run` once, about `delayMs` from now, unless cancelled. */
   after(delayMs: number, run: () => void): WheelTimer {
     const now = this.#now();
     if (this.#entries === 0) this.#tick = now;
