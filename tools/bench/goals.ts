@@ -127,6 +127,7 @@ function overTls(system: string, group: string): Goal[] {
 }
 
 const one = "One process, to Apache Kafka";
+const three = "Three brokers in three processes, replication 3, acks=all, to Apache Kafka";
 const apart = "Gateway apart, to one process";
 const bare = "One process, to a bare socket and file in Node";
 const growth = "Growth, one process";
@@ -178,7 +179,7 @@ export const goals: readonly Goal[] = [
   ratio(one, "RSS after the run, MB", "≤", 0.3, at(workloads.memory, points.afterAll, "one", "rssMb"), kafka),
   ...overTls("one-tls", "One process, to Apache Kafka, both with TLS"),
   ...overTls("cores-tls", "A broker for each core, to Apache Kafka, both with TLS"),
-  ...threeBrokers("self-3", "Three brokers in three processes, replication 3, acks=all, to Apache Kafka"),
+  ...threeBrokers("self-3", three),
   ratio(
     apart,
     "produce, 64 KB batches, MB/s",
@@ -250,6 +251,7 @@ export const goals: readonly Goal[] = [
 /** By group of goals: the system that is judged, and the one that shows what the machine allows (`systems/bounds.ts`). */
 const STAND_INS: Readonly<Record<string, { judged: string; standIn: string }>> = {
   [one]: { judged: "one", standIn: "bare" },
+  [three]: { judged: "self-3", standIn: "bare-3" },
   [apart]: { judged: "ports", standIn: "proxy" },
 };
 

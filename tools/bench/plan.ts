@@ -89,7 +89,7 @@ export function planOf(scale: Scale, rounds: number): Step[] {
       ...threeBrokers(scale, ["self", "kafka"], few, 1).map(three),
     ];
   if (scale === "table")
-    return [...tableOneBroker(few).map(one), ...threeBrokers(scale, ["self", "kafka"], rounds, few).map(three)];
+    return [...tableOneBroker(few).map(one), ...threeBrokers(scale, ["self", "kafka", "bare"], rounds, few).map(three)];
   const counts = isFull ? [10, 100, 1_000, 5_000] : [10, 50];
   return [
     ...fullOneBroker(scale, few, counts).map(one),

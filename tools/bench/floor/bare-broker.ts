@@ -1,31 +1,46 @@
 // The least that a broker has to do for the load generator: it checks a batch's CRC, appends it to a file, and sends ranges of that file
-// with sendfile. It has no index, no replica, no producer state, no quota and no metric.
-//   bare-broker DIR PORT
+// with sendfile. It has no index, no producer state, no high watermark, no quota and no metric. In a cluster, a leader passes each
+// request on to all others and waits for their answers: nobody fetches.
+//   bare-broker DIR ID PORT...      ID: which of the ports is its own, from 0
 import { join } from "node:path";
 import { KafkaError, type Piece } from "@moldau/base";
 import { createKafkaServer, type ExchangeMemory } from "@moldau/net";
 import * as protocol from "@moldau/protocol";
 import { batchesOf, checkCrc } from "@moldau/record-batch";
 import { BareLog } from "./bare-log";
+import { BarePeer } from "./bare-peer";
 
 const { ApiKey } = protocol;
+/** Topics are created and deleted there. */
+const BOOTSTRAP_ID = 0;
 const host = "127.0.0.1";
 const dir = process.argv[2]!;
-const port = Number(process.argv[3]);
+const ownId = Number(process.argv[3]);
+const brokers = process.argv.slice(4).map((port, nodeId) => ({ nodeId, host, port: Number(port) }));
+const peers = brokers.filter(({ nodeId }) => nodeId !== ownId).map((address) => new BarePeer(address));
 const topics = new Map<string, BareLog[]>();
 
 interface Exchange {
+  frame: Uint8Array;
   reader: protocol.Reader;
   writer: protocol.Writer;
   version: number;
 }
 
-async function produce({ reader, writer, version }: Exchange): Promise<void> {
+const leaderOf = (partition: number): number => partition % brokers.length;
+
+/** Has the other brokers do the same, if the request came from a client to the broker that is in charge. */
+function replicate(frame: Uint8Array, inChargeId: number): Promise<unknown> | undefined {
+  return inChargeId === ownId && peers.length > 0 ? Promise.all(peers.map((peer) => peer.repeat(frame))) : undefined;
+}
+
+async function produce({ frame, reader, writer, version }: Exchange): Promise<void> {
   const { name, partitionData } = protocol.readProduceRequest(reader, version).topicData[0]!;
   const { index, records } = partitionData[0]!;
   const { header } = batchesOf(records!).next().value!;
   if (!checkCrc(records!, 0, header)) throw new Error("a batch has a wrong CRC");
   await topics.get(name)![index]!.append(records!, header.recordCount);
+  await replicate(frame, leaderOf(index));
   protocol.writeProduceResponse(writer, { responses: [{ name, partitionResponses: [{ index }] }] }, version);
 }
 
@@ -54,26 +69,31 @@ function nextAppend(logs: readonly BareLog[]): Promise<void> {
 function metadata({ reader, writer, version }: Exchange): void {
   const described = protocol.readMetadataRequest(reader, version).topics!.map(({ name }) => ({
     name,
-    partitions: topics.get(name!)!.map((_, partitionIndex) => ({ partitionIndex, leaderId: 1 })),
+    partitions: topics.get(name!)!.map((_, partitionIndex) => ({ partitionIndex, leaderId: leaderOf(partitionIndex) })),
   }));
-  protocol.writeMetadataResponse(writer, { brokers: [{ nodeId: 1, host, port }], topics: described }, version);
+  protocol.writeMetadataResponse(writer, { brokers, topics: described }, version);
 }
 
 function listOffsets({ writer, version }: Exchange): void {
   protocol.writeListOffsetsResponse(writer, { topics: [{ partitions: [] }] }, version);
 }
 
-function createTopic({ reader, writer, version }: Exchange): void {
+async function createTopic({ frame, reader, writer, version }: Exchange): Promise<void> {
   const { name, numPartitions: length } = protocol.readCreateTopicsRequest(reader, version).topics[0]!;
-  const logs = Array.from({ length }, (_, partition) => new BareLog(join(dir, "logs", `${name}-${partition}`)));
+  const logs = Array.from(
+    { length },
+    (_, partition) => new BareLog(join(dir, `broker-${ownId}`, `${name}-${partition}`)),
+  );
   topics.set(name, logs);
+  await replicate(frame, BOOTSTRAP_ID);
   protocol.writeCreateTopicsResponse(writer, { topics: [{ name, errorCode: KafkaError.NONE }] }, version);
 }
 
-function deleteTopic({ reader, writer, version }: Exchange): void {
+async function deleteTopic({ frame, reader, writer, version }: Exchange): Promise<void> {
   const name = protocol.readDeleteTopicsRequest(reader, version).topicNames[0]!;
   for (const log of topics.get(name)!) log.delete();
   topics.delete(name);
+  await replicate(frame, BOOTSTRAP_ID);
   protocol.writeDeleteTopicsResponse(writer, { responses: [{ name, errorCode: KafkaError.NONE }] }, version);
 }
 
@@ -91,7 +111,7 @@ async function handle(frame: Uint8Array, _: unknown, memory: ExchangeMemory): Pr
   const writer = new protocol.Writer();
   const { apiKey, apiVersion: version, correlationId } = protocol.readRequestHeader(reader);
   protocol.writeResponseHeader(writer, apiKey, version, { correlationId });
-  await handlers.get(apiKey)!({ reader, writer, version });
+  await handlers.get(apiKey)!({ frame, reader, writer, version });
   memory.frameIsFree();
   return writer.pieces();
 }
@@ -100,4 +120,4 @@ void createKafkaServer({
   open: () => undefined,
   handle,
   pipeline: (frame) => (frame[1] === ApiKey.Produce ? ApiKey.Produce : undefined),
-}).listen({ host, port, label: "PLAINTEXT" });
+}).listen({ host, port: brokers[ownId]!.port, label: "PLAINTEXT" });

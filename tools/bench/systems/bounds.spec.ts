@@ -1,25 +1,26 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { batchOf } from "../generator/batches";
 import { produceAtPeak } from "../generator/closed-loop";
 import { readBatches } from "../generator/consumer";
-import { makeTopic } from "../generator/topics";
+import { deleteTopic, makeTopic } from "../generator/topics";
 import { Profiles } from "../profiles";
 import { base } from "../workloads/produce";
 import type { Step } from "../workloads/step";
-import { BareBroker } from "./bounds";
+import { foldersOf } from "../workloads/topic";
+import { BareBrokers } from "./bounds";
 import { systemOf } from "./catalog";
 import { untilReady } from "./ready";
 
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
+async function freePorts(length: number): Promise<number[]> {
+  const servers = Array.from({ length }, () => createServer().listen(0, "127.0.0.1"));
+  await Promise.all(servers.map((server) => once(server, "listening")));
+  const ports = servers.map((server) => (server.address() as AddressInfo).port);
+  await Promise.all(servers.map((server) => once(server.close(), "close")));
+  return ports;
 }
 
 test.each(["bare", "proxy", "kafka"] as const)("a run with CPU profiles sends no signal to %s", async (kind) => {
@@ -33,23 +34,28 @@ test.each(["bare", "proxy", "kafka"] as const)("a run with CPU profiles sends no
 
 const onLinux = process.platform === "linux" ? test : test.skip;
 
-onLinux(
-  "the bare broker returns what was written, to a consumer that waits for it",
-  async () => {
+onLinux.each([1, 3])(
+  "a cluster of %i bare brokers stores each batch on all of them, and returns it to a consumer that waits for it",
+  async (replicationFactor) => {
     const dir = mkdtempSync(join(tmpdir(), "moldau-bare-"));
-    const bare = new BareBroker("bare", "", { isEncrypted: false, dir, port: await freePort(), adminPort: 0 });
+    const bare = new BareBrokers("bare", "", dir, await freePorts(replicationFactor));
     try {
       await bare.prepare();
       bare.launch();
       await untilReady(bare);
-      const topic = await makeTopic(bare.bootstrap, { name: "t", partitions: 2, replicationFactor: 1 });
+      const topic = await makeTopic(bare.bootstrap, { name: "t", partitions: 3, replicationFactor });
+      expect(topic.leaders.size).toBe(replicationFactor);
       const batch = batchOf(base);
-      const limits = { inFlight: 1, durationMs: 60_000, bytesMax: 50 * batch.payloadBytes };
+      const limits = { inFlight: 2, durationMs: 60_000, bytesMax: 50 * batch.payloadBytes };
       const [read, written] = await Promise.all([
         readBatches(topic, 50, { connections: 2 }),
         produceAtPeak(topic, batch, base, limits),
       ]);
       expect([read.bytes, read.records]).toEqual([50 * batch.bytes.length, written.records]);
+      const sizes = foldersOf(bare, "t").map((folder) => statSync(join(folder, "0.log")).size);
+      expect(sizes.reduce((sum, size) => sum + size)).toBe(replicationFactor * read.bytes);
+      await deleteTopic(bare.bootstrap, "t");
+      expect(foldersOf(bare, "t")).toEqual([]);
     } finally {
       await bare.stop();
       rmSync(dir, { recursive: true });

@@ -35,23 +35,24 @@ class Program {
   }
 }
 
-/** Runs `floor/bare-broker.ts`. */
-export class BareBroker implements System {
-  readonly brokers = 1;
-  readonly dir: string;
+/** Runs `floor/bare-broker.ts`, once for each of `ports`. */
+export class BareBrokers implements System {
+  readonly brokers: number;
   readonly bootstrap: string;
   failed: Promise<never> = new Promise(() => undefined);
-  private readonly program = new Program("bare");
+  private readonly programs: readonly Program[];
   /** Inside the repository, where it finds its native modules. */
   private readonly bundle = join(__dirname, "../.work/bare-broker.cjs");
 
   constructor(
     readonly name: string,
     readonly title: string,
-    private readonly place: Place,
+    readonly dir: string,
+    private readonly ports: readonly number[],
   ) {
-    this.dir = place.dir;
-    this.bootstrap = `127.0.0.1:${place.port}`;
+    this.brokers = ports.length;
+    this.bootstrap = `127.0.0.1:${ports[0]}`;
+    this.programs = ports.map((_, id) => new Program(`bare-${id}`));
   }
 
   /** Bundles it like the servers: code that tsx has loaded is slower. */
@@ -62,15 +63,17 @@ export class BareBroker implements System {
   }
 
   launch(): void {
-    this.failed = this.program.run(process.execPath, [this.bundle, this.dir, String(this.place.port)]);
+    const argsOf = (id: number) => [this.bundle, this.dir, ...[id, ...this.ports].map(String)];
+    this.failed = Promise.race(this.programs.map((program, id) => program.run(process.execPath, argsOf(id))));
+    this.failed.catch(() => undefined);
   }
 
   processes(): { name: string; pid: number }[] {
-    return this.program.processes();
+    return this.programs.flatMap((program) => program.processes());
   }
 
-  stop(): Promise<void> {
-    return this.program.stop();
+  async stop(): Promise<void> {
+    await Promise.all(this.programs.map((program) => program.stop()));
   }
 }
 

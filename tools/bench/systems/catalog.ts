@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { ApacheKafka, apacheKafkaVersion, whyNoApacheKafka } from "./apache-kafka";
-import { BareBroker, BehindProxy, whyNoHaproxy } from "./bounds";
+import { BareBrokers, BehindProxy, whyNoHaproxy } from "./bounds";
 import { Moldau } from "./moldau";
 import type { Place, System } from "./system";
 
@@ -55,7 +55,8 @@ export function systemOf(
   };
   const title = systemTitle(kind, brokers);
   if (isKafka(kind)) return new ApacheKafka(name, title, brokers, place);
-  if (kind === "bare") return new BareBroker(name, title, place);
+  const ports = Array.from({ length: brokers }, (_, id) => place.port + id);
+  if (kind === "bare") return new BareBrokers(name, title, place.dir, ports);
   if (kind === "proxy") return new BehindProxy(name, title, place);
   // As with `--brokers auto`, but no more than the ports of a slot allow.
   const processes = kind === "cores-tls" ? Math.min(9, availableParallelism()) : brokers;
