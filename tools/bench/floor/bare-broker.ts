@@ -1,6 +1,6 @@
 // The least that a broker has to do for the load generator: it checks a batch's CRC, appends it to a file, and sends ranges of that file
-// with sendfile. It has no index, no producer state, no high watermark, no quota and no metric. In a cluster, a leader passes each
-// request on to all others and waits for their answers: nobody fetches.
+// with sendfile. It has no index, no producer state, no high watermark, no quota and no metric. In a cluster, a leader sends each
+// produce request to its followers and waits for their answers. Kafka's followers fetch instead.
 //   bare-broker DIR ID PORT...      ID: which of the ports is its own, from 0
 import { join } from "node:path";
 import { KafkaError, type Piece } from "@moldau/base";
@@ -11,7 +11,7 @@ import { BareLog } from "./bare-log";
 import { BarePeer } from "./bare-peer";
 
 const { ApiKey } = protocol;
-/** Topics are created and deleted there. */
+/** The broker that gets the requests to create and delete topics. */
 const BOOTSTRAP_ID = 0;
 const host = "127.0.0.1";
 const dir = process.argv[2]!;

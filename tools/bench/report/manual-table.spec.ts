@@ -29,6 +29,13 @@ test("a row shows what the bare broker achieves in Moldau's place, and says if t
   expect(rowWith([2_000, 2_000, 2_000])).toMatch("| 1.20 (1.10 to 1.50) | 3 | ≥ 1.3, not met | 2.00 (2.00 to 2.00) |");
 });
 
+test("the bound for three brokers is the ratio of three bare brokers to Kafka's three", () => {
+  const measurements = [...of("self-3", [130]), ...of("kafka-3", [100]), ...of("bare-3", [300]), ...of("bare", [900])];
+  expect(manualTable({ ...results, measurements }).at(-1)).toBe(
+    "| produce, MB/s | 130 | 100 | 1.30 (1.30 to 1.30) | 1 | ≥ 2, not met | 3.00 (3.00 to 3.00) |",
+  );
+});
+
 test("the method names a system that was not warm", () => {
   expect(manualTable(results).join()).toContain("The JVM is cold");
   const warmUps = [{ ...at, system: "kafka", costs: [9, 6, 4], isSteady: false }];
