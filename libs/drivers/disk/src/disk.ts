@@ -1,3 +1,5 @@
+import type { FileSystemRules } from "./file-system-rules";
+
 /** Metadata of a file. */
 export interface FileFacts {
   sizeBytes: number;
@@ -45,6 +47,8 @@ export class DirectoryInUseError extends Error {
  * `code`.
  */
 export interface Disk {
+  /** The rules of the operating system's default file system. A mounted volume may differ. Absent: the rules of Linux. */
+  readonly rules?: FileSystemRules;
   /** Opens for reading and writing; `create` creates a missing file. */
   open(path: string, options?: { create?: boolean }): Promise<number>;
   close(descriptor: number): Promise<void>;

@@ -9,8 +9,15 @@ export {
 export { lockHolderOf } from "./lock/directory-lock";
 export { raiseFileThreads } from "./scheduling/file-threads";
 export { errnoOf, isMissing } from "./errno";
+export {
+  foldCase,
+  isReservedOnWindows,
+  OPERATING_SYSTEMS,
+  type FileSystemRules,
+  type OperatingSystem,
+} from "./file-system-rules";
 export { MemoryDisk, type DiskOperation, type Survival } from "./memory/memory-disk";
 export { nodeDisk } from "./node-disk";
 export { isProcessAlive } from "./lock/process-alive";
 export { Semaphore } from "./scheduling/semaphore";
-export { makeDurableDirectory, readText, replaceFile, writeFile } from "./small-files";
+export { makeDurableDirectory, readText, replaceFile, syncName, writeFile } from "./small-files";

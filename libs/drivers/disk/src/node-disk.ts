@@ -4,6 +4,7 @@ import { lockDirectory } from "./lock/directory-lock";
 import type { Disk } from "./disk";
 import { spaceOf } from "./disk-space";
 import { errnoOf } from "./errno";
+import { FILE_SYSTEM_RULES } from "./file-system-rules";
 import { InlineReadPolicy } from "./scheduling/inline-read-policy";
 import { fileThreads } from "./scheduling/file-threads";
 import { readDirtyPages, InlineWritePolicy } from "./scheduling/inline-write-policy";
@@ -52,6 +53,9 @@ const isDirectory = (path: string): Promise<boolean> =>
 /** The errors of fsync(2) for a directory on file systems that do not support it: names are as safe there as they can be. */
 const NO_SYNC = new Set(["EINVAL", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"]);
 
+const rules =
+  FILE_SYSTEM_RULES[process.platform === "win32" ? "windows" : process.platform === "darwin" ? "macos" : "linux"];
+
 const pace = new InlineWritePolicy();
 const inlineReads = new InlineReadPolicy();
 
@@ -98,6 +102,7 @@ function writeAllNow(descriptor: number, parts: readonly Uint8Array[], position:
 
 /** The operating system's disk. Uses the callback functions of node:fs, which are cheaper than fs.promises and its handles. */
 export const nodeDisk: Disk = {
+  rules,
   open(path, options) {
     const open = (flags: number): Promise<number> => call((done) => fs.open(path, flags, 0o644, done));
     if (!options?.create) return open(fs.constants.O_RDWR);
@@ -175,7 +180,7 @@ export const nodeDisk: Disk = {
 
   async syncDirectory(path) {
     // Windows cannot open directories; its file systems write names in order.
-    if (process.platform === "win32") return;
+    if (!rules.syncsDirectories) return;
     const descriptor = await call<number>((done) => fs.open(path, fs.constants.O_RDONLY, done));
     try {
       await semaphoreOf("syncs").run(() => callVoid((done) => fs.fsync(descriptor, done)));

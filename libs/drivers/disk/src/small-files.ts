@@ -22,7 +22,18 @@ export async function replaceFile(
     await disk.close(descriptor);
   }
   await disk.rename(temporary, path);
-  if (options.syncDirectory) await disk.syncDirectory(dirname(path));
+  if (options.syncDirectory) await syncName(disk, path);
+}
+
+/** Makes the name of a file durable, also on Windows, which cannot sync a directory but syncs a file's name with the file. */
+export async function syncName(disk: Disk, path: string): Promise<void> {
+  if (disk.rules?.syncsDirectories !== false) return disk.syncDirectory(dirname(path));
+  const descriptor = await disk.open(path);
+  try {
+    await disk.sync(descriptor);
+  } finally {
+    await disk.close(descriptor);
+  }
 }
 
 /** Writes a small file in place; with `sync` it is durable when this resolves. */

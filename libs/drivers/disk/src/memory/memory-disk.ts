@@ -1,16 +1,17 @@
 import { dirname } from "node:path";
 import type { DirectoryEntry, Disk, DiskSpace, FileFacts, HeldLock } from "../disk";
+import {
+  FILE_SYSTEM_RULES,
+  type FileSystemRules,
+  isReservedOnWindows,
+  type OperatingSystem,
+} from "../file-system-rules";
+import { type Entry, MemoryDirectory } from "./memory-directory";
 import { MemoryFile } from "./memory-file";
 
-/** The current names in a directory, and those that a power cut may restore. Renaming a directory moves both. */
-class MemoryDirectory {
-  readonly now = new Map<string, Entry>();
-  durable = new Map<string, Entry>();
-}
+const NAME_BYTES_MAX = 255;
 
-type Entry = MemoryFile | MemoryDirectory;
-
-export type DiskOperation = keyof Disk;
+export type DiskOperation = Exclude<keyof Disk, "rules">;
 
 function fault(code: string, operation: string, path: string): Error {
   return Object.assign(new Error(`${code}: ${operation} '${path}'`), { code });
@@ -46,9 +47,20 @@ export class MemoryDisk implements Disk {
   totalBytes = 1024 ** 4;
   #boots = 1;
   readonly counts = new Map<DiskOperation, number>();
-  #root = new MemoryDirectory();
+  readonly system: OperatingSystem;
+  readonly rules: FileSystemRules;
+  #root: MemoryDirectory;
+  /** Without directory syncs: the directories whose names the next sync of a file makes durable. */
+  readonly #changedDirectories = new Set<MemoryDirectory>();
   readonly #open = new Map<number, { path: string; file: MemoryFile }>();
   #nextDescriptor = 3;
+
+  /** `system`: the operating system whose file system rules apply. Default: Linux. */
+  constructor({ system = "linux" }: { system?: OperatingSystem } = {}) {
+    this.system = system;
+    this.rules = FILE_SYSTEM_RULES[system];
+    this.#root = new MemoryDirectory(this.rules);
+  }
 
   get openCount(): number {
     return this.#open.size;
@@ -56,7 +68,7 @@ export class MemoryDisk implements Disk {
 
   /** Stops the process or the machine. Returns the disk as the next start finds it; this one fails with EIO from now on. */
   crash(survival: Survival): MemoryDisk {
-    const next = new MemoryDisk();
+    const next = new MemoryDisk({ system: this.system });
     next.#boots = survival === "process" ? this.#boots : this.#boots + 1;
     const survivors = new Map<MemoryFile, MemoryFile>();
     const survive = (file: MemoryFile): MemoryFile => {
@@ -64,12 +76,14 @@ export class MemoryDisk implements Disk {
       if (survivor === undefined) survivors.set(file, (survivor = new MemoryFile(survivingContent(file, survival))));
       return survivor;
     };
+    // NTFS has one journal for all directories.
+    const keepsAllNames = this.rules.syncsDirectories ? undefined : keepsNames(survival);
     const visit = (directory: MemoryDirectory): MemoryDirectory => {
-      const survivor = new MemoryDirectory();
-      for (const [name, entry] of keepsNames(survival) ? directory.now : directory.durable) {
-        survivor.now.set(name, entry instanceof MemoryFile ? survive(entry) : visit(entry));
+      const survivor = new MemoryDirectory(this.rules);
+      for (const [name, entry] of (keepsAllNames ?? keepsNames(survival)) ? directory.now : directory.durable) {
+        survivor.set(name, entry instanceof MemoryFile ? survive(entry) : visit(entry));
       }
-      survivor.durable = new Map(survivor.now);
+      survivor.syncNames();
       return survivor;
     };
     next.#root = visit(this.#root);
@@ -92,11 +106,10 @@ export class MemoryDisk implements Disk {
 
   async open(path: string, options?: { create?: boolean }): Promise<number> {
     await this.#before("open", path);
-    const names = this.#names("open", dirname(path));
-    let entry = names.get(nameOf(path));
+    let entry = this.#directory("open", dirname(path)).get(nameOf(path));
     if (entry === undefined && options?.create) {
       entry = new MemoryFile();
-      names.set(nameOf(path), entry);
+      this.#add("open", path, entry);
     }
     if (entry === undefined) throw fault("ENOENT", "open", path);
     if (!(entry instanceof MemoryFile)) throw fault("EISDIR", "open", path);
@@ -139,12 +152,14 @@ export class MemoryDisk implements Disk {
     // A sync need not include writes that begin while it runs.
     const asked = this.#open.get(descriptor)?.file.unsyncedCount ?? 0;
     (await this.#descriptor("sync", descriptor)).file.synced(asked);
+    for (const directory of this.#changedDirectories) directory.syncNames();
+    this.#changedDirectories.clear();
   }
 
   async syncDirectory(path: string): Promise<void> {
     await this.#before("syncDirectory", path);
     const directory = this.#directory("syncDirectory", path);
-    directory.durable = new Map(directory.now);
+    if (this.rules.syncsDirectories) directory.syncNames();
   }
 
   async facts(path: string): Promise<FileFacts> {
@@ -154,7 +169,7 @@ export class MemoryDisk implements Disk {
 
   async list(path: string): Promise<DirectoryEntry[]> {
     await this.#before("list", path);
-    return [...this.#names("list", path)].map(([name, entry]) => ({
+    return [...this.#directory("list", path).now].map(([name, entry]) => ({
       name,
       isDirectory: entry instanceof MemoryDirectory,
     }));
@@ -169,37 +184,41 @@ export class MemoryDisk implements Disk {
     await this.#before("makeDirectory", path);
     if (this.#find(path) instanceof MemoryDirectory) return;
     if (this.#find(dirname(path)) === undefined) await this.makeDirectory(dirname(path));
-    const names = this.#names("makeDirectory", dirname(path));
-    if (!names.has(nameOf(path))) names.set(nameOf(path), new MemoryDirectory());
+    if (this.#find(path) === undefined) this.#add("makeDirectory", path, new MemoryDirectory(this.rules));
   }
 
   async rename(from: string, to: string): Promise<void> {
     await this.#before("rename", from);
-    const source = this.#names("rename", dirname(from));
-    const entry = source.get(nameOf(from));
+    const entry = this.#directory("rename", dirname(from)).get(nameOf(from));
     if (entry === undefined) throw fault("ENOENT", "rename", from);
-    source.delete(nameOf(from));
-    this.#names("rename", dirname(to)).set(nameOf(to), entry);
+    const replaced = this.#directory("rename", dirname(to)).get(nameOf(to));
+    this.#rejectIfOpen("rename", from, entry);
+    if (replaced !== undefined && replaced !== entry) {
+      this.#rejectIfOpen("rename", to, replaced);
+      if (replaced instanceof MemoryDirectory && replaced.now.size > 0) throw fault("ENOTEMPTY", "rename", to);
+    }
+    this.#checkName("rename", to);
+    this.#remove("rename", from);
+    this.#add("rename", to, entry);
   }
 
   async link(existing: string, path: string): Promise<void> {
     await this.#before("link", path);
     const file = this.#file("link", existing);
-    const names = this.#names("link", dirname(path));
-    if (names.has(nameOf(path))) throw fault("EEXIST", "link", path);
-    names.set(nameOf(path), file);
+    if (this.#find(path) !== undefined) throw fault("EEXIST", "link", path);
+    this.#add("link", path, file);
   }
 
   async unlink(path: string): Promise<void> {
     await this.#before("unlink", path);
-    this.#file("unlink", path);
-    this.#names("unlink", dirname(path)).delete(nameOf(path));
+    this.#rejectIfOpen("unlink", path, this.#file("unlink", path));
+    this.#remove("unlink", path);
   }
 
   async removeDirectory(path: string): Promise<void> {
     await this.#before("removeDirectory", path);
-    if (this.#names("removeDirectory", path).size > 0) throw fault("ENOTEMPTY", "rmdir", path);
-    this.#names("removeDirectory", dirname(path)).delete(nameOf(path));
+    if (this.#directory("removeDirectory", path).now.size > 0) throw fault("ENOTEMPTY", "rmdir", path);
+    this.#remove("removeDirectory", path);
   }
 
   async space(path: string): Promise<DiskSpace> {
@@ -255,7 +274,7 @@ export class MemoryDisk implements Disk {
     let entry: Entry | undefined = this.#root;
     for (const name of path.split("/")) {
       if (name === "") continue;
-      entry = entry instanceof MemoryDirectory ? entry.now.get(name) : undefined;
+      entry = entry instanceof MemoryDirectory ? entry.get(name) : undefined;
     }
     return entry;
   }
@@ -267,8 +286,31 @@ export class MemoryDisk implements Disk {
     return entry;
   }
 
-  #names(operation: string, path: string): Map<string, Entry> {
-    return this.#directory(operation, path).now;
+  #add(operation: string, path: string, entry: Entry): void {
+    const directory = this.#directory(operation, dirname(path));
+    this.#checkName(operation, path);
+    directory.set(nameOf(path), entry);
+    if (!this.rules.syncsDirectories) this.#changedDirectories.add(directory);
+  }
+
+  #remove(operation: string, path: string): void {
+    const directory = this.#directory(operation, dirname(path));
+    directory.delete(nameOf(path));
+    if (!this.rules.syncsDirectories) this.#changedDirectories.add(directory);
+  }
+
+  #checkName(operation: string, path: string): void {
+    const name = nameOf(path);
+    if (Buffer.byteLength(name) > NAME_BYTES_MAX) throw fault("ENAMETOOLONG", operation, path);
+    if (this.rules.reservesNames && isReservedOnWindows(name)) throw fault("EINVAL", operation, path);
+  }
+
+  #rejectIfOpen(operation: string, path: string, entry: Entry): void {
+    if (!this.rules.locksOpenFiles) return;
+    for (const { file } of this.#open.values()) {
+      if (file === entry || (entry instanceof MemoryDirectory && entry.contains(file)))
+        throw fault("EPERM", operation, path);
+    }
   }
 
   #file(operation: string, path: string): MemoryFile {
