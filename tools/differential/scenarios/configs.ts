@@ -100,7 +100,8 @@ export const configScenarios = [
         one("min.compaction.lag.ms", "10"),
         one("max.compaction.lag.ms", "5"),
       ]);
-      await topic("small segments", [one("segment.bytes", "1048575")]);
+      // Moldau accepts sizes from 14 bytes on, as Kafka did before KIP-1030.
+      await topic("small segments", [one("segment.bytes", "13")]);
       await topic("small segments, for tests", [one("internal.segment.bytes", "1000")]);
       await topic("blanks", [one("retention.ms", " 7 ")]);
       await alter("unknown topic", types.topic, "nowhere", [one("retention.ms", "1")]);
@@ -119,7 +120,7 @@ export const configScenarios = [
         ["principal builder", "principal.builder.class", "none"],
         ["limit of a listener", "listener.name.external.max.connections", "10"],
         ["tiered storage", "remote.log.reader.threads", "11"],
-        ["small segments", "log.segment.bytes", "1000"],
+        ["small segments", "log.segment.bytes", "13"],
       ] as const) {
         await alter(`broker, ${label}`, types.broker, "1", [one(key, value)]);
         await alter(`all brokers, ${label}`, types.broker, "", [one(key, value)]);

@@ -73,9 +73,18 @@ it.each([
     { "sasl.password": "secret" },
     "sasl.password: this client has no such option; optionsFromProperties makes tls and sasl of it",
   ],
-  [{ "enable.auto.commit": true }, "enable.auto.commit: this client has no such option"],
-  [{ createPartitioner: () => 0 }, "give a record its partition"],
   [{ fromBeginning: "yes" }, "fromBeginning: expected true or false"],
 ])("does not pass over %j", (options, message) => {
   expect(() => read(options)).toThrow(message);
+});
+
+it.each([
+  [{ "enable.auto.commit": true }, "enable.auto.commit: this client has no such option"],
+  [{ createPartitioner: () => 0 }, "give a record its partition"],
+])("accepts %j, and warns once that it has no effect", (options, message) => {
+  const warn = jest.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  read(options);
+  read(options);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining(message), "MoldauWarning"]]);
+  warn.mockRestore();
 });

@@ -2,6 +2,7 @@ import { KafkaError } from "@moldau/base";
 import { KafkaClientError } from "./client-error";
 import { checkProtocol } from "./parse-address";
 import { readSasl, readTls } from "./security/read-options";
+import { warnOnce } from "./warn-once";
 
 /** Returns the value that is meant, or undefined if it cannot be told. */
 type Reading = (given: unknown) => unknown;
@@ -30,6 +31,18 @@ function number(min: number, unit: string): Rule {
       return typeof value === "number" && value >= min ? value : undefined;
     },
     expected: `a number of ${unit}, at least ${min}`,
+  };
+}
+
+/** For limits and delays, where zero means "as small as possible", and a negative number can only mean the same. */
+function limit(unit: string, smallest = 0): Rule {
+  const { read } = number(-Infinity, unit);
+  return {
+    read: (given) => {
+      const value = read(given) as number | undefined;
+      return value === undefined ? undefined : Math.max(smallest, value);
+    },
+    expected: `a number of ${unit}`,
   };
 }
 
@@ -83,9 +96,9 @@ const rules: Readonly<Record<string, Rule>> = {
   acks,
   compression: word("none", "gzip", "snappy", "lz4", "zstd"),
   idempotent: flag,
-  lingerMs: number(0, "milliseconds"),
-  batchBytesMax: number(1, "bytes"),
-  bufferBytesMax: number(1, "bytes"),
+  lingerMs: limit("milliseconds"),
+  batchBytesMax: limit("bytes"),
+  bufferBytesMax: limit("bytes"),
   transactionalId: text,
   transactionTimeoutMs: number(1, "milliseconds"),
   groupId: text,
@@ -100,9 +113,9 @@ const rules: Readonly<Record<string, Rule>> = {
   offsetReset: word("earliest", "latest", "none"),
   isolation: word("read_uncommitted", "read_committed"),
   sessionTimeoutMs: number(1, "milliseconds"),
-  heartbeatIntervalMs: number(1, "milliseconds"),
-  maxWaitMs: number(0, "milliseconds"),
-  fetchBytesMax: number(1, "bytes"),
+  heartbeatIntervalMs: limit("milliseconds"),
+  maxWaitMs: limit("milliseconds"),
+  fetchBytesMax: limit("bytes", 1),
   decompressedBytesMax: number(1, "bytes"),
   onEvent: callback,
   onAssigned: callback,
@@ -157,7 +170,7 @@ const otherFlags: Readonly<Record<string, readonly [name: string, ifTrue: string
   readUncommitted: ["isolation", "read_uncommitted", "read_committed"],
 };
 
-/** Options of other clients that decide where records go or what is committed: passing over them would change what a program does. */
+/** Options of other clients that decide where records go or what is committed: the program must learn that they have no effect. */
 const absent: Readonly<Record<string, string>> = {
   createPartitioner: "give a record its partition",
   partitioner: "give a record its partition",
@@ -183,7 +196,7 @@ export function readOptions<O extends object>(options: O): O {
   for (const [other, [name, ifTrue, ifFalse]] of Object.entries(otherFlags)) {
     if (read[other] !== undefined) read[name] ??= readOption(other, read[other], flag) ? ifTrue : ifFalse;
   }
-  refuseUnknown(read);
+  reportUnknown(read);
   if (read.bootstrap === undefined) {
     const what = 'bootstrap: no address of the cluster; give at least one, e.g. bootstrap: ["127.0.0.1:9092"]';
     throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
@@ -191,15 +204,28 @@ export function readOptions<O extends object>(options: O): O {
   return read as O;
 }
 
-/** A name with dots is meant for a Kafka client. Other unknown names may be the program's own, in an object that it uses for more. */
-function refuseUnknown(read: Readonly<Record<string, unknown>>): void {
+/**
+ * A name with dots is meant for a Kafka client. Other unknown names may be the program's own, in an object that it uses for more.
+ * Only security settings are errors, since a connection must not be less protected than its program believes.
+ */
+function reportUnknown(read: Readonly<Record<string, unknown>>): void {
   for (const [name, given] of Object.entries(read)) {
     if (name === "security.protocol") checkProtocol(name, String(given), read);
-    else if (Object.hasOwn(absent, name) || (name.includes(".") && otherNames[name] === undefined)) {
-      const isSecurity = /^(ssl|sasl)\./.test(name);
-      const remedy = absent[name] ?? (isSecurity ? "optionsFromProperties makes tls and sasl of it" : "leave it out");
-      throw new KafkaClientError(`${name}: this client has no such option; ${remedy}`, KafkaError.INVALID_REQUEST);
+    else if (/^(ssl|sasl)\./.test(name)) {
+      const what = `${name}: this client has no such option; optionsFromProperties makes tls and sasl of it`;
+      throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
+    } else if (Object.hasOwn(absent, name) || (name.includes(".") && otherNames[name] === undefined)) {
+      warnOnce(`${name}: this client has no such option, so it has no effect; ${absent[name] ?? "leave it out"}`);
     }
+  }
+}
+
+/** Loops commit the records that were handled, which a program that turns off automatic commits does not expect. */
+export function checkMayCommitAutomatically(options: object): void {
+  for (const name of ["autoCommit", "autocommit", "enable.auto.commit"]) {
+    if (String((options as Record<string, unknown>)[name]) !== "false") continue;
+    const what = `${name} is false, but each and for await commit the records that were handled; use poll and commit`;
+    throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
   }
 }
 

@@ -23,9 +23,9 @@ export function readOffsets(call: string, given: readonly OffsetToCommit[]): Off
   if (!Array.isArray(given)) throw refusal(`${call}: expected a list of { topic, partition, offset }`);
   return given.map((each: OffsetToCommit) => {
     const at = readPartition(call, each);
-    const offset = wholeNumberOf(each.offset);
-    if (offset === undefined)
-      throw refusal(`${call}: an offset is a whole number from 0 on, not ${String(each.offset)}`);
+    // Kafka stores a negative offset as "no offset"; `assignment()` reports -1 for a position that is not known yet.
+    const offset = Number.isSafeInteger(each.offset) ? each.offset : wholeNumberOf(each.offset);
+    if (offset === undefined) throw refusal(`${call}: an offset is a whole number, not ${String(each.offset)}`);
     return { ...each, ...at, offset };
   });
 }

@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import { GROUP_METADATA_TOPIC } from "@moldau/metadata";
+import { GROUP_METADATA_TOPIC, type MetadataImage } from "@moldau/metadata";
 import { ApiKey, Reader, readCreateTopicsResponse, Writer, writeCreateTopicsRequest } from "@moldau/protocol";
 import { NODE_PRINCIPAL } from "@moldau/security";
 import { rateLimited } from "@moldau/telemetry";
@@ -8,6 +8,7 @@ import type { Gateway } from "./gateway";
 
 const createVersion = 7;
 const timeoutMs = 5_000;
+const ownersWaitMs = 1_000;
 
 interface WantedTopic {
   name: string;
@@ -92,13 +93,36 @@ async function create(gateway: Gateway, topic: WantedTopic, wantedBy: Creator): 
   }
 }
 
-/** Clients may set `segment.bytes` to 1 MiB or more; these topics may have smaller segments, as in Kafka. */
+/** Kafka 4, and controllers of release 43dd64d, accept segments below 1 MiB only under the internal key. */
 function segmentBytes(bytes: number): [string, string] {
   return [bytes < 1024 * 1024 ? "internal.segment.bytes" : "segment.bytes", String(bytes)];
 }
 
-/** Creates the topic whose partitions are the coordinators' shards, with Kafka's settings for it. */
-export function ensureShardTopic(gateway: Gateway, name: string): Promise<number> {
+/**
+ * Creates the topic whose partitions are the coordinators' shards, and waits briefly for their owners. The first
+ * FindCoordinator of a cluster then succeeds; kafkajs logs COORDINATOR_NOT_AVAILABLE as an error before it retries.
+ */
+export async function ensureShardTopic(gateway: Gateway, name: string): Promise<number> {
+  const errorCode = await createShardTopic(gateway, name);
+  const { observer } = gateway.context;
+  const deadlineMs = gateway.clock.monotonicMs() + ownersWaitMs;
+  while (lacksOwners(observer.image, name) && gateway.clock.monotonicMs() < deadlineMs) {
+    try {
+      await observer.waitFor(observer.image.offset + 1, deadlineMs - gateway.clock.monotonicMs());
+    } catch {
+      break;
+    }
+  }
+  return errorCode;
+}
+
+function lacksOwners(image: MetadataImage, name: string): boolean {
+  const topic = image.topicsByName.get(name);
+  return topic?.partitions.some((_, shard) => (image.shardOwner(topic.id, shard)?.ownerId ?? -1) < 0) ?? false;
+}
+
+/** The settings are Kafka's. */
+function createShardTopic(gateway: Gateway, name: string): Promise<number> {
   const { config } = gateway;
   if (name === GROUP_METADATA_TOPIC) {
     return createTopicOnce(gateway, {

@@ -12,6 +12,17 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
+it("the first group of a cluster finds its coordinator without an error in kafkajs's log", async () => {
+  const errors: unknown[] = [];
+  const logCreator = () => (entry: unknown) => void errors.push(entry);
+  const admin = new Kafka({ brokers: [...cluster.bootstrap], logLevel: logLevel.ERROR, logCreator }).admin();
+  await admin.connect();
+  expect(await admin.listTopics()).toEqual([]);
+  expect(await admin.fetchOffsets({ groupId: "first" })).toEqual([]);
+  await admin.disconnect();
+  expect(errors).toEqual([]);
+});
+
 async function withAdmin<T>(work: (admin: ReturnType<Kafka["admin"]>) => Promise<T>): Promise<T> {
   const admin = kafka.admin();
   await admin.connect();

@@ -22,7 +22,7 @@ export interface TestClusterOptions extends Partial<Omit<ClusterShape, "split" |
   direct?: boolean;
   /** Time limit for the cluster to get ready; 20 s. */
   readyMs?: number;
-  /** Whether the topic for groups' offsets exists from the start; default true. */
+  /** Creates `__consumer_offsets` before the call returns. By default the first consumer group creates it. */
   offsetsTopic?: boolean;
   /** Starts a schema registry too, at `registryUrl`. */
   registry?: boolean;
@@ -84,7 +84,7 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
       wrapPeers: options.direct ? undefined : withSerialization,
     });
     const deadline = Date.now() + (options.readyMs ?? 20_000);
-    let hasGroups = options.offsetsTopic === false;
+    let hasGroups = options.offsetsTopic !== true;
     for (;;) {
       const waiting = host.notReady();
       if (waiting.length === 0 && hasGroups) return host;
@@ -139,10 +139,7 @@ async function startServices(client: ClientOptions, wanted: TestClusterOptions) 
   return { registry, rest };
 }
 
-/**
- * The first group of a cluster creates the topic for offsets, and is refused until the coordinators have loaded it. Clients repeat
- * their requests, but kafkajs logs each refusal as an error, which does not belong into the output of a test.
- */
+/** The first request for a group creates the offsets topic. */
 async function prepareGroups(bootstrap: readonly string[], timeoutMs: number): Promise<void> {
   const admin = createAdmin({ bootstrap, timeoutMs });
   // A test may want a cluster that cannot store offsets.

@@ -14,7 +14,7 @@ import type {
 } from "../api";
 import { isClientError, KafkaClientError } from "../client-error";
 import { closedError, Cluster } from "../cluster";
-import { readOptions } from "../options";
+import { checkMayCommitAutomatically, readOptions } from "../options";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import { readOffsets, readPartition } from "../read-offsets";
 import { timedOut, within } from "../retry";
@@ -34,6 +34,7 @@ import {
   readPartitions,
   readPollRecords,
   readPollTime,
+  readAssignedStart,
   readStart,
   readSubscription,
 } from "./read-arguments";
@@ -155,7 +156,7 @@ class PollingConsumer implements Consumer {
       await refusal("subscribe was called; a consumer cannot use both");
     }
     const partitions = given.map((each) => readPartition("assign", each));
-    const starts = given.map(({ offset }) => readStart(offset));
+    const starts = given.map(({ offset }) => readAssignedStart(offset));
     await checkPartitions(this.cluster, partitions);
     await this.finding?.catch(() => undefined);
     for (const each of this.partitions) this.delivery?.moved(each);
@@ -340,6 +341,7 @@ class PollingConsumer implements Consumer {
       throw new KafkaClientError("another loop or poll is running; use one at a time", KafkaError.INVALID_REQUEST);
     }
     const { groupId } = this.options;
+    if (groupId !== undefined) checkMayCommitAutomatically(this.options);
     looping.add(this);
     return (this.delivery = new Delivery(
       {

@@ -56,6 +56,11 @@ function nameOf(given: unknown): string {
 
 type Start = number | "earliest" | "latest" | "committed";
 
+/** An offset in `assign`. Kafka reports -1 for a partition without an offset, and `offsetReset` decides then. */
+export function readAssignedStart(given: unknown): Start | "reset" {
+  return typeof given === "number" && given < 0 ? "reset" : readStart(given);
+}
+
 /** An offset in `assign` or `seek`. @throws KafkaClientError */
 export function readStart(given: unknown, call = "assign"): Start {
   if (given === "earliest" || given === "latest" || given === "committed") return given;

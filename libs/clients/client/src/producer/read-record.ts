@@ -2,6 +2,7 @@ import { KafkaError } from "@moldau/base";
 import type { RecordDraft } from "@moldau/record-batch";
 import type { RecordToSend } from "../api";
 import { KafkaClientError } from "../client-error";
+import { warnOnce } from "../warn-once";
 
 /** A record as it is sent, read from what the program handed over. */
 export interface ReadRecord {
@@ -38,8 +39,9 @@ export function readRecord(record: RecordToSend): ReadRecord {
 /** The records, if several were handed over: as a list, or as `messages`, as kafkajs and @platformatic/kafka take them. */
 export function severalOf(given: RecordToSend | readonly RecordToSend[]): readonly RecordToSend[] | undefined {
   if (Array.isArray(given)) return given as readonly RecordToSend[];
-  const { topic, messages } = (given ?? {}) as { topic: string; messages?: unknown };
-  if (!Array.isArray(messages)) return undefined;
+  const { topic, value, messages } = (given ?? {}) as { topic: string; value?: unknown; messages?: unknown };
+  // Beside a value, `messages` is a field of the program's own.
+  if (!Array.isArray(messages) || value !== undefined) return undefined;
   return messages.map((message: RecordToSend) => ({ ...message, topic: topic ?? message?.topic }));
 }
 
@@ -50,18 +52,27 @@ function readPartition(given: unknown): number | undefined {
   return number;
 }
 
-/** Other clients call it `timestamp`. */
+/** Other clients call it `timestamp`. A field of that name that holds no time is the program's own. */
 function readOtherTimestamp(record: object): number {
   const { timestamp } = record as { timestamp?: unknown };
-  return timestamp === undefined || timestamp === null ? Date.now() : readTimestamp(timestamp);
+  if (timestamp === undefined || timestamp === null) return Date.now();
+  const ms = millisecondsOf(timestamp);
+  if (ms !== undefined) return ms;
+  warnOnce(
+    "timestamp: this field of a record is not a time in milliseconds, so the current time is sent; set timestampMs",
+  );
+  return Date.now();
 }
 
 function readTimestamp(given: unknown): number {
-  const number = given instanceof Date ? given.getTime() : numberOf(given);
-  if (!Number.isSafeInteger(Math.trunc(number))) {
-    throw wrong("timestampMs: not a time in milliseconds; a Date that could not be read gives NaN", given);
-  }
-  return Math.trunc(number);
+  const ms = millisecondsOf(given);
+  if (ms !== undefined) return ms;
+  throw wrong("timestampMs: not a time in milliseconds; a Date that could not be read gives NaN", given);
+}
+
+function millisecondsOf(given: unknown): number | undefined {
+  const ms = Math.trunc(given instanceof Date ? given.getTime() : numberOf(given));
+  return Number.isSafeInteger(ms) ? ms : undefined;
 }
 
 /** Digits may be in a string, as kafkajs has them. */

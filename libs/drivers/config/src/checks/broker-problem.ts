@@ -1,5 +1,4 @@
 import type { Config } from "../config";
-import { SEGMENT_BYTES_MIN } from "../definitions/definition";
 import { brokerConfigDefinitions, validateBrokerConfig } from "../definitions/definitions";
 import {
   isClusterWideOfListener,
@@ -15,7 +14,6 @@ type Values = ReadonlyMap<string, string>;
 /** At 0 no client could connect to change the value back. Source: ListenerConnectionQuota.validateReconfiguration. */
 const CONNECTIONS = ["max.connections", "max.connection.creation.rate"];
 const CLEANER_THREADS = "log.cleaner.threads";
-const SEGMENT_BYTES = "log.segment.bytes";
 const LISTENERS = "listeners";
 const PROTOCOLS = "listener.security.protocol.map";
 
@@ -60,9 +58,6 @@ function valueProblem(key: string, value: string): string | undefined {
   const wrong = brokerConfigDefinitions.has(key) ? validateBrokerConfig(key, value) : undefined;
   if (wrong !== undefined) return wrong;
   const number = Number(value);
-  if (key === SEGMENT_BYTES && number < SEGMENT_BYTES_MIN) {
-    return `Invalid value ${value} for configuration ${key}: Value must be at least ${SEGMENT_BYTES_MIN}`;
-  }
   if (key === CLEANER_THREADS && number < 1) return "Log cleaner threads should be at least 1";
   if (CONNECTIONS.includes(key) && number < 1) return `Invalid ${key} ${value}`;
   return undefined;

@@ -57,18 +57,18 @@ describe("dynamic keys of brokers", () => {
     expect(set({ "authorizer.class.name": "x" })).toContain("dynamically: [authorizer.class.name]");
     expect(set({ "listener.name.out.ssl.protocol": "x" }, "")).toContain("broker id must be specified");
     expect(set({ "listener.name.out.max.connections": "many" })).toContain("Not a number of type INT");
-    expect(set({ "log.segment.bytes": "1000" })).toContain("Value must be at least 1048576");
+    expect(set({ "log.segment.bytes": "13" })).toContain("Value must be at least 14");
   });
 });
 
-it("small segments of a stored topic stay valid, new ones need the key for tests", () => {
+it("segments may be smaller than the 1 MiB of Kafka 4", () => {
   const config = loadConfig();
   const current = new Map([["segment.bytes", "1000"]]);
   const alter = (values: Record<string, string>) =>
     resourceProblem({ type: 2, name: "t", values: new Map(Object.entries(values)), current }, config);
   expect(alter({ "segment.bytes": "1000", "retention.ms": "1" })).toBeUndefined();
-  expect(alter({ "segment.bytes": "1001" })?.errorMessage).toContain("Value must be at least 1048576");
-  expect(alter({ "internal.segment.bytes": "1001" })).toBeUndefined();
+  expect(alter({ "segment.bytes": "13" })?.errorMessage).toContain("Value must be at least 14");
+  expect(alter({ "segment.bytes": "1001", "internal.segment.bytes": "1001" })).toBeUndefined();
 });
 
 it("a group's session timeout must exceed its heartbeat interval, whatever the brokers' bounds", () => {

@@ -71,8 +71,8 @@ export function define(
 /** Kafka's Long.MAX_VALUE: "no limit" in times and counts. */
 export const LONG_MAX = "9223372036854775807";
 export const INT_MAX = 2_147_483_647;
-/** The smallest segment that clients may ask for, as in Kafka since 4.0 (KIP-1030). */
-export const SEGMENT_BYTES_MIN = 1_048_576;
+/** Kafka's minimum before 4.0. KIP-1030 raises it to 1 MiB, which would reject the settings of existing programs. */
+export const SEGMENT_BYTES_MIN = 14;
 
 const integerRanges: Partial<Record<ConfigType, readonly [bigint, bigint]>> = {
   short: [-32_768n, 32_767n],

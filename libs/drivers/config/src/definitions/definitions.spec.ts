@@ -48,7 +48,7 @@ describe("validation of changes", () => {
       "Invalid value soon for configuration retention.ms: Not a number of type LONG",
     );
     expect(validateTopicConfig("segment.bytes", "1.5")).toContain("Not a number of type INT");
-    expect(validateTopicConfig("segment.bytes", "1")).toContain("Value must be at least 1048576");
+    expect(validateTopicConfig("segment.bytes", "1")).toContain("Value must be at least 14");
     expect(validateTopicConfig("min.cleanable.dirty.ratio", "2")).toContain("Value must be no more than 1");
     expect(validateTopicConfig("preallocate", "maybe")).toContain("Expected value to be either true or false");
     expect(validateTopicConfig("message.timestamp.type", "x")).toContain("must be one of: CreateTime, LogAppendTime");

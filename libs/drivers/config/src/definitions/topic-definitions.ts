@@ -246,7 +246,7 @@ export const topicRows: readonly ConfigDefinition[] = [
     null,
     "Like segment.bytes, and takes precedence, for tests with small segments.",
     {
-      min: 14,
+      min: SEGMENT_BYTES_MIN,
       onlyWhenSet: true,
     },
   ),
