@@ -5,11 +5,13 @@ module.exports = {
   testPathIgnorePatterns: ["/node_modules/", "/dist/"],
   modulePathIgnorePatterns: ["/dist/"],
   transform: {
-    "^.+\\.(ts|mjs)$": [
+    "^.+\\.(ts|mjs)$|[\\\\/]jose[\\\\/].+\\.js$": [
       "@swc/jest",
       { jsc: { parser: { syntax: "typescript" }, target: "es2022" }, module: { type: "commonjs" } },
     ],
   },
+  // jose has only ES modules.
+  transformIgnorePatterns: ["/node_modules/(?!jose/)"],
   moduleFileExtensions: ["ts", "js", "mjs", "json", "node"],
   testEnvironment: "<rootDir>/tools/workspace/jest-environment.cjs",
   testEnvironmentOptions: { customExportConditions: ["@moldau/source", "node", "node-addons"] },

@@ -67,7 +67,7 @@ export class Logins {
       listener,
       accounts,
       loginFile,
-      keysAt: (url) => this.keysAt(url),
+      keysAt: (url) => this.keysAt(url, listener),
       nowMs: () => clock.nowMs(),
     });
     this.rules.set(listener, {
@@ -128,19 +128,22 @@ export class Logins {
     this.records.stop();
   }
 
-  private keysAt(text: string): TokenKeys {
-    let keys = this.keys.get(text);
+  private keysAt(text: string, listener: string): TokenKeys {
+    const id = `${listener} ${text}`;
+    let keys = this.keys.get(id);
     if (keys === undefined) {
       const { config, clock, telemetry } = this.options.context;
+      const { read } = listenerSecurity(config, listener);
+      const number = (key: string) => Number(read(`sasl.oauthbearer.jwks.endpoint.${key}`, "OAUTHBEARER"));
       keys = new TokenKeys({
         url: keyUrl(text, javaProperty(process.env, ALLOWED_URLS)?.split(",")),
-        refreshMs: config.number("sasl.oauthbearer.jwks.endpoint.refresh.ms"),
-        retryMs: config.number("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms"),
-        retryMsMax: config.number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms"),
+        refreshMs: number("refresh.ms"),
+        retryMs: number("retry.backoff.ms"),
+        retryMsMax: number("retry.backoff.max.ms"),
         clock,
         log: rateLimited(telemetry.log),
       });
-      this.keys.set(text, keys);
+      this.keys.set(id, keys);
     }
     return keys;
   }

@@ -11,6 +11,8 @@ const pair = () => generateKeyPairSync("ec", { namedCurve: "P-256" });
 let provider: Server;
 let requests: number;
 let answer: { status: number; text: string };
+/** The provider responds after it. */
+let delay: Promise<void> | undefined;
 let keys: TokenKeys;
 const warnings: object[] = [];
 const clock = { ms: 0 };
@@ -26,11 +28,11 @@ function tokenOf(kid: string, { privateKey }: KeyPairKeyObjectResult): SignedTok
   return readToken(`${signed}.${signature.toString("base64url")}`) as SignedToken;
 }
 
-function open(loginWaitMs = 2_000): TokenKeys {
+function open(loginWaitMs = 2_000, refreshMs = 3_600_000): TokenKeys {
   const { port } = provider.address() as AddressInfo;
   return (keys = new TokenKeys({
     url: new URL(`http://127.0.0.1:${port}/keys`),
-    refreshMs: 3_600_000,
+    refreshMs,
     retryMs: 5,
     retryMsMax: 20,
     loginWaitMs,
@@ -45,10 +47,12 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
 
 beforeEach(async () => {
   requests = 0;
+  delay = undefined;
   warnings.length = 0;
   provider = createServer((_request, response) => {
     requests++;
-    response.writeHead(answer.status, answer.status === 302 ? { location: "/other" } : {}).end(answer.text);
+    const headers = answer.status === 302 ? { location: "/other" } : {};
+    void Promise.resolve(delay).then(() => response.writeHead(answer.status, headers).end(answer.text));
   }).listen(0, "127.0.0.1");
   await once(provider, "listening");
 });
@@ -88,6 +92,33 @@ it.each([
   expect(warnings[0]).toMatchObject({ reason: expect.stringMatching(reason) as string });
   publish({ only });
   await until(() => keys.hasSigned(tokenOf("only", only)).catch(() => false));
+});
+
+it("a new key is not rejected while the provider is slow or down, and known keys keep working", async () => {
+  const [first, second] = [pair(), pair()];
+  publish({ first });
+  open(20);
+  await until(() => keys.hasSigned(tokenOf("first", first)).catch(() => false));
+  let respond!: () => void;
+  delay = new Promise((resolve) => (respond = resolve));
+  clock.ms += 10_000;
+  await expect(keys.hasSigned(tokenOf("second", second))).rejects.toThrow("names a new key");
+  answer = { status: 503, text: "" };
+  respond();
+  await until(() => warnings.length > 0);
+  await expect(keys.hasSigned(tokenOf("second", second))).rejects.toThrow("names a new key");
+  expect(await keys.hasSigned(tokenOf("first", first))).toBe(true);
+  publish({ second });
+  await until(() => keys.hasSigned(tokenOf("second", second)).catch(() => false));
+});
+
+it("the last key can be withdrawn", async () => {
+  const only = pair();
+  publish({ only });
+  open(2_000, 50);
+  expect(await keys.hasSigned(tokenOf("only", only))).toBe(true);
+  publish({});
+  await until(async () => !(await keys.hasSigned(tokenOf("only", only)).catch(() => true)));
 });
 
 it("keys come from encrypted connections, files, or this machine", () => {

@@ -42,16 +42,20 @@ export class TokenKeys {
 
   /**
    * Whether one of the keys has signed the token.
-   * @throws TryAgainLater if no keys could be fetched yet
+   * @throws TryAgainLater if no keys could be fetched yet, or the token names a key that a pending or failed fetch may
+   * have
    */
   async hasSigned(token: SignedToken): Promise<boolean> {
     if (this.keys === undefined) await this.waitFor(this.firstKeys);
-    let found = this.check(token);
+    let found = await this.check(token);
     const { clock } = this.options;
     if (found === "unknown key" && clock.monotonicMs() - this.fetchedMs >= UNKNOWN_KEY_PAUSE_MS) void this.refresh();
     if (found === "unknown key" && this.fetching !== undefined) {
       await this.waitFor(this.fetching);
-      found = this.check(token);
+      found = await this.check(token);
+    }
+    if (found === "unknown key" && (this.fetching !== undefined || this.failures > 0)) {
+      throw new TryAgainLater("its token names a new key, and the provider's current keys could not be fetched yet");
     }
     return found === "valid";
   }
@@ -77,6 +81,8 @@ export class TokenKeys {
     let nextMs = refreshMs;
     try {
       this.keys = readKeySet(await textAt(url));
+      if (this.keys.length === 0)
+        log.warn({ url: url.href }, "the key set has no signing key: all tokens are rejected");
       this.failures = 0;
       this.hasKeys();
     } catch (error) {

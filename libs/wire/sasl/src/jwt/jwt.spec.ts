@@ -1,4 +1,4 @@
-import { generateKeyPairSync, type KeyObject, sign } from "node:crypto";
+import { constants, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
 import { checkSignature, readKeySet } from "./key-set";
 import { readToken, type SignedToken } from "./signed-token";
 import { accountOfToken, type TokenRules } from "./token-claims";
@@ -18,7 +18,7 @@ const keys = keySet(
   { ...ec.publicKey.export({ format: "jwk" }), kid: "e" },
 );
 
-it("checks the signature of RFC 7515, appendix A.3", () => {
+it("checks the signature of RFC 7515, appendix A.3", async () => {
   const example =
     "eyJhbGciOiJFUzI1NiJ9.eyJpc3MiOiJqb2UiLA0KICJleHAiOjEzMDA4MTkzODAsDQogImh0dHA6Ly9leGFtcGxlLmNvbS9pc19yb290Ijp0cnVlfQ." +
     "DtEhU3ljbEg8L38VWAfUAqOyKAM6-Xx-F4GawxaepmXFCgfTjDxw5djxLa8ISlSApmWQxfKTUJqPP3-Kg6NU1Q";
@@ -28,8 +28,8 @@ it("checks the signature of RFC 7515, appendix A.3", () => {
     x: "f83OJ3D2xF1Bg8vub9tLe1gHMzV76e8Tus9uPHvRVEU",
     y: "x_FEzRu9m36HLN_tue659LNpXW6pCyStikYjKIWI5a0",
   });
-  expect(checkSignature(readToken(example) as SignedToken, known)).toBe("valid");
-  expect(checkSignature(readToken(example) as SignedToken, keys)).toBe("invalid");
+  expect(await checkSignature(readToken(example) as SignedToken, known)).toBe("valid");
+  expect(await checkSignature(readToken(example) as SignedToken, keys)).toBe("invalid");
 });
 
 it.each([
@@ -39,8 +39,8 @@ it.each([
   ["an algorithm that the key may not be used with", token({ alg: "PS256", kid: "r" }, {}), "unknown key"],
   ["a new key", token({ alg: "RS256", kid: "new" }, {}), "unknown key"],
   ["changed claims", token({ alg: "RS256" }, {}).replace(/\..*\./, `.${encode({ sub: "admin" })}.`), "invalid"],
-])("a token with %s", (_what, text, result) => {
-  expect(checkSignature(readToken(text) as SignedToken, keys)).toBe(result);
+])("a token with %s", async (_what, text, result) => {
+  expect(await checkSignature(readToken(text) as SignedToken, keys)).toBe(result);
 });
 
 it.each([
@@ -57,17 +57,47 @@ it.each([
 
 it("a key set has bounds, and uses keys for signatures only", () => {
   const jwk = rsa.publicKey.export({ format: "jwk" });
-  expect(() => keySet({ ...jwk, use: "enc" }, { kty: "oct", k: "AAAA" }, { kty: "new" })).toThrow(/no public key/);
+  expect(keySet({ ...jwk, use: "enc" }, { kty: "oct", k: "AAAA" }, { kty: "new" })).toEqual([]);
+  expect(keySet()).toEqual([]);
   expect(() => keySet(...Array<object>(101).fill(jwk))).toThrow(/101 keys; 100 are allowed/);
   expect(() => readKeySet("[]")).toThrow(/not a JSON web key set/);
   expect(() => readKeySet("null")).toThrow(/not a JSON web key set/);
   expect(keySet(null as never, jwk)).toHaveLength(1);
 });
 
-it("a short RSA key checks nothing", () => {
+it("each algorithm verifies with its own kind of key, and with no other", async () => {
+  const pairs = {
+    rsa,
+    p256: ec,
+    p384: generateKeyPairSync("ec", { namedCurve: "P-384" }),
+    p521: generateKeyPairSync("ec", { namedCurve: "P-521" }),
+    ed25519: generateKeyPairSync("ed25519"),
+    ed448: generateKeyPairSync("ed448"),
+  };
+  const pss = { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST };
+  const valid: string[] = [];
+  for (const alg of "RS256 RS384 RS512 PS256 PS384 PS512 ES256 ES384 ES512 EdDSA Ed25519 Ed448".split(" ")) {
+    for (const [kind, { privateKey: key, publicKey }] of Object.entries(pairs)) {
+      const signed = `${encode({ alg })}.${encode({})}`;
+      const hash = kind.startsWith("ed") ? null : alg.startsWith("Ed") ? "sha256" : `sha${alg.slice(2)}`;
+      const options = { key, dsaEncoding: "ieee-p1363" as const, ...(alg.startsWith("PS") && kind === "rsa" && pss) };
+      const text = `${signed}.${sign(hash, Buffer.from(signed), options).toString("base64url")}`;
+      const check = (each: string) =>
+        checkSignature(readToken(each) as SignedToken, keySet(publicKey.export({ format: "jwk" })));
+      if ((await check(text)) === "valid") valid.push(`${alg} ${kind}`);
+      expect(await check(text.replace(/\..*\./, `.${encode({ sub: "admin" })}.`))).toBe("invalid");
+    }
+  }
+  expect(valid).toEqual([
+    ...["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"].map((alg) => `${alg} rsa`),
+    ...["ES256 p256", "ES384 p384", "ES512 p521", "EdDSA ed25519", "EdDSA ed448", "Ed25519 ed25519", "Ed448 ed448"],
+  ]);
+});
+
+it("a short RSA key checks nothing", async () => {
   const short = generateKeyPairSync("rsa", { modulusLength: 1024 });
   const known = keySet(short.publicKey.export({ format: "jwk" }));
-  expect(checkSignature(readToken(token({ alg: "RS256" }, {}, short.privateKey)) as SignedToken, known)).toBe(
+  expect(await checkSignature(readToken(token({ alg: "RS256" }, {}, short.privateKey)) as SignedToken, known)).toBe(
     "invalid",
   );
 });

@@ -13,16 +13,15 @@ export interface VerificationKey {
 const KEYS_MAX = 100;
 
 /**
- * Keys for other purposes, and those of unknown types, are left out.
- * @throws Error if the text is not a key set, or has no key that can be used
+ * Keys for other purposes, and those of unknown types, are left out. The result may be empty: a provider can withdraw
+ * its last key.
+ * @throws Error if the text is not a key set
  */
 export function readKeySet(text: string): VerificationKey[] {
   const { keys } = (JSON.parse(text) ?? {}) as { keys?: unknown };
   if (!Array.isArray(keys)) throw new Error("it has no list `keys`, so it is not a JSON web key set");
   if (keys.length > KEYS_MAX) throw new Error(`it has ${keys.length} keys; ${KEYS_MAX} are allowed`);
-  const found = (keys as JsonWebKey[]).flatMap((jwk) => verificationKey(jwk) ?? []);
-  if (found.length === 0) throw new Error("it has no public key that can check signatures");
-  return found;
+  return (keys as JsonWebKey[]).flatMap((jwk) => verificationKey(jwk) ?? []);
 }
 
 function verificationKey(jwk: JsonWebKey | null): VerificationKey | undefined {
@@ -40,14 +39,15 @@ function textOf(value: unknown): string | undefined {
 }
 
 /** `unknown key`: newer keys may contain it. */
-export function checkSignature(
+export async function checkSignature(
   token: SignedToken,
   keys: readonly VerificationKey[],
-): "valid" | "invalid" | "unknown key" {
+): Promise<"valid" | "invalid" | "unknown key"> {
   const { keyId, algorithm } = token;
   const candidates = keys.filter(
     (key) => (keyId === undefined || key.id === keyId) && (key.algorithm ?? algorithm) === algorithm,
   );
   if (candidates.length === 0) return "unknown key";
-  return candidates.some(({ key }) => isSignedBy(token, key)) ? "valid" : "invalid";
+  for (const { key } of candidates) if (await isSignedBy(token, key)) return "valid";
+  return "invalid";
 }

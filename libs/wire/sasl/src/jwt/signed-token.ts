@@ -1,36 +1,16 @@
 /** JSON Web Tokens: what is in one, and whether a key has signed it. Source: RFC 7515, 7518. */
-import { constants, type KeyObject, verify } from "node:crypto";
+import { type KeyObject, verify } from "node:crypto";
 
 export interface SignedToken {
   readonly algorithm: string;
   readonly keyId: string | undefined;
   readonly claims: Readonly<Record<string, unknown>>;
-  readonly signed: Uint8Array;
-  readonly signature: Uint8Array;
+  /** The compact serialization. */
+  readonly text: string;
 }
 
-interface Algorithm {
-  readonly hash: string | null;
-  readonly keyType: "rsa" | "ec" | "ed25519";
-  readonly curve?: string;
-  readonly isPss?: true;
-}
-
-/** Only with public keys: with a shared one, whoever checks tokens could make them. */
-const algorithms: ReadonlyMap<string, Algorithm> = new Map<string, Algorithm>([
-  ["RS256", { hash: "sha256", keyType: "rsa" }],
-  ["RS384", { hash: "sha384", keyType: "rsa" }],
-  ["RS512", { hash: "sha512", keyType: "rsa" }],
-  ["PS256", { hash: "sha256", keyType: "rsa", isPss: true }],
-  ["PS384", { hash: "sha384", keyType: "rsa", isPss: true }],
-  ["PS512", { hash: "sha512", keyType: "rsa", isPss: true }],
-  ["ES256", { hash: "sha256", keyType: "ec", curve: "prime256v1" }],
-  ["ES384", { hash: "sha384", keyType: "ec", curve: "secp384r1" }],
-  ["ES512", { hash: "sha512", keyType: "ec", curve: "secp521r1" }],
-  ["EdDSA", { hash: null, keyType: "ed25519" }],
-]);
-
-const RSA_BITS_MIN = 2048;
+/** Only those with public keys: with a shared key, every node that verifies tokens could issue them. */
+const algorithms = "RS256 RS384 RS512 PS256 PS384 PS512 ES256 ES384 ES512 EdDSA Ed25519 Ed448".split(" ");
 
 /** Returns why it cannot be checked, if it cannot. */
 export function readToken(text: string): SignedToken | string {
@@ -40,16 +20,15 @@ export function readToken(text: string): SignedToken | string {
   const claims = objectOf(parts[1]!);
   if (header === undefined || claims === undefined) return "it is not a JSON web token";
   const { alg, kid, crit } = header;
-  if (typeof alg !== "string" || !algorithms.has(alg)) {
-    return alg === "none" ? "it is not signed" : `its algorithm is none of ${[...algorithms.keys()].join(", ")}`;
+  if (typeof alg !== "string" || !algorithms.includes(alg)) {
+    return alg === "none" ? "it is not signed" : `its algorithm is none of ${algorithms.join(", ")}`;
   }
   if (crit !== undefined) return "it has extensions that are critical and unknown here";
   return {
     algorithm: alg,
     keyId: typeof kid === "string" ? kid : undefined,
     claims,
-    signed: Buffer.from(`${parts[0]}.${parts[1]}`),
-    signature: Buffer.from(parts[2]!, "base64url"),
+    text,
   };
 }
 
@@ -62,25 +41,19 @@ function objectOf(part: string): Record<string, unknown> | undefined {
   }
 }
 
-/** Whether the key may sign with the algorithm, by its type. */
-export function suits(key: KeyObject, algorithm: string): boolean {
-  const { keyType, curve } = algorithms.get(algorithm) ?? {};
-  if (keyType === undefined || key.asymmetricKeyType !== keyType) return false;
-  const { modulusLength = 0, namedCurve } = key.asymmetricKeyDetails ?? {};
-  return keyType === "rsa" ? modulusLength >= RSA_BITS_MIN : curve === undefined || curve === namedCurve;
+/** False also if the type, curve or length of the key does not suit the token's algorithm. */
+export async function isSignedBy(token: SignedToken, key: KeyObject): Promise<boolean> {
+  if (key.asymmetricKeyType === "ed448") return isSignedByEd448(token, key);
+  const { compactVerify } = await import("jose/jws/compact/verify");
+  return compactVerify(token.text, key, { algorithms }).then(
+    () => true,
+    () => false,
+  );
 }
 
-export function isSignedBy({ algorithm, signed, signature }: SignedToken, key: KeyObject): boolean {
-  if (!suits(key, algorithm)) return false;
-  const { hash, isPss } = algorithms.get(algorithm)!;
-  return verify(
-    hash,
-    signed,
-    {
-      key,
-      dsaEncoding: "ieee-p1363",
-      ...(isPss && { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST }),
-    },
-    signature,
-  );
+/** jose lacks this curve of EdDSA (RFC 8037 section 3.1, RFC 9864), because Web Crypto does. */
+function isSignedByEd448({ algorithm, text }: SignedToken, key: KeyObject): boolean {
+  if (algorithm !== "EdDSA" && algorithm !== "Ed448") return false;
+  const dot = text.lastIndexOf(".");
+  return verify(null, Buffer.from(text.slice(0, dot)), key, Buffer.from(text.slice(dot + 1), "base64url"));
 }
