@@ -13,7 +13,6 @@ export {
 export { ANONYMOUS, type Caller, createLogins, type Logins, type LoginsOptions } from "./logins";
 export { createServiceMetrics, type ServiceMetrics } from "./metrics";
 export { isLoopback, refuseOtherSites } from "./other-sites";
-export { isOwnHost } from "./own-host";
 export {
   type Answered,
   type Call,

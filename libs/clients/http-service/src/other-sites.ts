@@ -1,9 +1,6 @@
 import type { IncomingMessage } from "node:http";
-import { hostname } from "node:os";
+import { isOwnHost } from "@moldau/net";
 import { HttpError } from "./http-error";
-import { isOwnHost } from "./own-host";
-
-const machine = hostname();
 
 export function isLoopback(host: string): boolean {
   return /^(?:(?:::ffff:)?127(?:\.\d+){3}|::1|localhost)$/i.test(host);
@@ -15,9 +12,7 @@ export function isLoopback(host: string): boolean {
  */
 export function refuseOtherSites({ headers, socket }: IncomingMessage, names: readonly string[] = []): void {
   const { host = "", origin } = headers;
-  const name = host.replace(/:\d+$/, "").toLowerCase();
-  const isKnown = isOwnHost(host, machine) || names.some((each) => each.toLowerCase() === name);
-  if (!isKnown && isLoopback(socket.localAddress ?? "")) {
+  if (isLoopback(socket.localAddress ?? "") && !isOwnHost(host, names)) {
     throw new HttpError(403, `this service is not called ${host}; if a proxy calls it so, start it with --name`);
   }
   if (origin !== undefined && origin.replace(/^https?:\/\//, "") !== host) {

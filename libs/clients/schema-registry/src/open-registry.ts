@@ -6,6 +6,7 @@ import {
   createServiceMetrics,
   type Handler,
   HttpError,
+  refuseOtherSites,
   type Route,
 } from "@moldau/http-service";
 import { Code, RegistryError } from "@moldau/schemas";
@@ -57,7 +58,8 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
     handle: createHandler({
       routes: [...probes, ...served],
       contentType: CONTENT_TYPE,
-      before() {
+      before(request) {
+        refuseOtherSites(request, settings.names);
         if (failure !== undefined) throw new HttpError(503, `this node has stopped: ${failure.message}`);
       },
       errorOf: (error) => httpErrorOf(error, settings.log),

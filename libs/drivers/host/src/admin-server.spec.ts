@@ -1,3 +1,4 @@
+import { request } from "node:http";
 import { connect, type Socket } from "node:net";
 import { ListenError, startAdminServer } from "./admin-server";
 
@@ -75,4 +76,24 @@ it("names the port that is in use", async () => {
     ),
   );
   await first.close();
+});
+
+it("every route rejects a foreign Host, and accepts those of probes and scrapes", async () => {
+  const source = { notReady: () => [], metrics: () => Promise.resolve(""), traces };
+  const admin = await startAdminServer({ host: "127.0.0.1", port: 0, names: ["metrics.example"], source });
+  const statusOf = (path: string, host: string) =>
+    new Promise((resolve, reject) => {
+      const options = { host: "127.0.0.1", port: admin.port, path, headers: { host }, agent: false };
+      request(options, (response) => resolve(response.resume().statusCode))
+        .on("error", reject)
+        .end();
+    });
+  try {
+    for (const path of ["/livez", "/readyz", "/metrics", "/traces"]) {
+      const hosts = ["rebound.example", "10.1.2.3:9644", "[fd00::7]:9644", "broker.streams.svc", "metrics.example"];
+      expect(await Promise.all(hosts.map((host) => statusOf(path, host)))).toEqual([403, 200, 200, 200, 200]);
+    }
+  } finally {
+    await admin.close();
+  }
 });

@@ -1,8 +1,9 @@
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage } from "node:http";
 import type { Server as Listener, Socket } from "node:net";
 import { performance } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
+import { isOwnHost } from "@moldau/net";
 import type { ClusterTls } from "@moldau/rpc";
 import type { FinishedSpan, SpanQuery } from "@moldau/telemetry";
 import { type ConsoleMount, isForConsole } from "./console/mount-console";
@@ -49,6 +50,8 @@ export async function startAdminServer(options: {
   tls?: ClusterTls | undefined;
   /** Whether metrics and traces need a certificate. Default: beyond loopback. */
   isGuarded?: boolean;
+  /** Further names that `Host` may have (moldau.admin.hosts). */
+  names?: readonly string[];
   /** Served below `/console/`, by its own rules of access. */
   console?: ConsoleMount | undefined;
 }): Promise<AdminServer> {
@@ -67,6 +70,9 @@ export async function startAdminServer(options: {
       if (options.console !== undefined && isForConsole(request)) {
         const refusal = options.console.refusal(isGuarded);
         return refusal === undefined ? options.console.handle(request, response) : answer(403, `${refusal}\n`);
+      }
+      if (isForeign(request, options.names ?? [])) {
+        return answer(403, `this port is not called ${request.headers.host}; add the name to moldau.admin.hosts\n`);
       }
       if (request.method !== "GET" && request.method !== "HEAD") return answer(405, "only GET\n");
       const isProbe = path === "/livez" || path === "/readyz";
@@ -118,6 +124,12 @@ export async function startAdminServer(options: {
       await closed;
     },
   };
+}
+
+/** On other addresses than loopback, probes and scrapes may use any name until the operator lists the names. */
+function isForeign({ headers, socket }: IncomingMessage, names: readonly string[]): boolean {
+  const isChecked = names.length > 0 || isLoopback((socket.localAddress ?? "").replace(/^::ffff:/, ""));
+  return isChecked && !isOwnHost(headers.host ?? "", names);
 }
 
 /** `ms` samples what runs now for so long; `trace` selects one trace. */

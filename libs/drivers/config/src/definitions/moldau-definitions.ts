@@ -67,6 +67,12 @@ export const moldauRows: readonly ConfigDefinition[] = [
     check: listener,
   }),
   define(
+    "list",
+    "moldau.admin.hosts",
+    "",
+    "DNS names by which probes and scrapes reach the admin port, besides addresses and local names. If empty, other names are rejected only on loopback.",
+  ),
+  define(
     "string",
     "moldau.console.access",
     "loopback",

@@ -118,6 +118,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
         admin = await startAdminServer({
           ...address,
           tls: host.security.tls,
+          names: config.list("moldau.admin.hosts"),
           console:
             options.console &&
             mountConsole(options.console, {
