@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { loadConfig } from "@moldau/config";
+import { listenerSecurity, loadConfig } from "@moldau/config";
 import type { ClusterSource } from "@moldau/console-api";
 import { DirectoryInUseError, nodeDisk } from "@moldau/disk";
 import {
@@ -98,6 +98,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         dataDir: options.dataDir,
         log: telemetry.log,
         bootstrap: () => ready.then(() => cluster.bootstrap()),
+        subjectClaim: listenerSecurity(gateway, "SASL_SSL").read("sasl.oauthbearer.sub.claim.name", "OAUTHBEARER"),
         secure: secure && { ...secure.certificates, username: ADMINISTRATOR, password: password! },
       });
       const stop = async () => {
@@ -109,12 +110,13 @@ export async function upCommand(args: readonly string[]): Promise<void> {
       };
       try {
         const console = mountConsole(() => import("@moldau/console"), {
-          config: configs[0]!.config,
+          config: gateway,
           log: telemetry.log,
           cluster,
           registryUrl: () => services.urls.registry,
         });
-        admin = await startAdminServer({ host: "127.0.0.1", port: options.adminPort, source: cluster, console });
+        const names = gateway.list("moldau.admin.hosts");
+        admin = await startAdminServer({ host: "127.0.0.1", port: options.adminPort, names, source: cluster, console });
         await services.listen(servicePlans);
         await Promise.race([ready, cluster.refused, life.ended]);
         if (!life.isEnding()) {

@@ -13,6 +13,11 @@ export interface Caller {
   readonly client: ClientOptions;
   /** Equal for equal credentials, and no secret: a key for pools of clients. */
   readonly key: string;
+  /**
+   * For work that outlasts the start of its request: rejects with 40101 once the cluster rejects the credentials, or
+   * with 503 if it cannot be reached. It contacts the cluster at most once in `validMs`.
+   */
+  confirm(): Promise<void>;
 }
 
 export interface LoginsOptions {
@@ -44,7 +49,7 @@ const ADDRESS_FAILURES_MAX = 100;
 /** Checks callers by logging in at the cluster with their credentials, so that a service keeps no accounts of its own. */
 export function createLogins(options: LoginsOptions): Logins {
   const { client, required = client.sasl !== undefined, subjectClaim = "sub", validMs = 60_000 } = options;
-  const anonymous: Caller = { principal: ANONYMOUS, client, key: "" };
+  const anonymous: Caller = { principal: ANONYMOUS, client, key: "", confirm: () => Promise.resolve() };
   const secret = randomBytes(32);
   const digest = (text: string): string => createHmac("sha256", secret).update(text).digest("base64");
   const accepted = new Map<string, { caller: Caller; untilMs: number }>();
@@ -63,35 +68,47 @@ export function createLogins(options: LoginsOptions): Logins {
     });
   }
 
-  async function verify(key: string, claim: Claim, from: string): Promise<Caller> {
+  /** Without `from` it repeats an earlier authentication, which does not count as an attempt. */
+  async function verify(key: string, claim: Claim, from: string | undefined): Promise<Caller> {
     // Behind a load balancer all callers share an address: failures of others do not lock out those who were accepted before.
-    const counted = accepted.has(key) ? [] : countAttempt(claim, from);
+    const counted = from === undefined || accepted.has(key) ? [] : countAttempt(claim, from);
     const takeBack = (): void => counted.forEach((each) => each());
-    const sasl = await firstAccepted(client, claim).catch((error: unknown) => {
+    const likely = (accepted.get(key)?.caller.client ?? client).sasl?.mechanism;
+    const sasl = await firstAccepted(client, claim, likely).catch((error: unknown) => {
       takeBack();
       throw error;
     });
     accepted.delete(key);
     if (sasl === undefined) throw unauthorized("the cluster refused this login; check name and password, or the token");
     takeBack();
-    const caller = { principal: `User:${claim.user}`, client: { ...client, sasl }, key };
+    const confirm = async (): Promise<void> => void (recent(key) ?? (await verifyOnce(key, claim, undefined)));
+    const caller = { principal: `User:${claim.user}`, client: { ...client, sasl }, key, confirm };
     if (accepted.size >= CALLERS_MAX) accepted.delete(accepted.keys().next().value!);
     accepted.set(key, { caller, untilMs: Math.min(Date.now() + validMs, claim.expiresAtMs) });
     return caller;
   }
 
+  function recent(key: string): Caller | undefined {
+    const known = accepted.get(key);
+    return known !== undefined && Date.now() < known.untilMs ? known.caller : undefined;
+  }
+
+  function verifyOnce(key: string, claim: Claim, from: string | undefined): Promise<Caller> {
+    const verified = pending.get(key) ?? verify(key, claim, from).finally(() => pending.delete(key));
+    pending.set(key, verified);
+    return verified;
+  }
+
   const logIn: Logins["logIn"] = async ({ authorization = "", from }) => {
     if (!required) return anonymous;
     const key = digest(authorization);
-    const known = accepted.get(key);
-    if (known !== undefined && Date.now() < known.untilMs) return known.caller;
+    const known = recent(key);
+    if (known !== undefined) return known;
     const claim = claimOf(authorization, subjectClaim);
     if (claim === undefined) {
       throw unauthorized("log in as a user of the cluster: with name and password (Basic), or with a JWT (Bearer)");
     }
-    const verified = pending.get(key) ?? verify(key, claim, from).finally(() => pending.delete(key));
-    pending.set(key, verified);
-    return verified;
+    return verifyOnce(key, claim, from);
   };
 
   return {
@@ -102,11 +119,19 @@ export function createLogins(options: LoginsOptions): Logins {
   };
 }
 
-/** A user may have a password for only one of the cluster's mechanisms. That of the service itself is the most likely one. */
-async function firstAccepted(client: ClientOptions, { logins }: Claim): Promise<SaslOptions | undefined> {
-  const rank = ({ mechanism }: SaslOptions): number => (mechanism === client.sasl?.mechanism ? 0 : 1);
+/**
+ * A user may have a password for only one of the cluster's mechanisms, so each is tried, the `likely` one first. After
+ * a change for one mechanism, another one may still have the old password, which must not be accepted.
+ */
+async function firstAccepted(
+  client: ClientOptions,
+  { logins }: Claim,
+  likely: SaslOptions["mechanism"] | undefined,
+): Promise<SaslOptions | undefined> {
+  const rank = ({ mechanism }: SaslOptions): number => (mechanism === likely ? 0 : 1);
   for (const sasl of logins.toSorted((a, b) => rank(a) - rank(b))) {
-    if (await isAccepted({ ...client, sasl })) return sasl;
+    const strict = "password" in sasl ? { ...sasl, latestPasswordOnly: true } : sasl;
+    if (await isAccepted({ ...client, sasl: strict })) return sasl;
   }
   return undefined;
 }

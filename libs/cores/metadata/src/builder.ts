@@ -294,6 +294,8 @@ export class ImageBuilder {
   private setScramCredential(value: MetadataRecordValues["UserScramCredentialRecord"]): void {
     const { name, mechanism, salt, storedKey, serverKey, iterations } = value;
     const credentials = new Map(this.parts.scramCredentials.get(name));
+    // The credential that was set last comes last, also in snapshots: PLAIN checks passwords against that one.
+    credentials.delete(mechanism);
     // The bytes of a record are views of the entry that it came in.
     credentials.set(mechanism, {
       salt: copyBytes(salt),

@@ -65,6 +65,8 @@ export interface ConsoleSettings {
   /** DNS names that `Host` may have. */
   hosts: string[];
   hasAuthorizer: boolean;
+  /** A listener's `sasl.oauthbearer.sub.claim.name`. */
+  subjectClaimOf(listener: string): string | undefined;
   /** Path of a client's properties; empty for none. */
   clientConfig: string;
   /** Path of the authority of the cluster's own certificates; empty for none. */

@@ -13,6 +13,8 @@ export interface ClientLogin {
   readonly token?: string | undefined;
   /** Name and password are those of a delegation token; only with SCRAM. */
   readonly byDelegationToken?: boolean | undefined;
+  /** With SCRAM: asks the server to reject the password if that of another mechanism was set later. */
+  readonly latestPasswordOnly?: boolean | undefined;
   /** For OAUTHBEARER: sent beside the token (KIP-342). */
   readonly extensions?: Readonly<Record<string, string>> | undefined;
 }

@@ -12,6 +12,8 @@ export interface ServiceSurroundings {
   readonly log: Logger;
   /** Resolves when the cluster is ready. */
   bootstrap(): Promise<string[]>;
+  /** The claim of a token that names the user. */
+  readonly subjectClaim?: string | undefined;
   /** Of a secure cluster: the server's certificate, its authority, and the administrator's login. */
   readonly secure: { tls: TlsSettings; ca: string; username: string; password: string } | undefined;
 }
@@ -72,6 +74,7 @@ export class HttpServices {
       client: { ...(await this.client("moldau-registry")), sasl },
       url: this.urls.registry!,
       tls: secure?.tls,
+      subjectClaim: this.around.subjectClaim,
       nodeName: "moldau-up",
       log: (level, message) => log[level](`registry: ${message}`),
     });
@@ -83,7 +86,8 @@ export class HttpServices {
     const client = await this.client("moldau-rest");
     const { registry: url } = this.urls;
     const registry = url === undefined ? undefined : { url, tls: client.tls };
-    return openRestProxy({ client, logins: { required: this.around.secure !== undefined }, registry, onProblem });
+    const logins = { required: this.around.secure !== undefined, subjectClaim: this.around.subjectClaim };
+    return openRestProxy({ client, logins, registry, onProblem });
   }
 
   private async client(clientId: string) {

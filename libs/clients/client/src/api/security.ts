@@ -38,6 +38,11 @@ export type SaslOptions =
       password: string;
       /** The user name is the id of a delegation token, the password its HMAC (KIP-48). Only with SCRAM. */
       delegationToken?: boolean;
+      /**
+       * For services that verify a password by trying each SCRAM mechanism: Moldau rejects the password if the user's
+       * password for another mechanism was set later. Apache Kafka ignores this option.
+       */
+      latestPasswordOnly?: boolean;
     }
   | {
       mechanism: "OAUTHBEARER";

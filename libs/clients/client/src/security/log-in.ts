@@ -50,8 +50,8 @@ export async function logIn(sasl: SaslOptions, { address, encrypted, ask }: Exch
 
 async function loginOf(sasl: SaslOptions) {
   if (sasl.mechanism !== "OAUTHBEARER") {
-    const { mechanism, username, password, delegationToken: byDelegationToken } = sasl;
-    return { mechanism, username, password, byDelegationToken };
+    const { mechanism, username, password, delegationToken: byDelegationToken, latestPasswordOnly } = sasl;
+    return { mechanism, username, password, byDelegationToken, latestPasswordOnly };
   }
   const { mechanism, extensions } = sasl;
   try {

@@ -31,7 +31,8 @@ export function readSasl(given: unknown): SaslOptions | undefined {
     case "SCRAM-SHA-512": {
       const { username, password, delegationToken } = given;
       if (typeof username !== "string" || typeof password !== "string") return undefined;
-      return { mechanism, username, password, delegationToken: delegationToken === true };
+      const latest = given.latestPasswordOnly === true && { latestPasswordOnly: true };
+      return { mechanism, username, password, delegationToken: delegationToken === true, ...latest };
     }
     case "OAUTHBEARER":
       return typeof given.token === "function" ? ({ ...given, mechanism } as SaslOptions) : undefined;

@@ -33,13 +33,30 @@ describe("the listener", () => {
   const gateway = (...listeners: KnownNode["listeners"]): KnownNode[] => [
     { nodeId: 1, roles: ["gateway"], rack: null, state: "up", isActiveController: false, listeners },
   ];
-  const settings = { clientConfig: "", authority: "", requiresLogin: false };
+  const settings = { clientConfig: "", authority: "", requiresLogin: false, subjectClaimOf: (name: string) => name };
 
   it("is one with logins if there is any", async () => {
     expect(await findEntrance(settings, gateway(open, closed))).toMatchObject({
       hasLogins: true,
+      subjectClaim: "CLIENTS",
       client: { bootstrap: [closed.address], tls: {} },
     });
+  });
+
+  it("gets the console's certificate only if visitors authenticate with SASL", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "moldau-entrance-"));
+    const clientConfig = join(folder, "client.properties");
+    const keystore = join(__dirname, "../../../../drivers/tls/testdata/plain.pem").replaceAll("\\", "/");
+    const find = (protocol: string) => {
+      writeFileSync(clientConfig, `security.protocol=${protocol}\nssl.keystore.location=${keystore}\n`);
+      return findEntrance({ ...settings, clientConfig }, gateway(closed));
+    };
+    try {
+      await expect(find("SSL")).rejects.toThrow("every visitor would have the permissions of the certificate");
+      expect(await find("SASL_SSL")).toMatchObject({ hasLogins: true, client: { tls: { cert: keystore } } });
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
   });
 
   it("may come from a file, whose login is not lent to visitors", async () => {

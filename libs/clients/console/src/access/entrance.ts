@@ -10,6 +10,8 @@ import { HttpError } from "@moldau/http-service";
 export interface Entrance {
   client: ClientOptions;
   hasLogins: boolean;
+  /** The claim of a token that names the user. */
+  subjectClaim: string | undefined;
 }
 
 /** A person waits for the answer. */
@@ -17,7 +19,7 @@ const TIMEOUT_MS = 8_000;
 
 /** Prefers a listener with logins, so that an open one beside it does not make the console open too. @throws HttpError */
 export async function findEntrance(
-  settings: Pick<ConsoleSettings, "clientConfig" | "authority" | "requiresLogin">,
+  settings: Pick<ConsoleSettings, "clientConfig" | "authority" | "requiresLogin" | "subjectClaimOf">,
   nodes: readonly KnownNode[],
 ): Promise<Entrance> {
   const listeners = nodes
@@ -42,8 +44,16 @@ export async function findEntrance(
   const { bootstrap, tls } = await optionsFromProperties(given);
   const trusted = settings.authority === "" ? undefined : [settings.authority, rootCertificates.join("\n")];
   const own = typeof tls === "object" ? tls : {};
+  // With SASL the visitor is the principal, and a certificate only opens the connection.
+  if (!hasLogins && (own.cert ?? own.key) !== undefined) {
+    throw new HttpError(
+      403,
+      "every visitor would have the permissions of the certificate in moldau.console.client.config; use a SASL listener, or remove the key store from that file",
+    );
+  }
   return {
     hasLogins,
+    subjectClaim: given.get("sasl.oauthbearer.sub.claim.name")?.trim() || settings.subjectClaimOf(chosen.name),
     client: {
       bootstrap: bootstrap ?? listeners.filter(({ name }) => name === chosen.name).map(({ address }) => address),
       tls: tls && { ...own, ca: own.ca ?? trusted },

@@ -90,10 +90,10 @@ export class Visitors {
   /** Follows the gateways as they come and go. */
   private logins(): Promise<Logins> {
     return this.recent.get("logins", async () => {
-      const { client, hasLogins } = await findEntrance(this.settings, await this.inside.nodes());
-      const entrance = JSON.stringify([client, hasLogins]);
+      const { client, hasLogins, subjectClaim } = await findEntrance(this.settings, await this.inside.nodes());
+      const entrance = JSON.stringify([client, hasLogins, subjectClaim]);
       if (this.current?.entrance !== entrance)
-        this.current = { entrance, logins: createLogins({ client, required: hasLogins }) };
+        this.current = { entrance, logins: createLogins({ client, required: hasLogins, subjectClaim }) };
       return this.current.logins;
     });
   }

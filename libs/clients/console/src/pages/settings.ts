@@ -72,12 +72,18 @@ export const settingWrites: Writers<"config" | "quota" | "user" | "add-acl" | "r
   },
 
   async user(given, { admin }) {
-    const account = {
-      user: given.text("user"),
-      mechanism: given.oneOf("mechanism", ["SCRAM-SHA-512", "SCRAM-SHA-256"]),
-    };
-    const change = given.isNull("password") ? { delete: true as const } : { password: given.text("password") };
-    throwFirst(await admin.alterUserScramCredentials([{ ...account, ...change }]));
+    const user = given.text("user");
+    const mechanism = given.oneOf("mechanism", ["SCRAM-SHA-512", "SCRAM-SHA-256"]);
+    if (given.isNull("password")) {
+      return throwFirst(await admin.alterUserScramCredentials([{ user, mechanism, delete: true }]));
+    }
+    // The old password must stop working with every mechanism. Kafka accepts one change of a user per request.
+    const password = given.text("password");
+    const [account] = await admin.describeUserScramCredentials([user]);
+    const others = (account?.credentials ?? []).filter((each) => each.mechanism !== mechanism);
+    for (const each of [...others, { mechanism }]) {
+      throwFirst(await admin.alterUserScramCredentials([{ user, password, ...each }]));
+    }
   },
 
   "add-acl": async (given, { admin }) => throwFirst(await admin.createAcls([aclOf(given)])),

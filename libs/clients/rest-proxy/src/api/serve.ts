@@ -42,6 +42,8 @@ async function serve(operation: Operation, call: Call, memory: Lease, parts: Par
   const caller = await parts.logins.callerOf(request);
   if (versionOf(operation) === "v2") response.setHeader("content-type", answerTypeFor(request.headers.accept));
   const { body, raw } = await bodyOf(operation, () => readBody(request, limits.requestBytesMax, memory.take));
+  // The body may have taken any time to arrive.
+  await caller.confirm();
   return parts.pool.use(caller, async (clients) => {
     const { cluster_id: id } = params;
     if (id !== undefined) found(id === (await clients.clusterId()) || undefined, `Cluster ${id}`);

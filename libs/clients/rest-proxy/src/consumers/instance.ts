@@ -1,9 +1,9 @@
 // A consumer that is driven by HTTP requests. States: unused → subscribed | assigned → (unsubscribe) unused; any → closed.
+// Between requests it is suspended if its credentials are revoked or replaced; the next request connects it again.
 // Records that were polled are held until an answer has carried them away, and no commit goes beyond the first held record.
 import { timerMs } from "@moldau/base";
 import {
   type Admin,
-  type ClientOptions,
   type Consumer,
   type ConsumerOptions,
   createConsumer,
@@ -11,7 +11,7 @@ import {
   type OffsetToCommit,
   type TopicPartitionName,
 } from "@moldau/client";
-import { HttpError } from "@moldau/http-service";
+import { type Caller, HttpError } from "@moldau/http-service";
 import { partitionName } from "@moldau/inspect";
 import { Code } from "../api/errors";
 import type { Format } from "../v2/media-types";
@@ -56,6 +56,9 @@ export class Instance {
   topics: string[] | undefined;
   private pattern: { find: FindTopics; foundMs: number } | undefined;
   private consumer: Consumer;
+  /** Set while the consumer is closed: the positions in assigned partitions, from which it continues. */
+  private suspended: (TopicPartitionName & { offset: number | "committed" })[] | undefined;
+  private isChecking = false;
   private held: IncomingRecord[] = [];
   private turn: Promise<unknown> = Promise.resolve();
   private requests = 0;
@@ -63,8 +66,8 @@ export class Instance {
   private closed: Promise<void> | undefined;
 
   constructor(
-    /** Of the owner's latest request, whose token is the freshest. */
-    public client: ClientOptions,
+    /** Of the owner's latest request, whose credentials are the most recent. */
+    private owner: Caller,
     readonly settings: InstanceSettings,
     private readonly life: InstanceLife,
   ) {
@@ -73,11 +76,35 @@ export class Instance {
     this.idle = setTimeout(expire, timerMs(life.idleMs)).unref();
   }
 
+  /** Uses these credentials from the next request on. A new token needs no new connections, but a new password does. */
+  actAs(owner: Caller): void {
+    const [before, next] = [this.owner, owner].map(({ client: { sasl } }) => JSON.stringify(sasl));
+    this.owner = owner;
+    if (before !== next) this.suspend();
+  }
+
+  /** Leaves the group if the cluster rejects the owner's credentials, so that the partitions go to other members. */
+  async checkOwner(): Promise<void> {
+    if (this.isChecking || this.suspended !== undefined) return;
+    const { owner } = this;
+    this.isChecking = true;
+    try {
+      await owner.confirm();
+    } catch (error) {
+      if (!(error instanceof HttpError && error.status === 401) || owner.key !== this.owner.key) return;
+      this.suspend();
+      await this.turn;
+    } finally {
+      this.isChecking = false;
+    }
+  }
+
   /** Runs a request after the earlier ones. */
   inTurn<T>(work: () => Promise<T>): Promise<T> {
     this.requests++;
-    const result = this.turn.then(() => {
+    const result = this.turn.then(async () => {
       if (this.closed !== undefined) throw new HttpError(Code.NO_INSTANCE, "the consumer instance was deleted");
+      if (this.suspended !== undefined) await this.resume(this.suspended);
       return work();
     });
     this.turn = result.catch(() => undefined);
@@ -170,6 +197,7 @@ export class Instance {
   private async fill({ waitMs, bytesMax, admin, isAbandoned }: Read): Promise<void> {
     const deadlineMs = performance.now() + waitMs;
     while (this.closed === undefined && !isAbandoned()) {
+      await this.owner.confirm();
       if (this.pattern !== undefined && performance.now() - this.pattern.foundMs > PATTERN_AGE_MS) {
         await this.subscribe(await this.pattern.find(admin), this.pattern.find);
       }
@@ -207,7 +235,33 @@ export class Instance {
     return this.commitIfAutomatic();
   }
 
+  private suspend(): void {
+    const suspend = async (): Promise<void> => {
+      if (this.suspended !== undefined || this.closed !== undefined) return;
+      const known = new Map(this.positions().map((each) => [partitionName(each), each.offset]));
+      const from = this.assignment().map((each) => ({
+        ...each,
+        offset: known.get(partitionName(each)) ?? ("committed" as const),
+      }));
+      await this.leave().finally(() => (this.suspended = from));
+    };
+    this.turn = this.turn.then(suspend).catch(this.life.onProblem);
+  }
+
+  private async resume(from: NonNullable<Instance["suspended"]>): Promise<void> {
+    this.consumer = this.connect();
+    try {
+      if (this.topics !== undefined) await this.consumer.subscribe(this.topics);
+      else if (from.length > 0) await this.consumer.assign(from);
+    } catch (error) {
+      await this.consumer.close();
+      throw error;
+    }
+    this.suspended = undefined;
+  }
+
   private async leave(): Promise<void> {
+    if (this.suspended !== undefined) return;
     await this.giveBack();
     await this.consumer.close();
   }
@@ -219,13 +273,18 @@ export class Instance {
 
   private connect(): Consumer {
     const { group, offsetReset, isolation, sessionTimeoutMs } = this.settings;
-    const { sasl } = this.client;
+    const { client } = this.owner;
+    const { sasl } = client;
+    const latest = () => this.owner.client.sasl;
     return createConsumer({
-      ...this.client,
+      ...client,
       ...(sasl?.mechanism === "OAUTHBEARER" && {
         sasl: {
           ...sasl,
-          token: () => (this.client.sasl?.mechanism === "OAUTHBEARER" ? this.client.sasl : sasl).token(),
+          token() {
+            const current = latest();
+            return (current?.mechanism === "OAUTHBEARER" ? current : sasl).token();
+          },
         },
       }),
       groupId: group,

@@ -4,11 +4,15 @@ import type { Limits, RestProxyOptions } from "../options";
 import { Instance, type InstanceSettings } from "./instance";
 import type { Peers } from "./peers";
 
+/** A check costs nothing while the last authentication of the owner is recent. */
+const CHECK_MS = 1_000;
+
 /** The consumer instances of this proxy, and the way to those of the others. */
 export class Instances {
   delivered = 0;
   forwarded = 0;
   private readonly own = new Map<string, Instance>();
+  private readonly checking = setInterval(() => this.checkOwners(), CHECK_MS).unref();
   private isClosed = false;
 
   constructor(
@@ -50,7 +54,7 @@ export class Instances {
     const key = await this.keyOf(caller, { group: params.group!, name: params.instance! });
     const instance = this.own.get(key);
     if (instance !== undefined) {
-      instance.client = caller.client;
+      instance.actAs(caller);
       return work(instance);
     }
     if (!isForwarded(request) && (await this.peers?.forward(key, asked, asked.raw.bytes))) {
@@ -63,7 +67,12 @@ export class Instances {
 
   async close(): Promise<void> {
     this.isClosed = true;
+    clearInterval(this.checking);
     await Promise.all([...this.own.values()].map((instance) => instance.close()));
+  }
+
+  private checkOwners(): void {
+    for (const instance of this.own.values()) void instance.checkOwner();
   }
 
   private add(key: string, caller: Caller, given: InstanceSettings): Instance {
@@ -81,7 +90,7 @@ export class Instances {
       isolation,
       commitsItself: given.commitsItself ?? commitsByDefault,
     };
-    const instance = new Instance(caller.client, settings, {
+    const instance = new Instance(caller, settings, {
       idleMs: this.limits.instanceIdleMs,
       onDelivered: (records) => void (this.delivered += records),
       onClosing: () => void this.own.delete(key),

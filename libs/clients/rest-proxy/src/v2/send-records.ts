@@ -28,6 +28,8 @@ export async function sendRecords(instance: Instance, asked: Asked): Promise<voi
     isAbandoned: () => request.socket.destroyed,
     admin: clients.admin,
   });
+  // The read may have waited for minutes.
+  await asked.caller.confirm();
   const texts: string[] = [];
   let length = 0;
   try {

@@ -14,11 +14,12 @@ it("stops reading while the cluster is silent, and while the caller does not rea
   let submitted = 0;
   let served: Promise<void> | undefined;
   const submit = async () => (submitted++, { outcome });
+  const caller = { confirm: () => Promise.resolve() };
   const listener = await listen({
     host: "127.0.0.1",
     port: 0,
     handle: (asked, response) =>
-      void (served = produceStream({ request: asked, response, limits, memory: memory.lease() }, submit)),
+      void (served = produceStream({ request: asked, response, limits, memory: memory.lease(), caller }, submit)),
   });
   const settled = async (): Promise<number> => {
     for (let before = -1; before !== submitted || submitted === 0; await delay(100)) before = submitted;

@@ -7,7 +7,9 @@ import type { Asked } from "../api/operation";
 import { ObjectSplitter } from "../records/object-splitter";
 import type { Outcome } from "./record";
 
-type Stream = Pick<Asked, "request" | "response" | "memory" | "limits">;
+type Stream = Pick<Asked, "request" | "response" | "memory" | "limits"> & {
+  readonly caller: Pick<Asked["caller"], "confirm">;
+};
 
 const WINDOW_RECORDS = 2_000;
 const WINDOW_BYTES = 2 * 1024 * 1024;
@@ -49,10 +51,11 @@ export async function produceStream(
   lines.end();
 }
 
-async function* recordsOf({ request, memory, limits }: Stream): AsyncGenerator<string> {
+async function* recordsOf({ request, memory, limits, caller }: Stream): AsyncGenerator<string> {
   const splitter = new ObjectSplitter(limits.requestBytesMax);
   let decoder: TextDecoder | undefined;
   for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+    await caller.confirm();
     decoder ??= new TextDecoder(encodingOf(chunk), { fatal: true });
     memory.release(splitter.pending);
     yield* splitter.push(decoder.decode(chunk, { stream: true }));

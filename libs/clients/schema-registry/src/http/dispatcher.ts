@@ -1,13 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import {
-  type Call,
-  createLogins,
-  type Forwarder,
-  HttpError,
-  type Logins,
-  readBody,
-  refuseOtherSites,
-} from "@moldau/http-service";
+import { type Call, createLogins, type Forwarder, HttpError, type Logins, readBody } from "@moldau/http-service";
 import { Code, RegistryError } from "@moldau/schemas";
 import { NotLeader, type Store } from "../store/store";
 import { Asked, type RegistryRoute } from "./asked";
@@ -41,11 +33,15 @@ export class Dispatcher {
 
   async serve(route: RegistryRoute, call: Call): Promise<unknown> {
     const { request, response } = call;
-    refuseOtherSites(request, this.store.settings.names);
     response.setHeader("content-type", negotiate(request));
-    const rights = this.logins.required ? this.rights.of(await this.logins.callerOf(request)) : allRights;
+    const caller = await this.logins.callerOf(request);
+    const rights = this.logins.required ? this.rights.of(caller) : allRights;
     if (route.method !== "POST" && route.method !== "PUT") return this.hereOrAtLeader(route, call, rights);
-    return this.withBody(request, (body) => this.hereOrAtLeader(route, call, rights, body));
+    return this.withBody(request, async (body) => {
+      // The body may have taken minutes to arrive.
+      await caller.confirm();
+      return this.hereOrAtLeader(route, call, rights, body);
+    });
   }
 
   /** A change waits for an election, long enough for the session of a dead leader to end. */

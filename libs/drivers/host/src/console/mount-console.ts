@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { join } from "node:path";
-import type { Config } from "@moldau/config";
+import { type Config, listenerSecurity } from "@moldau/config";
 import type { ClusterSource, ConsoleOptions, ConsoleSettings } from "@moldau/console-api";
 import type { FinishedSpan, Logger } from "@moldau/telemetry";
 
@@ -63,6 +63,8 @@ function settingsOf(config: Config, registryUrl = ""): ConsoleSettings {
     allowsWrites: config.boolean("moldau.console.writes"),
     hosts: isForNetwork ? config.list("moldau.console.hosts") : [],
     hasAuthorizer: config.string("authorizer.class.name") !== "",
+    subjectClaimOf: (listener) =>
+      listenerSecurity(config, listener).read("sasl.oauthbearer.sub.claim.name", "OAUTHBEARER"),
     clientConfig: config.string("moldau.console.client.config"),
     authority: certificates && join(certificates, "ca.crt"),
     registryUrl: config.string("moldau.console.schema.registry.url") || registryUrl,

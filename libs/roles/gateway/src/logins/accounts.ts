@@ -1,6 +1,6 @@
 /**
  * Who may log in: the SCRAM credentials and delegation tokens of the metadata, and the accounts of PLAIN that the configuration has.
- * PLAIN checks passwords against the SCRAM credentials too, so one account works with each mechanism.
+ * PLAIN also checks passwords against the SCRAM credential that was set last, so one account works with each mechanism.
  */
 import { createHmac, randomBytes } from "node:crypto";
 import { type MetadataImage, type ScramCredentialImage, ScramMechanismCode } from "@moldau/metadata";
@@ -32,6 +32,7 @@ interface Decoys {
   readonly secret: Uint8Array;
 }
 
+const scramMechanisms: readonly ScramMechanism[] = ["SCRAM-SHA-256", "SCRAM-SHA-512"];
 const REMEMBERED_MAX = 10_000;
 const TOKEN_ITERATIONS = 4096;
 const USER = "User:";
@@ -64,6 +65,14 @@ export class Accounts {
     return { credential: { ...stored, mechanism }, account: { user: name } };
   }
 
+  /** Of the user's credentials for these mechanisms, the one that was set last. Another one may have an older password. */
+  latestMechanism(user: string, among: readonly string[] = scramMechanisms): ScramMechanism | undefined {
+    const codes = [...(this.sources.image().scramCredentials.get(user)?.keys() ?? [])];
+    return codes
+      .flatMap((code) => scramMechanisms.filter((mechanism) => ScramMechanismCode[mechanism] === code))
+      .findLast((mechanism) => among.includes(mechanism));
+  }
+
   /** Returns what is wrong with name and password, undefined if they are right. */
   async checkPassword(
     user: string,
@@ -80,8 +89,7 @@ export class Accounts {
     const wrong = isKnown ? "wrong password" : "no such user";
     // Without any account of this kind there is none whose existence the time could tell.
     if (scramCredentials.size === 0) return wrong;
-    const mechanism: ScramMechanism =
-      stored?.has(ScramMechanismCode["SCRAM-SHA-256"]) === false ? "SCRAM-SHA-512" : "SCRAM-SHA-256";
+    const mechanism = this.latestMechanism(user) ?? "SCRAM-SHA-256";
     const credential = stored?.get(ScramMechanismCode[mechanism]);
     const right = this.rightPasswords.get(user);
     if (credential !== undefined && right?.credential === credential && isSame(right.proof, proof)) return undefined;

@@ -72,6 +72,7 @@ export class ListenerLogins {
           mechanism,
           nonce: randomBytes(24).toString("base64url"),
           find: (name, byDelegationToken) => accounts.forScram(mechanism, name, byDelegationToken, host),
+          isLatest: (name) => accounts.latestMechanism(name, this.mechanisms) === mechanism,
         });
     }
   }

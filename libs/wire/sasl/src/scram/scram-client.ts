@@ -21,6 +21,7 @@ interface ScramLogin {
   readonly username: string;
   readonly password: string;
   readonly byDelegationToken?: boolean | undefined;
+  readonly latestPasswordOnly?: boolean | undefined;
 }
 
 /** More would block the client for over a second; Kafka's own accounts have 16384 at most. */
@@ -30,7 +31,7 @@ type State = { awaits: "first" } | { awaits: "final"; signature: Uint8Array } | 
 
 export function scramClient(login: ScramLogin, nonce: string): SaslClient {
   const { mechanism, username, password } = login;
-  const extension = login.byDelegationToken ? ",tokenauth=true" : "";
+  const extension = login.byDelegationToken ? ",tokenauth=true" : login.latestPasswordOnly ? ",latest=true" : "";
   const firstBare = `n=${escapeName(username)},r=${nonce}${extension}`;
   let state: State = { awaits: "first" };
 

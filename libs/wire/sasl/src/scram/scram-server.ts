@@ -23,6 +23,8 @@ export interface ScramServerOptions {
   readonly nonce: string;
   /** `byDelegationToken`: the name is the id of a token (KIP-48). */
   find(name: string, byDelegationToken: boolean): ScramAccount | Promise<ScramAccount>;
+  /** Whether this is the user's most recent credential. Called for clients that send the extension `latest=true`. */
+  isLatest?(name: string): boolean;
 }
 
 interface First {
@@ -31,6 +33,7 @@ interface First {
   readonly name: string;
   readonly nonce: string;
   readonly byDelegationToken: boolean;
+  readonly needsLatest: boolean;
 }
 
 /** GS2 header, name, nonce, extensions. */
@@ -39,7 +42,7 @@ const finalMessage = /^(c=([A-Za-z0-9+/=]+),r=([^,]+)(?:,[A-Za-z]+=[^,]*)*),p=([
 /** The GS2 header that clients send, in base64. */
 const usualHeader = "biws";
 
-export function scramServer({ mechanism, nonce, find }: ScramServerOptions): SaslServer {
+export function scramServer({ mechanism, nonce, find, isLatest }: ScramServerOptions): SaslServer {
   const malformed = `the message is not one of ${mechanism}`;
   let begun: { first: First; answer: string; found: ScramAccount } | undefined;
 
@@ -71,6 +74,9 @@ export function scramServer({ mechanism, nonce, find }: ScramServerOptions): Sas
       return refused(first.byDelegationToken ? "no such delegation token" : "no such user", first.name);
     }
     if (!isProven) return refused("wrong password", first.name);
+    if (first.needsLatest && isLatest?.(first.name) === false) {
+      return refused("an HTTP service tried this mechanism, but the password of another one was set later", first.name);
+    }
     const signature = Buffer.from(serverSignature(found.credential, authMessage)).toString("base64");
     return { state: "accepted", challenge: Buffer.from(`v=${signature}`), account: found.account };
   }
@@ -92,7 +98,8 @@ function readFirst(text: string): First | "acts as another" | undefined {
   if (name === undefined) return undefined;
   if (authorizationId && unescapeName(authorizationId) !== name) return "acts as another";
   const byDelegationToken = /,tokenauth=true(?:,|$)/i.test(extensions ?? "");
-  return { header, bare, name, nonce, byDelegationToken };
+  const needsLatest = /,latest=true(?:,|$)/.test(extensions ?? "");
+  return { header, bare, name, nonce, byDelegationToken, needsLatest };
 }
 
 /**
