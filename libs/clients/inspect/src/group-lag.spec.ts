@@ -9,7 +9,7 @@ interface Log {
 }
 
 /** The record at offset n is from second n, and the group has committed offset 10 everywhere. As in the client, one partition fails a whole call. */
-async function lagsOf(logs: Record<string, Log[]>, committed: TopicPartition[]) {
+async function lagsOf(logs: Record<string, Log[]>, committed: TopicPartition[], assigned: number[] = []) {
   const logOf = ({ topic, partition }: TopicPartition): Log => {
     const log = logs[topic]?.[partition];
     if (log === undefined || log.leader < 0) throw new Error(`${topic}-${partition} has no leader`);
@@ -28,8 +28,9 @@ async function lagsOf(logs: Record<string, Log[]>, committed: TopicPartition[]) 
       offline: [],
     })),
   });
+  const members = [{ assignment: [{ topic: "orders", partitions: assigned }] }];
   const admin: Partial<Admin> = {
-    describeGroups: async () => [{ groupId: "billing", state: "Empty", members: [] } as unknown as GroupDescription],
+    describeGroups: async () => [{ groupId: "billing", state: "Stable", members } as unknown as GroupDescription],
     committedOffsets: async () => committed.map((at) => ({ ...at, offset: 10, leaderEpoch: 0, metadata: "" })),
     describeTopics: async (names = Object.keys(logs)) => names.map(describe),
     listOffsets: async (partitions, where) =>
@@ -67,5 +68,16 @@ it("tells the age of the first record that is left where retention has overtaken
     [40, 90],
     [40, 70],
     [40, null],
+  ]);
+});
+
+it("counts all records of an assigned partition without a committed offset", async () => {
+  const logs = [whole, whole, { ...whole, start: 30 }, { ...whole, start: 50 }, { ...whole, leader: -1 }, whole];
+  expect(await lagsOf({ orders: logs }, orders(0), [0, 1, 2, 3, 4])).toEqual([
+    [40, 90],
+    [50, 100],
+    [20, 70],
+    [0, 0],
+    [null, null],
   ]);
 });

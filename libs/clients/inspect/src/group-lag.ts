@@ -6,7 +6,7 @@ export interface PartitionLag extends TopicPartition {
   committed: number | null;
   /** Null if unknown, e.g. for a partition without a leader, or of a deleted topic. */
   end: number | null;
-  /** Records between the two; null if one of them is. */
+  /** Records between the two, or all that the partition has if nothing was committed; null if unknown. */
   lag: number | null;
   /** Age of the oldest of these records that still exists; null if unknown. */
   lagSeconds: number | null;
@@ -23,8 +23,12 @@ export interface GroupLag extends GroupDescription {
   partitions: PartitionLag[];
 }
 
+type Position = TopicPartition & { offset: number };
+
 interface LagFacts {
   committed: readonly CommittedOffset[];
+  /** Where the lag of each partition begins. */
+  positions: readonly Position[];
   /** Known end offsets, by partition name. */
   ends: ReadonlyMap<string, number>;
   /** Known timestamps of the first unread records, by partition name. */
@@ -41,8 +45,27 @@ export async function readGroupLag(admin: Admin, id: string, nowMs: number): Pro
     member.assignment.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition }))),
   );
   const ends = await endOffsetsWhereKnown(admin, await withLeaders(admin, [...committed, ...assigned]));
-  const behind = committed.filter((at) => at.offset >= 0 && at.offset < (ends.get(partitionName(at)) ?? 0));
-  return groupLag(group, { committed, ends, times: await unreadTimes(admin, behind), nowMs });
+  const known = assigned.filter((at) => ends.has(partitionName(at)));
+  const positions = await positionsOf(admin, committed, known);
+  const behind = positions.filter((at) => at.offset < (ends.get(partitionName(at)) ?? 0));
+  return groupLag(group, { committed, positions, ends, times: await unreadTimes(admin, behind), nowMs });
+}
+
+/** The committed offsets, and the log start offsets of assigned partitions that have none. */
+async function positionsOf(
+  admin: Admin,
+  committed: readonly CommittedOffset[],
+  assigned: readonly TopicPartition[],
+): Promise<Position[]> {
+  const positions: Position[] = committed.filter(({ offset }) => offset >= 0);
+  const names = new Set(positions.map(partitionName));
+  const uncommitted = assigned.filter((at) => !names.has(partitionName(at)));
+  const starts = await firstOffsetsWhereKnown(admin, uncommitted);
+  for (const at of uncommitted) {
+    const offset = starts.get(partitionName(at));
+    if (offset !== undefined) positions.push({ ...at, offset });
+  }
+  return positions;
 }
 
 /** A request for offsets waits for a partition without a leader until its time limit, and then fails for all of them. */
@@ -58,8 +81,8 @@ async function withLeaders(admin: Admin, partitions: readonly TopicPartition[]):
 }
 
 /** Timestamps of the records that a group reads next. Where retention has overtaken it, that is the first one left. */
-async function unreadTimes(admin: Admin, behind: readonly CommittedOffset[]): Promise<Map<string, number>> {
-  const timesAt = (positions: readonly CommittedOffset[]) =>
+async function unreadTimes(admin: Admin, behind: readonly Position[]): Promise<Map<string, number>> {
+  const timesAt = (positions: readonly Position[]) =>
     admin.recordTimestamps(positions).catch(() => new Map<string, number>());
   const times = await timesAt(behind);
   const unknown = behind.filter((at) => !times.has(partitionName(at)));
@@ -72,7 +95,7 @@ async function unreadTimes(admin: Admin, behind: readonly CommittedOffset[]): Pr
 }
 
 /** Combines committed offsets, assignments and end offsets: one row for each partition that is committed or assigned. */
-function groupLag(group: GroupDescription, { committed, ends, times, nowMs }: LagFacts): GroupLag {
+function groupLag(group: GroupDescription, { committed, positions, ends, times, nowMs }: LagFacts): GroupLag {
   const rows = new Map<string, PartitionLag>();
   const row = ({ topic, partition }: TopicPartition): PartitionLag => {
     const name = partitionName({ topic, partition });
@@ -93,12 +116,11 @@ function groupLag(group: GroupDescription, { committed, ends, times, nowMs }: La
     rows.set(name, made);
     return made;
   };
-  for (const commit of committed) {
-    if (commit.offset < 0) continue;
-    const made = row(commit);
-    made.committed = commit.offset;
-    if (made.end !== null) made.lag = Math.max(0, made.end - commit.offset);
-    const time = times.get(partitionName(commit));
+  for (const commit of committed) if (commit.offset >= 0) row(commit).committed = commit.offset;
+  for (const position of positions) {
+    const made = row(position);
+    if (made.end !== null) made.lag = Math.max(0, made.end - position.offset);
+    const time = times.get(partitionName(position));
     if (made.lag === 0) made.lagSeconds = 0;
     else if (time !== undefined && time >= 0) made.lagSeconds = Math.max(0, nowMs - time) / 1000;
   }

@@ -37,3 +37,4 @@ export {
   type TransactionRef,
 } from "./group-record";
 export { GroupState } from "./group-state";
+export { type ReadPartition, readPartitions } from "./read-partitions";

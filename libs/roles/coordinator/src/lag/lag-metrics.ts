@@ -1,4 +1,4 @@
-import type { GroupState } from "@moldau/groups";
+import { type GroupState, readPartitions } from "@moldau/groups";
 import type { MetadataImage } from "@moldau/metadata";
 import type { GaugeReading, Metrics } from "@moldau/telemetry";
 import type { Lag, LagTracker } from "./lag-tracker";
@@ -14,25 +14,26 @@ const LABELS = ["group", "topic", "partition", "consumergroup"];
 
 /** The lag of all groups, with the metric names of common Kafka exporters; computed on each scrape. */
 export function registerLagMetrics(metrics: Metrics, tracker: LagTracker, context: LagMetricsContext): void {
-  function* each(value: (offset: number, lag: Lag | undefined) => number | undefined): Generator<GaugeReading> {
+  function* each(
+    value: (offset: number | undefined, lag: Lag | undefined) => number | undefined,
+  ): Generator<GaugeReading> {
     const { topicsByName } = context.image();
     const nowMs = context.nowMs();
     for (const state of context.states()) {
-      for (const groupId of state.groupsWithOffsets()) {
-        for (const [name, partitions] of state.offsetsOf(groupId)) {
-          const topicId = topicsByName.get(name)?.id;
-          if (topicId === undefined) continue;
-          for (const [partition, { offset }] of partitions) {
-            const reading = value(offset, tracker.lagOf({ topicId, partition }, offset, nowMs));
-            if (reading !== undefined) yield [[groupId, name, String(partition), groupId], reading];
-          }
-        }
+      for (const { groupId, topic, partition, committed } of readPartitions(state)) {
+        const topicId = topicsByName.get(topic)?.id;
+        if (topicId === undefined) continue;
+        const reading = value(committed, tracker.lagOf({ topicId, partition }, committed, nowMs));
+        if (reading !== undefined) yield [[groupId, topic, String(partition), groupId], reading];
       }
     }
   }
   metrics.gauge("kafka_consumergroup_current_offset", "Committed offset.", LABELS, () => each((offset) => offset));
-  metrics.gauge("kafka_consumergroup_lag", "Records behind the partition's end.", LABELS, () =>
-    each((_, lag) => lag?.records),
+  metrics.gauge(
+    "kafka_consumergroup_lag",
+    "Records after the committed offset; all records of an assigned partition without one.",
+    LABELS,
+    () => each((_, lag) => lag?.records),
   );
   metrics.gauge(
     "kafka_consumergroup_lag_seconds",

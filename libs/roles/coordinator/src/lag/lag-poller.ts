@@ -1,5 +1,5 @@
 import { KafkaError, type NodeId, timerMs } from "@moldau/base";
-import type { GroupState } from "@moldau/groups";
+import { type GroupState, readPartitions } from "@moldau/groups";
 import type { MetadataImage } from "@moldau/metadata";
 import type { Peers } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
@@ -19,6 +19,8 @@ export interface LagPollerContext {
 
 interface LedPartition extends TrackedPartition {
   readonly leaderEpoch: number;
+  /** A group has no committed offset for it. */
+  needsStart: boolean;
 }
 
 const LEADERS_AT_ONCE = 8;
@@ -28,8 +30,9 @@ const PARTITIONS_PER_REQUEST = 2_000;
 const OFFSETS_PER_TURN = 5_000;
 const ASK_TIMEOUT_MS = 5_000;
 const LATEST = -1;
+const EARLIEST = -2;
 
-/** Fetches the end offsets of all partitions with committed offsets from their leaders, one request at a time per leader. */
+/** Fetches the end offsets of all partitions that groups read from their leaders, one request at a time per leader. */
 export class LagPoller {
   private readonly stopping = new AbortController();
   private timer: NodeJS.Timeout | undefined;
@@ -55,7 +58,10 @@ export class LagPoller {
       for (let item = leaders.pop(); item !== undefined && !this.stopping.signal.aborted; item = leaders.pop()) {
         const [leader, partitions] = item;
         for (let from = 0; from < partitions.length; from += PARTITIONS_PER_REQUEST) {
-          await this.ask(leader, partitions.slice(from, from + PARTITIONS_PER_REQUEST));
+          const some = partitions.slice(from, from + PARTITIONS_PER_REQUEST);
+          const uncommitted = some.filter(({ needsStart }) => needsStart);
+          await this.ask(leader, uncommitted, EARLIEST);
+          await this.ask(leader, some, LATEST);
         }
       }
     };
@@ -76,32 +82,31 @@ export class LagPoller {
   private async partitionsByLeader(): Promise<Map<NodeId, LedPartition[]>> {
     const { image, states } = this.context;
     const byLeader = new Map<NodeId, LedPartition[]>();
-    const seen = new Set<string>();
+    const seen = new Map<string, LedPartition>();
     const { topicsByName } = image();
     let looked = 0;
     for (const state of [...states()]) {
-      for (const groupId of state.groupsWithOffsets()) {
-        for (const [name, partitions] of state.offsetsOf(groupId)) {
-          const topic = topicsByName.get(name);
-          if (topic === undefined) continue;
-          for (const [partition] of partitions) {
-            if (++looked % OFFSETS_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
-            const known = topic.partitions[partition];
-            const key = `${topic.id}:${partition}`;
-            if (known === undefined || seen.has(key)) continue;
-            seen.add(key);
-            let led = byLeader.get(known.leader);
-            if (led === undefined) byLeader.set(known.leader, (led = []));
-            led.push({ topicId: topic.id, partition, leaderEpoch: known.leaderEpoch });
-          }
+      for (const { topic: name, partition, committed } of readPartitions(state)) {
+        if (++looked % OFFSETS_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
+        const topic = topicsByName.get(name);
+        const known = topic?.partitions[partition];
+        if (topic === undefined || known === undefined) continue;
+        const key = `${topic.id}:${partition}`;
+        let entry = seen.get(key);
+        if (entry === undefined) {
+          seen.set(key, (entry = { topicId: topic.id, partition, leaderEpoch: known.leaderEpoch, needsStart: false }));
+          let led = byLeader.get(known.leader);
+          if (led === undefined) byLeader.set(known.leader, (led = []));
+          led.push(entry);
         }
+        if (committed === undefined) entry.needsStart = true;
       }
     }
     return byLeader;
   }
 
-  private async ask(leader: NodeId, partitions: readonly LedPartition[]): Promise<void> {
-    if (leader < 0) return;
+  private async ask(leader: NodeId, partitions: readonly LedPartition[], timestamp: number): Promise<void> {
+    if (leader < 0 || partitions.length === 0) return;
     const { peers, nodeId, nowMs, log } = this.context;
     const { signal } = this.stopping;
     try {
@@ -114,14 +119,16 @@ export class LagPoller {
             topicId,
             partition,
             currentLeaderEpoch: leaderEpoch,
-            timestamp: LATEST,
+            timestamp,
           })),
         },
         { traceparent: "", deadlineMs: ASK_TIMEOUT_MS, callerNodeId: nodeId, signal },
       );
       const now = nowMs();
       for (const { topicId, partition, errorCode, offset } of reply.partitions) {
-        if (errorCode === KafkaError.NONE && offset >= 0) this.tracker.ended({ topicId, partition }, now, offset);
+        if (errorCode !== KafkaError.NONE || offset < 0) continue;
+        if (timestamp === EARLIEST) this.tracker.started({ topicId, partition }, offset);
+        else this.tracker.ended({ topicId, partition }, now, offset);
       }
     } catch (error) {
       // The next round asks it again.

@@ -13,9 +13,15 @@ export interface Lag {
   readonly seconds: number;
 }
 
-/** Recent end offsets of the partitions with committed offsets. */
+/** Recent end offsets of the partitions that groups read. */
 export class LagTracker {
   private readonly histories = new Map<string, OffsetHistory>();
+  /** Log start offsets, of the partitions for which a group has no committed offset. */
+  private readonly starts = new Map<string, number>();
+
+  started(partition: TrackedPartition, logStartOffset: number): void {
+    this.starts.set(keyOf(partition), logStartOffset);
+  }
 
   ended(partition: TrackedPartition, timeMs: number, endOffset: number): void {
     const key = keyOf(partition);
@@ -29,15 +35,17 @@ export class LagTracker {
     const kept = new Set<string>();
     for (const partition of partitions) kept.add(keyOf(partition));
     for (const key of [...this.histories.keys()]) if (!kept.has(key)) this.histories.delete(key);
+    for (const key of [...this.starts.keys()]) if (!kept.has(key)) this.starts.delete(key);
   }
 
-  /** Undefined if the partition's end offset is unknown. */
-  lagOf(partition: TrackedPartition, committedOffset: number, nowMs: number): Lag | undefined {
+  /** Without a committed offset, the lag begins at the log start offset. Undefined if an offset is unknown. */
+  lagOf(partition: TrackedPartition, committedOffset: number | undefined, nowMs: number): Lag | undefined {
     const history = this.histories.get(keyOf(partition));
     const end = history?.endOffset;
-    if (history === undefined || end === undefined) return undefined;
-    const records = Math.max(end - committedOffset, 0);
-    const since = records === 0 ? undefined : history.writtenAtMs(committedOffset);
+    const from = committedOffset ?? this.starts.get(keyOf(partition));
+    if (history === undefined || end === undefined || from === undefined) return undefined;
+    const records = Math.max(end - from, 0);
+    const since = records === 0 ? undefined : history.writtenAtMs(from);
     return { records, seconds: since === undefined ? 0 : Math.max(nowMs - since, 0) / 1_000 };
   }
 

@@ -1,0 +1,49 @@
+import type { Assignment } from "./consumer/assignment";
+import { readAssignment } from "./consumer/classic-protocol";
+import type { GroupState } from "./group-state";
+
+/** A partition that a group reads. */
+export interface ReadPartition {
+  readonly groupId: string;
+  readonly topic: string;
+  readonly partition: number;
+  /** Undefined if the partition is assigned to a member, and the group has not committed an offset for it. */
+  readonly committed: number | undefined;
+}
+
+/** Each partition that a group has a committed offset for or has assigned to a member, once per group. */
+export function* readPartitions(state: GroupState): Generator<ReadPartition> {
+  for (const groupId of state.groupsWithOffsets()) {
+    for (const [topic, partitions] of state.offsetsOf(groupId)) {
+      for (const [partition, { offset }] of partitions) yield { groupId, topic, partition, committed: offset };
+    }
+  }
+  for (const [groupId, group] of state.groups) {
+    if (!group.isConsumerType) continue;
+    const assignments = [...group.members.values()].map(({ assignment }) => readAssignment(assignment, state.cluster));
+    yield* uncommitted(state, groupId, assignments);
+  }
+  for (const [groupId, group] of state.consumerGroups) {
+    const assignments = [...group.members.values()].flatMap((member) => [member.assigned, member.pendingRevocation]);
+    yield* uncommitted(state, groupId, assignments);
+  }
+}
+
+function* uncommitted(
+  state: GroupState,
+  groupId: string,
+  assignments: readonly (Assignment | undefined)[],
+): Generator<ReadPartition> {
+  // The leader of a classic group may assign a partition to several members.
+  const seen = new Set<string>();
+  for (const [topicId, partitions] of assignments.flatMap((assignment) => [...(assignment ?? [])])) {
+    const topic = state.cluster.topicName(topicId);
+    if (topic === undefined) continue;
+    for (const partition of partitions) {
+      const key = `${topicId}:${partition}`;
+      if (state.offset(groupId, topic, partition) !== undefined || seen.has(key)) continue;
+      seen.add(key);
+      yield { groupId, topic, partition, committed: undefined };
+    }
+  }
+}
