@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { createRegistryClient, readRecord, type RegistryOptions, schemaSerde } from ".";
+import { createRegistryClient, readRecord, type RegistryOptions, schemaSerde, writerFor } from ".";
 
 let answer: (path: string) => [status: number, body: object];
 let asked: { path: string; login: string | undefined }[];
@@ -80,4 +80,21 @@ it("removes the schema header of a record that is passed on", async () => {
 it("does not write in the clear what a rule wants encrypted", async () => {
   answer = () => [200, { id: 1, schema: '"int"', ruleSet: { domainRules: [{ name: "pii", type: "ENCRYPT" }] } }];
   await expect(schemaSerde(clientOf()).serialize(1, context)).rejects.toThrow("rule pii encrypts");
+});
+
+it("takes options from getters and from defaults, and keeps the writers of different ones apart", async () => {
+  answer = (path) => [
+    200,
+    { subject: path.split("/")[2], version: 1, id: path.includes("/a/") ? 1 : 2, schema: '"int"' },
+  ];
+  class Options {
+    get subject(): string {
+      return "a";
+    }
+  }
+  const registry = clientOf();
+  const inheriting = (subject: string) => Object.create({ subject }) as { subject: string };
+  expect(await schemaSerde(registry, new Options()).serialize(1, context)).toEqual(one(1));
+  expect((await writerFor(registry, inheriting("a"), context)).id).toBe(1);
+  expect((await writerFor(registry, inheriting("b"), context)).id).toBe(2);
 });

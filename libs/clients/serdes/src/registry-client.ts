@@ -1,3 +1,4 @@
+import { entriesOf, fieldsOf } from "@moldau/base";
 import { CodecError, type SchemaId, type SchemaSource } from "@moldau/schema-codecs";
 import { Answers, type Question } from "./answers";
 import type { RegistryOptions, Schema, SchemaVersion } from "./api";
@@ -59,7 +60,7 @@ export class RegistryClient {
     );
     const { version } = answer;
     // Older registries answer with the id alone.
-    return version ? { ...schema, ...answer, subject, version } : this.lookUp(subject, schema, options);
+    return version ? { ...fieldsOf(schema), ...answer, subject, version } : this.lookUp(subject, schema, options);
   }
 
   lookUp(subject: string, schema: Schema, options: { normalize?: boolean } = {}): Promise<SchemaVersion> {
@@ -72,7 +73,7 @@ export class RegistryClient {
     schema: Schema,
     options: { normalize?: boolean } = {},
   ): Promise<{ isCompatible: boolean; messages: string[] }> {
-    const path = `/compatibility${pathOf(subject)}/versions${query({ verbose: true, ...options })}`;
+    const path = `/compatibility${pathOf(subject)}/versions${query({ verbose: true, ...fieldsOf(options) })}`;
     const answer = await this.request<{ is_compatible: boolean; messages?: string[] }>("POST", path, contentOf(schema));
     return { isCompatible: answer.is_compatible, messages: answer.messages ?? [] };
   }
@@ -127,13 +128,17 @@ function pathOf(subject: string): string {
 }
 
 function query(parameters: Record<string, string | boolean | undefined>): string {
-  const given = Object.entries(parameters).flatMap(([name, value]) =>
-    value ? `${name}=${encodeURIComponent(value)}` : [],
-  );
+  const given = entriesOf(parameters).flatMap(([name, value]) => (value ? `${name}=${encodeURIComponent(value)}` : []));
   return given.length === 0 ? "" : `?${given.join("&")}`;
 }
 
 /** Without id and version, which would ask for an import. */
 function contentOf({ schemaType, schema, references, metadata, ruleSet }: Schema): Schema {
-  return { schemaType, schema, references, metadata, ruleSet };
+  return {
+    schemaType,
+    schema,
+    references: references?.map((reference) => fieldsOf(reference)),
+    metadata: metadata && fieldsOf(metadata),
+    ruleSet: ruleSet && fieldsOf(ruleSet),
+  };
 }

@@ -1,3 +1,4 @@
+import { fieldsOf } from "@moldau/base";
 import type { Serde } from "@moldau/client";
 import { type Codec, type Form, schemaHeaderName } from "@moldau/schema-codecs";
 import type { Schema } from "./api";
@@ -18,7 +19,7 @@ export interface SerdeOptions extends SchemaChoice {
  * its shape, whichever version wrote them. `null`, which deletes a key in a compacted topic, stays `null`.
  */
 export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions = {}): Serde<T> {
-  const { form, framing, ...choice } = options;
+  const { form, framing, ...choice } = fieldsOf(options);
   const { schema, subject, message } = choice;
   let reader: Promise<Codec> | undefined;
   const readerOf = async (own: Schema) => {
@@ -47,7 +48,7 @@ export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions =
     async deserialize(bytes, context) {
       if (bytes === null) return null as T;
       const own = schema && (await (reader ??= readerOf(schema)));
-      return (await readRecord(registry, bytes, { form, subject, reader: own, ...context })).value as T;
+      return (await readRecord(registry, bytes, { form, subject, reader: own, ...fieldsOf(context) })).value as T;
     },
   };
 }

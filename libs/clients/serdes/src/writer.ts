@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { fieldsOf } from "@moldau/base";
 import type { Header, SerdeContext } from "@moldau/client";
 import {
   CodecError,
@@ -46,9 +47,17 @@ type Chosen = Compiled<Omit<SchemaVersion, "version"> & { version?: number }>;
 
 const digests = new WeakMap<SchemaChoice, string>();
 
+/** `JSON.stringify` alone sees no getters and no inherited fields, so different choices would share a writer. */
+function digestOf(choice: SchemaChoice): string {
+  const text = JSON.stringify(choice, (_name, value: unknown) =>
+    Object.prototype.toString.call(value) === "[object Object]" ? fieldsOf(value as object) : value,
+  );
+  return createHash("sha256").update(text).digest("base64");
+}
+
 /** Cached, so it can be called for each record. */
 export function writerFor(registry: RegistryClient, choice: SchemaChoice, context: SerdeContext): Promise<Writer> {
-  if (!digests.has(choice)) digests.set(choice, createHash("sha256").update(JSON.stringify(choice)).digest("base64"));
+  if (!digests.has(choice)) digests.set(choice, digestOf(choice));
   const version = versionOf(choice);
   return registry.cached<Writer & { sizeBytes: number }>(
     `writer ${digests.get(choice)} ${context.isKey} ${context.topic}`,

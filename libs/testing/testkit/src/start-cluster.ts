@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { entriesOf } from "@moldau/base";
 import { type ClientOptions, createAdmin } from "@moldau/client";
 import { loadConfig } from "@moldau/config";
 import { chooseFreePorts, type ClusterShape, planTopology, type Role, type RunningHost, startHost } from "@moldau/host";
@@ -66,7 +67,7 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
       Object.entries({
         "offsets.topic.num.partitions": "4",
         "group.initial.rebalance.delay.ms": "0",
-        ...options.config,
+        ...Object.fromEntries(entriesOf(options.config ?? {})),
       }),
     ),
   });
