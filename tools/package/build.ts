@@ -1,5 +1,5 @@
 // Writes the folder dist: the bundled programs and libraries that make the repository's root an npm package.
-import { build, type BuildOptions, type Metafile } from "esbuild";
+import { build, type BuildOptions, type Metafile, type Plugin } from "esbuild";
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import consoleBundles from "../workspace/console-bundles.json";
@@ -12,6 +12,7 @@ import {
   libraries,
   manifestOf,
   packageOf,
+  peerLoader,
   programs,
   root,
 } from "./contents";
@@ -39,6 +40,11 @@ const common = {
   lineLimit: 200,
 } satisfies BuildOptions;
 
+/** Leaves a file of this repository out of the bundles, which find it at `path`. */
+function keptApart(filter: RegExp, path: string): Plugin {
+  return { name: path, setup: (build) => build.onResolve({ filter }, () => ({ path, external: true })) };
+}
+
 /** Bundles sources of this repository; third-party modules and the rooms in `apart` stay outside. */
 async function bundleSource(source: string, outfile: string, apart = late): Promise<Metafile> {
   const external = [...dependencies, ...bundled.flatMap(({ modules }) => modules)];
@@ -51,6 +57,7 @@ async function bundleSource(source: string, outfile: string, apart = late): Prom
     supported: { "dynamic-import": false },
     alias: Object.fromEntries(apart.map((name) => [`@moldau/${name}`, `./${name}.cjs`])),
     external: [...external, ...apart.map((name) => `*/${name}.cjs`)],
+    plugins: [keptApart(/opentelemetry-peer\.cjs$/, `../${peerLoader}`)],
   });
   return metafile;
 }

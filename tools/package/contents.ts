@@ -18,6 +18,9 @@ export const libraries = {
   testkit: "libs/testing/testkit/src/index.ts",
 };
 
+/** Loads the client's optional peer dependency. It is shipped as it is, outside dist: see `files` in package.json. */
+export const peerLoader = "libs/clients/client/opentelemetry-peer.cjs";
+
 /** Third-party modules that become one file. */
 export interface Bundled {
   readonly modules: readonly string[];

@@ -9,7 +9,7 @@ export class KafkaClientError extends Error implements KafkaClientErrorShape {
   readonly retriable: boolean;
   /** The broker's own text, null if there is none. */
   readonly detail: string | null;
-  readonly remedy?: KafkaClientErrorShape["remedy"];
+  readonly remedy?: NonNullable<KafkaClientErrorShape["remedy"]>;
 
   constructor(
     message: string,

@@ -1,3 +1,4 @@
+export { KafkaError, type KafkaErrorCode, type KafkaErrorName, kafkaErrorName } from "@moldau/base";
 export { createAdmin } from "./admin/create-admin";
 export type * from "./api";
 export { KafkaClientError } from "./client-error";
@@ -11,4 +12,5 @@ export { type DeadLetterOptions, DeadLetterHeader, deadLetters } from "./handlin
 export { type RetryTopics, type RetryTopicsOptions, retryTopics } from "./handling/retry-topics";
 export { json, text, typed, typedProducer } from "./serialization";
 export { type EventLog, logEvents } from "./log-events";
+export { inTraceOf } from "./spans";
 export { joinGroup } from "./join-group";

@@ -88,3 +88,50 @@ it.each([
   expect(warn.mock.calls).toEqual([[expect.stringContaining(message), "MoldauWarning"]]);
   warn.mockRestore();
 });
+
+it("reads getters, methods and inherited fields, also in tls and sasl, and runs no getter of the program's own", () => {
+  class Tls {
+    get rejectUnauthorized() {
+      return false;
+    }
+    get ca() {
+      return "ca.pem";
+    }
+  }
+  class Sasl {
+    readonly #token = "secret";
+    readonly mechanism = "OAUTHBEARER";
+    readonly extensions = Object.create({ tenant: "a" }) as object;
+    token() {
+      return this.#token;
+    }
+  }
+  class Options {
+    readonly tls = new Tls();
+    readonly sasl = new Sasl();
+    assigned = 0;
+    get bootstrap() {
+      return ["a:1"];
+    }
+    get "isolation.level"() {
+      return "READ_COMMITTED";
+    }
+    get databaseUrl() {
+      throw new Error("DATABASE_URL is not set");
+    }
+    onAssigned() {
+      this.assigned++;
+    }
+  }
+  const given = new Options();
+  const options = readOptions(given as unknown as ConsumerOptions);
+  expect(options).toMatchObject({
+    bootstrap: ["a:1"],
+    isolation: "read_committed",
+    tls: { rejectUnauthorized: false, ca: ["ca.pem"] },
+    sasl: { extensions: { tenant: "a" } },
+  });
+  options.onAssigned!([], 1);
+  expect([given.assigned, (options.sasl as Sasl).token()]).toEqual([1, "secret"]);
+  expect(() => readOptions(Object.create({ bootstrap: ["a:1"], acks: 2 }) as object)).toThrow("acks: expected");
+});

@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { fieldsOf, KafkaError, namesOf } from "@moldau/base";
 import { KafkaClientError } from "./client-error";
 import { checkProtocol } from "./parse-address";
 import { readSasl, readTls } from "./security/read-options";
@@ -180,14 +180,17 @@ const absent: Readonly<Record<string, string>> = {
   autocommit: "each and for await commit what was handled, poll commits nothing",
 };
 
+const knownNames = [rules, otherNames, otherFlags, absent].flatMap((table) => Object.keys(table));
+
 /**
  * Reads the options of a client, which may come from plain JavaScript or from a configuration file. Kafka's own words and digits in text are
  * taken for what they mean; a value that means nothing is refused when the client is created, not after its first records. Options with
- * the value undefined count as absent. @throws KafkaClientError
+ * the value undefined count as absent; getters, methods and inherited fields count like own properties. @throws KafkaClientError
  */
 export function readOptions<O extends object>(options: O): O {
   const read: Record<string, unknown> = {};
-  for (const [name, given] of Object.entries(options)) {
+  const names = [...knownNames, ...namesOf(options).filter((name) => name.includes("."))];
+  for (const [name, given] of Object.entries(fieldsOf(options, names))) {
     if (given !== undefined) read[name] = readOption(name, given);
   }
   for (const [other, name] of Object.entries(otherNames)) {
@@ -229,7 +232,11 @@ export function checkMayCommitAutomatically(options: object): void {
   }
 }
 
-function readOption(name: string, given: unknown, rule = rules[name]): unknown {
+function readOption(
+  name: string,
+  given: unknown,
+  rule = Object.hasOwn(rules, name) ? rules[name] : undefined,
+): unknown {
   if (rule === undefined) return given;
   const value = rule.read(given);
   if (value !== undefined) return value;

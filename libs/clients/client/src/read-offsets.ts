@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { fieldsOf, KafkaError } from "@moldau/base";
 import type { OffsetToCommit } from "./api";
 import { KafkaClientError } from "./client-error";
 import type { TopicPartition } from "./topic-partition";
@@ -26,7 +26,7 @@ export function readOffsets(call: string, given: readonly OffsetToCommit[]): Off
     // Kafka stores a negative offset as "no offset"; `assignment()` reports -1 for a position that is not known yet.
     const offset = Number.isSafeInteger(each.offset) ? each.offset : wholeNumberOf(each.offset);
     if (offset === undefined) throw refusal(`${call}: an offset is a whole number, not ${String(each.offset)}`);
-    return { ...each, ...at, offset };
+    return { ...fieldsOf(each, ["leaderEpoch", "metadata"]), ...at, offset };
   });
 }
 

@@ -11,7 +11,7 @@ import type {
   TypedRecord,
 } from "./api";
 import { KafkaClientError } from "./client-error";
-import { readHeaders } from "./producer/read-record";
+import { plainRecord, readHeaders } from "./producer/read-record";
 import { partitionName } from "./topic-partition";
 
 /** UTF-8, as Java's StringSerializer. */
@@ -49,8 +49,9 @@ export function typed<K = Uint8Array | null, V = Uint8Array | null>(
 /** A producer of typed records, on top of one for bytes, which it leaves open. */
 export function typedProducer<K = Uint8Array | string | null, V = Uint8Array | string | null>(
   producer: RecordSink,
-  { topic: always, ...serdes }: Serdes<K, V> & { topic?: string },
+  serdes: Serdes<K, V> & { topic?: string },
 ): TypedProducer<K, V> {
+  const { topic: always } = serdes;
   const { key, value } = complete(serdes);
   const serialize = async (record: Parameters<TypedProducer<K, V>["send"]>[0]): Promise<OutgoingRecord> => {
     const topic = record.topic ?? always ?? "";
@@ -65,7 +66,7 @@ export function typedProducer<K = Uint8Array | string | null, V = Uint8Array | s
       value.serialize(record.value, { topic, isKey: false, headers }),
     ]);
     return {
-      ...record,
+      ...plainRecord(record),
       topic,
       key: writtenKey,
       value: writtenValue,

@@ -1,16 +1,16 @@
 import { SpanKind, trace } from "@opentelemetry/api";
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
 import type { IncomingRecord } from "./api";
-import { inProcessSpan, SendSpan, withTrace } from "./spans";
+import { inTraceOf, SendSpan, withTrace } from "./spans";
 
 const record = (headers: IncomingRecord["headers"]): IncomingRecord => {
   return { topic: "orders", partition: 1, offset: 7, timestampMs: 0, key: null, value: null, headers };
 };
 
-it("without OpenTelemetry nothing happens", async () => {
+it("without an SDK nothing happens", () => {
   expect(SendSpan.open("orders")).toBeUndefined();
   const run = jest.fn();
-  await inProcessSpan(record([]), run);
+  inTraceOf(record([]), run);
   expect(run).toHaveBeenCalled();
 });
 
@@ -22,7 +22,7 @@ it("sending and handling a record are spans of one trace, with the conventions' 
   const headers = withTrace(undefined, sending.traceparent!).map(({ key, value }) => ({ name: key, value }));
   sending.sent({ partition: 1, offset: 7 });
   let current: string | undefined;
-  const handled = inProcessSpan(record(headers), () => {
+  const handled = inTraceOf(record(headers), async () => {
     current = trace.getActiveSpan()?.spanContext().spanId;
     throw new Error("no stock");
   });

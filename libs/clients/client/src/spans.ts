@@ -1,68 +1,48 @@
-// Spans of OpenTelemetry's messaging conventions, if the program uses OpenTelemetry. Its package is not a dependency: without it, each call here
-// costs one look at a global.
-import type { Header, IncomingRecord } from "./api";
+// Spans of OpenTelemetry's messaging conventions, if the application uses OpenTelemetry.
+import { types } from "node:util";
+import type { Attributes, Context, Link, Span, SpanContext, SpanOptions } from "@opentelemetry/api";
+import type { IncomingRecord } from "./api";
+import { type OpenTelemetry, openTelemetry, traceparentOf } from "./opentelemetry";
 
-interface Span {
-  spanContext(): { traceId: string; spanId: string; traceFlags: number };
-  setAttribute(name: string, value: string | number): unknown;
-  setStatus(status: { code: number; message?: string }): unknown;
-  recordException(error: unknown): void;
-  end(): void;
-}
-interface Context {
-  setValue(key: symbol, value: unknown): Context;
-}
-interface Tracer {
-  startSpan(
-    name: string,
-    options: { kind: number; attributes: Record<string, string | number> },
-    context?: Context,
-  ): Span;
-}
-/** The parts of `@opentelemetry/api` 1.x that a program has set. */
-interface OpenTelemetry {
-  trace?: { getTracer(name: string): Tracer };
-  context?: { active(): Context; with<T>(context: Context, run: () => T): T };
-}
+type DraftHeaders = readonly { key: string; value: Uint8Array | null }[];
 
-/** Where all copies of the package in a program register themselves, and their key of the current span. */
-const API = Symbol.for("opentelemetry.js.api.1");
-const SPAN = Symbol.for("OpenTelemetry Context Key SPAN");
-const KIND_PRODUCER = 3;
-const KIND_CONSUMER = 4;
-const STATUS_ERROR = 2;
-const SAMPLED = 1;
 const TRACEPARENT = "traceparent";
+/** The SDK's default limit. */
+const LINKS_MAX = 128;
 
-function registered(): OpenTelemetry | undefined {
-  return (globalThis as Record<symbol, unknown>)[API] as OpenTelemetry | undefined;
+function startSpan(api: OpenTelemetry, name: string, options: SpanOptions, parent: Context): Span {
+  return api.trace.getTracer("moldau-client").startSpan(name, options, parent);
 }
 
-function open(operation: "send" | "process", topic: string, kind: number, parent?: Context): Span | undefined {
-  const attributes = {
+function attributesOf(name: string, type: string, topic: string | undefined): Attributes {
+  return {
     "messaging.system": "kafka",
-    "messaging.operation.name": operation,
-    "messaging.operation.type": operation,
+    "messaging.operation.name": name,
+    "messaging.operation.type": type,
     "messaging.destination.name": topic,
   };
-  return registered()
-    ?.trace?.getTracer("moldau-client")
-    .startSpan(`${operation} ${topic}`, { kind, attributes }, parent);
 }
 
-/** The span of a record that is being sent; undefined if nobody would see it. */
+/** The span of a record that is being sent. */
 export class SendSpan {
-  private constructor(private readonly span: Span) {}
+  private constructor(
+    private readonly api: OpenTelemetry,
+    private readonly span: Span,
+  ) {}
 
-  static open(topic: string): SendSpan | undefined {
-    const span = open("send", topic, KIND_PRODUCER);
-    return span === undefined ? undefined : new SendSpan(span);
+  /** Undefined without OpenTelemetry. A record that is forwarded with its headers stays in the trace that they name. */
+  static open(topic: string, headers?: DraftHeaders): SendSpan | undefined {
+    const api = openTelemetry();
+    if (api === null) return undefined;
+    const { parent, links } = parentFor(api, contextIn(headers?.find(({ key }) => key === TRACEPARENT)));
+    const options = { kind: api.SpanKind.PRODUCER, attributes: attributesOf("send", "send", topic), links };
+    const span = startSpan(api, `send ${topic}`, options, parent);
+    return span.isRecording() ? new SendSpan(api, span) : undefined;
   }
 
   /** A W3C traceparent for the record's headers and the request; undefined if the trace is not sampled. */
   get traceparent(): string | undefined {
-    const { traceId, spanId, traceFlags } = this.span.spanContext();
-    return (traceFlags & SAMPLED) === 0 ? undefined : `00-${traceId}-${spanId}-01`;
+    return traceparentOf(this.span.spanContext());
   }
 
   sent({ partition, offset }: { partition: number; offset: number }): void {
@@ -72,51 +52,106 @@ export class SendSpan {
   }
 
   failed(error: unknown): void {
-    fail(this.span, error);
+    fail(this.api, this.span, error);
   }
 }
 
-/** Runs a record's handler in a span that belongs to the trace of its producer. */
-export async function inProcessSpan(record: IncomingRecord, run: () => void | Promise<void>): Promise<void> {
-  const context = registered()?.context;
-  if (context === undefined) return run();
-  const producer = contextIn(record.headers);
-  const active = context.active();
-  const parent = producer === undefined ? active : active.setValue(SPAN, { spanContext: () => producer });
-  const span = open("process", record.topic, KIND_CONSUMER, parent);
-  if (span === undefined) return run();
-  span.setAttribute("messaging.destination.partition.id", String(record.partition));
-  span.setAttribute("messaging.kafka.offset", record.offset);
+/**
+ * Runs `work` in a span that continues the trace of the record's producer, and returns its result. For records from
+ * `poll` and `for await`; `each` does this itself. Without OpenTelemetry it only runs `work`.
+ */
+export function inTraceOf<T>(
+  record: Pick<IncomingRecord, "topic" | "partition" | "offset" | "headers">,
+  work: () => T,
+): T {
+  const api = openTelemetry();
+  if (api === null) return work();
+  const { parent, links } = parentFor(api, producerOf(record));
+  const attributes = attributesOf("process", "process", record.topic);
+  attributes["messaging.destination.partition.id"] = String(record.partition);
+  attributes["messaging.kafka.offset"] = record.offset;
+  const span = startSpan(api, `process ${record.topic}`, { kind: api.SpanKind.CONSUMER, attributes, links }, parent);
+  return runIn(api, span, work);
+}
+
+/** Runs a transaction in a span: the parent of its polls, its sends and its commit. */
+export function inTransactionSpan<T>(transactionalId: string, work: () => T): T {
+  const api = openTelemetry();
+  if (api === null) return work();
+  const attributes = { "messaging.system": "kafka", "messaging.kafka.transactional.id": transactionalId };
+  return runIn(api, startSpan(api, "transaction", { attributes }, api.context.active()), work);
+}
+
+/** Records a poll that has returned records. They belong to many traces, so the span has a link to each producer. */
+export function tracePoll(records: readonly IncomingRecord[], startedMs: number): void {
+  const api = openTelemetry();
+  if (api === null || records.length === 0) return;
+  const links: Link[] = [];
+  for (let i = 0; i < records.length && links.length < LINKS_MAX; i++) {
+    const context = producerOf(records[i]!);
+    if (context !== undefined) links.push({ context });
+  }
+  const topic = records.every((record) => record.topic === records[0]!.topic) ? records[0]!.topic : undefined;
+  const attributes = attributesOf("poll", "receive", topic);
+  attributes["messaging.batch.message_count"] = records.length;
+  const options = { kind: api.SpanKind.CLIENT, attributes, links, startTime: startedMs };
+  startSpan(api, topic === undefined ? "poll" : `poll ${topic}`, options, api.context.active()).end();
+}
+
+/** The record's trace wins over another one that is active, which becomes a link. */
+function parentFor(api: OpenTelemetry, ofRecord: SpanContext | undefined): { parent: Context; links?: Link[] } {
+  const current = api.context.active();
+  if (ofRecord === undefined) return { parent: current };
+  const active = api.trace.getSpanContext(current);
+  if (active?.traceId === ofRecord.traceId) return { parent: current, links: [{ context: ofRecord }] };
+  return { parent: api.trace.setSpanContext(current, ofRecord), links: active && [{ context: active }] };
+}
+
+/** Ends the span when `work` returns, or when the promise that it returns is settled. */
+function runIn<T>(api: OpenTelemetry, span: Span, work: () => T): T {
   try {
-    await context.with(parent.setValue(SPAN, span), run);
-    span.end();
+    const result = api.context.with(api.trace.setSpan(api.context.active(), span), work);
+    if (!span.isRecording()) return result;
+    if (!types.isPromise(result)) {
+      span.end();
+      return result;
+    }
+    return result.then(
+      (value) => {
+        span.end();
+        return value;
+      },
+      (error: unknown) => {
+        fail(api, span, error);
+        throw error;
+      },
+    ) as T;
   } catch (error) {
-    fail(span, error);
+    fail(api, span, error);
     throw error;
   }
 }
 
-function fail(span: Span, error: unknown): void {
-  span.recordException(error);
-  span.setStatus({ code: STATUS_ERROR, message: error instanceof Error ? error.message : String(error) });
+function fail(api: OpenTelemetry, span: Span, error: unknown): void {
+  span.recordException(error as Error);
+  span.setStatus({ code: api.SpanStatusCode.ERROR, message: error instanceof Error ? error.message : String(error) });
   span.end();
 }
 
-/** The trace context in a record's headers; undefined if there is none that can be read. */
-function contextIn(headers: readonly Header[]) {
-  const value = headers.find(({ name }) => name === TRACEPARENT)?.value;
-  const match = /^[0-9a-f]{2}-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})/.exec(
-    value ? Buffer.from(value).toString() : "",
-  );
+function producerOf({ headers }: Pick<IncomingRecord, "headers">): SpanContext | undefined {
+  return contextIn(headers.find(({ name }) => name === TRACEPARENT));
+}
+
+/** The trace context in a traceparent header; undefined if it cannot be read. */
+function contextIn(header: { value: Uint8Array | null } | undefined): SpanContext | undefined {
+  if (!header?.value) return undefined;
+  const match = /^[0-9a-f]{2}-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})/.exec(Buffer.from(header.value).toString());
   if (match === null) return undefined;
   return { traceId: match[1]!, spanId: match[2]!, traceFlags: parseInt(match[3]!, 16), isRemote: true };
 }
 
-/** Adds the trace to a record's headers, unless the program has put one there. */
-export function withTrace(
-  headers: readonly { key: string; value: Uint8Array | null }[] | undefined,
-  traceparent: string,
-): { key: string; value: Uint8Array | null }[] {
+/** Adds the trace to a record's headers, unless the application has put one there. */
+export function withTrace(headers: DraftHeaders | undefined, traceparent: string): DraftHeaders[number][] {
   if (headers?.some(({ key }) => key === TRACEPARENT)) return [...headers];
   return [...(headers ?? []), { key: TRACEPARENT, value: Buffer.from(traceparent) }];
 }

@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { entriesOf, KafkaError } from "@moldau/base";
 import type { Admin, QuotaEntity, QuotaFilter } from "../api";
 import { calls } from "../calls";
 import { check } from "../client-error";
@@ -56,7 +56,7 @@ export async function alterClientQuotas(
             const name = entity[type];
             return name === undefined ? [] : [{ entityType: entityTypes[type], entityName: name }];
           }),
-          ops: Object.entries(changes).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
+          ops: entriesOf(changes).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
         },
       ],
       validateOnly,

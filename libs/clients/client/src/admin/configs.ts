@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { entriesOf, KafkaError } from "@moldau/base";
 import type { Admin, ConfigEntry } from "../api";
 import { calls } from "../calls";
 import { check } from "../client-error";
@@ -66,7 +66,7 @@ export function alterConfigs(
   { validateOnly = false }: NonNullable<Parameters<Admin["alterConfigs"]>[2]> = {},
 ): Promise<void> {
   return callOwner(cluster, resource, async (ask) => {
-    const configs = Object.entries(changes).map(([name, value]) => ({
+    const configs = entriesOf(changes).map(([name, value]) => ({
       name,
       configOperation: value === null ? DELETE : SET,
       value,

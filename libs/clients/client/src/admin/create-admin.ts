@@ -1,4 +1,4 @@
-import { activeTraceparent } from "../active-traceparent";
+import { activeTraceparent } from "../opentelemetry";
 import type { Admin, CreateAdmin } from "../api";
 import { Cluster } from "../cluster";
 import { authorizedOperations, createAcls, deleteAcls, describeAcls } from "./acls";

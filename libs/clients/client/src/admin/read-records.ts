@@ -26,7 +26,13 @@ export function readRecords(
     // A fetch that exceeds a quota is answered without partitions.
     check(`read ${partitionName(at)}`, data?.errorCode ?? KafkaError.THROTTLING_QUOTA_EXCEEDED);
     const bytes = data?.records ?? new Uint8Array();
-    const fetched = new FetchedRecords({ ...at, bytes, fromOffset: at.offset, decompressedBytesMax });
+    const fetched = new FetchedRecords({
+      topic: at.topic,
+      partition: at.partition,
+      bytes,
+      fromOffset: at.offset,
+      decompressedBytesMax,
+    });
     return { records: each(fetched), nextOffset: fetched.endOffset };
   });
 }

@@ -44,7 +44,12 @@ async function fetchTimes(
   for (const at of positions) {
     const bytes = recordsFor(cluster, response, at);
     if (bytes === undefined) continue;
-    const record = new FetchedRecords({ ...at, bytes, fromOffset: at.offset }).read();
+    const record = new FetchedRecords({
+      topic: at.topic,
+      partition: at.partition,
+      bytes,
+      fromOffset: at.offset,
+    }).read();
     if (record !== undefined) times.set(partitionName(at), record.timestampMs);
   }
 }

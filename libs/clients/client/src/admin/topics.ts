@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { entriesOf, KafkaError } from "@moldau/base";
 import type { Admin, TopicDescription } from "../api";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
@@ -58,7 +58,7 @@ export async function createTopic(cluster: Cluster, topic: Parameters<Admin["cre
           numPartitions: assigned ? -1 : (topic.partitions ?? (version >= 4 ? -1 : 1)),
           replicationFactor: assigned ? -1 : (topic.replicationFactor ?? (version >= 4 ? -1 : 1)),
           assignments: assignments.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),
-          configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
+          configs: entriesOf(configs).map(([key, value]) => ({ name: key, value })),
         },
       ],
       timeoutMs: cluster.timeoutMs,

@@ -25,6 +25,7 @@ export interface ConsumerOptions extends ClientOptions {
   serverAssignor?: string;
   /** Where to start without a committed offset; "latest" by default, as in Kafka's clients. */
   offsetReset?: "earliest" | "latest" | "none";
+  /** The default, "read_uncommitted", delivers records of aborted transactions too, as in Java and unlike kafkajs. */
   isolation?: "read_uncommitted" | "read_committed";
   sessionTimeoutMs?: number;
   heartbeatIntervalMs?: number;

@@ -35,6 +35,10 @@ export interface AssignedPartition {
   committed: number;
   buffered: FetchedRecords[];
   bufferedBytes: number;
+  /** Orders the partitions by when they last received records; 0 before the first. */
+  servedAt: number;
+  /** How large its next batch is expected to be; a smaller limit in a request would return nothing. */
+  batchBytes: number;
   /** Part of a request in flight. */
   fetching: boolean;
   /** Earliest time (ms) of the next fetch, after a failure or while its records are not due. */
@@ -62,6 +66,8 @@ export function assignedPartition(topic: string, partition: number, offset: numb
     committed: -1,
     buffered: [],
     bufferedBytes: 0,
+    servedAt: 0,
+    batchBytes: 0,
     fetching: false,
     notBeforeMs: -Infinity,
     failures: 0,
@@ -73,8 +79,13 @@ export function seek(partition: AssignedPartition, offset: number): void {
   partition.start = undefined;
   partition.position = offset;
   partition.from = offset;
-  partition.fetchOffset = offset;
+  partition.notBeforeMs = -Infinity;
+  dropFetched(partition);
+}
+
+/** Frees the records that were fetched ahead; they are fetched again. */
+export function dropFetched(partition: AssignedPartition): void {
+  partition.fetchOffset = partition.position;
   partition.buffered = [];
   partition.bufferedBytes = 0;
-  partition.notBeforeMs = -Infinity;
 }

@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { fieldsOf, KafkaError } from "@moldau/base";
 import type {
   ClientMetric,
   Consumer,
@@ -18,12 +18,14 @@ import { checkMayCommitAutomatically, readOptions } from "../options";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import { readOffsets, readPartition } from "../read-offsets";
 import { timedOut, within } from "../retry";
+import { tracePoll } from "../spans";
 import { type AssignedPartition, assignedPartition, seek } from "./assigned-partition";
 import { checkPartitions } from "./check-partitions";
 import { commitOffsets } from "./commit-offsets";
 import { Delivery, type DeliveryOptions } from "../handling/delivery";
 import { handleEach } from "../handling/handle-each";
 import { looping } from "../handling/looping";
+import type { Demand } from "./fair-share";
 import { Fetcher } from "./fetcher";
 import type { GroupSubscription } from "./consumer-member";
 import { KnownPartitions } from "./known-partitions";
@@ -165,24 +167,27 @@ class PollingConsumer implements Consumer {
     await this.find();
   }
 
-  poll(timeoutMs: number, maxRecords?: number): Promise<IncomingRecord[]> {
+  async poll(timeoutMs: number, maxRecords?: number): Promise<IncomingRecord[]> {
     if (this.delivery !== undefined) return refusal("each, or for await, takes the records of this consumer");
     if (this.closed !== undefined) return Promise.reject(closedError());
-    return this.take(timeoutMs, maxRecords);
+    const demand = { total: readPollRecords(maxRecords) };
+    const startedMs = Date.now();
+    const records = await this.take(timeoutMs, () => demand);
+    tracePoll(records, startedMs);
+    return records;
   }
 
-  private async take(timeoutMs: number, maxRecords: number | undefined): Promise<IncomingRecord[]> {
+  private async take(timeoutMs: number, demand: () => Demand): Promise<IncomingRecord[]> {
     if (this.polling) return refusal("another poll is running; call one at a time");
     this.polling = true;
     this.tellLag();
     try {
       const deadlineMs = performance.now() + readPollTime(timeoutMs);
-      const most = readPollRecords(maxRecords);
       for (;;) {
         if (this.isClosed) throw closedError();
         this.membership?.advance();
         this.findInBackground();
-        const records = this.revoking > 0 ? [] : this.fetcher.take(most);
+        const records = this.revoking > 0 ? [] : this.fetcher.take(demand());
         this.consumed += records.length;
         if (records.length > 0) return records;
         const error = this.errors.shift();
@@ -213,9 +218,11 @@ class PollingConsumer implements Consumer {
 
   async each(handle: Handler, options: EachOptions = {}): Promise<void> {
     const { concurrency, orderBy, commitEveryMs } = readEachOptions(handle, options);
-    const restMs = "restMs" in handle ? (handle as PatientHandler).restMs : undefined;
+    const restMs = "restMs" in handle ? (handle as PatientHandler).restMs.bind(handle) : undefined;
     const delivery = this.deliver({ concurrency, order: orderBy, commitEveryMs, restMs });
-    await handleEach(delivery, handle, { ...options, concurrency }).finally(() => this.deliveryEnded());
+    await handleEach(delivery, handle, { ...fieldsOf(options, ["signal", "onFailure"]), concurrency }).finally(() =>
+      this.deliveryEnded(),
+    );
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<IncomingRecord, void, undefined> {
@@ -249,6 +256,7 @@ class PollingConsumer implements Consumer {
     const list = this.assigned("pause", partitions);
     for (const each of list) each.isPaused = true;
     this.delivery?.pause(list);
+    this.fetcher.pump();
   }
 
   resume(partitions?: readonly TopicPartition[]): void {
@@ -345,7 +353,8 @@ class PollingConsumer implements Consumer {
     looping.add(this);
     return (this.delivery = new Delivery(
       {
-        poll: (timeoutMs, maxRecords) => this.takePatiently(timeoutMs, maxRecords),
+        poll: (timeoutMs, demand) => this.takePatiently(timeoutMs, demand),
+        demandChanged: () => this.wake(),
         endPoll: () => {
           this.isHurried = true;
           this.wake();
@@ -359,9 +368,9 @@ class PollingConsumer implements Consumer {
   }
 
   /** A loop outlasts an outage, however long it is: the errors that `poll` would tell are events. */
-  private async takePatiently(timeoutMs: number, maxRecords: number): Promise<IncomingRecord[]> {
+  private async takePatiently(timeoutMs: number, demand: () => Demand): Promise<IncomingRecord[]> {
     try {
-      return await this.take(timeoutMs, maxRecords);
+      return await this.take(timeoutMs, demand);
     } catch (error) {
       if (!isClientError(error) || !error.retriable) throw error;
       this.cluster.events.emit({ type: "retry", error, attempt: 1, pauseMs: 0 });

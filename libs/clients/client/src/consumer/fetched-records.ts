@@ -63,6 +63,10 @@ export class FetchedRecords {
     return this.batches.length === 0;
   }
 
+  get largestBatchBytes(): number {
+    return this.batches.reduce((most, { header }) => Math.max(most, header.sizeBytes), 0);
+  }
+
   /** The next record, or undefined at the end; then `position` is `endOffset`. */
   read(): IncomingRecord | undefined {
     for (;;) {

@@ -11,7 +11,8 @@ import { groupBy } from "../group-by";
 import { LeaderRefresh } from "../leader-refresh";
 import { backoffAfter, backoffMs } from "../retry";
 import { partitionName } from "../topic-partition";
-import { type AssignedPartition, UNREAD } from "./assigned-partition";
+import { type AssignedPartition, dropFetched, UNREAD } from "./assigned-partition";
+import { bytesShare, type Demand, PARTITION_BYTES_MAX, RoundRobin } from "./fair-share";
 import { FetchedRecords } from "./fetched-records";
 
 /** The part of `Cluster` that the fetcher needs. */
@@ -28,8 +29,6 @@ export interface FetcherOptions {
   rack?: string;
 }
 
-/** Per partition and answer, like Kafka's max.partition.fetch.bytes; up to twice as much is buffered. */
-const PARTITION_BYTES_MAX = 1024 * 1024;
 /** Shorter wait at the broker while partitions are left out because their buffer is full. */
 const SHORT_WAIT_MS = 20;
 /** For how long a replica in the same rack is read before the leader is asked again, as Java's client does. */
@@ -50,7 +49,9 @@ export class Fetcher {
   private readonly busy = new Set<number>();
   private readonly refresh: LeaderRefresh;
   private timer: NodeJS.Timeout | undefined;
-  private turn = 0;
+  private readonly roundRobin = new RoundRobin((partition, cause) => unreadable(partition, partition.position, cause));
+  /** Counts the responses of partitions that had records. */
+  private served = 0;
 
   constructor(
     private readonly cluster: FetchCluster,
@@ -80,22 +81,9 @@ export class Fetcher {
     clearTimeout(this.timer);
   }
 
-  /** Returns up to `max` records, from the partitions in turn. Throws for unreadable data unless there are records before it. */
-  take(max: number): IncomingRecord[] {
-    const records: IncomingRecord[] = [];
-    const count = this.partitions.length;
-    for (let i = 0; i < count && records.length < max; i++) {
-      const partition = this.partitions[(this.turn + i) % count]!;
-      if (partition.isPaused) continue;
-      try {
-        takeFrom(partition, max, records);
-      } catch (error) {
-        if (records.length > 0) break;
-        throw unreadable(partition, partition.position, error);
-      }
-    }
-    // Rotates the partitions, so that a busy one is not always first.
-    if (count > 0) this.turn = (this.turn + 1) % count;
+  /** Returns fetched records, from all partitions alike. Throws for unreadable data unless there are records before it. */
+  take(demand: Demand): IncomingRecord[] {
+    const records = this.roundRobin.take(this.partitions, demand);
     this.pump();
     return records;
   }
@@ -106,9 +94,8 @@ export class Fetcher {
     if (this.cluster.signal.aborted) return;
     const nowMs = performance.now();
     let laterMs = Infinity;
-    let bytes = 0;
-    for (const { bufferedBytes } of this.partitions) bytes += bufferedBytes;
-    if (bytes >= this.options.fetchBytesMax) return;
+    if (!this.makeRoom()) return;
+    const share = bytesShare(this.partitions, this.options.fetchBytesMax);
     const leaderless = new Set<string>();
     const wanted = this.partitions.filter((partition) => {
       if (partition.start !== undefined || partition.fetching || partition.isPaused) return false;
@@ -126,11 +113,24 @@ export class Fetcher {
     });
     for (const [nodeId, list] of groupBy(wanted, (partition) => this.sourceOf(partition))) {
       if (this.busy.has(nodeId)) continue;
-      const room = list.filter(({ bufferedBytes }) => bufferedBytes < PARTITION_BYTES_MAX);
-      if (room.length > 0) void this.fetch(nodeId, room, room.length < list.length);
+      const room = list.filter(({ bufferedBytes }) => bufferedBytes < share);
+      if (room.length > 0) void this.fetch(nodeId, room, { share, some: room.length < list.length });
     }
     if (leaderless.size > 0) this.refresh.ofLeaderless(leaderless, backoffMs(1));
     if (laterMs < Infinity) this.timer = setTimeout(() => this.pump(), timerMs(laterMs - nowMs + 1));
+  }
+
+  /** Whether more may be fetched. Paused partitions give up their records rather than block the others. */
+  private makeRoom(): boolean {
+    let bytes = 0;
+    for (const { bufferedBytes } of this.partitions) bytes += bufferedBytes;
+    for (const partition of this.partitions) {
+      if (bytes < this.options.fetchBytesMax) break;
+      if (!partition.isPaused || partition.start !== undefined) continue;
+      bytes -= partition.bufferedBytes;
+      dropFetched(partition);
+    }
+    return bytes < this.options.fetchBytesMax;
   }
 
   /** Whether the topic was deleted and another one has its name now. */
@@ -149,13 +149,17 @@ export class Fetcher {
   }
 
   /** Sends one request. Never rejects. */
-  private async fetch(nodeId: number, partitions: readonly AssignedPartition[], some: boolean): Promise<void> {
+  private async fetch(
+    nodeId: number,
+    partitions: readonly AssignedPartition[],
+    { share, some }: { share: number; some: boolean },
+  ): Promise<void> {
     const { maxWaitMs, fetchBytesMax, readCommitted } = this.options;
     this.busy.add(nodeId);
     for (const partition of partitions) partition.fetching = true;
     const waitMs = some ? Math.min(SHORT_WAIT_MS, maxWaitMs) : maxWaitMs;
-    const first = this.turn % partitions.length;
-    const inTurn = [...partitions.slice(first), ...partitions.slice(0, first)];
+    // A broker fills its response in this order, and only the first partition may exceed the limits (KIP-74).
+    const inTurn = partitions.toSorted((a, b) => a.servedAt - b.servedAt);
     const asked = partitions.map((partition): Asked => {
       return { partition, offset: partition.fetchOffset, leaderEpoch: this.leaderEpochOf(partition) };
     });
@@ -177,7 +181,7 @@ export class Fetcher {
               partition: one.partition,
               fetchOffset: one.fetchOffset,
               currentLeaderEpoch: this.leaderEpochOf(one),
-              partitionMaxBytes: Math.min(PARTITION_BYTES_MAX, fetchBytesMax),
+              partitionMaxBytes: Math.min(Math.max(share, one.batchBytes), PARTITION_BYTES_MAX, fetchBytesMax),
             })),
           })),
         },
@@ -236,7 +240,11 @@ export class Fetcher {
     const { readCommitted, decompressedBytesMax } = this.options;
     partition.highWatermark = readCommitted && data.lastStableOffset >= 0 ? data.lastStableOffset : data.highWatermark;
     const { records } = data;
-    if (records === null || records.length === 0) return;
+    if (records === null || records.length === 0) {
+      // The next batch may be larger than the partition's share.
+      if (partition.fetchOffset < partition.highWatermark) partition.batchBytes = PARTITION_BYTES_MAX;
+      return;
+    }
     const { topic, partition: index, fetchOffset } = partition;
     const aborted = readCommitted ? data.abortedTransactions : null;
     const fetched = new FetchedRecords({
@@ -250,6 +258,8 @@ export class Fetcher {
     if (fetched.empty) {
       throw new Error(`${records.length} bytes without a complete batch`);
     }
+    partition.servedAt = ++this.served;
+    partition.batchBytes = fetched.largestBatchBytes;
     partition.buffered.push(fetched);
     partition.bufferedBytes += fetched.bytes;
     partition.fetchOffset = fetched.endOffset;
@@ -295,20 +305,4 @@ function unreadable(partition: AssignedPartition, offset: number, error: unknown
     return new KafkaClientError(`${what}; ${remedy}`, error.code, { cause: error });
   }
   return new KafkaClientError(what, KafkaError.CORRUPT_MESSAGE, { cause: error });
-}
-
-function takeFrom(partition: AssignedPartition, max: number, records: IncomingRecord[]): void {
-  while (records.length < max) {
-    const fetched = partition.buffered[0];
-    if (fetched === undefined) return;
-    const record = fetched.read();
-    partition.position = fetched.position;
-    if (fetched.leaderEpoch >= 0) partition.leaderEpoch = fetched.leaderEpoch;
-    if (record !== undefined) {
-      records.push(record);
-    } else {
-      partition.buffered.shift();
-      partition.bufferedBytes -= fetched.bytes;
-    }
-  }
 }

@@ -1,6 +1,7 @@
+import { fieldsOf } from "@moldau/base";
 import type { EachOptions, Header, IncomingRecord, RecordSink } from "../api";
 
-/** The headers of a record in a dead-letter topic, beside its own. */
+/** The headers that a dead letter gets in addition to its own. They name its original place, not a retry topic. */
 export const DeadLetterHeader = {
   TOPIC: "dead-letter.topic",
   PARTITION: "dead-letter.partition",
@@ -19,7 +20,8 @@ export interface DeadLetterOptions {
  * For `each`: puts records whose handler has failed into another topic, as they are, with headers that say where they come from and why. The
  * loop goes on behind them.
  */
-export function deadLetters({ producer, topic }: DeadLetterOptions): NonNullable<EachOptions["onFailure"]> {
+export function deadLetters(options: DeadLetterOptions): NonNullable<EachOptions["onFailure"]> {
+  const { producer, topic } = fieldsOf(options, ["producer", "topic"]);
   return async (record, error) => {
     const target = typeof topic === "function" ? topic(record) : (topic ?? `${record.topic}.dead-letters`);
     const { key, value, timestampMs } = record;
@@ -27,14 +29,41 @@ export function deadLetters({ producer, topic }: DeadLetterOptions): NonNullable
   };
 }
 
-function headersFor(record: IncomingRecord, error: unknown): Header[] {
-  const names: ReadonlySet<string> = new Set(Object.values(DeadLetterHeader));
-  const header = (name: string, value: string | number): Header => ({ name, value: Buffer.from(String(value)) });
+/** The headers in which a record in a retry topic keeps the place where it failed first. */
+export const OriginHeader = {
+  TOPIC: "retry.original-topic",
+  PARTITION: "retry.original-partition",
+  OFFSET: "retry.original-offset",
+  /** The retry topic that they were written for. In any other topic they are a copy, and say nothing about the record. */
+  VALID_IN: "retry.topic",
+} as const;
+
+/** Where a record was before it went through retry topics; its own place if it did not. */
+export function originOf(record: IncomingRecord): { topic: string; partition: string; offset: string } {
+  const [topic, partition, offset, validIn] = Object.values(OriginHeader).map((name) => textIn(record, name));
+  if (validIn === record.topic && topic && partition && offset) return { topic, partition, offset };
+  return { topic: record.topic, partition: String(record.partition), offset: String(record.offset) };
+}
+
+export function textIn({ headers }: IncomingRecord, wanted: string): string | undefined {
+  const value = headers.find(({ name }) => name === wanted)?.value;
+  return value === undefined || value === null ? undefined : Buffer.from(value).toString();
+}
+
+/** The record's headers with these ones added or replaced. */
+export function withHeaders({ headers }: IncomingRecord, set: Readonly<Record<string, string>>): Header[] {
   return [
-    ...record.headers.filter(({ name }) => !names.has(name)),
-    header(DeadLetterHeader.TOPIC, record.topic),
-    header(DeadLetterHeader.PARTITION, record.partition),
-    header(DeadLetterHeader.OFFSET, record.offset),
-    header(DeadLetterHeader.ERROR, error instanceof Error ? error.message : String(error)),
+    ...headers.filter(({ name }) => !Object.hasOwn(set, name)),
+    ...Object.entries(set).map(([name, value]) => ({ name, value: Buffer.from(value) })),
   ];
+}
+
+function headersFor(record: IncomingRecord, error: unknown): Header[] {
+  const { topic, partition, offset } = originOf(record);
+  return withHeaders(record, {
+    [DeadLetterHeader.TOPIC]: topic,
+    [DeadLetterHeader.PARTITION]: partition,
+    [DeadLetterHeader.OFFSET]: offset,
+    [DeadLetterHeader.ERROR]: error instanceof Error ? error.message : String(error),
+  });
 }

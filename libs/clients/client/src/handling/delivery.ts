@@ -2,13 +2,16 @@
 import { setMaxListeners } from "node:events";
 import { timerMs } from "@moldau/base";
 import type { IncomingRecord } from "../api";
+import type { Demand } from "../consumer/fair-share";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import { type HandledOffset, type OffsetAt, type Order, type Work, WorkOrder } from "./work-order";
 
 /** The part of a consumer that a delivery needs. */
 export interface RecordSource {
-  /** Like the consumer's own; with `maxRecords` 0 it only lets the group go on. */
-  poll(timeoutMs: number, maxRecords: number): Promise<IncomingRecord[]>;
+  /** Like the consumer's own. While `demand` allows no records, it only keeps the group membership going. */
+  poll(timeoutMs: number, demand: () => Demand): Promise<IncomingRecord[]>;
+  /** Has a waiting `poll` call its `demand` again. */
+  demandChanged(): void;
   /** Ends a `poll` that waits for records. */
   endPoll(): void;
   commit(offsets: readonly HandledOffset[]): Promise<void>;
@@ -33,14 +36,14 @@ const AHEAD_MIN = 100;
 /** No more is taken while so many bytes wait: a slow program must not fill its memory. */
 const AHEAD_BYTES = 16 * 1024 * 1024;
 const POLL_MS = 1_000;
-/** While there is no room for records, the group still has to hear of this consumer. */
-const BUSY_MS = 200;
 
 export class Delivery {
   private readonly work: WorkOrder;
   private readonly asking: ((work: Work | undefined) => void)[] = [];
   private readonly committed = new Map<string, number>();
   private waitingBytes = 0;
+  /** Records that one partition may have waiting, as of the last poll. */
+  private share = Infinity;
   private failure: { error: unknown } | undefined;
   private readonly ending = new AbortController();
   private ended: Promise<void> | undefined;
@@ -77,6 +80,7 @@ export class Delivery {
     return new Promise((resolve) => {
       this.asking.push(resolve);
       this.handOut();
+      if (this.asking.length > 0) this.source.demandChanged();
     });
   }
 
@@ -85,6 +89,7 @@ export class Delivery {
     this.waitingBytes -= bytesOf(work.record);
     this.work.done(work, isHandled);
     this.handOut();
+    if (work.progress.left <= this.share / 2) this.source.demandChanged();
     for (const tell of this.watchers.splice(0)) tell();
   }
 
@@ -163,17 +168,28 @@ export class Delivery {
     if (this.isEnding && this.work.size === 0) for (const tell of this.asking.splice(0)) tell(undefined);
   }
 
-  private async poll(): Promise<void> {
+  /** Each partition has its own limit: a slow one cannot use up the room of the others. */
+  private demand(): Demand {
+    // Handlers that are idle get a record in any case, if a partition has none waiting.
+    if (this.waitingBytes >= AHEAD_BYTES) return { total: this.asking.length, of: (at) => 1 - this.work.sizeOf(at) };
     const most = Math.max(AHEAD_MIN, AHEAD * this.options.concurrency);
+    return {
+      total: most,
+      of: (at, among) => {
+        this.share = Math.ceil(most / among);
+        return this.share - this.work.sizeOf(at);
+      },
+    };
+  }
+
+  private async poll(): Promise<void> {
     try {
       while (!this.isEnding) {
-        const room = this.waitingBytes < AHEAD_BYTES ? most - this.work.size : 0;
-        const records = this.withoutResting(await this.source.poll(room > 0 ? POLL_MS : 0, Math.max(0, room)));
+        const records = this.withoutResting(await this.source.poll(POLL_MS, () => this.demand()));
         for (const record of records) this.waitingBytes += bytesOf(record);
         this.work.add(records);
         if (this.isEnding) this.free(this.work.trim());
         this.handOut();
-        if (room <= 0) await this.changeWithin(BUSY_MS);
       }
     } catch (error) {
       this.failure = { error };
@@ -195,12 +211,6 @@ export class Delivery {
       this.source.rewind([record], ms);
       return false;
     });
-  }
-
-  private async changeWithin(ms: number): Promise<void> {
-    let timer: NodeJS.Timeout | undefined;
-    await Promise.race([this.change(), new Promise((resolve) => (timer = setTimeout(resolve, timerMs(ms))))]);
-    clearTimeout(timer);
   }
 
   private free(dropped: readonly IncomingRecord[]): void {

@@ -1,5 +1,5 @@
 import type { EachOptions, Handler } from "../api";
-import { inProcessSpan } from "../spans";
+import { inTraceOf } from "../spans";
 import type { Delivery } from "./delivery";
 
 /** Handles records until the delivery ends: by `close`, the signal, or a failure that nobody takes care of. Then rejects with the first one. */
@@ -18,7 +18,7 @@ export async function handleEach(delivery: Delivery, handle: Handler, options: E
       let isHandled = false;
       try {
         try {
-          await inProcessSpan(record, () => handle(record, { signal }));
+          await inTraceOf(record, () => handle(record, { signal }));
         } catch (error) {
           if (onFailure === undefined || signal.aborted) throw error;
           await onFailure(record, error);

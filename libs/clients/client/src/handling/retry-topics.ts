@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
-import type { EachOptions, Handler, Header, IncomingRecord, PatientHandler, RecordSink } from "../api";
-import { deadLetters } from "./dead-letters";
+import type { EachOptions, Handler, IncomingRecord, PatientHandler, RecordSink } from "../api";
+import { DeadLetterHeader, deadLetters, OriginHeader, originOf, textIn, withHeaders } from "./dead-letters";
 
 const ATTEMPT = "retry.attempt";
 const DUE = "retry.due-ms";
@@ -35,14 +35,20 @@ export function retryTopics({ producer, topic, delaysMs, deadLetterTopic }: Retr
   return {
     topics,
     async onFailure(record, error) {
-      const attempt = numberIn(record, ATTEMPT) ?? 0;
+      // A dead letter that was sent to the topic again still has the header of its last attempt.
+      const isReplayed = record.topic === topic && textIn(record, DeadLetterHeader.TOPIC) !== undefined;
+      const attempt = isReplayed ? 0 : (numberIn(record, ATTEMPT) ?? 0);
       const next = topics[attempt];
       if (next === undefined) return toDeadLetters(record, error);
-      const headers: Header[] = [
-        ...record.headers.filter(({ name }) => name !== ATTEMPT && name !== DUE),
-        { name: ATTEMPT, value: Buffer.from(String(attempt + 1)) },
-        { name: DUE, value: Buffer.from(String(Date.now() + delaysMs[attempt]!)) },
-      ];
+      const origin = originOf(record);
+      const headers = withHeaders(record, {
+        [ATTEMPT]: String(attempt + 1),
+        [DUE]: String(Date.now() + delaysMs[attempt]!),
+        [OriginHeader.TOPIC]: origin.topic,
+        [OriginHeader.PARTITION]: origin.partition,
+        [OriginHeader.OFFSET]: origin.offset,
+        [OriginHeader.VALID_IN]: next,
+      });
       const { key, value } = record;
       await producer.send({ topic: next, key, value, headers });
     },
@@ -59,7 +65,7 @@ export function retryTopics({ producer, topic, delaysMs, deadLetterTopic }: Retr
   };
 }
 
-function numberIn({ headers }: IncomingRecord, wanted: string): number | undefined {
-  const value = headers.find(({ name }) => name === wanted)?.value;
-  return value === undefined || value === null ? undefined : Number(Buffer.from(value).toString());
+function numberIn(record: IncomingRecord, name: string): number | undefined {
+  const text = textIn(record, name);
+  return text === undefined ? undefined : Number(text);
 }

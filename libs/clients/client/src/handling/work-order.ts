@@ -150,7 +150,12 @@ export class WorkOrder {
 
   /** Whether records of these partitions are being handled, or wait for that. */
   isBusy(partitions: readonly TopicPartition[]): boolean {
-    return partitions.some((each) => (this.partitions.get(partitionName(each))?.left ?? 0) > 0);
+    return partitions.some((each) => this.sizeOf(each) > 0);
+  }
+
+  /** Records of this partition that were added and are not done. */
+  sizeOf(at: TopicPartition): number {
+    return this.partitions.get(partitionName(at))?.left ?? 0;
   }
 
   private dropIf(isDropped: (record: IncomingRecord) => boolean): IncomingRecord[] {

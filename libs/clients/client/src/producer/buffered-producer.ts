@@ -2,7 +2,7 @@ import { KafkaError, timerMs } from "@moldau/base";
 import { compressionId } from "@moldau/compression";
 import { estimateRecordBytes } from "@moldau/record-batch";
 import type { ClientMetric, Producer, ProducerOptions, RecordPlace, RecordToSend } from "../api";
-import { activeTraceparent } from "../active-traceparent";
+import { activeTraceparent } from "../opentelemetry";
 import { KafkaClientError, refused } from "../client-error";
 import { closedError, type Cluster } from "../cluster";
 import { timedOut, within } from "../retry";
@@ -105,7 +105,7 @@ export class BufferedProducer implements Producer {
     if (this.closed !== undefined) return Promise.reject(closedError());
     return new Promise((resolve, reject) => {
       const { topic, partition, draft } = readRecord(record);
-      const span = SendSpan.open(topic);
+      const span = SendSpan.open(topic, draft.headers);
       const traceparent = span?.traceparent ?? this.traceparent();
       if (span?.traceparent !== undefined) draft.headers = withTrace(draft.headers, span.traceparent);
       const epoch = this.outstanding.begin();

@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { entriesOf, fieldsOf, KafkaError } from "@moldau/base";
 import type { RecordDraft } from "@moldau/record-batch";
 import type { RecordToSend } from "../api";
 import { KafkaClientError } from "../client-error";
@@ -42,7 +42,12 @@ export function severalOf(given: RecordToSend | readonly RecordToSend[]): readon
   const { topic, value, messages } = (given ?? {}) as { topic: string; value?: unknown; messages?: unknown };
   // Beside a value, `messages` is a field of the program's own.
   if (!Array.isArray(messages) || value !== undefined) return undefined;
-  return messages.map((message: RecordToSend) => ({ ...message, topic: topic ?? message?.topic }));
+  return messages.map((message: RecordToSend) => ({ ...plainRecord(message), topic: topic ?? message?.topic }));
+}
+
+/** A copy that can be spread, also of an instance of a class. */
+export function plainRecord<R extends object>(record: R): R {
+  return fieldsOf(record ?? {}, ["topic", "partition", "key", "value", "headers", "timestampMs", "timestamp"]);
 }
 
 function readPartition(given: unknown): number | undefined {
@@ -101,8 +106,7 @@ export function readHeaders(given: unknown): Headers {
   if (given === null) return [];
   if (typeof given !== "object") throw wrong("headers: neither a list nor an object", given);
   if (Array.isArray(given)) return given.map(readHeader);
-  const entries = given instanceof Map ? [...(given as Map<unknown, unknown>)] : Object.entries(given);
-  return entries.flatMap(([name, value]) => {
+  return entriesOf(given).flatMap(([name, value]) => {
     const key = readName(name);
     // A list is a header that appears several times.
     return (Array.isArray(value) ? value : [value]).map((one) => ({ key, value: headerValue(key, one) }));

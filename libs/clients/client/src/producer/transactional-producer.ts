@@ -12,7 +12,9 @@ import type {
 } from "../api";
 import { KafkaClientError } from "../client-error";
 import { Cluster } from "../cluster";
+import { activeTraceparent } from "../opentelemetry";
 import { readOffsets } from "../read-offsets";
+import { inTransactionSpan } from "../spans";
 import { BufferedProducer } from "./buffered-producer";
 import { runTransaction } from "./run-transaction";
 import type { TransactionCore } from "./transaction-core";
@@ -27,13 +29,17 @@ export class TransactionalBufferedProducer implements TransactionalProducer {
   private readonly core: TransactionCore;
   private closed: Promise<void> | undefined;
   private readonly sources = new Set<Consumer>();
+  private readonly transactionalId: string;
+  /** Of the code that began the open transaction. Its requests are sent from other asynchronous contexts. */
+  private traceparent: string | undefined;
 
   constructor(options: TransactionalProducerOptions) {
     const { transactionalId, transactionTimeoutMs = TRANSACTION_TIMEOUT_MS } = options;
     if (transactionalId === "") {
       throw new KafkaClientError("the transactionalId is empty; it names this producer", KafkaError.INVALID_REQUEST);
     }
-    const cluster = new Cluster(options);
+    this.transactionalId = transactionalId;
+    const cluster = new Cluster({ traceparent: () => this.traceparent, ...options });
     const settings = { transactionalId, transactionTimeoutMs };
     this.driver = new TransactionDriver(cluster, settings, () => this.records.wake());
     this.records = new BufferedProducer(cluster, { ...options, acks: -1, idempotent: true }, this.driver);
@@ -45,6 +51,7 @@ export class TransactionalBufferedProducer implements TransactionalProducer {
   }
 
   async beginTransaction(): Promise<void> {
+    this.traceparent = activeTraceparent();
     if (this.core.stateName === "uninitialized" || this.core.stateName === "initializing")
       await this.initTransactions();
     await this.driver.drive(this.core.begin());
@@ -63,7 +70,7 @@ export class TransactionalBufferedProducer implements TransactionalProducer {
   }
 
   transaction<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {
-    return runTransaction(this, work, this.sources);
+    return inTransactionSpan(this.transactionalId, () => runTransaction(this, work, this.sources));
   }
 
   flush(): Promise<void> {

@@ -1,15 +1,30 @@
+import { entriesOf, fieldsOf } from "@moldau/base";
 import type { SaslOptions, TlsOptions } from "../api";
 
 type Fields = Record<string, unknown>;
 
 const isFields = (given: unknown): given is Fields => typeof given === "object" && given !== null;
 
+const tlsNames: Record<keyof TlsOptions, true> = {
+  ca: true,
+  caPassphrase: true,
+  cert: true,
+  key: true,
+  passphrase: true,
+  keyPassphrase: true,
+  serverName: true,
+  checkServerName: true,
+  rejectUnauthorized: true,
+  protocols: true,
+  cipherSuites: true,
+};
+
 /** Options of `node:tls` are taken too, where they mean the same; certificates may be Buffers. Undefined if it cannot be understood. */
 export function readTls(given: unknown): boolean | TlsOptions | undefined {
   if (typeof given === "boolean") return given;
   if (given === "true" || given === "false") return given === "true";
   if (!isFields(given)) return undefined;
-  const { servername, ...options } = given;
+  const { servername, ...options } = fieldsOf(given, [...Object.keys(tlsNames), "servername"]);
   const read: Fields = { ...options, serverName: options.serverName ?? servername };
   for (const name of ["ca", "cert", "key"]) {
     const values = [read[name]]
@@ -34,8 +49,11 @@ export function readSasl(given: unknown): SaslOptions | undefined {
       const latest = given.latestPasswordOnly === true && { latestPasswordOnly: true };
       return { mechanism, username, password, delegationToken: delegationToken === true, ...latest };
     }
-    case "OAUTHBEARER":
-      return typeof given.token === "function" ? ({ ...given, mechanism } as SaslOptions) : undefined;
+    case "OAUTHBEARER": {
+      const read: Fields = { ...fieldsOf(given, ["token", "extensions"]), mechanism };
+      if (isFields(read.extensions)) read.extensions = Object.fromEntries(entriesOf(read.extensions));
+      return typeof read.token === "function" ? (read as SaslOptions) : undefined;
+    }
     default:
       return undefined;
   }

@@ -1,5 +1,5 @@
 import { context, createContextKey, ROOT_CONTEXT, trace, TraceFlags, type Context } from "@opentelemetry/api";
-import { activeTraceparent } from "./active-traceparent";
+import { activeTraceparent } from "./opentelemetry";
 
 afterEach(() => context.disable());
 
