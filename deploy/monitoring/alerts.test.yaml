@@ -3,6 +3,42 @@ rule_files:
   - alerts.yaml
 evaluation_interval: 1m
 tests:
+  - name: MoldauRoleMissing, for a release without a gateway pod and for a cluster whose only process has gone
+    interval: 1m
+    input_series:
+      - series: 'up{job="moldau",namespace="kafka",strimzi_io_cluster="prod",instance="a"}'
+        values: 1x20
+      - series: 'kafka_controller_kafkacontroller_activecontrollercount{job="moldau",namespace="kafka",strimzi_io_cluster="prod",instance="a"}'
+        values: 1x20
+      - series: 'kafka_server_replicamanager_underreplicatedpartitions{job="moldau",namespace="kafka",strimzi_io_cluster="prod",instance="a"}'
+        values: 1x20
+      - series: 'moldau_transactional_ids{job="moldau",namespace="kafka",strimzi_io_cluster="prod",instance="a"}'
+        values: 1x20
+      - series: 'kafka_server_fetchsessioncache_numincrementalfetchsessions{job="moldau-edge",instance="c"}'
+        values: 1 stale
+    alert_rule_test:
+      - alertname: MoldauRoleMissing
+        eval_time: 2m
+      - alertname: MoldauRoleMissing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: moldau, namespace: kafka, strimzi_io_cluster: prod, role: gateway }
+            exp_annotations:
+              summary: "No process with the role gateway is running"
+          - exp_labels: { severity: critical, job: moldau-edge, role: gateway }
+            exp_annotations:
+              summary: "No process with the role gateway is running"
+  - name: a healthy cluster does not hide another one of the same job
+    interval: 1m
+    input_series:
+      - series: 'kafka_controller_kafkacontroller_activecontrollercount{job="moldau",namespace="kafka",strimzi_io_cluster="prod",instance="a"}'
+        values: 0x9
+      - series: 'kafka_controller_kafkacontroller_activecontrollercount{job="moldau",namespace="kafka",strimzi_io_cluster="staging",instance="b"}'
+        values: 1x9
+    promql_expr_test:
+      - expr: count by (strimzi_io_cluster) (ALERTS{alertname="MoldauNoActiveController"})
+        eval_time: 5m
+        exp_samples: [{ labels: '{strimzi_io_cluster="prod"}', value: 1 }]
   - name: MoldauProcessDown
     interval: 1m
     input_series:

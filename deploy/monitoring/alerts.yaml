@@ -1,7 +1,36 @@
 # Alerts for Prometheus. docs/monitoring.md says what to do about each.
+# A cluster is one combination of the labels job, namespace and strimzi_io_cluster; the chart sets the last two.
 groups:
   - name: moldau
     rules:
+      # The processes of each role, counted by a metric that only this role has. A pod that is gone or pending has no `up`.
+      - record: moldau_role:processes:count
+        expr: count by (job, namespace, strimzi_io_cluster) (kafka_controller_kafkacontroller_activecontrollercount{job=~"moldau.*"})
+        labels: { role: controller }
+      - record: moldau_role:processes:count
+        expr: count by (job, namespace, strimzi_io_cluster) (kafka_server_replicamanager_underreplicatedpartitions{job=~"moldau.*"})
+        labels: { role: broker }
+      - record: moldau_role:processes:count
+        expr: count by (job, namespace, strimzi_io_cluster) (moldau_transactional_ids{job=~"moldau.*"})
+        labels: { role: coordinator }
+      - record: moldau_role:processes:count
+        expr: count by (job, namespace, strimzi_io_cluster) (kafka_server_fetchsessioncache_numincrementalfetchsessions{job=~"moldau.*"})
+        labels: { role: gateway }
+      # A role is expected if it ran within the last hour, and in every release of the chart that has a pod.
+      - alert: MoldauRoleMissing
+        expr: |
+          (
+            max_over_time(moldau_role:processes:count[1h])
+            or label_replace(count by (job, namespace, strimzi_io_cluster) (up{job=~"moldau.*", strimzi_io_cluster!=""}), "role", "controller", "", "")
+            or label_replace(count by (job, namespace, strimzi_io_cluster) (up{job=~"moldau.*", strimzi_io_cluster!=""}), "role", "broker", "", "")
+            or label_replace(count by (job, namespace, strimzi_io_cluster) (up{job=~"moldau.*", strimzi_io_cluster!=""}), "role", "coordinator", "", "")
+            or label_replace(count by (job, namespace, strimzi_io_cluster) (up{job=~"moldau.*", strimzi_io_cluster!=""}), "role", "gateway", "", "")
+          ) unless moldau_role:processes:count
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No process with the role {{ $labels.role }} is running"
       - alert: MoldauProcessDown
         expr: up{job=~"moldau.*"} == 0
         for: 3m
@@ -10,35 +39,35 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer"
       - alert: MoldauNoActiveController
-        expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) == 0
+        expr: sum by (job, namespace, strimzi_io_cluster) (kafka_controller_kafkacontroller_activecontrollercount) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "No controller is active: topics and leaders cannot change"
       - alert: MoldauPartitionsOffline
-        expr: sum by (job) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
+        expr: sum by (job, namespace, strimzi_io_cluster) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "{{ $value }} partitions have no leader: they can be neither written nor read"
       - alert: MoldauPartitionsUnderMinIsr
-        expr: sum by (job) (kafka_server_replicamanager_underminisrpartitioncount) > 0
+        expr: sum by (job, namespace, strimzi_io_cluster) (kafka_server_replicamanager_underminisrpartitioncount) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "{{ $value }} partitions have too few replicas in sync: writes with acks=all are refused"
       - alert: MoldauPartitionsUnderReplicated
-        expr: sum by (job) (kafka_server_replicamanager_underreplicatedpartitions) > 0
+        expr: sum by (job, namespace, strimzi_io_cluster) (kafka_server_replicamanager_underreplicatedpartitions) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "{{ $value }} partitions have a replica out of sync"
       - alert: MoldauUncleanElection
-        expr: sum by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[15m])) > 0
+        expr: sum by (job, namespace, strimzi_io_cluster) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[15m])) > 0
         labels:
           severity: critical
         annotations:
@@ -64,7 +93,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is idle for only {{ $value | humanizePercentage }} of the time"
       - alert: MoldauConsumerBehind
-        expr: max by (job, group, topic) (kafka_consumergroup_lag_seconds) > 300
+        expr: max by (job, namespace, strimzi_io_cluster, group, topic) (kafka_consumergroup_lag_seconds) > 300
         for: 10m
         labels:
           severity: warning
@@ -85,7 +114,7 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.instance }} for the other roles expires in {{ $value | humanizeDuration }}"
       - alert: MoldauSeriesOmitted
-        expr: max by (job, instance) (moldau_metric_series_omitted) > 0
+        expr: max by (job, namespace, strimzi_io_cluster, instance) (moldau_metric_series_omitted) > 0
         for: 10m
         labels:
           severity: warning

@@ -1,53 +1,56 @@
 // What the dashboards in deploy/monitoring show.
 import type { Dashboard } from "./grafana";
 
+/** The chart's releases share one job, and differ in the other two labels. */
+const CLUSTER = 'job=~"$job",namespace=~"$namespace",strimzi_io_cluster=~"$strimzi_io_cluster"';
+const clusterChoices = (metric: string) => ({ job: metric, namespace: metric, strimzi_io_cluster: metric });
 const RATE = "[$__rate_interval]";
 const PROCESS = "{{instance}} {{role}} {{node}}";
 
 const cluster: Dashboard = {
   uid: "moldau-cluster",
   title: "Moldau: cluster",
-  choices: { job: "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent" },
+  choices: clusterChoices("kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent"),
   rows: {
     Health: [
       {
         title: "Partitions without a leader",
         help: "They can be neither written nor read.",
         unit: "none",
-        queries: { "": 'sum(kafka_controller_kafkacontroller_offlinepartitionscount{job=~"$job"})' },
+        queries: { "": `sum(kafka_controller_kafkacontroller_offlinepartitionscount{${CLUSTER}})` },
         redAbove: 0,
       },
       {
         title: "Partitions below min ISR",
         help: "Writes with acks=all are refused.",
         unit: "none",
-        queries: { "": 'sum(kafka_server_replicamanager_underminisrpartitioncount{job=~"$job"})' },
+        queries: { "": `sum(kafka_server_replicamanager_underminisrpartitioncount{${CLUSTER}})` },
         redAbove: 0,
       },
       {
         title: "Partitions with a replica out of sync",
         unit: "none",
-        queries: { "": 'sum(kafka_server_replicamanager_underreplicatedpartitions{job=~"$job"})' },
+        queries: { "": `sum(kafka_server_replicamanager_underreplicatedpartitions{${CLUSTER}})` },
         redAbove: 0,
       },
       {
         title: "Fenced brokers",
         help: "Registered, but without heartbeats.",
         unit: "none",
-        queries: { "": 'sum(kafka_controller_kafkacontroller_fencedbrokercount{job=~"$job"})' },
+        queries: { "": `sum(kafka_controller_kafkacontroller_fencedbrokercount{${CLUSTER}})` },
         redAbove: 0,
       },
       {
         title: "Brokers",
         unit: "none",
-        queries: { "": 'sum(kafka_controller_kafkacontroller_activebrokercount{job=~"$job"})' },
+        queries: { "": `sum(kafka_controller_kafkacontroller_activebrokercount{${CLUSTER}})` },
         redBelow: 1,
       },
       {
         title: "Active controllers",
         help: "One in each cluster.",
         unit: "none",
-        queries: { "": 'sum(kafka_controller_kafkacontroller_activecontrollercount{job=~"$job"})' },
+        queries: { "": `sum(kafka_controller_kafkacontroller_activecontrollercount{${CLUSTER}})` },
         redBelow: 1,
       },
     ],
@@ -56,16 +59,16 @@ const cluster: Dashboard = {
         title: "Written and read",
         unit: "Bps",
         queries: {
-          written: `sum(rate(kafka_server_brokertopicmetrics_bytesin_total{job=~"$job"}${RATE}))`,
-          read: `sum(rate(kafka_server_brokertopicmetrics_bytesout_total{job=~"$job"}${RATE}))`,
-          replicated: `sum(rate(kafka_server_brokertopicmetrics_replicationbytesin_total{job=~"$job"}${RATE}))`,
+          written: `sum(rate(kafka_server_brokertopicmetrics_bytesin_total{${CLUSTER}}${RATE}))`,
+          read: `sum(rate(kafka_server_brokertopicmetrics_bytesout_total{${CLUSTER}}${RATE}))`,
+          replicated: `sum(rate(kafka_server_brokertopicmetrics_replicationbytesin_total{${CLUSTER}}${RATE}))`,
         },
       },
       {
         title: "Requests",
         unit: "reqps",
         queries: {
-          "{{request}}": `topk(10, sum by (request) (rate(kafka_network_requestmetrics_requests_total{job=~"$job"}${RATE})))`,
+          "{{request}}": `topk(10, sum by (request) (rate(kafka_network_requestmetrics_requests_total{${CLUSTER}}${RATE})))`,
         },
       },
       {
@@ -73,14 +76,14 @@ const cluster: Dashboard = {
         help: "Without those that wait for others on purpose: Fetch, JoinGroup and SyncGroup.",
         unit: "ms",
         queries: {
-          "{{request}}": `histogram_quantile(0.99, sum by (request, le) (rate(kafka_network_requestmetrics_totaltimems_bucket{job=~"$job",request!~"Fetch|JoinGroup|SyncGroup"}${RATE})))`,
+          "{{request}}": `histogram_quantile(0.99, sum by (request, le) (rate(kafka_network_requestmetrics_totaltimems_bucket{${CLUSTER},request!~"Fetch|JoinGroup|SyncGroup"}${RATE})))`,
         },
       },
       {
         title: "Clients' connections",
         unit: "none",
         queries: {
-          [PROCESS]: 'sum without (listener) (kafka_server_socket_server_metrics_connection_count{job=~"$job"})',
+          [PROCESS]: `sum without (listener) (kafka_server_socket_server_metrics_connection_count{${CLUSTER}})`,
         },
       },
     ],
@@ -90,26 +93,25 @@ const cluster: Dashboard = {
         help: "A process can do no more at 100 %. More gateways, brokers or coordinators share the work.",
         unit: "percentunit",
         queries: {
-          [PROCESS]: '1 - kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job=~"$job"}',
+          [PROCESS]: `1 - kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{${CLUSTER}}`,
         },
         max: 1,
       },
       {
         title: "Processor cores in use",
         unit: "none",
-        queries: { [PROCESS]: `rate(process_cpu_seconds_total{job=~"$job"}${RATE})` },
+        queries: { [PROCESS]: `rate(process_cpu_seconds_total{${CLUSTER}}${RATE})` },
       },
       {
         title: "Resident memory",
         unit: "bytes",
-        queries: { [PROCESS]: 'process_resident_memory_bytes{job=~"$job"}' },
+        queries: { [PROCESS]: `process_resident_memory_bytes{${CLUSTER}}` },
       },
       {
         title: "Free disk space",
         unit: "percentunit",
         queries: {
-          "{{instance}} {{logDirectory}}":
-            'moldau_log_directory_free_bytes{job=~"$job"} / moldau_log_directory_size_bytes{job=~"$job"}',
+          "{{instance}} {{logDirectory}}": `moldau_log_directory_free_bytes{${CLUSTER}} / moldau_log_directory_size_bytes{${CLUSTER}}`,
         },
         max: 1,
       },
@@ -119,32 +121,32 @@ const cluster: Dashboard = {
         title: "Replicas that leave and join the ISR",
         unit: "ops",
         queries: {
-          leave: `sum(rate(kafka_server_replicamanager_isrshrinks_total{job=~"$job"}${RATE}))`,
-          join: `sum(rate(kafka_server_replicamanager_isrexpands_total{job=~"$job"}${RATE}))`,
+          leave: `sum(rate(kafka_server_replicamanager_isrshrinks_total{${CLUSTER}}${RATE}))`,
+          join: `sum(rate(kafka_server_replicamanager_isrexpands_total{${CLUSTER}}${RATE}))`,
         },
       },
       {
         title: "Records that followers are behind",
         unit: "none",
-        queries: { [PROCESS]: 'kafka_server_replicafetchermanager_maxlag{job=~"$job"}' },
+        queries: { [PROCESS]: `kafka_server_replicafetchermanager_maxlag{${CLUSTER}}` },
       },
       {
         title: "Time to commit a change of the metadata",
         unit: "ms",
-        queries: { "controller {{node_id}}": 'kafka_server_raftmetrics_commit_latency_avg{job=~"$job"}' },
+        queries: { "controller {{node_id}}": `kafka_server_raftmetrics_commit_latency_avg{${CLUSTER}}` },
       },
     ],
   },
 };
 
-const perTopic = (metric: string) => `topk(10, sum by (topic) (rate(${metric}{job=~"$job",topic=~"$topic"}${RATE})))`;
-const ofGroups = '{job=~"$job",group=~"$group",topic=~"$topic"}';
+const perTopic = (metric: string) => `topk(10, sum by (topic) (rate(${metric}{${CLUSTER},topic=~"$topic"}${RATE})))`;
+const ofGroups = `{${CLUSTER},group=~"$group",topic=~"$topic"}`;
 
 const topicsAndGroups: Dashboard = {
   uid: "moldau-topics-and-groups",
   title: "Moldau: topics and groups",
   choices: {
-    job: "kafka_topic_partitions",
+    ...clusterChoices("kafka_topic_partitions"),
     topic: "kafka_topic_partitions",
     group: "kafka_consumergroup_current_offset",
   },
@@ -172,7 +174,7 @@ const topicsAndGroups: Dashboard = {
         title: "Completed rebalances",
         unit: "ops",
         queries: {
-          [PROCESS]: `rate(kafka_server_group_coordinator_metrics_group_completed_rebalance_count{job=~"$job"}${RATE})`,
+          [PROCESS]: `rate(kafka_server_group_coordinator_metrics_group_completed_rebalance_count{${CLUSTER}}${RATE})`,
         },
       },
     ],
@@ -195,7 +197,7 @@ const topicsAndGroups: Dashboard = {
       {
         title: "Size of all replicas",
         unit: "bytes",
-        queries: { "{{topic}}": 'topk(10, sum by (topic) (kafka_log_log_size{job=~"$job",topic=~"$topic"}))' },
+        queries: { "{{topic}}": `topk(10, sum by (topic) (kafka_log_log_size{${CLUSTER},topic=~"$topic"}))` },
       },
     ],
   },

@@ -81,7 +81,9 @@ function* queriesOf(all: readonly Dashboard[]): Generator<{ title: string; panel
         yield {
           title,
           panel,
-          query: query.replaceAll("$__rate_interval", "1m").replace(/\$(job|topic|group)/g, ".*"),
+          query: query
+            .replaceAll("$__rate_interval", "1m")
+            .replace(/\$(job|namespace|strimzi_io_cluster|topic|group)/g, ".*"),
         };
       }
     }

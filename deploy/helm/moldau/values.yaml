@@ -10,7 +10,11 @@ image:
 
 clusterDomain: cluster.local
 
+# On OpenShift, pods take their user and group ids from the namespace and may reach its DNS. auto, true or false.
+openShift: auto
+
 # Keys of docs/configuration.md, for all roles. ${env:NAME} and ${dir:FOLDER:FILE} read what `env` and `volumes` provide.
+# Put numbers with more than 15 digits in quotes.
 config: {}
 
 security:
@@ -56,8 +60,11 @@ pods:
   nodeAffinity: {}
   tolerations: []
   priorityClassName: ""
+  # An existing ServiceAccount, for a cloud's workload identity or OpenShift's security context constraints.
+  serviceAccountName: ""
   annotations: {}
   labels: {}
+  # An entry replaces the chart's variable of that name; NODE_OPTIONS is added to the chart's heap size.
   env: []
   volumes: []
   volumeMounts: []

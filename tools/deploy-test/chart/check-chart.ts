@@ -21,6 +21,7 @@ const refused: Record<string, RegExp> = {
   "external.type=TLSRoute,external.host=a.example": /a Gateway in external.parentRefs/,
   "external.type=LoadBalancer,external.host=a.example,security.enabled=false": /without logins/,
   "gateway.preStopSeconds=60": /at least 5 more/,
+  "pods.env[0].name=UV_THREADPOOL_SIZE,pods.env[0].value=8": /UV_THREADPOOL_SIZE in quotes/,
 };
 
 export async function checkChart(work: string, { update }: { update: boolean }): Promise<void> {
@@ -56,6 +57,9 @@ export async function checkChart(work: string, { update }: { update: boolean }):
       const said = await render("default", "--set", values).then(() => "accepted", String);
       assert.match(said.replace(values, ""), message);
     }
+    const rounded = join(work, "rounded.yaml");
+    writeFileSync(rounded, "config: { log.retention.ms: 9223372036854775807 }");
+    await assert.rejects(render("default", "--values", rounded), /rounds the value of log.retention.ms/);
   });
   if (!available("chart: strict validation", "kubernetes-validate")) return;
   await check(`chart: strict validation for Kubernetes ${supported.join(" and ")}`, async () => {

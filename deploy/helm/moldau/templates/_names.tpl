@@ -55,6 +55,12 @@ namespace: {{ $.Release.Namespace | quote }}
 labels: {{- include "moldau.releaseLabels" $ | nindent 2 }}
 {{- end }}
 
+{{/* "true" or empty. */}}
+{{- define "moldau.isOpenShift" -}}
+{{- $given := toString .Values.openShift }}
+{{- if or (eq $given "true") (and (ne $given "false") (.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}true{{ end }}
+{{- end }}
+
 {{- define "moldau.zone" -}}
 {{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}

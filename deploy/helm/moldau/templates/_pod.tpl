@@ -38,7 +38,7 @@ profiles: { secret: { secretName: {{ include "moldau.adminSecret" $ }}, items: [
 {{- $scheme := ternary "https" "http" $.Values.security.enabled -}}
 - {{ $role }}
 - --bootstrap={{ include "moldau.bootstrap" $ }}
-- --listen=0.0.0.0:{{ $port }}
+- --listen=:{{ $port }}
 - --advertise={{ $scheme }}://$(POD_NAME).{{ $name }}-pods.{{ $zone }}:{{ $port }}
 {{- if $.Values.security.enabled }}
 - --command-config=/etc/moldau/client/client.properties
@@ -81,7 +81,14 @@ terminationMessagePolicy: FallbackToLogsOnError
 {{- $annotations := deepCopy $own.annotations }}
 {{- if $isNode }}{{ $_ := set $annotations "checksum/config" (include "moldau.properties" . | sha256sum) }}{{ end }}
 {{- $probe := ternary "port: admin" (print "port: http, scheme: " (ternary "HTTPS" "HTTP" $.Values.security.enabled)) $isNode }}
-{{- $memoryMi := mul (regexFind "^[0-9]+" $own.memory) (hasSuffix "Gi" $own.memory | ternary 1024 1) -}}
+{{- /* OpenShift assigns each namespace a range of ids, and its default constraints reject pods that ask for others. */}}
+{{- if include "moldau.isOpenShift" $ }}
+{{- $context := deepCopy $own.securityContext }}
+{{- range $key := list "runAsUser" "runAsGroup" "fsGroup" }}
+{{- if eq (toString (get $context $key)) "65532" }}{{ $_ := unset $context $key }}{{ end }}
+{{- end }}
+{{- $_ := set $own "securityContext" $context }}
+{{- end -}}
 metadata:
   labels: {{- merge (dict) $labels $own.labels | toYaml | nindent 4 }}
   {{- with $annotations }}
@@ -91,7 +98,7 @@ spec:
   automountServiceAccountToken: false
   enableServiceLinks: false
   terminationGracePeriodSeconds: {{ $own.gracePeriodSeconds }}
-  {{- range $key := list "securityContext" "nodeSelector" "tolerations" "priorityClassName" }}
+  {{- range $key := list "securityContext" "nodeSelector" "tolerations" "priorityClassName" "serviceAccountName" }}
   {{- with get $own $key }}
   {{- dict $key . | toYaml | nindent 2 }}
   {{- end }}
@@ -144,22 +151,7 @@ spec:
       {{- else }}
       args: {{- include "moldau.httpArguments" . | nindent 8 }}
       {{- end }}
-      env:
-        - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
-        - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
-        - { name: NODE_OPTIONS, value: --max-old-space-size={{ div $memoryMi 2 }} }
-        {{- if eq $role "broker" }}
-        - { name: ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }
-        {{- end }}
-        {{- if $files.profiles }}
-        - { name: XDG_CONFIG_HOME, value: /etc }
-        - { name: MOLDAU_PROFILE, value: admin }
-        - { name: MOLDAU_BOOTSTRAP, value: {{ include "moldau.bootstrap" $ | quote }} }
-        - { name: MOLDAU_ADMIN_CERTIFICATES, value: /etc/moldau/node-tls }
-        {{- end }}
-        {{- with $own.env }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+      env: {{- include "moldau.environment" (list $ $role $own) | nindent 8 }}
       ports:
         {{- if $isNode }}
         - { name: rpc, containerPort: {{ include "moldau.port" "rpc" }} }

@@ -99,6 +99,12 @@ ssl.allow.san.changes: true
 {{- if or (hasKey $wiring $key) (has $key (list "node.id" "broker.id" "moldau.advertise.sni.host")) }}
 {{- fail (printf "config: the chart chooses %s itself; leave it out" $key) }}
 {{- end }}
+{{- /* Helm reads the numbers of a values file as float64, which keeps 15 digits for certain, and integers below 2^53. */}}
+{{- if and (kindIs "float64" $value) (or (ge $value 9007199254740992.0) (le $value -9007199254740992.0)) }}
+{{- if gt (toJson $value | trimAll "-0" | len) 15 }}
+{{- fail (printf "config: Helm rounds the value of %s to %s; put the number in quotes" $key (toJson $value)) }}
+{{- end }}
+{{- end }}
 {{- $_ := set $all $key $value }}
 {{- end }}
 {{- end }}

@@ -22,6 +22,13 @@ spec:
         - podSelector:
             matchLabels: {{- include "moldau.releaseLabels" . | nindent 14 }}
     - ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]
+    {{- if include "moldau.isOpenShift" . }}
+    {{- /* Policies see the port of the DNS pods, not that of their Service. */}}
+    - ports: [{ port: 5353, protocol: UDP }, { port: 5353, protocol: TCP }]
+      to:
+        - namespaceSelector:
+            matchLabels: { kubernetes.io/metadata.name: openshift-dns }
+    {{- end }}
     {{- with .Values.networkPolicy.egress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -45,8 +45,14 @@ export function listenersOf(properties: Properties, usualPort: number): Endpoint
       throw new Error(`cannot listen at ${listener}: expected host:port, http://host:port or https://host:port`);
     }
     const isSecure = scheme === undefined ? tls.keystore !== undefined : scheme.toLowerCase() === "https";
-    return { host: v6 ?? (host || "0.0.0.0"), port: Number(port), tls: isSecure ? tls : undefined };
+    return { host: v6 ?? (host || everyAddress()), port: Number(port), tls: isSecure ? tls : undefined };
   });
+}
+
+/** `::` accepts IPv4 connections too, but cannot be bound on a machine without IPv6. */
+function everyAddress(): string {
+  const addresses = Object.values(networkInterfaces()).flat();
+  return addresses.some((address) => address?.family === "IPv6") ? "::" : "0.0.0.0";
 }
 
 function tlsOf(properties: Properties): TlsSettings {
