@@ -76,7 +76,7 @@ clients in other processes use it, and checks the recorded history of these clie
   --stops N            instead of faults: stop each process cleanly N times; measure the slowest send, poll and commit
   --upgrade            instead of faults: start the cluster from an older release, replace process after process by this
                        checkout's, and then each by the older one again
-  --from COMMIT        with --upgrade: the older release (default ${firstRelease}, the first one)
+  --from COMMIT        with --upgrade: the older release (default ${firstRelease}; npm run upgrade runs from each release)
   --brief              with --upgrade: one process of each role, and not back again
   --clients N          instead of faults: N light clients, first with two gateways, then with four, then with two again
   --day                instead of faults: ordinary trouble for programs with this repository's client, for --minutes (10 is a day):

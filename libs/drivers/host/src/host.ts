@@ -228,8 +228,8 @@ class Host implements RunningHost {
       bulkLanes: config.boolean("moldau.bulk.lane.enable"),
       onLaneFailure: (failure) =>
         this.options.telemetry.log.info({ node: nodeId, ...failure }, "no bulk lane: records travel over gRPC for now"),
-      connectTimeoutMs: config.number("socket.connection.setup.timeout.ms"),
-      connectTimeoutMaxMs: config.number("socket.connection.setup.timeout.max.ms"),
+      connectTimeoutMs: Math.max(0, config.number("socket.connection.setup.timeout.ms")) || undefined,
+      connectTimeoutMaxMs: Math.max(0, config.number("socket.connection.setup.timeout.max.ms")) || undefined,
       tls: security.tls,
       onRefused: security.onRefused,
     });

@@ -34,6 +34,7 @@ beforeAll(async () => {
   shortPort = await freePort();
   const own = (key: string) => `listener.name.clients.${key}`;
   cluster = await startCluster({
+    offsetsTopic: true,
     config: {
       listeners: `PLAINTEXT://127.0.0.1:${await freePort()},CLIENTS://127.0.0.1:${port},SHORT://127.0.0.1:${shortPort}`,
       "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CLIENTS:SASL_PLAINTEXT,SHORT:SASL_PLAINTEXT",

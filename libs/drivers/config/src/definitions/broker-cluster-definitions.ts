@@ -70,35 +70,32 @@ export const brokerClusterRows: readonly ConfigDefinition[] = [
     "controller.quorum.election.timeout.ms",
     1000,
     "Time after which an election without a winner is repeated, plus a random part of as much again.",
-    { ...high, min: 0 },
+    high,
   ),
   define(
     "int",
     "controller.quorum.fetch.timeout.ms",
     2000,
     "Silence after which a controller gives up its leader and starts an election; some do so after half of it.",
-    { ...high, min: 0 },
+    high,
   ),
   define("int", "controller.quorum.election.backoff.max.ms", 1000, "The longest wait between two elections.", {
     ...high,
     inert: "controller.quorum.election.timeout.ms is the pause between two elections",
-    min: 0,
   }),
   define(
     "int",
     "controller.quorum.append.linger.ms",
     25,
     "How long the quorum's leader collects records before it writes.",
-    { inert: "records are written at once, and those that arrive during a write share the next one", min: 0 },
+    { inert: "records are written at once, and those that arrive during a write share the next one" },
   ),
   define("int", "controller.quorum.request.timeout.ms", 2000, "How long a request within the quorum may take.", {
     inert: "a lost message is repeated with the next heartbeat",
-    min: 0,
   }),
   define("int", "controller.quorum.retry.backoff.ms", 20, "Pause before a request within the quorum is repeated.", {
     ...low,
     inert: "a lost message is repeated with the next heartbeat",
-    min: 0,
   }),
   define("int", "controller.socket.timeout.ms", 30_000, "How long a request to the controller may take.", {
     inert: "requests between nodes have time limits of their own, 1 to 10 seconds",

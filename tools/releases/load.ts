@@ -1,0 +1,28 @@
+import { randomUUID } from "node:crypto";
+import { mkdirSync, rmSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import { buildSync } from "esbuild";
+import type { Tree } from "./releases";
+
+/** Loads the exports of `source`, whose imports resolve in `tree` as they do in its `apps/cli/src`. */
+export function load<T>(tree: Tree, source: string): T {
+  // The command line reads its version from the package.json above its bundle.
+  const outfile = join(tree.directory, "apps/cli/dist", `${randomUUID()}.cjs`);
+  mkdirSync(dirname(outfile), { recursive: true });
+  buildSync({
+    stdin: { contents: source, resolveDir: join(tree.directory, "apps/cli/src") },
+    outfile,
+    bundle: true,
+    platform: "node",
+    format: "cjs",
+    packages: "external",
+    alias: Object.fromEntries([...tree.packages].map(([name, directory]) => [name, join(directory, "src/index.ts")])),
+    logLevel: "error",
+  });
+  try {
+    return createRequire(outfile)(outfile) as T;
+  } finally {
+    rmSync(outfile);
+  }
+}

@@ -1,0 +1,69 @@
+// Runs a release's own specs of the client and the testkit against this checkout.
+import { spawnSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { basename, join } from "node:path";
+import type { Comparison } from "./comparison";
+import { root, type Tree } from "./releases";
+
+/** Specs also take Kafka's error codes from `base`, and record metrics with `telemetry`. */
+const publicImport = /^(node:.*|kafkajs|\.\/start-cluster|@moldau\/(client|serdes|base|telemetry))$/;
+
+interface JestReport {
+  testResults: {
+    name: string;
+    message: string;
+    assertionResults: { fullName: string; status: string; failureMessages: string[] }[];
+  }[];
+}
+
+/** With `brief`, only the specs of the client run, and none that `npm test` runs in the same form. */
+export function runReleasedSpecs(release: Tree, current: Tree, scratch: string, brief: boolean): Comparison {
+  const [from, own] = [release, current].map((tree) => join(tree.packages.get("@moldau/testkit")!, "src")) as [
+    string,
+    string,
+  ];
+  // Below `scratch`, packages resolve to those of this checkout.
+  const directory = mkdtempSync(join(scratch, "specs-"));
+  writeFileSync(join(directory, "start-cluster.ts"), 'export * from "@moldau/testkit";\n');
+  for (const name of readdirSync(from).filter((file) => file.endsWith(".spec.ts"))) {
+    const text = readFileSync(join(from, name), "utf8");
+    const imports = [...text.matchAll(/^(?:import .*|\}) from "(.+)";$/gm)].map((match) => match[1]!);
+    const isUnchanged = existsSync(join(own, name)) && readFileSync(join(own, name), "utf8") === text;
+    if (brief && (isUnchanged || !/^(client|transactional-producer|compaction)\./.test(name))) continue;
+    if (imports.every((path) => publicImport.test(path))) cpSync(join(from, name), join(directory, name));
+  }
+  const shared = createRequire(__filename)(join(root, "jest.config.cjs")) as object;
+  // One spec removes a member from its group with a request that the client does not export.
+  const moduleNameMapper = { "/client/src/(.*)$": join(current.packages.get("@moldau/client")!, "src/$1") };
+  const config = JSON.stringify({
+    ...shared,
+    moduleNameMapper,
+    rootDir: root,
+    roots: [directory],
+    reporters: ["summary"],
+  });
+  const report = join(directory, "report.json");
+  const args = ["--config", config, "--silent", "--passWithNoTests", "--forceExit", "--json", "--outputFile", report];
+  const run = spawnSync(process.execPath, [join(root, "node_modules/jest/bin/jest.js"), ...args], { encoding: "utf8" });
+  if (!existsSync(report)) throw new Error(`Jest wrote no report:\n${run.stderr}`);
+  return readReport(JSON.parse(readFileSync(report, "utf8")) as JestReport);
+}
+
+function readReport({ testResults }: JestReport): Comparison {
+  const summary = (message: string) =>
+    message
+      .split(/\n\s+at /)[0]!
+      .replace(/\s+/g, " ")
+      .slice(0, 400);
+  return {
+    checked: testResults.reduce((sum, { assertionResults }) => sum + assertionResults.length, 0),
+    breaks: testResults.flatMap(({ name, message, assertionResults }) =>
+      assertionResults.length === 0
+        ? [`${basename(name)}: ${summary(message)}`]
+        : assertionResults
+            .filter(({ status }) => status === "failed")
+            .map(({ fullName, failureMessages }) => `${basename(name)}: ${fullName}: ${summary(failureMessages[0]!)}`),
+    ),
+  };
+}

@@ -1,0 +1,76 @@
+// What a running cluster of a tree serves over HTTP: its routes, and the names and labels of its metrics.
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { root, type Tree } from "./releases";
+
+const START_MS = 120_000;
+const adminPaths = ["/livez", "/readyz", "/metrics", "/traces"];
+
+export interface Served {
+  /** `GET /subjects/:/versions`; the names of parameters are omitted. */
+  readonly routes: readonly string[];
+  /** `counter NAME` for each metric, and `NAME{LABEL}` for each label that has a sample. */
+  readonly metrics: readonly string[];
+}
+
+export async function observeCluster(tree: Tree, scratch: string): Promise<Served> {
+  const program = join(tree.directory, "apps/standalone/dist/standalone.cjs");
+  const services = tree.packages.has("@moldau/rest-proxy") ? ["--registry-port", "0", "--rest-port", "0"] : [];
+  const ports = ["--port", "0", "--admin-port", "0", ...services];
+  const settings = ["-o", "offsets.topic.num.partitions=1", "-o", "group.initial.rebalance.delay.ms=0"];
+  const args = ["up", "--data", mkdtempSync(join(scratch, "data-")), "--brokers", "2", ...ports, ...settings];
+  const child = spawn(process.execPath, ["--require", join(__dirname, "record-routes.cjs"), program, ...args], {
+    env: {},
+  });
+  const closed = once(child, "close");
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (output += text.toString()));
+  const routes: string[] = [];
+  let metrics: string[];
+  try {
+    const ready = () => /moldau ready: bootstrap=(\S+) admin=(\S+).*\n/.exec(output);
+    for (const end = performance.now() + START_MS; ready() === null; await delay(50)) {
+      if (child.exitCode !== null || performance.now() > end) throw new Error(`${program} did not start:\n${output}`);
+    }
+    const [, bootstrap, admin] = ready() as string[] as [string, string, string];
+    useCluster(bootstrap);
+    // Services register their routes on the first request.
+    for (const url of [`${admin}/console/api/session`, ...(output.match(/http:\/\/[\d.]+:\d+/g) ?? [])]) await get(url);
+    for (const path of adminPaths)
+      if ((await get(admin + path)).status === 200) routes.push(`GET ${path} (admin port)`);
+    metrics = metricsIn((await get(`${admin}/metrics`)).text);
+  } finally {
+    child.kill();
+    await closed;
+  }
+  for (const [, route] of output.matchAll(/^route (.*)$/gm)) routes.push(route!.replace(/(?<=\/):\w+/g, ":"));
+  return { routes, metrics };
+}
+
+/** Many metrics exist only after a topic, a record and a group do. */
+function useCluster(bootstrap: string): void {
+  const moldau = (command: string, input = "") => {
+    const args = [join(root, "apps/cli/dist/cli.cjs"), ...command.split(" "), "--bootstrap", bootstrap];
+    execFileSync(process.execPath, args, { input, stdio: "pipe", env: {}, timeout: START_MS });
+  };
+  moldau("topic create orders --partitions 2 --replication-factor 2");
+  moldau("produce orders", "tea\n");
+  moldau("consume orders --group billing --offset beginning --count 1");
+}
+
+async function get(url: string): Promise<{ status: number; text: string }> {
+  const response = await fetch(url, { redirect: "manual" });
+  return { status: response.status, text: await response.text() };
+}
+
+function metricsIn(text: string): string[] {
+  const kinds = [...text.matchAll(/^# TYPE (\S+) (\S+)$/gm)].map(([, name, kind]) => `${kind} ${name}`);
+  const labels = [...text.matchAll(/^(\w+)\{(.*)\} /gm)].flatMap(([, name, pairs]) =>
+    [...pairs!.matchAll(/(\w+)="(?:[^"\\]|\\.)*"/g)].map(([, label]) => `${name}{${label}}`),
+  );
+  // Whether the garbage collector has run before the scrape is a matter of chance.
+  return [...kinds, ...labels.filter((label) => !label.startsWith("nodejs_gc_"))];
+}
