@@ -49,8 +49,8 @@ export class DirectoryInUseError extends Error {
 export interface Disk {
   /** The rules of the operating system's default file system. A mounted volume may differ. Absent: the rules of Linux. */
   readonly rules?: FileSystemRules;
-  /** Opens for reading and writing; `create` creates a missing file. */
-  open(path: string, options?: { create?: boolean }): Promise<number>;
+  /** Opens for reading and writing, unless `readOnly`. `create` creates a missing file, with the permissions `mode`. */
+  open(path: string, options?: { create?: boolean; mode?: number; readOnly?: boolean }): Promise<number>;
   close(descriptor: number): Promise<void>;
   /** Fills `into` from `position`. Returns fewer bytes only at the end of the file. */
   read(descriptor: number, into: Uint8Array, position: number): Promise<number>;
@@ -76,7 +76,8 @@ export interface Disk {
   facts(path: string): Promise<FileFacts>;
   list(path: string): Promise<DirectoryEntry[]>;
   readFile(path: string): Promise<Uint8Array>;
-  makeDirectory(path: string): Promise<void>;
+  /** Creates missing parents too. `mode`: the permissions of each new directory. */
+  makeDirectory(path: string, options?: { mode?: number }): Promise<void>;
   rename(from: string, to: string): Promise<void>;
   /** Gives a file a second name; rejects with EEXIST if the name is in use. */
   link(existing: string, path: string): Promise<void>;

@@ -104,8 +104,8 @@ function writeAllNow(descriptor: number, parts: readonly Uint8Array[], position:
 export const nodeDisk: Disk = {
   rules,
   open(path, options) {
-    const open = (flags: number): Promise<number> => call((done) => fs.open(path, flags, 0o644, done));
-    if (!options?.create) return open(fs.constants.O_RDWR);
+    const open = (flags: number): Promise<number> => call((done) => fs.open(path, flags, options?.mode ?? 0o644, done));
+    if (!options?.create) return open(options?.readOnly ? fs.constants.O_RDONLY : fs.constants.O_RDWR);
     return semaphoreOf("names").run(() => open(fs.constants.O_RDWR | fs.constants.O_CREAT));
   },
   close(descriptor) {
@@ -207,7 +207,8 @@ export const nodeDisk: Disk = {
   },
 
   readFile: (path) => call<Buffer>((done) => fs.readFile(path, done)),
-  makeDirectory: (path) => nameChange((done) => fs.mkdir(path, { recursive: true }, (error) => done(error))),
+  makeDirectory: (path, options) =>
+    nameChange((done) => fs.mkdir(path, { recursive: true, mode: options?.mode }, (error) => done(error))),
   rename: (from, to) => nameChange((done) => fs.rename(from, to, done)),
   link: (existing, path) => nameChange((done) => fs.link(existing, path, done)),
   unlink: (path) => nameChange((done) => fs.unlink(path, done)),
