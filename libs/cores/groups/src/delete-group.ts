@@ -2,6 +2,7 @@ import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import type { CallId } from "@moldau/shards";
 import { TOMBSTONES_PER_STEP } from "./group-config";
 import type { GroupState } from "./group-state";
+import { findGroup, type TypedGroup } from "./group-types";
 import { allPartitions } from "./offsets/delete-offsets";
 import type { Step } from "./step";
 
@@ -10,14 +11,13 @@ import type { Step } from "./step";
  * Source: GroupCoordinatorShard.deleteGroups.
  */
 export function deleteGroup(state: GroupState, call: CallId, { groupId }: { groupId: string }, step: Step): void {
-  const consumerGroup = state.consumerGroups.get(groupId);
-  const errorCode = check(state, groupId);
-  if (errorCode === KafkaError.NONE) {
+  const found = findGroup(state, groupId);
+  const errorCode = check(found);
+  if (found !== undefined && errorCode === KafkaError.NONE) {
     for (const [topic, partition] of allPartitions(state, groupId)) {
       step.record({ kind: "offset", groupId, topic, partition, value: null });
     }
-    if (consumerGroup === undefined) step.record({ kind: "group", groupId, value: null });
-    else for (const record of consumerGroup.tombstones()) step.record(record);
+    for (const record of found.type.tombstonesOf(found.group)) step.record(record);
   }
   step.answer("deleteGroup", call, errorCode);
 }
@@ -29,7 +29,7 @@ export function deleteGroupOffsets(
   { groupId }: { groupId: string },
   step: Step,
 ): void {
-  const errorCode = check(state, groupId);
+  const errorCode = check(findGroup(state, groupId));
   const some: [topic: string, partition: number][] = [];
   if (errorCode === KafkaError.NONE) {
     for (const each of allPartitions(state, groupId)) if (some.push(each) > TOMBSTONES_PER_STEP) break;
@@ -42,10 +42,7 @@ export function deleteGroupOffsets(
   step.answer("deleteGroupOffsets", call, { errorCode, more });
 }
 
-function check(state: GroupState, groupId: string): KafkaErrorCode {
-  const consumerGroup = state.consumerGroups.get(groupId);
-  const group = state.groups.get(groupId);
-  if (consumerGroup === undefined && group === undefined) return KafkaError.GROUP_ID_NOT_FOUND;
-  const isEmpty = consumerGroup === undefined ? group?.state === "Empty" : consumerGroup.members.size === 0;
-  return isEmpty ? KafkaError.NONE : KafkaError.NON_EMPTY_GROUP;
+function check(found: TypedGroup | undefined): KafkaErrorCode {
+  if (found === undefined) return KafkaError.GROUP_ID_NOT_FOUND;
+  return found.type.isEmpty(found.group) ? KafkaError.NONE : KafkaError.NON_EMPTY_GROUP;
 }

@@ -1,10 +1,9 @@
 import { KafkaError } from "@moldau/base";
 import type { CallId } from "@moldau/shards";
-import type { ClassicGroupState } from "./classic/classic-group";
 import { metadataFor } from "./classic/classic-member";
-import type { ConsumerGroupState } from "./consumer/consumer-group";
 import type { GroupCalls } from "./group-calls";
 import type { GroupState } from "./group-state";
+import { allGroupTypes } from "./group-types";
 import type { Step } from "./step";
 
 /**
@@ -34,19 +33,11 @@ export function describe(state: GroupState, call: CallId, { groupId }: { groupId
   });
 }
 
-type StateName = Lowercase<ClassicGroupState | ConsumerGroupState>;
-const stateNames: Readonly<Record<StateName, true>> = {
-  empty: true,
-  preparingrebalance: true,
-  completingrebalance: true,
-  assigning: true,
-  reconciling: true,
-  stable: true,
-};
-
 /** States that `list` can filter by, in lower case. */
-export const groupStates: ReadonlySet<string> = new Set(Object.keys(stateNames));
-export const groupTypes: ReadonlySet<string> = new Set(["classic", "consumer"]);
+export const groupStates: ReadonlySet<string> = new Set(
+  allGroupTypes.flatMap(({ states }) => states.map((name) => name.toLowerCase())),
+);
+export const groupTypes: ReadonlySet<string> = new Set(allGroupTypes.map(({ name }) => name));
 
 /**
  * ListGroups for this shard. The filters for states and types ignore case (KIP-518, KIP-848).
@@ -56,17 +47,12 @@ export function list(state: GroupState, call: CallId, ask: GroupCalls["list"]["a
   const states = new Set(ask.states.map((name) => name.toLowerCase()));
   const types = new Set(ask.types.map((name) => name.toLowerCase()));
   const listed = [];
-  if (types.size === 0 || types.has("classic")) {
-    for (const group of state.groups.values()) {
-      if (states.size > 0 && !states.has(group.state.toLowerCase())) continue;
-      const { groupId, protocolType } = group;
-      listed.push({ groupId, protocolType, groupState: group.state, groupType: "classic" });
-    }
-  }
-  if (types.size === 0 || types.has("consumer")) {
-    for (const { groupId, state: groupState } of state.consumerGroups.values()) {
+  for (const type of allGroupTypes) {
+    if (types.size > 0 && !types.has(type.name)) continue;
+    for (const group of type.groupsIn(state).values()) {
+      const { groupId, state: groupState } = group;
       if (states.size > 0 && !states.has(groupState.toLowerCase())) continue;
-      listed.push({ groupId, protocolType: "consumer", groupState, groupType: "consumer" });
+      listed.push({ groupId, protocolType: type.protocolTypeOf(group), groupState, groupType: type.name });
     }
   }
   step.answer("list", call, listed);

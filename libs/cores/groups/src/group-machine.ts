@@ -3,9 +3,7 @@ import type { Timeline } from "@moldau/timeline";
 import { commitOffsets } from "./offsets/commit-offsets";
 import type { ClusterView } from "./consumer/cluster-view";
 import { consumerHeartbeat } from "./consumer/consumer-heartbeat";
-import { onConsumerTimer } from "./consumer/consumer-timers";
 import { describeConsumerGroup } from "./consumer/describe-consumer-group";
-import { scheduleLoaded } from "./consumer/timers";
 import { deleteGroup, deleteGroupOffsets } from "./delete-group";
 import { deleteOffsets, forgetTopics } from "./offsets/delete-offsets";
 import { describe, list } from "./describe-groups";
@@ -16,15 +14,14 @@ import type { GroupConfig } from "./group-config";
 import type { GroupEvent } from "./group-event";
 import type { GroupRecord } from "./group-record";
 import { GroupState } from "./group-state";
-import { heartbeat, onSessionTimer } from "./classic/heartbeat";
-import { onDowngraded } from "./consumer/migrate";
+import { allGroupTypes, findGroup } from "./group-types";
+import { heartbeat } from "./classic/heartbeat";
 import { join } from "./classic/join";
 import { leave } from "./classic/leave";
-import { onJoinTimer, startRebalance } from "./classic/rebalance";
 import { type GroupOutcome, Step } from "./step";
-import { onSyncTimer, sync, refuseAssignment } from "./classic/sync";
+import { sync, refuseAssignment } from "./classic/sync";
 import { commitTransactionalOffsets, endTransaction, guardTransaction } from "./offsets/transactional-offsets";
-import { expireOffsetsKey, parseTimerKey, sessionKey } from "./timer-key";
+import { expireOffsetsKey, parseTimerKey } from "./timer-key";
 
 /** One shard of groups: passes each call and timer to the function that implements it. */
 export class GroupMachine implements ShardMachine<GroupRequest, GroupReply, GroupRecord, GroupEvent> {
@@ -106,15 +103,8 @@ export class GroupMachine implements ShardMachine<GroupRequest, GroupReply, Grou
     const timer = parseTimerKey(key);
     if (timer.timer === "expire offsets") expireOffsets(state, step);
     else {
-      const group = state.groups.get(timer.groupId);
-      const consumerGroup = state.consumerGroups.get(timer.groupId);
-      if (consumerGroup !== undefined) onConsumerTimer(state, consumerGroup, timer, step);
-      else if (group !== undefined) {
-        if (timer.timer === "session") onSessionTimer(state, group, timer.memberId, step);
-        else if (timer.timer === "join") onJoinTimer(group, state.config, step);
-        else if (timer.timer === "sync") onSyncTimer(state, group, step);
-        else if (timer.timer === "downgraded") onDowngraded(state, group, step);
-      }
+      const found = findGroup(state, timer.groupId);
+      found?.type.onTimer(state, found.group, timer, step);
     }
     return step.outcome();
   }
@@ -123,25 +113,13 @@ export class GroupMachine implements ShardMachine<GroupRequest, GroupReply, Grou
     this.state.replay(record);
   }
 
-  /** Restarts the sessions of loaded members, because their heartbeats failed while the shard had no owner. */
   onLoaded(nowMs: number): GroupOutcome {
     const step = new Step(nowMs);
-    const { groups, consumerGroups, config } = this.state;
-    for (const group of consumerGroups.values()) scheduleLoaded(this.state, group, step);
-    for (const group of [...groups.values()]) {
-      for (const member of group.members.values()) {
-        step.scheduleIn(sessionKey(group.groupId, member.memberId), member.sessionTimeoutMs);
-      }
-      if (group.members.size > config.groupMaxSize) {
-        startRebalance(
-          group,
-          config,
-          step,
-          `loaded with ${group.members.size} members, ${config.groupMaxSize} allowed`,
-        );
-      }
+    const { state } = this;
+    for (const type of allGroupTypes) {
+      for (const group of [...type.groupsIn(state).values()]) type.onLoaded(state, group, step);
     }
-    step.scheduleIn(expireOffsetsKey, config.offsetsRetentionCheckIntervalMs);
+    step.scheduleIn(expireOffsetsKey, state.config.offsetsRetentionCheckIntervalMs);
     return step.outcome();
   }
 }

@@ -37,4 +37,5 @@ export {
   type TransactionRef,
 } from "./group-record";
 export { GroupState } from "./group-state";
+export { countGroups } from "./group-types";
 export { type ReadPartition, readPartitions } from "./read-partitions";

@@ -1,6 +1,6 @@
 import type { Assignment } from "./consumer/assignment";
-import { readAssignment } from "./consumer/classic-protocol";
 import type { GroupState } from "./group-state";
+import { allGroupTypes } from "./group-types";
 
 /** A partition that a group reads. */
 export interface ReadPartition {
@@ -18,14 +18,9 @@ export function* readPartitions(state: GroupState): Generator<ReadPartition> {
       for (const [partition, { offset }] of partitions) yield { groupId, topic, partition, committed: offset };
     }
   }
-  for (const [groupId, group] of state.groups) {
-    if (!group.isConsumerType) continue;
-    const assignments = [...group.members.values()].map(({ assignment }) => readAssignment(assignment, state.cluster));
-    yield* uncommitted(state, groupId, assignments);
-  }
-  for (const [groupId, group] of state.consumerGroups) {
-    const assignments = [...group.members.values()].flatMap((member) => [member.assigned, member.pendingRevocation]);
-    yield* uncommitted(state, groupId, assignments);
+  for (const type of allGroupTypes) {
+    for (const [groupId, group] of type.groupsIn(state))
+      yield* uncommitted(state, groupId, type.assignmentsOf(state, group));
   }
 }
 

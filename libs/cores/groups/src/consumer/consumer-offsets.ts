@@ -1,4 +1,5 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
+import type { FetchingMember } from "../group-type";
 import type { ConsumerGroup } from "./consumer-group";
 import type { ConsumerMember } from "./consumer-member";
 
@@ -28,10 +29,7 @@ export function checkConsumerCommit(
  * Checks whether a member may fetch offsets. Requests without a member (tools, clients before v9) are always allowed.
  * Source: ConsumerGroup.validateOffsetFetch.
  */
-export function checkConsumerFetch(
-  group: ConsumerGroup,
-  asked: { readonly memberId: string | null; readonly memberEpoch: number } | undefined,
-): KafkaErrorCode {
+export function checkConsumerFetch(group: ConsumerGroup, asked: FetchingMember | undefined): KafkaErrorCode {
   if (asked === undefined || (asked.memberId === null && asked.memberEpoch < 0)) return KafkaError.NONE;
   const member = asked.memberId === null ? undefined : group.members.get(asked.memberId);
   return member === undefined ? KafkaError.UNKNOWN_MEMBER_ID : checkMemberEpoch(member, asked.memberEpoch);

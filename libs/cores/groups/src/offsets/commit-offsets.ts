@@ -1,11 +1,10 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import type { CallId } from "@moldau/shards";
-import { checkConsumerCommit } from "../consumer/consumer-offsets";
-import { keepConsumerSession } from "../consumer/timers";
 import type { GroupCalls } from "../group-calls";
 import type { TransactionRef } from "../group-record";
 import type { GroupState } from "../group-state";
-import { keepSession } from "../classic/heartbeat";
+import type { Committer } from "../group-type";
+import { findGroup } from "../group-types";
 import type { Step } from "../step";
 
 /**
@@ -30,12 +29,8 @@ export function commitOffsets(
     apiVersion: caller.apiVersion,
     groupIdNotFound: caller.apiVersion >= 9 ? KafkaError.GROUP_ID_NOT_FOUND : KafkaError.ILLEGAL_GENERATION,
   });
-  const consumerMember = state.consumerGroups.get(groupId)?.members.get(memberId);
-  if (refusal === KafkaError.NONE && consumerMember?.classic) keepConsumerSession(state, groupId, consumerMember, step);
-  const group = state.groups.get(groupId);
-  if (refusal === KafkaError.NONE && group !== undefined && group.state !== "Empty") {
-    keepSession(group, memberId, step);
-  }
+  const found = findGroup(state, groupId);
+  if (refusal === KafkaError.NONE) found?.type.onOffsetCommit(state, found.group, memberId, step);
   // Some clients send the greatest number for "forever".
   const expireTimestampMs =
     body.retentionTimeMs === -1 ? -1 : Math.min(step.nowMs + body.retentionTimeMs, Number.MAX_SAFE_INTEGER);
@@ -47,38 +42,11 @@ export function commitOffsets(
   step.answer("commitOffsets", call, { topics });
 }
 
-/** The member that commits, according to the request. */
-export interface Committer {
-  readonly generation: number;
-  readonly memberId: string;
-  readonly groupInstanceId: string | null;
-  readonly transactional: boolean;
-  /** Version of OffsetCommit; not used for transactional commits. */
-  readonly apiVersion: number;
-  /** Error for a commit with a generation if the group does not exist. */
-  readonly groupIdNotFound: KafkaErrorCode;
-}
-
 /** Checks whether this member may commit offsets for the group now. */
 export function checkOffsetCommit(state: GroupState, groupId: string, committer: Committer): KafkaErrorCode {
-  const { generation, memberId, groupInstanceId, transactional } = committer;
-  const consumerGroup = state.consumerGroups.get(groupId);
-  if (consumerGroup !== undefined) {
-    const by = transactional ? "transaction" : { apiVersion: committer.apiVersion };
-    return checkConsumerCommit(consumerGroup, { memberId, memberEpoch: generation }, by);
-  }
-  const group = state.groups.get(groupId);
-  if (group === undefined) return generation < 0 ? KafkaError.NONE : committer.groupIdNotFound;
-  if (generation < 0 && group.state === "Empty") return KafkaError.NONE;
-  if (generation >= 0 || memberId !== "" || groupInstanceId !== null) {
-    const errorCode = group.checkMember(memberId, groupInstanceId);
-    if (errorCode !== KafkaError.NONE) return errorCode;
-    if (generation !== group.generation) return KafkaError.ILLEGAL_GENERATION;
-    // Producers before TxnOffsetCommit v3 send no member; they are fenced by their transaction.
-  } else if (!transactional) return KafkaError.UNKNOWN_MEMBER_ID;
-  // The member knows the new generation but not its assignment yet, so it cannot have consumed anything in it.
-  const unassigned = !transactional && group.state === "CompletingRebalance";
-  return unassigned ? KafkaError.REBALANCE_IN_PROGRESS : KafkaError.NONE;
+  const found = findGroup(state, groupId);
+  if (found !== undefined) return found.type.checkOffsetCommit(found.group, committer);
+  return committer.generation < 0 ? KafkaError.NONE : committer.groupIdNotFound;
 }
 
 interface AskedOffset {

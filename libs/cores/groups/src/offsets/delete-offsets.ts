@@ -1,10 +1,9 @@
-import { KafkaError, type KafkaErrorCode } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { OffsetDeleteRequest } from "@moldau/protocol";
 import type { CallId } from "@moldau/shards";
-import type { ClassicGroup } from "../classic/classic-group";
-import { ConsumerGroup } from "../consumer/consumer-group";
 import { TOMBSTONES_PER_STEP } from "../group-config";
 import type { GroupState } from "../group-state";
+import { findGroup } from "../group-types";
 import type { Step } from "../step";
 
 /**
@@ -18,13 +17,15 @@ export function deleteOffsets(
   { body }: { body: OffsetDeleteRequest },
   step: Step,
 ): void {
-  const consumerGroup = state.consumerGroups.get(body.groupId);
-  const group = state.groups.get(body.groupId);
-  const errorCode = body.groupId === "" ? KafkaError.INVALID_GROUP_ID : check(group ?? consumerGroup);
-  if (errorCode !== KafkaError.NONE) return step.answer("deleteOffsets", call, { errorCode });
-  const subscribedNames = consumerGroup?.subscribedNames();
+  const reject = (errorCode: number) => step.answer("deleteOffsets", call, { errorCode });
+  if (body.groupId === "") return reject(KafkaError.INVALID_GROUP_ID);
+  const found = findGroup(state, body.groupId);
+  if (found === undefined) return reject(KafkaError.GROUP_ID_NOT_FOUND);
+  const errorCode = found.type.checkOffsetDelete(found.group);
+  if (errorCode !== KafkaError.NONE) return reject(errorCode);
+  const isSubscribedTo = found.type.subscriptionOf(found.group);
   const topics = body.topics.map(({ name, partitions }) => {
-    const subscribed = subscribedNames?.has(name) ?? group?.isSubscribedTo(name) ?? false;
+    const subscribed = isSubscribedTo(name);
     return {
       name,
       partitions: partitions.map(({ partitionIndex }) => {
@@ -40,12 +41,6 @@ export function deleteOffsets(
     };
   });
   step.answer("deleteOffsets", call, { errorCode: KafkaError.NONE, topics });
-}
-
-function check(group: ClassicGroup | ConsumerGroup | undefined): KafkaErrorCode {
-  if (group === undefined) return KafkaError.GROUP_ID_NOT_FOUND;
-  if (group instanceof ConsumerGroup) return KafkaError.NONE;
-  return group.state === "Empty" || group.isConsumerType ? KafkaError.NONE : KafkaError.NON_EMPTY_GROUP;
 }
 
 /** Deletes the offsets of deleted topics in all groups. */

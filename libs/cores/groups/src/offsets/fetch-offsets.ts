@@ -1,9 +1,9 @@
 import { KafkaError } from "@moldau/base";
 import type { CallId } from "@moldau/shards";
-import { checkConsumerFetch } from "../consumer/consumer-offsets";
 import type { FetchedGroupOffsets, GroupCalls } from "../group-calls";
 import type { CommittedOffset } from "../group-record";
 import type { GroupState } from "../group-state";
+import { findGroup } from "../group-types";
 import type { Step } from "../step";
 
 type FetchedPartition = NonNullable<NonNullable<FetchedGroupOffsets["topics"]>[number]["partitions"]>[number];
@@ -20,8 +20,8 @@ export function fetchOffsets(
   step: Step,
 ): void {
   const { groupId, requireStable } = ask;
-  const consumerGroup = state.consumerGroups.get(groupId);
-  const errorCode = consumerGroup === undefined ? KafkaError.NONE : checkConsumerFetch(consumerGroup, ask.member);
+  const found = findGroup(state, groupId);
+  const errorCode = found?.type.checkOffsetFetch(found.group, ask.member) ?? KafkaError.NONE;
   if (errorCode !== KafkaError.NONE) return step.answer("fetchOffsets", call, { groupId, topics: [], errorCode });
   const show = (topic: string, partition: number, committed: CommittedOffset | undefined): FetchedPartition =>
     requireStable && state.pending.has(groupId, topic, partition)

@@ -1,4 +1,5 @@
 import {
+  countGroups,
   batchKeyOf,
   type ClusterView,
   type GroupCalls,
@@ -31,6 +32,6 @@ export function groupKind(
     batchKeyOf,
     build: (entries, nowMs) => buildGroupBatch(entries, codec, nowMs),
     read: (bytes, bounds) => readShardBatches(bytes, bounds, groupBatchMeaning),
-    contents: (state) => ({ groups: state.groups.size + state.consumerGroups.size }),
+    contents: (state) => ({ groups: countGroups(state) }),
   };
 }

@@ -1,4 +1,4 @@
-import type { GroupState } from "@moldau/groups";
+import { countGroups, type GroupState } from "@moldau/groups";
 import type { Cell, Metrics } from "@moldau/telemetry";
 
 const states = ["PreparingRebalance", "CompletingRebalance", "Stable", "Empty"] as const;
@@ -12,7 +12,7 @@ const prefix = "kafka_coordinator_group_groupmetadatamanager";
 export function registerGroupMetrics(metrics: Metrics, current: () => Iterable<GroupState>): Cell {
   metrics.gauge(`${prefix}_numgroups`, "Groups of the shards that this node owns.", [], () => {
     let count = 0;
-    for (const state of current()) count += state.groups.size + state.consumerGroups.size;
+    for (const state of current()) count += countGroups(state);
     return [[[], count]];
   });
   for (const wanted of states) {

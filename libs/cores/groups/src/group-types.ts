@@ -1,0 +1,25 @@
+import { classicGroupType } from "./classic/classic-group-type";
+import { consumerGroupType } from "./consumer/consumer-group-type";
+import type { GroupState } from "./group-state";
+import type { Group, GroupType } from "./group-type";
+
+/** All types of groups, in the order in which ListGroups reports their groups. */
+export const allGroupTypes: readonly GroupType[] = [classicGroupType, consumerGroupType];
+
+export interface TypedGroup {
+  readonly type: GroupType;
+  readonly group: Group;
+}
+
+/** A group id belongs to at most one type at a time. */
+export function findGroup(state: GroupState, groupId: string): TypedGroup | undefined {
+  for (const type of allGroupTypes) {
+    const group = type.groupsIn(state).get(groupId);
+    if (group !== undefined) return { type, group };
+  }
+  return undefined;
+}
+
+export function countGroups(state: GroupState): number {
+  return allGroupTypes.reduce((count, type) => count + type.groupsIn(state).size, 0);
+}
