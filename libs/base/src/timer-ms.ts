@@ -8,3 +8,11 @@ export const TIMER_MS_MAX = 2 ** 31 - 1;
 export function timerMs(delayMs: number): number {
   return Math.min(delayMs, TIMER_MS_MAX);
 }
+
+/**
+ * The delay for a timer that must not fire before `delayMs` is over, because a client can measure it. Node's timers
+ * count from the last whole millisecond, so they fire up to one millisecond early.
+ */
+export function timerMsAtLeast(delayMs: number): number {
+  return timerMs(delayMs > 0 ? Math.ceil(delayMs) + 1 : 0);
+}

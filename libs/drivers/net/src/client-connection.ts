@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
-import { type BufferPool, FileRange, InFlightSet, type Piece, timerMs } from "@moldau/base";
+import { type BufferPool, FileRange, InFlightSet, type Piece, timerMsAtLeast } from "@moldau/base";
 import type { Connection, EndedBy, FrameHandler } from "./connection";
 import { ConnectionEnd } from "./connection-end";
 import { framed, FrameError, FrameReader } from "./frame-reader";
@@ -188,7 +188,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
       this.muteTimer = undefined;
       this.muteEndedMs = this.options.nowMs();
       this.pump();
-    }, timerMs(ms));
+    }, timerMsAtLeast(ms));
   }
 
   loggedIn(): void {

@@ -28,6 +28,19 @@ describe("TimerWheel", () => {
     expect(jest.getTimerCount()).toBe(0);
   });
 
+  it("never fires early, wherever in a slot the timer is set", () => {
+    const wheel = new TimerWheel(clock);
+    const lateMs: number[] = [];
+    for (let step = 0; step < 200; step++) {
+      const dueMs = nowMs + 25;
+      if (step < 20) wheel.after(25, () => lateMs.push(nowMs - dueMs));
+      nowMs += 0.5;
+      jest.advanceTimersByTime(1);
+    }
+    expect(lateMs).toHaveLength(20);
+    expect(lateMs.filter((ms) => ms < 0 || ms > 10)).toEqual([]);
+  });
+
   it("does not fire cancelled timers, and stops when none is left", () => {
     const wheel = new TimerWheel(clock);
     let fired = 0;
@@ -75,7 +88,7 @@ describe("TimerWheel", () => {
     wheel.after(100, () => fired.push("a"));
     wheel.after(20_000, () => fired.push("b"));
     nowMs += 10_000;
-    jest.advanceTimersByTime(100);
+    jest.advanceTimersByTime(110);
     expect(fired).toEqual(["a"]);
     nowMs += 60_000;
     jest.advanceTimersByTime(20_000);

@@ -25,7 +25,7 @@ class Entry implements WheelTimer {
 /**
  * Deadlines of waiting requests: there are thousands, and nearly all are cancelled. Setting one is a push, cancelling sets a field. One
  * Node timer fires at the next slot that has entries, so that an idle broker is not woken a hundred times a second. Timers fire up to
- * 10 ms early or late.
+ * 10 ms late, and never early: clients measure how long a fetch waits.
  */
 export class TimerWheel {
   readonly #clock: Clock;
@@ -41,11 +41,11 @@ export class TimerWheel {
     this.#tick = this.#now();
   }
 
-  /** Runs `run` once, about `delayMs` from now, unless cancelled. */
+  /** Runs `run` once, no sooner than `delayMs` from now, unless cancelled. */
   after(delayMs: number, run: () => void): WheelTimer {
     const now = this.#now();
     if (this.#entries === 0) this.#tick = now;
-    const dueTick = now + Math.max(1, Math.ceil(delayMs / SLOT_MS));
+    const dueTick = Math.max(now + 1, Math.ceil((this.#clock.monotonicMs() + delayMs) / SLOT_MS));
     const entry = new Entry(dueTick, run, this.#dropCancelled);
     this.#slots[dueTick % SLOTS]!.push(entry);
     this.#entries++;

@@ -430,6 +430,34 @@ describe("fetch", () => {
     expect(failed.responses[0]!.partitions[0]).toMatchObject({ errorCode: 1, highWatermark: -1, logStartOffset: -1 });
   });
 
+  it("waits for min bytes in all, whichever leaders they come from", async () => {
+    const stored = new Map([1, 2].map((brokerId) => [brokerId, 0]));
+    const waits: (() => void)[] = [];
+    const send = startGateway({
+      read: async (brokerId, request) => {
+        while (stored.get(brokerId)! < request.minBytes) await new Promise<void>((resolve) => waits.push(resolve));
+        return results(request, [Buffer.alloc(stored.get(brokerId)!)]);
+      },
+    });
+    const topics = [{ topicId, partitions: [0, 1].map((partition) => ({ partition, partitionMaxBytes: 1_000 })) }];
+    let isAnswered = false;
+    void send(ApiKey.Fetch, 13, (writer) =>
+      writeFetchRequest(writer, { maxWaitMs: 10, minBytes: 100, topics }, 13),
+    ).then(() => (isAnswered = true));
+    const answersAfter = async (brokerId: number, bytes: number) => {
+      stored.set(brokerId, bytes);
+      for (const wake of waits.splice(0)) wake();
+      await new Promise((resolve) => setImmediate(resolve));
+      return isAnswered;
+    };
+    expect([await answersAfter(1, 0), await answersAfter(1, 60), await answersAfter(2, 30)]).toEqual([
+      false,
+      false,
+      false,
+    ]);
+    expect(await answersAfter(2, 40)).toBe(true);
+  });
+
   it("returns one leader's records without waiting for another leader", async () => {
     const asked: [number, number][] = [];
     let arrived!: () => void;

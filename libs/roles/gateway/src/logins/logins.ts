@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { timerMs } from "@moldau/base";
+import { timerMsAtLeast } from "@moldau/base";
 import { listenerSecurity } from "@moldau/config";
 import type { RoleContext } from "@moldau/host";
 import type { Connection } from "@moldau/net";
@@ -111,7 +111,7 @@ export class Logins {
       this.records.entered(connection, entered);
     }
     if (!ends) return answer;
-    await sleep(timerMs(this.options.context.config.number("connection.failed.authentication.delay.ms")));
+    await sleep(timerMsAtLeast(this.options.context.config.number("connection.failed.authentication.delay.ms")));
     if (answer === null) throw new CloseConnection("its login was refused", "login");
     connection.leave("its login was refused", "refused_login");
     return answer;

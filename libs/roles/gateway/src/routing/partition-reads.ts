@@ -1,4 +1,4 @@
-import { KafkaError, type NodeId, type Piece, ZERO_UUID } from "@moldau/base";
+import { type Clock, KafkaError, type NodeId, type Piece, ZERO_UUID } from "@moldau/base";
 import { newReadResult, type LocalReadResult } from "@moldau/contracts";
 import type { MetadataImage } from "@moldau/metadata";
 import type { WantedPartition } from "../fetch-sessions";
@@ -107,7 +107,10 @@ export function readPartitions(
   const { isolationLevel } = request;
   const readFrom: ReadFrom = (leaderId, group, maxWaitMs, minBytes) =>
     readFromNode(call, gateway, leaderId, group, { maxWaitMs, minBytes, maxBytes, isolationLevel, rackId });
-  if (byLeader.size > 1 && !anyFailed) return readFromSeveral(byLeader, request, readFrom);
+  if (byLeader.size > 1 && !anyFailed) {
+    const limits = { maxWaitMs: request.maxWaitMs, minBytes: Math.min(request.minBytes, maxBytesInAll), maxBytes };
+    return readFromSeveral(byLeader, limits, gateway.clock, readFrom);
+  }
   // An error is reported at once.
   const maxWaitMs = anyFailed ? 0 : request.maxWaitMs;
   const minBytes = Math.min(request.minBytes, maxBytes);
@@ -115,30 +118,45 @@ export function readPartitions(
 }
 
 /**
- * Reads from several leaders. No broker can wait for another one's bytes, so first all return what they have. If that is too
- * little, all of them wait, until the first one has records or the time is up.
+ * Reads from several leaders. No broker can wait for another one's bytes, so first all return what they have. If that
+ * is too little, each waits for an equal part of the missing bytes: `minBytes` cannot be reached before one of them has
+ * its part. This repeats until the bytes are enough or the time is up. `maxBytes` is the limit of each leader.
  */
 async function readFromSeveral(
   byLeader: ReadonlyMap<NodeId, PartitionRead[]>,
-  request: { maxWaitMs: number; minBytes: number },
+  { maxWaitMs, minBytes, maxBytes }: Omit<FetchLimits, "isolationLevel">,
+  clock: Clock,
   readFrom: ReadFrom,
 ): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + maxWaitMs;
   await Promise.all([...byLeader].map(([leaderId, group]) => readFrom(leaderId, group, 0, 0)));
-  const results = [...byLeader.values()].flat().map((item) => item.result!);
-  const bytes = results.reduce((sum, result) => sum + bytesOf(result), 0);
-  const worthTelling = results.some(
-    ({ errorCode, divergingEpoch, preferredReadReplica }) =>
-      errorCode !== 0 || divergingEpoch >= 0 || preferredReadReplica >= 0,
-  );
-  if (worthTelling || bytes >= request.minBytes || request.maxWaitMs <= 0) return;
-  const first = await Promise.race(
-    [...byLeader].map(async ([leaderId, group]) => {
-      const again = group.map((item): PartitionRead => ({ ...item, result: undefined }));
-      await readFrom(leaderId, again, request.maxWaitMs, 1);
-      return { group, again };
-    }),
-  );
-  first.group.forEach((item, i) => (item.result = first.again[i]!.result));
+  const all = [...byLeader.values()].flat();
+  for (;;) {
+    const missingBytes = minBytes - bytesOfAll(all);
+    const leftMs = Math.ceil(deadlineMs - clock.monotonicMs());
+    if (missingBytes <= 0 || leftMs <= 0 || all.some(isUrgent)) return;
+    const part = Math.ceil(missingBytes / byLeader.size);
+    const first = await Promise.race(
+      [...byLeader].map(async ([leaderId, group]) => {
+        const again = group.map((item): PartitionRead => ({ ...item, result: undefined }));
+        const wantedBytes = bytesOfAll(group) + part;
+        await readFrom(leaderId, again, leftMs, Math.min(wantedBytes, maxBytes));
+        return { group, again, wantedBytes };
+      }),
+    );
+    first.group.forEach((item, i) => (item.result = first.again[i]!.result));
+    // The broker's time is up, or the response has no room for more of its records.
+    if (bytesOfAll(first.group) < first.wantedBytes) return;
+  }
+}
+
+function bytesOfAll(reads: readonly PartitionRead[]): number {
+  return reads.reduce((sum, { result }) => sum + bytesOf(result!), 0);
+}
+
+/** Whether the consumer has to act on a result, so that the response must not wait. */
+function isUrgent({ result }: PartitionRead): boolean {
+  return result!.errorCode !== 0 || result!.divergingEpoch >= 0 || result!.preferredReadReplica >= 0;
 }
 
 function readFromNode(
