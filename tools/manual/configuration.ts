@@ -4,6 +4,8 @@ import {
   type ConfigDefinition,
   type ConfigDefinitions,
   groupConfigDefinitions,
+  readersOf,
+  roleNames,
   topicConfigDefinitions,
 } from "@moldau/config";
 
@@ -35,17 +37,25 @@ function meaning({ documentation, inert }: ConfigDefinition): string {
   return cell(inert ? `${documentation} **No effect here**: ${inert}.` : documentation);
 }
 
+function readers({ name }: ConfigDefinition): string {
+  const { roles, partly } = readersOf(name);
+  const named = (each: readonly string[]) => (each.length === roleNames.length ? "all" : each.join(", "));
+  if (partly === undefined) return named(roles);
+  return `${named(roles)}; on ${partly.roles.length > 1 ? "others" : `a ${named(partly.roles)}`} it only ${partly.effect}`;
+}
+
 function nodeTable(definitions: readonly ConfigDefinition[]): string {
   const rows = definitions.map((each) =>
     [
       `\`${each.name}\``,
       `${each.type}${cell(range(each))}`,
       valueOf(each.default),
+      readers(each),
       whileRunning[each.mode],
       meaning(each),
     ].join(" | "),
   );
-  return ["| Key | Type | Default | May change for | Meaning |", "| --- | --- | --- | --- | --- |"]
+  return ["| Key | Type | Default | Read by | May change for | Meaning |", "| --- | --- | --- | --- | --- | --- |"]
     .concat(rows.map((row) => `| ${row} |`))
     .join("\n");
 }
@@ -96,6 +106,16 @@ broker and all of them.
 $ moldau config set topic orders retention.ms=86400000
 $ moldau config describe broker 1
 \`\`\`
+
+## Which node needs a key
+
+Each node reads only its own configuration. The column "Read by" names the [roles](operating.md#roles) that read a key; set it on every node that has one of them. A node warns
+at startup of each key that only other roles read. If all nodes get the same file, \`moldau server --shared-config\` turns these warnings off.
+
+A value that is stored in the cluster overrides the file. The node logs a warning when the two differ; a controller does so while it is the active one.
+
+\`min.insync.replicas\` always has a stored value while eligible leader replicas are enabled, as they are by default (KIP-966): a new cluster stores that of its first active controller. Change it with
+\`moldau config set broker all min.insync.replicas=2\`.
 
 ## Files and variables of Apache Kafka
 

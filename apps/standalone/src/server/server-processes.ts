@@ -30,7 +30,7 @@ export async function serverProcesses(args: readonly string[], options: ServerCo
   }
   const nodes = Array.from({ length: wanted }, (_, index) => ({
     id: siblingId(config, index),
-    args: index === 0 ? rest : [...rest, ...optionsOf(siblingSettings(config, index))],
+    args: index === 0 ? rest : [...rest, "--shared-config", ...optionsOf(siblingSettings(config, index))],
   }));
   if (nodes.length === 1) return serverCommand(rest, options);
   process.exit(await new Machine(nodes).run());

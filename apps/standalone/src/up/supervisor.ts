@@ -44,7 +44,7 @@ interface Waiting {
   metrics: string[];
 }
 
-type ChildStatus = { notReady: string[]; addresses: string[]; metrics: string };
+type ChildStatus = { notReady: string[]; addresses: string[]; warnings?: string[]; metrics: string };
 
 const restartDelayMs = 1_000;
 const statusTimeoutMs = 2_000;
@@ -86,10 +86,14 @@ export class Supervisor {
     rmSync(config, { force: true });
     writeFileSync(config, formatProperties(settings), { mode: 0o600 });
     // In its own process group, Ctrl-C does not reach the child: the supervisor stops the roles in order.
-    const started = spawn(process.execPath, [this.options.programOf(child.plan.role), "--config", config], {
-      stdio: ["ignore", "pipe", "pipe", "ipc"],
-      detached: true,
-    });
+    const started = spawn(
+      process.execPath,
+      [this.options.programOf(child.plan.role), "--config", config, "--shared-config"],
+      {
+        stdio: ["ignore", "pipe", "pipe", "ipc"],
+        detached: true,
+      },
+    );
     // Children write their own log files. This handles rare output such as a crash message of V8; the file is opened each time,
     // because the child may have rotated it.
     for (const output of [started.stdout, started.stderr]) {
@@ -191,6 +195,12 @@ export class Supervisor {
     return (await Promise.all(this.children.map((child) => this.statusOf(child)))).flatMap(
       (status) => status.addresses,
     );
+  }
+
+  /** The warnings of all processes about overridden settings, each once. */
+  async settingWarnings(): Promise<string[]> {
+    const statuses = await Promise.all(this.children.map((child) => this.statusOf(child)));
+    return [...new Set(statuses.flatMap((status) => status.warnings ?? []))];
   }
 
   async metrics(): Promise<string> {

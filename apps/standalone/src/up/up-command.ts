@@ -33,6 +33,7 @@ import { parseUpArguments, type UpArguments } from "./up-options";
 /** The running cluster, in one process or several. */
 interface Cluster extends AdminSource, Omit<ClusterSource<FinishedSpan>, "traces"> {
   bootstrap(): Promise<string[]>;
+  settingWarnings(): Promise<string[]> | string[];
   stop(): Promise<void>;
   reopenLogs?(): void;
   /** Rejects when the cluster can never become ready with this configuration. */
@@ -125,6 +126,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
           if (files !== undefined) {
             writeStandard(1, `user ${ADMINISTRATOR}, password ${password}; files for clients are in ${files}\n`);
           }
+          for (const warning of await cluster.settingWarnings()) writeStandard(2, `warning: ${warning}\n`);
           // Standard output is for scripts.
           if (said.string("moldau.console.access") !== "off")
             writeStandard(2, `console: http://${admin.host}:${admin.port}/console/\n`);
@@ -168,6 +170,7 @@ async function startInProcess(
     traces: (query) => host.traces(query),
     nodes: () => host.view.nodes(),
     reports: (part) => host.view.reports(part),
+    settingWarnings: () => host.settingWarnings(),
     stop: () => host.stop(),
     refused: new Promise(() => undefined),
   };
@@ -193,6 +196,7 @@ function startSplit(options: UpArguments, plans: NodePlan[], life: ProcessLife, 
     traces: (query) => supervisor.traces(query),
     nodes: () => supervisor.nodes(),
     reports: (part) => supervisor.reports(part),
+    settingWarnings: () => supervisor.settingWarnings(),
     stop: () => supervisor.stop(),
     reopenLogs: () => supervisor.reopenLogs(),
     refused: supervisor.refused,

@@ -86,7 +86,7 @@ export class DynamicConfig implements Config {
 }
 
 /** Like Kafka, ignores values that another version accepted and this one would refuse, rather than stopping. */
-function acceptable(layer: ReadonlyMap<string, string>, only?: UpdateMode): [string, string][] {
+export function acceptable(layer: ReadonlyMap<string, string>, only?: UpdateMode): [string, string][] {
   return [...layer].filter(([key, value]) => {
     const definition = brokerDefinitionOf(key);
     if (definition === undefined || definition.mode === "read-only") return false;

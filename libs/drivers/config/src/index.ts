@@ -11,6 +11,8 @@ export {
   type UpdateMode,
 } from "./definitions/definition";
 export * from "./definitions/definitions";
+export { type KeyReaders, readersOf, roleNames } from "./definitions/key-readers";
+export { settingsAgainstStored, settingsForOtherRoles } from "./ineffective-settings";
 export { DynamicConfig, type DynamicLayers } from "./dynamic-config";
 export * from "./describe-configs";
 export { loadConfig, topicDefaultsOf, withSettings, type ConfigSources, type LoadedConfig } from "./load-config";

@@ -26,6 +26,7 @@ import { controllersOf, isEveryAddress, parseListeners } from "./parse-listeners
 import type { Environment, Role, RoleContext, RunningRole } from "./role";
 import { type ClusterSecurity, openClusterSecurity } from "./protection/cluster-security";
 import { SharedPort } from "./shared-port";
+import { StoredSettingsReport } from "./stored-settings-report";
 import { systemRandom } from "./process/system-random";
 
 /** A node in this process: an id, its configuration, its roles. */
@@ -54,6 +55,8 @@ export interface RunningHost {
   readonly security: ClusterSecurity;
   /** `host:port` of each address for Kafka clients, ordered by node. */
   kafkaAddresses(): string[];
+  /** One line for each setting that a value in the cluster's metadata overrides. They are also logged. */
+  settingWarnings(): string[];
   /** The last spans of this process, and of all others that it can ask. */
   traces(query: SpanQuery): Promise<FinishedSpan[]>;
   /** The nodes and their load, for the console. */
@@ -125,6 +128,7 @@ class Host implements RunningHost {
   private readonly servers: RpcServer[] = [];
   private readonly started: Started[] = [];
   private readonly auditLogs = new Map<string, AuditLog | undefined>();
+  private readonly storedSettings: StoredSettingsReport;
   private observer: RunningMetadataObserver | undefined;
   private failed = false;
   private stopping: Promise<void> | undefined;
@@ -135,6 +139,7 @@ class Host implements RunningHost {
     private readonly securities: readonly ClusterSecurity[],
   ) {
     this.environment = options.environment ?? systemEnvironment;
+    this.storedSettings = new StoredSettingsReport(options.telemetry.log);
     // All of them exist before the first `createPeers`, which looks for controllers in this process.
     this.services = new Map(options.nodes.map(({ nodeId }) => [nodeId, createServiceRegistry()]));
     this.nodes = options.nodes.map((spec, i) => this.createNode(spec, securities[i]!));
@@ -165,6 +170,7 @@ class Host implements RunningHost {
     followTraceSettings(nodes[0]!.config, this.options.telemetry.tracing);
     observer.subscribe((delta, { clusterId }) => {
       if (clusterId !== "") for (const security of this.securities) security.joined(clusterId);
+      if (observer.caughtUp) for (const { spec } of this.nodes) this.storedSettings.check(spec, observer.image);
       for (const nodeId of lostNodes(delta)) for (const { peers } of this.nodes) peers.failCalls(nodeId);
     });
     await this.startRoles("controller", nodes, observer);
@@ -184,6 +190,10 @@ class Host implements RunningHost {
 
   kafkaAddresses(): string[] {
     return this.started.flatMap(({ role }) => role.kafkaAddresses?.() ?? []);
+  }
+
+  settingWarnings(): string[] {
+    return this.storedSettings.warnings;
   }
 
   traces(query: SpanQuery): Promise<FinishedSpan[]> {
@@ -292,6 +302,9 @@ class Host implements RunningHost {
       access,
       audit,
       sharedPort,
+      checkStoredSettings: (image) => {
+        if (!this.observes()) this.storedSettings.check(spec, image);
+      },
       fatal: (error) => this.fatal(error),
     };
   }

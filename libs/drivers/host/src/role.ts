@@ -1,6 +1,7 @@
 import type { DynamicConfig } from "@moldau/config";
 import type { Clock, NodeId, Random, Uuid } from "@moldau/base";
 import type { Disk } from "@moldau/disk";
+import type { MetadataImage } from "@moldau/metadata";
 import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { Peers, ServiceRegistry } from "@moldau/rpc";
 import type { Access } from "@moldau/security";
@@ -35,6 +36,8 @@ export interface RoleContext extends Environment {
   audit?: AuditLog | undefined;
   /** The port that this node's clients share with the other roles. */
   sharedPort?: SharedPort | undefined;
+  /** Warns of the node's settings that this image overrides. For the controller, whose process may have no observer. */
+  checkStoredSettings?(image: MetadataImage): void;
   /** Reports a failure after which the role cannot continue. The host logs it, stops cleanly and exits with status 1. */
   fatal(error: Error): void;
 }

@@ -174,9 +174,9 @@ function createParts(context: RoleContext, base: ControllerBase): ControllerPart
 }
 
 /** Every controller remembers the id of the cluster and forgets removed nodes. The active one also logs the changes and watches the nodes. */
-function followMetadata({ telemetry }: RoleContext, parts: ControllerParts, directory: string): void {
+function followMetadata(context: RoleContext, parts: ControllerParts, directory: string): void {
   const { metadata, identity, quorum, sessions, fencing } = parts;
-  const { log } = telemetry;
+  const { log } = context.telemetry;
   metadata.onChange((delta, { clusterId }) => {
     if (clusterId !== "") {
       identity.learn(clusterId, quorum.directoryId, (error) =>
@@ -186,6 +186,7 @@ function followMetadata({ telemetry }: RoleContext, parts: ControllerParts, dire
     for (const id of delta.nodes) if (!delta.after.brokers.has(id)) sessions.forget(id);
     if (!quorum.isActive) return;
     logChanges(log, delta);
+    context.checkStoredSettings?.(metadata.image);
     if (delta.nodes.size > 0) fencing.watch();
   });
 }
@@ -203,6 +204,7 @@ function followLeadership(context: RoleContext, parts: ControllerParts): void {
     if (!active) return;
     const { offset, brokers, topicsById } = metadata.image;
     log.info({ epoch, offset, nodes: brokers.size, topics: topicsById.size }, "this controller is active");
+    context.checkStoredSettings?.(metadata.image);
     sessions.reset(metadata.image, context.clock.monotonicMs());
     fencing.watch();
     probes.start();

@@ -1,13 +1,13 @@
 // A key that no source file reads has no effect. Its definition must say so in `inert`, or a user would wait for the effect.
 import { readdirSync, readFileSync } from "node:fs";
 import { join, sep } from "node:path";
-import { brokerConfigDefinitions, topicConfigDefinitions } from "../index";
+import { brokerConfigDefinitions, readersOf, roleNames, topicConfigDefinitions } from "../index";
 
 const libs = join(__dirname, "../../../..");
 
 /** The sources of a process, without comments, definitions, tests, and the file that sets keys for `moldau up`. */
-function sources(): string {
-  const rooms = ["cores", "drivers", "roles"].map((layer) => join(libs, layer));
+function sources(folders = ["cores", "drivers", "roles"]): string {
+  const rooms = folders.map((layer) => join(libs, layer));
   const isSource = (path: string) =>
     path.endsWith(".ts") &&
     !path.endsWith(".spec.ts") &&
@@ -38,4 +38,21 @@ it("a key is read, or its definition says that it has no effect", () => {
   ]);
   const wronglyMarked = keys.filter(({ name, inert }) => inert !== undefined && isNamed(name) && !unread.has(name));
   expect(wronglyMarked.map(({ name }) => name)).toEqual([]);
+});
+
+it("the roles that are said to read a key are those whose code names it", () => {
+  const textOf = new Map(roleNames.map((role) => [role, sources([`roles/${role}/src`])]));
+  const wrong = [...brokerConfigDefinitions.keys()].flatMap((key) => {
+    const { roles, partly } = readersOf(key);
+    // The gateway names keys of topics when it creates the internal ones.
+    const naming = roleNames.filter((role) => textOf.get(role)!.includes(`"${key}"`));
+    if (naming.length === 0 || roles.length === 0 || topicConfigDefinitions.has(key)) return [];
+    // These are also read by code that all roles share.
+    if (/^(listeners|(node|broker|moldau\.cluster)\.id|controller\.quorum\.voters|log\.dirs?)$/.test(key)) return [];
+    const isRight =
+      roles.every((role) => naming.includes(role)) &&
+      naming.every((role) => roles.includes(role) || partly?.roles.includes(role));
+    return isRight ? [] : `${key}: named by ${naming.join()}, said to be read by ${roles.join()}`;
+  });
+  expect(wrong).toEqual([]);
 });

@@ -16,7 +16,7 @@ export type FromParent =
   | { type: "stop" }
   | { type: "reopenLog" };
 export type FromChild =
-  | { type: "status"; id: number; notReady: string[]; addresses: string[]; metrics: string }
+  | { type: "status"; id: number; notReady: string[]; addresses: string[]; warnings?: string[]; metrics: string }
   /** A part of the metrics; the status answer contains the last part. */
   | { type: "metrics"; id: number; text: string }
   | { type: "traces"; id: number; spans: FinishedSpan[] }
@@ -34,7 +34,7 @@ const PART_LENGTH = 256 * 1024;
 
 /** Answers the parent process; does nothing if there is none. */
 export function linkToParent(handlers: {
-  status(): { notReady: string[]; addresses: string[] };
+  status(): { notReady: string[]; addresses: string[]; warnings?: string[] };
   metrics(): Promise<string>;
   traces(query: SpanQuery): Promise<FinishedSpan[]>;
   view: Pick<ClusterView, "nodes" | "ownReport">;

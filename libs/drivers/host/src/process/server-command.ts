@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { loadConfig } from "@moldau/config";
+import { loadConfig, settingsForOtherRoles } from "@moldau/config";
 import { createTelemetry, querySpans } from "@moldau/telemetry";
 import { startAdminServer, type AdminServer } from "../admin-server";
 import { type LoadConsole, mountConsole } from "../console/mount-console";
@@ -31,6 +31,7 @@ Usage: ${options.program} --config FILE [--roles ${options.roles.map((role) => r
   --roles LIST    roles of this process; default: process.roles of the file${options.defaultRoles.length > 0 ? `, else ${options.defaultRoles.join(",")}` : ""}
   -o key=value    one configuration key; wins over environment (MOLDAU_…, KAFKA_…) and file
   --strict        do not start with unknown keys, or keys given twice
+  --shared-config nodes of all roles get this configuration: do not warn of keys that other roles read
 ${options.roles.length === 4 ? "  --processes N   so many nodes from this file, each in a process of its own; auto: one for each core\n" : ""}
 Examples:
   ${options.program} --config broker-1.properties
@@ -53,6 +54,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
           // As for Kafka's own start script, which also takes the file without --config.
           override: { type: "string", multiple: true },
           strict: { type: "boolean" },
+          "shared-config": { type: "boolean" },
           help: { type: "boolean", short: "h" },
         },
         allowPositionals: true,
@@ -99,6 +101,9 @@ export async function serverCommand(args: string[], options: ServerCommandOption
   const nodeId = config.number("node.id");
   const telemetry = createTelemetry({ config, service: `moldau-${names.join("-")}`, nodeId });
   for (const warning of config.warnings()) telemetry.log.warn(warning);
+  if (!values["shared-config"]) {
+    for (const warning of settingsForOtherRoles(config.given(), names)) telemetry.log.warn(warning);
+  }
   if (config === loaded && isOfKafka(loaded)) {
     telemetry.log.warn(
       "no other role can reach this node: listeners has no RPC://host:port; for the file of a node of Apache Kafka use moldau server",
@@ -142,7 +147,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
       throw error;
     }
     const link = linkToParent({
-      status: () => ({ notReady: host.notReady(), addresses: host.kafkaAddresses() }),
+      status: () => ({ notReady: host.notReady(), addresses: host.kafkaAddresses(), warnings: host.settingWarnings() }),
       metrics: () => telemetry.metrics.render(),
       traces: (query) => querySpans(telemetry.tracing, query),
       view: host.view,

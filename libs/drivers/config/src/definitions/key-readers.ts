@@ -1,0 +1,118 @@
+import { brokerDefinitionOf } from "./definitions";
+
+export const roleNames = ["controller", "broker", "coordinator", "gateway"] as const;
+export type RoleName = (typeof roleNames)[number];
+
+/** The roles in whose configuration a key has to be set. */
+export interface KeyReaders {
+  readonly roles: readonly RoleName[];
+  /** Other roles that read the key for a lesser purpose, and that purpose. */
+  readonly partly?: { readonly roles: readonly RoleName[]; readonly effect: string };
+}
+
+const limitsMessages = { roles: roleNames, effect: "raises the size limit of messages between nodes" };
+
+/** The first match counts. Every process reads the keys that match none. `readers.spec.ts` compares this with the code. */
+const readers: readonly (readonly [RegExp, KeyReaders])[] = [
+  [/^(log\.dirs?|min\.insync\.replicas)$/, { roles: ["controller", "broker"] }],
+  [/^delegation\.token\.secret\.key$/, { roles: ["controller", "gateway"] }],
+  [/^transaction\.partition\.verification\./, { roles: ["broker", "coordinator"] }],
+  [/^broker\.(rack|heartbeat\.)/, { roles: ["broker", "coordinator", "gateway"] }],
+  [
+    /^(num\.partitions|default\.replication\.factor)$/,
+    { roles: ["controller"], partly: { roles: ["gateway"], effect: "applies to automatically created topics" } },
+  ],
+  [
+    /^offsets\.topic\.num\.partitions$/,
+    { roles: ["gateway"], partly: { roles: ["coordinator"], effect: "applies until the offsets topic exists" } },
+  ],
+  [
+    /^transaction\.max\.timeout\.ms$/,
+    {
+      roles: ["coordinator"],
+      partly: { roles: ["broker"], effect: "decides which transactions the metrics count as late" },
+    },
+  ],
+  [/^(fetch|socket\.request)\.max\.bytes$/, { roles: ["gateway"], partly: limitsMessages }],
+  [/^replica\.fetch\.response\.max\.bytes$/, { roles: ["broker"], partly: limitsMessages }],
+  ...only(
+    "controller",
+    "auto.leader.",
+    "broker.session.",
+    "controller.quorum.auto.",
+    "controller.quorum.election.",
+    "controller.quorum.fetch.",
+    "controller.quota.",
+    "delegation.token.",
+    "delete.topic.",
+    "group.consumer.max.heartbeat.",
+    "group.consumer.max.session.",
+    "group.consumer.min.",
+    "leader.imbalance.",
+    "metadata.log.",
+    "moldau.controller.",
+    "unclean.",
+  ),
+  ...only(
+    "gateway",
+    "auto.create.",
+    "connection.",
+    "connections.",
+    "inter.broker.listener.",
+    "max.connection",
+    "max.incremental.",
+    "max.request.",
+    "moldau.advertise",
+    "moldau.connection.",
+    "moldau.gateway.",
+    "moldau.login.",
+    "moldau.request.",
+    "moldau.tls.",
+    "offsets.topic.replication.",
+    "offsets.topic.segment.",
+    "queued.",
+    "quota.",
+    "sasl.",
+    "socket.receive.",
+    "socket.send.",
+    "ssl.",
+    "telemetry.",
+    "transaction.state.log.min.",
+    "transaction.state.log.num.",
+    "transaction.state.log.replication.",
+    "transaction.state.log.segment.",
+  ),
+  ...only("coordinator", "group.", "moldau.group.", "offset.", "offsets.", "transaction.", "transactional."),
+  ...only(
+    "broker",
+    "add.partitions.",
+    "alter.log.",
+    "compression.",
+    "controlled.shutdown.",
+    "follower.",
+    "leader.replication.",
+    "log.",
+    "max.decompressed.",
+    "message.",
+    "moldau.durability",
+    "moldau.max.decompressed.",
+    "moldau.ready.",
+    "moldau.schema.",
+    "num.recovery.",
+    "producer.",
+    "replica.",
+    "replication.",
+    "request.timeout.",
+  ),
+];
+
+function only(role: RoleName, ...prefixes: string[]): [RegExp, KeyReaders][] {
+  return prefixes.map((prefix) => [new RegExp(`^${prefix.replaceAll(".", "\\.")}`), { roles: [role] }]);
+}
+
+/** Which roles read a node's key; none if the key is unknown or has no effect anywhere. */
+export function readersOf(key: string): KeyReaders {
+  const definition = brokerDefinitionOf(key);
+  if (definition === undefined || definition.inert !== undefined) return { roles: [] };
+  return readers.find(([pattern]) => pattern.test(definition.name))?.[1] ?? { roles: roleNames };
+}
