@@ -63,7 +63,7 @@ async function install(release: Release): Promise<string> {
 /** DescribeLogDirs names no broker: only the port or the host name tells a gateway which one is meant. */
 async function eachBrokerAnswers(release: Release): Promise<string> {
   const admin = createAdmin(clientOptions(release.access.outside));
-  const brokers = (await admin.describeCluster()).nodes.filter(({ nodeId }) => nodeId <= 400);
+  const { nodes: brokers } = await admin.describeCluster();
   assert.deepEqual(new Set(brokers.map(({ rack }) => rack)), new Set(["a", "b", "c"]));
   const name = `one-each-${brokers.length}`;
   await admin.createTopic({ name, assignments: brokers.map(({ nodeId }) => [nodeId]) });

@@ -78,6 +78,10 @@ function textOf(health: Health): string {
   return fields([
     ["Status", health.status],
     ["Nodes", health.nodes.join(", ") || "none"],
+    ...["broker", "coordinator", "gateway"].flatMap((role) => {
+      const ids = health.roles[role];
+      return ids === undefined ? [] : [[`  ${role}s`, ids.join(", ")] as const];
+    }),
     ["Controller", health.controllerId < 0 ? "none" : health.controllerId],
     ...(health.quorum ? ([["Quorum", `leader ${health.quorum.leaderId}, voters ${voters?.join(", ")}`]] as const) : []),
     ["Partitions", `${health.partitions} of ${plural(health.topics, "topic")}`],

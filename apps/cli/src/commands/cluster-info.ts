@@ -5,23 +5,21 @@ import { examples, type Session } from "../session";
 export function clusterInfo(parent: Command, session: Session): void {
   parent
     .command("info")
-    .description("show nodes, controller, quorum and features")
+    .description("show all nodes with their roles, the controller, the quorum and features")
     .addHelpText("after", examples([["moldau cluster info --bootstrap kafka.example:9092", "of any Kafka cluster"]]))
     .action(() => run(session));
 }
 
 async function run(session: Session): Promise<void> {
   const info = await session.withAdmin(async (admin) => {
-    const [cluster, topics, quorum, features] = await Promise.all([
-      admin.describeCluster(),
+    const [{ quorum, ...cluster }, topics, features] = await Promise.all([
+      admin.describeNodes(),
       admin.listTopics(),
-      // Clusters before KRaft have neither a quorum nor features.
-      admin.describeQuorum().catch(() => undefined),
+      // Clusters before KRaft have no features.
       admin.features().catch(() => []),
     ]);
     return {
       ...cluster,
-      nodes: [...cluster.nodes].sort((a, b) => a.nodeId - b.nodeId),
       topics: topics.length,
       partitions: topics.reduce((sum, topic) => sum + topic.partitions, 0),
       quorum: quorum ?? null,
@@ -51,8 +49,14 @@ async function run(session: Session): Promise<void> {
           : []),
       ]);
       const nodes = await table(
-        ["NODE", "ADDRESS", "RACK"],
-        info.nodes.map((node) => [node.nodeId, `${node.host}:${node.port}`, node.rack ?? undefined]),
+        ["NODE", "ADDRESS", "RACK", "ROLES", "STATE"],
+        info.nodes.map((node) => [
+          node.nodeId,
+          node.port < 0 ? undefined : `${node.host}:${node.port}`,
+          node.rack ?? undefined,
+          node.roles.join(","),
+          node.state,
+        ]),
       );
       return `${head}\n\n${nodes}`;
     },

@@ -24,7 +24,7 @@ export async function readClusterLoad(admin: Admin): Promise<ClusterLoad> {
     }
   }
   const leaving = new Map(under.map(({ topic, partition, removing }) => [`${topic}-${partition}`, removing]));
-  // Nodes that only coordinate groups or serve clients have no log directory.
+  // Earlier releases also list coordinators, which have no log directory.
   const stores = new Set(logDirs.filter(({ dirs }) => dirs.length > 0).map(({ brokerId }) => brokerId));
   return {
     partitions: topics.flatMap(({ name: topic, partitions }) =>

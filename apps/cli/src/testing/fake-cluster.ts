@@ -191,6 +191,13 @@ export class FakeCluster {
         controllerId: this.controllerId,
         nodes: this.nodes.map((nodeId) => ({ nodeId, host: "127.0.0.1", port: 9092 + nodeId, rack: null })),
       }),
+      describeNodes: async () => {
+        const [{ nodes, ...cluster }, quorum] = await Promise.all([
+          served.describeCluster!(),
+          served.describeQuorum!(),
+        ]);
+        return { ...cluster, nodes: nodes.map((node) => ({ ...node, roles: ["broker"], state: "up" })), quorum };
+      },
       listTopics: async () =>
         names().map((name) => ({
           name,

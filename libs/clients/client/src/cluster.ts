@@ -9,6 +9,7 @@ import { Connection } from "./connection";
 import { Doors } from "./doors";
 import { Events } from "./events";
 import { firstAnswer } from "./first-answer";
+import { NodeRefresh } from "./node-refresh";
 import { type Address, parseAddress } from "./parse-address";
 import { backoffAfter, type RetryOptions, withRetries } from "./retry";
 import { settingsThatDoNotFit } from "./security/closed-early";
@@ -93,6 +94,7 @@ export class Cluster {
   private readonly refreshes = new Map<string, Promise<MetadataResponse>>();
   private readonly examined = new Map<string, Promise<Error | undefined>>();
   private readonly ended = new AbortController();
+  private readonly nodeRefresh = new NodeRefresh(() => this.metadata([]));
   private reached = false;
   private features: { epoch: number; levels: ReadonlyMap<string, number> } = { epoch: -1, levels: new Map() };
 
@@ -340,6 +342,7 @@ export class Cluster {
   /** Closes all connections; pending calls reject. */
   close(): Promise<void> {
     this.ended.abort();
+    this.nodeRefresh.stop();
     for (const { connection } of [...this.connections.values()]) connection?.close();
     return Promise.resolve();
   }
@@ -411,7 +414,10 @@ export class Cluster {
     if (this.ended.signal.aborted) throw closedError();
     const { clientId, traffic, tls, sasl } = this;
     const whyClosed = (stage: EarlyStage) => this.whyClosed({ host, port }, stage);
-    const options = { host, port, clientId, traffic, tls, sasl, whyClosed };
+    const onLost = () => {
+      if (this.nodesById.size > 0) this.nodeRefresh.connectionLost();
+    };
+    const options = { host, port, clientId, traffic, tls, sasl, whyClosed, onLost };
     const { connection, ready } = Connection.open(options, (reason) => {
       onClosed();
       this.events.emit({ type: "disconnected", address: `${host}:${port}`, reason: reason.message });

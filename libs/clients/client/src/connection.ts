@@ -39,6 +39,8 @@ const SOFTWARE_NAME = "moldau-client";
 const SOFTWARE_VERSION = "0.1.0";
 
 export interface ConnectionOptions {
+  /** Called when the node has closed a connection that was in use. */
+  onLost?: () => void;
   host: string;
   port: number;
   clientId: string;
@@ -131,6 +133,7 @@ export class Connection {
     const { stage, options } = this;
     if (stage === "lost") return;
     this.stage = "lost";
+    if (stage === "in use" && !this.closed) options.onLost?.();
     this.socket?.destroy();
     const early = error.retriable && stage !== "connecting" && stage !== "in use" ? stage : undefined;
     if (early === undefined || options.whyClosed === undefined || this.closed) return this.close(error);

@@ -10,8 +10,9 @@ function topic(name: string, ...partitions: { leader: number; replicas: number[]
   };
 }
 
+const brokers = (...ids: number[]) => ids.map((nodeId) => ({ nodeId, roles: ["broker"], state: "up" as const }));
 const well: HealthFacts = {
-  nodes: [1, 2],
+  nodes: brokers(1, 2),
   controllerId: 1,
   quorum: undefined,
   topics: [topic("a", { leader: 1, replicas: [1, 2], isr: [2, 1] })],
@@ -32,7 +33,10 @@ it("reports degraded while all partitions can still be written", () => {
     status: "degraded",
     problems: ["1 partition under-replicated: a-0"],
   });
-  expect(after({ nodes: [1] })).toEqual({ status: "degraded", problems: ["1 node with replicas not running: 2"] });
+  expect(after({ nodes: brokers(1) })).toEqual({
+    status: "degraded",
+    problems: ["1 node with replicas not running: 2"],
+  });
   const voters = [
     { id: 201, logEndOffset: 5 },
     { id: 202, logEndOffset: -1 },
@@ -58,7 +62,7 @@ it("reports unhealthy if a partition cannot be read or written", () => {
     "1 partition under-replicated: a-0",
   ]);
   expect(after({ controllerId: -1 })).toEqual({ status: "unhealthy", problems: ["no controller is active"] });
-  expect(after({ nodes: [] }).problems[0]).toBe("no node is up");
+  expect(after({ nodes: [] }).problems[0]).toBe("no broker is up");
   const offline = Array.from({ length: 7 }, () => ({ leader: -1, replicas: [1], isr: [1] }));
   expect(after({ topics: [topic("b", ...offline)] })).toEqual({
     status: "unhealthy",
@@ -78,7 +82,16 @@ it("a quorum with a leader counts as an active controller", () => {
 it("counts a lagging replica only if it is not just being added", () => {
   const topics = [topic("a", { leader: 1, replicas: [1, 2, 3], isr: [1] })];
   const moving = (...adding: number[]) =>
-    after({ nodes: [1, 2, 3], topics, reassigning: [{ topic: "a", partition: 0, adding }] });
+    after({ nodes: brokers(1, 2, 3), topics, reassigning: [{ topic: "a", partition: 0, adding }] });
   expect(moving(2, 3)).toEqual({ status: "healthy", problems: [] });
   expect(moving(3)).toEqual({ status: "degraded", problems: ["1 partition under-replicated: a-0"] });
+});
+
+it("needs a running coordinator, but not every gateway that has ever registered", () => {
+  const down = (nodeId: number, role: string) => ({ nodeId, roles: [role], state: "down" as const });
+  expect(after({ nodes: [...brokers(1, 2), down(301, "gateway")] }).status).toBe("healthy");
+  expect(after({ nodes: [...brokers(1, 2), down(101, "coordinator")] })).toEqual({
+    status: "unhealthy",
+    problems: ["no coordinator is running: groups and transactions wait"],
+  });
 });

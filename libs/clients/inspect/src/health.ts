@@ -1,10 +1,14 @@
-import type { Admin, TopicDescription } from "@moldau/client";
+import type { Admin, ClusterNode, TopicDescription } from "@moldau/client";
 import { partitionName } from "./offsets";
 
 export interface Health {
   /** degraded: all partitions can be read and written, but with less redundancy than configured. */
   status: "healthy" | "degraded" | "unhealthy";
+  /** The running nodes of all roles. */
   nodes: number[];
+  /** The running nodes by role. */
+  roles: Record<string, number[]>;
+  /** The active controller; -1 if there is none. */
   controllerId: number;
   quorum: { leaderId: number; voters: { id: number; behind: number; silentMs: number }[] } | null;
   topics: number;
@@ -22,7 +26,7 @@ export interface Health {
 }
 
 export interface HealthFacts {
-  nodes: readonly number[];
+  nodes: readonly Pick<ClusterNode, "nodeId" | "roles" | "state">[];
   controllerId: number;
   quorum:
     | {
@@ -45,23 +49,24 @@ const RESTORE_MARKER = "moldau-restore-unfinished-";
 
 /** Asks a cluster for the facts and assesses them. */
 export async function examineHealth(admin: Admin): Promise<Health> {
-  const [cluster, topics, quorum, reassigning] = await Promise.all([
-    admin.describeCluster(),
+  const [{ nodes, controllerId, quorum }, topics, reassigning] = await Promise.all([
+    admin.describeNodes(),
     admin.describeTopics(),
-    // Clusters before KRaft have no quorum.
-    admin.describeQuorum().catch(() => undefined),
     admin.listReassignments().catch(() => []),
   ]);
   const lacking = topics.filter((topic) => topic.partitions.some(({ isr, replicas }) => isr.length < replicas.length));
   const names = lacking.map(({ name }) => name);
   const values = await admin.topicConfigValues(names, "min.insync.replicas").catch(() => []);
   const minInSync = new Map([...values].map(([name, value]) => [name, Number(value)]));
-  const nodes = cluster.nodes.map(({ nodeId }) => nodeId);
-  return assessHealth({ nodes, controllerId: cluster.controllerId, quorum, topics, reassigning, minInSync });
+  return assessHealth({ nodes, controllerId, quorum, topics, reassigning, minInSync });
 }
 
 /** Assesses a cluster from what any client may ask for. */
 export function assessHealth(facts: HealthFacts): Health {
+  const running = facts.nodes.filter(({ state }) => state === "up").sort((a, b) => a.nodeId - b.nodeId);
+  const roles: Health["roles"] = {};
+  for (const node of running) for (const role of node.roles) (roles[role] ??= []).push(node.nodeId);
+  const brokers = roles["broker"] ?? [];
   const offline: string[] = [];
   const underMinIsr: string[] = [];
   const underReplicated: string[] = [];
@@ -75,7 +80,7 @@ export function assessHealth(facts: HealthFacts): Health {
       // A replica that is being added need not be in sync yet.
       const lacking = (id: number) => !partition.isr.includes(id) && !adding.get(name)?.includes(id);
       if (partition.replicas.some(lacking)) underReplicated.push(name);
-      for (const id of partition.replicas) if (!facts.nodes.includes(id)) missing.add(id);
+      for (const id of partition.replicas) if (!brokers.includes(id)) missing.add(id);
     }
   }
   // The leader's own entry has the current time of its clock.
@@ -91,7 +96,10 @@ export function assessHealth(facts: HealthFacts): Health {
   };
   const broken: string[] = [];
   const weak: string[] = [];
-  if (facts.nodes.length === 0) broken.push("no node is up");
+  if (brokers.length === 0) broken.push("no broker is up");
+  if (roles["coordinator"] === undefined && facts.nodes.some((node) => node.roles.includes("coordinator"))) {
+    broken.push("no coordinator is running: groups and transactions wait");
+  }
   if (facts.controllerId < 0 && !(quorum && quorum.leaderId >= 0)) broken.push("no controller is active");
   if (quorum && quorum.leaderId < 0) broken.push("the controller quorum has no leader");
   if (offline.length > 0) broken.push(`${count(offline.length, "partition")} offline: ${listed(offline)}`);
@@ -114,7 +122,8 @@ export function assessHealth(facts: HealthFacts): Health {
   }
   return {
     status: broken.length > 0 ? "unhealthy" : weak.length > 0 ? "degraded" : "healthy",
-    nodes: [...facts.nodes].sort((a, b) => a - b),
+    nodes: running.map(({ nodeId }) => nodeId),
+    roles,
     controllerId: facts.controllerId,
     quorum: quorum ?? null,
     topics: facts.topics.length,

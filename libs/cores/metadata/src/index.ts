@@ -5,7 +5,7 @@ export { readMetadataRecord, writeMetadataRecord } from "./codec";
 export * from "./delta";
 export { diffImages } from "./diff";
 export { packEntry, unpackEntry } from "./entry";
-export { clusterFeatures, type FeatureRange } from "./features";
+export { BROKERS_ONLY_MARKER, clusterFeatures, type FeatureRange } from "./features";
 export * from "./image";
 export { emptyImage } from "./image-data";
 export * from "./records";

@@ -1,10 +1,11 @@
+import { BROKERS_ONLY_MARKER } from "@moldau/metadata";
 import {
   advertise,
   CLIENT_SHARES,
   nodeOfName,
   nodeOfPort,
   shareOf,
-  sharesAddress,
+  successorOf,
   type AdvertisedNode,
 } from "./advertise";
 
@@ -55,8 +56,13 @@ describe("self", () => {
 
 describe("ports", () => {
   const policy = { kind: "ports", listener: "PLAINTEXT", own: { host: "gw", port: 9292 } } as const;
-  const gateway = (nodeId: number, options: Partial<AdvertisedNode> = {}) =>
+  const earlierGateway = (nodeId: number, options: Partial<AdvertisedNode> = {}) =>
     node(nodeId, { roles: ["gateway"], kafkaPort: 9092, ...options });
+  const gateway = (nodeId: number, options: Partial<AdvertisedNode> = {}) => {
+    const { endpoints, ...rest } = earlierGateway(nodeId, options);
+    return { ...rest, endpoints: new Map([...endpoints, [BROKERS_ONLY_MARKER, policy.own]]) };
+  };
+  const coordinator = node(101, { roles: ["coordinator"] });
   const brokers = Array.from({ length: 12 }, (_, i) => node(i + 1));
   const addressesBy = (nodes: AdvertisedNode[]) =>
     new Map(
@@ -65,23 +71,35 @@ describe("ports", () => {
         .map(({ nodeId, host, port }) => [nodeId, `${host}:${port}`]),
     );
 
-  it("gives every node, coordinators included, a port at a gateway, and lists no gateway", () => {
-    expect(advertise([node(1), node(101, { roles: ["coordinator"] }), gateway(301)], policy).all()).toEqual([
-      { nodeId: 1, host: "host-301", port: 9093, rack: null },
-      { nodeId: 101, host: "host-301", port: 9193, rack: null },
-    ]);
+  it("lists only brokers, each with a port at a gateway, and names one of them for a coordinator", () => {
+    const endpoints = advertise([node(1), coordinator, gateway(301)], policy);
+    expect(endpoints.all()).toEqual([{ nodeId: 1, host: "host-301", port: 9093, rack: null }]);
+    expect(endpoints.standInFor(101)).toEqual(endpoints.of(1));
   });
 
   it("advertises its own ports while no gateway is registered", () => {
     expect(advertise([node(1)], policy).of(1)).toMatchObject({ host: "gw", port: 9293 });
   });
 
-  it("lists a coordinator while it is registered, a broker only while it is alive", () => {
-    const endpoints = advertise(
-      [node(1, { fenced: true }), node(101, { roles: ["coordinator"], fenced: true })],
-      policy,
-    );
-    expect(endpoints.all().map(({ nodeId }) => nodeId)).toEqual([101]);
+  it("lists coordinators while a gateway of an earlier release runs", () => {
+    const listedWith = (other: AdvertisedNode) => [...addressesBy([node(1), coordinator, gateway(301), other]).keys()];
+    expect(listedWith(earlierGateway(302))).toEqual([1, 101]);
+    expect(listedWith(earlierGateway(302, { fenced: true }))).toEqual([1]);
+  });
+
+  it("can name a broker for a coordinator whose address a gateway's stop has not changed", () => {
+    const nodes = (isStopped: boolean) => [
+      ...brokers,
+      coordinator,
+      gateway(301),
+      gateway(302, { fenced: isStopped, inControlledShutdown: isStopped }),
+    ];
+    for (let share = 0; share < CLIENT_SHARES; share++) {
+      const before = advertise(nodes(false), { ...policy, share });
+      const named = advertise(nodes(true), { ...policy, share }).unmovedStandInFor(101)!;
+      expect(named).toEqual(before.of(named.nodeId));
+      expect(before.unmovedStandInFor(101)).toEqual(before.standInFor(101));
+    }
   });
 
   it("spreads the nodes over the gateways; every gateway advertises the same addresses", () => {
@@ -141,9 +159,12 @@ describe("sni", () => {
     (name) => expect(nodeOfName(policy, name)).toBeUndefined(),
   );
 
-  it("knows whether another gateway serves at its address", () => {
-    const twin = (nodeId: number, fenced = false) => node(nodeId, { fenced, endpoints: new Map([["SSL", own]]) });
-    expect(sharesAddress([node(1), twin(301), twin(302)], 301, policy)).toBe(true);
-    expect(sharesAddress([node(1), twin(301), twin(302, true)], 301, policy)).toBe(false);
+  it("knows where its clients go when it stops", () => {
+    const twin = (nodeId: number, fenced = false, address = own) =>
+      node(nodeId, { roles: ["gateway"], fenced, endpoints: new Map([["SSL", address]]) });
+    const successorAmong = (other: AdvertisedNode) => successorOf([node(1), twin(301), other], 301, policy);
+    expect(successorAmong(twin(302))).toBe("same address");
+    expect(successorAmong(twin(302, false, { ...own, port: 444 }))).toBe("other address");
+    expect(successorAmong(twin(302, true))).toBeUndefined();
   });
 });

@@ -1,4 +1,5 @@
 import { type NodeId, shardOf } from "@moldau/base";
+import { BROKERS_ONLY_MARKER } from "@moldau/metadata";
 
 /** How a gateway gives clients the addresses of the cluster's nodes (`moldau.advertise`). */
 export type AdvertisePolicy =
@@ -59,17 +60,22 @@ export interface AdvertisedEndpoint {
 
 /** The addresses of a cluster under a policy. Every address in a response comes from here. */
 export interface AdvertisedEndpoints {
-  /** Every node with an address, ascending by node id. */
+  /** The nodes that Metadata lists, ascending by node id. */
   all(): readonly AdvertisedEndpoint[];
   /** The fenced brokers with an address, ascending by node id. Clients hear of them only if they ask (KIP-1073). */
   fenced(): readonly AdvertisedEndpoint[];
   /** The endpoint of a node; undefined if the node is unknown, is a dead broker, or has no address under this policy. */
   of(nodeId: NodeId): AdvertisedEndpoint | undefined;
   /**
-   * Where requests for `nodeId` are answered: at its own endpoint, or at a broker's. The latter is for coordinators in processes
-   * of their own among brokers that are their own gateways; a coordinator always gets the same broker.
+   * Where clients send the requests for `nodeId`: to its own endpoint, or to a broker's if it is a coordinator that is
+   * not listed. All gateways choose the same broker.
    */
   standInFor(nodeId: NodeId): AdvertisedEndpoint | undefined;
+  /**
+   * Like `standInFor`, but prefers a broker whose address has not changed because a gateway stopped. For clients that
+   * take only the node id from FindCoordinator, and the address from their cached metadata, as kafkajs does.
+   */
+  unmovedStandInFor(nodeId: NodeId): AdvertisedEndpoint | undefined;
 }
 
 /**
@@ -78,18 +84,18 @@ export interface AdvertisedEndpoints {
  *
  * Under `ports` and `sni` all gateways give a client the same address for a node, at one of the live gateways. Otherwise every address would
  * change for a client that asks another gateway, and a client that knows the nodes' addresses only would lose all of them with
- * one gateway. A dead broker has no address, as in Kafka. A dead coordinator keeps its own, because a gateway answers there
- * whichever node owns the shards now: librdkafka (2.10 and later, its issue 5511) waits for ever for a coordinator that Metadata
- * no longer lists.
+ * one gateway. As in Kafka, only live brokers are listed: tools expect that every listed node can hold replicas.
  */
 export function advertise(nodes: Iterable<AdvertisedNode>, policy: AdvertisePolicy): AdvertisedEndpoints {
   const endpoints = new Map<NodeId, AdvertisedEndpoint>();
   const fenced: AdvertisedEndpoint[] = [];
   const sorted = [...nodes].sort((a, b) => a.nodeId - b.nodeId);
-  const addressOf = policy.kind === "self" ? ownListener(policy.listener) : gatewayAddresses(sorted, policy);
+  const gateways = sorted.filter(({ roles, endpoints }) => roles.includes("gateway") && endpoints.has(policy.listener));
+  const addressOf = policy.kind === "self" ? ownListener(policy.listener) : gatewayAddresses(gateways, policy);
+  const listsCoordinators = sorted.some(isGatewayThatListsCoordinators);
   for (const node of sorted) {
     const { nodeId, rack } = node;
-    if (!isListedNode(node)) continue;
+    if (!(listsCoordinators ? isAddressable(node) : node.roles.includes("broker"))) continue;
     const address = addressOf(node);
     if (!address) continue;
     const endpoint = { nodeId, host: address.host, port: address.port, rack };
@@ -98,16 +104,33 @@ export function advertise(nodes: Iterable<AdvertisedNode>, policy: AdvertisePoli
   }
   const all = [...endpoints.values()];
   const live = new Set(sorted.filter((node) => !node.fenced).map((node) => node.nodeId));
+  const standInFor = (nodeId: NodeId) =>
+    endpoints.get(nodeId) ?? (live.has(nodeId) ? all[nodeId % all.length] : undefined);
   return {
     all: () => all,
     fenced: () => fenced,
     of: (nodeId) => endpoints.get(nodeId),
-    standInFor: (nodeId) => endpoints.get(nodeId) ?? (live.has(nodeId) ? all[nodeId % all.length] : undefined),
+    standInFor,
+    unmovedStandInFor(nodeId) {
+      const usual = standInFor(nodeId);
+      if (usual === undefined || policy.kind === "self") return usual;
+      const isUnmoved = (each: AdvertisedEndpoint) =>
+        !preferredGateway(gateways, each.nodeId, policy)?.inControlledShutdown;
+      return [usual, ...all].find(isUnmoved) ?? usual;
+    },
   };
 }
 
-/** Whether clients see the node in Metadata. A gateway that runs apart from brokers and coordinators is not listed. */
-export function isListedNode({ roles }: Pick<AdvertisedNode, "roles">): boolean {
+/**
+ * Gateways of earlier releases list coordinators as brokers, and return a coordinator's groups only at its own address.
+ * While one of them runs, all gateways list coordinators, since a client may combine the responses of any two.
+ */
+function isGatewayThatListsCoordinators({ roles, fenced, endpoints }: AdvertisedNode): boolean {
+  return roles.includes("gateway") && !fenced && !endpoints.has(BROKERS_ONLY_MARKER);
+}
+
+/** Whether a client may have an address for the node. For a coordinator, it has one from before an upgrade. */
+export function isAddressable({ roles }: Pick<AdvertisedNode, "roles">): boolean {
   return roles.includes("broker") || roles.includes("coordinator");
 }
 
@@ -115,25 +138,32 @@ function ownListener(listener: string) {
   return ({ endpoints }: AdvertisedNode): Address | undefined => endpoints.get(listener);
 }
 
+function gatewayAddresses(gateways: readonly AdvertisedNode[], policy: GatewayPolicy) {
+  const serving = gateways.filter(isServing);
+  return ({ nodeId }: AdvertisedNode): Address =>
+    addressAt(preferredGateway(serving, nodeId, policy)?.endpoints.get(policy.listener) ?? policy.own, nodeId, policy);
+}
+
+function isServing({ fenced, inControlledShutdown }: AdvertisedNode): boolean {
+  return !fenced && !inControlledShutdown;
+}
+
 /**
- * Assigns each node to a gateway by rendezvous hashing, for each share of the clients anew: when gateways come and go, few addresses
- * change.
+ * Assigns a node to a gateway by rendezvous hashing, separately for each share of the clients: when gateways come and
+ * go, few addresses change.
  */
-function gatewayAddresses(nodes: readonly AdvertisedNode[], policy: GatewayPolicy) {
-  const share = Math.imul(policy.share ?? 0, 0x27d4eb2f);
-  const gateways = nodes.flatMap(({ nodeId, roles, fenced, inControlledShutdown, endpoints }) => {
-    const address = endpoints.get(policy.listener);
-    if (!address || !roles.includes("gateway") || fenced || inControlledShutdown) return [];
-    return [{ nodeId, ...address }];
-  });
-  return ({ nodeId }: AdvertisedNode): Address => {
-    let chosen: { hash: number; address: Address } | undefined;
-    for (const gateway of gateways) {
-      const hash = hashOf(nodeId ^ share, gateway.nodeId);
-      if (chosen === undefined || hash > chosen.hash) chosen = { hash, address: gateway };
-    }
-    return addressAt(chosen?.address ?? policy.own, nodeId, policy);
-  };
+function preferredGateway(
+  gateways: readonly AdvertisedNode[],
+  nodeId: NodeId,
+  { share = 0 }: GatewayPolicy,
+): AdvertisedNode | undefined {
+  const key = nodeId ^ Math.imul(share, 0x27d4eb2f);
+  let chosen: { hash: number; gateway: AdvertisedNode } | undefined;
+  for (const gateway of gateways) {
+    const hash = hashOf(key, gateway.nodeId);
+    if (chosen === undefined || hash > chosen.hash) chosen = { hash, gateway };
+  }
+  return chosen?.gateway;
 }
 
 /** The address of a node at the gateway with this bootstrap address. */
@@ -142,18 +172,20 @@ export function addressAt({ host, port }: Address, nodeId: NodeId, policy: ByPor
   return { host: policy.hostPattern.replace("{host}", host).replace("{id}", String(nodeId)), port };
 }
 
-/** Whether another gateway that serves has registered the same address, as all do behind a load balancer. */
-export function sharesAddress(
+/**
+ * Where the clients of a listener go when gateway `self` stops: to the same address if another gateway has registered
+ * it too, as all do behind a load balancer. Undefined if no other gateway serves the listener.
+ */
+export function successorOf(
   nodes: Iterable<AdvertisedNode>,
   self: NodeId,
   { listener, own }: GatewayPolicy,
-): boolean {
-  return [...nodes].some(({ nodeId, fenced, inControlledShutdown, endpoints }) => {
-    const address = endpoints.get(listener);
-    return (
-      nodeId !== self && !fenced && !inControlledShutdown && address?.host === own.host && address.port === own.port
-    );
-  });
+): "same address" | "other address" | undefined {
+  const others = [...nodes]
+    .filter((node) => node.nodeId !== self && node.roles.includes("gateway") && isServing(node))
+    .flatMap(({ endpoints }) => endpoints.get(listener) ?? []);
+  if (others.length === 0) return undefined;
+  return others.some(({ host, port }) => host === own.host && port === own.port) ? "same address" : "other address";
 }
 
 /** Hashes a pair of node ids to 32 bits, in every process alike. */

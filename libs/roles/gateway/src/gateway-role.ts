@@ -16,8 +16,8 @@ import {
   type AdvertisePolicy,
   CLIENT_SHARES,
   type GatewayPolicy,
-  isListedNode,
-  sharesAddress,
+  isAddressable,
+  successorOf,
 } from "./advertise";
 import {
   ClientListeners,
@@ -33,7 +33,7 @@ import { ConnectionRecords } from "./connections/connection-records";
 import { Entrance, type Guest } from "./connections/entrance";
 import { dispatch, type Origin } from "./requests/dispatch";
 import { Gateway } from "./gateway";
-import { dismissClients } from "./connections/dismiss-clients";
+import { handOverClients } from "./handover/hand-over-clients";
 import { sharedListeners } from "./connections/listener-policies";
 import { type NodeAddresses, nodeAddresses, type OpenListener } from "./connections/node-addresses";
 import type { NodePorts } from "./connections/node-ports";
@@ -92,6 +92,7 @@ async function startGateway(context: RoleContext): Promise<RunningRole> {
     isExempt: (label) => listeners.size > 1 && label === exemptListener(config),
     closed: (connection, reason, endedBy) => {
       gateway.clientMetrics?.disconnected(connection.data.client);
+      gateway.redirects?.disconnected(connection.data.client);
       records.closed(connection, reason, endedBy);
     },
     blocked: (port, open) => records.blocked(port, open),
@@ -145,25 +146,26 @@ async function startGateway(context: RoleContext): Promise<RunningRole> {
   const ports = served.flatMap((each) => each.ports ?? []);
   const moves = shared && connectionMoves(gateway, server, policies);
   const unsubscribe = observer.subscribe((_delta, image) => {
-    for (const each of ports) each.follow(listedNodes(image));
+    for (const each of ports) each.follow(addressableNodes(image));
     moves?.follow();
   });
   const endpoints = shared ? served.map((each) => each.endpoint) : [{ ...endpoint, port: endpoint.port || bound }];
   const registration = startNodeRegistration(context, "gateway", { endpoints });
   registerGauges(context, gateway);
+  const times = stopTimes(config);
 
   return {
     notReady: () => reasonsNotReady({ gateway, gate, registration, ports }),
     kafkaAddresses: () => [`${endpoint.host}:${endpoint.port || bound}`],
     drain: async () => {
-      const { handoverMs, clientsMs } = stopTimes(config);
-      const isGranted = (await registration?.shutDown(handoverMs)) === true;
-      if (moves === undefined || !isGranted) return;
-      // Connections that leave now lose no request; those that are open at the stop may.
-      await seeOwnShutdown(context);
-      await Promise.all([moves.settled(), dismissClients(behindLoadBalancer(gateway, server, policies), clientsMs)]);
+      const deadlineMs = context.clock.monotonicMs() + times.gatewayMs;
+      moves?.stop();
+      const isGranted = (await registration?.shutDown(times.handoverMs)) === true;
+      if (isGranted) await handOver(gateway, server, policies, deadlineMs);
     },
     stop: async () => {
+      // Another role has registered the node, so the addresses have moved only after this role's `drain`.
+      if (!registration) await handOver(gateway, server, policies, context.clock.monotonicMs() + times.clientsMs);
       unsubscribe();
       moves?.stop();
       for (const each of ports) each.stop();
@@ -183,18 +185,36 @@ function followListeners(config: RoleContext["config"], listeners: ClientListene
   return config.onChange(["listeners"], () => void listeners.follow(clientListeners(config)));
 }
 
-/** The connections whose clients find another gateway at the same address. */
-function behindLoadBalancer(gateway: Gateway, server: KafkaServer<Session>, policies: readonly GatewayPolicy[]) {
-  const balanced = policies.filter((each) =>
-    sharesAddress(gateway.image.brokers.values(), gateway.context.nodeId, each),
-  );
-  return [...server.connections].filter(({ label }) => balanced.some(({ listener }) => listener === label));
+/** Sends the clients to the other gateways, once the metadata no longer name this one. */
+async function handOver(
+  gateway: Gateway,
+  server: KafkaServer<Session>,
+  policies: readonly GatewayPolicy[],
+  deadlineMs: number,
+): Promise<void> {
+  const { redirects, context } = gateway;
+  const listeners = (successor: ReturnType<typeof successorOf>) =>
+    new Set(
+      policies
+        .filter((policy) => successorOf(gateway.image.brokers.values(), context.nodeId, policy) === successor)
+        .map(({ listener }) => listener),
+    );
+  if (redirects === undefined || !(await seeOwnShutdown(context))) return;
+  await handOverClients({
+    connections: () => [...server.connections],
+    listeners,
+    redirects,
+    clock: context.clock,
+    clientsMs: stopTimes(context.config).clientsMs,
+    deadlineMs,
+  });
 }
 
 /** Waits for the metadata that move this gateway's addresses to others; briefly, since they are on their way. */
-async function seeOwnShutdown({ observer, nodeId }: RoleContext): Promise<void> {
+async function seeOwnShutdown({ observer, nodeId }: RoleContext): Promise<boolean> {
   const isSeen = () => observer.image.brokers.get(nodeId)?.inControlledShutdown !== false;
-  for (let waitedMs = 0; !isSeen() && waitedMs < 500; waitedMs += 10) await sleep(10);
+  for (let waitedMs = 0; !isSeen() && waitedMs < 1_000; waitedMs += 10) await sleep(10);
+  return isSeen();
 }
 
 function connectionMoves(
@@ -210,6 +230,8 @@ function connectionMoves(
       for (const connection of server.connections) {
         const { targetNode, client } = connection.data;
         if (targetNode === undefined || client.share === undefined) continue;
+        // Such a member would only reconnect to the same address.
+        if (gateway.redirects?.isOfMember(client)) continue;
         yield { connection, address: addressOf(connection.label, targetNode, client.share) };
       }
     },
@@ -233,8 +255,8 @@ function connectionMoves(
   });
 }
 
-function listedNodes(image: MetadataImage): NodeId[] {
-  return [...image.brokers.values()].filter(isListedNode).map(({ nodeId }) => nodeId);
+function addressableNodes(image: MetadataImage): NodeId[] {
+  return [...image.brokers.values()].filter(isAddressable).map(({ nodeId }) => nodeId);
 }
 
 function registerGauges({ telemetry }: RoleContext, gateway: Gateway): void {

@@ -93,7 +93,6 @@ describe("metadata", () => {
     expect(response.brokers.map(({ nodeId, host, port }) => `${nodeId}@${host}:${port}`)).toEqual([
       "1@gw:9093",
       "2@gw:9094",
-      "101@gw:9193",
     ]);
     expect(response.topics.map(({ errorCode }) => errorCode)).toEqual([
       0,
@@ -123,9 +122,9 @@ describe("metadata", () => {
       const ofGroup = (writer: Writer) => writeFindCoordinatorRequest(writer, { keyType: 0, key: "g" }, 2);
       return read(await ask(ApiKey.FindCoordinator, 2, ofGroup, listener), false, readFindCoordinatorResponse, 2).host;
     };
-    expect(await addresses("INTERNAL")).toEqual(["INTERNAL-1:2", "INTERNAL-2:2", "INTERNAL-101:2"]);
-    expect(await addresses("EXTERNAL")).toEqual(["EXTERNAL-1:3", "EXTERNAL-2:3", "EXTERNAL-101:3"]);
-    expect([await coordinator("INTERNAL"), await coordinator("EXTERNAL")]).toEqual(["INTERNAL-101", "EXTERNAL-101"]);
+    expect(await addresses("INTERNAL")).toEqual(["INTERNAL-1:2", "INTERNAL-2:2"]);
+    expect(await addresses("EXTERNAL")).toEqual(["EXTERNAL-1:3", "EXTERNAL-2:3"]);
+    expect([await coordinator("INTERNAL"), await coordinator("EXTERNAL")]).toEqual(["INTERNAL-2", "EXTERNAL-2"]);
     expect(await addresses("NOBODYS")).toEqual([]);
   });
 });
@@ -230,12 +229,12 @@ describe("versions", () => {
   }
 });
 
-it("finds a group's coordinator at the port that stands for it", async () => {
+it("names a broker for a coordinator that runs in a separate process", async () => {
   const answer = await startGateway()(ApiKey.FindCoordinator, 4, (writer) =>
     writeFindCoordinatorRequest(writer, { keyType: 0, coordinatorKeys: ["g"] }, 4),
   );
   expect(read(answer, true, readFindCoordinatorResponse, 4).coordinators).toMatchObject([
-    { key: "g", nodeId: 101, host: "gw", port: 9193, errorCode: 0 },
+    { key: "g", nodeId: 2, host: "gw", port: 9094, errorCode: 0 },
   ]);
 });
 

@@ -3,13 +3,14 @@ import type { DynamicConfig } from "@moldau/config";
 import { type ProducerIds, type RoleContext, startProducerIds } from "@moldau/host";
 import type { MetadataImage } from "@moldau/metadata";
 import type { Access } from "@moldau/security";
-import { type Address, type AdvertisePolicy, advertise, type AdvertisedEndpoints, isListedNode } from "./advertise";
+import { type Address, type AdvertisePolicy, advertise, type AdvertisedEndpoints } from "./advertise";
 import type { Answer, Call } from "./requests/call";
 import type { ClientMetrics } from "./client-metrics/client-metrics";
 import { gatewayClientMetrics } from "./client-metrics/gateway-client-metrics";
 import type { Cell } from "@moldau/telemetry";
 import { ClientQuotas } from "./quotas/client-quotas";
 import { FetchSessions } from "./fetch-sessions";
+import { Redirects } from "./handover/redirects";
 import { NodeDescriptions } from "./node-descriptions";
 import { RequestBudgets } from "./requests/request-budgets";
 
@@ -23,6 +24,8 @@ export class Gateway {
   readonly quotas: ClientQuotas;
   readonly budgets: RequestBudgets;
   readonly sentFromFiles: Cell;
+  /** Undefined under `self`, where the broker's own shutdown moves the clients. */
+  readonly redirects: Redirects | undefined;
   /**
    * The listener for administrators of the controllers, as it is advertised. `isOfQuorum`: the controllers reach each other there too,
    * so each has one.
@@ -46,6 +49,7 @@ export class Gateway {
     this.sentFromFiles = context.telemetry.metrics
       .counter("moldau_gateway_sent_from_files_bytes_total", "Bytes of records sent straight from log files")
       .cell();
+    this.redirects = policy.kind === "self" ? undefined : new Redirects(context.clock);
     this.producerIds = startProducerIds(context);
     this.clientMetrics = gatewayClientMetrics(context, { next: random });
   }
@@ -101,8 +105,8 @@ export class Gateway {
   addressedNode({ targetNode }: Pick<Call, "targetNode">): NodeId | undefined {
     if (targetNode !== undefined || this.policy.kind !== "self") return targetNode;
     const { nodeId } = this.context;
-    const own = this.image.brokers.get(nodeId);
-    return own !== undefined && !isListedNode(own) ? undefined : nodeId;
+    const isListed = this.image.brokers.get(nodeId)?.roles.includes("broker") ?? true;
+    return isListed || this.endpoints.of(nodeId) !== undefined ? nodeId : undefined;
   }
 
   /** The node that answers requests without a target: this node if it stores data, else the first that is advertised. */

@@ -62,18 +62,11 @@ it("a replica in a failed log directory is offline", async () => {
 });
 
 it.each([
-  [
-    false,
-    [
-      [1, false],
-      [101, false],
-    ],
-  ],
+  [false, [[1, false]]],
   [
     true,
     [
       [1, false],
-      [101, false],
       [2, true],
     ],
   ],

@@ -91,6 +91,36 @@ it("a broker that stops costs the clients of a gateway no connection", async () 
   await producer.close();
 }, 60_000);
 
+it("clients see only brokers, administrators all nodes, and an idle producer outlives the only gateway it knew", async () => {
+  const plans = await plan({ brokers: 1, gateways: 2 });
+  const of = (...nodeIds: number[]) => plans.filter(({ nodeId }) => nodeIds.includes(nodeId));
+  await start(of(1, 101, 201));
+  const first = await start(of(301));
+  const bootstrap = first.host.kafkaAddresses();
+  const admin = createAdmin({ bootstrap });
+  await admin.createTopic({ name: "orders" });
+  const producer = createProducer({ bootstrap });
+  await producer.send({ topic: "orders", value: "before" });
+  await start(of(302));
+  hosts.delete(first.host);
+  await first.host.stop();
+  expect((await producer.send({ topic: "orders", value: "after" })).offset).toBe(1);
+
+  expect((await admin.describeCluster()).nodes.map(({ nodeId }) => nodeId)).toEqual([1]);
+  const { controllerId, nodes } = await admin.describeNodes();
+  expect([controllerId, ...nodes.map(({ nodeId, roles, state }) => `${nodeId} ${roles.join()} ${state}`)]).toEqual([
+    201,
+    "1 broker up",
+    "101 coordinator up",
+    "201 controller up",
+    "301 gateway down",
+    "302 gateway up",
+  ]);
+  const ofCoordinator = await admin.describeConfigs({ type: "broker", name: "101" });
+  expect(ofCoordinator.find(({ name }) => name === "process.roles")?.value).toBe("coordinator");
+  await Promise.all([admin.close(), producer.close()]);
+}, 60_000);
+
 it("a gateway that joins takes clients over, and gives them back when it stops, without an error for them", async () => {
   const plans = await plan({ brokers: 4, gateways: 2 });
   const second = plans.filter(({ roles }) => roles.includes("gateway")).at(-1)!;

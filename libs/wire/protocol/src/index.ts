@@ -16,6 +16,7 @@ export {
   UNLIMITED,
 } from "./read-budget";
 export * from "./reader";
+export * from "./nodes-tag";
 export * from "./rebalance-tag";
 export * from "./trace-tag";
 export type { KeyedRecordCodec, MetadataRecordCodec } from "./record-codecs";

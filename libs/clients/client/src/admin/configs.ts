@@ -3,6 +3,7 @@ import type { Admin, ConfigEntry } from "../api";
 import { calls } from "../calls";
 import { check } from "../client-error";
 import type { Cluster } from "../cluster";
+import { registeredNodes } from "./describe-nodes";
 
 type Resource = Parameters<Admin["describeConfigs"]>[0];
 
@@ -85,12 +86,19 @@ function callOwner<T>(cluster: Cluster, resource: Resource, work: (ask: Cluster[
   const ofNode = resource.type === "broker" || resource.type === "broker-logger";
   const nodeId = ofNode && resource.name !== "" ? Number(resource.name) : undefined;
   return cluster.retry(
-    () =>
-      work((call, request) =>
-        nodeId === undefined ? cluster.callAny(call, request) : cluster.call(nodeId, call, request),
-      ),
+    async () => {
+      const atAny = nodeId === undefined || (await isReachedThroughGateways(cluster, nodeId));
+      return work((call, request) => (atAny ? cluster.callAny(call, request) : cluster.call(nodeId, call, request)));
+    },
     { again: (error) => error.retriable && error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION },
   );
+}
+
+/** Metadata does not list Moldau's coordinators and gateways. Any gateway handles the requests for their configuration. */
+async function isReachedThroughGateways(cluster: Cluster, nodeId: number): Promise<boolean> {
+  if (cluster.nodes().some((node) => node.nodeId === nodeId)) return false;
+  const node = (await registeredNodes(cluster))?.find((each) => each.nodeId === nodeId);
+  return node !== undefined && !node.roles.includes("broker");
 }
 
 function wireResource({ type, name }: Resource): { resourceType: number; resourceName: string } {

@@ -15,6 +15,7 @@ import {
 } from "./delegation-tokens";
 import { deleteOffsets } from "./delete-offsets";
 import { deleteRecords } from "./delete-records";
+import { describeNodes } from "./describe-nodes";
 import { describeTopicPartitions } from "./describe-topic-partitions";
 import { electLeaders } from "./elect-leaders";
 import { apiVersions, describeEndpoints, unregisterBroker } from "./endpoints";
@@ -42,6 +43,7 @@ export const createAdmin: CreateAdmin = (options): Admin => {
   const cluster = new Cluster({ traceparent: activeTraceparent, ...readOptions(options) });
   return {
     describeCluster: () => describeCluster(cluster),
+    describeNodes: () => describeNodes(cluster),
     listTopics: () => listTopics(cluster),
     describeTopics: (names) => describeTopics(cluster, names),
     createTopic: (topic) => createTopic(cluster, topic),

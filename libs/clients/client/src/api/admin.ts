@@ -121,11 +121,34 @@ export interface CommittedOffset {
   metadata: string;
 }
 
+/** A node of any role. */
+export interface ClusterNode {
+  nodeId: number;
+  /** "controller", "broker", "coordinator", "gateway". */
+  roles: string[];
+  state: "up" | "down";
+  /** For a running broker, the address that clients use. Empty and -1 if the cluster does not report one. */
+  host: string;
+  port: number;
+  rack: string | null;
+}
+
 export interface Admin extends SecurityAdmin {
+  /** The running brokers. As in Kafka, `controllerId` is a broker that forwards requests to the controller. */
   describeCluster(): Promise<{
     clusterId: string;
     controllerId: number;
     nodes: { nodeId: number; host: string; port: number; rack: string | null }[];
+  }>;
+  /**
+   * All nodes with their roles, and the active controller (-1 if there is none). Without Describe on the cluster, the
+   * result is that of `describeCluster`. Apache Kafka reports running brokers and voters.
+   */
+  describeNodes(): Promise<{
+    clusterId: string;
+    controllerId: number;
+    nodes: ClusterNode[];
+    quorum: Awaited<ReturnType<Admin["describeQuorum"]>>;
   }>;
   listTopics(): Promise<{ name: string; internal: boolean; partitions: number }[]>;
   /** All topics if `names` is absent. Rejects with UNKNOWN_TOPIC_OR_PARTITION if a named topic does not exist. */

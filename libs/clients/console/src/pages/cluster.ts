@@ -101,9 +101,6 @@ async function healthOf(visitor: Visitor): Promise<Health> {
 }
 
 function* problemsOf(nodes: readonly NodeRow[]): Generator<string> {
-  const coordinators = nodes.filter(({ roles }) => roles.includes("coordinator"));
-  if (coordinators.length > 0 && coordinators.every(({ state }) => state === "fenced"))
-    yield "no coordinator is running: groups and transactions wait";
   const full = nodes.filter(
     ({ process }) => process?.disk && process.disk.freeBytes < FREE_SHARE_MIN * process.disk.sizeBytes,
   );

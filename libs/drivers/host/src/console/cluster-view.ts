@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type Clock, type NodeId, timerMs } from "@moldau/base";
 import type { Config } from "@moldau/config";
 import type { KnownNode, ProcessReport, ReportPart } from "@moldau/console-api";
-import type { MetadataImage, NodeRegistration } from "@moldau/metadata";
+import { BROKERS_ONLY_MARKER, type MetadataImage, type NodeRegistration } from "@moldau/metadata";
 import { type MetadataObserver, type RunningMetadataObserver, startMetadataObserver } from "@moldau/metadata-observer";
 import { noContext, type Peers } from "@moldau/rpc";
 import type { Telemetry } from "@moldau/telemetry";
@@ -133,7 +133,7 @@ export class ClusterView {
 
 function listenersOf({ endpoints }: NodeRegistration): KnownNode["listeners"] {
   return [...endpoints]
-    .filter(([name]) => name !== "RPC")
+    .filter(([name]) => name !== "RPC" && name !== BROKERS_ONLY_MARKER)
     .map(([name, { host, port, securityProtocol }]) => ({
       name,
       address: `${host.includes(":") ? `[${host}]` : host}:${port}`,

@@ -8,8 +8,10 @@ export interface StopTimes {
   readonly readAheadMs: number;
   /** How long a node waits for the controller to move its leaders, shards or addresses. The rest is for flushing and closing. */
   readonly handoverMs: number;
-  /** How long a gateway may take to send its clients to the others. */
+  /** The time over which a gateway closes the connections of its clients. */
   readonly clientsMs: number;
+  /** How long a standalone gateway, which has nothing to flush, waits for group members to send a heartbeat. */
+  readonly gatewayMs: number;
 }
 
 export function stopTimes(config: Pick<Config, "number">): StopTimes {
@@ -19,5 +21,6 @@ export function stopTimes(config: Pick<Config, "number">): StopTimes {
     readAheadMs: 0.2 * timeoutMs,
     handoverMs: 0.4 * timeoutMs,
     clientsMs: 0.3 * timeoutMs,
+    gatewayMs: 0.75 * timeoutMs,
   };
 }

@@ -1,6 +1,7 @@
 import { KafkaError, kafkaErrorName, timerMs, type Uuid } from "@moldau/base";
 import { type Config, protocolsOf, splitList } from "@moldau/config";
 import type { Endpoint } from "@moldau/contracts";
+import { BROKERS_ONLY_MARKER } from "@moldau/metadata";
 import type { CallContext } from "@moldau/rpc";
 import { isEveryAddress, isForControllers, type Listener, parseListeners } from "../parse-listeners";
 import type { RoleContext } from "../role";
@@ -123,6 +124,11 @@ export function advertisedAddress(config: Pick<Config, "given">, listener: Liste
   return { name, host: isEveryAddress(host) ? ownHostName() : host, port };
 }
 
+/** A marker repeats a real address, since consoles of earlier releases take it for a listener. */
+function markersOf(roles: readonly string[], [first]: readonly Endpoint[]): Endpoint[] {
+  return roles.includes("gateway") && first !== undefined ? [{ ...first, name: BROKERS_ONLY_MARKER }] : [];
+}
+
 class Registration implements NodeRegistration {
   readonly registered: Promise<number>;
   readonly #context: RoleContext;
@@ -231,7 +237,7 @@ class Registration implements NodeRegistration {
         clusterId: this.#options.clusterId || observer.image.clusterId,
         incarnationId: this.#context.incarnationId,
         roles: [...this.#roles],
-        endpoints: [...endpoints],
+        endpoints: [...endpoints, ...markersOf(this.#roles, endpoints)],
         rack: rack === "" ? undefined : rack,
         logDirs: [...(this.#options.logDirs ?? [])],
         previousNodeEpoch: this.#options.previousNodeEpoch ?? -1,

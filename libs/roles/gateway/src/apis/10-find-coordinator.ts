@@ -1,18 +1,20 @@
 /**
  * FindCoordinator, versions 0–6: one key up to v3, a batch from v4 (KIP-699). A key's coordinator is the node that owns its
- * shard. The first request makes the controller create the shards' topic; until it exists, the answer is
+ * shard; for a node that is not a broker, a broker is named, since gateways route by the key at any address.
+ * The first request makes the controller create the shards' topic; until it exists, the answer is
  * COORDINATOR_NOT_AVAILABLE, after which every client tries again. Key types: 0 groups, 1 transactional ids. Share groups (2) get
  * INVALID_REQUEST, after which no client tries again.
  */
-import { KafkaError } from "@moldau/base";
+import { KafkaError, type NodeId } from "@moldau/base";
 import { GROUP_METADATA_TOPIC, type MetadataImage, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
 import { readFindCoordinatorRequest, writeFindCoordinatorResponse } from "@moldau/protocol";
 import { AclOperation, refusalFor } from "@moldau/security";
-import type { AdvertisedEndpoints } from "../advertise";
+import type { AdvertisedEndpoint } from "../advertise";
 import { type Answer, answer, type Call, decode } from "../requests/call";
 import { GROUP, TRANSACTIONAL_ID } from "../requests/rights";
 import type { Gateway } from "../gateway";
 import { ensureShardTopic } from "../internal-topics";
+import { keepsAddresses } from "../handover/redirects";
 import { routeToOwner } from "../routing/routes";
 import { answerInSlices } from "../slices";
 
@@ -42,9 +44,11 @@ export async function findCoordinator(call: Call, gateway: Gateway): Promise<Ans
   if (isMissing && keys.some(mayFind)) await ensureShardTopic(gateway, shardTopic);
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
+  const endpointOf = (ownerId: NodeId) =>
+    keepsAddresses(call.client) ? endpoints.unmovedStandInFor(ownerId) : endpoints.standInFor(ownerId);
   const describe = (key: string) =>
     resource === undefined || mayFind(key)
-      ? find({ image, endpoints, shardTopic, keyType: request.keyType }, key)
+      ? find({ image, endpointOf, shardTopic, keyType: request.keyType }, key)
       : notFound(
           key,
           refusalFor[resource].errorCode,
@@ -62,7 +66,7 @@ export async function findCoordinator(call: Call, gateway: Gateway): Promise<Ans
 
 interface Where {
   image: MetadataImage;
-  endpoints: AdvertisedEndpoints;
+  endpointOf(ownerId: NodeId): AdvertisedEndpoint | undefined;
   /** undefined if there are no coordinators of this type. */
   shardTopic: string | undefined;
   keyType: number;
@@ -72,7 +76,7 @@ function notFound(key: string, errorCode: number, errorMessage: string | null = 
   return { key, nodeId: -1, host: "", port: -1, errorCode, errorMessage };
 }
 
-function find({ image, endpoints, shardTopic, keyType }: Where, key: string): Found {
+function find({ image, endpointOf, shardTopic, keyType }: Where, key: string): Found {
   if (shardTopic === undefined) {
     return notFound(
       key,
@@ -82,7 +86,7 @@ function find({ image, endpoints, shardTopic, keyType }: Where, key: string): Fo
   }
   const route = routeToOwner(image, shardTopic, key);
   if (route.error !== undefined) return notFound(key, route.error);
-  const endpoint = endpoints.standInFor(route.ownerId);
+  const endpoint = endpointOf(route.ownerId);
   if (!endpoint) return notFound(key, KafkaError.COORDINATOR_NOT_AVAILABLE);
   return { key, nodeId: endpoint.nodeId, host: endpoint.host, port: endpoint.port, errorCode: 0, errorMessage: null };
 }

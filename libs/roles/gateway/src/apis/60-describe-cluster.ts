@@ -1,6 +1,17 @@
-/** DescribeCluster, versions 0–2: the nodes and the cluster id, from the image; fenced brokers on request. KIPs: 700, 919, 1073. */
+/**
+ * DescribeCluster, versions 0–2: the brokers and the cluster id, from the image; fenced brokers on request. Moldau's
+ * own client can ask for the nodes of all roles, which needs Describe on the cluster. KIPs: 700, 919, 1073.
+ */
 import { KafkaError } from "@moldau/base";
-import { readDescribeClusterRequest, writeDescribeClusterResponse } from "@moldau/protocol";
+import {
+  nodesTag,
+  readDescribeClusterRequest,
+  type RegisteredNode,
+  wantsNodes,
+  writeDescribeClusterResponse,
+} from "@moldau/protocol";
+import { AclOperation } from "@moldau/security";
+import { mayUseCluster } from "../requests/rights";
 import { type Answer, answer, type Call, decode } from "../requests/call";
 import type { AdvertisedEndpoint } from "../advertise";
 import { clusterOperations, noOperations } from "../authorized-operations";
@@ -29,6 +40,8 @@ export function describeCluster(call: Call, gateway: Gateway): Answer {
   }
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
+  const hasNodes =
+    wantsNodes(request.unknownTags) && mayUseCluster(call, gateway, AclOperation.DESCRIBE, { quiet: true });
   return answer(call, writeDescribeClusterResponse, {
     errorCode: 0,
     endpointType: brokersEndpoint,
@@ -41,6 +54,14 @@ export function describeCluster(call: Call, gateway: Gateway): Answer {
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? clusterOperations(call, gateway)
       : noOperations,
+    unknownTags: hasNodes ? [nodesTag(registeredNodes(call, gateway))] : [],
+  });
+}
+
+function registeredNodes({ listener }: Call, { image }: Gateway): RegisteredNode[] {
+  return [...image.brokers.values()].map(({ nodeId, roles, fenced, rack, endpoints }) => {
+    const { host = "", port = -1 } = endpoints.get(listener) ?? endpoints.get("RPC") ?? {};
+    return { nodeId, roles, state: fenced ? "down" : "up", host, port, rack };
   });
 }
 

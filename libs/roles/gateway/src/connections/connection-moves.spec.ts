@@ -43,19 +43,13 @@ it("moves clients to a second new gateway while those of the first still wait", 
   expect(left).toHaveLength(1_000);
 });
 
-it("spreads them over a second, and before a stop once more those that came back", async () => {
-  const { moves, left, connections, advertise } = setUp(Array.from({ length: 1_000 }, () => "1 0"));
-  await moves.settled();
+it("spreads them over a second, and moves none once the gateway stops", () => {
+  const { moves, left, advertise } = setUp(Array.from({ length: 2_000 }, (_, i) => `${1 + (i % 2)} 0`));
+  advertise("2 0");
+  jest.advanceTimersByTime(500);
+  expect(left).toHaveLength(500);
+  moves.stop();
   advertise();
-  let isSettled = false;
-  void moves.settled().then(() => (isSettled = true));
-  await jest.advanceTimersByTimeAsync(500);
-  expect([left.length, isSettled]).toEqual([500, false]);
-  await jest.advanceTimersByTimeAsync(500);
-  expect([left.length, isSettled]).toEqual([1_000, false]);
-  connections.length = 2;
-  await jest.advanceTimersByTimeAsync(500);
-  expect([left.length, isSettled]).toEqual([1_002, false]);
-  await jest.advanceTimersByTimeAsync(100);
-  expect(isSettled).toBe(true);
+  jest.runAllTimers();
+  expect(left).toHaveLength(500);
 });

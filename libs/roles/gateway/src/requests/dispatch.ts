@@ -113,7 +113,9 @@ export async function dispatch(
   const { quotas } = gateway;
   quotas.follow(gateway.image);
   try {
-    const handled = served.handler(call, gateway);
+    const handled = gateway.redirects
+      ? gateway.redirects.serve(call, gateway, served.handler)
+      : served.handler(call, gateway);
     if (quotas.enabled) call.workMs = gateway.clock.monotonicMs() - startedMs;
     let answered = await handled;
     if (quotas.enabled) {

@@ -6,7 +6,7 @@ const PER_STEP_MIN = 10;
 
 /**
  * Closes connections a few at a time over at most half of `withinMs`, each between two requests. Resolves when all are closed, or
- * after `withinMs`. For a gateway that stops behind a load balancer: no address changes there, so nothing else moves its clients.
+ * after `withinMs`.
  */
 export async function dismissClients(
   connections: readonly Pick<Connection, "closed" | "leave">[],

@@ -1,0 +1,69 @@
+import type { Clock } from "@moldau/base";
+import type { Connection } from "@moldau/net";
+import type { ClientInformation } from "../requests/call";
+import { dismissClients } from "./dismiss-clients";
+import { keepsAddresses, type Redirects } from "./redirects";
+
+const POLL_MS = 50;
+
+export interface HandoverOptions {
+  connections(): readonly Pick<Connection<{ client: ClientInformation }>, "closed" | "leave" | "label" | "data">[];
+  /** The listeners whose clients find another gateway at the same address, or at another one. */
+  listeners(successor: "same address" | "other address"): ReadonlySet<string>;
+  redirects: Redirects;
+  clock: Pick<Clock, "monotonicMs">;
+  /** The time over which connections are closed. */
+  clientsMs: number;
+  /** When the handover ends at the latest, on `clock`. */
+  deadlineMs: number;
+}
+
+/**
+ * Sends the clients of a gateway that stops to the other gateways. The metadata already name those, but a client that
+ * knows only this gateway's addresses has to request the metadata while this gateway still responds.
+ *
+ * 1. Connections are closed between two requests. Most clients then request metadata, also idle ones. Clients that keep
+ *    addresses get errors instead.
+ * 2. Whoever is still here gets errors, and connections are closed once more. librdkafka first reconnects to the old
+ *    address, and without another connection it requests metadata only when it loses that one too.
+ * 3. Group members that keep addresses stay connected until a heartbeat has sent them to another gateway.
+ *
+ * Behind a load balancer no address changes, so closing the connections is enough.
+ */
+export async function handOverClients(options: HandoverOptions): Promise<void> {
+  const balanced = options.listeners("same address");
+  const connections = options.connections().filter(({ label }) => balanced.has(label));
+  await Promise.all([dismissClients(connections, options.clientsMs), redirectClients(options)]);
+}
+
+async function redirectClients(options: HandoverOptions): Promise<void> {
+  const { redirects, clock, clientsMs, deadlineMs } = options;
+  const listeners = options.listeners("other address");
+  const connections = (wanted: (client: ClientInformation) => boolean) =>
+    options.connections().filter(({ label, data }) => listeners.has(label) && wanted(data.client));
+  // The other gateways may be stopping too.
+  const leftMs = () => (options.listeners("other address").size === 0 ? 0 : deadlineMs - clock.monotonicMs());
+  const waitWhile = async (condition: () => boolean) => {
+    while (condition() && leftMs() > 0) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  };
+  const letClientsReact = () => {
+    const untilMs = clock.monotonicMs() + clientsMs / 4;
+    return waitWhile(() => clock.monotonicMs() < untilMs);
+  };
+  const dismiss = async (wanted: (client: ClientInformation) => boolean) => {
+    await dismissClients(connections(wanted), Math.min(clientsMs / 2, leftMs()));
+    await letClientsReact();
+  };
+  const expectsMembers = () =>
+    redirects.expectsLostMember || connections((client) => redirects.isOfMember(client)).length > 0;
+
+  if (connections(() => true).length === 0 && !expectsMembers()) return;
+  redirects.enter("some", listeners);
+  await dismiss((client) => !keepsAddresses(client));
+  redirects.enter("all", listeners);
+  await dismiss((client) => !redirects.isOfMember(client));
+  if (!expectsMembers()) return;
+  await waitWhile(expectsMembers);
+  // A member commits its offsets before it rejoins.
+  await letClientsReact();
+}

@@ -1,0 +1,111 @@
+import { type Clock, InFlightSet } from "@moldau/base";
+import { ApiKey } from "@moldau/protocol";
+import type { Answer, Call, ClientInformation } from "../requests/call";
+import { redirectFetch, redirectHeartbeat, redirectJoinGroup, redirectProduce } from "./redirect-responses";
+
+/** By default kafkajs sends a heartbeat after the first fetch (5 s) that ends 3 s or more after the last heartbeat. */
+const HEARTBEAT_GAP_MS = 8_000;
+
+/**
+ * Whether a client may reconnect to a known address without requesting metadata, so that only an error code moves it to
+ * another gateway. kafkajs does. It cannot be recognized by name, so this holds for all clients without one (KIP-511).
+ */
+export function keepsAddresses({ softwareName }: Pick<ClientInformation, "softwareName">): boolean {
+  return softwareName === undefined;
+}
+
+/**
+ * Which requests are rejected:
+ * - `none`: the gateway does not stop.
+ * - `some`: Produce and Fetch of clients that keep addresses.
+ * - `all`: Produce, Fetch, Heartbeat and JoinGroup of all clients. Group requests come later than Fetch, because
+ *   kafkajs requests metadata after a failed fetch, but not after a failed heartbeat.
+ */
+export type RedirectStage = "none" | "some" | "all";
+
+/** Rejects requests at a gateway that stops, so that clients look up the addresses of the other gateways. */
+export class Redirects {
+  private stage: RedirectStage = "none";
+  private listeners: ReadonlySet<string> = new Set();
+  private readonly waitingFetches = new InFlightSet<() => void>();
+  /** Connections of group members that keep addresses, and that would send their next heartbeat here. */
+  private readonly members = new Set<ClientInformation>();
+  private lostMemberMs = -Infinity;
+
+  constructor(private readonly clock: Pick<Clock, "monotonicMs">) {}
+
+  /** Starts a stage for the clients of these listeners. Fetches that it rejects stop waiting for records. */
+  enter(stage: RedirectStage, listeners: ReadonlySet<string>): void {
+    this.stage = stage;
+    this.listeners = listeners;
+    for (const check of this.waitingFetches.values()) check();
+  }
+
+  /** Passes a request to its handler, unless it is rejected. */
+  serve<G>(
+    call: Call,
+    gateway: G,
+    handler: (call: Call, gateway: G) => Promise<Answer> | Answer,
+  ): Promise<Answer> | Answer {
+    switch (call.apiKey) {
+      case ApiKey.Produce:
+        return (this.rejectsRecords(call) && redirectProduce(call)) || handler(call, gateway);
+      case ApiKey.Fetch:
+        return this.rejectsRecords(call) ? redirectFetch(call) : this.untilRejected(call, handler(call, gateway));
+      case ApiKey.Heartbeat:
+      case ApiKey.JoinGroup:
+        if (this.stage === "all" && this.listeners.has(call.listener)) {
+          this.members.delete(call.client);
+          return call.apiKey === ApiKey.Heartbeat ? redirectHeartbeat(call) : redirectJoinGroup(call);
+        }
+        if (keepsAddresses(call.client) && !call.signal.aborted) this.members.add(call.client);
+        break;
+      case ApiKey.LeaveGroup:
+        this.members.delete(call.client);
+        break;
+    }
+    return handler(call, gateway);
+  }
+
+  /** Whether the connection must stay open for the member's next heartbeat. */
+  isOfMember(client: ClientInformation): boolean {
+    return this.members.has(client);
+  }
+
+  /**
+   * A member that loses its connection reconnects for its next heartbeat. During a stop, a member closes its connection
+   * because it has rejoined through another gateway.
+   */
+  disconnected(client: ClientInformation): void {
+    if (this.members.delete(client) && this.stage === "none") this.lostMemberMs = this.clock.monotonicMs();
+  }
+
+  /** Whether a member without a connection may still send a heartbeat here. */
+  get expectsLostMember(): boolean {
+    return this.clock.monotonicMs() < this.lostMemberMs + HEARTBEAT_GAP_MS;
+  }
+
+  private rejectsRecords({ listener, client }: Call): boolean {
+    if (this.stage === "none" || !this.listeners.has(listener)) return false;
+    return this.stage === "all" || keepsAddresses(client);
+  }
+
+  private untilRejected(call: Call, fetching: Promise<Answer> | Answer): Promise<Answer> {
+    return new Promise((resolve, reject) => {
+      const check = () => {
+        if (this.rejectsRecords(call) && this.waitingFetches.delete(check)) resolve(redirectFetch(call));
+      };
+      this.waitingFetches.add(check);
+      Promise.resolve(fetching).then(
+        (response) => {
+          this.waitingFetches.delete(check);
+          resolve(response);
+        },
+        (error: Error) => {
+          this.waitingFetches.delete(check);
+          reject(error);
+        },
+      );
+    });
+  }
+}
