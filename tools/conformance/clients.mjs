@@ -114,6 +114,8 @@ export const clients = [
     ...nodeClient("kafkajs", "kafkajs.mjs", "kafkajs"),
     protocols: ["roundrobin"],
     mixes: ["range"],
+    // It does nothing when an idle connection closes, so an idle producer finds another gateway only among its bootstrap addresses.
+    idleNeedsBootstrap: true,
     transactions: { workers: 1 },
   },
   {

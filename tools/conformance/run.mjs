@@ -9,6 +9,7 @@ import { parseArgs } from "node:util";
 import { prepareReference, ReferenceCluster } from "../apache-kafka/reference.mjs";
 import { contextOf } from "./cases/context.mjs";
 import { dumpLogCase } from "./cases/dump-log.mjs";
+import { gatewayStopCase, replaceGateway } from "./cases/gateway-stop.mjs";
 import { lagCases } from "./cases/lag.mjs";
 import { loginCases } from "./cases/logins.mjs";
 import { mixedGroupCases } from "./cases/mixed-groups.mjs";
@@ -22,6 +23,7 @@ import { clients, installClients } from "./clients.mjs";
 import { Cluster, RunningCluster, shapes } from "./cluster.mjs";
 import { Collector } from "./collector.mjs";
 import { SecuredCluster } from "./logins.mjs";
+import { SeparateNodes } from "./separate-nodes.mjs";
 import { compareWithGoldens, comparisons } from "./tools/compare.mjs";
 import { playKafkaTools } from "./tools/run.mjs";
 import { printToolTable } from "./tools/table.mjs";
@@ -47,6 +49,7 @@ const briefGroups = new Set(["confluent-kafka (Python)", "node-rdkafka", "kafkaj
 /** librdkafka sometimes hangs after its coordinator's process was killed (its issues 5511, 5456). */
 const briefTransactions = new Set(["kafkajs"]);
 const briefQuotas = new Set(["kafkajs"]);
+const briefGatewayStops = new Set(["kafkajs", "moldau (libs/clients/client)"]);
 
 const { values: options } = parseArgs({
   options: {
@@ -280,6 +283,31 @@ async function runSecured(shapeName, present, base) {
   }
 }
 
+/** With one broker, a client has a single address; with three, it may lose only some of them. */
+async function runGatewayStops(present, base) {
+  const wanted = present.filter(
+    ({ name, onlyOwnCases }) => !onlyOwnCases && (!options.brief || briefGatewayStops.has(name)),
+  );
+  if (wanted.length === 0) return;
+  for (const brokers of options.brief ? [1] : [1, 3]) {
+    const name = `${gatewayStopCase}: ${brokers === 1 ? "1 broker" : `${brokers} brokers`}`;
+    const dir = join(base, `gateway-stop-${brokers}`);
+    const cluster = new SeparateNodes({ dir, port: Number(options.port) + 600, brokers });
+    say(`\n${name}${options.keep ? `; data and logs: ${dir}` : ""}`);
+    try {
+      await cluster.start();
+      for (const [i, client] of wanted.entries()) {
+        const context = contextOf({ client, cluster, dir, prefix: `g${i}`, options, say });
+        await runCase(client, "split", name, () => replaceGateway(context));
+      }
+    } catch (error) {
+      await runCase({ name: "cluster" }, "split", name, () => Promise.reject(error));
+    } finally {
+      await cluster.kill();
+    }
+  }
+}
+
 const certificateCase = "login: certificates change";
 const changeCertificates = (cluster, perClient, shapeName) => {
   const gateway = shapeName === "split" ? cluster.roles().find((role) => role.startsWith("gateway")) : undefined;
@@ -360,9 +388,10 @@ for (const shape of options.shapes.split(",")) {
     console.error(`--shapes ${shape}: one of ${Object.keys(shapes).join(", ")}`);
     process.exit(2);
   }
-  if (!options.cases || options.cases.split(",").some((start) => !start.startsWith("login"))) {
+  if (!options.cases || options.cases.split(",").some((start) => !/^(login|gateway)/.test(start))) {
     await runShape(shape, present, base);
   }
+  if (shape === "split" && wantedCase(gatewayStopCase)) await runGatewayStops(present, base);
   if (wantsLogins && !options.bootstrap && !(options.brief && shape !== "one")) {
     await runSecured(shape, present, base);
   }

@@ -5,7 +5,7 @@ import time
 from confluent_kafka import Consumer, KafkaException, OFFSET_BEGINNING, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
-from driver_kit import Collected, MemberLog, drive, emit, records, stopped, task, transformed
+from driver_kit import Collected, MemberLog, drive, emit, is_paused, records, stopped, task, transformed
 
 shared = {"bootstrap.servers": task["bootstrap"], "client.id": "conformance-confluent"}
 login = task.get("login")
@@ -75,6 +75,8 @@ def produce_stream():
         state["next"] += 1
         producer.produce(task["topic"], key=value, value=value, on_delivery=delivered)
         producer.poll(task.get("pauseMs", 5) / 1000)
+        while is_paused():
+            producer.poll(0.05)
     producer.flush(60)
     return {"acked": state["acked"]}
 

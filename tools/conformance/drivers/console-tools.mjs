@@ -14,6 +14,7 @@ import {
   javaTokenOptions,
   login,
   records,
+  streamLines,
   streamRecords,
   task,
 } from "./driver-kit.mjs";
@@ -201,14 +202,16 @@ await drive({
     return { acked: all.length };
   },
   produceStream: () =>
-    streamRecords(
-      (value) =>
-        run(
-          java("org.apache.kafka.tools.ConsoleProducer", "--topic", task.topic, "--request-required-acks", "-1"),
-          `${value}\n`,
+    task.oneProcess
+      ? streamLines("java", java("org.apache.kafka.tools.ConsoleProducer", "--topic", task.topic))
+      : streamRecords(
+          (value) =>
+            run(
+              java("org.apache.kafka.tools.ConsoleProducer", "--topic", task.topic, "--request-required-acks", "-1"),
+              `${value}\n`,
+            ),
+          1,
         ),
-      1,
-    ),
   consume: () => consumeWith(["--from-beginning"]),
   consumeGroup: () => consumeWith(["--from-beginning", "--group", task.group]),
 });

@@ -3,7 +3,8 @@
 // A driver makes a client run one task:
 //   create        {topic, partitions, replicationFactor}
 //   produce       {topic, file, codec, acks}           sends all records of the file; ends when they are acknowledged
-//   produceStream {topic, out, prefix, pauseMs}        sends numbered records until SIGTERM; writes acknowledged values to `out`
+//   produceStream {topic, out, prefix, pauseMs}        sends numbered records until SIGTERM; writes acknowledged values to `out`.
+//                 With `resumeFile`, it is idle after the first record until that file exists
 //   consume       {topic, out, count, idleMs, isolation}   reads all partitions from the beginning, without a group
 //   consumeGroup  {topic, group, out, count, idleMs}   reads as a group member and commits; ends at `count`, or on SIGTERM
 //   member        {topic, group, protocol, instanceId, out}   reads as a group member until SIGTERM; writes assignments,
@@ -15,7 +16,9 @@
 // With `login` {mechanism, username, password, trusted}, the client uses TLS and trusts the authority in the file `trusted`. For OAUTHBEARER there
 // are `token` and `tokenFile` instead of name and password.
 // A record file has one record per line: {k, v: base64 | null, h: [[name, base64]], p: partition}.
-import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 
 export const task = JSON.parse(process.argv[2]);
 
@@ -92,7 +95,7 @@ export class Collected {
     this.#lines.push(JSON.stringify({ k: base64(key), v: base64(value), h: headers, p: partition, o: Number(offset) }));
     this.count++;
     this.lastAt = Date.now();
-    if (this.#lines.length >= 1000) this.flush();
+    if (task.unbuffered || this.#lines.length >= 1000) this.flush();
     if (this.count % 1000 === 0) emit({ event: "progress", count: this.count });
   }
 
@@ -225,11 +228,32 @@ export async function streamRecords(send, inFlight = 8) {
           await new Promise((resolve) => setTimeout(resolve, 200));
         }
       }
-      await new Promise((resolve) => setTimeout(resolve, task.pauseMs ?? 5));
+      await pause();
     }
   };
-  await Promise.all(Array.from({ length: inFlight }, worker));
+  await Promise.all(Array.from({ length: task.resumeFile ? 1 : inFlight }, worker));
   return { acked };
+}
+
+async function pause() {
+  do await new Promise((resolve) => setTimeout(resolve, task.pauseMs ?? 5));
+  while (task.resumeFile && !existsSync(task.resumeFile) && !stopped());
+}
+
+/** `produceStream` with one process that reads lines and does not report acknowledgements, so `out` stays empty. */
+export async function streamLines(command, args) {
+  writeFileSync(task.out, "");
+  const child = spawn(command, args, { stdio: ["pipe", "ignore", "inherit"] });
+  const exited = once(child, "exit");
+  child.stdin.on("error", () => undefined);
+  for (let next = 0; !stopped() && child.exitCode === null; await pause()) {
+    // kcat reads its input in blocks of 1 KiB.
+    for (let i = 0; i < 4; i++) child.stdin.write(`${`${task.prefix}-${next++}`.padEnd(512)}\n`);
+  }
+  child.stdin.end();
+  const [status] = await exited;
+  if (status !== 0) throw new Error(`${command} exited with status ${status}`);
+  return {};
 }
 
 /** Splits records into requests, for clients that send everything they get in one batch. */

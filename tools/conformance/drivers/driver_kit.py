@@ -22,6 +22,10 @@ def stopped():
     return _stop
 
 
+def is_paused():
+    return "resumeFile" in task and not os.path.exists(task["resumeFile"]) and not stopped()
+
+
 def emit(event):
     sys.stdout.write(json.dumps(event) + "\n")
     sys.stdout.flush()

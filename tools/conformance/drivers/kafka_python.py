@@ -6,7 +6,7 @@ from kafka.admin import NewTopic
 from kafka.consumer.subscription_state import ConsumerRebalanceListener
 from kafka.oauth import AbstractTokenProvider
 
-from driver_kit import Collected, MemberLog, drive, emit, records, stopped, task
+from driver_kit import Collected, MemberLog, drive, emit, is_paused, records, stopped, task
 
 login = task.get("login")
 
@@ -66,6 +66,8 @@ def produce_stream():
         except Exception as error:
             emit({"event": "retry", "error": repr(error)})
         time.sleep(task.get("pauseMs", 0) / 1000)
+        while is_paused():
+            time.sleep(0.05)
     producer.close(10)
     return {"acked": acked}
 

@@ -4,7 +4,17 @@ import { writeFileSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { Collected, base64, drive, emit, librdkafkaLogin, records, streamRecords, task } from "./driver-kit.mjs";
+import {
+  Collected,
+  base64,
+  drive,
+  emit,
+  librdkafkaLogin,
+  records,
+  streamLines,
+  streamRecords,
+  task,
+} from "./driver-kit.mjs";
 
 const settings = { "client.id": "conformance-kcat", ...librdkafkaLogin() };
 const shared = [
@@ -93,11 +103,16 @@ await drive({
     return { acked };
   },
   produceStream: () =>
-    streamRecords(
-      (value) =>
-        run([...shared, "-P", "-t", task.topic, "-K", "\t", "-X", "enable.idempotence=true"], `${value}\t${value}\n`),
-      2,
-    ),
+    task.oneProcess
+      ? streamLines("kcat", [...shared, "-P", "-t", task.topic])
+      : streamRecords(
+          (value) =>
+            run(
+              [...shared, "-P", "-t", task.topic, "-K", "\t", "-X", "enable.idempotence=true"],
+              `${value}\t${value}\n`,
+            ),
+          2,
+        ),
   consume: () => consumeWith(["-C", "-t", task.topic, "-o", "beginning"]),
   consumeGroup: () =>
     consumeWith([

@@ -155,6 +155,8 @@ public class Driver {
           acked.incrementAndGet();
         });
         Thread.sleep(Long.parseLong(task.getOrDefault("pauseMs", "3")));
+        String resumeFile = task.get("resumeFile");
+        while (resumeFile != null && !Files.exists(Path.of(resumeFile)) && !stopped) Thread.sleep(50);
       }
       producer.flush();
     }
