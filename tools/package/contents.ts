@@ -56,9 +56,8 @@ export const bundled: readonly Bundled[] = [
   {
     modules: [
       "@opentelemetry/api",
-      "@opentelemetry/exporter-trace-otlp-http",
-      "@opentelemetry/exporter-trace-otlp-proto",
       "@opentelemetry/otlp-exporter-base/node-http",
+      "@opentelemetry/otlp-transformer",
       "@opentelemetry/resources",
       "@opentelemetry/sdk-trace-node",
     ],

@@ -61,7 +61,11 @@ const settings: readonly Setting[] = [
 const WARM_UP_SECONDS = 3;
 
 async function apply(bootstrap: string, { ratio, slowMs }: Setting): Promise<void> {
-  const configs = Object.entries({ "moldau.trace.sample.ratio": ratio, "moldau.trace.slow.ms": slowMs });
+  const configs = Object.entries({
+    "moldau.trace.sample.ratio": ratio,
+    "moldau.trace.slow.ms": slowMs,
+    "moldau.trace.parent.max.per.second": slowMs === 0 ? 0 : 50,
+  });
   const resource = {
     resourceType: 4,
     resourceName: "",

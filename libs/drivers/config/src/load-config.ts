@@ -16,6 +16,7 @@ import { judgementOf } from "./definitions/refused-keys";
 import { listenerProblems, protocolsOf } from "./checks/listener-problems";
 import { securityProblems } from "./checks/security-problems";
 import { nearestName } from "./checks/nearest-name";
+import { otelFallbacks } from "./otel-environment";
 import { replaceReferences } from "./sources/config-providers";
 import { settingsOfEnvironment } from "./sources/environment";
 import { inHomeDirectory } from "./sources/home-directory";
@@ -72,10 +73,9 @@ export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
   const { settings, notes, newClusterId } = settingsOfEnvironment(sources.env ?? {});
   found.notes.push(...notes);
   for (const { key, value, where } of settings) given.set(key, { value, where });
-  const endpoint = sources.env?.["OTEL_EXPORTER_OTLP_ENDPOINT"];
-  if (endpoint && !given.has("moldau.otlp.endpoint")) {
-    given.set("moldau.otlp.endpoint", { value: endpoint, where: "environment OTEL_EXPORTER_OTLP_ENDPOINT" });
-  }
+  const otel = otelFallbacks(sources.env ?? {}, (key) => given.has(key) || sources.overrides?.has(key) === true);
+  found.notes.push(...otel.notes);
+  for (const { key, value, where } of otel.settings) given.set(key, { value, where });
   for (const [key, value] of sources.overrides ?? []) {
     given.set(key, { value, where: isSecretKey(key) && brokerDefinitionOf(key) ? `-o ${key}` : `-o ${key}=${value}` });
   }

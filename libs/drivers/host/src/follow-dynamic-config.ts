@@ -2,7 +2,7 @@ import type { NodeId } from "@moldau/base";
 import { type Config, DynamicConfig } from "@moldau/config";
 import { ConfigResourceType } from "@moldau/metadata";
 import type { MetadataObserver } from "@moldau/metadata-observer";
-import type { Tracing } from "@moldau/telemetry";
+import { TRACE_KEYS, traceSettingsOf, type Tracing } from "@moldau/telemetry";
 
 /**
  * A node's configuration, updated with the dynamic configuration of the node and of all brokers (KIP-226). Must be created before
@@ -23,6 +23,5 @@ export function followDynamicConfig(
 
 /** A process's tracing, updated with the configuration of its first node. */
 export function followTraceSettings(config: DynamicConfig, tracing: Tracing): void {
-  const keys = ["moldau.trace.sample.ratio", "moldau.trace.slow.ms"] as const;
-  config.onChange(keys, () => tracing.adjust({ sampleRatio: config.number(keys[0]), slowMs: config.number(keys[1]) }));
+  config.onChange(TRACE_KEYS, () => tracing.adjust(traceSettingsOf(config)));
 }

@@ -1,6 +1,5 @@
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { startClientMetricsReceiver } from "./client-metrics-receiver";
-import { signalUrl } from "./collector";
 import { createLogger, createMetrics } from "./index";
 import { exportMetricsRequest } from "./otlp-metrics";
 
@@ -52,7 +51,9 @@ describe("a receiver", () => {
     const told: unknown[] = [];
     const destination = { write: (line: string) => void told.push((JSON.parse(line) as { msg: string }).msg) };
     const log = createLogger({ service: "s", nodeId: 1, level: "info", destination });
-    const receiver = startClientMetricsReceiver({ otlpEndpoint: "http://127.0.0.1:1", metrics, log, post });
+    const send = (request: Uint8Array) => post(request).then(() => ({ rejected: 0, message: "" }));
+    const transport = { send, whenAllowed: () => undefined, close: () => undefined };
+    const receiver = startClientMetricsReceiver({ url: "http://127.0.0.1:1/v1/metrics", metrics, log, transport });
     return { receiver, metrics, told };
   };
 
@@ -83,13 +84,4 @@ describe("a receiver", () => {
     expect(await metrics.render()).toContain('moldau_client_metrics_reports_total{outcome="dropped"} 2');
     await receiver.shutdown();
   });
-});
-
-it("sends each signal to a path below the common endpoint, or to its own endpoint", () => {
-  const env = { OTEL_EXPORTER_OTLP_METRICS_ENDPOINT: "http://m:1/x", OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: "nonsense" };
-  expect(signalUrl("traces", "http://c:4318/v1/traces/", {})).toBe("http://c:4318/v1/traces");
-  expect(signalUrl("metrics", "http://c:4318/v1/traces", {})).toBe("http://c:4318/v1/metrics");
-  expect(signalUrl("metrics", "", env)).toBe("http://m:1/x");
-  expect(signalUrl("traces", "http://c:4318/base/", env)).toBe("http://c:4318/base/v1/traces");
-  expect(signalUrl("traces", "", env)).toBe("");
 });

@@ -1,17 +1,18 @@
 import { createRequire } from "node:module";
-import type * as Otlp from "@opentelemetry/otlp-exporter-base/node-http";
+import type * as Transformer from "@opentelemetry/otlp-transformer";
 import type { Logger } from "pino";
-import { Delivery, signalUrl, within } from "./collector";
+import { Delivery, within } from "./collector";
 import { exportMetricsRequest } from "./otlp-metrics";
+import { openOtlpTransport, type OtlpTransport } from "./otlp-transport";
 import type { ClientMetricsReceiver, Metrics } from "./telemetry";
 
 export interface ClientMetricsReceiverOptions {
-  /** Base address of an OTLP/HTTP receiver, e.g. http://127.0.0.1:4318. */
-  otlpEndpoint: string;
+  /** URL for metrics at an OTLP/HTTP receiver, e.g. http://127.0.0.1:4318/v1/metrics. */
+  url: string;
   metrics: Metrics;
   log: Logger;
-  /** Replaces OpenTelemetry's transport in tests. Rejects if the request does not arrive. */
-  post?: (request: Uint8Array) => Promise<void>;
+  /** Replaces OpenTelemetry's transport in tests. */
+  transport?: OtlpTransport<Uint8Array>;
 }
 
 export interface RunningClientMetricsReceiver extends ClientMetricsReceiver {
@@ -30,11 +31,11 @@ const SHUTDOWN_MS = 1_000;
  * the client as resource attributes. A slow or unreachable collector costs reports, not memory.
  */
 export function startClientMetricsReceiver(options: ClientMetricsReceiverOptions): RunningClientMetricsReceiver {
-  const { log, metrics } = options;
-  const url = signalUrl("metrics", options.otlpEndpoint);
+  const { url, log, metrics } = options;
   const counter = ["moldau_client_metrics_reports_total", "Metrics reports of clients, by outcome"] as const;
   const delivery = new Delivery({ what: "clients' metrics", url, log, metrics, counter });
-  const post = options.post ?? otlpPost(url);
+  const transport = options.transport ?? openTransport(url);
+  const post = (body: Uint8Array) => transport.whenAllowed()?.then(() => transport.send(body)) ?? transport.send(body);
   const waiting: Uint8Array[] = [];
   let waitingBytes = 0;
   const underWay = new Set<Promise<void>>();
@@ -46,7 +47,7 @@ export function startClientMetricsReceiver(options: ClientMetricsReceiverOptions
       waitingBytes -= body.length;
       const task: Promise<void> = post(body)
         .then(
-          () => delivery.sent(1),
+          (partial) => delivery.accepted(1, partial),
           (error: Error) => delivery.failed(1, error),
         )
         .finally(() => {
@@ -68,30 +69,20 @@ export function startClientMetricsReceiver(options: ClientMetricsReceiverOptions
     async shutdown() {
       stopped = true;
       await within(SHUTDOWN_MS, Promise.all(underWay));
+      transport.close();
     },
   };
 }
 
-/**
- * OpenTelemetry's own transport. It uses the same variables as for traces: OTEL_EXPORTER_OTLP_HEADERS, …_TIMEOUT, …_COMPRESSION,
- * …_CERTIFICATE and their …_METRICS_… variants.
- */
-function otlpPost(url: string): (request: Uint8Array) => Promise<void> {
-  // The transport is a dependency of the exporter for traces, and resolved from there.
-  const exporter = createRequire(__filename).resolve("@opentelemetry/exporter-trace-otlp-proto");
-  const otlp = createRequire(exporter)("@opentelemetry/otlp-exporter-base/node-http") as typeof Otlp;
-  const headers = { "Content-Type": "application/x-protobuf" };
-  const delegate = otlp.createOtlpHttpExportDelegate<Uint8Array, object>(
-    otlp.convertLegacyHttpOptions({ url }, "METRICS", "v1/metrics", headers),
-    { serializeRequest: (request) => request, deserializeResponse: () => ({}) },
-    "moldau_client_metrics",
-    { name: "metric_data_point", countItems: () => 1 },
-    undefined,
-  );
-  return (request) =>
-    new Promise((resolve, reject) =>
-      delegate.export(request, ({ code, error }) =>
-        code === 0 && error === undefined ? resolve() : reject(error ?? new Error("unknown")),
-      ),
-    );
+/** Reports arrive as protobuf, and are passed on as such. */
+function openTransport(url: string): OtlpTransport<Uint8Array> {
+  const load = createRequire(__filename);
+  const { ProtobufMetricsSerializer } = load("@opentelemetry/otlp-transformer") as typeof Transformer;
+  return openOtlpTransport({
+    signal: "metrics",
+    url,
+    contentType: "application/x-protobuf",
+    serialize: (request) => request,
+    deserialize: (response) => ProtobufMetricsSerializer.deserializeResponse(response),
+  });
 }

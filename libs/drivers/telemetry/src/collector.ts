@@ -1,22 +1,8 @@
 import { timerMs } from "@moldau/base";
 import type { Logger } from "pino";
+import type { PartialSuccess } from "./otlp-transport";
 import { rateLimited } from "./rate-limited";
 import type { Metrics } from "./telemetry";
-
-/** A signal in the sense of OpenTelemetry, as its variables and paths name it. */
-export type Signal = "traces" | "metrics";
-
-/**
- * The URL for a signal: OTEL_EXPORTER_OTLP_TRACES_ENDPOINT (or …_METRICS_…) unchanged, or else a path below the common endpoint;
- * empty if there is none. Source: https://opentelemetry.io/docs/specs/otel/protocol/exporter/
- */
-export function signalUrl(signal: Signal, endpoint: string, env = process.env): string {
-  const own = env[`OTEL_EXPORTER_OTLP_${signal.toUpperCase()}_ENDPOINT`]?.trim();
-  // An invalid value is ignored, as specified.
-  if (own && URL.canParse(own)) return own;
-  if (endpoint === "") return "";
-  return `${endpoint.replace(/\/+$/, "").replace(/\/v1\/(traces|metrics)$/, "")}/v1/${signal}`;
-}
 
 export interface DeliveryOptions {
   /** The items in log messages: "traces". */
@@ -43,10 +29,20 @@ export class Delivery {
     this.collector = origin + pathname;
   }
 
-  sent(items: number): void {
+  /** The collector has accepted a request, perhaps without some of its items. These must not be sent again. */
+  accepted(items: number, { rejected, message }: PartialSuccess): void {
+    const { what, log } = this.options;
+    if (rejected > 0) {
+      const lost = Math.min(items, rejected);
+      this.outcomes.sent.value += items - lost;
+      this.outcomes.failed.value += lost;
+      return this.lose(lost, "are rejected by the collector", message);
+    }
+    if (message !== "") {
+      rateLimited(log).warn({ collector: this.collector, reason: message }, `the collector warns about ${what}`);
+    }
     this.outcomes.sent.value += items;
     if (this.told.size === 0) return;
-    const { what, log } = this.options;
     rateLimited(log).info({ collector: this.collector, lost: this.lost }, `${what} arrive at the collector again`);
     this.told.clear();
     this.lost = 0;

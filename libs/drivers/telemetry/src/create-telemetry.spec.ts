@@ -11,6 +11,7 @@ const settings: Record<string, string> = {
   "moldau.otlp.endpoint": "",
   "moldau.trace.sample.ratio": "0.5",
   "moldau.trace.slow.ms": "1000",
+  "moldau.trace.parent.max.per.second": "50",
   "moldau.log.level": "info",
 };
 const config = {
@@ -93,13 +94,18 @@ it("test telemetry is silent and real", async () => {
   expect(telemetry.tracing.start("x", "")).toBeUndefined();
 });
 
-it("without an endpoint neither OpenTelemetry nor prom-client is loaded", () => {
+it.each([
+  ["without an endpoint", {}],
+  ["with a disabled SDK", { OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: "http://127.0.0.1:1", OTEL_SDK_DISABLED: "true" }],
+])("%s neither OpenTelemetry nor prom-client is loaded", (_when, variables) => {
   const script = `
     const { createTelemetry } = require(${JSON.stringify(join(__dirname, "index.ts"))});
     const settings = ${JSON.stringify({ ...settings, "moldau.log.level": "silent" })};
     createTelemetry({ config: { string: (k) => settings[k], number: (k) => Number(settings[k]) }, service: "s", nodeId: 1 });
     const loaded = Object.keys(require.cache).filter((path) => /opentelemetry|prom-client|pino-pretty/.test(path));
     console.log(JSON.stringify(loaded));`;
-  const output = execFileSync(process.execPath, [...typescript, "-e", script]);
+  const output = execFileSync(process.execPath, [...typescript, "-e", script], {
+    env: { ...process.env, ...variables },
+  });
   expect(JSON.parse(output.toString().trim().split("\n").pop()!)).toEqual([]);
 });

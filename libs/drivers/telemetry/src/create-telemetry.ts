@@ -1,10 +1,11 @@
 import type { Logger } from "pino";
 import { startClientMetricsReceiver } from "./client-metrics-receiver";
-import { signalUrl } from "./collector";
 import { createLogger, openLogging } from "./logging";
 import { createMetrics } from "./metrics";
+import { OtelVariables } from "./otel-variables";
+import { logSdkMessages } from "./otlp-transport";
 import type { Telemetry } from "./telemetry";
-import { noTracing, startTracing } from "./tracing";
+import { noTracing, startTracing, traceSettingsOf } from "./tracing";
 
 export interface TelemetryOptions {
   /** The process's configuration: keys that begin with moldau.log, moldau.otlp and moldau.trace. */
@@ -46,12 +47,15 @@ export function createTelemetry({ config, service, nodeId, file, terminalLevel }
     terminalLevel,
     lost: (output) => lost.cell(output),
   });
-  const sampleRatio = config.number("moldau.trace.sample.ratio");
-  const url = signalUrl("traces", otlpEndpoint);
-  const slowMs = config.number("moldau.trace.slow.ms");
-  const tracing = startTracing({ service, nodeId, url, sampleRatio, slowMs, log, metrics });
-  const clientMetrics =
-    signalUrl("metrics", otlpEndpoint) === "" ? undefined : startClientMetricsReceiver({ otlpEndpoint, metrics, log });
+  const variables = new OtelVariables(process.env, (message) => log.warn(message));
+  const url = variables.exportUrl("traces", otlpEndpoint);
+  const metricsUrl = variables.exportUrl("metrics", otlpEndpoint);
+  if (url !== "" || metricsUrl !== "") logSdkMessages(log, variables);
+  if (url !== "") variables.reportUnsupported();
+  // There is no choice of protocols for metrics, but the wish for another one is reported.
+  if (metricsUrl !== "") variables.protocol("metrics", ["http/protobuf"]);
+  const tracing = startTracing({ service, nodeId, url, log, metrics, variables, ...traceSettingsOf(config) });
+  const clientMetrics = metricsUrl === "" ? undefined : startClientMetricsReceiver({ url: metricsUrl, metrics, log });
   return {
     log,
     reopenLog,

@@ -22,5 +22,6 @@ export type {
   Tracing,
 } from "./telemetry";
 export { formatTraceparent, parseTraceparent, type TraceContext } from "./traceparent";
+export type { ParentBudget } from "./parent-budget";
 export { querySpans, type SpanQuery } from "./query-spans";
-export { noTracing, startChildSpan, startTracing } from "./tracing";
+export { noTracing, startChildSpan, startTracing, TRACE_KEYS, traceSettingsOf } from "./tracing";

@@ -1,11 +1,12 @@
 import { createRequire } from "node:module";
-import type * as Api from "@opentelemetry/api";
-import type * as Otlp from "@opentelemetry/exporter-trace-otlp-http";
+import type * as Transformer from "@opentelemetry/otlp-transformer";
 import type * as Resources from "@opentelemetry/resources";
 import type * as Sdk from "@opentelemetry/sdk-trace-node";
 import type { Logger } from "pino";
 import { Delivery, within } from "./collector";
-import { parseTraceparent } from "./traceparent";
+import { ExportedSpan, spanLimitsOf } from "./exported-span";
+import { OtelVariables } from "./otel-variables";
+import { openOtlpTransport, type OtlpTransport } from "./otlp-transport";
 import type { FinishedSpan, Metrics } from "./telemetry";
 
 export interface SpanExportOptions {
@@ -17,6 +18,8 @@ export interface SpanExportOptions {
   log: Logger;
   /** Counts spans by outcome. */
   metrics: Metrics;
+  /** Default: those of this process. */
+  variables?: OtelVariables;
   /** Replaces the OTLP exporter in tests; gets spans as they end. */
   exporter?: Sdk.SpanExporter;
 }
@@ -28,24 +31,24 @@ export interface SpanExport {
 }
 
 const SHUTDOWN_MS = 1_000;
-/** Spans that may wait for the collector, unless OTEL_BSP_MAX_QUEUE_SIZE is set. */
-const WAITING_MAX = 2_048;
+/** Stands for a timeout of 0, which means none. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+/** The SDK's ExportResultCode. */
+const SUCCESS = 0;
 
-/** Sends spans to an OTLP collector, with OpenTelemetry's exporter. Its packages are loaded only here. */
+const load = (name: string): unknown => createRequire(__filename)(name);
+
+/** Sends spans to an OTLP collector, with OpenTelemetry's SDK. Its packages are loaded only when this is called. */
 export function startSpanExport(options: SpanExportOptions): SpanExport {
-  const load = createRequire(__filename);
+  const variables = options.variables ?? new OtelVariables(process.env, (message) => options.log.warn(message));
   const sdk = load("@opentelemetry/sdk-trace-node") as typeof Sdk;
-  const resources = load("@opentelemetry/resources") as typeof Resources;
   const processor: Batches = options.exporter
     ? new sdk.SimpleSpanProcessor(options.exporter)
-    : batches(load, sdk, options);
-  const resource = resources.resourceFromAttributes({
-    "service.name": options.service,
-    "service.namespace": "moldau",
-    "service.instance.id": String(options.nodeId),
-  });
+    : batches(sdk, options, variables);
+  const resource = detectResource(options, variables);
+  const limits = spanLimitsOf(variables);
   return {
-    add: (span) => processor.onEnd(new ExportedSpan(resource, span)),
+    add: (span) => processor.onEnd(new ExportedSpan(resource, limits, span)),
     async shutdown() {
       await within(SHUTDOWN_MS, processor.shutdown());
       processor.abandon?.();
@@ -53,75 +56,48 @@ export function startSpanExport(options: SpanExportOptions): SpanExport {
   };
 }
 
-const scope = { name: "moldau" };
-/** OpenTelemetry's numbers. */
-const SAMPLED = 1;
-const kinds = { internal: 0, server: 1, client: 2, producer: 3, consumer: 4 } as const;
-const statusCodes = { unset: 0, error: 2 } as const;
-
-/** A span in the form that exporters take. It is converted when it is sent: many may be dropped before, by a collector that is slow. */
-class ExportedSpan implements Sdk.ReadableSpan {
-  readonly ended = true;
-  readonly events = [];
-  readonly instrumentationScope = scope;
-  readonly droppedAttributesCount = 0;
-  readonly droppedEventsCount = 0;
-  readonly droppedLinksCount = 0;
-
-  constructor(
-    readonly resource: Resources.Resource,
-    private readonly span: FinishedSpan,
-  ) {}
-
-  get name(): string {
-    return this.span.name;
+/**
+ * OTEL_RESOURCE_ATTRIBUTES and OTEL_SERVICE_NAME override the attributes of the process. The SDK's process detector is left out: it
+ * exports the command line, which may contain secrets.
+ */
+function detectResource({ service, nodeId }: SpanExportOptions, variables: OtelVariables): Resources.Resource {
+  const resources = load("@opentelemetry/resources") as typeof Resources;
+  const own = { "service.name": service, "service.namespace": "moldau", "service.instance.id": String(nodeId) };
+  const detected = resources.detectResources({ detectors: [resources.envDetector] });
+  // The detector discards a malformed list without a warning.
+  const first = variables.text("OTEL_RESOURCE_ATTRIBUTES")?.split("=")[0]!.trim();
+  const hasOthers = Object.keys(detected.attributes).some((key) => key !== "service.name");
+  if (first !== undefined && !hasOthers && detected.attributes[first] === undefined) {
+    variables.ignore("OTEL_RESOURCE_ATTRIBUTES", "it must be key=value,… with any other = and , percent-encoded");
   }
-  get kind(): Api.SpanKind {
-    return kinds[this.span.kind];
-  }
-  get attributes(): Api.Attributes {
-    return this.span.attributes;
-  }
-  spanContext(): Api.SpanContext {
-    const { traceId, spanId } = this.span;
-    return { traceId, spanId, traceFlags: SAMPLED };
-  }
-  get parentSpanContext(): Api.SpanContext | undefined {
-    const { traceId, parentSpanId } = this.span;
-    return parentSpanId === "" ? undefined : { traceId, spanId: parentSpanId, traceFlags: SAMPLED, isRemote: true };
-  }
-  get startTime(): Api.HrTime {
-    return hrTime(this.span.startMs);
-  }
-  get endTime(): Api.HrTime {
-    return hrTime(this.span.startMs + this.span.durationMs);
-  }
-  get duration(): Api.HrTime {
-    return hrTime(this.span.durationMs);
-  }
-  get status(): Api.SpanStatus {
-    const { error } = this.span;
-    return error === undefined ? { code: statusCodes.unset } : { code: statusCodes.error, message: error };
-  }
-  get links(): Api.Link[] {
-    return this.span.links.flatMap((link) => {
-      const linked = parseTraceparent(link);
-      if (linked === undefined) return [];
-      return [{ context: { traceId: linked.traceId, spanId: linked.spanId, traceFlags: SAMPLED, isRemote: true } }];
-    });
-  }
+  return resources.defaultResource().merge(resources.resourceFromAttributes(own)).merge(detected);
 }
 
-/** Seconds and nanoseconds. */
-function hrTime(ms: number): [number, number] {
-  const seconds = Math.floor(ms / 1_000);
-  return [seconds, Math.min(999_999_999, Math.round((ms - seconds * 1_000) * 1e6))];
+/** JSON, which earlier releases have sent by default, unless the variables ask for protobuf, which costs less. */
+function openTransport(url: string, variables: OtelVariables): OtlpTransport<Sdk.ReadableSpan[]> {
+  const { JsonTraceSerializer, ProtobufTraceSerializer } = load(
+    "@opentelemetry/otlp-transformer",
+  ) as typeof Transformer;
+  const isJson = variables.protocol("traces", ["http/json", "http/protobuf"]) === "http/json";
+  const serializer = isJson ? JsonTraceSerializer : ProtobufTraceSerializer;
+  return openOtlpTransport({
+    signal: "traces",
+    url,
+    contentType: isJson ? "application/json" : "application/x-protobuf",
+    serialize: (spans) => serializer.serializeRequest(spans),
+    deserialize: (response) => serializer.deserializeResponse(response),
+  });
 }
 
-/** JSON, which any receiver can read, unless OpenTelemetry's variables ask for protobuf, which costs less. */
-function exporterFor(env: NodeJS.ProcessEnv): string {
-  const protocol = env["OTEL_EXPORTER_OTLP_TRACES_PROTOCOL"] || env["OTEL_EXPORTER_OTLP_PROTOCOL"];
-  return `@opentelemetry/exporter-trace-otlp-${protocol === "http/protobuf" ? "proto" : "http"}`;
+/** The SDK reads these variables too, but accepts any number; with a batch size of 0 it never finishes a flush. */
+function batchSettingsOf(variables: OtelVariables) {
+  const maxQueueSize = variables.integer("OTEL_BSP_MAX_QUEUE_SIZE", 1) ?? 2_048;
+  return {
+    maxQueueSize,
+    maxExportBatchSize: variables.integer("OTEL_BSP_MAX_EXPORT_BATCH_SIZE", 1) ?? Math.min(512, maxQueueSize),
+    scheduledDelayMillis: variables.integer("OTEL_BSP_SCHEDULE_DELAY", 0) ?? 5_000,
+    exportTimeoutMillis: (variables.integer("OTEL_BSP_EXPORT_TIMEOUT", 0) ?? 30_000) || TIMER_MS_MAX,
+  };
 }
 
 interface Batches extends Sdk.SpanProcessor {
@@ -129,38 +105,40 @@ interface Batches extends Sdk.SpanProcessor {
   abandon?(): void;
 }
 
-/**
- * Sends spans in batches, with the exporter that reads headers, timeouts, compression and certificates from OTEL_EXPORTER_OTLP_….
- * OpenTelemetry's processor drops spans silently if its queue is full, so the queue is monitored here.
- */
-function batches(load: NodeJS.Require, sdk: typeof Sdk, { url, log, metrics }: SpanExportOptions): Batches {
-  const { OTLPTraceExporter } = load(exporterFor(process.env)) as typeof Otlp;
-  const otlp = new OTLPTraceExporter({ url });
+/** Sends spans in batches. OpenTelemetry's processor drops spans silently if its queue is full, so the queue is monitored here. */
+function batches(sdk: typeof Sdk, { url, log, metrics }: SpanExportOptions, variables: OtelVariables): Batches {
+  const transport = openTransport(url, variables);
   const counter = ["moldau_trace_spans_total", "Recorded spans, by outcome"] as const;
   const delivery = new Delivery({ what: "traces", url, log, metrics, counter });
-  const maxQueueSize = Math.max(1, Number(process.env["OTEL_BSP_MAX_QUEUE_SIZE"]) || WAITING_MAX);
+  const settings = batchSettingsOf(variables);
   let waiting = 0;
   let underWay = 0;
   let abandoned = false;
+  const send = async (spans: Sdk.ReadableSpan[]): Promise<void> => {
+    waiting -= spans.length;
+    underWay += spans.length;
+    try {
+      const partial = await transport.send(spans);
+      if (!abandoned) delivery.accepted(spans.length, partial);
+    } catch (error) {
+      if (!abandoned) delivery.failed(spans.length, error as Error);
+    } finally {
+      underWay -= spans.length;
+    }
+  };
   const exporter: Sdk.SpanExporter = {
     export(spans, done) {
-      waiting -= spans.length;
-      underWay += spans.length;
-      otlp.export(spans, (result) => {
-        underWay -= spans.length;
-        if (abandoned) return done(result);
-        if (result.error === undefined && result.code === 0) delivery.sent(spans.length);
-        else delivery.failed(spans.length, result.error);
-        done(result);
-      });
+      const sent = transport.whenAllowed()?.then(() => send(spans)) ?? send(spans);
+      // A failure was logged above; the processor would only log it again.
+      void sent.then(() => done({ code: SUCCESS }));
     },
-    shutdown: () => otlp.shutdown(),
+    shutdown: () => Promise.resolve(),
   };
-  const inner = new sdk.BatchSpanProcessor(exporter, { maxQueueSize });
+  const inner = new sdk.BatchSpanProcessor(exporter, settings);
   return {
     onStart: (span, context) => inner.onStart(span, context),
     onEnd(span) {
-      if (waiting >= maxQueueSize) return delivery.dropped(1);
+      if (waiting >= settings.maxQueueSize) return delivery.dropped(1);
       waiting++;
       inner.onEnd(span);
     },
@@ -168,8 +146,9 @@ function batches(load: NodeJS.Require, sdk: typeof Sdk, { url, log, metrics }: S
     shutdown: () => inner.shutdown(),
     abandon() {
       abandoned = true;
+      transport.close();
       const left = waiting + underWay;
-      if (left > 0) delivery.failed(left, new Error("the process ended before the collector had answered"));
+      if (left > 0) delivery.failed(left, new Error("the process ended before the collector had responded"));
     },
   };
 }

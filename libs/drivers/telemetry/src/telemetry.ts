@@ -1,4 +1,5 @@
 import type { Logger } from "pino";
+import type { ParentBudget } from "./parent-budget";
 
 /** Logs, metrics and traces for a role. The cores do not use it. */
 export interface Telemetry {
@@ -103,12 +104,14 @@ export interface Span {
   end(error?: string, endMs?: number): void;
 }
 
-/** What is recorded; both may change while a process runs. */
+/** What is recorded; these may change while a process runs. */
 export interface TraceSettings {
   /** Share of new traces that are recorded if there is a collector. A trace with a parent follows the parent's decision. */
   sampleRatio: number;
   /** Requests that take longer are recorded although they were not sampled; 0 for none. */
   slowMs?: number;
+  /** Traces a second that are recorded because a record's producer has sampled them. 0: the contexts in records decide nothing. */
+  parentsPerSecond?: number;
 }
 
 export interface Tracing {
@@ -121,6 +124,10 @@ export interface Tracing {
   samples(parent: string): boolean;
   /** Starts a span whatever `samples` would say. */
   open(name: string, parent: string, options?: SpanOptions): Span;
+  /** Whether a request is left out if its producer has decided not to sample it. */
+  readonly isParentBased: boolean;
+  /** Limits the traces that are recorded because their producer has sampled them. Undefined if there are none, as without a collector. */
+  readonly parentBudget: ParentBudget | undefined;
   /** From this duration on, a request is recorded although it was not sampled; Infinity for never. Unit: ms. */
   readonly slowMs: number;
   /**

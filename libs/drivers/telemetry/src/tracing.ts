@@ -1,5 +1,7 @@
 import type * as Sdk from "@opentelemetry/sdk-trace-node";
 import type { Logger } from "pino";
+import type { OtelVariables } from "./otel-variables";
+import { ParentBudget } from "./parent-budget";
 import { RecentSpans } from "./recent-spans";
 import { RecordedSpan } from "./recorded-span";
 import { startSpanExport } from "./span-export";
@@ -15,6 +17,8 @@ export interface TracingOptions extends TraceSettings {
   log: Logger;
   /** Counts spans by outcome. */
   metrics: Metrics;
+  /** Default: those of this process. */
+  variables?: OtelVariables;
   /** Uniform in [0, 1). */
   random?: () => number;
   /** Replaces the OTLP exporter in tests; gets spans as they end. */
@@ -33,11 +37,30 @@ const LATE_PER_SECOND = 20;
 /** Between two traces for `moldau trace`. */
 const WATCH_EVERY_MS = 10;
 
+const LIMITED_COUNTER = [
+  "moldau_trace_parent_limited_total",
+  "Produce requests that may have had a sampled trace beyond moldau.trace.parent.max.per.second",
+] as const;
+
+/** The configuration keys of `TraceSettings`. */
+export const TRACE_KEYS = [
+  "moldau.trace.sample.ratio",
+  "moldau.trace.slow.ms",
+  "moldau.trace.parent.max.per.second",
+] as const;
+
+export function traceSettingsOf(config: { number(key: string): number }): TraceSettings {
+  const [ratio, slow, parents] = TRACE_KEYS;
+  return { sampleRatio: config.number(ratio), slowMs: config.number(slow), parentsPerSecond: config.number(parents) };
+}
+
 /** Records nothing. */
 export const noTracing: RunningTracing = {
   start: () => undefined,
   samples: () => false,
   open: () => nothing,
+  isParentBased: false,
+  parentBudget: undefined,
   slowMs: Infinity,
   openLate: () => undefined,
   adjust: () => undefined,
@@ -67,10 +90,16 @@ export function startTracing(options: TracingOptions): RunningTracing {
   const random = options.random ?? Math.random;
   let ratio = 0;
   let slowMs = Infinity;
+  let isParentBased = true;
+  let parentBudget: ParentBudget | undefined;
+  const limited = () => options.metrics.counter(...LIMITED_COUNTER).cell();
   const adjust = (settings: TraceSettings): void => {
     // Without a collector spans are of use only while `moldau trace` runs.
     ratio = collector === undefined ? 0 : settings.sampleRatio;
     slowMs = settings.slowMs || Infinity;
+    const perSecond = collector === undefined ? 0 : (settings.parentsPerSecond ?? 0);
+    parentBudget = perSecond > 0 ? new ParentBudget(perSecond, limited()) : undefined;
+    isParentBased = settings.parentsPerSecond !== 0;
   };
   adjust(options);
   let watchUntilMs = 0;
@@ -102,6 +131,12 @@ export function startTracing(options: TracingOptions): RunningTracing {
       return (above?.sampled ?? samplesNew()) ? new RecordedSpan(sink, name, above ?? "", { attributes }) : undefined;
     },
     open: (name, parent, spanOptions) => new RecordedSpan(sink, name, parent, spanOptions),
+    get isParentBased() {
+      return isParentBased;
+    },
+    get parentBudget() {
+      return parentBudget;
+    },
     get slowMs() {
       return slowMs;
     },

@@ -120,6 +120,13 @@ export const moldauRows: readonly ConfigDefinition[] = [
   ),
   define(
     "int",
+    "moldau.trace.parent.max.per.second",
+    50,
+    "Traces a second that a gateway records because their producer has sampled them, if there is a collector; 0 leaves the decision to the ratio.",
+    { min: 0, mode: "cluster-wide" },
+  ),
+  define(
+    "int",
     "moldau.trace.slow.ms",
     1_000,
     "Requests that take longer are recorded whatever the ratio says, as are those that fail; 0 for only those that fail.",

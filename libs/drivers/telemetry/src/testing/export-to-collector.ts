@@ -14,7 +14,7 @@ async function main(endpoint: string, spans: number): Promise<void> {
   append.end("disk is full");
   request.end();
   for (let i = 2; i < spans; i++) tracing.start("kafka.Fetch", "")!.end();
-  const clients = startClientMetricsReceiver({ otlpEndpoint: endpoint, log, metrics });
+  const clients = startClientMetricsReceiver({ url: `${endpoint}/v1/metrics`, log, metrics });
   clients.receive(Uint8Array.of(10, 0), { client_id: "billing" });
   await Promise.all([tracing.shutdown(), clients.shutdown()]);
   const told = (await metrics.render()).split("\n").filter((line) => line.startsWith("moldau"));

@@ -1,0 +1,90 @@
+/**
+ * The OTEL_* variables that have to be read without OpenTelemetry's SDK: those that decide whether it is loaded at all, and those
+ * that it would apply to spans of its own. An empty value counts as unset, and an invalid one is reported and ignored.
+ * Source: OpenTelemetry's "Environment Variable Specification" and "OTLP Exporter Configuration".
+ */
+
+/** A signal in the sense of OpenTelemetry, as its variables and paths name it. */
+export type Signal = "traces" | "metrics";
+
+export class OtelVariables {
+  readonly #reported = new Set<string>();
+
+  constructor(
+    private readonly env: NodeJS.ProcessEnv,
+    private readonly warn: (message: string) => void,
+  ) {}
+
+  text(name: string): string | undefined {
+    return this.env[name]?.trim() || undefined;
+  }
+
+  /** One of `known`, which are in lower case. */
+  choice<Known extends string>(name: string, known: readonly Known[]): Known | undefined {
+    const value = this.text(name)?.toLowerCase();
+    if (value === undefined || known.includes(value as Known)) return value as Known | undefined;
+    return this.ignore(name, `the supported values are ${known.join(", ")}`);
+  }
+
+  integer(name: string, min: number): number | undefined {
+    const value = this.text(name);
+    if (value === undefined) return undefined;
+    if (/^\d+$/.test(value) && Number(value) >= min && Number(value) < 2 ** 31) return Number(value);
+    return this.ignore(name, `it must be an integer from ${min} to ${2 ** 31 - 1}`);
+  }
+
+  list(name: string): string[] | undefined {
+    return this.text(name)
+      ?.toLowerCase()
+      .split(/\s*,\s*/);
+  }
+
+  /** Reports a variable once. The message leaves out the value, which may contain credentials. */
+  ignore(name: string, reason: string): undefined {
+    if (!this.#reported.has(name)) this.warn(`${name} is ignored: ${reason}`);
+    this.#reported.add(name);
+    return undefined;
+  }
+
+  /**
+   * Where a signal is exported to: OTEL_EXPORTER_OTLP_TRACES_ENDPOINT (or …_METRICS_…) unchanged, or else a path below `endpoint`. Empty
+   * if there is no collector, or if the variables turn the export off.
+   */
+  exportUrl(signal: Signal, endpoint: string): string {
+    if (this.choice("OTEL_SDK_DISABLED", ["true", "false"]) === "true" || !this.#usesOtlp(signal)) return "";
+    const name = `OTEL_EXPORTER_OTLP_${signal.toUpperCase()}_ENDPOINT`;
+    const own = this.text(name);
+    if (own !== undefined && /^https?:\/\//i.test(own) && URL.canParse(own)) return own;
+    if (own !== undefined) this.ignore(name, "it must be the URL of an OTLP/HTTP receiver, with http:// or https://");
+    if (endpoint === "") return "";
+    const url = new URL(endpoint);
+    url.pathname = `${url.pathname.replace(/\/+$/, "").replace(/\/v1\/(traces|metrics)$/, "")}/v1/${signal}`;
+    return url.href;
+  }
+
+  #usesOtlp(signal: Signal): boolean {
+    if (signal === "traces" && this.text("OTEL_TRACES_SAMPLER")?.toLowerCase() === "always_off") return false;
+    const name = `OTEL_${signal.toUpperCase()}_EXPORTER`;
+    const exporters = this.list(name) ?? [];
+    if (exporters.includes("none")) return false;
+    if (exporters.some((each) => each !== "otlp")) this.ignore(name, "the supported values are otlp, none");
+    return true;
+  }
+
+  /** The first of `supported` unless the variables choose another one. */
+  protocol<Protocol extends string>(signal: Signal, supported: readonly [Protocol, ...Protocol[]]): Protocol {
+    const own = this.choice(`OTEL_EXPORTER_OTLP_${signal.toUpperCase()}_PROTOCOL`, supported);
+    const common = own ?? this.choice("OTEL_EXPORTER_OTLP_PROTOCOL", ["http/json", "http/protobuf"]);
+    return supported.find((each) => each === common) ?? supported[0];
+  }
+
+  /** Reports the standard variables that ask for something that the servers do not have. */
+  reportUnsupported(): void {
+    if (this.list("OTEL_PROPAGATORS")?.includes("tracecontext") === false) {
+      this.ignore("OTEL_PROPAGATORS", "trace contexts are always read from W3C's traceparent");
+    }
+    for (const name of ["OTEL_CONFIG_FILE", "OTEL_EXPERIMENTAL_CONFIG_FILE"]) {
+      if (this.text(name) !== undefined) this.ignore(name, "use the other OTEL_* variables instead of a file");
+    }
+  }
+}
