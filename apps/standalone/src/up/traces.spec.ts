@@ -114,6 +114,32 @@ it("one trace leads from a producer's own span through gateway, broker and follo
   expect([...new Set(roots.map(({ service }) => service))].sort()).toEqual(["moldau-gateway", "shop"]);
 }, 60_000);
 
+it("a standalone gateway follows the producer's decision when the ratio samples nothing", async () => {
+  const setRatio = (ratio: number) =>
+    promisify(execFile)(process.execPath, [
+      ...[moldau, "config", "set", "broker", "all", `moldau.trace.sample.ratio=${ratio}`],
+      ...["--bootstrap", bootstrap.join(",")],
+    ]);
+  const [unsampled, sampled] = ["a".repeat(32), "b".repeat(32)];
+  const messages = [`00-${unsampled}-00f067aa0ba902b7-00`, `00-${sampled}-00f067aa0ba902b7-01`].map((traceparent) => ({
+    value: "tea",
+    headers: { traceparent },
+  }));
+  const producer = new Kafka({ brokers: bootstrap, logLevel: logLevel.NOTHING }).producer();
+  await setRatio(0);
+  try {
+    await producer.connect();
+    await producer.send({ topic: "orders", messages });
+    await until("the broker's span", () =>
+      spans.find((each) => each.traceId === sampled && each.name === "broker append"),
+    );
+    expect(spans.filter(({ traceId }) => traceId === unsampled)).toEqual([]);
+  } finally {
+    await producer.disconnect();
+    await setRatio(1);
+  }
+}, 60_000);
+
 it("a group's requests show what they waited for at the coordinator", async () => {
   const partOf = (request: string, part: string) =>
     until(`${part} of ${request}`, () => {

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeId } from "@moldau/base";
 import {
   advertisedEndpoints,
@@ -47,16 +46,23 @@ const stopGraceMs = 1_500;
 /** What is stored with a connection. */
 type Session = Omit<Origin, "signal" | "memory" | "channel"> & Guest;
 
+type CreateServer = typeof createKafkaServer;
+
 /** The role that serves Kafka clients. */
-export const gatewayRole: Role = { name: "gateway", start: startListeners };
+export const gatewayRole: Role = createGatewayRole(createKafkaServer);
+
+/** The role with another transport than TCP for its clients, such as a simulated network. */
+export function createGatewayRole(createServer: CreateServer): Role {
+  return { name: "gateway", start: (context) => startListeners(context, createServer) };
+}
 
 /** Serves clients, and administrators at the listeners of controllers; a node that is only a controller has no others. */
-async function startListeners(context: RoleContext): Promise<RunningRole> {
+async function startListeners(context: RoleContext, createServer: CreateServer): Promise<RunningRole> {
   const controllers = controllerListeners(context.config);
-  if (controllers.length === 0) return startGateway(context);
+  if (controllers.length === 0) return startGateway(context, createServer);
   const forControllers = await startControllerGateway(context, controllers);
   if (!hasClientListener(context.config)) return forControllers;
-  const forClients = await startGateway(context).catch(async (error: unknown) => {
+  const forClients = await startGateway(context, createServer).catch(async (error: unknown) => {
     await forControllers.stop();
     throw error;
   });
@@ -68,7 +74,7 @@ async function startListeners(context: RoleContext): Promise<RunningRole> {
   };
 }
 
-async function startGateway(context: RoleContext): Promise<RunningRole> {
+async function startGateway(context: RoleContext, createServer: CreateServer): Promise<RunningRole> {
   const { config, observer, telemetry } = context;
   const [listener, ...others] = clientListeners(config);
   const [shared, ...further] = sharedListeners(config, (message) => telemetry.log.warn(message));
@@ -79,7 +85,7 @@ async function startGateway(context: RoleContext): Promise<RunningRole> {
   const limits = clientLimits(config, { isApart: shared !== undefined });
   const records = new ConnectionRecords(telemetry);
   // The callbacks refer to parts that are created below, when the first port is open.
-  const server = createKafkaServer<Session>({
+  const server = createServer<Session>({
     limits,
     open: (connection) => ({
       listener: connection.label,
@@ -213,7 +219,10 @@ async function handOver(
 /** Waits for the metadata that move this gateway's addresses to others; briefly, since they are on their way. */
 async function seeOwnShutdown({ observer, nodeId }: RoleContext): Promise<boolean> {
   const isSeen = () => observer.image.brokers.get(nodeId)?.inControlledShutdown !== false;
-  for (let waitedMs = 0; !isSeen() && waitedMs < 1_000; waitedMs += 10) await sleep(10);
+  for (let waitedMs = 0; !isSeen() && waitedMs < 1_000; waitedMs += 10) {
+    // The global timer, which the simulation replaces.
+    await new Promise((resolve) => setTimeout(resolve, 10));
+  }
   return isSeen();
 }
 

@@ -1,1 +1,1 @@
-export { gatewayRole } from "./gateway-role";
+export { createGatewayRole, gatewayRole } from "./gateway-role";

@@ -152,12 +152,6 @@ describe("produce", () => {
       expect([await produce(), asked]).toMatchObject([{ errorCode: NOT_LEADER_OR_FOLLOWER }, [1, 2]]);
     });
 
-    it("still hides the gap of a request that has overtaken it", async () => {
-      const { produce } = moving(idempotent, [OUT_OF_ORDER_SEQUENCE_NUMBER, NONE]);
-      const answers = await Promise.all([produce(), produce()]);
-      expect(answers.map(({ errorCode }) => errorCode)).toEqual([NONE, NOT_LEADER_OR_FOLLOWER]);
-    });
-
     it.each([
       ["has no sequence number", {}, 2],
       ["has no new leader", idempotent, -1],
@@ -179,47 +173,6 @@ describe("produce", () => {
       ]);
     },
   );
-
-  it.each([KafkaError.NOT_LEADER_OR_FOLLOWER, KafkaError.REQUEST_TIMED_OUT])(
-    "hides a gap behind a request that missed the leader (%i), as long as the client may not know of that",
-    async (missed) => {
-      const gap = KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER;
-      let calls = 0;
-      const send = startGateway({
-        append: async (_broker, request) => {
-          if (calls++ > 0) return appended(request, -1, gap);
-          // The old leader answers after the new one.
-          await new Promise(setImmediate);
-          return appended(request, -1, missed);
-        },
-      });
-      const codeOf = async (partition: number) => {
-        const answer = await send(ApiKey.Produce, 10, produceTo([partition])(10), "PLAINTEXT", partition + 1);
-        return read(answer, true, readProduceResponse, 10).responses[0]!.partitionResponses[0]!.errorCode;
-      };
-      const redirected = KafkaError.NOT_LEADER_OR_FOLLOWER;
-      expect(await Promise.all([0, 0, 1].map(codeOf))).toEqual([missed, redirected, gap]);
-      expect([await codeOf(0), await codeOf(0), await codeOf(0)]).toEqual([redirected, redirected, gap]);
-    },
-  );
-
-  it("hides such a gap even if the client has sent further requests before the new leader answers", async () => {
-    let calls = 0;
-    const send = startGateway({
-      append: async (_broker, request) => {
-        const number = calls++;
-        if (number !== 1) return appended(request, 0, number === 0 ? KafkaError.NOT_LEADER_OR_FOLLOWER : 0);
-        await new Promise(setImmediate);
-        return appended(request, -1, KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
-      },
-    });
-    const sendTo = (partition: number) => send(ApiKey.Produce, 10, produceTo([partition])(10), "PLAINTEXT", 1);
-    const [missed, gap] = [0, 0, 1, 1, 1].map(sendTo);
-    await missed;
-    await sendTo(1);
-    const [result] = read(await gap!, true, readProduceResponse, 10).responses[0]!.partitionResponses;
-    expect(result!.errorCode).toBe(KafkaError.NOT_LEADER_OR_FOLLOWER);
-  });
 
   it("passes on a refusal when it has the broker's metadata, or has waited for them in vain", async () => {
     const events: string[] = [];

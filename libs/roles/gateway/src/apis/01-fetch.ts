@@ -18,7 +18,8 @@ import {
 import { AclOperation } from "@moldau/security";
 import { type Answer, answer, answerWithFiles, type Call, decode, nodeEndpoints } from "../requests/call";
 import { mayUse, mayUseCluster } from "../requests/rights";
-import { type HandedOut, linkProducers, noteFailure } from "../requests/request-trace";
+import { type HandedOut, linkProducers } from "../requests/record-traces";
+import { noteFailure } from "../requests/request-trace";
 import { givesTopicIds } from "../requests/visible-error";
 import type { AdvertisedEndpoints } from "../advertise";
 import type { FetchContext, FetchSessionRequest, WantedPartition } from "../fetch-sessions";

@@ -5,7 +5,7 @@ import type { CallContext } from "@moldau/rpc";
 import type { Requester } from "@moldau/security";
 import type { Span } from "@moldau/telemetry";
 import type { AdvertisedEndpoint, AdvertisedEndpoints } from "../advertise";
-import type { AppendWindow } from "../routing/append-window";
+import type { AppendOrder } from "../routing/append-order";
 import { remedy } from "./request-budgets";
 
 /** One request of a client, from the decoded header until its answer is queued. */
@@ -98,8 +98,8 @@ export interface ClientInformation {
   softwareVersion?: string;
   /** The clients that it gets addresses with, if gateways run apart; see `shareOf`. */
   share?: number;
-  /** Its last Produce requests. */
-  appends?: AppendWindow;
+  /** Created by its first Produce request. */
+  appendOrder?: AppendOrder;
 }
 
 /** The pieces of a response frame; null if the protocol has no response (acks=0). */

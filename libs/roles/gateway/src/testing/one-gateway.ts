@@ -25,7 +25,7 @@ export const topicId = "AAAAAAAAAAAAAAAAAAAAAQ";
 const offsetsId = "AAAAAAAAAAAAAAAAAAAAAg";
 
 /** Two brokers, a coordinator in a process of its own, and topic t: partition 0 on broker 1, 1 on broker 2, 2 without a leader. */
-export function image({ leaderOf0 = 1, listeners = ["RPC"], fenced = -1 } = {}): MetadataImage {
+export function image({ leaderOf0 = 1, listeners = ["RPC"], fenced = -1, epochsLater = 0 } = {}): MetadataImage {
   const node = (brokerId: number, roles: string[]) => [
     record("RegisterBrokerRecord", {
       brokerId,
@@ -49,7 +49,7 @@ export function image({ leaderOf0 = 1, listeners = ["RPC"], fenced = -1 } = {}):
       addingReplicas: [],
       leader,
       leaderRecoveryState: 0,
-      leaderEpoch: 3,
+      leaderEpoch: partitionId === 0 ? 3 + epochsLater : 3,
       partitionEpoch: 0,
       directories: [],
     });

@@ -1,0 +1,195 @@
+import { KafkaError, type NodeId } from "@moldau/base";
+import { type AppendPartition, type AppendResult, newAppendResult } from "@moldau/contracts";
+import type { ProduceRequest } from "@moldau/protocol";
+import { Layout } from "@moldau/record-batch";
+import type { Gateway } from "../gateway";
+import { type Call, callContext, CloseConnection } from "../requests/call";
+import { openHop } from "../requests/request-trace";
+import type { AppendOrder, SequencedBatch } from "./append-order";
+import { askLeader } from "./ask-leader";
+import { codeOf, deadlineFor } from "./forward";
+import { groupByNode, leaderAfter } from "./routes";
+
+/** How long a rejection waits for the metadata by which the broker is no longer the leader. */
+const METADATA_WAIT_MS = 250;
+
+/** The records of a Produce request for one partition. */
+export interface PartitionAppend {
+  readonly append: AppendPartition;
+  /** Undefined unless the producer is idempotent. */
+  readonly sequenced: SequencedBatch | undefined;
+  leaderId: NodeId;
+  leaderEpoch: number;
+  /** Set from the start if the gateway rejects the records itself. */
+  result: AppendResult | undefined;
+}
+
+export function hasFailed({ result }: PartitionAppend): boolean {
+  return result!.errorCode !== KafkaError.NONE;
+}
+
+/** The calls to partition leaders for one Produce request. */
+export class PartitionAppends {
+  constructor(
+    private readonly call: Call,
+    private readonly gateway: Gateway,
+    private readonly request: Pick<ProduceRequest, "acks" | "timeoutMs" | "transactionalId">,
+    private readonly order: AppendOrder,
+  ) {}
+
+  /**
+   * Gives every item a result. Those that need not wait for an earlier request are sent before this function returns.
+   * @throws CloseConnection if the client has disconnected
+   */
+  async deliver(items: readonly PartitionAppend[]): Promise<readonly PartitionAppend[]> {
+    try {
+      await this.#sendInOrder(items);
+      if (!items.some(hasFailed)) {
+        // Only then: after a timeout the append may still be in the log's queue and read this memory.
+        this.call.memory.frameIsFree();
+        return items;
+      }
+      await this.#resendToNewLeaders(items);
+      await this.#hideSequenceGaps(items);
+      return items;
+    } finally {
+      for (const { sequenced, result } of items) sequenced?.complete(result?.errorCode ?? KafkaError.REQUEST_TIMED_OUT);
+      this.order.progress();
+      this.order.trim();
+    }
+  }
+
+  #sendInOrder(items: readonly PartitionAppend[]): Promise<unknown> {
+    if (!items.some(mustWait)) return this.#send(items);
+    const held = items.filter(mustWait);
+    return Promise.all([this.#send(items.filter((item) => !mustWait(item))), this.#sendAfterPredecessors(held)]);
+  }
+
+  async #sendAfterPredecessors(held: readonly PartitionAppend[]): Promise<unknown> {
+    do {
+      await this.order.nextProgress();
+      if (this.call.signal.aborted) throw new CloseConnection("the client has disconnected");
+      for (const item of held) this.#reroute(item);
+    } while (held.some(mustWait));
+    return this.#send(held);
+  }
+
+  #reroute(item: PartitionAppend): void {
+    const state = this.gateway.image.partition(item.append.topicId, item.append.partition);
+    item.leaderId = state?.leader ?? -1;
+    item.leaderEpoch = state?.leaderEpoch ?? -1;
+  }
+
+  /** Sends the items that have no result to their leaders, except for those whose predecessor has failed. */
+  #send(items: readonly PartitionAppend[]): Promise<unknown> {
+    for (const item of items) {
+      if (item.result !== undefined) continue;
+      const earlierError = item.sequenced?.predecessor?.retriableError;
+      if (earlierError !== undefined || item.leaderId < 0) item.result = this.#retryLater(item, earlierError);
+      else if (item.sequenced !== undefined) item.sequenced.sentInEpoch = item.leaderEpoch;
+    }
+    // The requests that wait resume after the calls below have started.
+    this.order.progress();
+    const leaderId = items[0]?.leaderId ?? -1;
+    const haveOneLeader =
+      leaderId >= 0 && items.every((item) => item.result === undefined && item.leaderId === leaderId);
+    if (haveOneLeader) return this.#append(leaderId, items);
+    const open = items.filter((item) => item.result === undefined);
+    const byLeader = groupByNode(open, (item) => item.leaderId);
+    return Promise.all([...byLeader].map(([nodeId, own]) => this.#append(nodeId, own)));
+  }
+
+  /**
+   * Spares idempotent producers their back-off: the new leader recognises a batch that the old one has written (KIP-98). If the new
+   * leader does not accept the batch, the client gets the first error and retries by itself.
+   */
+  async #resendToNewLeaders(items: readonly PartitionAppend[]): Promise<void> {
+    const moved = items.filter(
+      ({ append, sequenced, leaderId, result }) =>
+        sequenced !== undefined &&
+        result!.errorCode === KafkaError.NOT_LEADER_OR_FOLLOWER &&
+        (leaderAfter(this.gateway.image, append, leaderId)?.currentLeaderId ?? -1) >= 0,
+    );
+    const resends = moved.map((item): PartitionAppend => {
+      // A leader in this process sets the offset in place, and the old one may still be writing these bytes.
+      const records = Buffer.from(item.append.records).fill(0, Layout.baseOffset, Layout.batchLength);
+      return { ...item, append: { ...item.append, records }, result: undefined };
+    });
+    for (const resend of resends) this.#reroute(resend);
+    await this.#sendInOrder(resends);
+    resends.forEach((resend, i) => {
+      if (!hasFailed(resend)) moved[i]!.result = resend.result;
+    });
+  }
+
+  /**
+   * Replaces a sequence gap by a retriable error if the batch may have overtaken its predecessor, or if the client has addressed a node
+   * that is not the leader, which Kafka would have told it first. A real gap shows again when the client retries.
+   */
+  async #hideSequenceGaps(items: readonly PartitionAppend[]): Promise<void> {
+    for (const item of items.filter(hasSequenceGap)) {
+      const { sequenced } = item;
+      while (sequenced?.predecessor?.isComplete === false) await this.order.nextProgress();
+      if (sequenced?.mayHaveOvertaken === true || this.#leaderHint(item) !== undefined) {
+        item.result = this.#retryLater(item, sequenced?.predecessor?.retriableError);
+      }
+    }
+  }
+
+  /** The result of a batch that the client has to send again. If its predecessor failed for a reason that lasts, it names that reason. */
+  #retryLater(item: PartitionAppend, earlierError: number | undefined): AppendResult {
+    if (earlierError === KafkaError.NOT_ENOUGH_REPLICAS) return newAppendResult(item.append, earlierError);
+    return { ...newAppendResult(item.append, KafkaError.NOT_LEADER_OR_FOLLOWER), ...this.#leaderHint(item) };
+  }
+
+  /** Undefined if the client has addressed the partition's leader, or no node in particular. */
+  #leaderHint({ append }: PartitionAppend): ReturnType<typeof leaderAfter> {
+    const addressed = this.gateway.addressedNode(this.call);
+    return addressed === undefined ? undefined : leaderAfter(this.gateway.image, append, addressed);
+  }
+
+  #append(leaderId: NodeId, items: readonly PartitionAppend[]): Promise<void> {
+    const { call, gateway } = this;
+    const { acks, timeoutMs, transactionalId } = this.request;
+    const request = {
+      acks,
+      timeoutMs,
+      transactionalId: transactionalId ?? "",
+      partitions: items.map((item) => item.append),
+      produceVersion: call.version,
+      internal: false,
+      metadataOffset: gateway.image.offset,
+    };
+    const hop = openHop(call, gateway, "broker call", leaderId);
+    const context = callContext(call, gateway, deadlineFor(timeoutMs), hop);
+    return askLeader(call, gateway, leaderId, items, {
+      hop,
+      ask: async (broker) => {
+        const { partitions, metadataOffset = -1 } = await broker.append(request, context);
+        // A client retries at once only the first time, so that retry has to reach the new leader.
+        if (metadataOffset > request.metadataOffset) {
+          await gateway.context.observer.waitFor(metadataOffset, METADATA_WAIT_MS).catch(() => undefined);
+        }
+        return partitions;
+      },
+      missing: (item) => newAppendResult(item.append, KafkaError.UNKNOWN_SERVER_ERROR),
+      failed: (item, unavailable, error) => {
+        const moved = unavailable && leaderAfter(gateway.image, item.append, leaderId);
+        if (moved) return { ...newAppendResult(item.append, KafkaError.NOT_LEADER_OR_FOLLOWER), ...moved };
+        if (!unavailable) return newAppendResult(item.append, codeOf(error));
+        // The records may have been written.
+        const code = unavailable.mayHaveBeenSent ? KafkaError.REQUEST_TIMED_OUT : KafkaError.NOT_LEADER_OR_FOLLOWER;
+        return newAppendResult(item.append, code);
+      },
+    });
+  }
+}
+
+function mustWait({ sequenced, leaderEpoch, result }: PartitionAppend): boolean {
+  return result === undefined && sequenced !== undefined && sequenced.mustWait(leaderEpoch);
+}
+
+function hasSequenceGap({ result }: PartitionAppend): boolean {
+  const { errorCode } = result!;
+  return errorCode === KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER || errorCode === KafkaError.UNKNOWN_PRODUCER_ID;
+}
