@@ -1,6 +1,7 @@
 import { brokerMutants } from "./catalog/brokers";
 import { controllerMutants } from "./catalog/controllers";
 import { coordinatorMutants } from "./catalog/coordinators";
+import { gatewayMutants } from "./catalog/gateways";
 import { groupMutants } from "./catalog/groups";
 import { partitionMutants } from "./catalog/partition";
 import { raftMutants } from "./catalog/raft";
@@ -15,6 +16,7 @@ export const mutants: readonly Mutant[] = [
   ...coordinatorMutants,
   ...groupMutants,
   ...transactionMutants,
+  ...gatewayMutants,
 ];
 
 /** @throws Error with the known names. */

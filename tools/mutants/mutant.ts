@@ -20,8 +20,8 @@ export interface Mutant extends Edit {
   file: string;
   /** Further edits in the same file, if a single one is not enough. */
   also?: readonly Edit[];
-  /** The violated invariants; which one is reported first depends on the seed. */
-  breaks: readonly Invariant[];
+  /** The violated invariants; which one is reported first depends on the seed. Producers report sequence gaps themselves. */
+  breaks: readonly (Invariant | "sequence-refused")[];
   /** A direct scenario that finds it, if random runs are unlikely to. */
   direct?: string;
   /** The reason for the original code: what would go wrong with the fault. */

@@ -125,9 +125,24 @@ export class Faults {
       }
       case "elect-preferred":
         return world.admin.client.run(() => world.admin.electLeaders());
+      case "move-leader":
+        return this.#moveLeader(fault.pick);
       case "reassign":
         return this.#reassign(fault.pick, fault.cancelAfterMs);
     }
+  }
+
+  #moveLeader(pick: number): void {
+    const { admin, partitions } = this.world;
+    const partition = partitions[pick % partitions.length]!;
+    const image = admin.client.imageOf(partition)?.image;
+    if (image === undefined) return;
+    const followers = image.replicas.filter((nodeId) => nodeId !== image.leader);
+    const next = followers[Math.floor(pick / partitions.length) % followers.length]!;
+    admin.client.run(async () => {
+      await admin.reassign(partition, [next, ...image.replicas.filter((nodeId) => nodeId !== next)]);
+      await admin.electLeaders();
+    });
   }
 
   #reassign(pick: number, cancelAfterMs: number): void {

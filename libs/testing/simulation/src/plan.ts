@@ -58,6 +58,16 @@ export const profiles: Readonly<Record<string, readonly FaultKind[]>> = {
     "weather",
   ],
   transactions: ["transactor-replaced", "transactor-replaced", "kill", "pause", "cut", "weather", "client-kill"],
+  gateway: [
+    ...Array<FaultKind>(12).fill("move-leader"),
+    "clean-restart",
+    "kill",
+    "pause",
+    "cut",
+    "weather",
+    "weather",
+    "client-kill",
+  ],
   all: [
     "kill",
     "kill",
@@ -87,18 +97,21 @@ export function drawPlan(seed: number, profile: string): Plan {
   }
   const random = new SeededRandom(seed);
   const groups = profile === "groups";
-  const controllers = idsFrom(201, random.pick([1, 3, 3]));
+  // These runs have many requests and moves of leaders, and little else.
+  const ofGateway = profile === "gateway";
+  const { advertise, gateways } = drawGateways(seed, profile);
+  const controllers = idsFrom(201, random.pick(ofGateway ? [1] : [1, 3, 3]));
   const brokers = idsFrom(1, random.pick([3, 3, 4]));
   const coordinators = idsFrom(101, random.pick(groups ? [2, 2, 3] : [1, 2]));
   const producers = random.chance(0.7) ? 1 : 2;
   const fsync = random.chance(0.3);
-  const transactors = Array.from({ length: random.pick(profile === "transactions" ? [1, 2] : [0, 0, 1, 2]) }, () =>
-    random.pick([1, 2] as const),
-  );
+  const transactorCount = ofGateway ? 0 : random.pick(profile === "transactions" ? [1, 2] : [0, 0, 1, 2]);
+  const transactors = Array.from({ length: transactorCount }, () => random.pick([1, 2] as const));
   // Most bugs need little time, so most runs are short, and a few are long. Group runs outlast a session, to cover expirations.
-  const chaosMs = random.chance(groups ? 0.5 : 0.9) ? 200 + random.below(1_000) : 2_000 + random.below(5_000);
-  const size = { controllers, brokers, coordinators, clients: producers };
-  const members = random.pick(groups ? [2, 3, 4] : [0, 0, 0, 2, 3]);
+  const isShort = ofGateway || random.chance(groups ? 0.5 : 0.9);
+  const chaosMs = isShort ? 200 + random.below(1_000) : 2_000 + random.below(5_000);
+  const size = { controllers, brokers, coordinators, gateways, clients: producers };
+  const members = ofGateway ? 0 : random.pick(groups ? [2, 3, 4] : [0, 0, 0, 2, 3]);
   const consumerProtocol = random.chance(groups ? 0.7 : 0.5);
   const allowed = kinds.filter(
     (kind) =>
@@ -112,24 +125,25 @@ export function drawPlan(seed: number, profile: string): Plan {
       : drawSchedule(random, size, {
           fromMs: 0,
           untilMs: chaosMs,
-          everyMs: random.pick(groups ? [100, 200, 400] : [150, 300, 700, 1_500]),
+          everyMs: random.pick(ofGateway ? [20, 40] : groups ? [100, 200, 400] : [150, 300, 700, 1_500]),
           kinds: allowed,
         });
   const shared = sharedConfig(random, controllers, fsync);
   const ofMembers = new SeededRandom(seed ^ 0x2545f491);
-  const spec = (role: NodeSpec["role"], own: [string, string][]) => (nodeId: NodeId) => ({
-    nodeId,
-    role,
-    voters: controllers,
-    config: new Map([
+  const spec = (role: NodeSpec["role"], own: [string, string][]) => (nodeId: NodeId) => {
+    const port = clientPortOf(role, nodeId);
+    const isOwnGateway = role === "broker" && advertise === "self";
+    const config = new Map([
       ["node.id", String(nodeId)],
-      ["process.roles", role],
-      ["listeners", `${role === "broker" ? `PLAINTEXT://sim:${9_000 + nodeId},` : ""}RPC://sim:${19_000 + nodeId}`],
+      ["process.roles", isOwnGateway ? "broker,gateway" : role],
+      ["listeners", `${port === undefined ? "" : `PLAINTEXT://sim:${port},`}RPC://sim:${19_000 + nodeId}`],
       ...shared,
       ...own,
       ...(role === "broker" ? ([["broker.rack", rackOf(nodeId)]] as const) : []),
-    ]),
-  });
+    ]);
+    const bootstrapPort = isOwnGateway || role === "gateway" ? port : undefined;
+    return { nodeId, role, bootstrapPort, voters: controllers, config };
+  };
   return {
     seed,
     controllers,
@@ -137,6 +151,7 @@ export function drawPlan(seed: number, profile: string): Plan {
       ...controllers.map(spec("controller", [["metadata.log.dir", "/metadata"]])),
       ...brokers.map(spec("broker", [["log.dirs", "/data"]])),
       ...coordinators.map(spec("coordinator", [])),
+      ...gateways.map(spec("gateway", [["moldau.advertise", "ports"]])),
     ],
     partitions: groups ? 2 + random.below(4) : 1 + random.below(2),
     shards: 1 + random.below(2),
@@ -148,7 +163,7 @@ export function drawPlan(seed: number, profile: string): Plan {
     consumerProtocol,
     memberRacks: groups && ofMembers.chance(0.5),
     inFlightMax: 1 + random.below(4),
-    pauseMs: random.pick([40, 100, 250]),
+    pauseMs: random.pick(ofGateway ? [10, 20] : [40, 100, 250]),
     fsync,
     throughTheWire: random.chance(0.15),
     network: { latencyMaxMs: random.pick([1, 3, 10]) },
@@ -156,6 +171,23 @@ export function drawPlan(seed: number, profile: string): Plan {
     chaosMs,
     schedule,
   };
+}
+
+/**
+ * Where producers find a gateway: in each broker's process (`self`), in separate processes (`ports`), or nowhere, in which case they call
+ * the brokers.
+ */
+function drawGateways(seed: number, profile: string): { advertise: "self" | "ports" | undefined; gateways: NodeId[] } {
+  const random = new SeededRandom(seed ^ 0x510e527f);
+  const hasGateways = profile === "gateway" || (profile === "all" && random.chance(0.5));
+  const advertise = hasGateways ? random.pick(["self", "ports"] as const) : undefined;
+  return { advertise, gateways: advertise === "ports" ? idsFrom(301, random.pick([1, 1, 2])) : [] };
+}
+
+/** A standalone gateway opens further ports, one for each node id. */
+function clientPortOf(role: NodeSpec["role"], nodeId: NodeId): number | undefined {
+  if (role === "broker") return 9_000 + nodeId;
+  return role === "gateway" ? 1_000 * (nodeId - 280) : undefined;
 }
 
 /** Shorter than the defaults, so that timeouts take effect within a run; some are random, because bugs depend on them. */

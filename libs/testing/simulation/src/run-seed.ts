@@ -4,6 +4,7 @@ import { recordsOf } from "@moldau/metadata";
 import { Faults } from "./apply-faults";
 import { nameOf } from "./clients/client";
 import type { Consumer } from "./clients/consumer";
+import { KafkaProducer } from "./clients/kafka-producer";
 import { storedLog } from "./node/disk-logs";
 import { drawPlan } from "./plan";
 import type { Fault } from "./schedule";
@@ -116,6 +117,7 @@ async function run(world: World, faults: readonly Fault[]): Promise<void> {
   const busy = [...world.producers, ...transactors, ...members];
   await time.run(time.nowMs + 30_000, () => busy.every(({ isIdle }) => isIdle));
   await finalReads(world);
+  checkImpliedAcks(world);
   await checkAccounts(world);
   compareImages(world);
   await compareLogs(world);
@@ -175,6 +177,19 @@ async function finalReads(world: World): Promise<void> {
   world.history.push({ type: "final-reads", completed, detail: missing.join("; "), atMs: time.nowMs });
   // Followers learn the last high watermark with their next fetch.
   await time.run(time.nowMs + 600);
+}
+
+/** A record that was acknowledged without an offset must have been read too. */
+function checkImpliedAcks(world: World): void {
+  const unread = new Set(world.producers.flatMap((each) => (each instanceof KafkaProducer ? each.impliedAcks : [])));
+  for (const event of world.history) {
+    if (event.type === "poll") for (const [, value] of event.records) unread.delete(String(value));
+  }
+  if (unread.size === 0) return;
+  world.violation(
+    "lost-write",
+    `${[...unread].join(", ")}: a later batch was acknowledged, but this one was never read`,
+  );
 }
 
 function progressOf(reader: Consumer): string {

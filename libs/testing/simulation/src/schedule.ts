@@ -26,6 +26,8 @@ export type Fault = { readonly atMs: number } & (
   /** Another coordinator takes over the shards; the old one is dead, or does not know it yet. */
   | { kind: "coordinator-gone"; pick: number; forMs: number; dies: boolean }
   | { kind: "elect-preferred" }
+  /** Another replica of a partition becomes its preferred leader, and is elected. */
+  | { kind: "move-leader"; pick: number }
   | { kind: "reassign"; pick: number; cancelAfterMs: number }
 );
 
@@ -35,6 +37,8 @@ export interface ClusterSize {
   readonly controllers: readonly NodeId[];
   readonly brokers: readonly NodeId[];
   readonly coordinators: readonly NodeId[];
+  /** Those in processes of their own. */
+  readonly gateways: readonly NodeId[];
   readonly clients: number;
 }
 
@@ -57,7 +61,7 @@ export function drawSchedule(random: SeededRandom, size: ClusterSize, options: S
 }
 
 function drawFault(random: SeededRandom, size: ClusterSize, kind: FaultKind, atMs: number): Fault {
-  const nodes = [...size.controllers, ...size.brokers, ...size.coordinators];
+  const nodes = [...size.controllers, ...size.brokers, ...size.coordinators, ...size.gateways];
   // Brokers hold the data, so they get most of the faults.
   const node = random.chance(0.5) ? random.pick(size.brokers) : random.pick(nodes);
   const downMs = 50 + random.below(random.chance(0.3) ? 6_000 : 1_500);
@@ -106,6 +110,8 @@ function drawFault(random: SeededRandom, size: ClusterSize, kind: FaultKind, atM
       return { atMs, kind, pick: random.below(1_000_000), forMs, dies: random.chance(0.5) };
     case "elect-preferred":
       return { atMs, kind };
+    case "move-leader":
+      return { atMs, kind, pick: random.below(1_000_000) };
     case "reassign":
       return { atMs, kind, pick: random.below(1_000_000), cancelAfterMs: random.chance(0.3) ? random.below(800) : -1 };
   }

@@ -6,9 +6,11 @@ import type { ClientOptions, TopicPartition } from "./clients/client";
 import { Committer } from "./clients/committer";
 import { Consumer } from "./clients/consumer";
 import { ConsumerMember } from "./clients/consumer-member";
+import { KafkaProducer } from "./clients/kafka-producer";
 import { Member } from "./clients/member";
 import { Producer } from "./clients/producer";
 import { Transactor } from "./clients/transactor";
+import { KafkaPorts } from "./network/kafka-ports";
 import { normalConditions, Network } from "./network/network";
 import { type Plan, rackOf } from "./plan";
 import { SimulatedNode } from "./node/simulated-node";
@@ -41,10 +43,11 @@ export class World {
   readonly violations: SimulationViolation[] = [];
   readonly trace: Trace;
   readonly network: Network;
+  readonly ports: KafkaPorts;
   readonly partitions: readonly TopicPartition[];
   readonly admin: Admin;
   readonly accounts: AccountMaker;
-  producers: Producer[] = [];
+  producers: (Producer | KafkaProducer)[] = [];
   consumers: Consumer[] = [];
   committers: Committer[] = [];
   transactors: Transactor[] = [];
@@ -72,6 +75,7 @@ export class World {
     this.network = new Network(time, new SeededRandom(seed ^ 0x1f123bb5), this.trace);
     this.network.conditions = { ...normalConditions, ...plan.network };
     this.network.throughTheWire = plan.throughTheWire;
+    this.ports = new KafkaPorts(this.network);
     this.faultRandom = new SeededRandom(seed ^ 0x6a09e667);
     this.#clientRandom = new SeededRandom(seed ^ 0x5bd1e995);
     this.partitions = Array.from({ length: plan.partitions }, (_, partition) => ({ topic: TOPIC, partition }));
@@ -80,6 +84,7 @@ export class World {
       const node = new SimulatedNode(spec, {
         time,
         network: this.network,
+        ports: this.ports,
         random: nodeRandom,
         onLog: (of, line) => this.#onLog(of, line),
         onFatal: (of, error) => this.#onFatal(of, error),
@@ -154,8 +159,11 @@ export class World {
 
   startProducer(): void {
     const { inFlightMax, pauseMs } = this.plan;
-    const { partitions } = this;
-    const producer = new Producer({ ...this.#clientOptions(), partitions, inFlightMax, pauseMs });
+    const { partitions, ports } = this;
+    const options = { ...this.#clientOptions(), partitions, inFlightMax, pauseMs };
+    const bootstrapPorts = this.plan.nodes.flatMap(({ bootstrapPort }) => bootstrapPort ?? []);
+    const producer =
+      bootstrapPorts.length === 0 ? new Producer(options) : new KafkaProducer({ ...options, ports, bootstrapPorts });
     this.producers.push(producer);
     producer.start();
   }

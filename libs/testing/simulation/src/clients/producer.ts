@@ -1,6 +1,7 @@
-import { KafkaError, kafkaErrorName } from "@moldau/base";
+import { KafkaError, type KafkaErrorCode, kafkaErrorName } from "@moldau/base";
 import { buildBatch } from "@moldau/record-batch";
 import { Client, type ClientOptions, nameOf, type TopicPartition } from "./client";
+import { isSequenceGap, lacksEarlierRecords } from "./sequence-gap";
 
 export interface ProducerOptions extends ClientOptions {
   readonly partitions: readonly TopicPartition[];
@@ -120,18 +121,12 @@ export class Producer {
       if (first < 0) return true;
       const error = errors[first]!;
       // After a failed batch the next ones are out of order. The first one never is, unless an earlier record was lost.
-      if (error === KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER || error === KafkaError.UNKNOWN_PRODUCER_ID) {
+      if (isSequenceGap(error)) {
         const { baseSequence, values } = open[first]!;
-        const [remembered = -1] =
-          /after (\d+)$/
-            .exec(this.#refusals.get(open[first]!) ?? "")
-            ?.slice(1)
-            .map(Number) ?? [];
-        // A restarted leader remembers only one batch per producer, since Kafka's snapshot has no room for more. So it reports a
-        // batch that it already has in this way; its records are in the log once.
-        if (remembered < baseSequence) {
-          const message = `${kafkaErrorName(error)} for ${values[0]} (sequence ${baseSequence}); ${this.#refusals.get(open[first]!)}`;
-          violation("sequence-refused", message);
+        const reason = this.#refusals.get(open[first]!) ?? "";
+        if (lacksEarlierRecords(reason, baseSequence)) {
+          const name = kafkaErrorName(error as KafkaErrorCode);
+          violation("sequence-refused", `${name} for ${values[0]} (sequence ${baseSequence}); ${reason}`);
         }
         return false;
       }

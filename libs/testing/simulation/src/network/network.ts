@@ -159,6 +159,17 @@ export class Network {
     this.time.after(afterMs, () => states.set(nodeId, connection, state), to.owner);
   }
 
+  /** Runs `arrive` in `to` after the latency, in order with the other messages of `from`. Nothing is lost: clients are never cut off. */
+  send(from: SimulatedProcess, to: SimulatedProcess, arrive: () => void): void {
+    this.time.at(this.#arrivalMs(from.nodeId, to.nodeId), arrive, to.owner);
+  }
+
+  /** Calls `broken` in one of two processes when the other one has died. Returns how to stop watching. */
+  watch(from: SimulatedProcess, to: SimulatedProcess, broken: (why: string) => void): () => void {
+    const call = this.#calls.add(from, to, { broken });
+    return () => this.#calls.remove(call);
+  }
+
   /** The service stubs for `process`. */
   peersOf(process: SimulatedProcess, voters: readonly NodeId[]): Peers {
     const stubs = new Map<string, object>();

@@ -7,17 +7,21 @@ import { type RunningMetadataObserver, startMetadataObserver } from "@moldau/met
 import { brokerRole } from "@moldau/roles-broker";
 import { controllerRole } from "@moldau/roles-controller";
 import { coordinatorRole } from "@moldau/roles-coordinator";
+import { createGatewayRole } from "@moldau/roles-gateway";
+import type { KafkaPorts } from "../network/kafka-ports";
 import type { Network } from "../network/network";
 import { SimulatedProcess } from "./process";
 import { type LogLine, simulatedTelemetry } from "./simulated-telemetry";
 import { WALL_START_MS } from "../time/virtual-globals";
 import type { VirtualTime } from "../time/virtual-time";
 
-export type NodeRole = "controller" | "broker" | "coordinator";
+export type NodeRole = "controller" | "broker" | "coordinator" | "gateway";
 
 export interface NodeSpec {
   readonly nodeId: NodeId;
   readonly role: NodeRole;
+  /** Where the process accepts Kafka clients; undefined if it has no gateway. */
+  readonly bootstrapPort: number | undefined;
   readonly config: ReadonlyMap<string, string>;
   readonly voters: readonly NodeId[];
 }
@@ -25,13 +29,14 @@ export interface NodeSpec {
 export interface NodeEnvironment {
   readonly time: VirtualTime;
   readonly network: Network;
+  readonly ports: KafkaPorts;
   readonly random: SeededRandom;
   onLog(node: SimulatedNode, line: LogLine): void;
   /** A role gave up, or failed to start. */
   onFatal(node: SimulatedNode, error: Error): void;
 }
 
-const roles: Readonly<Record<NodeRole, Role>> = {
+const roles: Readonly<Record<Exclude<NodeRole, "gateway">, Role>> = {
   controller: controllerRole,
   broker: brokerRole,
   coordinator: coordinatorRole,
@@ -48,7 +53,7 @@ export interface DiskTrouble {
 
 const calmDisk: DiskTrouble = { latencyMinMs: 0.02, latencyMaxMs: 0.4, errno: undefined, errorChance: 0 };
 
-/** A machine with a disk. A process with one role runs on it, dies and is restarted. */
+/** A machine with a disk. Its process has one role, or is a broker with a gateway; it dies and is restarted. */
 export class SimulatedNode {
   readonly nodeId: NodeId;
   readonly role: NodeRole;
@@ -59,7 +64,8 @@ export class SimulatedNode {
   /** Offset of this machine's wall clock. */
   wallSkewMs = 0;
   process: SimulatedProcess | undefined;
-  #running: RunningRole | undefined;
+  /** In the order of their start. */
+  #running: readonly RunningRole[] | undefined;
   #observer: RunningMetadataObserver | undefined;
   #starts = 0;
   readonly #config: Config;
@@ -79,12 +85,12 @@ export class SimulatedNode {
   get incarnation(): number {
     return this.#starts;
   }
-  /** The process runs and its role is ready. */
+  /** The process runs and its roles are ready. */
   get isReady(): boolean {
-    return this.#running !== undefined && this.#running.notReady().length === 0;
+    return this.#running !== undefined && this.#running.every((role) => role.notReady().length === 0);
   }
   get notReady(): string[] {
-    return this.#running?.notReady() ?? ["starting"];
+    return this.#running?.flatMap((role) => role.notReady()) ?? ["starting"];
   }
 
   /** The node's metadata; undefined while it is down, and for controllers, which do not expose it. */
@@ -148,13 +154,20 @@ export class SimulatedNode {
     };
     try {
       if (this.role !== "controller") observer.resume();
-      const running = await roles[this.role].start(context);
+      const running: RunningRole[] = [];
+      for (const role of this.#rolesOf(process)) running.push(await role.start(context));
       if (this.process !== process) return;
       this.#running = running;
       this.#observer = observer;
     } catch (error) {
       fatal(error as Error);
     }
+  }
+
+  #rolesOf(process: SimulatedProcess): Role[] {
+    const own = this.role === "gateway" ? [] : [roles[this.role]];
+    if (this.spec.bootstrapPort === undefined) return own;
+    return [...own, createGatewayRole((options) => this.around.ports.serverOf(process, options))];
   }
 
   /** Simulates kill -9 or a power cut; `survival` determines what is left on the disk. */
@@ -183,8 +196,9 @@ export class SimulatedNode {
       onEnd();
     };
     const stopping = async () => {
-      await running.drain();
-      await running.stop();
+      const lastFirst = [...running].reverse();
+      for (const role of lastFirst) await role.drain();
+      for (const role of lastFirst) await role.stop();
       await this.#observer?.stop();
     };
     this.around.time.after(0, () => void stopping().then(end, end), process.owner);
