@@ -121,11 +121,32 @@ A value that is stored in the cluster overrides the file. The node logs a warnin
 
 Files are read as Java reads them: \`\\\` at the end of a line continues it, and elsewhere it is an escape sign, so paths of Windows need \`/\` or \`\\\\\`. They
 may be UTF-8, Latin-1, or UTF-16 with a byte order mark. \`~\` at the start of a path is the home directory. \`config.providers\` may name Kafka's own
-providers, for variables of the environment (\`\${env:NAME}\`), files and directories.
+providers, for variables of the environment (\`\${env:NAME}\`), files and directories, with their parameters \`allowlist.pattern\` and \`allowed.paths\`.
+YAML files may use anchors, aliases and merge keys. A directory with a comma in its name is a URL in \`log.dirs\`: \`file:///srv/a%2Cb\`.
 
 In \`KAFKA_…\`, \`_\` is a dot, \`__\` an underscore and \`___\` a hyphen. \`CLUSTER_ID\` is the id of a new cluster. Images have default directories of their own, so name
 the volume in \`KAFKA_LOG_DIRS\`. Variables for Java, such as \`KAFKA_HEAP_OPTS\`, have
 no effect; those that Kubernetes creates for services are ignored.
+
+The variables that the images' start scripts interpret work too. A key that is set explicitly takes precedence over them.
+
+| Image | Variables | Meaning |
+| --- | --- | --- |
+| apache/kafka, cp-kafka | \`KAFKA_SSL_KEYSTORE_FILENAME\`, \`KAFKA_SSL_TRUSTSTORE_FILENAME\` | stores in \`/etc/kafka/secrets\` |
+| | \`KAFKA_SSL_KEYSTORE_CREDENTIALS\`, \`KAFKA_SSL_KEY_CREDENTIALS\`, \`KAFKA_SSL_TRUSTSTORE_CREDENTIALS\` | password files in that directory |
+| | \`KAFKA_ADVERTISED_LISTENERS\` without \`KAFKA_LISTENERS\` | a broker listens at the same ports on all interfaces |
+| all | \`KAFKA_OPTS=-Djava.security.auth.login.config=FILE\` | a JAAS file with PLAIN users |
+| bitnami/kafka | \`KAFKA_CLIENT_USERS\`, \`KAFKA_CLIENT_PASSWORDS\` | PLAIN users, and the SCRAM users of a new cluster. The image's default password is never accepted |
+| | \`KAFKA_INTER_BROKER_USER\`, \`KAFKA_CONTROLLER_USER\`, each with \`…_PASSWORD\` | users of the inter-broker and controller listeners |
+| | \`KAFKA_TLS_TYPE\`, \`KAFKA_CERTIFICATE_PASSWORD\`, \`KAFKA_TLS_TRUSTSTORE_FILE\` | \`kafka.keystore.*\` and \`kafka.truststore.*\` in \`/bitnami/kafka/config/certs\` or \`/opt/bitnami/kafka/config/certs\` |
+| | \`KAFKA_TLS_CLIENT_AUTH\`, \`KAFKA_TLS_<LISTENER>_CLIENT_AUTH\` | \`ssl.client.auth\`; \`required\` by default with these stores |
+| | any of these with the suffix \`_FILE\` | a file that contains the value |
+
+Nodes authenticate each other with [node certificates](cluster-security.md), not with these stores and users. A node whose peers connect to a TLS or SASL listener
+therefore also needs \`moldau.cluster.certificates\`, or \`moldau.cluster.insecure=true\` in a trusted network.
+
+\`moldau up\` runs in a shell where \`KAFKA_…\` may configure an application. It ignores invalid values and the keys that clients have too, such as
+\`KAFKA_COMPRESSION_TYPE\` and, unless you set \`listeners\`, \`KAFKA_SSL_KEYSTORE_LOCATION\`. It prints which settings it applies and which it ignores.
 
 ## Nodes: Kafka's keys
 

@@ -42,3 +42,12 @@ it("properties follow Java's rules", () => {
     { key: "lone", value: "", line: 9 },
   ]);
 });
+
+it.each([" leading", "a\rb\tc", "/home/Müller/Ада", "\u00a0x", "😀"])(
+  "writes %j in ASCII and reads it back",
+  (text) => {
+    const written = formatProperties([[text, text]]);
+    expect(written).toMatch(/^[ -~]+\n$/);
+    expect(parseProperties(written)).toEqual([{ key: text, value: text, line: 1 }]);
+  },
+);

@@ -17,20 +17,27 @@ export function parseProperties(text: string): PropertiesEntry[] {
     let logical = lines[i]!.trimStart();
     if (logical === "" || logical.startsWith("#") || logical.startsWith("!")) continue;
     while (/(?:^|[^\\])(?:\\\\)*\\$/.test(logical)) logical = logical.slice(0, -1) + (lines[++i]?.trimStart() ?? "");
-    const [, key, value] = /^((?:\\.|[^\\=:\s])*)\s*[=:]?\s*(.*)$/s.exec(logical)!;
+    const [, key, value] = /^((?:\\.|[^\\=:\s])*)(?:\s*[=:][ \t\f]*|\s*)(.*)$/s.exec(logical)!;
     entries.push({ key: unescape(key!), value: unescape(value!), line });
   }
   return entries;
 }
 
-/** The text of a properties file with these settings. `parseProperties` and Java read the same values from it. */
+/**
+ * The text of a properties file with these settings. `parseProperties` and Java read the same values from it. It is ASCII, because Java reads
+ * such files as Latin-1.
+ */
 export function formatProperties(settings: Iterable<readonly [key: string, value: string]>): string {
-  return [...settings]
-    .map(
-      ([key, value]) =>
-        `${key.replace(/[\\=:\s#!]/g, "\\$&")}=${value.replaceAll("\\", "\\\\").replaceAll("\n", "\\n")}\n`,
-    )
-    .join("");
+  const line = ([key, value]: readonly [string, string]): string =>
+    `${escape(key).replace(/[=: #!]/g, "\\$&")}=${escape(value).replace(/^ /, "\\ ")}\n`;
+  return [...settings].map(line).join("");
+}
+
+function escape(text: string): string {
+  return text
+    .replaceAll("\\", "\\\\")
+    .replaceAll("\n", "\\n")
+    .replace(/[^ -~]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
 const escapes: Readonly<Record<string, string>> = { t: "\t", n: "\n", r: "\r", f: "\f" };

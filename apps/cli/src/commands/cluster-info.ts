@@ -1,3 +1,4 @@
+import { formatAddress } from "@moldau/base";
 import type { Command } from "commander";
 import { fields, plural, table } from "../terminal/render";
 import { examples, type Session } from "../session";
@@ -52,7 +53,7 @@ async function run(session: Session): Promise<void> {
         ["NODE", "ADDRESS", "RACK", "ROLES", "STATE"],
         info.nodes.map((node) => [
           node.nodeId,
-          node.port < 0 ? undefined : `${node.host}:${node.port}`,
+          node.port < 0 ? undefined : formatAddress(node.host, node.port),
           node.rack ?? undefined,
           node.roles.join(","),
           node.state,

@@ -1,3 +1,4 @@
+import { formatAddress } from "@moldau/base";
 import type { Admin, QuorumEndpoint, QuorumReplica } from "@moldau/client";
 import type { Command } from "commander";
 import { usageError } from "../errors";
@@ -97,7 +98,7 @@ async function describe(session: Session): Promise<void> {
     replica.lastFetchTimestamp < 0 || leader === undefined
       ? undefined
       : `${Math.max(0, leader.lastFetchTimestamp - replica.lastFetchTimestamp)} ms ago`,
-    replica.endpoints.map(({ name, host, port }) => `${name}://${host}:${port}`).join(", ") || undefined,
+    replica.endpoints.map(({ name, host, port }) => `${name}://${formatAddress(host, port)}`).join(", ") || undefined,
   ];
   await session.print({
     data: quorum,

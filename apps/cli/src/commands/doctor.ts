@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { formatAddress, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
 import { connectionFindings } from "../cluster/connection-findings";
@@ -76,7 +76,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
     Promise.all(addresses.map(async (address) => ({ address, problem: await knock(address) }))),
     Promise.all(
       cluster.nodes.map(async ({ nodeId, host, port }) => {
-        const address = `${host.includes(":") ? `[${host}]` : host}:${port}`;
+        const address = formatAddress(host, port);
         return { nodeId, address, problem: await knock(address) };
       }),
     ),

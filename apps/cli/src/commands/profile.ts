@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { formatProperties } from "@moldau/base";
+import { formatProperties, parseClientFile } from "@moldau/base";
 import { type Command, Option } from "commander";
 import { chooseProfile, chosenProfile, profileNames, profilePath, readProfile } from "../connection/profiles";
 import { readPassword } from "../connection/read-password";
@@ -66,17 +66,19 @@ export function profileCommands(parent: Command, session: Session): void {
 
 /** Keys whose values are paths: commands may run in another folder later. */
 const paths = /\.location$/;
+/** librdkafka's `probe` and references to config providers are not paths. */
+const isPath = (value: string): boolean => !/^\s*(probe\s*)?$|\$\{/.test(value);
 
 async function save(session: Session, program: Command, name: string, options: SaveOptions): Promise<void> {
   const { terminal } = session;
   const path = profilePath(terminal, name);
   const { bootstrap, commandConfig } = targetFlags(program);
-  const settings = new Map(commandConfig === undefined ? [] : parseProperties(await terminal.readFile(commandConfig)));
+  const settings = new Map(commandConfig === undefined ? [] : parseClientFile(await terminal.readFile(commandConfig)));
   const servers = bootstrap ?? settings.get("bootstrap.servers") ?? settings.get("metadata.broker.list");
   if (servers === undefined) throw usageError("the address is missing; give it with --bootstrap");
   settings.set("bootstrap.servers", parseBootstrap(servers).join());
   for (const [key, value] of await settingsOf(session, options)) settings.set(key, value);
-  for (const [key, value] of settings) if (paths.test(key)) settings.set(key, resolve(value));
+  for (const [key, value] of settings) if (paths.test(key) && isPath(value)) settings.set(key, resolve(value.trim()));
   // Refuses what could not be used later.
   await readSettings(settings, terminal);
   await terminal.saveFile(path, formatProperties(settings));

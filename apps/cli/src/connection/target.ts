@@ -1,8 +1,11 @@
+import { fileURLToPath } from "node:url";
+import { JAAS_FILE_PROPERTY, systemProperty } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 import { isKafkaClientError, usageError } from "../errors";
 import { parseProperties } from "../kafka/properties";
 import { parseBootstrap } from "../parse-options";
 import type { Terminal } from "../terminal/terminal";
+import { readClientFile, withProvidedValues } from "./client-file";
 import { chosenProfile, readProfile } from "./profiles";
 
 export interface TargetFlags {
@@ -32,16 +35,17 @@ export async function targetOf(flags: TargetFlags, terminal: Terminal): Promise<
   const isNamed = (flags.commandConfig ?? flags.profile) !== undefined;
   const elsewhere = flags.bootstrap ?? env.MOLDAU_BOOTSTRAP;
   const profile = flags.profile ?? (env.MOLDAU_PROFILE || (elsewhere ? undefined : await chosenProfile(terminal)));
-  const text =
+  // A profile is always in Java's format, also if it was made from a file of kcat.
+  const properties =
     flags.commandConfig !== undefined
-      ? await terminal.readFile(flags.commandConfig)
+      ? await readClientFile(flags.commandConfig, terminal)
       : profile !== undefined
-        ? await readProfile(terminal, profile)
+        ? withProvidedValues(parseProperties(await readProfile(terminal, profile)), terminal)
         : undefined;
-  const read = text === undefined ? {} : await readSettings(text, terminal);
+  const read = properties === undefined ? {} : await readSettings(properties, terminal);
   const own = read.bootstrap?.join();
   const bootstrap = flags.bootstrap ?? ((isNamed && own) || env.MOLDAU_BOOTSTRAP || own || DEFAULT_BOOTSTRAP);
-  return { ...read, bootstrap: parseBootstrap(bootstrap), properties: parseProperties(text ?? "") };
+  return { ...read, bootstrap: parseBootstrap(bootstrap), properties: properties ?? new Map() };
 }
 
 /** Reads a properties file of a Java client or of librdkafka. Rejects with a usage error for what cannot be done here. */
@@ -51,7 +55,7 @@ export async function readSettings(
 ): Promise<Partial<ClientOptions>> {
   const { optionsFromProperties } = await import("@moldau/client");
   try {
-    return await optionsFromProperties(properties, { loginFile: await loginFile(terminal) });
+    return await optionsFromProperties(properties, { loginFile: await loginFile(terminal), env: terminal.env });
   } catch (error) {
     throw isKafkaClientError(error) ? usageError(error.message) : error;
   }
@@ -59,7 +63,6 @@ export async function readSettings(
 
 /** The file that KAFKA_OPTS names for Kafka's tools. */
 async function loginFile({ env, readFile }: Terminal): Promise<string | undefined> {
-  const option = /-Djava\.security\.auth\.login\.config==?(?:"([^"]*)"|([^\s"']*))/.exec(env.KAFKA_OPTS ?? "");
-  const path = option?.[1] ?? option?.[2];
-  return path ? readFile(path.replace(/^file:(?:\/\/)?/, "")) : undefined;
+  const path = systemProperty(env.KAFKA_OPTS ?? "", JAAS_FILE_PROPERTY);
+  return path ? readFile(/^file:\//.test(path) ? fileURLToPath(path) : path.replace(/^file:/, "")) : undefined;
 }

@@ -1,5 +1,6 @@
 import { Command, CommanderError } from "commander";
 import type { Admin, ClientOptions } from "@moldau/client";
+import { readClientFile } from "../connection/client-file";
 import { CliError, describeError, isKafkaClientError } from "../errors";
 import { readSettings, targetOf } from "../connection/target";
 import { parseBootstrap } from "../parse-options";
@@ -8,7 +9,6 @@ import type { Terminal } from "../terminal/terminal";
 import { version } from "../version";
 import { messageOf } from "./java-error";
 import { declareOptions, Options, usageErrorOf } from "./options";
-import { parseProperties } from "./properties";
 import type { ClientSettings, KafkaTool, ToolCommand, ToolRun } from "./tool";
 import { ToolError, ToolUsageError } from "./tool-error";
 
@@ -122,11 +122,11 @@ function toolRun(options: Options, terminal: Terminal, print: Printer): ToolRun 
     async properties(flag = "command-config") {
       const path = options.value(flag);
       if (path === undefined) return new Map();
-      return parseProperties(await terminal.readFile(path));
+      return readClientFile(path, terminal);
     },
     async clientOptions(settings: ClientSettings = {}) {
       const propertiesOf = async ({ configPath, configFlag = "command-config" }: ClientSettings) =>
-        configPath === undefined ? run.properties(configFlag) : parseProperties(await terminal.readFile(configPath));
+        configPath === undefined ? run.properties(configFlag) : readClientFile(configPath, terminal);
       const properties = new Map([...(await propertiesOf(settings)), ...(settings.properties ?? [])]);
       return clientOptionsOf(options, properties, settings, terminal);
     },

@@ -1,4 +1,4 @@
-import { timerMs } from "@moldau/base";
+import { splitAddress, timerMs } from "@moldau/base";
 import { fstatSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
@@ -108,10 +108,8 @@ async function reach(addresses: readonly string[]): Promise<void> {
 }
 
 function tryToConnect(address: string): Promise<void> {
-  const at = address.lastIndexOf(":");
-  const host = address.slice(0, at).replace(/^\[|\]$/g, "");
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port: Number(address.slice(at + 1)), timeout: connectTimeoutMs });
+    const socket = connect({ ...splitAddress(address), timeout: connectTimeoutMs });
     socket.once("connect", () => {
       socket.destroy();
       resolve();

@@ -2,6 +2,7 @@ import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
 import { request } from "node:https";
 import type { TLSSocket } from "node:tls";
+import { formatAddress } from "@moldau/base";
 import { type NodeIdentity, identityOf, UsageError } from "@moldau/host";
 import { writeIssued } from "./certificate-folder";
 import { fingerprintOf, type JoinAnswer, type JoinRequest } from "./invite";
@@ -29,7 +30,9 @@ export async function join(text: string, folder: string): Promise<NodeIdentity> 
 }
 
 function notTrusted({ host, port }: Token): UsageError {
-  return new UsageError(`${host}:${port} is not the moldau cert token that made this token; nothing was sent to it`);
+  return new UsageError(
+    `${formatAddress(host, port)} is not the moldau cert token that made this token; nothing was sent to it`,
+  );
 }
 
 function ask(token: Token, asked: JoinRequest): Promise<JoinAnswer> {
@@ -49,7 +52,7 @@ function ask(token: Token, asked: JoinRequest): Promise<JoinAnswer> {
         error instanceof UsageError
           ? error
           : new UsageError(
-              `${host}:${port} cannot be reached (${error.message}): is moldau cert token still running there?`,
+              `${formatAddress(host, port)} cannot be reached (${error.message}): is moldau cert token still running there?`,
             ),
       ),
     );
@@ -57,7 +60,7 @@ function ask(token: Token, asked: JoinRequest): Promise<JoinAnswer> {
       let text = "";
       response.on("data", (part) => (text += String(part)));
       response.on("end", () => {
-        if (response.statusCode !== 200) return reject(new UsageError(`${host}:${port} refused: ${text}`));
+        if (response.statusCode !== 200) return reject(new UsageError(`${formatAddress(host, port)} refused: ${text}`));
         resolve(JSON.parse(text) as JoinAnswer);
       });
     });

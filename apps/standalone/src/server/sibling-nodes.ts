@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { Config } from "@moldau/config";
+import { formatAddress } from "@moldau/base";
+import { type Config, joinDirectories } from "@moldau/config";
 import { isForControllers, parseListeners, UsageError } from "@moldau/host";
 
 // Further nodes of a machine from the file of one: `moldau server --processes`. Whatever identifies a node follows from its index, so
@@ -37,25 +38,20 @@ export function siblingSettings(config: File, index: number): Map<string, string
   const shift = (key: string): string =>
     parseListeners(key, config.list(key))
       .filter(({ name }) => !isForControllers(config, name))
-      .map(({ name, host, port }) => `${name}://${host.includes(":") ? `[${host}]` : host}:${shifted(port, index)}`)
+      .map(({ name, host, port }) => `${name}://${formatAddress(host, shifted(port, index))}`)
       .join(",");
   const settings = new Map([
     ["node.id", String(id)],
     ["process.roles", roles.join(",")],
     ["listeners", shift("listeners")],
-    [
-      "log.dirs",
-      directoriesOf(config)
-        .map((directory) => join(directory, NODES, String(id)))
-        .join(","),
-    ],
+    ["log.dirs", joinDirectories(directoriesOf(config).map((directory) => join(directory, NODES, String(id))))],
   ]);
   if (config.isSet("broker.id")) settings.set("broker.id", String(id));
   if (config.isSet("advertised.listeners")) settings.set("advertised.listeners", shift("advertised.listeners"));
   const admin = /^(.*):(\d+)$/.exec(config.string("moldau.admin.listener"));
   if (admin) settings.set("moldau.admin.listener", `${admin[1]}:${shifted(Number(admin[2]), index)}`);
   const log = config.string("moldau.log.file");
-  if (log !== "") settings.set("moldau.log.file", log.replace(/(\.[^./]*)?$/, `-${id}$1`));
+  if (log !== "") settings.set("moldau.log.file", log.replace(/(\.[^./\\]*)?$/, `-${id}$1`));
   const certificates = config.string("moldau.cluster.certificates");
   const own = join(certificates, NODES, String(id));
   // A certificate may also be for any node with these roles.

@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { withoutSettings } from "@moldau/config";
 import type { KnownNode, ProcessReport, ReportPart } from "@moldau/console-api";
 import type { FromChild, FromParent, NodePlan, RoleName } from "@moldau/host";
 import type { FinishedSpan, SpanQuery } from "@moldau/telemetry";
@@ -92,6 +93,7 @@ export class Supervisor {
       {
         stdio: ["ignore", "pipe", "pipe", "ipc"],
         detached: true,
+        env: withoutSettings(process.env),
       },
     );
     // Children write their own log files. This handles rare output such as a crash message of V8; the file is opened each time,

@@ -26,6 +26,7 @@ import { allRoles } from "../all-roles";
 import { checkAdminPort } from "./admin-port";
 import { HttpServices } from "./http/http-services";
 import { planServices } from "./http/plan-services";
+import { scatteredLogs } from "./scattered-logs";
 import { ADMINISTRATOR, findSecureCluster } from "./secure/secure-cluster";
 import { Supervisor } from "./supervisor";
 import { parseUpArguments, type UpArguments } from "./up-options";
@@ -51,12 +52,13 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   const said = loadConfig({
     file: options.configFile,
     env: process.env,
+    shell: { report: (line) => writeStandard(2, `${line}\n`) },
     overrides: options.overrides,
     strict: options.strict,
     directories: nodesIn(options.dataDir),
   });
   const secure = findSecureCluster(options.dataDir, { isWanted: options.secure, given: said.given() });
-  const overrides = new Map([...(secure?.settings ?? []), ...said.given()]);
+  const overrides = new Map([...(secure?.settings ?? []), ...scatteredLogs(options), ...said.given()]);
   const shape = { ...options, overrides, ...(secure && { clientListener: "SASL_SSL" }) };
   const plans = planTopology(await chooseFreePorts(shape));
   for (const plan of plans) for (const [key, value] of secure?.settingsOf(plan) ?? []) plan.config.set(key, value);

@@ -1,6 +1,6 @@
 // A client's view of its cluster: nodes, topics with their leaders, coordinators, and the connections to them.
 import { setMaxListeners } from "node:events";
-import { KafkaError, type Uuid } from "@moldau/base";
+import { formatAddress, KafkaError, type Uuid } from "@moldau/base";
 import type { MetadataResponse } from "@moldau/protocol";
 import type { ClientOptions, SaslOptions } from "./api";
 import { type Call, calls, type RequestFor } from "./calls";
@@ -420,7 +420,7 @@ export class Cluster {
     const options = { host, port, clientId, traffic, tls, sasl, whyClosed, onLost };
     const { connection, ready } = Connection.open(options, (reason) => {
       onClosed();
-      this.events.emit({ type: "disconnected", address: `${host}:${port}`, reason: reason.message });
+      this.events.emit({ type: "disconnected", address: formatAddress(host, port), reason: reason.message });
     });
     opening.connection = connection;
     const { apiVersions } = await ready;

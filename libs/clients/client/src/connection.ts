@@ -4,7 +4,7 @@
 // While the node throttles the client (throttle_time_ms), nothing is sent.
 import { connect, type OnReadOpts, type Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
-import { KafkaError, timerMs } from "@moldau/base";
+import { formatAddress, KafkaError, timerMs } from "@moldau/base";
 import { framed, FrameReader } from "@moldau/net";
 import {
   ANSWER_BUDGET,
@@ -161,7 +161,7 @@ export class Connection {
   }
 
   get address(): string {
-    return `${this.options.host}:${this.options.port}`;
+    return formatAddress(this.options.host, this.options.port);
   }
 
   /** Pending requests. */

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import { type AddressInfo, createServer as createSocketServer, type Socket } from "node:net";
-import { timerMs } from "@moldau/base";
+import { formatAddress, timerMs } from "@moldau/base";
 import { Credentials, TlsError, type TlsSettings } from "@moldau/tls";
 import type { Handler } from "./routes";
 
@@ -42,7 +42,7 @@ const KEEP_ALIVE_MS = 75_000;
 const SILENCE_MS = 600_000;
 
 export function urlOf({ host, port, tls }: { host: string; port: number; tls?: unknown }): string {
-  return `${tls ? "https" : "http"}://${host.includes(":") ? `[${host}]` : host}:${port}`;
+  return `${tls ? "https" : "http"}://${formatAddress(host, port)}`;
 }
 
 /** Rejects with Node's own error, such as EADDRINUSE, or with a TlsError. */

@@ -1,5 +1,6 @@
 // The group protocol "sr", by which the nodes of a registry agree on the one that writes. Karapace speaks it, too.
 // Source: SchemaRegistryCoordinator.java, SchemaRegistryProtocol.java.
+import { formatAddress } from "@moldau/base";
 import { flag, integer, object, oneOf, text } from "./model/shapes";
 
 const identityFields = object(
@@ -17,7 +18,8 @@ export type NodeIdentity = ReturnType<typeof identityFields>;
 const assignmentFields = object({ error: integer, master_identity: identityFields });
 const DUPLICATE_URLS = 1;
 
-export const urlOfNode = ({ scheme = "http", host, port }: NodeIdentity): string => `${scheme}://${host}:${port}`;
+export const urlOfNode = ({ scheme = "http", host, port }: NodeIdentity): string =>
+  `${scheme}://${formatAddress(host, port)}`;
 
 /** The assignment for all members. The leader stays if it says that it is one; otherwise the eligible node with the lowest URL leads. */
 export function elect(members: readonly { memberId: string; metadata: string }[]): string {

@@ -15,12 +15,21 @@ export { type KeyReaders, readersOf, roleNames } from "./definitions/key-readers
 export { settingsAgainstStored, settingsForOtherRoles } from "./ineffective-settings";
 export { DynamicConfig, type DynamicLayers } from "./dynamic-config";
 export * from "./describe-configs";
-export { loadConfig, topicDefaultsOf, withSettings, type ConfigSources, type LoadedConfig } from "./load-config";
+export {
+  loadConfig,
+  loadStorageConfig,
+  topicDefaultsOf,
+  withSettings,
+  type ConfigSources,
+  type LoadedConfig,
+} from "./load-config";
 export { CLIENT_METRICS_INTERVAL_MS } from "./definitions/client-metrics-definitions";
 export { type ClientAttributes, type ClientMatch, readClientMatch } from "./checks/client-match";
 export { protocolsOf } from "./checks/listener-problems";
 export { type ListenerSecurity, listenerSecurity, type SecurityProtocol } from "./listener-security";
 export { nearestName } from "./checks/nearest-name";
+export { joinDirectories } from "./directory-lists";
+export { withoutSettings } from "./sources/environment";
 export { textOf } from "./sources/read-config-file";
 export { inHomeDirectory } from "./sources/home-directory";
 export { definitionsOf, resourceProblem, type ResourceProblem } from "./checks/resource-problem";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { brokerConfigDefinitions, ConfigError, loadConfig, nearestName, topicConfigDefinitions } from "./index";
-import { parseYaml } from "./sources/read-config-file";
+import { parseYaml } from "./sources/parse-yaml";
 
 const options = (...pairs: [string, string][]): ReadonlyMap<string, string> => new Map(pairs);
 
@@ -202,7 +202,6 @@ describe("refuses", () => {
     ["zookeeper.connect", "x:2181", "there is no ZooKeeper"],
     ["retention.ms", "1", "key of topics; the default for all of them is log.retention.ms"],
     ["moldau.admin.listener", "9644", "is not host:port"],
-    ["moldau.cluster.id", "short", "22 characters"],
     ["completely.different", "1", "unknown key completely.different (-o"],
   ])("%s=%s: %s", (key, value, reason) => {
     expect(refusal({ overrides: options([key, value]) })).toContain(reason);

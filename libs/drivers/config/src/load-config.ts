@@ -16,17 +16,24 @@ import { judgementOf } from "./definitions/refused-keys";
 import { listenerProblems, protocolsOf } from "./checks/listener-problems";
 import { securityProblems } from "./checks/security-problems";
 import { nearestName } from "./checks/nearest-name";
+import { directoriesProblem, joinDirectories, splitDirectories } from "./directory-lists";
 import { otelFallbacks } from "./otel-environment";
+import { applyBitnamiVariables } from "./sources/bitnami-image";
 import { replaceReferences } from "./sources/config-providers";
-import { settingsOfEnvironment } from "./sources/environment";
+import { type Environment, settingsOfEnvironment } from "./sources/environment";
 import { inHomeDirectory } from "./sources/home-directory";
+import { applyImageSecrets, deriveListeners } from "./sources/image-secrets";
+import { ImageSetup } from "./sources/image-setup";
 import { readConfigFile } from "./sources/read-config-file";
+import { settingsOfShell } from "./sources/shell-variables";
 
 export interface ConfigSources {
   /** A .properties, .yaml or .json file. */
   file?: string;
   /** Usually process.env; see `settingsOfEnvironment`. */
-  env?: Readonly<Record<string, string | undefined>>;
+  env?: Environment;
+  /** Given if `env` is a developer's shell and not a container's environment; see `settingsOfShell`. */
+  shell?: { report(line: string): void };
   /** `-o key=value`; takes precedence over everything else. */
   overrides?: ReadonlyMap<string, string>;
   /** Where the data of the cluster are, if not where the configuration says. */
@@ -70,7 +77,10 @@ export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
   const found: Findings = { problems: [], mistakes: [], notes: [] };
   const given = new Map<string, Given>();
   if (sources.file !== undefined) readFile(sources.file, given, found);
-  const { settings, notes, newClusterId } = settingsOfEnvironment(sources.env ?? {});
+  const { env = {}, shell } = sources;
+  const hasListeners = given.has("listeners") || sources.overrides?.has("listeners") === true;
+  const variables = settingsOfEnvironment(env);
+  const { settings, notes, newClusterId } = shell ? settingsOfShell(variables, { ...shell, hasListeners }) : variables;
   found.notes.push(...notes);
   for (const { key, value, where } of settings) given.set(key, { value, where });
   const otel = otelFallbacks(sources.env ?? {}, (key) => given.has(key) || sources.overrides?.has(key) === true);
@@ -80,10 +90,11 @@ export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
     given.set(key, { value, where: isSecretKey(key) && brokerDefinitionOf(key) ? `-o ${key}` : `-o ${key}=${value}` });
   }
 
-  replaceReferences(given, sources.env ?? {}, {
+  replaceReferences(given, env, {
     problem: (text) => found.problems.push(text),
     mistake: (text) => found.mistakes.push(text),
   });
+  applyImageVariables(new ImageSetup(env, given, found), shell);
   for (const [key, { value, where }] of given) {
     if (brokerDefinitionOf(key) === undefined) given.delete(key);
     examine(key, value, where, sources.overrides?.has(key) ? { ...found, mistakes: found.problems } : found);
@@ -99,6 +110,34 @@ export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
   const config = configOf(new Map([...given].map(([key, { value }]) => [key, withHome(key, value.trim())] as const)));
   const warnings = [...found.mistakes, ...found.notes, ...config.warnings()];
   return { ...config, warnings: () => warnings, mistakes: () => found.mistakes };
+}
+
+/** Does what the start scripts of the images of Kafka do. In a shell, their variables count only together with `KAFKA_…LISTENERS`. */
+function applyImageVariables(setup: ImageSetup, shell: ConfigSources["shell"]): void {
+  if (shell === undefined) deriveListeners(setup);
+  else if (!setup.env["KAFKA_LISTENERS"] && !setup.env["KAFKA_CFG_LISTENERS"]) return;
+  applyImageSecrets(setup);
+  applyBitnamiVariables(setup);
+}
+
+const storageKeys: ReadonlySet<string> = new Set(["node.id", "broker.id", "log.dir", "log.dirs", "metadata.log.dir"]);
+
+/**
+ * Reads only a node's id and directories from a file, so that it may contain settings with which a node would not start. `env` is for config
+ * providers. Throws ConfigError.
+ */
+export function loadStorageConfig(file: string, env: Environment): LoadedConfig {
+  const found: Findings = { problems: [], mistakes: [], notes: [] };
+  const given = new Map<string, Given>();
+  readFile(file, given, found);
+  replaceReferences(given, env, {
+    problem: (text, key) => void (storageKeys.has(key) && found.problems.push(text)),
+    mistake: () => undefined,
+  });
+  const kept = [...given].filter(([key]) => storageKeys.has(key));
+  for (const [key, { value, where }] of kept) examine(key, value, where, found);
+  if (found.problems.length > 0) throw new ConfigError(found.problems.join("\n"));
+  return configOf(new Map(kept.map(([key, { value }]) => [key, withHome(key, value.trim())])));
 }
 
 /** The pods of a StatefulSet share their configuration, and differ in the ordinal at the end of their names. */
@@ -208,9 +247,8 @@ function contradictions(given: ReadonlyMap<string, Given>): string[] {
   return problems;
 }
 
+const directoryLists: ReadonlySet<string> = new Set(["log.dir", "log.dirs"]);
 const paths: ReadonlySet<string> = new Set([
-  "log.dir",
-  "log.dirs",
   "metadata.log.dir",
   "moldau.log.file",
   "moldau.audit.log.file",
@@ -221,9 +259,11 @@ const paths: ReadonlySet<string> = new Set([
 ]);
 
 function withHome(key: string, value: string): string {
-  return paths.has(listenerKeyOf(key)?.key ?? key) && value.includes("~")
-    ? splitList(value).map(inHomeDirectory).join(",")
-    : value;
+  if (!value.includes("~")) return value;
+  if (directoryLists.has(key) && directoriesProblem(value) === undefined) {
+    return joinDirectories(splitDirectories(value).map(inHomeDirectory));
+  }
+  return paths.has(listenerKeyOf(key)?.key ?? key) ? inHomeDirectory(value) : value;
 }
 
 /** The same configuration with more settings, which must be valid, and more warnings. */
@@ -266,7 +306,12 @@ export function configOf(given: ReadonlyMap<string, string>): LoadedConfig {
     },
     string: (key) => value(key) ?? "",
     boolean: (key) => value(key)?.toLowerCase() === "true",
-    list: (key) => splitList(value(key) ?? ""),
+    list(key) {
+      const text = value(key) ?? "";
+      if (key !== "metadata.log.dir") return directoryLists.has(key) ? splitDirectories(text) : splitList(text);
+      // Its own value is one path, which may contain commas. Its default is log.dirs.
+      return given.has(key) && text !== "" ? [text] : splitDirectories(text);
+    },
     isSet: (key) => given.has(key) || (key === "node.id" && given.has("broker.id")),
     // Cached, because it is needed for each partition that is opened.
     topicDefaults: () => (defaults ??= topicDefaultsOf(given)),

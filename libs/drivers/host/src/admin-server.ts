@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage } from "node:http";
 import type { Server as Listener, Socket } from "node:net";
 import { performance } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
-import { timerMs } from "@moldau/base";
+import { formatAddress, timerMs } from "@moldau/base";
 import { isOwnHost } from "@moldau/net";
 import type { ClusterTls } from "@moldau/rpc";
 import type { FinishedSpan, SpanQuery } from "@moldau/telemetry";
@@ -173,8 +173,8 @@ async function listen(server: Listener, host: string, port: number): Promise<voi
       reject(
         new ListenError(
           error.code === "EADDRINUSE"
-            ? `admin port ${host}:${port} is taken: stop what listens there or choose another one (--admin-port, moldau.admin.listener)`
-            : `cannot listen on ${host}:${port} for the admin port: ${error.message}`,
+            ? `admin port ${formatAddress(host, port)} is taken: stop what listens there or choose another one (--admin-port, moldau.admin.listener)`
+            : `cannot listen on ${formatAddress(host, port)} for the admin port: ${error.message}`,
         ),
       );
     });

@@ -39,6 +39,7 @@ export { serverCommand, type ServerCommandOptions, splitOption } from "./process
 export { refuseDataOfKafka } from "./kafka-data";
 export { SharedPort } from "./shared-port";
 export { type StopTimes, stopTimes } from "./process/stop-times";
+export { clusterIdIn } from "./protection/own-cluster";
 export { chooseFreePorts } from "./process/free-ports";
 export {
   type ClusterShape,

@@ -1,6 +1,7 @@
 import { readdirSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { formatAddress, splitAddress } from "@moldau/base";
 import { ConfigError, type LoadedConfig, withSettings } from "@moldau/config";
 import { isForControllers, type Listener, parseListeners, parseVoters } from "./parse-listeners";
 
@@ -54,7 +55,7 @@ export function nodeOfKafka(config: LoadedConfig): LoadedConfig {
   if (!isController || !isNewDynamicQuorum(config)) return withSettings(config, settings);
   if (isAlone(config, [shared.host, reached?.host], shared.port)) {
     const { host, port } = reached?.host ? reached : { host: "localhost", port: shared.port };
-    settings.set(INITIAL_VOTERS, `${nodeId}@${host}:${port}`);
+    settings.set(INITIAL_VOTERS, `${nodeId}@${formatAddress(host, port)}`);
     return withSettings(config, settings);
   }
   return withSettings(config, settings, [
@@ -82,12 +83,11 @@ function hasMetadataLog(directory: string): boolean {
 /** Whether this controller is the only one that the configuration knows: it begins a cluster, as after `kafka-storage format --standalone`. */
 function isAlone(config: LoadedConfig, hosts: readonly (string | undefined)[], port: number): boolean {
   const servers = config.list("controller.quorum.bootstrap.servers");
-  const at = servers[0]?.lastIndexOf(":") ?? -1;
-  if (servers.length !== 1 || Number(servers[0]!.slice(at + 1)) !== port) return false;
-  const host = servers[0]!.slice(0, at);
-  return ["localhost", "127.0.0.1", "[::1]", hostname(), ...hosts].includes(host);
+  if (servers.length !== 1) return false;
+  const only = splitAddress(servers[0]!);
+  return only.port === port && ["localhost", "127.0.0.1", "::1", hostname(), ...hosts].includes(only.host);
 }
 
 function textOf({ name, host, port }: Listener): string {
-  return `${name}://${host.includes(":") ? `[${host}]` : host}:${port}`;
+  return `${name}://${formatAddress(host, port)}`;
 }

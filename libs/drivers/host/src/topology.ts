@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { joinDirectories } from "@moldau/config";
 
 /** The shape of a local cluster: how many nodes of each role, in one process or many, and where. */
 export interface ClusterShape {
@@ -118,7 +119,7 @@ export function planTopology(options: ClusterShape): NodePlan[] {
     const roles: RoleName[] = ["broker"];
     if (shareNode && i < options.coordinators) roles.push("coordinator");
     if (self) roles.push("gateway");
-    const own: [string, string][] = [["log.dirs", join(dataDir, `broker-${id}`)]];
+    const own: [string, string][] = [["log.dirs", joinDirectories([join(dataDir, `broker-${id}`)])]];
     const { racks = [] } = options;
     if (racks.length > 0) own.push(["broker.rack", racks[i % racks.length]!]);
     plans.push(node("broker", id, roles, own, self ? (options.port === 0 ? 0 : options.port + i) : undefined));

@@ -1,4 +1,4 @@
-import { BufferPool, timerMs } from "@moldau/base";
+import { BufferPool, formatAddress, timerMs } from "@moldau/base";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { type Admission, PendingConnections, type RefusedFor } from "./pending-connections";
 import { ClientConnection } from "./client-connection";
@@ -156,7 +156,8 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
   }
 
   async listen({ host, port, label = "", tls, maxLoginBytes, source }: ListenOptions): Promise<number> {
-    if (this.closing !== undefined) throw new Error(`cannot listen on ${host}:${port}: the server is closing`);
+    if (this.closing !== undefined)
+      throw new Error(`cannot listen on ${formatAddress(host, port)}: the server is closing`);
     const open = (bound: number, listener: OpenPort["listener"]): ((socket: Socket) => void) => {
       const pending = this.pendingConnections({ port: bound, label, tls, maxLoginBytes });
       this.openPorts.push({ port: bound, listener, pending });
@@ -372,7 +373,7 @@ function bind(listener: Server, host: string, port: number): Promise<number> {
             : error.code === "EADDRNOTAVAIL" || error.code === "ENOTFOUND"
               ? "this machine has no such address"
               : error.message;
-      reject(new Error(`cannot listen on ${host}:${port}: ${reason}`, { cause: error }));
+      reject(new Error(`cannot listen on ${formatAddress(host, port)}: ${reason}`, { cause: error }));
     });
     // With a backlog as small as Kafka's (socket.listen.backlog.size is 50), the system would drop bursts of reconnecting
     // clients.

@@ -1,5 +1,5 @@
 import { Client, credentials, Metadata, type ClientDuplexStream, type ServiceError } from "@grpc/grpc-js";
-import { type NodeId, TIMER_MS_MAX } from "@moldau/base";
+import { formatAddress, type NodeId, TIMER_MS_MAX } from "@moldau/base";
 import {
   BrokerDefinition,
   ControllerDefinition,
@@ -180,7 +180,7 @@ export class Link {
   }
 
   private get place(): string {
-    return `${this.address.host}:${this.address.port}`;
+    return formatAddress(this.address.host, this.address.port);
   }
 
   private security(protocol: string): DialSecurity | undefined {

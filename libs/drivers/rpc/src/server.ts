@@ -7,7 +7,7 @@ import type {
   ServiceDefinition as GrpcService,
   UntypedServiceImplementation,
 } from "@grpc/grpc-js";
-import { timerMs } from "@moldau/base";
+import { formatAddress, timerMs } from "@moldau/base";
 import type { Outgoing } from "@moldau/contracts";
 import { createServer, type AddressInfo, type Socket } from "node:net";
 import { CallGuard, CallRefused, REFUSED } from "./access/call-guard";
@@ -198,7 +198,9 @@ function listen(listener: ReturnType<typeof createServer>, host: string, port: n
         error.code === "EADDRINUSE"
           ? "the port is taken by another process; stop it or choose another port"
           : error.message;
-      reject(new Error(`cannot listen on ${host}:${port} for the other roles: ${reason}`, { cause: error }));
+      reject(
+        new Error(`cannot listen on ${formatAddress(host, port)} for the other roles: ${reason}`, { cause: error }),
+      );
     });
     listener.listen({ host: host || undefined, port, backlog: BACKLOG }, () => {
       listener.removeAllListeners("error");

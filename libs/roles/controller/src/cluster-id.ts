@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { NodeId, Uuid } from "@moldau/base";
+import { formatProperties, type NodeId, parseProperties, type Uuid } from "@moldau/base";
 import { type Disk, errnoOf, isMissing, makeDurableDirectory, readText, writeFile } from "@moldau/disk";
 
 /** The data directory cannot be used. The message has the file and says what to do. The process exits with status 2. */
@@ -85,7 +85,7 @@ export class ClusterIdentity {
     this.writing = create(
       disk,
       directory,
-      `cluster.id=${clusterId}\ndirectory.id=${directoryId}\nnode.id=${nodeId}\nversion=1\n`,
+      `${formatProperties([["cluster.id", clusterId]])}directory.id=${directoryId}\nnode.id=${nodeId}\nversion=1\n`,
     ).catch((error: unknown) => onFailure(error as Error));
   }
 
@@ -118,10 +118,5 @@ async function create(disk: Disk, directory: string, content: string): Promise<v
 }
 
 function readMetaProperties(text: string): ReadonlyMap<string, string> {
-  const values = new Map<string, string>();
-  for (const line of text.split(/\r?\n/)) {
-    const match = /^\s*([A-Za-z.]+)\s*[=:]\s*(.*?)\s*$/.exec(line);
-    if (match !== null) values.set(match[1]!, match[2]!.replace(/\\(.)/g, "$1"));
-  }
-  return values;
+  return new Map(parseProperties(text).map(({ key, value }) => [key, value.trimEnd()]));
 }

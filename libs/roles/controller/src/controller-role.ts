@@ -19,7 +19,7 @@ import { startLeaderElections } from "./leader-elections";
 import { isHost } from "./nodes/is-host";
 import { logChanges } from "./metadata/log-changes";
 import { readFormattedMetadata } from "./metadata/formatted-metadata";
-import { INITIAL_USERS, readInitialUsers } from "./metadata/initial-users";
+import { INITIAL_USERS, listedUsers, readInitialUsers } from "./metadata/initial-users";
 import { MetadataLog } from "./metadata/metadata-log";
 import { startMutationQuotas } from "./mutation-quotas";
 import { olderReleases } from "./nodes/older-releases";
@@ -139,7 +139,8 @@ interface ControllerParts extends ControllerBase {
 async function firstRecords({ config, disk }: RoleContext, directory: string): Promise<readonly MetadataRecord[]> {
   const formatted = await readFormattedMetadata(disk, directory);
   const users = config.string(INITIAL_USERS);
-  return users === "" ? formatted : [...formatted, ...(await readInitialUsers(users))];
+  const listed = listedUsers(config.string("moldau.controller.initial.users"));
+  return [...formatted, ...listed, ...(users === "" ? [] : await readInitialUsers(users))];
 }
 
 /** Without metadata.log.dir, the log is in the first of log.dirs. */

@@ -1,4 +1,4 @@
-import type { NodeId } from "@moldau/base";
+import { formatAddress, type NodeId } from "@moldau/base";
 import {
   advertisedEndpoints,
   type NodeRegistration,
@@ -162,7 +162,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
 
   return {
     notReady: () => reasonsNotReady({ gateway, gate, registration, ports }),
-    kafkaAddresses: () => [`${endpoint.host}:${endpoint.port || bound}`],
+    kafkaAddresses: () => [formatAddress(endpoint.host, endpoint.port || bound)],
     drain: async () => {
       const deadlineMs = context.clock.monotonicMs() + times.gatewayMs;
       moves?.stop();

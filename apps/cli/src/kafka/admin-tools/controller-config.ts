@@ -19,7 +19,7 @@ export async function controllerOf(
   if (!(properties.get("process.roles") ?? "").includes("controller")) {
     throw new ToolError(`process.roles did not contain 'controller' in configuration file. ${ask}`);
   }
-  const directory = properties.get("metadata.log.dir") ?? properties.get("log.dirs")?.trim().split(",")[0];
+  const directory = properties.get("metadata.log.dir") ?? properties.get("log.dirs")?.trim().split(",")[0]?.trim();
   if (directory === undefined) throw new ToolError(`Neither metadata.log.dir nor log.dirs were found. ${ask}`);
   return {
     id: Number(nodeId),

@@ -1,4 +1,5 @@
 // kafka-metadata-quorum. Source: org.apache.kafka.tools.MetadataQuorumCommand of Kafka 4.1.
+import { formatAddress } from "@moldau/base";
 import type { Admin, QuorumReplica } from "@moldau/client";
 import { tabbedTable } from "../columns";
 import { toText } from "../java-error";
@@ -58,7 +59,7 @@ export const metadataQuorumTool: KafkaTool = {
         const dryRun = tool.options.has("dry-run");
         if (!dryRun) await tool.withAdmin((admin) => admin.addRaftVoter(controller), settings);
         const endpoints = controller.endpoints
-          .map(({ name, host, port }) => `${name}://${host.includes(":") ? `[${host}]` : host}:${port}`)
+          .map(({ name, host, port }) => `${name}://${formatAddress(host, port)}`)
           .join(", ");
         tool.print(
           `${dryRun ? "DRY RUN of adding" : "Added"} controller ${controller.id} with directory id ` +
@@ -119,9 +120,7 @@ async function status({ options, print }: ToolRun, admin: Admin): Promise<void> 
 }
 
 function shown({ id, directoryId, endpoints }: QuorumReplica): string {
-  const list = endpoints.map(
-    ({ name, host, port }) => `"${name}://${host.includes(":") ? `[${host}]` : host}:${port}"`,
-  );
+  const list = endpoints.map(({ name, host, port }) => `"${name}://${formatAddress(host, port)}"`);
   return `{${[
     `"id": ${id}`,
     ...(directoryId === ZERO_UUID ? [] : [`"directoryId": "${directoryId}"`]),

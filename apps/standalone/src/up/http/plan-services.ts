@@ -1,3 +1,4 @@
+import { formatAddress } from "@moldau/base";
 import { type Config, listenerSecurity } from "@moldau/config";
 import { isForControllers, isEveryAddress, parseListeners, UsageError } from "@moldau/host";
 
@@ -50,7 +51,7 @@ export function planServices(
   if (isLocal(host) || plans.length === 0) return plans;
   if (!listeners.some((listener) => isEveryAddress(listener.host) || listener.host === host)) {
     throw new UsageError(
-      `--http-host ${host}: the cluster itself does not listen there; add -o listeners=${expected}://${host}:${KAFKA_PORT}`,
+      `--http-host ${host}: the cluster itself does not listen there; add -o listeners=${expected}://${formatAddress(host, KAFKA_PORT)}`,
     );
   }
   if (!isSecure && gateway.string("authorizer.class.name") !== "") {

@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Writable } from "node:stream";
 import { formatProperties, randomUuid } from "@moldau/base";
-import { markProtected, type NodePlan, systemEnvironment } from "@moldau/host";
+import { joinDirectories } from "@moldau/config";
+import { clusterIdIn, markProtected, type NodePlan, systemEnvironment } from "@moldau/host";
 import { storageCommand } from "@moldau/offline";
 
 const META = "meta.properties";
@@ -13,9 +14,7 @@ const directoryOf = ({ config }: NodePlan): string => config.get("metadata.log.d
 
 /** The id that the cluster's controllers have; for a new cluster the configured one, or else a random one. */
 export function clusterIdOf(plans: readonly NodePlan[]): string {
-  const files = controllersOf(plans).map((plan) => join(directoryOf(plan), META));
-  const formatted = files.find((file) => existsSync(file));
-  const known = formatted && /^cluster\.id=(.+)$/m.exec(readFileSync(formatted, "utf8"))?.[1]?.trim();
+  const known = controllersOf(plans).map(directoryOf).map(clusterIdIn).find(Boolean);
   return known || plans[0]!.config.get("moldau.cluster.id") || randomUuid(systemEnvironment.random);
 }
 
@@ -38,7 +37,7 @@ export async function addFirstAccount(
         file,
         formatProperties([
           ["node.id", String(plan.nodeId)],
-          ["log.dirs", directory],
+          ["log.dirs", joinDirectories([directory])],
           ["metadata.log.dir", directory],
         ]),
         { mode: 0o600 },

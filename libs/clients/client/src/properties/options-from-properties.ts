@@ -1,6 +1,7 @@
-import { parseProperties } from "@moldau/base";
+import { parseClientFile } from "@moldau/base";
 import type { ClientOptions } from "../api";
-import { type Read, unusable } from "./read";
+import { readerOf } from "./provided-settings";
+import { unusable } from "./read";
 import { saslOf } from "./sasl-of-properties";
 import { tlsOf } from "./tls-of-properties";
 
@@ -10,21 +11,18 @@ export type ConnectionSettings = Partial<Pick<ClientOptions, "bootstrap" | "clie
 /**
  * Options for this client from a configuration that others have: the `client.properties` of Java's clients (KIP-651 and stores of any
  * kind, `sasl.jaas.config`), or librdkafka's names (`sasl.username`, `ssl.ca.location`). `loginFile`: the text of the file that
- * Java finds with `-Djava.security.auth.login.config`, for clients without `sasl.jaas.config`. Rejects what cannot be done here, such
+ * Java finds with `-Djava.security.auth.login.config`, for clients without `sasl.jaas.config`. `env`: the variables for
+ * `config.providers`. Rejects what cannot be done here, such
  * as Kerberos, with a KafkaClientError that says what to use instead.
  */
 export async function optionsFromProperties(
   properties: string | ReadonlyMap<string, string>,
-  { loginFile }: { loginFile?: string | undefined } = {},
+  {
+    loginFile,
+    env = process.env,
+  }: { loginFile?: string | undefined; env?: Readonly<Record<string, string | undefined>> } = {},
 ): Promise<ConnectionSettings> {
-  const settings =
-    typeof properties === "string"
-      ? new Map(parseProperties(properties).map(({ key, value }) => [key, value]))
-      : properties;
-  const read: Read = (...names) => {
-    const name = names.find((each) => settings.get(each) !== undefined);
-    return name === undefined ? undefined : settings.get(name);
-  };
+  const read = readerOf(typeof properties === "string" ? parseClientFile(properties) : properties, env);
   const bootstrap = read("bootstrap.servers", "metadata.broker.list");
   const timeoutMs = read("default.api.timeout.ms");
   const options: ConnectionSettings = {

@@ -11,7 +11,8 @@ export function tlsOf(read: Read): TlsOptions {
     );
   const list = (name: string): string[] | undefined => {
     const items = read(name)
-      ?.split(",")
+      // librdkafka separates cipher suites with colons.
+      ?.split(/[,:]/)
       .flatMap((item) => item.trim() || []);
     return items?.length ? items : undefined;
   };

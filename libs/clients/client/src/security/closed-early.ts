@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { formatAddress, KafkaError } from "@moldau/base";
 import { KafkaClientError } from "../client-error";
 import type { EarlyStage } from "./early-stage";
 import { examineListener } from "./examine-listener";
@@ -12,7 +12,7 @@ export async function settingsThatDoNotFit(
   stage: EarlyStage,
 ): Promise<KafkaClientError | undefined> {
   const { encrypted, mechanisms } = await examineListener(node);
-  const address = `${node.host}:${node.port}`;
+  const address = formatAddress(node.host, node.port);
   const final = (text: string): KafkaClientError =>
     new KafkaClientError(`${address} ${text}`, KafkaError.SASL_AUTHENTICATION_FAILED);
   if (stage === "TLS handshake" && encrypted === false) {

@@ -1,5 +1,6 @@
-import { readFile, stat } from "node:fs/promises";
+import { readdir, readFile, stat } from "node:fs/promises";
 import { isIP } from "node:net";
+import { join } from "node:path";
 import type { ConnectionOptions, SecureContext, TLSSocket } from "node:tls";
 import { KafkaError } from "@moldau/base";
 import type { TlsSettings } from "@moldau/tls";
@@ -88,7 +89,12 @@ type TrustStore = NonNullable<TlsSettings["truststore"]>;
 /** One file may be of any kind; several are PEM. */
 async function trustStoreOf(ca: readonly string[], password: string | undefined): Promise<TrustStore> {
   const [only] = ca;
-  if (ca.length === 1 && !isPem(only!)) return { location: only!, password };
+  if (ca.length === 1 && !isPem(only!)) {
+    // librdkafka's ssl.ca.location may be a directory, in which OpenSSL finds certificates by the hashes of their names.
+    const hashed = (await readdir(only!).catch(() => [])).filter((name) => /^[\da-f]{8}\.\d+$/.test(name));
+    if (hashed.length === 0) return { location: only!, password };
+    return { certificates: (await Promise.all(hashed.map((name) => pemOf(join(only!, name))))).join("\n") };
+  }
   return { certificates: (await Promise.all(ca.map(pemOf))).join("\n") };
 }
 

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { rootCertificates } from "node:tls";
-import { parseProperties } from "@moldau/base";
+import { parseClientFile } from "@moldau/base";
 import { type ClientOptions, optionsFromProperties } from "@moldau/client";
 import { textOf } from "@moldau/config";
 import type { ConsoleSettings, KnownNode } from "@moldau/console-api";
@@ -66,7 +66,7 @@ export async function findEntrance(
 async function readProperties(path: string): Promise<Map<string, string>> {
   if (path === "") return new Map();
   try {
-    return new Map(parseProperties(textOf(await readFile(path))).map(({ key, value }) => [key, value]));
+    return parseClientFile(textOf(await readFile(path)));
   } catch (error) {
     throw new HttpError(503, `cannot read moldau.console.client.config: ${(error as Error).message}`);
   }

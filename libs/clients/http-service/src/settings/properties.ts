@@ -1,4 +1,6 @@
-import { parseProperties } from "@moldau/base";
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { JAAS_FILE_PROPERTY, parseProperties, provideSettings, systemProperty } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 
 export interface SettingSources {
@@ -17,23 +19,51 @@ const notKeys = /^(?:SERVICE_|PORT_\d|LOG4J_|JMX_|CUB_)|OPTS$/;
 /** The keys of a service's properties file. Its methods throw an error that names the key and what it takes. */
 export class Properties {
   private readonly values: Map<string, string>;
+  /** Why a reference to a config provider was not replaced, by key. */
+  private readonly problems: ReadonlyMap<string, string>;
+  /** The variables with options for Java, by name. */
+  private readonly javaOptions: readonly (readonly [variable: string, options: string])[];
   private readonly read = new Set<string>();
 
   /** Later sources take precedence. `prefix`: of the variables. */
   constructor(prefix: string, { text = "", env, flags = {} }: SettingSources) {
-    this.values = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]));
+    const given = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]));
     for (const [variable, value = ""] of Object.entries(env)) {
       const name = variable.slice(prefix.length);
       if (!variable.startsWith(prefix) || notKeys.test(name) || value.startsWith("tcp://")) continue;
       // As in Confluent's images: _ is a dot, __ an underscore, ___ a dash.
       const key = name.toLowerCase().replace(/_{1,3}/g, ({ length }) => "._-"[length - 1]!);
-      this.values.set(key, value.trim());
+      given.set(key, value.trim());
     }
-    for (const [key, value] of Object.entries(flags)) if (value !== undefined) this.values.set(key, value);
+    for (const [key, value] of Object.entries(flags)) if (value !== undefined) given.set(key, value);
+    const readFile = (path: string) => readFileSync(path, "utf8");
+    ({ values: this.values, problems: this.problems } = provideSettings(given, {
+      env,
+      readFile,
+      resolvePath: resolve,
+    }));
+    // The start script of Confluent's REST proxy spells it KAFKAREST_OPTS.
+    const variables = new Set([`${prefix}OPTS`, `${prefix.replace("KAFKA_", "KAFKA")}OPTS`]);
+    this.javaOptions = [...variables].map((variable) => [variable, env[variable] ?? ""]);
+  }
+
+  /** The text of the JAAS file that the service's options for Java name; undefined if they name none. */
+  jaasFile(): string | undefined {
+    for (const [variable, options] of this.javaOptions) {
+      const path = systemProperty(options, JAAS_FILE_PROPERTY);
+      if (!path) continue;
+      try {
+        return readFileSync(path.startsWith("file:") ? new URL(path) : path, "utf8").replace(/^\uFEFF/, "");
+      } catch (error) {
+        throw new Error(`${variable}: cannot read the JAAS file: ${(error as Error).message}`);
+      }
+    }
+    return undefined;
   }
 
   text(key: string): string | undefined {
     this.read.add(key);
+    if (this.problems.has(key)) throw new Error(`${key}: ${this.problems.get(key)}`);
     return this.values.get(key);
   }
 

@@ -22,7 +22,13 @@ export async function clientOf(
   const keys = new Map(properties.under(prefix, /^(?:security\.protocol|sasl\.|ssl\.|default\.api\.timeout\.ms)/));
   const named = properties.list(bootstrapKey).map((each) => each.replace(/^\w+:\/\//, ""));
   const base = named.length === 0 || named.join() === otherwise.bootstrap.join() ? otherwise : { bootstrap: named };
-  return { ...base, ...(await optionsFromProperties(keys)) };
+  // The file may also be meant for the service's own callers, so it is read only if the keys have no credentials.
+  const needsFile =
+    /^sasl/i.test(keys.get("security.protocol") ?? "") && !keys.has("sasl.jaas.config") && !keys.has("sasl.username");
+  return {
+    ...base,
+    ...(await optionsFromProperties(keys, { loginFile: needsFile ? properties.jaasFile() : undefined })),
+  };
 }
 
 export function needsLogins(properties: Properties, { sasl, tls }: ClientOptions): boolean {

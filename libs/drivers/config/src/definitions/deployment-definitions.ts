@@ -11,6 +11,19 @@ function hostPattern(value: string): string | undefined {
     : `"${value}" is not a host name with one {id} in it, e.g. kafka-{id}.example.org`;
 }
 
+function passwordsByName(value: string): string | undefined {
+  const problem = 'expected a JSON object such as {"alice":"secret"}';
+  try {
+    const isValid = ([name, password]: [string, unknown]) =>
+      name !== "" && typeof password === "string" && password !== "";
+    return value === "" || (value.startsWith("{") && Object.entries(JSON.parse(value) as object).every(isValid))
+      ? undefined
+      : problem;
+  } catch {
+    return problem;
+  }
+}
+
 /** Keys for processes that an orchestrator starts, probes and stops, and for gateways behind load balancers. */
 export const deploymentRows: readonly ConfigDefinition[] = [
   define(
@@ -33,6 +46,13 @@ export const deploymentRows: readonly ConfigDefinition[] = [
     0,
     "How long after its registration a broker's /readyz waits until its own replicas are in sync, which makes it a gate for rolling restarts; 0 for not at all, -1 for no limit.",
     { min: -1 },
+  ),
+  define(
+    "password",
+    "moldau.controller.initial.users",
+    null,
+    "The first users of a new cluster, as a JSON object of names and passwords. Ignored once the cluster exists.",
+    { check: passwordsByName },
   ),
   define(
     "string",

@@ -23,11 +23,7 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "moldau.cluster.id",
     "",
     "Id that the cluster must have; empty takes the one in the data directory, or a new one for a new cluster.",
-    {
-      ...high,
-      check: (value) =>
-        value === "" || /^[A-Za-z0-9_-]{22}$/.test(value) ? undefined : `"${value}" is not 22 characters of base64url`,
-    },
+    high,
   ),
   define(
     "list",

@@ -33,6 +33,8 @@ it("a key is read, or its definition says that it has no effect", () => {
   // What names these only checks their values, or reads them for a client.
   const unread = new Set([
     "num.network.threads",
+    "sasl.mechanism.controller.protocol",
+    "sasl.mechanism.inter.broker.protocol",
     "sasl.server.callback.handler.class",
     "ssl.endpoint.identification.algorithm",
   ]);

@@ -1,6 +1,9 @@
-import { brokerConfigDefinitions } from "../definitions/definitions";
+import { JAAS_FILE_PROPERTY, javaOptions } from "@moldau/base";
+import { brokerConfigDefinitions, brokerDefinitionOf } from "../definitions/definitions";
 import { nearestName } from "../checks/nearest-name";
 import { judgementOf } from "../definitions/refused-keys";
+import { isBitnamiVariable } from "./bitnami-image";
+import { isSecretsVariable } from "./image-secrets";
 
 /** A setting with the place that it comes from. */
 export interface Setting {
@@ -11,14 +14,14 @@ export interface Setting {
 
 export interface EnvironmentSettings {
   /** The later one takes precedence. */
-  readonly settings: readonly Setting[];
+  readonly settings: readonly (Setting & { readonly variable: string })[];
   /** The id for a cluster that does not exist yet, which images give to kafka-storage format. */
   readonly newClusterId: string | undefined;
   /** What to tell the user about variables that have no effect. */
   readonly notes: readonly string[];
 }
 
-type Environment = Readonly<Record<string, string | undefined>>;
+export type Environment = Readonly<Record<string, string | undefined>>;
 
 const OWN = "MOLDAU_";
 /** Variables of the `moldau` command itself, which may be set in the shell that starts a cluster. */
@@ -37,6 +40,8 @@ const BITNAMI = "KAFKA_CFG_";
 const aboutImages = /^KAFKA_(VERSION|HOME|(BASE|CONF|MOUNTED_CONF|VOLUME|DATA)_DIR|CONF_FILE|DAEMON_\w+|ENABLE_KRAFT)$/;
 /** For Java, its logging, and the images' start scripts. */
 const javas = /^KAFKA_((HEAP|JMX|LOG4J|JVM_PERFORMANCE|GC_LOG)_OPTS|OPTS|(LOG4J|TOOLS_LOG4J|JMX|DEBUG)_\w+|CLASSPATH)$/;
+/** The system properties in KAFKA_OPTS that take effect. */
+const readProperties = [JAAS_FILE_PROPERTY, "org.apache.kafka.sasl.oauthbearer.allowed.urls"];
 const clusterIds = ["CLUSTER_ID", "KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID", "KAFKA_CFG_CLUSTER_ID"];
 
 /**
@@ -48,11 +53,20 @@ export function settingsOfEnvironment(env: Environment): EnvironmentSettings {
     (entry): entry is [string, string] => entry[1] !== undefined && !isOfKubernetes(entry[0], entry[1]),
   );
   const notes: string[] = [];
-  const settings: Setting[] = [];
+  const settings: (Setting & { variable: string })[] = [];
   const forJava: string[] = [];
   const strangers: string[] = [];
   for (const [variable, value] of variables) {
     if (!variable.startsWith(KAFKA) || aboutImages.test(variable) || clusterIds.includes(variable)) continue;
+    if (isSecretsVariable(variable) || isBitnamiVariable(variable)) continue;
+    if (variable === "KAFKA_OPTS") {
+      const options = javaOptions(value);
+      const others = options.filter((option) => !readProperties.some((name) => option.startsWith(`-D${name}=`)));
+      // Without their values, which may be passwords.
+      const names = others.map((option) => option.replace(/=.*/s, "")).join(" ");
+      if (others.length > 0) forJava.push(others.length === options.length ? variable : `${names} in ${variable}`);
+      continue;
+    }
     if (javas.test(variable)) {
       forJava.push(variable);
       continue;
@@ -60,10 +74,10 @@ export function settingsOfEnvironment(env: Environment): EnvironmentSettings {
     const key = variable.startsWith(BITNAMI) ? keyOfBitnami(variable) : keyOfImage(variable);
     if (variable.startsWith(BITNAMI) && value === "") continue;
     if (isKeyOfKafka(key) || nearestName(key, brokerConfigDefinitions.keys())) {
-      settings.push({ key, value, where: `environment ${variable}` });
+      settings.push({ key, value, variable, where: `environment ${variable}` });
     } else strangers.push(variable);
   }
-  settings.sort((a, b) => Number(a.where.includes(BITNAMI)) - Number(b.where.includes(BITNAMI)));
+  settings.sort((a, b) => Number(a.variable.startsWith(BITNAMI)) - Number(b.variable.startsWith(BITNAMI)));
   if (forJava.length > 0)
     notes.push(`${forJava.join(", ")}: no effect, there is no Java here; moldau.log.level is for logs`);
   if (strangers.length > 0) notes.push(`${strangers.join(", ")}: no effect, Kafka has no such keys`);
@@ -76,9 +90,18 @@ export function settingsOfEnvironment(env: Environment): EnvironmentSettings {
 
   for (const [variable, value] of variables) {
     if (!variable.startsWith(OWN) || COMMAND_VARIABLES.has(variable)) continue;
-    settings.push({ key: keyOfOwn(variable), value, where: `environment ${variable}` });
+    settings.push({ key: keyOfOwn(variable), value, variable, where: `environment ${variable}` });
   }
   return { settings, notes, newClusterId };
+}
+
+/** The environment for a child process that gets all of its settings in a file. Variables would take precedence over that file. */
+export function withoutSettings(env: Environment): Environment {
+  const isSetting = (variable: string): boolean =>
+    variable.startsWith(OWN)
+      ? !COMMAND_VARIABLES.has(variable) && brokerDefinitionOf(keyOfOwn(variable)) !== undefined
+      : variable.startsWith(KAFKA) && variable !== "KAFKA_OPTS";
+  return Object.fromEntries(Object.entries(env).filter(([variable]) => !isSetting(variable)));
 }
 
 /**
@@ -103,7 +126,8 @@ function withSigns(name: string): string {
 }
 
 function keyOfBitnami(variable: string): string {
-  return variable.slice(BITNAMI.length).toLowerCase().replaceAll("_", ".");
+  const key = variable.slice(BITNAMI.length).toLowerCase().replaceAll("_", ".");
+  return key.replace(/^listener\.name\.sasl\.(ssl|plaintext)\.(?=.*\b(?:ssl|sasl)\.)/, "listener.name.sasl_$1.");
 }
 
 function keyOfOwn(variable: string): string {

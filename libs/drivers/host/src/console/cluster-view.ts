@@ -1,6 +1,6 @@
 import { performance } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
-import { type Clock, type NodeId, timerMs } from "@moldau/base";
+import { type Clock, formatAddress, type NodeId, timerMs } from "@moldau/base";
 import type { Config } from "@moldau/config";
 import type { KnownNode, ProcessReport, ReportPart } from "@moldau/console-api";
 import { BROKERS_ONLY_MARKER, type MetadataImage, type NodeRegistration } from "@moldau/metadata";
@@ -136,7 +136,7 @@ function listenersOf({ endpoints }: NodeRegistration): KnownNode["listeners"] {
     .filter(([name]) => name !== "RPC" && name !== BROKERS_ONLY_MARKER)
     .map(([name, { host, port, securityProtocol }]) => ({
       name,
-      address: `${host.includes(":") ? `[${host}]` : host}:${port}`,
+      address: formatAddress(host, port),
       hasTls: securityProtocol === SSL || securityProtocol === SASL_SSL,
       hasLogins: securityProtocol === SASL_PLAINTEXT || securityProtocol === SASL_SSL,
     }));

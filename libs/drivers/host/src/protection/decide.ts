@@ -1,3 +1,4 @@
+import { formatAddress, splitAddress } from "@moldau/base";
 import { type Config, ConfigError, protocolsOf } from "@moldau/config";
 import { controllersOf, parseListeners } from "../parse-listeners";
 
@@ -50,17 +51,15 @@ function exposedPorts(config: Given): string[] {
   const rpc = parseListeners("listeners", config.list("listeners")).find(({ name }) => name === "RPC");
   const admin = adminAddress(config);
   return [
-    ...(rpc && !isLoopback(rpc.host) ? [`the port of the roles (RPC://${rpc.host}:${rpc.port})`] : []),
-    ...(admin && !isLoopback(admin.host) ? [`the admin port (${admin.host}:${admin.port})`] : []),
+    ...(rpc && !isLoopback(rpc.host) ? [`the port of the roles (RPC://${formatAddress(rpc.host, rpc.port)})`] : []),
+    ...(admin && !isLoopback(admin.host) ? [`the admin port (${formatAddress(admin.host, admin.port)})`] : []),
   ];
 }
 
 /** `moldau.admin.listener`; undefined if there is none. */
 export function adminAddress(config: Pick<Config, "string">): { host: string; port: number } | undefined {
   const listener = config.string("moldau.admin.listener");
-  if (listener === "") return undefined;
-  const at = listener.lastIndexOf(":");
-  return { host: listener.slice(0, at).replace(/^\[|\]$/g, ""), port: Number(listener.slice(at + 1)) };
+  return listener === "" ? undefined : splitAddress(listener);
 }
 
 export function isLoopback(host: string): boolean {

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { parseProperties } from "@moldau/base";
 import type { Config } from "@moldau/config";
 import { directoriesOf } from "./earlier-data";
 
@@ -10,9 +11,11 @@ export function storedClusterId(config: Pick<Config, "list" | "string">): string
   return config.string("moldau.cluster.id") || directories.map(clusterIdIn).find((id) => id !== undefined);
 }
 
-function clusterIdIn(directory: string): string | undefined {
+/** The cluster id in a directory's `meta.properties`; undefined if it cannot be read. */
+export function clusterIdIn(directory: string): string | undefined {
   try {
-    return /^cluster\.id=(\S+)/m.exec(readFileSync(join(directory, "meta.properties"), "utf8"))?.[1];
+    const entries = parseProperties(readFileSync(join(directory, "meta.properties"), "utf8"));
+    return entries.findLast(({ key }) => key === "cluster.id")?.value.trimEnd();
   } catch {
     // The role that owns the directory says what is wrong with it.
     return undefined;

@@ -1,4 +1,4 @@
-import { KafkaError, kafkaErrorName, timerMs, type Uuid } from "@moldau/base";
+import { formatAddress, KafkaError, kafkaErrorName, timerMs, type Uuid } from "@moldau/base";
 import { type Config, protocolsOf, splitList } from "@moldau/config";
 import type { Endpoint } from "@moldau/contracts";
 import { BROKERS_ONLY_MARKER } from "@moldau/metadata";
@@ -263,7 +263,7 @@ class Registration implements NodeRegistration {
     if (endpoints === this.#endpoints) this.#endpointsChanged = false;
     if (this.#nodeEpoch === reply.nodeEpoch) {
       telemetry.log.info(
-        { endpoints: this.#endpoints.map(({ name, host, port }) => `${name}://${host}:${port}`) },
+        { endpoints: this.#endpoints.map(({ name, host, port }) => `${name}://${formatAddress(host, port)}`) },
         "registered with other listeners",
       );
       return true;

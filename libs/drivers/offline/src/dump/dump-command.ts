@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { CompressionError } from "@moldau/compression";
 import { CorruptBatchError } from "@moldau/record-batch";
@@ -86,7 +87,8 @@ function optionsOf(flags: Flags, name: string): DumpOptions {
   const printer = printerFor(flags);
   const printDataLog = flags.printDataLog === true || printer !== undefined;
   return {
-    files: flags.files.split(","),
+    // A path may contain a comma.
+    files: existsSync(flags.files) ? [flags.files] : flags.files.split(","),
     printDataLog,
     deepIteration: flags.deepIteration === true || printDataLog,
     verifyIndexOnly: flags.verifyIndexOnly === true,

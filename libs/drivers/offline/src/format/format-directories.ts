@@ -56,7 +56,7 @@ export function formatDirectories(plan: FormatPlan): string[] {
 
 function requireSameCluster(directory: string, { clusterId }: FormatPlan): void {
   const meta = readMetaProperties(readFileSync(join(directory, META_PROPERTIES_FILE), "utf8"));
-  if (meta === undefined || meta.clusterId === clusterId) return;
+  if (meta === undefined || meta.clusterId === clusterId.trimEnd()) return;
   throw new OfflineError(`${directory} belongs to cluster ${meta.clusterId}, not to ${clusterId}`);
 }
 

@@ -12,6 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { record } from "@moldau/metadata";
+import { readMetaProperties } from "@moldau/segment-store";
 import { readMetadataLog } from "../import/metadata-log";
 import { readScramArgument } from "./scram-argument";
 import { storageCommand } from "./storage-command";
@@ -68,6 +69,24 @@ it("formats each directory once, and adds the first users to the metadata", asyn
     /All of the log directories are already formatted.\nNo user was added/,
   );
   await expect(run("format", "-c", config, "-t", "AAAAAAAAAAAAAAAAAAAAAA", "-g")).rejects.toThrow(/belongs to cluster/);
+});
+
+it.each(["ab+/3nShT+eMCtKxxX86sw==", "-dash", "my cluster", "Köln\\1"])("accepts the cluster id %s", async (id) => {
+  await run("format", "-c", config, "-t", id);
+  expect(readMetaProperties(readFileSync(join(dir, "a", "meta.properties"), "utf8"))?.clusterId).toBe(id);
+  expect(await run("format", "-c", config, "-t", id, "-g")).toContain("already formatted");
+});
+
+it("formats with a file that asks for what Moldau lacks, and warns about it", async () => {
+  const lines = [
+    "node.id=3",
+    `log.dirs=${dir}/a`,
+    `metadata.log.dir=${dir}/m, n`,
+    "remote.log.storage.system.enable=true",
+  ];
+  writeFileSync(config, lines.join("\n"));
+  expect(await format()).toContain("warning: the node would not start: remote.log.storage.system.enable");
+  expect(readdirSync(dir).sort()).toEqual(["a", "m, n", "server.properties"]);
 });
 
 it("reads arguments from a file, so that no password is in the list of processes", async () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { Command } from "commander";
 import type { Uuid } from "@moldau/base";
-import { ConfigError, loadConfig, type LoadedConfig } from "@moldau/config";
+import { ConfigError, loadConfig, type LoadedConfig, loadStorageConfig } from "@moldau/config";
 import { clusterFeatures, record, SECURITY_FEATURE } from "@moldau/metadata";
 import type { Output } from "../dump/dump-command";
 import { OfflineError } from "../errors";
@@ -95,11 +95,8 @@ Example: the first administrator, on each controller
 function format(flags: FormatFlags, environment: StorageEnvironment, say: (line: string) => void): void {
   const { clusterId, config: file } = flags;
   if (file === undefined) throw new OfflineError("--config is missing; name the configuration file of the node");
-  if (clusterId === undefined || !/^[A-Za-z0-9_-]{22}$/.test(clusterId)) {
-    throw new OfflineError(
-      "--cluster-id must be 22 characters of base64url; moldau kafka-storage random-uuid makes one",
-    );
-  }
+  // Kafka accepts any text as a cluster id.
+  if (!clusterId?.trim()) throw new OfflineError("--cluster-id is missing; moldau kafka-storage random-uuid makes one");
   const config = read(file);
   if (!config.isSet("node.id")) throw new OfflineError(`${file}: node.id is missing`);
   const accounts = flags.addScram.map((each) => readScramArgument(each, environment.randomBytes));
@@ -125,6 +122,7 @@ function format(flags: FormatFlags, environment: StorageEnvironment, say: (line:
   if (fresh.length === 0) say("All of the log directories are already formatted.");
   if (fresh.includes(metadataDirectory)) environment.onNewNode(config);
   else if (accounts.length > 0) say("No user was added: an existing cluster gets users with moldau user create.");
+  for (const problem of startProblems(file)) environment.err.write(`warning: the node would not start: ${problem}\n`);
   if (typeof flags.initialControllers === "string") {
     const voters = flags.initialControllers.split(",").map((each) => each.replace(/:[A-Za-z0-9_-]{22}$/, ""));
     say(`Start the controllers with moldau.controller.initial.voters=${voters.join(",")}`);
@@ -133,10 +131,21 @@ function format(flags: FormatFlags, environment: StorageEnvironment, say: (line:
 
 function read(file: string): LoadedConfig {
   try {
-    return loadConfig({ file });
+    return loadStorageConfig(file, process.env);
   } catch (error) {
     if (error instanceof ConfigError) throw new OfflineError(error.message);
     throw new OfflineError(`${file} cannot be read: ${(error as Error).message}`);
+  }
+}
+
+/** Scripts often complete a file after formatting, so what would prevent the start is only a warning. */
+function startProblems(file: string): string[] {
+  try {
+    loadConfig({ file, env: process.env });
+    return [];
+  } catch (error) {
+    if (error instanceof ConfigError) return error.message.split("\n");
+    throw error;
   }
 }
 

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Random } from "@moldau/base";
@@ -108,6 +109,8 @@ Examples:
 }
 
 function collect(text: string, before: readonly string[] = []): string[] {
+  // A directory may have a comma in its name.
+  if (existsSync(text)) return [...before, text];
   return [...before, ...text.split(",").filter((path) => path !== "")];
 }
 

@@ -19,18 +19,31 @@ const ANY = "any";
 /** The identity as a URI, which a node's certificate has among its subject alternative names: `moldau://any/broker,gateway/3`. */
 export function identityUri({ clusterId, roles, nodeId }: NodeIdentity): string {
   const ordered = roleNames.filter((role) => roles.includes(role));
-  return `${SCHEME}${clusterId ?? ANY}/${ordered.join(",")}/${nodeId ?? ANY}`;
+  return `${SCHEME}${clusterId === undefined ? ANY : encodeClusterId(clusterId)}/${ordered.join(",")}/${nodeId ?? ANY}`;
+}
+
+/** A cluster id may be any text. It is percent-encoded, and so is the first letter of an id that would mean all clusters. */
+function encodeClusterId(id: string): string {
+  return id === ANY ? "%61ny" : encodeURIComponent(id).replaceAll("'", "%27");
+}
+
+function decodeClusterId(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
 }
 
 /** The identity that a URI names; undefined if it is not such a URI, or names a role that does not exist. */
 export function parseIdentityUri(uri: string): NodeIdentity | undefined {
-  const match = /^moldau:\/\/([\w-]+)\/([a-z]+(?:,[a-z]+)*)\/(any|\d{1,10})$/.exec(uri);
+  const match = /^moldau:\/\/([\w.!~*()%-]+)\/([a-z]+(?:,[a-z]+)*)\/(any|\d{1,10})$/.exec(uri);
   if (match === null) return undefined;
   const [, cluster, list, node] = match as unknown as [string, string, string, string];
   const roles = list.split(",").map((name) => roleNames.find((role) => role === name));
   if (roles.includes(undefined)) return undefined;
   return {
-    clusterId: cluster === ANY ? undefined : cluster,
+    clusterId: cluster === ANY ? undefined : decodeClusterId(cluster),
     roles: roles as RoleName[],
     nodeId: node === ANY ? undefined : Number(node),
   };

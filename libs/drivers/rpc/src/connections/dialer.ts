@@ -1,4 +1,4 @@
-import { timerMs } from "@moldau/base";
+import { formatAddress, timerMs } from "@moldau/base";
 import { connect, type LookupFunction, type Socket } from "node:net";
 import { type Received, ReceiveActivity } from "./receive-activity";
 import type { RpcAddress } from "../service";
@@ -73,7 +73,7 @@ export class Dialer {
         clearTimeout(timer);
         this.connections.delete(socket);
         if (isOpen && socket.bytesRead === 0 && socket.errored === null) this.options.onUnheard?.();
-        reject(new Error(`${host}:${port} closed the connection`));
+        reject(new Error(`${formatAddress(host, port)} closed the connection`));
       });
     });
   }

@@ -1,4 +1,4 @@
-import { timerMs } from "@moldau/base";
+import { formatAddress, timerMs } from "@moldau/base";
 import { connect } from "node:net";
 import { lookup } from "./lookup";
 import { PeerUnavailable, type ProbeOutcome, type RpcAddress } from "../service";
@@ -35,7 +35,11 @@ export function probeAddress(address: RpcAddress, timeoutMs: number): Promise<Pr
       if (code === "EHOSTUNREACH" || code === "EHOSTDOWN" || code === "ETIMEDOUT") return end(() => resolve("silent"));
       // This machine has no network, the process no descriptors, or the name cannot be resolved: that says nothing about the
       // peer.
-      end(() => reject(new PeerUnavailable(`${address.host}:${address.port} could not be probed: ${message}`, false)));
+      end(() =>
+        reject(
+          new PeerUnavailable(`${formatAddress(address.host, address.port)} could not be probed: ${message}`, false),
+        ),
+      );
     });
   });
 }

@@ -1,4 +1,4 @@
-import type { Uuid } from "@moldau/base";
+import { formatProperties, parseProperties, type Uuid } from "@moldau/base";
 
 /**
  * Formats of the text files in a log directory, without I/O. Every `read…` returns undefined for content in another format.
@@ -101,7 +101,7 @@ export function writeMetaProperties(meta: MetaProperties, writtenOn: string): st
   return [
     "#",
     `#${writtenOn}`,
-    `cluster.id=${meta.clusterId}`,
+    formatProperties([["cluster.id", meta.clusterId]]).slice(0, -1),
     `directory.id=${meta.directoryId}`,
     `node.id=${meta.nodeId}`,
     "version=1",
@@ -113,13 +113,8 @@ export function writeMetaProperties(meta: MetaProperties, writtenOn: string): st
 export function readMetaProperties(
   text: string,
 ): (Omit<MetaProperties, "directoryId"> & { directoryId?: Uuid }) | undefined {
-  const values = new Map<string, string>();
-  for (const line of text.split(/\r?\n/)) {
-    if (/^\s*([#!].*)?$/.test(line)) continue;
-    const match = /^\s*([A-Za-z.]+)\s*[=:]\s*(.*)$/.exec(line);
-    if (!match) return undefined;
-    values.set(match[1]!, match[2]!.replace(/\\(.)/g, "$1").trimEnd());
-  }
+  if (!text.split(/\r?\n/).every((line) => /^\s*([#!]|[A-Za-z.]+\s*[=:]|$)/.test(line))) return undefined;
+  const values = new Map(parseProperties(text).map(({ key, value }) => [key, value.trimEnd()]));
   const clusterId = values.get("cluster.id");
   const nodeId = values.get("node.id");
   if (values.get("version") !== "1" || !clusterId || !integers(nodeId)) return undefined;

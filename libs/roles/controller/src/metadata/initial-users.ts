@@ -31,6 +31,14 @@ export async function readInitialUsers(folder: string): Promise<MetadataRecord[]
   return records;
 }
 
+/** The accounts in `moldau.controller.initial.users`, a validated JSON object of names and passwords. */
+export function listedUsers(json: string): MetadataRecord[] {
+  return Object.entries(JSON.parse(json || "{}") as Record<string, string>).flatMap(([name, password]) => [
+    account(name, password, "SCRAM-SHA-256"),
+    account(name, password, "SCRAM-SHA-512"),
+  ]);
+}
+
 function account(name: string, password: string, kind: "SCRAM-SHA-256" | "SCRAM-SHA-512"): MetadataRecord {
   const salt = randomBytes(SALT_BYTES);
   const iterations = SCRAM_ITERATIONS_MIN;

@@ -1,4 +1,4 @@
-import type { NodeId } from "@moldau/base";
+import { formatAddress, type NodeId } from "@moldau/base";
 import type { Configuration } from "@moldau/raft";
 import type { ControllerAddress, RpcAddress } from "@moldau/rpc";
 
@@ -47,7 +47,7 @@ export class ControllerAddresses {
       const endpoint = endpoints.find(({ name }) => name === QUORUM_LISTENER);
       return endpoint === undefined ? [] : [{ id, host: endpoint.host, port: endpoint.port }];
     });
-    const text = (each: ControllerAddress): string => `${each.id}@${each.host}:${each.port}`;
+    const text = (each: ControllerAddress): string => `${each.id}@${formatAddress(each.host, each.port)}`;
     if (voters.map(text).join() === this.#voters.map(text).join()) return;
     this.#voters = voters;
     this.#changed([...this.#all().values()]);

@@ -1,3 +1,4 @@
+import { splitAddress } from "@moldau/base";
 import type { DynamicConfig } from "@moldau/config";
 import { type ConnectionLimits, defaultLimits, type Limits } from "@moldau/net";
 import { lookup } from "node:dns/promises";
@@ -66,8 +67,9 @@ export function followConnectionLimits(config: DynamicConfig, limit: (limits: Co
 
 function overridesOf(config: Pick<DynamicConfig, "list">): [host: string, count: number][] {
   return config.list(OVERRIDES).map((item) => {
-    const at = item.lastIndexOf(":");
-    return [item.slice(0, at).trim(), Number(item.slice(at + 1))];
+    // The count has the place of a port.
+    const { host, port: count } = splitAddress(item);
+    return [host.trim(), count];
   });
 }
 

@@ -1,18 +1,15 @@
 /** What Kafka's start scripts pass on to Java in KAFKA_OPTS, as far as logins need it. */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { ConfigError } from "@moldau/config";
+import { JAAS_FILE_PROPERTY, systemProperty } from "@moldau/base";
+import { ConfigError, textOf } from "@moldau/config";
 import { type JaasModule, readJaasFile } from "@moldau/sasl";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-const LOGIN_FILE = "java.security.auth.login.config";
-
 /** The value of `-Dname=value`, with or without quotes. */
 export function javaProperty({ KAFKA_OPTS = "" }: Variables, name: string): string | undefined {
-  const option = new RegExp(`(?:^|\\s)(["']?)-D${name.replaceAll(".", "\\.")}==?(?:"([^"]*)"|'([^']*)'|([^\\s"']*))`);
-  const [, , ...forms] = option.exec(KAFKA_OPTS) ?? [];
-  return forms.find((form) => form !== undefined);
+  return systemProperty(KAFKA_OPTS, name);
 }
 
 /**
@@ -20,12 +17,12 @@ export function javaProperty({ KAFKA_OPTS = "" }: Variables, name: string): stri
  * @throws ConfigError
  */
 export function readLoginFile(variables: Variables): ReadonlyMap<string, readonly JaasModule[]> {
-  const named = javaProperty(variables, LOGIN_FILE);
+  const named = javaProperty(variables, JAAS_FILE_PROPERTY);
   if (!named) return new Map();
   try {
-    return readJaasFile(readFileSync(named.startsWith("file:") ? fileURLToPath(named) : named, "utf8"));
+    return readJaasFile(textOf(readFileSync(named.startsWith("file:") ? fileURLToPath(named) : named)));
   } catch (error) {
-    throw new ConfigError(`KAFKA_OPTS: ${named} (${LOGIN_FILE}) cannot be used: ${(error as Error).message}`);
+    throw new ConfigError(`KAFKA_OPTS: ${named} (${JAAS_FILE_PROPERTY}) cannot be used: ${(error as Error).message}`);
   }
 }
 

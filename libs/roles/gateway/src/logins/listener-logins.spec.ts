@@ -18,7 +18,7 @@ function open(settings: Record<string, string>, changed: Record<string, string> 
     config,
     listener: "SASL_PLAINTEXT",
     accounts: {} as Accounts,
-    loginFile: new Map(),
+    loginFile: () => new Map(),
     keysAt(url) {
       expect(url).toBe(KEYS["sasl.oauthbearer.jwks.endpoint.url"]);
       return { hasSigned: () => Promise.resolve(true) } as unknown as TokenKeys;

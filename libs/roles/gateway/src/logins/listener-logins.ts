@@ -24,8 +24,8 @@ export interface ListenerLoginsOptions {
   readonly config: Pick<DynamicConfig, "string" | "isSet">;
   readonly listener: string;
   readonly accounts: Accounts;
-  /** The sections of the file that KAFKA_OPTS names. */
-  readonly loginFile: ReadonlyMap<string, readonly JaasModule[]>;
+  /** The sections of the file that KAFKA_OPTS names. Only PLAIN reads it: the variable may be meant for a client. */
+  readonly loginFile: () => ReadonlyMap<string, readonly JaasModule[]>;
   /** The keys at an address; the same object for the same address. @throws ConfigError */
   keysAt(url: string): TokenKeys;
   nowMs(): number;
@@ -126,7 +126,7 @@ export class ListenerLogins {
   private readAccounts(text: string | undefined): ReadonlyMap<string, string> {
     const { loginFile, listener } = this.options;
     if (!text) {
-      const module = modulesOf(loginFile, listener).find(({ className }) => className === PLAIN_MODULE);
+      const module = modulesOf(loginFile(), listener).find(({ className }) => className === PLAIN_MODULE);
       return module === undefined ? new Map() : plainAccounts(module);
     }
     try {

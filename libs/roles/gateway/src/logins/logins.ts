@@ -37,13 +37,10 @@ export class Logins {
   private readonly keys = new Map<string, TokenKeys>();
   private readonly accounts: Accounts;
   private readonly records: LoginRecords;
-  private readonly loginFile: ReturnType<typeof readLoginFile>;
 
-  /** @throws ConfigError if the file with accounts that KAFKA_OPTS names cannot be used */
   constructor(private readonly options: LoginsOptions) {
     const { config, observer, clock, telemetry } = options.context;
     this.records = new LoginRecords(telemetry, options.context.audit);
-    this.loginFile = readLoginFile(process.env);
     this.accounts = new Accounts({
       image: () => observer.image,
       tokenSecret: () => config.string("delegation.token.secret.key") || undefined,
@@ -61,12 +58,12 @@ export class Logins {
     const { config, clock } = this.options.context;
     this.rules.delete(listener);
     if (!listenerSecurity(config, listener).hasLogins) return undefined;
-    const { accounts, loginFile, options } = this;
+    const { accounts, options } = this;
     const logins = new ListenerLogins({
       config,
       listener,
       accounts,
-      loginFile,
+      loginFile: () => readLoginFile(process.env),
       keysAt: (url) => this.keysAt(url, listener),
       nowMs: () => clock.nowMs(),
     });

@@ -1,0 +1,139 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { loadConfig } from "../index";
+import { applyImageSecrets } from "./image-secrets";
+import { ImageSetup } from "./image-setup";
+
+const folder = mkdtempSync(join(tmpdir(), "moldau-images-"));
+const certs = join(folder, "certs");
+mkdirSync(certs);
+const stores = ["keystore.jks", "truststore.jks", "keystore.pem", "keystore.key", "truststore.pem"];
+for (const name of stores) writeFileSync(join(certs, `kafka.${name}`), `${name}\n`);
+writeFileSync(join(folder, "password"), "tea\r\n");
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const given = (env: Record<string, string>) => Object.fromEntries(loadConfig({ env }).given());
+
+describe("apache/kafka and cp-kafka", () => {
+  function apply(env: Record<string, string>, settings: Record<string, string>) {
+    const values = new Map(Object.entries(settings).map(([key, value]) => [key, { value, where: "" }]));
+    const findings = { problems: [], notes: [] };
+    applyImageSecrets(new ImageSetup(env, values, findings), folder);
+    return { ...findings, values: Object.fromEntries([...values].map(([key, { value }]) => [key, value])) };
+  }
+  const listeners = "SSL://:9093";
+
+  it("stores and passwords are files in the secrets directory", () => {
+    const env = {
+      KAFKA_SSL_KEYSTORE_FILENAME: "certs/kafka.keystore.jks",
+      KAFKA_SSL_KEYSTORE_CREDENTIALS: "password",
+      KAFKA_LISTENER_NAME_SSL_SSL_KEY_CREDENTIALS: "password",
+    };
+    expect(apply(env, { listeners }).values).toEqual({
+      listeners,
+      "ssl.keystore.location": join(certs, "kafka.keystore.jks"),
+      "ssl.keystore.password": "tea",
+      "listener.name.ssl.ssl.key.password": "tea",
+    });
+  });
+
+  it("a missing file prevents the start only if it is needed", () => {
+    const [keys, trust] = [{ KAFKA_SSL_KEYSTORE_FILENAME: "none" }, { KAFKA_SSL_TRUSTSTORE_FILENAME: "none" }];
+    expect(apply(keys, { listeners }).problems).toEqual([expect.stringContaining(join(folder, "none"))]);
+    expect(apply(trust, { listeners, "ssl.client.auth": "required" }).problems).toHaveLength(1);
+    const unneeded = [
+      apply(keys, {}),
+      apply(keys, { listeners, "ssl.keystore.location": "/a" }),
+      apply(trust, { listeners }),
+    ];
+    for (const result of unneeded)
+      expect(result).toMatchObject({ problems: [], notes: [expect.stringContaining("no effect")] });
+  });
+
+  it("a broker listens at the ports that it advertises", () => {
+    const env = { KAFKA_PROCESS_ROLES: "broker", KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://[::1]:19092" };
+    expect(given(env)["listeners"]).toBe("PLAINTEXT://0.0.0.0:19092");
+  });
+
+  it("only the unused options in KAFKA_OPTS are reported, without their values", () => {
+    const warnings = (KAFKA_OPTS: string) => loadConfig({ env: { KAFKA_OPTS } }).warnings();
+    expect(warnings("-Djava.security.auth.login.config=/a")).toEqual([]);
+    expect(warnings("-Djava.security.auth.login.config=/a -Dpassword=tea")).toEqual([
+      expect.stringMatching(/^-Dpassword in KAFKA_OPTS: no effect/),
+    ]);
+  });
+});
+
+describe("bitnami/kafka", () => {
+  const sasl = { KAFKA_CFG_LISTENERS: "SASL_PLAINTEXT://:9092" };
+  const tls = { KAFKA_CFG_LISTENERS: "SSL://:9092", KAFKA_MOUNTED_CONF_DIR: folder };
+
+  it("client users can authenticate with PLAIN and SCRAM", () => {
+    expect(given({ ...sasl, KAFKA_CLIENT_USERS: "ada;b@b", KAFKA_CLIENT_PASSWORDS: 'tea,"x' })).toMatchObject({
+      "sasl.enabled.mechanisms": "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512",
+      "listener.name.sasl_plaintext.plain.sasl.jaas.config": expect.stringContaining(
+        '"user_ada"="tea" "user_b@b"="\\"x";',
+      ),
+      "moldau.controller.initial.users": JSON.stringify({ ada: "tea", "b@b": '"x' }),
+    });
+  });
+
+  it("a password may be in a file", () => {
+    const settings = given({ ...sasl, KAFKA_CLIENT_PASSWORDS_FILE: join(folder, "password") });
+    expect(settings["moldau.controller.initial.users"]).toBe('{"user":"tea"}');
+  });
+
+  it("the image's public default password is never accepted", () => {
+    expect(JSON.stringify(given(sasl))).not.toContain("bitnami");
+    expect(() => given({ ...sasl, KAFKA_CLIENT_USERS: "ada" })).toThrow("one password for each name");
+  });
+
+  it("the accounts of brokers and controllers are valid only at their listeners", () => {
+    const settings = given({
+      KAFKA_CFG_LISTENERS: "CLIENT://:9092,INTERNAL://:9093,CONTROLLER://:9094",
+      KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP:
+        "CLIENT:SASL_PLAINTEXT,INTERNAL:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
+      KAFKA_CFG_CONTROLLER_LISTENER_NAMES: "CONTROLLER",
+      KAFKA_CLIENT_PASSWORDS: "a",
+      KAFKA_INTER_BROKER_USER: "broker",
+      KAFKA_INTER_BROKER_PASSWORD: "b",
+      KAFKA_CONTROLLER_PASSWORD: "c",
+    });
+    const usersAt = (name: string) =>
+      settings[`listener.name.${name}.plain.sasl.jaas.config`]!.match(/(?<="user_)\w+/g);
+    expect(["client", "internal", "controller"].map(usersAt)).toEqual([
+      ["user"],
+      ["user", "broker"],
+      ["controller_user"],
+    ]);
+  });
+
+  it("a listener named SASL_PLAINTEXT keeps its underscore", () => {
+    const settings = given({ ...sasl, KAFKA_CFG_LISTENER_NAME_SASL_PLAINTEXT_SASL_ENABLED_MECHANISMS: "PLAIN" });
+    expect(settings["listener.name.sasl_plaintext.sasl.enabled.mechanisms"]).toBe("PLAIN");
+  });
+
+  it("mounted JKS stores are found, and clients need certificates by default", () => {
+    expect(given({ ...tls, KAFKA_CERTIFICATE_PASSWORD: "tea" })).toMatchObject({
+      "ssl.keystore.location": join(certs, "kafka.keystore.jks"),
+      "ssl.truststore.location": join(certs, "kafka.truststore.jks"),
+      "ssl.keystore.password": "tea",
+      "ssl.truststore.password": "tea",
+      "ssl.client.auth": "required",
+    });
+  });
+
+  it("mounted PEM files are found", () => {
+    expect(given({ ...tls, KAFKA_TLS_TYPE: "PEM", KAFKA_TLS_SSL_CLIENT_AUTH: "none" })).toMatchObject({
+      "ssl.keystore.key": "keystore.key",
+      "ssl.keystore.certificate.chain": "keystore.pem",
+      "ssl.truststore.location": join(certs, "kafka.truststore.pem"),
+      "listener.name.ssl.ssl.client.auth": "none",
+    });
+  });
+
+  it("missing stores are named", () => {
+    expect(() => given({ ...tls, KAFKA_MOUNTED_CONF_DIR: certs })).toThrow("mount kafka.keystore.jks in");
+  });
+});
