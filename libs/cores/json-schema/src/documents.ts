@@ -67,6 +67,11 @@ export class Documents {
     return target;
   }
 
+  dynamicAnchorIn(resource: Json, name: string): JsonObject | undefined {
+    const schema = this.anchors.get(resource)?.get(name);
+    return schema?.get("$dynamicAnchor") === name ? schema : undefined;
+  }
+
   private index(schema: Json, outer: Place): void {
     if (!isObject(schema) || this.places.has(schema)) return;
     this.budget.spend(20);

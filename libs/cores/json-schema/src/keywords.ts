@@ -13,7 +13,8 @@ export function draftAt(uri: Json | undefined): Draft | undefined {
 
 export const types = ["array", "boolean", "integer", "null", "number", "object", "string"] as const;
 
-export const isSchema = (value: Json | undefined) => isObject(value) || typeof value === "boolean";
+export const isSchema = (value: Json | undefined): value is JsonObject | boolean =>
+  isObject(value) || typeof value === "boolean";
 
 /** What the value of a keyword has to be. */
 interface Form {

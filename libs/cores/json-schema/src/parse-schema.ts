@@ -30,10 +30,7 @@ export interface ParseOptions {
  * @throws SchemaError that says what is wrong, and where
  */
 export function parseSchema(text: string, { references = [], isNew = false }: ParseOptions = {}): JsonSchema {
-  const json = read(text);
-  if (!isSchema(json))
-    throw new SchemaError(`a JSON Schema is an object, true or false, not ${shortened(printJson(json))}`);
-  const documents = new Documents(json, references.map(readReference));
+  const { json, documents } = readDocuments(text, references);
   const targets = new Map<JsonObject, Json | undefined>();
   // Grows while it is read. Definitions count only where they are used.
   const used = new Set(isObject(json) ? [json] : []);
@@ -70,6 +67,17 @@ export function parseSchema(text: string, { references = [], isNew = false }: Pa
   if (isNew && circle)
     throw new SchemaError(`${documents.placeOf(circle).path}/$ref leads back to itself without reaching a schema`);
   return { json, targets, draftOf: (subschema) => documents.placeOf(subschema).draft };
+}
+
+/** A schema with all that it can refer to. Its keywords are not checked. */
+export function readDocuments(
+  text: string,
+  references: readonly NamedText[] = [],
+): { json: Json; documents: Documents } {
+  const json = read(text);
+  if (!isSchema(json))
+    throw new SchemaError(`a JSON Schema is an object, true or false, not ${shortened(printJson(json))}`);
+  return { json, documents: new Documents(json, references.map(readReference)) };
 }
 
 const read = (text: string) => parseJson(text, { exactDecimals: true });

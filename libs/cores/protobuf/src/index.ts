@@ -1,3 +1,4 @@
+export { builtInFile } from "./built-in/files";
 export { incompatibilities } from "./compatibility";
 export { fileDescriptorsOf, serialized } from "./descriptors/file-set";
 export { normalized } from "./normalize";

@@ -1,7 +1,7 @@
 /**
  * How data is represented in a program.
  * - `value`: JavaScript's own types, such as `Date` and `Uint8Array`; Protobuf messages as @bufbuild/protobuf has them.
- * - `json`: plain JSON. Integers beyond 2^53 are `bigint`, which `parseJson` and `printJson` keep exact.
+ * - `json`: plain JSON. Longer numbers are `bigint` or `ExactNumber`, which `parseJson` and `printJson` keep exact.
  * - `avro-json`: like `json`, but Avro data has the JSON encoding of Avro's specification, as in Confluent's tools.
  */
 export type Form = "value" | "json" | "avro-json";

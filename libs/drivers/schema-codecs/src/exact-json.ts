@@ -1,25 +1,115 @@
-// JSON whose integers keep all their digits. Node 20 has no access to the source of a number, so long ones pass as marked strings.
-import { randomUUID } from "node:crypto";
-import { narrowed } from "./bytes";
+// JSON that loses nothing. `JSON.parse` rounds numbers and drops duplicate keys; `JSON.stringify` turns NaN into null and a Set into {}.
+import { Mismatch, shortened } from "./codec-error";
+import { ExactNumber, numberOf } from "./numbers";
+import { afterToJson, entriesOf, type Fields, put, under, unexpected } from "./objects";
 
-const mark = randomUUID();
-const marked = new RegExp(`"${mark}(-?\\d+)"`, "g");
-const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-const longInteger = /^-?\d{16,300}$/;
+const [QUOTE, BACKSLASH, COLON] = [0x22, 0x5c, 0x3a];
 
-/** `JSON.parse`, but integers beyond 2^53 become `bigint`. */
+/**
+ * `JSON.parse`, but an integer beyond 2^53 becomes a `bigint`, and any other number that a double cannot hold an `ExactNumber`.
+ * @throws SyntaxError, also for an object with a duplicate key
+ */
 export function parseJson(text: string): unknown {
-  const rounded: unknown = JSON.parse(text);
-  if (!/(?<![\d."])\d{16}/.test(text)) return rounded;
-  return JSON.parse(
-    text.replace(stringOrNumber, (token) => (longInteger.test(token) ? `"${mark}${token}"` : token)),
-    (_key, value: unknown) =>
-      typeof value === "string" && value.startsWith(mark) ? narrowed(BigInt(value.slice(mark.length))) : value,
-  );
+  const parsed: unknown = JSON.parse(text);
+  return keysInText(text) === keysInValue(parsed) ? parsed : parseExactly(text);
 }
 
-/** `JSON.stringify`, but a `bigint` is printed as a number. */
-export function printJson(value: unknown, indent?: number): string {
-  const replacer = (_key: string, each: unknown) => (typeof each === "bigint" ? `${mark}${each}` : each);
-  return JSON.stringify(value ?? null, replacer, indent).replace(marked, "$1");
+/** Returns -1 if a number may need more than a double: one with over 15 characters, or with an exponent. */
+function keysInText(text: string): number {
+  let keys = 0;
+  let digits = 0;
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if ((code >= 0x30 && code <= 0x39) || code === 0x2e) {
+      if (++digits > 15) return -1;
+      continue;
+    }
+    if (digits > 0 && (code | 0x20) === 0x65) return -1;
+    digits = 0;
+    if (code === COLON) keys++;
+    else if (code === QUOTE) at = closingQuote(text, at);
+  }
+  return keys;
+}
+
+function closingQuote(text: string, opening: number): number {
+  for (let at = text.indexOf('"', opening + 1); ; at = text.indexOf('"', at + 1)) {
+    let backslashes = 0;
+    while (text.charCodeAt(at - 1 - backslashes) === BACKSLASH) backslashes++;
+    if (backslashes % 2 === 0) return at;
+  }
+}
+
+function keysInValue(root: unknown): number {
+  let keys = 0;
+  for (const pending = [root]; pending.length > 0;) {
+    const value = pending.pop();
+    if (typeof value !== "object" || value === null) continue;
+    const children: unknown[] = Array.isArray(value) ? value : Object.values(value);
+    if (children !== value) keys += children.length;
+    for (const child of children) if (typeof child === "object") pending.push(child);
+  }
+  return keys;
+}
+
+/** The text is known to be valid JSON. */
+function parseExactly(text: string): unknown {
+  const token = /[{}[\]"]|[^\s,:\]}]+/g;
+  const root: unknown[] = [];
+  const open: (Fields | unknown[])[] = [root];
+  let key: string | undefined;
+  for (let match = token.exec(text); match; match = token.exec(text)) {
+    let [word] = match;
+    if (word === "}" || word === "]") {
+      open.pop();
+      continue;
+    }
+    if (word === '"') word = text.slice(match.index, (token.lastIndex = closingQuote(text, match.index) + 1));
+    const child = word === "{" ? {} : word === "[" ? [] : undefined;
+    const value: unknown = child ?? (/^[\d-]/.test(word) ? numberOf(word) : JSON.parse(word));
+    const parent = open.at(-1)!;
+    if (Array.isArray(parent)) parent.push(value);
+    else if (key !== undefined) {
+      put(parent, key, value);
+      key = undefined;
+    } else {
+      key = value as string;
+      if (Object.hasOwn(parent, key)) throw new SyntaxError(`the key ${shortened(word, 40)} occurs twice in an object`);
+    }
+    if (child) open.push(child);
+  }
+  return root[0];
+}
+
+/**
+ * `JSON.stringify`, but a `bigint`, an `ExactNumber` and -0 are printed exactly, and a `Map` as an object.
+ * @throws Error for a value that JSON cannot represent, such as NaN or a `Set`
+ */
+export function printJson(value: unknown, indent = 0): string {
+  return print(value ?? null, indent > 0 ? "\n" : "", " ".repeat(Math.max(indent, 0)));
+}
+
+function print(given: unknown, margin: string, indent: string): string {
+  const value = afterToJson(given);
+  if (typeof value === "string") return JSON.stringify(value);
+  if (Object.is(value, -0)) return "-0";
+  if (value === null || typeof value === "boolean" || Number.isFinite(value)) return String(value);
+  if (typeof value === "bigint" || value instanceof ExactNumber) return value.toString();
+  const inner = margin + indent;
+  const joined = (parts: string[]) => (parts.length === 0 ? "" : inner + parts.join(`,${inner}`) + margin);
+  if (Array.isArray(value))
+    return `[${joined(Array.from(value, (item, i) => under(i, () => print(item, inner, indent))))}]`;
+  const entries = entriesOf(value);
+  if (entries === undefined) throw unexpected("a JSON value", value);
+  const members = [];
+  for (const [key, member] of entries) {
+    if (typeof key !== "string") throw unexpected("a string as a key", key);
+    if (member === undefined || typeof member === "function") continue;
+    try {
+      members.push(`${JSON.stringify(key)}:${indent && " "}${print(member, inner, indent)}`);
+    } catch (error) {
+      throw Mismatch.under(key, error);
+    }
+  }
+  return `{${joined(members)}}`;
 }

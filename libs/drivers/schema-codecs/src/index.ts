@@ -3,6 +3,8 @@ export { CodecError } from "./codec-error";
 export { compiledBytes, compileSchema } from "./compile-schema";
 export { parseJson, printJson } from "./exact-json";
 export { namesSchema, readFrame, type RecordPart, schemaHeaderName, type SchemaId, writeSchemaId } from "./framing";
+export { ExactNumber } from "./numbers";
+export { descriptorSchemaOf, type GeneratedMessage } from "./protobuf/generated";
 export { SizedCache } from "./sized-cache";
 export { subjectName, type SubjectStrategy } from "./subject-names";
 export { typeScriptOf } from "./typescript/typescript-of";

@@ -1,11 +1,16 @@
 // Source: Avro 1.12's specification, "Logical Types". As it demands, an unknown or invalid one is treated as its base type.
+import { types } from "node:util";
 import type { AvroSchema } from "@moldau/avro";
 import { JsonNumber } from "@moldau/schema-language";
 import { bufferOf, narrowed, uuidText } from "../bytes";
 import type { Form } from "../codec";
 import { Mismatch } from "../codec-error";
+import { ExactNumber } from "../numbers";
+import { isFields, keysOf, millisecondsOf } from "../objects";
 
 export interface LogicalType {
+  /** Equal for types that give a base value the same meaning. */
+  readonly name: string;
   /** Its type in the form `value`. */
   readonly typeScript: "string" | "Date" | "{ months: number; days: number; milliseconds: number }";
   /** A time that has no text, such as the largest long for "never", stays a number. */
@@ -33,7 +38,7 @@ function find(schema: Exclude<AvroSchema, { type: "union" }>): LogicalType | und
   if (typeof name !== "string") return undefined;
   if (name === "decimal" && (type === "bytes" || type === "fixed")) {
     const [precision = 0, scale = 0] = [extra.get("precision"), extra.get("scale")].map((each) =>
-      each instanceof JsonNumber && each.isInteger ? Number(each.text) : undefined,
+      each instanceof JsonNumber && each.isInteger ? Number(each.text) : each === undefined ? undefined : NaN,
     );
     const isBounded = Math.max(precision, size ?? 0) <= DECIMAL_DIGITS_MAX;
     const fits = size === undefined || precision <= (8 * size - 1) * Math.log10(2);
@@ -41,17 +46,18 @@ function find(schema: Exclude<AvroSchema, { type: "union" }>): LogicalType | und
     return isBounded && isValid ? decimal({ precision, scale, size }) : undefined;
   }
   if (name === "date" && type === "int") return date;
-  if (name === "time-millis" && type === "int") return timeOfDay(3);
-  if (name === "time-micros" && type === "long") return timeOfDay(6);
+  if (name === "time-millis" && type === "int") return timeOfDay(name, 3);
+  if (name === "time-micros" && type === "long") return timeOfDay(name, 6);
   if (name === "uuid" && size === 16) return uuid;
   if (name === "duration" && size === 12) return duration;
   const [, local, unit] = /^(local-)?timestamp-(millis|micros|nanos)$/.exec(name) ?? [];
   if (unit === undefined || type !== "long") return undefined;
-  return timestamp(fractionDigits[unit as keyof typeof fractionDigits], local ? "" : "Z");
+  return timestamp(name, fractionDigits[unit as keyof typeof fractionDigits], local ? "" : "Z");
 }
 
 function decimal({ precision, scale, size }: { precision: number; scale: number; size?: number }): LogicalType {
   return {
+    name: `decimal with scale ${scale}`,
     typeScript: "string",
     fromBase(base) {
       const bytes = bufferOf(base as Uint8Array);
@@ -61,7 +67,7 @@ function decimal({ precision, scale, size }: { precision: number; scale: number;
       return (unscaled < 0n ? "-" : "") + (scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`);
     },
     toBase(value) {
-      if (typeof value === "object") return value;
+      if (typeof value === "object" && !(value instanceof ExactNumber)) return value;
       const parts = /^(-?\d{1,1000})(?:\.(\d{1,1000}))?(?:e([+-]?\d{1,3}))?$/i.exec(String(value));
       if (!parts) throw new Mismatch('expected a decimal such as "12.50"');
       const [, whole, fraction = "", exponent = 0] = parts;
@@ -82,17 +88,22 @@ function decimal({ precision, scale, size }: { precision: number; scale: number;
 }
 
 const date: LogicalType = {
+  name: "date",
   typeScript: "string",
   fromBase: (days) => printTime(BigInt(days as number) * BigInt(DAY_MS), 3)?.split("T")[0] ?? days,
   toBase(value) {
-    if (value instanceof Date) return Math.floor(value.getTime() / DAY_MS);
+    if (types.isDate(value)) {
+      if (millisecondsOf(value) % DAY_MS === 0) return value.getTime() / DAY_MS;
+      throw new Mismatch('a date has no time of day; give midnight UTC, or a string such as "2030-01-31"');
+    }
     return typeof value === "string" ? Number(parseTime(`${value}T00:00:00Z`, 3, "2030-01-31")) / DAY_MS : value;
   },
 };
 
-function timeOfDay(digits: number): LogicalType {
+function timeOfDay(name: string, digits: number): LogicalType {
   const day = "1970-01-01T";
   return {
+    name,
     typeScript: "string",
     fromBase(base) {
       const text = printTime(BigInt(base as number), digits);
@@ -103,17 +114,18 @@ function timeOfDay(digits: number): LogicalType {
 }
 
 /** Only an instant in milliseconds becomes a `Date`; finer ones would lose digits. */
-function timestamp(digits: number, zone: "Z" | ""): LogicalType {
+function timestamp(name: string, digits: number, zone: "Z" | ""): LogicalType {
   const isDate = digits === 3 && zone === "Z";
   return {
+    name,
     typeScript: isDate ? "Date" : "string",
     fromBase(base, form) {
       if (isDate && form === "value" && Math.abs(Number(base)) <= DATE_MS_MAX) return new Date(base as number);
       return printTime(BigInt(base as number), digits)?.concat(zone) ?? base;
     },
     toBase(value) {
-      if (value instanceof Date && digits === 3) return value.getTime();
-      if (value instanceof Date) return BigInt(value.getTime()) * 10n ** BigInt(digits - 3);
+      if (types.isDate(value) && digits === 3) return millisecondsOf(value);
+      if (types.isDate(value)) return BigInt(millisecondsOf(value)) * 10n ** BigInt(digits - 3);
       if (typeof value !== "string") return value;
       return parseTime(zone === "" ? `${value}Z` : value, digits, `2030-01-31T23:59:00${zone}`);
     },
@@ -143,6 +155,7 @@ function parseTime(text: string, digits: number, example: string): number | bigi
 }
 
 const uuid: LogicalType = {
+  name: "uuid",
   typeScript: "string",
   fromBase: (base) => uuidText(base as Uint8Array),
   toBase(value) {
@@ -155,14 +168,17 @@ const uuid: LogicalType = {
 const durationParts = ["months", "days", "milliseconds"];
 
 const duration: LogicalType = {
+  name: "duration",
   typeScript: "{ months: number; days: number; milliseconds: number }",
   fromBase: (base) =>
     Object.fromEntries(durationParts.map((name, i) => [name, bufferOf(base as Uint8Array).readUInt32LE(4 * i)])),
   toBase(value) {
-    if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return value;
+    if (!isFields(value)) return value;
+    const stray = keysOf(value).find((key) => !durationParts.includes(key));
+    if (stray !== undefined) throw Mismatch.under(stray, new Mismatch("a duration has no such field"));
     const bytes = Buffer.alloc(12);
     for (const [i, name] of durationParts.entries()) {
-      const part = (value as Record<string, unknown>)[name];
+      const part = value[name];
       if (typeof part !== "number" || part >>> 0 !== part) throw new Mismatch(`expected a whole number of ${name}`);
       bytes.writeUInt32LE(part, 4 * i);
     }

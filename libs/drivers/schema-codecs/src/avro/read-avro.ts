@@ -1,11 +1,13 @@
 import type { ArraySchema, AvroSchema, EnumSchema, MapSchema, RecordSchema, UnionSchema } from "@moldau/avro";
 import { ByteReader } from "../bytes";
 import type { Form } from "../codec";
-import { Mismatch } from "../codec-error";
+import { Mismatch, shortened } from "../codec-error";
 import { Budget, requireDepth } from "../limits";
+import { asDouble, shortestFloat } from "../numbers";
+import { type Fields, put } from "../objects";
 import { logicalTypeOf } from "./logical-types";
-import { branchFor, canRead, recordPlan } from "./resolution";
-import { isAmbiguous, typeName } from "./unions";
+import { branchFor, canRead, converted, recordPlan } from "./resolution";
+import { isAmbiguous, looksLikeAnother, typeName } from "./unions";
 
 /** Reads one payload. `skip` checks a value without making it. */
 export class AvroReader extends ByteReader {
@@ -35,11 +37,14 @@ export class AvroReader extends ByteReader {
         return this.skip(this.oneOf(schema.branches, "branch"), depth);
       case "array":
         return this.eachItem(() => this.skip(schema.items, depth + 1));
-      case "map":
+      case "map": {
+        const keys = new Set<string>();
         return this.eachItem(() => {
-          this.takeText(this.int());
+          const key = this.text();
+          if (keys.size === keys.add(key).size) throw duplicateKey(key);
           this.skip(schema.values, depth + 1);
         });
+      }
       case "record":
       case "error":
         for (const field of schema.fields) {
@@ -62,17 +67,20 @@ export class AvroReader extends ByteReader {
     if (reader.type === "union") {
       const branch = reader === writer ? written : branchFor(reader, written);
       const value = this.read(written, branch, depth);
-      const isNamed = branch.type !== "null" && (this.form === "avro-json" || isAmbiguous(reader));
+      const isNamed =
+        branch.type !== "null" &&
+        (this.form === "avro-json" || isAmbiguous(reader) || looksLikeAnother(reader, branch, value));
       if (isNamed) this.budget.spendOnName(typeName(branch));
       return isNamed ? { [typeName(branch)]: value } : value;
     }
     if (reader !== written && !canRead(reader, written)) {
       throw new Mismatch(`the reader's ${typeName(reader)} cannot read the writer's ${typeName(written)}`);
     }
-    return this.inForm(reader, this.readBase(written as Exclude<AvroSchema, UnionSchema>, reader, depth));
+    const base = this.readBase(written as Exclude<AvroSchema, UnionSchema>, reader, depth);
+    return this.inForm(reader, reader === written ? base : converted(base, { writer: written, reader }), written);
   }
 
-  private inForm(schema: AvroSchema, base: unknown): unknown {
+  private inForm(schema: AvroSchema, base: unknown, written: AvroSchema): unknown {
     const { form } = this;
     const logical = form === "avro-json" ? undefined : logicalTypeOf(schema);
     if (logical) return logical.fromBase(base, form);
@@ -80,10 +88,10 @@ export class AvroReader extends ByteReader {
       return form === "value" ? Buffer.from(base) : base.toString(form === "json" ? "base64" : "latin1");
     }
     if (schema.type !== "float" && schema.type !== "double") return base;
-    const value = Number(base);
+    const value = asDouble(base as number | bigint);
     if (form === "value") return value;
     if (!Number.isFinite(value)) return String(value);
-    return schema.type === "float" ? shortestFloat(value) : value;
+    return schema.type === "float" && written.type === "float" ? shortestFloat(value) : value;
   }
 
   private readBase(writer: Exclude<AvroSchema, UnionSchema>, reader: AvroSchema, depth: number): unknown {
@@ -117,8 +125,12 @@ export class AvroReader extends ByteReader {
         return items;
       }
       case "map": {
-        const map = {};
-        this.eachItem(() => put(map, this.text(), this.read(writer.values, (reader as MapSchema).values, depth + 1)));
+        const map: Fields = {};
+        this.eachItem(() => {
+          const key = this.text();
+          if (Object.hasOwn(map, key)) throw duplicateKey(key);
+          put(map, key, this.read(writer.values, (reader as MapSchema).values, depth + 1));
+        });
         return map;
       }
       case "record":
@@ -180,17 +192,6 @@ export class AvroReader extends ByteReader {
   }
 }
 
-/** An assignment to `__proto__` would change the object's prototype. */
-function put(object: Record<string, unknown>, key: string, value: unknown): void {
-  if (key !== "__proto__") object[key] = value;
-  else Object.defineProperty(object, key, { value, enumerable: true, writable: true, configurable: true });
-}
-
-/** 0.1 instead of 0.10000000149011612. */
-function shortestFloat(value: number): number {
-  for (let digits = 6; digits <= 9 && value !== 0; digits++) {
-    const short = Number(value.toPrecision(digits));
-    if (Math.fround(short) === value) return short;
-  }
-  return value;
+function duplicateKey(key: string): Mismatch {
+  return new Mismatch(`the key ${JSON.stringify(shortened(key, 40))} occurs twice in a map`);
 }

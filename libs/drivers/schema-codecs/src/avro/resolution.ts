@@ -1,6 +1,8 @@
 // Which part of a reader's schema takes which part of a writer's data. Source: Avro's specification, "Schema Resolution".
 import { type AvroSchema, type Field, fullName, isNamed, type RecordSchema, type UnionSchema } from "@moldau/avro";
 import { Mismatch } from "../codec-error";
+import { INT64, integerIn } from "../numbers";
+import { logicalTypeOf } from "./logical-types";
 import { typeName } from "./unions";
 import { writeDefault } from "./write-avro";
 
@@ -26,6 +28,21 @@ export function branchFor({ branches }: UnionSchema, writer: AvroSchema): AvroSc
   return branch;
 }
 
+/** Registries do not compare logical types, so a reader may have another unit or scale than the writer. */
+export function converted(base: unknown, { writer, reader }: { writer: AvroSchema; reader: AvroSchema }): unknown {
+  const [from, to] = [logicalTypeOf(writer), logicalTypeOf(reader)];
+  if (!from || !to || from.name === to.name) return base;
+  let reason = "the value is out of range";
+  try {
+    const text = from.fromBase(base, "json");
+    const result = typeof text === "string" ? to.toBase(text) : undefined;
+    if (Buffer.isBuffer(result) || integerIn(result, INT64) !== undefined) return result;
+  } catch (error) {
+    reason = (error as Error).message;
+  }
+  throw new Mismatch(`the reader's ${to.name} cannot hold the writer's ${from.name}: ${reason}`);
+}
+
 interface RecordPlan {
   /** For each of the writer's fields; undefined if it is skipped. */
   readonly targets: readonly (Field | undefined)[];
@@ -39,8 +56,12 @@ export function recordPlan(reader: RecordSchema, writer: RecordSchema): RecordPl
   if (!plans.has(reader)) plans.set(reader, new WeakMap());
   const known = plans.get(reader)!.get(writer);
   if (known) return known;
+  const written = new Set(writer.fields.map(({ name }) => name));
   const byName = new Map([
-    ...reader.fields.flatMap((field) => field.aliases.map((alias) => [alias, field] as const)),
+    // An alias must not overwrite the value that the writer has under the field's own name.
+    ...reader.fields
+      .filter(({ name }) => !written.has(name))
+      .flatMap((field) => field.aliases.map((alias) => [alias, field] as const)),
     ...reader.fields.map((field) => [field.name, field] as const),
   ]);
   const targets = writer.fields.map(({ name }) => byName.get(name));

@@ -18,6 +18,13 @@ export function isAmbiguous(union: UnionSchema): boolean {
   return found;
 }
 
+/** Whether a bare value would be taken for another branch: "NaN" beside a string, or a time without a text beside a number. */
+export function looksLikeAnother({ branches }: UnionSchema, branch: AvroSchema, value: unknown): boolean {
+  const kind = typeof value === "bigint" ? "number" : typeof value;
+  if ((kind !== "number" && kind !== "string") || kind === jsonKindOf(branch)) return false;
+  return branches.some((other) => jsonKindOf(other) === kind);
+}
+
 /** The type of JSON value that stands for the schema's values. */
 export function jsonKindOf(schema: AvroSchema): string {
   const logical = logicalTypeOf(schema);

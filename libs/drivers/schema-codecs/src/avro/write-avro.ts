@@ -1,14 +1,15 @@
+import { types } from "node:util";
 import { type AvroSchema, type Field, isNamed, type RecordSchema, type UnionSchema } from "@moldau/avro";
 import { printJson } from "@moldau/schema-language";
 import { ByteWriter } from "../bytes";
 import type { Form } from "../codec";
-import { Mismatch, shortened } from "../codec-error";
+import { Mismatch } from "../codec-error";
 import { parseJson } from "../exact-json";
 import { Budget, requireDepth } from "../limits";
+import { asDouble, asFloat, INT32, INT64, integerIn, isNumeric, nonFiniteIn } from "../numbers";
+import { entriesOf, fieldOf, type Fields, isFields, keysOf, unexpected, wellFormed } from "../objects";
 import { logicalTypeOf } from "./logical-types";
 import { isAmbiguous, jsonKindOf, typeName } from "./unions";
-
-type Fields = Record<string, unknown>;
 
 /** Defaults in a schema are written like `avro-json`, but their unions are bare. */
 type Notation = Form | "default";
@@ -49,18 +50,22 @@ class AvroWriter {
         if (typeof value === "boolean") return out.byte(Number(value));
         break;
       case "int":
-        if (isInteger(value) && value >= -(2 ** 31) && value < 2 ** 31) return out.zigzag(value);
+      case "long": {
+        if (typeof value === "number" && (value | 0) === value) return out.zigzag(value);
+        const integer = integerIn(value, schema.type === "int" ? INT32 : INT64);
+        if (integer !== undefined) return out.zigzag(integer);
         break;
-      case "long":
-        if (isInteger(value) && value >= -(2 ** 63) && value < 2 ** 63) return out.zigzag(value);
-        if (Number.isInteger(value)) throw new Mismatch("a number beyond 2^53 is not exact; give a bigint");
-        break;
+      }
       case "float":
-      case "double":
-        if (isNumeric(value)) return out[schema.type](Number(value));
-        break;
+      case "double": {
+        const number = nonFiniteIn(value) ?? value;
+        if (!isNumeric(number)) break;
+        // The registry accepts any number as a default, and Avro's libraries round it.
+        if (this.notation === "default") return out[schema.type](Number(number));
+        return out[schema.type](schema.type === "float" ? asFloat(number) : asDouble(number));
+      }
       case "string":
-        if (typeof value === "string") return out.text(value);
+        if (typeof value === "string") return out.text(wellFormed(value));
         break;
       case "bytes":
       case "fixed": {
@@ -78,9 +83,12 @@ class AvroWriter {
       case "array":
         if (Array.isArray(value)) return this.writeBlock(schema.items, [...value.entries()], depth);
         break;
-      case "map":
-        if (isFields(value)) return this.writeBlock(schema.values, Object.entries(value), depth);
-        break;
+      case "map": {
+        const entries = entriesOf(value);
+        if (entries === undefined) break;
+        for (const [key] of entries) if (typeof key !== "string") throw unexpected("a string as a key", key);
+        return this.writeBlock(schema.values, entries as [string, unknown][], depth);
+      }
       case "record":
       case "error":
         if (isFields(value)) return this.writeRecord(schema, value, depth);
@@ -102,7 +110,7 @@ class AvroWriter {
   }
 
   private bytesOf(value: unknown): Uint8Array | undefined {
-    if (value instanceof Uint8Array) return value;
+    if (types.isUint8Array(value)) return value;
     if (typeof value !== "string" || this.notation === "value") return undefined;
     if (!this.isPlain) return /[\u0100-\uffff]/.test(value) ? undefined : Buffer.from(value, "latin1");
     const bytes = Buffer.from(value, "base64");
@@ -130,7 +138,8 @@ class AvroWriter {
     if (stray !== undefined) throw Mismatch.under(stray, new Mismatch(`${typeName(schema)} has no such field`));
     for (const field of schema.fields) {
       try {
-        if (has(value, field.name)) this.write(field.schema, value[field.name], depth + 1);
+        const given = fieldOf(value, field.name);
+        if (given !== undefined) this.write(field.schema, given, depth + 1);
         else this.writeAbsent(field, depth + 1);
       } catch (error) {
         throw Mismatch.under(field.name, error);
@@ -154,9 +163,7 @@ class AvroWriter {
       const names = fitting.map(typeName);
       throw new Mismatch(`the value fits ${names.join(" and ")}; name the branch, as in {"${names[0]}": …}`);
     }
-    const kind = typeof value === "bigint" ? "number" : typeof value;
-    const natural = this.isPlain ? fitting.find((branch) => jsonKindOf(branch) === kind) : undefined;
-    const chosen = natural ?? fitting[0];
+    const chosen = fitting.length > 1 && this.notation !== "default" ? this.bestOf(fitting, value) : fitting[0];
     if (chosen) return writeAs(chosen, value);
     // For an optional value, its own type says best what is wrong.
     const others = branches.filter(({ type }) => type !== "null");
@@ -164,14 +171,31 @@ class AvroWriter {
     throw unexpected(branches.map(typeName).join(" or "), value);
   }
 
+  /** Prefers a branch from which the value is read back unchanged, then one of the value's JSON type. */
+  private bestOf(fitting: readonly AvroSchema[], value: unknown): AvroSchema {
+    const kind = isNumeric(value) ? "number" : typeof value;
+    const natural = this.isPlain ? fitting.filter((branch) => jsonKindOf(branch) === kind) : [];
+    const candidates = natural.length > 0 ? natural : fitting;
+    const isUnchanged = (branch: AvroSchema) => {
+      const logical = this.isPlain ? logicalTypeOf(branch) : undefined;
+      if (logical && typeof value === "string") return logical.fromBase(logical.toBase(value), "json") === value;
+      if (types.isDate(value)) return logical?.typeScript === "Date";
+      if (branch.type === "float") return typeof value === "number" && Object.is(Math.fround(value), value);
+      if (branch.type === "double") return typeof value === "number";
+      if (branch.type === "bytes" || branch.type === "fixed") return typeof value !== "string";
+      return !Object.is(value, -0);
+    };
+    return candidates.find(isUnchanged) ?? candidates.find(({ type }) => type === "double") ?? candidates[0]!;
+  }
+
   private mayHold(schema: AvroSchema, value: unknown): boolean {
     if (value === null || schema.type === "null") return value === null && schema.type === "null";
     if (schema.type === "string" || schema.type === "boolean") return typeof value === schema.type;
     if (schema.type === "array") return Array.isArray(value);
-    if (schema.type === "map") return isFields(value);
+    if (schema.type === "map") return isFields(value) || types.isMap(value);
     if ("fields" in schema) {
       if (!isFields(value) || strayKey(schema, value) !== undefined) return false;
-      return schema.fields.every((field) => field.default !== undefined || has(value, field.name));
+      return schema.fields.every((field) => field.default !== undefined || fieldOf(value, field.name) !== undefined);
     }
     const { length } = this.out;
     try {
@@ -190,10 +214,10 @@ const mapKey: AvroSchema = { type: "string", extra: new Map() };
 function namedBranch({ branches }: UnionSchema, value: unknown): AvroSchema | undefined {
   const keys = isFields(value) ? Object.keys(value) : [];
   if (keys.length !== 1) return undefined;
-  return (
-    branches.find((branch) => typeName(branch) === keys[0]) ??
-    branches.find((branch) => isNamed(branch) && branch.name === keys[0])
-  );
+  const exact = branches.find((branch) => typeName(branch) === keys[0]);
+  const short = branches.filter((branch) => isNamed(branch) && branch.name === keys[0]);
+  if (exact || short.length < 2) return exact ?? short[0];
+  throw new Mismatch(`${keys[0]} can be ${short.map(typeName).join(" or ")}; use the full name`);
 }
 
 const fieldNames = new WeakMap<RecordSchema, Set<string>>();
@@ -201,28 +225,5 @@ const fieldNames = new WeakMap<RecordSchema, Set<string>>();
 function strayKey(schema: RecordSchema, value: Fields): string | undefined {
   if (!fieldNames.has(schema)) fieldNames.set(schema, new Set(schema.fields.map(({ name }) => name)));
   const names = fieldNames.get(schema)!;
-  return Object.keys(value).find((key) => !names.has(key) && value[key] !== undefined);
-}
-
-function has(value: Fields, name: string): boolean {
-  return Object.hasOwn(value, name) && value[name] !== undefined;
-}
-
-function isFields(value: unknown): value is Fields {
-  return Object.prototype.toString.call(value) === "[object Object]";
-}
-
-function isInteger(value: unknown): value is number | bigint {
-  return typeof value === "bigint" || Number.isSafeInteger(value);
-}
-
-function isNumeric(value: unknown): boolean {
-  if (typeof value === "string") return value === "NaN" || value === "Infinity" || value === "-Infinity";
-  return typeof value === "number" || typeof value === "bigint";
-}
-
-function unexpected(expected: string, value: unknown): Mismatch {
-  let found = typeof value === "string" ? JSON.stringify(shortened(value, 40)) : undefined;
-  if (typeof value === "object" && value !== null) found = Array.isArray(value) ? "an array" : "an object";
-  return new Mismatch(`expected ${shortened(expected, 200)}, found ${found ?? String(value)}`);
+  return keysOf(value).find((key) => !names.has(key));
 }

@@ -1,164 +1,160 @@
-// Ajv, set up for schemas and data that strangers wrote. Ajv turns a schema into code, in which the schema's texts are quoted
-// literals. What it leaves open is time: patterns, `uniqueItems` and references that fan out are bounded here.
-import Ajv07, { _, type AnySchema, type CodeKeywordDefinition, type ErrorObject, type Options } from "ajv";
-import Ajv04 from "ajv-draft-04";
-import formats, { type FormatName } from "ajv-formats";
-import Ajv2019 from "ajv/dist/2019";
-import Ajv2020 from "ajv/dist/2020";
-import { RE2JS } from "re2js";
+// Validates values against drafts 4 to 2020-12. References are resolved by the registry's own code, so both agree on what a schema means.
+import {
+  type Documents,
+  draftAt,
+  formOf,
+  isSchema,
+  type Place,
+  readDocuments,
+  subschemasOf,
+} from "@moldau/json-schema";
+import { isObject, type Json, type JsonObject, parseJson } from "@moldau/schema-language";
 import type { SchemaSource } from "../codec";
+import { blaming } from "../codec-error";
+import { printJson } from "../exact-json";
 import { Budget } from "../limits";
-
-/** Returns what is wrong with the value. `sizeBytes`: of its text. */
-export type Validator = (value: unknown, sizeBytes: number) => string | undefined;
-
-type Spend = (steps: number) => void;
+import { isNumeric } from "../numbers";
+import { arrayRule, objectRule, unevaluatedRule } from "./containers";
+import { compilePattern, type Pattern } from "./patterns";
+import { type Check, type Evaluated, type Failure, failure, type Run, type Subschema } from "./rule";
+import { combinationRule, numberRule, stringRule, typeOf, valueRule } from "./values";
 
 const STEPS_PER_BYTE = 64;
-const PATTERN_INSTRUCTIONS_MAX = 20_000;
-/** The formats' own patterns backtrack, so longer texts are not examined. */
-const FORMATTED_LENGTH_MAX = 2048;
-const checkedFormats: FormatName[] = ["date", "time", "date-time", "email", "hostname", "ipv4", "ipv6", "uri"];
 
-export function compileValidator({ schema, references = [] }: SchemaSource): Validator {
-  let budget = new Budget(0);
-  const spend: Spend = (steps) => budget.spend(steps);
-  const root = JSON.parse(schema) as AnySchema;
-  const ajv = ajvFor(root, spend);
-  for (const { name, schema: text } of references) ajv.addSchema(JSON.parse(text) as AnySchema, name);
-  // A reference is named as its `$ref` is written, but Ajv looks for it relative to the `$id` of the referring schema.
-  const { uriResolver, schemaId } = ajv.opts;
-  const ids: unknown[] = [
-    typeof root === "object" && root[schemaId],
-    ...Object.keys(ajv.refs),
-    ...Object.keys(ajv.schemas),
-  ];
-  for (const base of new Set(
-    ["", ...ids].flatMap((id) => (typeof id === "string" ? uriResolver.resolve(id, "_") : [])),
-  )) {
-    for (const { name } of references) {
-      const uri = uriResolver.resolve(base, name);
-      if (uri !== ids[0] && !ajv.schemas[uri]) ajv.refs[uri] ??= ajv.schemas[name];
+interface Compiled {
+  readonly place: Place;
+  readonly checks: readonly Check[];
+  /** Whether a check needs to know what the checks before it have evaluated. */
+  readonly collects: boolean;
+}
+
+export class Validator implements Run {
+  budget = new Budget(0);
+  private readonly root: Json;
+  private readonly documents: Documents;
+  /** Subschemas and patterns are compiled at their first use. */
+  private readonly compiled = new Map<JsonObject, Compiled>();
+  private readonly patterns = new Map<string, Pattern>();
+  /** The schema resources that the validation has entered, outermost first. */
+  private scope: Json[] = [];
+
+  constructor({ schema, references }: SchemaSource) {
+    ({ json: this.root, documents: this.documents } = readDocuments(schema, references));
+  }
+
+  /** Returns what is wrong with a value from `parseJson`. `sizeBytes` is the size of its text. */
+  problemOf(value: unknown, sizeBytes: number): string | undefined {
+    this.budget = new Budget(sizeBytes, STEPS_PER_BYTE);
+    this.scope = [];
+    const found = this.apply(this.root, value);
+    return found && `${found.path && `${found.path}: `}${found.message}`;
+  }
+
+  apply(schema: Json, value: unknown, evaluated?: Evaluated): Failure | undefined {
+    if (!isObject(schema)) {
+      this.budget.spend(1);
+      return schema ? undefined : failure("is not allowed by the schema");
+    }
+    const { place, checks, collects } = this.compiled.get(schema) ?? blaming("schema", () => this.compile(schema));
+    this.budget.spend(checks.length || 1);
+    const enters = place.resource !== this.scope.at(-1);
+    if (enters) this.scope.push(place.resource);
+    const own = evaluated || collects ? new Set<string | number>() : undefined;
+    let found: Failure | undefined;
+    for (let i = 0; i < checks.length && !found; i++) found = checks[i]!(value, own);
+    if (enters) this.scope.pop();
+    if (evaluated && !found) {
+      this.budget.spend(own!.size);
+      for (const each of own!) evaluated.add(each);
+    }
+    return found;
+  }
+
+  matches(source: string, text: string): boolean {
+    let pattern = this.patterns.get(source);
+    if (!pattern) this.patterns.set(source, (pattern = compilePattern(source)));
+    return pattern(text, this.budget);
+  }
+
+  private compile(json: JsonObject): Compiled {
+    const place = this.documents.placeOf(json);
+    const schema: Subschema = {
+      json,
+      draft: place.draft,
+      get<T>(keyword: string) {
+        const [value, form] = [json.get(keyword), formOf(keyword, place.draft)];
+        if (value === undefined || form === undefined) return undefined;
+        if (form.fits(value)) return value as T;
+        throw new Error(`${place.path}/${keyword} has to be ${form.expected} in draft ${place.draft}`);
+      },
+    };
+    const only = <T>(applies: (value: unknown) => boolean, checks: Iterable<Check<T>>) =>
+      [...checks].map(
+        (check): Check =>
+          (value, evaluated) =>
+            applies(value) ? check(value as T, evaluated) : undefined,
+      );
+    const checks = [...this.references(schema, place)];
+    // Up to draft 7, keywords beside `$ref` are ignored.
+    if (place.draft > 7 || checks.length === 0) {
+      checks.push(
+        ...valueRule(schema, this),
+        ...only(isNumeric, numberRule(schema, this)),
+        ...only((value) => typeof value === "string", stringRule(schema, this)),
+        ...only(Array.isArray, arrayRule(schema, this)),
+        ...only((value) => typeOf(value) === "object", objectRule(schema, this)),
+        ...combinationRule(schema, this),
+      );
+    }
+    const last = [...unevaluatedRule(schema, this)];
+    const compiled = { place, checks: [...checks, ...last], collects: last.length > 0 };
+    this.compiled.set(json, compiled);
+    return compiled;
+  }
+
+  private *references(schema: Subschema, place: Place): Iterable<Check> {
+    for (const keyword of ["$ref", "$dynamicRef", "$recursiveRef"]) {
+      const reference = schema.get<string>(keyword);
+      if (reference === undefined) continue;
+      const target = this.documents.resolve(reference, place);
+      if (!isSchema(target)) throw new Error(`can't resolve reference ${reference} at ${place.path}`);
+      const metaDraft = target === true ? draftAt(reference) : undefined;
+      const anchor = reference.slice(reference.indexOf("#") + 1);
+      if (metaDraft) yield (value) => this.asSchema(value, metaDraft);
+      else if (keyword === "$recursiveRef" && hasRecursiveAnchor(target)) {
+        yield this.dynamic((resource) => (hasRecursiveAnchor(resource) ? resource : undefined), target);
+      } else if (keyword === "$dynamicRef" && isObject(target) && target.get("$dynamicAnchor") === anchor) {
+        yield this.dynamic((resource) => this.documents.dynamicAnchorIn(resource, anchor), target);
+      } else yield (value, evaluated) => this.apply(target, value, evaluated);
     }
   }
-  const validate = ajv.compile(root);
-  // Such a validator returns a promise, which would pass for "valid".
-  if ("$async" in validate) throw new Error("$async is not a keyword of JSON Schema");
-  return (value, sizeBytes) => {
-    budget = new Budget(sizeBytes, STEPS_PER_BYTE);
-    if (validate(value)) return undefined;
-    const problem = describe(validate.errors!);
-    validate.errors = null;
-    return problem;
-  };
-}
 
-function ajvFor(root: AnySchema, spend: Spend): Ajv07 {
-  const draft = typeof root === "object" ? String(root.$schema) : "";
-  const Ajv = /2020-12/.test(draft)
-    ? Ajv2020
-    : /2019-09/.test(draft)
-      ? Ajv2019
-      : /draft-04/.test(draft)
-        ? Ajv04
-        : Ajv07;
-  const options: Options = {
-    strict: false,
-    logger: false,
-    validateSchema: false,
-    ownProperties: true,
-    inlineRefs: false,
-    loopEnum: 20,
-    loopRequired: 20,
-    multipleOfPrecision: 6,
-    code: { optimize: false, regExp: Object.assign((text: string) => linearPattern(text, spend), { code: "re2js" }) },
-  };
-  const ajv = new Ajv(options);
-  if (Ajv !== Ajv04) ajv.removeKeyword("id");
-  // From 2019-09 on a format is only an annotation.
-  if (Ajv === Ajv04 || Ajv === Ajv07)
-    for (const name of checkedFormats) ajv.addFormat(name, boundedFormat(name, spend));
-  countSteps(ajv, spend);
-  ajv.removeKeyword("uniqueItems").addKeyword({
-    keyword: "uniqueItems",
-    type: "array",
-    errors: false,
-    error: { message: "must NOT have duplicate items" },
-    validate: (isOn: unknown, items: unknown[]) =>
-      isOn !== true || new Set(items.map((item) => sortedText(item, spend))).size === items.length,
-  });
-  return ajv;
-}
-
-/** Makes each keyword pay before it runs: for its own size, and for that of the data if it goes through it. */
-function countSteps(ajv: Ajv07, spend: Spend): void {
-  const sizeOf = (value: unknown) => {
-    if (typeof value === "string") return value.length >> 4;
-    if (Array.isArray(value)) return value.length;
-    return typeof value === "object" && value !== null ? Object.keys(value).length : 0;
-  };
-  const pay = (steps: number, data: unknown) => spend(steps + sizeOf(data));
-  for (const keyword of Object.keys(ajv.RULES.all)) {
-    const definition = ajv.getKeyword(keyword) as Partial<CodeKeywordDefinition>;
-    const { code } = definition;
-    if (code === undefined) continue;
-    const isLoop = /[iI]tems|Properties|Length|contains|propertyNames/.test(keyword);
-    definition.code = (context, type) => {
-      const { gen, data, schema } = context;
-      const steps = 1 + (sizeOf(schema) >> 4);
-      gen.code(_`${gen.scopeValue("func", { ref: pay })}(${steps}, ${isLoop ? data : null})`);
-      code.call(definition, context, type);
+  /** The outermost resource in scope that has the anchor overrides the static target. */
+  private dynamic(anchorIn: (resource: Json) => Json | undefined, target: Json): Check {
+    return (value, evaluated) => {
+      this.budget.spend(this.scope.length);
+      return this.apply(this.scope.map(anchorIn).find((each) => each !== undefined) ?? target, value, evaluated);
     };
   }
-}
 
-function linearPattern(pattern: string, spend: Spend): { test(text: string): boolean; toString(): string } {
-  let compiled: RE2JS;
-  try {
-    compiled = RE2JS.compile(RE2JS.translateRegExp(pattern), RE2JS.LOOKBEHINDS);
-  } catch (cause) {
-    const rule = "patterns are matched in linear time, without lookahead and backreferences";
-    throw new Error(`${(cause as Error).message}; ${rule}`, { cause });
+  /** A reference to a meta-schema requires a value that is itself a schema. */
+  private asSchema(value: unknown, draft: Place["draft"]): Failure | undefined {
+    const text = printJson(value);
+    this.budget.spend(4 * text.length);
+    const root = parseJson(text, { exactDecimals: true });
+    if (!isSchema(root)) return failure("must be a schema");
+    const pending = isObject(root) ? [root] : [];
+    for (const schema of pending) {
+      for (const [keyword, content] of schema) {
+        const form = formOf(keyword, draft);
+        if (form?.fits(content) === false) return failure(`must be a schema, but ${keyword} is not ${form.expected}`);
+        for (const [, each] of subschemasOf(keyword, content, draft)) pending.push(each);
+      }
+    }
+    return undefined;
   }
-  const size = compiled.programSize();
-  if (size > PATTERN_INSTRUCTIONS_MAX) throw new Error(`a pattern is too large: ${pattern}`);
-  return {
-    test(text) {
-      spend(1 + (text.length * size) / 64);
-      return compiled.matcher(text).find();
-    },
-    // Ajv tells patterns apart by this.
-    toString: () => pattern,
-  };
 }
 
-function boundedFormat(name: FormatName, spend: Spend): (text: string) => boolean {
-  const format = formats.get(name);
-  const rule = (typeof format === "object" && "validate" in format ? format.validate : format) as
-    RegExp | ((text: string) => boolean);
-  return (text) => {
-    if (text.length > FORMATTED_LENGTH_MAX) return name === "uri";
-    spend(text.length);
-    return typeof rule === "function" ? rule(text) : rule.test(text);
-  };
-}
-
-/** The same text for equal values. Ajv's own `uniqueItems` compares each item with each other. */
-function sortedText(value: unknown, spend: Spend): string {
-  const text = JSON.stringify(value, (_key, each: unknown) =>
-    typeof each === "object" && each !== null && !Array.isArray(each)
-      ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : each,
-  );
-  spend(text.length);
-  return text;
-}
-
-/** Of the complaints of all branches of a `oneOf`, the one that got furthest into the value says the most. */
-function describe(errors: readonly ErrorObject[]): string {
-  const { instancePath, message, params } = errors.reduce((a, b) =>
-    b.instancePath.length >= a.instancePath.length ? b : a,
-  );
-  const detail: unknown = params.additionalProperty ?? params.unevaluatedProperty ?? params.allowedValues;
-  return `${instancePath && `${instancePath}: `}${message}${detail === undefined ? "" : `: ${JSON.stringify(detail)}`}`;
+function hasRecursiveAnchor(schema: Json): boolean {
+  return isObject(schema) && schema.get("$recursiveAnchor") === true;
 }

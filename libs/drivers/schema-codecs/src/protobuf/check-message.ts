@@ -5,15 +5,15 @@ import { FeatureSet_FieldPresence } from "@bufbuild/protobuf/wkt";
 import { ByteReader } from "../bytes";
 import { Mismatch } from "../codec-error";
 import { Budget } from "../limits";
-
-/** As in Google's parsers. */
-const MESSAGE_DEPTH_MAX = 100;
+import { integerRanges, requireMessageDepth } from "./scalars";
 
 interface Rule {
   readonly name: string;
   readonly wireType: WireType;
   readonly isText?: boolean;
   readonly isList?: boolean;
+  /** Of an integer field: its type here, and in the schema that wrote it. */
+  readonly integer?: { readonly read: ScalarType; readonly written: ScalarType };
   /** Lazy, since messages contain themselves. */
   readonly inside?: () => Shape;
 }
@@ -23,12 +23,17 @@ interface Shape {
   readonly required: readonly DescField[];
 }
 
-const shapes = new WeakMap<DescMessage, Shape>();
+/** By the message that reads, and then by the one that wrote. Validation has only one message. */
+const shapes = new WeakMap<DescMessage, WeakMap<object, Shape>>();
+const validation = {};
 const unknownGroup: Shape = { rules: new Map(), required: [] };
 
-/** Unknown fields pass, since programs forward them. A known field of another wire type does not: readers would drop or misread it. */
-export function checkMessage(message: DescMessage, payload: Uint8Array): void {
-  new MessageChecker(payload).fields(shapeOf(message), 1);
+/**
+ * Unknown fields pass, since programs forward them. A known field of another wire type does not: readers would drop or misread it.
+ * With `writer`, the payload is about to be decoded, so every integer and string must also keep its value in `message`.
+ */
+export function checkMessage(message: DescMessage, payload: Uint8Array, writer?: DescMessage): void {
+  new MessageChecker(payload).fields(shapeOf(message, writer), 1);
 }
 
 class MessageChecker extends ByteReader {
@@ -36,7 +41,7 @@ class MessageChecker extends ByteReader {
 
   /** Up to the end of the message, or of the group with this number. */
   fields({ rules, required }: Shape, depth: number, group?: number): void {
-    if (depth > MESSAGE_DEPTH_MAX) throw new Mismatch(`more than ${MESSAGE_DEPTH_MAX} messages in each other`);
+    requireMessageDepth(depth);
     // A reader gives each field its zero value, also in an empty message.
     this.budget.spend(rules.size >> 2);
     const seen = required.length > 0 ? new Set<number>() : undefined;
@@ -68,7 +73,7 @@ class MessageChecker extends ByteReader {
       const isPacked = rule.isList && !rule.inside && wireType === WireType.LengthDelimited;
       if (!isPacked) throw new Mismatch(`expected wire type ${rule.wireType}, found ${wireType}`);
       const end = this.enter();
-      while (this.at < this.end) this.scalar(rule.wireType);
+      while (this.at < this.end) this.scalar(rule.wireType, rule);
       this.end = end;
     } else if (wireType === WireType.StartGroup) {
       this.fields(rule?.inside?.() ?? unknownGroup, depth + 1, number);
@@ -77,15 +82,40 @@ class MessageChecker extends ByteReader {
       this.fields(rule.inside(), depth + 1);
       this.end = end;
     } else if (rule?.isText) this.takeText(this.varint());
-    else this.scalar(wireType);
+    else this.scalar(wireType, rule);
   }
 
-  private scalar(wireType: WireType): void {
-    if (wireType === WireType.Varint) this.varint();
+  private scalar(wireType: WireType, rule: Rule | undefined): void {
+    if (rule?.integer) this.integer(wireType, rule.integer);
+    else if (wireType === WireType.Varint) this.varint();
     else if (wireType === WireType.Bit32) this.take(4);
     else if (wireType === WireType.Bit64) this.take(8);
     else if (wireType === WireType.LengthDelimited) this.take(this.varint());
     else throw new Mismatch(`wire type ${wireType} is not valid here`);
+  }
+
+  /** Protobuf's parsers truncate an integer that is too large for its field. */
+  private integer(wireType: WireType, { read, written }: NonNullable<Rule["integer"]>): void {
+    const { bytes, at: start } = this;
+    let bits = 0n;
+    if (wireType === WireType.Varint) {
+      const rounded = this.varint();
+      if (rounded < 2 || (rounded < 2 ** 31 && read !== ScalarType.BOOL)) return;
+      if (read === written && !narrowTypes.has(read)) return;
+      for (let i = this.at - 1; i >= start; i--) bits = (bits << 7n) | BigInt(bytes[i]! & 0x7f);
+    } else {
+      this.take(wireType === WireType.Bit32 ? 4 : 8);
+      if (read === written) return;
+      bits = wireType === WireType.Bit32 ? BigInt(bytes.readUInt32LE(start)) : bytes.readBigUInt64LE(start);
+    }
+    const value = integerAs(written, bits);
+    // A negative int32 is normally extended to 64 bits. Some writers do that for a large uint32 too.
+    const isWhole =
+      !narrowTypes.has(written) || bits < 2n ** 32n || BigInt.asIntN(64, bits) === BigInt.asIntN(32, bits);
+    if (!isWhole) throw new Mismatch("the number has more than 32 bits");
+    if (integerAs(read, bits) !== value) {
+      throw new Mismatch(`the reader's ${ScalarType[read].toLowerCase()} cannot hold ${value}`);
+    }
   }
 
   /** Narrows the reader to the value with a length that comes next; returns the former end. */
@@ -98,31 +128,53 @@ class MessageChecker extends ByteReader {
   }
 }
 
-function shapeOf(message: DescMessage): Shape {
-  let shape = shapes.get(message);
+const narrowTypes = new Set([ScalarType.INT32, ScalarType.UINT32, ScalarType.SINT32]);
+
+function integerAs(type: ScalarType, bits: bigint): bigint {
+  if (type === ScalarType.BOOL) return bits === 0n ? 0n : 1n;
+  const [min, max] = integerRanges.get(type)!;
+  const width = max < 2n ** 32n ? 32 : 64;
+  if (type !== ScalarType.SINT32 && type !== ScalarType.SINT64) {
+    return min < 0n ? BigInt.asIntN(width, bits) : BigInt.asUintN(width, bits);
+  }
+  return (BigInt.asUintN(width, bits) >> 1n) ^ -(bits & 1n);
+}
+
+function shapeOf(message: DescMessage, writer: DescMessage | undefined): Shape {
+  if (!shapes.has(message)) shapes.set(message, new WeakMap());
+  let shape = shapes.get(message)!.get(writer ?? validation);
   if (shape === undefined) {
+    const written = writer && new Map(writer.fields.map((field) => [field.number, field]));
     shape = {
-      rules: new Map(message.fields.map((field) => [field.number, ruleOf(field)])),
+      rules: new Map(
+        message.fields.map((field) => [field.number, ruleOf(field, written && (written.get(field.number) ?? field))]),
+      ),
       required: message.fields.filter(({ presence }) => presence === FeatureSet_FieldPresence.LEGACY_REQUIRED),
     };
-    shapes.set(message, shape);
+    shapes.get(message)!.set(writer ?? validation, shape);
   }
   return shape;
 }
 
-function ruleOf(field: DescField): Rule {
+function ruleOf(field: DescField, written: DescField | undefined): Rule {
   const { name, message } = field;
-  const scalarRule = (type: ScalarType) => ({
+  const isInteger = (type: ScalarType) => type === ScalarType.BOOL || integerRanges.has(type);
+  const scalarRule = (type: ScalarType, writtenType = type) => ({
     wireType: wireTypeOf(type),
-    isText: type === ScalarType.STRING && field.utf8Validation,
+    // proto2 allows any bytes in a string, but a JavaScript string cannot hold them.
+    isText: type === ScalarType.STRING && (field.utf8Validation || written !== undefined),
+    integer: isInteger(type) && isInteger(writtenType) ? { read: type, written: writtenType } : undefined,
   });
   const isGroup = "delimitedEncoding" in field && field.delimitedEncoding;
   const value = message
-    ? { wireType: isGroup ? WireType.StartGroup : WireType.LengthDelimited, inside: () => shapeOf(message) }
-    : scalarRule(field.scalar ?? ScalarType.INT32);
+    ? {
+        wireType: isGroup ? WireType.StartGroup : WireType.LengthDelimited,
+        inside: () => shapeOf(message, written && (written.message ?? message)),
+      }
+    : scalarRule(field.scalar ?? ScalarType.INT32, written?.enum ? ScalarType.INT32 : written?.scalar);
   if (field.fieldKind !== "map") return { name, isList: field.fieldKind === "list", ...value };
   const rules = new Map<number, Rule>([
-    [1, { name: "key", ...scalarRule(field.mapKey) }],
+    [1, { name: "key", ...scalarRule(field.mapKey, written?.fieldKind === "map" ? written.mapKey : undefined) }],
     [2, { name: "value", ...value }],
   ]);
   return { name, wireType: WireType.LengthDelimited, inside: () => ({ rules, required: [] }) };

@@ -75,6 +75,6 @@ it.each([
 
 it("proto2: groups and unknown fields pass, a missing required field does not", () => {
   const codec = compiled("message M { required int32 a = 1; optional group G = 2 { optional int32 b = 3; } }").codec();
-  expect(codec.decode(Buffer.from("0801131802147801", "hex"), "json")).toEqual({ a: 1, g: { b: 2 } });
+  expect(codec.decode(Buffer.from("0801131802147801", "hex"), "json")).toEqual({ a: 1, g: { b: 2 }, $unknown: "eAE=" });
   expect(() => codec.check(new Uint8Array())).toThrow("/a: the required field is missing");
 });

@@ -5,10 +5,8 @@ import {
   type DescMessage,
   fromBinary,
   fromJson,
-  type JsonValue,
   type Registry,
   toBinary,
-  toJson,
 } from "@bufbuild/protobuf";
 import { nestedTypes } from "@bufbuild/protobuf/reflect";
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
@@ -16,6 +14,9 @@ import { fileDescriptorsOf } from "@moldau/protobuf";
 import type { Codec, CompiledSchema, Form, SchemaSource } from "../codec";
 import { blaming, CodecError } from "../codec-error";
 import { checkMessage } from "./check-message";
+import { checkedJson } from "./checked-json";
+import { messageOf } from "./message-of";
+import { wholeJson } from "./whole-json";
 
 export class ProtobufSchema implements CompiledSchema {
   readonly hasMessages = true;
@@ -26,6 +27,7 @@ export class ProtobufSchema implements CompiledSchema {
   constructor({ schema, references = [] }: SchemaSource) {
     const files = fileDescriptorsOf(schema, references);
     const registry = createFileRegistry(create(FileDescriptorSetSchema, { file: files }));
+    for (const type of registry) if (type.kind === "message") separateNames(type);
     this.registry = registry;
     this.file = registry.getFile(files.at(-1)!.name)!;
   }
@@ -47,7 +49,8 @@ export class ProtobufSchema implements CompiledSchema {
   private at(path: readonly number[]): DescMessage {
     let message: DescMessage | undefined;
     for (const index of path) {
-      message = (message?.nestedMessages ?? this.file.messages)[index];
+      const proto = (message?.proto.nestedType ?? this.file.proto.messageType)[index];
+      message = (message?.nestedMessages ?? this.file.messages).find((each) => each.proto === proto);
       if (message === undefined) break;
     }
     if (message) return message;
@@ -71,7 +74,12 @@ class MessageCodec implements Codec {
   encode(value: unknown, form: Form = "value"): Uint8Array {
     const { message, registry } = this;
     return blaming("data", () =>
-      toBinary(message, form === "value" ? this.made(value) : fromJson(message, quotingLongs(value), { registry })),
+      toBinary(
+        message,
+        form === "value"
+          ? messageOf(message, value)
+          : fromJson(message, checkedJson(message, value, registry), { registry }),
+      ),
     );
   }
 
@@ -80,36 +88,34 @@ class MessageCodec implements Codec {
     const message = registry.getMessage(this.name);
     if (message === undefined) throw new CodecError("data", `the reader's schema has no message ${this.name}`);
     return blaming("data", () => {
-      checkMessage(message, payload);
+      checkMessage(message, payload, this.message);
       // Fields of bytes are views, and the value may outlive the payload.
       if (form === "value") return fromBinary(message, Uint8Array.from(payload));
-      return toJson(message, fromBinary(message, payload), { registry, alwaysEmitImplicit: true });
+      return wholeJson(message, payload, { registry, keepsUnknown: registry === this.registry });
     });
   }
 
   check(payload: Uint8Array): void {
     blaming("data", () => checkMessage(this.message, payload));
   }
-
-  private made(value: unknown) {
-    if (typeof value !== "object" || value === null) throw new Error(`expected an object for ${this.name}`);
-    const { $typeName = this.name } = value as { $typeName?: string };
-    if ($typeName !== this.name) throw new Error(`expected ${this.name}, found ${$typeName}`);
-    const { members } = this.message;
-    const stray = Object.keys(value).find((key) => key[0] !== "$" && !members.some((each) => each.localName === key));
-    if (stray !== undefined) throw new Error(`/${stray}: ${this.name} has no such field`);
-    return create(this.message, value as Record<string, unknown>);
-  }
 }
 
-/** Entries of maps do not count, as in the text of the schema. Source: ProtobufSchema.toMessageIndexes. */
-function pathOf(message: DescMessage): number[] {
-  const { parent, file } = message;
-  return parent ? [...pathOf(parent), parent.nestedMessages.indexOf(message)] : [file.messages.indexOf(message)];
+/**
+ * A map's entry message counts if the schema's text declares it, as a text printed from a descriptor does. The entries of `map<K, V>`
+ * come last in our descriptors, so they shift nothing. Source: ProtobufSchema.toMessageIndexes.
+ */
+function pathOf({ parent, file, proto }: DescMessage): number[] {
+  return parent ? [...pathOf(parent), parent.proto.nestedType.indexOf(proto)] : [file.proto.messageType.indexOf(proto)];
 }
 
-/** Protobuf's JSON has large integers as strings. */
-function quotingLongs(value: unknown): JsonValue {
-  const replacer = (_key: string, each: unknown) => (typeof each === "bigint" ? String(each) : each);
-  return JSON.parse(JSON.stringify(value ?? null, replacer)) as JsonValue;
+/** `user_id` and `userId` would share one property and overwrite each other. Such fields keep their names from the schema. */
+function separateNames({ members, oneofs, fields }: DescMessage): void {
+  const separate = <Key extends string>(all: readonly (Record<Key, string> & { name: string })[], key: Key) => {
+    const counts = new Map<string, number>();
+    for (const each of all) counts.set(each[key], (counts.get(each[key]) ?? 0) + 1);
+    for (const each of all) if (counts.get(each[key])! > 1) Object.assign(each, { [key]: each.name });
+  };
+  separate(members, "localName");
+  for (const oneof of oneofs) separate(oneof.fields, "localName");
+  separate(fields, "jsonName");
 }

@@ -1,0 +1,89 @@
+// How the codecs look at JavaScript values. Type tests also work across realms, such as Jest's sandbox.
+import { types } from "node:util";
+import { Mismatch, shortened } from "./codec-error";
+import { isNumeric } from "./numbers";
+
+export type Fields = Record<string, unknown>;
+
+/** A plain object or a class instance, but no array, `Date`, `Map` or other built-in object. */
+export function isFields(value: unknown): value is Fields {
+  return Object.prototype.toString.call(value) === "[object Object]";
+}
+
+/** Includes getters and inherited fields, but no inherited methods such as `toString`. */
+export function fieldOf(object: Fields, name: string): unknown {
+  if (Object.hasOwn(object, name)) return object[name];
+  const inherited = name === "__proto__" ? undefined : object[name];
+  return typeof inherited === "function" ? undefined : inherited;
+}
+
+/** The enumerable properties that have a value, including inherited ones. */
+export function keysOf(object: Fields): string[] {
+  const keys = [];
+  for (const key in object) if (fieldOf(object, key) !== undefined) keys.push(key);
+  return keys;
+}
+
+/** The entries of a `Map` or an object, for types whose schema does not list the keys. Undefined for other values. */
+export function entriesOf(value: unknown): [unknown, unknown][] | undefined {
+  if (types.isMap(value)) return [...value];
+  if (!isFields(value)) return undefined;
+  const keys = keysOf(value);
+  if (keys.length === 0 && hasGetters(value)) {
+    throw new Mismatch(`${describe(value)} has no enumerable properties; convert it to a plain object`);
+  }
+  return keys.map((key) => [key, value[key]]);
+}
+
+function hasGetters(object: Fields): boolean {
+  const prototype: unknown = Object.getPrototypeOf(object);
+  if (!isFields(prototype) || Object.getPrototypeOf(prototype) === null) return false;
+  return Object.values(Object.getOwnPropertyDescriptors(prototype)).some((each) => each.get) || hasGetters(prototype);
+}
+
+/** An assignment to `__proto__` would change the object's prototype. */
+export function put(object: Fields, key: string, value: unknown): void {
+  if (key !== "__proto__") object[key] = value;
+  else Object.defineProperty(object, key, { value, enumerable: true, writable: true, configurable: true });
+}
+
+/** Applies `toJSON` as `JSON.stringify` does, except that an invalid `Date` does not become null. */
+export function afterToJson(value: unknown): unknown {
+  if (typeof value !== "object" || value === null || isNumeric(value)) return value;
+  if (types.isDate(value)) return new Date(millisecondsOf(value)).toISOString();
+  if (types.isBoxedPrimitive(value)) return value.valueOf();
+  return "toJSON" in value && typeof value.toJSON === "function" ? value.toJSON() : value;
+}
+
+export function millisecondsOf(date: Date): number {
+  if (Number.isNaN(date.getTime())) throw new Mismatch("the Date is invalid");
+  return date.getTime();
+}
+
+/** UTF-8 cannot encode half of a surrogate pair, and encoders replace it with U+FFFD. */
+export function wellFormed(text: string): string {
+  if (/\p{Surrogate}/u.test(text)) throw new Mismatch("the string has a lone surrogate, which UTF-8 cannot encode");
+  return text;
+}
+
+export function unexpected(expected: string, value: unknown): Mismatch {
+  return new Mismatch(`expected ${shortened(expected, 200)}, found ${describe(value)}`);
+}
+
+function describe(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(shortened(value, 40));
+  if (typeof value === "function") return "a function";
+  if (typeof value !== "object" || value === null || isNumeric(value)) return shortened(String(value), 40);
+  if (Array.isArray(value)) return "an array";
+  const name: unknown = Object.getPrototypeOf(value)?.constructor?.name;
+  return typeof name === "string" && name !== "Object" && name !== "" ? `an instance of ${name}` : "an object";
+}
+
+/** Adds `step` to the path of a mismatch. */
+export function under<T>(step: string | number, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    throw Mismatch.under(step, error);
+  }
+}
