@@ -12,7 +12,7 @@ export type Encode = (json: string) => Uint8Array;
 export const plainEncoders = {
   BINARY: (json) => fromBase64(stringOf(json)),
   JSON: (json) => Buffer.from(compact(json)),
-  STRING: (json) => Buffer.from(stringOf(json)),
+  STRING: (json) => fromText(stringOf(json)),
 } satisfies Record<string, Encode>;
 
 /** Null and an absent field are no key, or a tombstone, in every format. `where` is for the error. */
@@ -24,6 +24,11 @@ export function encoded(json: string | undefined, encode: Encode, where: string)
   }
 }
 
+function fromText(text: string): Uint8Array {
+  if (!/\p{Surrogate}/u.test(text)) return Buffer.from(text);
+  throw new HttpError(400, "the string has a lone surrogate, which UTF-8 cannot encode; use the BINARY format");
+}
+
 /** Node's own decoder skips what it does not understand. */
 function fromBase64(text: string): Uint8Array {
   const digits = text.replace(/==?$/, "");
@@ -31,10 +36,13 @@ function fromBase64(text: string): Uint8Array {
   throw new HttpError(400, "binary data must be written in base64");
 }
 
-/** A time of RFC 3339, in ms. Without a zone it would depend on the proxy's. */
+/** An ISO 8601 time in ms; the zone may be Z, +01:00, +0100 or +01. Without a zone it would depend on the proxy's. */
 export function timeOf(text: string): number {
-  const ms = /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)$/i.test(text) ? Date.parse(text) : NaN;
-  if (ms >= 0) return ms;
+  const [, day, time, zone, minutes = "00"] =
+    /^(\d{4}-\d\d-\d\d)T([\d:.]+)(?:Z|([+-]\d\d)(?::?(\d\d))?)$/i.exec(text) ?? [];
+  const ms = Date.parse(`${day}T${time}${zone ? `${zone}:${minutes}` : "Z"}`);
+  // `Date` takes February 30 for a day in March.
+  if (day !== undefined && ms >= 0 && new Date(day).toISOString().startsWith(day)) return ms;
   throw new HttpError(400, "timestamp must be a time since 1970 with a zone, such as 2030-01-31T12:00:00Z");
 }
 

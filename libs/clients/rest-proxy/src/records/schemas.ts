@@ -102,7 +102,7 @@ export class Schemas {
       try {
         return writer.encode(serdes.parseJson(json), "avro-json");
       } catch (error) {
-        throw translated(serdes, error, 400);
+        throw error instanceof SyntaxError ? new HttpError(400, error.message) : translated(serdes, error, 400);
       }
     };
     return { encode, type: actual, id, subject, version };
