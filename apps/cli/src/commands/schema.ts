@@ -142,11 +142,11 @@ async function types({ session, registry, options }: Call, subject?: string): Pr
       ? await readSchemaFile(session.terminal, registry, options.file!, options)
       : await registry.version(subject, versionOf(options));
   const { typeScriptOf } = await import("@moldau/serdes");
-  const { schemaType, schema, references, metadata, ruleSet } = found;
+  const schema = await registry.selfContained(found, subject);
   const module = [
     "// Written by moldau schema types.",
-    typeScriptOf(await registry.withReferences(found, subject)),
-    `export const schema = ${JSON.stringify({ schemaType, schema, references, metadata, ruleSet }, null, 2)};`,
+    typeScriptOf(await registry.withReferences(schema, subject)),
+    `export const schema = ${JSON.stringify(schema, null, 2)};`,
   ].join("\n\n");
   await session.print({ data: { module }, text: () => module });
 }

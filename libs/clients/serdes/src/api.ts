@@ -27,6 +27,8 @@ export interface SchemaReference {
   readonly name: string;
   readonly subject: string;
   readonly version: number;
+  /** The referenced schema itself. With it, `register` adds the schema to `subject` if the registry lacks it, whatever `version` says. */
+  readonly schema?: Schema;
 }
 
 export interface Schema {

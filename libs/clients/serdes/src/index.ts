@@ -1,6 +1,8 @@
 export {
   CodecError,
+  ExactNumber,
   type Form,
+  type GeneratedMessage,
   namesSchema,
   parseJson,
   printJson,
@@ -9,6 +11,7 @@ export {
 } from "@moldau/schema-codecs";
 export type * from "./api";
 export { compareSchemas, type SchemaComparison } from "./compare-schemas";
+export { generatedSchema } from "./generated";
 export { type ReadOptions, readRecord, type ReadValue } from "./read-record";
 export { createRegistryClient, type RegistryClient } from "./registry-client";
 export { SchemaRegistryError } from "./registry-error";

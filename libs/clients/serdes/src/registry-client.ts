@@ -1,7 +1,8 @@
 import { entriesOf, fieldsOf } from "@moldau/base";
 import { CodecError, type SchemaId, type SchemaSource } from "@moldau/schema-codecs";
 import { Answers, type Question } from "./answers";
-import type { RegistryOptions, Schema, SchemaVersion } from "./api";
+import type { RegistryOptions, Schema, SchemaReference, SchemaVersion } from "./api";
+import type { SchemaRegistryError } from "./registry-error";
 import { RegistryHttp } from "./registry-http";
 
 const REFERENCES_MAX = 1000;
@@ -50,8 +51,9 @@ export class RegistryClient {
     return this.request("GET", `/schemas/ids/${encodeURIComponent(id)}${query({ subject })}`);
   }
 
-  /** Adds a version, unless the subject has this schema already. */
-  async register(subject: string, schema: Schema, options: { normalize?: boolean } = {}): Promise<SchemaVersion> {
+  /** Adds a version, unless the subject has this schema already. References that carry their `schema` are registered first. */
+  async register(subject: string, given: Schema, options: { normalize?: boolean } = {}): Promise<SchemaVersion> {
+    const schema = await this.linked(given, subject, (...each) => this.register(...each, options));
     const path = `${pathOf(subject)}/versions${query(options)}`;
     const answer = await this.request<Pick<SchemaVersion, "id"> & Partial<SchemaVersion>>(
       "POST",
@@ -63,7 +65,8 @@ export class RegistryClient {
     return version ? { ...fieldsOf(schema), ...answer, subject, version } : this.lookUp(subject, schema, options);
   }
 
-  lookUp(subject: string, schema: Schema, options: { normalize?: boolean } = {}): Promise<SchemaVersion> {
+  async lookUp(subject: string, given: Schema, options: { normalize?: boolean } = {}): Promise<SchemaVersion> {
+    const schema = await this.linked(given, subject, (...each) => this.lookUp(...each, options));
     return this.request("POST", pathOf(subject) + query(options), contentOf(schema));
   }
 
@@ -92,24 +95,41 @@ export class RegistryClient {
     const references: { name: string; schema: string }[] = [];
     const seen = new Set<string>();
     const follow = async (from: Schema, fromSubject: string): Promise<void> => {
-      const context = /^:\.[^:]*:/.exec(fromSubject)?.[0] ?? "";
-      for (const { name, subject: named, version } of from.references ?? []) {
+      for (const { name, subject: named, version, schema: carried } of from.references ?? []) {
         if (seen.has(name)) continue;
         if (seen.add(name).size > REFERENCES_MAX) {
           throw new CodecError("schema", `the schema has more than ${REFERENCES_MAX} references`);
         }
-        const qualified = named.startsWith(":.") ? named : context + named;
-        const found = await this.cached(`version ${version} ${qualified}`, {
-          ask: () => this.version(qualified, version, { deleted: version > 0 }),
-          sizeOf: (answer) => 2 * answer.schema.length,
-          ttlMs: this.latestTtlMs,
-        });
+        const qualified = inContextOf(fromSubject, named);
+        const found =
+          carried ??
+          (await this.cached(`version ${version} ${qualified}`, {
+            ask: () => this.version(qualified, version, { deleted: version > 0 }),
+            sizeOf: (answer) => 2 * answer.schema.length,
+            ttlMs: this.latestTtlMs,
+          }));
         await follow(found, qualified);
         references.push({ name, schema: found.schema });
       }
     };
     await follow(schema, subject);
     return { schemaType: schema.schemaType, schema: schema.schema, references };
+  }
+
+  /** The schema with each reference carrying its own schema, at any depth, so that it can be registered in an empty registry. */
+  selfContained(schema: Schema, subject: string = ""): Promise<Schema> {
+    const complete = async (from: Schema, fromSubject: string, outer: readonly string[]): Promise<Schema> => {
+      const references: SchemaReference[] = [];
+      for (const { name, subject: named, version, schema: carried } of from.references ?? []) {
+        const qualified = inContextOf(fromSubject, named);
+        const key = `${version} ${qualified}`;
+        if (outer.includes(key)) throw new CodecError("schema", `the reference ${name} leads back to itself`);
+        const found = carried ?? (await this.version(qualified, version, { deleted: version > 0 }));
+        references.push({ name, subject: named, version, schema: await complete(found, qualified, [...outer, key]) });
+      }
+      return { ...contentOf(from), references: from.references && references };
+    };
+    return complete(schema, subject, []);
   }
 
   /** Answers from the cache that all serializers of this client share. */
@@ -121,6 +141,35 @@ export class RegistryClient {
   close(): void {
     this.http.close();
   }
+
+  /** Replaces each reference that carries its schema with the version that the schema has in this registry. */
+  private async linked(
+    schema: Schema,
+    subject: string,
+    locate: (subject: string, schema: Schema) => Promise<SchemaVersion>,
+  ): Promise<Schema> {
+    if (!schema.references?.some((reference) => reference.schema)) return schema;
+    const references: SchemaReference[] = [];
+    for (const each of schema.references) {
+      const { schema: carried, ...reference } = fieldsOf(each);
+      const qualified = inContextOf(subject, reference.subject);
+      // Registering needs write permission on the referenced subject, so a version that is in place is left alone.
+      const known =
+        carried && reference.version > 0 && (await this.version(qualified, reference.version).catch(unlessMissing));
+      const isInPlace = !carried || (known && known.schema === carried.schema);
+      references.push(isInPlace ? reference : { ...reference, version: (await locate(qualified, carried)).version });
+    }
+    return { ...fieldsOf(schema), references };
+  }
+}
+
+function unlessMissing(error: unknown): undefined {
+  if ((error as SchemaRegistryError).status !== 404) throw error;
+}
+
+/** A reference shares the context of the subject that refers to it, unless it names its own. */
+function inContextOf(subject: string, referenced: string): string {
+  return referenced.startsWith(":.") ? referenced : (/^:\.[^:]*:/.exec(subject)?.[0] ?? "") + referenced;
 }
 
 function pathOf(subject: string): string {
@@ -137,7 +186,7 @@ function contentOf({ schemaType, schema, references, metadata, ruleSet }: Schema
   return {
     schemaType,
     schema,
-    references: references?.map((reference) => fieldsOf(reference)),
+    references: references?.map(({ name, subject, version }) => ({ name, subject, version })),
     metadata: metadata && fieldsOf(metadata),
     ruleSet: ruleSet && fieldsOf(ruleSet),
   };

@@ -93,7 +93,10 @@ async function choose(registry: RegistryClient, choice: SchemaChoice, context: S
   const version = versionOf(choice);
   if (!own || version !== undefined) return compile(registry, await registry.version(subject, version), subject);
   const method = choice.register === false ? "lookUp" : "register";
-  return { ...own, schema: await registry[method](subject, own.schema, { normalize }) };
+  const registered = await registry[method](subject, own.schema, { normalize });
+  // Readers count messages in the registry's text. Normalization removes the entry messages of maps from it, which shifts the others.
+  const isRewritten = own.compiled.hasMessages && registered.schema !== own.schema.schema;
+  return isRewritten ? compile(registry, registered, subject) : { ...own, schema: registered };
 }
 
 function writerOf({ schema, compiled }: Chosen, { message }: SchemaChoice, { isKey }: SerdeContext): Writer {

@@ -1,7 +1,11 @@
 // The commands for schemas, in this process, against a real cluster and registry.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { create, createFileRegistry } from "@bufbuild/protobuf";
+import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import * as client from "@moldau/client";
+import { fileDescriptorsOf } from "@moldau/protobuf";
+import { createRegistryClient, generatedSchema, readRecord, type SchemaChoice, writerFor } from "@moldau/serdes";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { run } from "../../../../apps/cli/src/run";
 import { FakeCluster } from "../../../../apps/cli/src/testing/fake-cluster";
@@ -58,6 +62,46 @@ it.each([
   expect(await tool(`${twin}-console-consumer --topic ${topic} --from-beginning --max-messages 1`, [])).toBe(
     `${printed}\n`,
   );
+});
+
+describe("a serializer", () => {
+  /** Writes and reads in a context, which starts as empty as a new registry. */
+  async function roundTrip(context: string, choice: SchemaChoice, value: object) {
+    const registry = createRegistryClient({ url: cluster.registryUrl! });
+    const place = { topic: "t", isKey: false, subject: `:.${context}:t-value` };
+    try {
+      const writer = await writerFor(registry, { ...choice, subject: place.subject }, place);
+      return (await readRecord(registry, writer.encode(value), place)).value;
+    } finally {
+      registry.close();
+    }
+  }
+  const value = { customer: { name: "Ada" } };
+
+  it("registers the references of a module from schema types", async () => {
+    await moldau("schema register buyer customer.proto");
+    await moldau("schema register sale order.proto --reference shop/customer.proto=buyer");
+    const [, text] = /export const schema = ([^]*);/.exec(await moldau("schema types sale"))!;
+    const choice = { schema: JSON.parse(text!), message: "Order" };
+    await expect(roundTrip("types", { ...choice, register: false }, value)).rejects.toThrow("buyer");
+    expect(await roundTrip("types", choice, value)).toMatchObject(value);
+    expect(await roundTrip("types", { ...choice, register: false }, value)).toMatchObject(value);
+  });
+
+  it("registers the imports of a generated message", async () => {
+    const file = fileDescriptorsOf(files["order.proto"]!, [
+      { name: "shop/customer.proto", schema: files["customer.proto"]! },
+    ]);
+    const type = createFileRegistry(create(FileDescriptorSetSchema, { file })).getMessage("shop.Order")!;
+    expect(await roundTrip("generated", generatedSchema(type), create(type, value))).toMatchObject(value);
+  });
+
+  it("counts messages in the text that the registry stored", async () => {
+    const schema = `syntax = "proto3"; message A { repeated TagsEntry tags = 1;
+      message TagsEntry { option map_entry = true; string key = 1; string value = 2; } message B {} message C {} }`;
+    const choice = { schema: { schemaType: "PROTOBUF", schema }, message: "B", normalize: true };
+    expect(await roundTrip("normalized", choice, {})).toEqual({ $typeName: "A.B" });
+  });
 });
 
 it("versions are shown, compared and deleted", async () => {
