@@ -30,7 +30,7 @@ async function moldau(line: string, stdin?: string | Uint8Array): Promise<string
   return terminal.out().toString() + (status === 0 ? "" : `${status} ${terminal.err()}`);
 }
 
-function tool(line: string, properties: string[], stdin?: string): Promise<string> {
+function tool(line: string, properties: string[], stdin?: string | Uint8Array): Promise<string> {
   const all = [`schema.registry.url=${cluster.registryUrl}`, ...properties].map((each) => `--property ${each}`);
   return moldau(`kafka-${line} --bootstrap-server ${cluster.bootstrap.join()} ${all.join(" ")}`, stdin);
 }
@@ -121,6 +121,10 @@ it("Confluent's classes speak Avro's JSON, and a group stays before a record tha
   const classes = "io.confluent.kafka.formatter.AvroMessage";
   const schemas = ['key.schema="int"', 'value.schema=["null","string"]', "parse.key=true"];
   await tool(`console-producer --topic notes --line-reader ${classes}Reader`, schemas, '7\t{"string":"a"}');
+  const latin1 = Buffer.from('8\t{"string":"é"}', "latin1");
+  expect(await tool("avro-console-producer --topic notes", schemas, latin1)).toContain(
+    "line number 1: it is not UTF-8",
+  );
   await moldau("produce notes", "plain");
   expect(await moldau("consume notes --schema --key-schema -K : -e")).toMatch(
     /^7:"a"\n:plain\n1 moldau: notes-0 at offset 1: the value names no schema/,

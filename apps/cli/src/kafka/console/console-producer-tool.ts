@@ -1,4 +1,5 @@
 // kafka-console-producer. Source: org.apache.kafka.tools.ConsoleProducer of Kafka 4.1.
+import { isUtf8 } from "node:buffer";
 import { asUtf8 } from "../../records/as-utf8";
 import { splitLines } from "../../records/lines";
 import { toText } from "../java-error";
@@ -179,6 +180,7 @@ async function sendLines(
   for await (const bytes of splitLines(encode ? asUtf8(input) : input, Buffer.from("\n"), { interrupted })) {
     if (interrupted.aborted) break;
     const number = ++read;
+    if (encode && !isUtf8(bytes)) throw new ToolError(`Error serializing line number ${number}: it is not UTF-8`);
     const line = Buffer.from(bytes).toString("utf8").replace(/\r$/, "");
     const record = { topic, ...recordOfLine(line, number, rules) };
     const sent = send(encode?.(record, number) ?? record);

@@ -78,6 +78,19 @@ it("keeps fields apart whose names differ only in spelling", () => {
   }
 });
 
+const entry = "option map_entry = true; optional string key = 1;";
+
+it.each([
+  ["enum E { A = 1; } message M { optional E a = 1 [default = B]; }", { a: "A" }],
+  ["message M { oneof a { int32 b = 2; } optional int32 a = 1; }", { a: 1, b: 2 }],
+  ['message M { optional int32 a = 1 [json_name = "c_d"]; optional int32 c_d = 2; }', { a: 1, cD: 2 }],
+  [`message M { optional E a = 1; message E { ${entry} optional string value = 2; } }`, { a: { key: "k" } }],
+  [`message M { repeated E a = 1; message E { ${entry} } }`, { a: [{ key: "k" }] }],
+])("writes and reads with a schema that only registries accept: %s", (schema, json) => {
+  const codec = compiled(schema).codec();
+  expect(codec.decode(codec.encode(codec.decode(codec.encode(json, "json"))), "json")).toEqual(json);
+});
+
 it("proto2: defaults stay unset, and neither a closed enum nor a string changes", () => {
   const codec = compiled(
     "enum E { A = 1; } message M { optional E e = 1; optional string s = 2 [default = 'x']; }",

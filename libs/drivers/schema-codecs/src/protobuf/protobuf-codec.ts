@@ -1,21 +1,12 @@
-import {
-  create,
-  createFileRegistry,
-  type DescFile,
-  type DescMessage,
-  fromBinary,
-  fromJson,
-  type Registry,
-  toBinary,
-} from "@bufbuild/protobuf";
+import { type DescFile, type DescMessage, fromBinary, fromJson, type Registry, toBinary } from "@bufbuild/protobuf";
 import { nestedTypes } from "@bufbuild/protobuf/reflect";
-import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import { fileDescriptorsOf } from "@moldau/protobuf";
 import type { Codec, CompiledSchema, Form, SchemaSource } from "../codec";
 import { blaming, CodecError } from "../codec-error";
 import { checkMessage } from "./check-message";
 import { checkedJson } from "./checked-json";
 import { messageOf } from "./message-of";
+import { usableRegistry } from "./usable-registry";
 import { wholeJson } from "./whole-json";
 
 export class ProtobufSchema implements CompiledSchema {
@@ -26,8 +17,7 @@ export class ProtobufSchema implements CompiledSchema {
 
   constructor({ schema, references = [] }: SchemaSource) {
     const files = fileDescriptorsOf(schema, references);
-    const registry = createFileRegistry(create(FileDescriptorSetSchema, { file: files }));
-    for (const type of registry) if (type.kind === "message") separateNames(type);
+    const registry = usableRegistry(files);
     this.registry = registry;
     this.file = registry.getFile(files.at(-1)!.name)!;
   }
@@ -106,16 +96,4 @@ class MessageCodec implements Codec {
  */
 function pathOf({ parent, file, proto }: DescMessage): number[] {
   return parent ? [...pathOf(parent), parent.proto.nestedType.indexOf(proto)] : [file.proto.messageType.indexOf(proto)];
-}
-
-/** `user_id` and `userId` would share one property and overwrite each other. Such fields keep their names from the schema. */
-function separateNames({ members, oneofs, fields }: DescMessage): void {
-  const separate = <Key extends string>(all: readonly (Record<Key, string> & { name: string })[], key: Key) => {
-    const counts = new Map<string, number>();
-    for (const each of all) counts.set(each[key], (counts.get(each[key]) ?? 0) + 1);
-    for (const each of all) if (counts.get(each[key])! > 1) Object.assign(each, { [key]: each.name });
-  };
-  separate(members, "localName");
-  for (const oneof of oneofs) separate(oneof.fields, "localName");
-  separate(fields, "jsonName");
 }
