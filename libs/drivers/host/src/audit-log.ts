@@ -6,8 +6,18 @@ import { createLogger } from "@moldau/telemetry";
 export type AuditEvent =
   /** A request was refused, or a part of it. `leftOut`: how often the same was denied since the last line about it. */
   | { event: "denied"; principal: string; host: string; operation: string; resource: string; leftOut?: number }
-  /** A change of the cluster was allowed. `names`: what it is about, the first ones of many. */
-  | { event: "change"; principal: string; host: string; clientId: string; api: string; names: string[]; count: number }
+  /** A request has changed the cluster, or has read secrets. `names`: what it is about, the first ones of `count`. */
+  | {
+      event: "change" | "read";
+      principal: string;
+      host: string;
+      clientId: string;
+      api: string;
+      names: string[];
+      count: number;
+      /** How many requests the line stands for, if several. */
+      events?: number;
+    }
   /** Somebody has logged in, or has tried to. */
   | {
       event: "login";
@@ -17,7 +27,15 @@ export type AuditEvent =
       listener: string;
       mechanism?: string;
       reason?: string;
+      reauthentication?: true;
     };
+
+const NAMES_MAX = 100;
+
+/** The fields of an event that list what a request is about. */
+export function auditedNames(names: readonly string[]): { names: string[]; count: number } {
+  return { names: names.slice(0, NAMES_MAX), count: names.length };
+}
 
 export interface AuditLog {
   write(event: AuditEvent): void;

@@ -12,6 +12,7 @@ import { ClientQuotas } from "./quotas/client-quotas";
 import { FetchSessions } from "./fetch-sessions";
 import { Redirects } from "./handover/redirects";
 import { NodeDescriptions } from "./node-descriptions";
+import { CallAudit } from "./requests/call-audit";
 import { RequestBudgets } from "./requests/request-budgets";
 
 /** What every API handler works with. All of its state can be rebuilt. */
@@ -26,6 +27,8 @@ export class Gateway {
   readonly sentFromFiles: Cell;
   /** Undefined under `self`, where the broker's own shutdown moves the clients. */
   readonly redirects: Redirects | undefined;
+  /** Undefined without an audit log. */
+  readonly audit: CallAudit | undefined;
   /**
    * The listener for administrators of the controllers, as it is advertised. `isOfQuorum`: the controllers reach each other there too,
    * so each has one.
@@ -50,6 +53,7 @@ export class Gateway {
       .counter("moldau_gateway_sent_from_files_bytes_total", "Bytes of records sent straight from log files")
       .cell();
     this.redirects = policy.kind === "self" ? undefined : new Redirects(context.clock);
+    this.audit = context.audit && new CallAudit(context.audit);
     this.producerIds = startProducerIds(context);
     this.clientMetrics = gatewayClientMetrics(context, { next: random });
   }

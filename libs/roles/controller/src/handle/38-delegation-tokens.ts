@@ -59,7 +59,7 @@ export const createDelegationToken = controllerApi({
       maxLifetimeMs,
     };
     const { reply, offset } = await queue.decide((image) => decideToken(image, tokens.settings, asked, clock.nowMs()));
-    return { response: answered(reply.errorCode, reply.token), offset };
+    return { response: answered(reply.errorCode, reply.token), offset, token: reply.token };
   },
   refuse: (errorCode) => ({ errorCode }),
 });
@@ -75,7 +75,7 @@ export const renewDelegationToken = controllerApi({
       return decideRenewal(image, tokens.settings, change, clock.nowMs());
     });
     const { errorCode, token } = reply;
-    return { response: { errorCode, expiryTimestampMs: token?.expirationTimestamp ?? 0 }, offset };
+    return { response: { errorCode, expiryTimestampMs: token?.expirationTimestamp ?? 0 }, offset, token };
   },
   refuse: (errorCode) => ({ errorCode, expiryTimestampMs: NEVER }),
 });
@@ -91,7 +91,7 @@ export const expireDelegationToken = controllerApi({
       return decideExpiry(image, tokens.settings, change, clock.nowMs());
     });
     const { errorCode, token } = reply;
-    return { response: { errorCode, expiryTimestampMs: token?.expirationTimestamp ?? 0 }, offset };
+    return { response: { errorCode, expiryTimestampMs: token?.expirationTimestamp ?? 0 }, offset, token };
   },
   refuse: (errorCode) => ({ errorCode, expiryTimestampMs: NEVER }),
 });

@@ -1,7 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import type { KafkaCall } from "@moldau/contracts";
-import type { AuditLog } from "@moldau/host";
-import { ConfigResourceType } from "@moldau/metadata";
+import { auditedNames, type AuditLog } from "@moldau/host";
+import { ConfigResourceType, type DelegationTokenImage } from "@moldau/metadata";
 import {
   type AlterClientQuotasResponse,
   type AlterPartitionReassignmentsResponse,
@@ -23,7 +23,7 @@ import {
 import { AclOperation, AclPermission, AclPatternType, AclResourceType, wordOfCode } from "@moldau/security";
 
 /** What an answer says to have changed, for people. Never values: they may be secrets. */
-type Describe = (response: never, request: never) => string[];
+type Describe = (response: never, request: never, token: DelegationTokenImage | undefined) => string[];
 
 interface Outcome {
   readonly errorCode?: number | undefined;
@@ -69,7 +69,11 @@ const altered = ({ responses }: Draft<IncrementalAlterConfigsResponse>) =>
 
 const voter = (outcome: Outcome, { voterId }: { voterId: number }) => done([outcome], () => `node ${voterId}`);
 
-const describers: ReadonlyMap<number, Describe> = new Map<number, Describe>([
+const token: Describe = (_response, _request, changed) =>
+  changed === undefined ? [] : [`token ${changed.tokenId} of ${changed.owner}`];
+
+/** Every API with which a client changes the metadata or the quorum. */
+export const describers: ReadonlyMap<number, Describe> = new Map<number, Describe>([
   [ApiKey.CreateTopics, ({ topics }: Draft<CreateTopicsResponse>) => done(topics, ({ name }) => name!)],
   [
     ApiKey.DeleteTopics,
@@ -115,23 +119,30 @@ const describers: ReadonlyMap<number, Describe> = new Map<number, Describe>([
     (_response: never, { featureUpdates }: UpdateFeaturesRequest) =>
       featureUpdates.map(({ feature, maxVersionLevel }) => `${feature} ${maxVersionLevel}`),
   ],
+  [ApiKey.CreateDelegationToken, token],
+  [ApiKey.RenewDelegationToken, token],
+  [ApiKey.ExpireDelegationToken, token],
   [ApiKey.AddRaftVoter, voter],
   [ApiKey.RemoveRaftVoter, voter],
   [ApiKey.UnregisterBroker, (_response: never, { brokerId }: UnregisterBrokerRequest) => [`node ${brokerId}`]],
 ]);
 
-/** Names in a line. */
-const NAMES_MAX = 100;
+interface Change {
+  readonly request: unknown;
+  readonly response: unknown;
+  readonly offset: number | undefined;
+  readonly token?: DelegationTokenImage | undefined;
+}
 
 /** Tells the audit log what a request has changed, if anything. */
 export function recordChange(
   audit: AuditLog,
   { apiKey, principal, clientHost: host, clientId }: KafkaCall,
-  { request, response, offset }: { request: unknown; response: unknown; offset: number | undefined },
+  { request, response, offset, token: changed }: Change,
 ): void {
   // Voters are not part of the metadata that have offsets.
   if (offset === undefined && apiKey !== ApiKey.AddRaftVoter && apiKey !== ApiKey.RemoveRaftVoter) return;
-  const names = describers.get(apiKey)?.(response as never, request as never) ?? [];
+  const names = describers.get(apiKey)?.(response as never, request as never, changed) ?? [];
   if (names.length === 0) return;
   const api = apis.get(apiKey)!.name;
   audit.write({
@@ -140,7 +151,6 @@ export function recordChange(
     host,
     clientId,
     api,
-    names: names.slice(0, NAMES_MAX),
-    count: names.length,
+    ...auditedNames(names),
   });
 }

@@ -3,6 +3,7 @@ import type { Config } from "@moldau/config";
 import type { KafkaCall } from "@moldau/contracts";
 import type { ControlSettings, MayUseTopic, NewUuid } from "@moldau/control";
 import type { AuditLog } from "@moldau/host";
+import type { DelegationTokenImage } from "@moldau/metadata";
 import type { QuotaClient } from "@moldau/quotas";
 import {
   type Access,
@@ -72,6 +73,8 @@ export interface RequestMutations {
 export interface Answered<S> {
   readonly response: Draft<S>;
   readonly offset: number | undefined;
+  /** For the audit log: the delegation token that has changed, which most responses do not name. */
+  readonly token?: DelegationTokenImage | undefined;
 }
 
 export interface AnsweredBytes {
@@ -123,8 +126,8 @@ export function controllerApi<Q, S>(parts: ControllerApiParts<Q, S>): Controller
       const { errorCode, errorMessage } = refusalFor[AclResourceType.CLUSTER];
       return answered(parts.refuse(errorCode, errorMessage, request));
     }
-    const { response, offset } = await parts.answer(request, context, apiVersion, client);
-    if (context.audit !== undefined) recordChange(context.audit, call, { request, response, offset });
+    const { response, offset, token } = await parts.answer(request, context, apiVersion, client);
+    if (context.audit !== undefined) recordChange(context.audit, call, { request, response, offset, token });
     if (isLarge) await nextTurn();
     return answered(response, offset);
   };

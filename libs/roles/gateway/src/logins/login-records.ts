@@ -53,17 +53,15 @@ export class LoginRecords {
   }
 
   entered({ label, remoteAddress }: Client, { account, mechanism, again, knowsSessions }: Entered): void {
-    if (again === undefined) {
-      const principal = `User:${account.user}`;
-      this.audit?.write({
-        event: "login",
-        outcome: "accepted",
-        principal,
-        host: remoteAddress,
-        listener: label,
-        mechanism,
-      });
-    }
+    this.audit?.write({
+      event: "login",
+      outcome: "accepted",
+      principal: `User:${account.user}`,
+      host: remoteAddress,
+      listener: label,
+      mechanism,
+      ...(again !== undefined && { reauthentication: true }),
+    });
     if (again !== undefined) {
       this.succeededAgain(label);
       this.againMs.of(label).observe(again.tookMs);

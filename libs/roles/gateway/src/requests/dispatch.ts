@@ -118,6 +118,7 @@ export async function dispatch(
       : served.handler(call, gateway);
     if (quotas.enabled) call.workMs = gateway.clock.monotonicMs() - startedMs;
     let answered = await handled;
+    gateway.audit?.record(call, answered);
     if (quotas.enabled) {
       if (served.throttling === "exempt") quotas.countExemptWork(call);
       else if (served.throttling !== "own") answered = quotas.countWork(call, answered);

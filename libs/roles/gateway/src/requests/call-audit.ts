@@ -1,0 +1,158 @@
+/** The audit log's entries for destructive and privileged requests that do not reach the controller, which writes its own. */
+import { KafkaError } from "@moldau/base";
+import { auditedNames, type AuditEvent, type AuditLog } from "@moldau/host";
+import { ConfigResourceType } from "@moldau/metadata";
+import {
+  ApiKey,
+  apis,
+  chunksOf,
+  readAlterReplicaLogDirsResponse,
+  readDeleteGroupsResponse,
+  readDeleteRecordsResponse,
+  readDescribeDelegationTokenResponse,
+  Reader,
+  readIncrementalAlterConfigsRequest,
+  readIncrementalAlterConfigsResponse,
+  readLeaveGroupRequest,
+  readLeaveGroupResponse,
+  readOffsetCommitRequest,
+  readOffsetCommitResponse,
+  readOffsetDeleteRequest,
+  readOffsetDeleteResponse,
+  readResponseHeader,
+  readWriteTxnMarkersResponse,
+} from "@moldau/protocol";
+import { CountedLog } from "../counted-log";
+import { type Answer, type Call, decode } from "./call";
+
+type Decode = <T>(read: (reader: Reader, version: number) => T) => T;
+/** What a request has changed or read; nothing if it has failed or is routine. */
+type Describe = (exchange: { request: Decode; response: Decode }) => string[];
+
+/** Senders of offsets that are counted separately. */
+const COMMITTERS_MAX = 1_000;
+
+const succeeded = <T extends { errorCode: number }>(results: readonly T[]): T[] =>
+  results.filter(({ errorCode }) => errorCode === KafkaError.NONE);
+
+function partitionsOf(topic: string, partitions: readonly { partitionIndex: number; errorCode: number }[]): string[] {
+  return succeeded(partitions).map(({ partitionIndex }) => `${topic}-${partitionIndex}`);
+}
+
+export const describers: ReadonlyMap<number, Describe> = new Map<number, Describe>([
+  [
+    ApiKey.OffsetCommit,
+    ({ request, response }) => {
+      // An administrator who resets offsets is not a member of the group.
+      const { groupId, memberId } = request(readOffsetCommitRequest);
+      if (memberId !== "") return [];
+      return response(readOffsetCommitResponse)
+        .topics.flatMap(({ name, topicId, partitions }) => partitionsOf(name || topicId, partitions))
+        .map((partition) => `group ${groupId} ${partition}`);
+    },
+  ],
+  [
+    ApiKey.LeaveGroup,
+    ({ request, response }) => {
+      // An administrator names static members without their ids, or gives a reason that says so (KIP-345, KIP-800).
+      const { groupId, members } = request(readLeaveGroupRequest);
+      if (!members.some(({ memberId, reason }) => memberId === "" || reason?.includes("admin"))) return [];
+      return succeeded(response(readLeaveGroupResponse).members).map(
+        ({ memberId, groupInstanceId }) => `group ${groupId} member ${groupInstanceId ?? memberId}`,
+      );
+    },
+  ],
+  [
+    ApiKey.DeleteRecords,
+    ({ response }) =>
+      response(readDeleteRecordsResponse).topics.flatMap(({ name, partitions }) =>
+        succeeded(partitions).map((each) => `${name}-${each.partitionIndex} before offset ${each.lowWatermark}`),
+      ),
+  ],
+  [
+    ApiKey.WriteTxnMarkers,
+    ({ response }) =>
+      response(readWriteTxnMarkersResponse).markers.flatMap(({ producerId, topics }) =>
+        topics
+          .flatMap(({ name, partitions }) => partitionsOf(name, partitions))
+          .map((partition) => `producer ${producerId} ${partition}`),
+      ),
+  ],
+  [
+    ApiKey.AlterReplicaLogDirs,
+    ({ response }) =>
+      response(readAlterReplicaLogDirsResponse).results.flatMap((each) =>
+        partitionsOf(each.topicName, each.partitions),
+      ),
+  ],
+  [
+    // The response contains the tokens' passwords.
+    ApiKey.DescribeDelegationToken,
+    ({ response }) =>
+      response(readDescribeDelegationTokenResponse).tokens.map(
+        ({ tokenId, principalType, principalName }) => `token ${tokenId} of ${principalType}:${principalName}`,
+      ),
+  ],
+  [
+    ApiKey.DeleteGroups,
+    ({ response }) => succeeded(response(readDeleteGroupsResponse).results).map(({ groupId }) => groupId),
+  ],
+  [
+    ApiKey.IncrementalAlterConfigs,
+    ({ request, response }) =>
+      request(readIncrementalAlterConfigsRequest).validateOnly
+        ? []
+        : succeeded(response(readIncrementalAlterConfigsResponse).responses)
+            .filter(({ resourceType }) => resourceType === ConfigResourceType.BROKER_LOGGER)
+            .map(({ resourceName }) => `BrokerLogger ${resourceName}`),
+  ],
+  [
+    ApiKey.OffsetDelete,
+    ({ request, response }) => {
+      const { groupId } = request(readOffsetDeleteRequest);
+      return response(readOffsetDeleteResponse)
+        .topics.flatMap(({ name, partitions }) => partitionsOf(name, partitions))
+        .map((partition) => `group ${groupId} ${partition}`);
+    },
+  ],
+]);
+
+export class CallAudit {
+  /** Consumers that assign their partitions themselves commit like administrators, and may do so for each record. */
+  private readonly commits: CountedLog;
+
+  constructor(private readonly audit: AuditLog) {
+    const write = (event: object): void => audit.write(event as AuditEvent);
+    this.commits = new CountedLog({ debug: write, warn: write, error: write }, COMMITTERS_MAX);
+  }
+
+  record(call: Call, answer: Answer): void {
+    const { apiKey, version, requester } = call;
+    const describe = describers.get(apiKey);
+    if (describe === undefined || answer === null) return;
+    const names = describe({
+      request: (read) => decode(call, read),
+      response(read) {
+        const reader = new Reader(Buffer.concat(chunksOf(answer)));
+        readResponseHeader(reader, apiKey, version);
+        return read(reader, version);
+      },
+    });
+    if (names.length === 0) return;
+    const { principal, host } = requester;
+    const event: AuditEvent = {
+      event: apiKey === ApiKey.DescribeDelegationToken ? "read" : "change",
+      principal,
+      host,
+      clientId: call.clientId ?? "",
+      api: apis.get(apiKey)!.name,
+      ...auditedNames(names),
+    };
+    if (apiKey !== ApiKey.OffsetCommit) this.audit.write(event);
+    else this.commits.write("warn", `${principal} ${host} ${call.clientId} ${names[0]}`, event, "");
+  }
+
+  stop(): void {
+    this.commits.stop();
+  }
+}
