@@ -1,3 +1,5 @@
+import { brokerProblem } from "./checks/broker-problem";
+import { contradiction, isOfListeners } from "./checks/dynamic-keys";
 import type { Config } from "./config";
 import { type UpdateMode, validateValue } from "./definitions/definition";
 import { brokerDefinitionOf } from "./definitions/definitions";
@@ -11,6 +13,25 @@ export interface DynamicLayers {
   clusterDefault: ReadonlyMap<string, string>;
 }
 
+/** A change that is not stored yet. */
+export interface ConfigProposal {
+  /** The layer that it replaces. */
+  readonly layer: keyof DynamicLayers;
+  readonly values: ReadonlyMap<string, string>;
+  /** The keys that it sets, also to the value that they have, or removes. */
+  readonly changed: ReadonlySet<string>;
+}
+
+/** The configuration that a node would have after a change. */
+export interface ProposedConfig extends Pick<ConfigProposal, "changed"> {
+  readonly config: Config;
+  /** Those of the changed keys that get a value. */
+  readonly set: ReadonlyMap<string, string>;
+}
+
+/** Rejects with an error whose message is for the administrator. */
+type ProposalCheck = (next: ProposedConfig) => Promise<void>;
+
 interface Listener {
   keys: readonly string[];
   call(): void;
@@ -18,6 +39,7 @@ interface Listener {
 
 /** Setting such a key again, to the same file, asks for the file's new content. */
 const namesFile = /^listener\.name\..+\.ssl\.(keystore|truststore)\.location$/;
+const IGNORE = "moldau.dynamic.config.ignore";
 const nothing: ReadonlyMap<string, string> = new Map();
 
 /**
@@ -28,6 +50,7 @@ const nothing: ReadonlyMap<string, string> = new Map();
 export class DynamicConfig implements Config {
   readonly #static: Config;
   readonly #listeners = new Set<Listener>();
+  readonly #checks = new Set<ProposalCheck>();
   #current: Config;
   #layers: DynamicLayers = { own: nothing, clusterDefault: nothing };
 
@@ -36,17 +59,24 @@ export class DynamicConfig implements Config {
     this.#current = started;
   }
 
+  /** The configuration without dynamic values. */
+  get atStart(): Config {
+    return this.#static;
+  }
+
   /** Replaces the dynamic values, then notifies the listeners of keys whose current value has changed. */
   update({ own, clusterDefault }: DynamicLayers): void {
     if (own === this.#layers.own && clusterDefault === this.#layers.clusterDefault) return;
     const before = this.#current;
     const layers = this.#layers;
     this.#layers = { own, clusterDefault };
-    const set = new Map([...acceptable(clusterDefault, "cluster-wide"), ...acceptable(own)]);
-    this.#current = set.size === 0 ? this.#static : configOf(new Map([...this.#static.given(), ...set]));
+    this.#current = this.#with(this.#layers);
     const isOther = own !== layers.own;
     const changed = (key: string) =>
-      before.string(key) !== this.#current.string(key) || (isOther && namesFile.test(key) && own.has(key));
+      before.string(key) !== this.#current.string(key) ||
+      // An empty value of a listener hides the one that all listeners share.
+      (key.startsWith("listener.name.") && before.isSet(key) !== this.#current.isSet(key)) ||
+      (isOther && namesFile.test(key) && own.has(key));
     for (const listener of [...this.#listeners]) if (listener.keys.some(changed)) listener.call();
   }
 
@@ -58,6 +88,42 @@ export class DynamicConfig implements Config {
     const entry: Listener = { keys, call: listener };
     this.#listeners.add(entry);
     return () => void this.#listeners.delete(entry);
+  }
+
+  /** Lets `check` reject changes before they are stored. Returns a function that stops it. */
+  onProposal(check: ProposalCheck): () => void {
+    this.#checks.add(check);
+    return () => void this.#checks.delete(check);
+  }
+
+  /** Why this node could not apply a change, or could not start with it; undefined if it may be stored. */
+  async problemWith({ layer, values, changed }: ConfigProposal): Promise<string | undefined> {
+    const set = new Map([...values].filter(([key]) => changed.has(key)));
+    const ignored = this.#static.list(IGNORE).find((key) => set.has(key));
+    if (ignored !== undefined) return `it ignores ${ignored} (${IGNORE}); the stored value can only be deleted`;
+    const fresh = new Map([...set].filter(([key, value]) => this.#layers[layer].get(key) !== value));
+    const invalid = brokerProblem(fresh, { all: values, isForAll: layer !== "own", config: this.#static });
+    if (invalid !== undefined) return invalid;
+    const config = this.#with({ ...this.#layers, [layer]: values });
+    const ofListeners = [...set.keys()].find(isOfListeners);
+    if (ofListeners !== undefined && this.#checks.size === 0) {
+      return `it has no listener for clients, so ${ofListeners} would have no effect; name the node of a gateway`;
+    }
+    try {
+      for (const check of this.#checks) await check({ config, changed, set });
+    } catch (error) {
+      return (error as Error).message;
+    }
+    return contradiction(config, changed);
+  }
+
+  /** The stored keys that have no effect on this node. */
+  unusedKeys(): string[] {
+    const { own, clusterDefault } = this.#layers;
+    const used = this.#usable(this.#layers);
+    return [...new Set([...clusterDefault.keys(), ...own.keys()])].filter(
+      (key) => !used.has(key) || brokerDefinitionOf(key)!.inert !== undefined,
+    );
   }
 
   number(key: string): number {
@@ -82,6 +148,17 @@ export class DynamicConfig implements Config {
   }
   topicDefaults(): ReadonlyMap<string, string> {
     return this.#current.topicDefaults();
+  }
+
+  #with(layers: DynamicLayers): Config {
+    const set = this.#usable(layers);
+    return set.size === 0 ? this.#static : configOf(new Map([...this.#static.given(), ...set]));
+  }
+
+  #usable({ own, clusterDefault }: DynamicLayers): ReadonlyMap<string, string> {
+    const set = new Map([...acceptable(clusterDefault, "cluster-wide"), ...acceptable(own)]);
+    for (const key of this.#static.list(IGNORE)) set.delete(key);
+    return set;
   }
 }
 

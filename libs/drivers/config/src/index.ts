@@ -13,7 +13,10 @@ export {
 export * from "./definitions/definitions";
 export { type KeyReaders, readersOf, roleNames } from "./definitions/key-readers";
 export { settingsAgainstStored, settingsForOtherRoles } from "./ineffective-settings";
-export { DynamicConfig, type DynamicLayers } from "./dynamic-config";
+export { type ConfigProposal, DynamicConfig, type DynamicLayers, type ProposedConfig } from "./dynamic-config";
+export { dependsOnOthers, ineffectiveKey, isOfListeners } from "./checks/dynamic-keys";
+export { securityProblems } from "./checks/security-problems";
+export { listenerKeyOf } from "./definitions/listener-keys";
 export * from "./describe-configs";
 export {
   loadConfig,

@@ -1,8 +1,8 @@
 import type { NodeId } from "@moldau/base";
-import { type Config, DynamicConfig } from "@moldau/config";
+import { type Config, DynamicConfig, type DynamicLayers } from "@moldau/config";
 import { ConfigResourceType } from "@moldau/metadata";
 import type { MetadataObserver } from "@moldau/metadata-observer";
-import { TRACE_KEYS, traceSettingsOf, type Tracing } from "@moldau/telemetry";
+import { type Logger, TRACE_KEYS, traceSettingsOf, type Tracing } from "@moldau/telemetry";
 
 /**
  * A node's configuration, updated with the dynamic configuration of the node and of all brokers (KIP-226). Must be created before
@@ -12,12 +12,21 @@ export function followDynamicConfig(
   config: Config,
   nodeId: NodeId,
   observer: Pick<MetadataObserver, "subscribe">,
+  log?: Pick<Logger, "warn">,
 ): DynamicConfig {
   const dynamic = new DynamicConfig(config);
   const { BROKER } = ConfigResourceType;
-  observer.subscribe((_delta, image) =>
-    dynamic.update({ own: image.configs(BROKER, String(nodeId)), clusterDefault: image.configs(BROKER, "") }),
-  );
+  let layers: DynamicLayers | undefined;
+  let reported: readonly string[] = [];
+  observer.subscribe((_delta, image) => {
+    const [own, clusterDefault] = [image.configs(BROKER, String(nodeId)), image.configs(BROKER, "")];
+    if (own === layers?.own && clusterDefault === layers.clusterDefault) return;
+    dynamic.update((layers = { own, clusterDefault }));
+    const unused = dynamic.unusedKeys();
+    const keys = unused.filter((key) => !reported.includes(key));
+    if (keys.length > 0) log?.warn({ node: nodeId, keys }, "these stored dynamic values have no effect on this node");
+    reported = unused;
+  });
   return dynamic;
 }
 

@@ -127,6 +127,7 @@ class Host implements RunningHost {
   private readonly nodes: readonly HostedNode[];
   private readonly servers: RpcServer[] = [];
   private readonly started: Started[] = [];
+  private readonly configs = new Map<NodeId, DynamicConfig>();
   private readonly auditLogs = new Map<string, AuditLog | undefined>();
   private readonly storedSettings: StoredSettingsReport;
   private observer: RunningMetadataObserver | undefined;
@@ -160,7 +161,8 @@ class Host implements RunningHost {
     this.observer = observer;
     const nodes = this.nodes.map((node) => {
       const { config: given, nodeId } = node.spec;
-      const config = followDynamicConfig(given, nodeId, observer);
+      const config = followDynamicConfig(given, nodeId, observer, this.options.telemetry.log);
+      this.configs.set(nodeId, config);
       const audit = this.auditLogFor(given, nodeId);
       const telemetry = { log: node.loggers.create("moldau.access", { part: "access" }) };
       const { clock } = this.environment;
@@ -227,7 +229,13 @@ class Host implements RunningHost {
     const loggers = new Loggers(this.options.telemetry.log, { node: nodeId });
     services.offer(
       NodeDefinition,
-      nodeService(config, loggers, this.options.telemetry.tracing, (part) => this.view.ownReport(part)),
+      nodeService(
+        config,
+        loggers,
+        this.options.telemetry.tracing,
+        (part) => this.view.ownReport(part),
+        async (proposal) => this.configs.get(nodeId)?.problemWith(proposal),
+      ),
     );
     const peers = createPeers({
       nodeId,

@@ -1,7 +1,7 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
-import { type Config, isSecretKey } from "@moldau/config";
+import { type Config, type ConfigProposal, isSecretKey } from "@moldau/config";
 import type { ProcessReport } from "@moldau/console-api";
-import type { NodeDefinition } from "@moldau/contracts";
+import type { NodeDefinition, ProposedConfig } from "@moldau/contracts";
 import { clusterFeatures } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import { type Loggers, logLevels, querySpans, ROOT_LOGGER, type Tracing } from "@moldau/telemetry";
@@ -16,16 +16,17 @@ export function nodeService(
   loggers: Loggers,
   tracing: Tracing,
   report: (part: string) => Promise<ProcessReport>,
+  validate?: (proposal: ConfigProposal) => Promise<string | undefined>,
 ): Service<typeof NodeDefinition> {
   return {
     traces: async (query) => ({ spans: JSON.stringify(await querySpans(tracing, query)) }),
     report: async ({ part }) => ({ report: JSON.stringify(await report(part)) }),
-    describe: () =>
-      Promise.resolve({
-        given: [...config.given()].map(([key, value]) => ({ key, value: isSecretKey(key) ? undefined : value })),
-        loggers: loggers.levels().map(([name, level]) => ({ name, level })),
-        features: [...clusterFeatures].map(([name, { max }]) => ({ name, maxLevel: max })),
-      }),
+    describe: async ({ proposed }) => ({
+      problem: proposed && (await validate?.(proposalOf(proposed))),
+      given: [...config.given()].map(([key, value]) => ({ key, value: isSecretKey(key) ? undefined : value })),
+      loggers: loggers.levels().map(([name, level]) => ({ name, level })),
+      features: [...clusterFeatures].map(([name, { max }]) => ({ name, maxLevel: max })),
+    }),
     alterLoggers({ changes, validateOnly }) {
       for (const { name, level } of changes) {
         const problem = problemWith(loggers, name, level);
@@ -34,6 +35,14 @@ export function nodeService(
       if (!validateOnly) for (const { name, level } of changes) loggers.set(name, level);
       return Promise.resolve({ errorCode: KafkaError.NONE, errorMessage: "" });
     },
+  };
+}
+
+function proposalOf({ isDefault, values, changed }: ProposedConfig): ConfigProposal {
+  return {
+    layer: isDefault ? "clusterDefault" : "own",
+    values: new Map(values.map(({ key, value }) => [key, value ?? ""])),
+    changed: new Set(changed),
   };
 }
 

@@ -34,8 +34,8 @@ export interface KafkaServerOptions<D> {
   blocked?(localPort: number, connections: number): void;
   /** A connection has ended. The reason is for the log, `endedBy` for counters. */
   closed?(connection: Connection<D>, reason: string, endedBy: EndedBy): void;
-  /** A connection was closed before it was accepted. */
-  refused?(remoteAddress: string, localPort: number, reason: string, refusedFor: RefusedFor): void;
+  /** A connection was closed before it was accepted. `label` is that of the port, given if a TLS handshake has failed. */
+  refused?(remoteAddress: string, localPort: number, reason: string, refusedFor: RefusedFor, label?: string): void;
   /** Milliseconds since any fixed moment. Default: performance.now. */
   monotonicMs?(): number;
   /** How often to look for idle and stalled connections. Default: a second, or a tenth of the smaller limit. */
@@ -242,7 +242,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
       done: (secure) => this.welcome(secure, port, acceptedMs),
       failed: (reason) => {
         this.release(address);
-        options.refused?.(address, port.port, reason, "tls_handshake");
+        options.refused?.(address, port.port, reason, "tls_handshake", port.label);
         this.slotFree();
       },
     });

@@ -83,9 +83,7 @@ export class Credentials {
     const done = this.work.then(async () => {
       const digest = await digestOf(settings);
       if (digest === this.loaded.digest) return;
-      const next = await load(settings, digest);
-      const wrong = nameProblem(this.loaded.certificate, next.certificate, settings);
-      if (wrong !== undefined) throw new TlsError(wrong);
+      const next = await this.successor(settings, digest);
       if (this.isClosed) return;
       this.take(next);
       this.options.onChange?.(this);
@@ -94,9 +92,21 @@ export class Credentials {
     return done;
   }
 
+  /** Rejects as `update` would, and changes nothing. */
+  async validate(settings: TlsSettings): Promise<void> {
+    await this.successor(settings, "");
+  }
+
   close(): void {
     this.isClosed = true;
     this.files?.close();
+  }
+
+  private async successor(settings: TlsSettings, digest: string): Promise<Loaded> {
+    const next = await load(settings, digest);
+    const wrong = nameProblem(this.loaded.certificate, next.certificate, settings);
+    if (wrong !== undefined) throw new TlsError(wrong);
+    return next;
   }
 
   private take(loaded: Loaded): void {

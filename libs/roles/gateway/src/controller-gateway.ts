@@ -36,7 +36,10 @@ export async function startControllerGateway(
     }),
     handle,
     closed: (connection, reason, endedBy) => records.closed(connection, reason, endedBy),
-    refused: (client, port, reason, refusedFor) => records.refused(client, port, reason, refusedFor),
+    refused: (client, port, reason, refusedFor, listener) => {
+      records.refused(client, port, reason, refusedFor);
+      if (listener !== undefined) entrance.handshakeFailed(listener, client, reason);
+    },
   });
   const entrance = new Entrance({ context, gateway: () => gateway, answerVersions: answerControllerVersions });
   const listeners = new ClientListeners(server, telemetry.log, sharedPort, (name) => entrance.open(name));
@@ -74,6 +77,7 @@ export async function startControllerGateway(
       await server.close(STOP_GRACE_MS);
       records.stop();
       entrance.stop();
+      gateway.audit?.stop();
     },
   };
 }

@@ -33,6 +33,8 @@ import { Entrance, type Guest } from "./connections/entrance";
 import { dispatch, type Origin } from "./requests/dispatch";
 import { Gateway } from "./gateway";
 import { handOverClients } from "./handover/hand-over-clients";
+import { checkListenerChange } from "./connections/listener-changes";
+import { checkListenerNames } from "./connections/listener-names";
 import { sharedListeners } from "./connections/listener-policies";
 import { type NodeAddresses, nodeAddresses, type OpenListener } from "./connections/node-addresses";
 import type { NodePorts } from "./connections/node-ports";
@@ -58,6 +60,7 @@ export function createGatewayRole(createServer: CreateServer): Role {
 
 /** Serves clients, and administrators at the listeners of controllers; a node that is only a controller has no others. */
 async function startListeners(context: RoleContext, createServer: CreateServer): Promise<RunningRole> {
+  checkListenerNames(context.config.atStart, (message) => context.telemetry.log.warn(message));
   const controllers = controllerListeners(context.config);
   if (controllers.length === 0) return startGateway(context, createServer);
   const forControllers = await startControllerGateway(context, controllers);
@@ -102,7 +105,10 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
       records.closed(connection, reason, endedBy);
     },
     blocked: (port, open) => records.blocked(port, open),
-    refused: (client, port, reason, refusedFor) => records.refused(client, port, reason, refusedFor),
+    refused: (client, port, reason, refusedFor, listener) => {
+      records.refused(client, port, reason, refusedFor);
+      if (listener !== undefined) entrance.handshakeFailed(listener, client, reason);
+    },
   });
   records.follow(
     server,
@@ -110,6 +116,8 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
     clientListeners(config).map(({ name }) => name),
   );
   const stopLimits = followConnectionLimits(config, (changed) => server.limit(changed));
+
+  const stopChecks = config.onProposal((next) => checkListenerChange(config, next));
 
   const entrance = new Entrance({ context, gateway: () => gateway, answerVersions: answerApiVersions });
   const listeners = new ClientListeners(server, telemetry.log, context.sharedPort, (name) => entrance.open(name));
@@ -156,7 +164,9 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
     moves?.follow();
   });
   const endpoints = shared ? served.map((each) => each.endpoint) : [{ ...endpoint, port: endpoint.port || bound }];
-  const registration = startNodeRegistration(context, "gateway", { endpoints });
+  // Other nodes reach it there, for example to have a change of its configuration validated.
+  const forRoles = advertisedEndpoints(context).filter(({ name }) => name === "RPC");
+  const registration = startNodeRegistration(context, "gateway", { endpoints: [...endpoints, ...forRoles] });
   registerGauges(context, gateway);
   const times = stopTimes(config);
 
@@ -177,18 +187,23 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
       for (const each of ports) each.stop();
       stopLimits();
       stopListeners();
+      stopChecks();
       gate.stop();
       registration?.stop();
       await server.close(stopGraceMs);
       records.stop();
       entrance.stop();
+      gateway.audit?.stop();
     },
   };
 }
 
 /** Returns how to stop it. */
 function followListeners(config: RoleContext["config"], listeners: ClientListeners): () => void {
-  return config.onChange(["listeners"], () => void listeners.follow(clientListeners(config)));
+  const follow = (): void => void listeners.follow(clientListeners(config));
+  // The stored value may have arrived while the ports were opened.
+  follow();
+  return config.onChange(["listeners"], follow);
 }
 
 /** Sends the clients to the other gateways, once the metadata no longer name this one. */

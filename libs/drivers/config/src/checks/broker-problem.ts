@@ -59,6 +59,10 @@ function valueProblem(key: string, value: string): string | undefined {
   if (wrong !== undefined) return wrong;
   const number = Number(value);
   if (key === CLEANER_THREADS && number < 1) return "Log cleaner threads should be at least 1";
+  if (key === "log.cleaner.dedupe.buffer.size" && number < 1) return `Invalid ${key} ${value}: it must be positive`;
+  if (key === "log.cleaner.io.buffer.load.factor" && !(number > 0 && number <= 1)) {
+    return `Invalid ${key} ${value}: it must be above 0 and at most 1`;
+  }
   if (CONNECTIONS.includes(key) && number < 1) return `Invalid ${key} ${value}`;
   return undefined;
 }

@@ -59,6 +59,12 @@ export const moldauRows: readonly ConfigDefinition[] = [
       allowed: ["buffer", "fsync"],
     },
   ),
+  define(
+    "list",
+    "moldau.dynamic.config.ignore",
+    "",
+    "Keys whose stored dynamic values this node ignores, so that it can start and they can be deleted.",
+  ),
   define("string", "moldau.admin.listener", "", "host:port of /metrics, /livez, /readyz and /traces; empty for none.", {
     check: listener,
   }),

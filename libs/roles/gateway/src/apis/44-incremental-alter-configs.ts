@@ -1,47 +1,35 @@
 /**
  * IncrementalAlterConfigs, versions 0–1. Logger levels (KIP-412) are not metadata: the named node sets them until its process
- * ends. All other changes go to the controller. KIPs: 339, 412. Source: ConfigAdminManager, RuntimeLoggerManager.
+ * ends. All other changes go to the controller, those of brokers after the nodes concerned have validated them.
+ * KIPs: 339, 412. Source: ConfigAdminManager, RuntimeLoggerManager.
  */
-import { KafkaError, type KafkaErrorCode } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { LoggerChange } from "@moldau/contracts";
 import { ConfigResourceType } from "@moldau/metadata";
 import {
   type IncrementalAlterConfigsRequest,
   readIncrementalAlterConfigsRequest,
   readIncrementalAlterConfigsResponse,
-  Reader,
   writeIncrementalAlterConfigsRequest,
   writeIncrementalAlterConfigsResponse,
-  Writer,
 } from "@moldau/protocol";
 import { AclOperation, refusalFor } from "@moldau/security";
-import { type Answer, answer, type Call, decode, relay, callContext } from "../requests/call";
+import { type Answer, type Call, decode, callContext } from "../requests/call";
 import { CLUSTER, mayUseCluster } from "../requests/rights";
-import { askController, unavailabilityOf } from "../routing/forward";
+import { ConfigOperation, type ConfigOutcome, rejectedBrokerConfigs } from "../routing/broker-config-checks";
+import { unavailabilityOf } from "../routing/forward";
+import { forwardConfigs } from "../routing/forward-configs";
 import type { Gateway } from "../gateway";
 
 const timeoutMs = 30_000;
-const Operation = { SET: 0, DELETE: 1 } as const;
-const unreachable = "the active controller cannot be reached; try again";
 
 type Resource = IncrementalAlterConfigsRequest["resources"][number];
-interface Outcome {
-  errorCode: KafkaErrorCode | number;
-  errorMessage: string | null;
-}
 
 export async function incrementalAlterConfigs(call: Call, gateway: Gateway): Promise<Answer> {
   const request = decode(call, readIncrementalAlterConfigsRequest);
-  const isLogger = ({ resourceType }: Resource) => resourceType === ConfigResourceType.BROKER_LOGGER;
-  const rest = request.resources.filter((resource) => !isLogger(resource));
-  if (rest.length === request.resources.length) {
-    const reply = await askController(call, gateway, timeoutMs);
-    return reply.error === undefined
-      ? relay(call, reply.body)
-      : respond(call, request.resources, () => ({ errorCode: reply.error, errorMessage: unreachable }));
-  }
-  const outcomes = new Map<Resource, Outcome>();
-  const loggers = request.resources.filter(isLogger);
+  const { resources } = request;
+  const outcomes = await rejectedBrokerConfigs(call, gateway, { resources, isIncremental: true });
+  const loggers = resources.filter(({ resourceType }) => resourceType === ConfigResourceType.BROKER_LOGGER);
   const times = new Map<string, number>();
   for (const { resourceName } of loggers) times.set(resourceName, (times.get(resourceName) ?? 0) + 1);
   for (const resource of loggers) {
@@ -52,38 +40,25 @@ export async function incrementalAlterConfigs(call: Call, gateway: Gateway): Pro
         : await alterLoggers(resource, request.validateOnly, call, gateway),
     );
   }
-  if (rest.length > 0) {
-    const writer = new Writer();
-    writeIncrementalAlterConfigsRequest(writer, { ...request, resources: rest }, call.version);
-    const reply = await askController({ ...call, body: writer.toBytes() }, gateway, timeoutMs);
-    const answered =
-      reply.error === undefined
-        ? readIncrementalAlterConfigsResponse(new Reader(reply.body), call.version).responses
-        : undefined;
-    rest.forEach((resource, i) =>
-      outcomes.set(
-        resource,
-        answered?.[i] ?? { errorCode: reply.error ?? KafkaError.UNKNOWN_SERVER_ERROR, errorMessage: unreachable },
-      ),
-    );
-  }
-  return respond(call, request.resources, (resource) => outcomes.get(resource)!);
-}
-
-function respond(call: Call, resources: readonly Resource[], outcomeOf: (resource: Resource) => Outcome): Answer {
-  return answer(call, writeIncrementalAlterConfigsResponse, {
-    responses: resources.map((resource) => {
-      const { errorCode, errorMessage } = outcomeOf(resource);
-      return { resourceType: resource.resourceType, resourceName: resource.resourceName, errorCode, errorMessage };
-    }),
+  return forwardConfigs(call, gateway, {
+    request,
+    settled: outcomes,
+    writeRequest: writeIncrementalAlterConfigsRequest,
+    readResponse: readIncrementalAlterConfigsResponse,
+    writeResponse: writeIncrementalAlterConfigsResponse,
   });
 }
 
-function invalid(errorMessage: string): Outcome {
+function invalid(errorMessage: string): ConfigOutcome {
   return { errorCode: KafkaError.INVALID_REQUEST, errorMessage };
 }
 
-async function alterLoggers(resource: Resource, validateOnly: boolean, call: Call, gateway: Gateway): Promise<Outcome> {
+async function alterLoggers(
+  resource: Resource,
+  validateOnly: boolean,
+  call: Call,
+  gateway: Gateway,
+): Promise<ConfigOutcome> {
   // At a listener of controllers, Kafka asks for another right than at a broker.
   const needed = gateway.controllerListener ? AclOperation.CLUSTER_ACTION : AclOperation.ALTER_CONFIGS;
   if (!mayUseCluster(call, gateway, needed)) return refusalFor[CLUSTER];
@@ -98,8 +73,8 @@ async function alterLoggers(resource: Resource, validateOnly: boolean, call: Cal
   }
   const changes: LoggerChange[] = [];
   for (const { name, value, configOperation } of configs) {
-    if (configOperation === Operation.DELETE) changes.push({ name, level: undefined });
-    else if (configOperation !== Operation.SET) {
+    if (configOperation === ConfigOperation.DELETE) changes.push({ name, level: undefined });
+    else if (configOperation !== ConfigOperation.SET) {
       return invalid(
         `${configOperation === 2 ? "APPEND" : "SUBTRACT"} operation is not allowed for the BROKER_LOGGER resource`,
       );

@@ -1,5 +1,5 @@
 /**
- * Requests that change metadata: CreateTopics (19), DeleteTopics (20), AlterConfigs (33), CreatePartitions (37), ElectLeaders
+ * Requests that change metadata: CreateTopics (19), DeleteTopics (20), CreatePartitions (37), ElectLeaders
  * (43), AlterPartitionReassignments (45), ListPartitionReassignments (46), AlterClientQuotas (49), DescribeQuorum (55),
  * UpdateFeatures (57), UnregisterBroker (64), AddRaftVoter (80), RemoveRaftVoter (81). The active controller answers in the
  * client's version. The gateway then waits until its own image contains the change, so that the client's next request sees it.
@@ -9,7 +9,6 @@ import type { KafkaErrorCode } from "@moldau/base";
 import {
   readAddRaftVoterRequest,
   readAlterClientQuotasRequest,
-  readAlterConfigsRequest,
   readAlterPartitionReassignmentsRequest,
   readCreatePartitionsRequest,
   readCreateTopicsRequest,
@@ -22,7 +21,6 @@ import {
   readUpdateFeaturesRequest,
   writeAddRaftVoterResponse,
   writeAlterClientQuotasResponse,
-  writeAlterConfigsResponse,
   writeAlterPartitionReassignmentsResponse,
   writeCreatePartitionsResponse,
   writeCreateTopicsResponse,
@@ -80,20 +78,6 @@ export const createPartitions: Handler = (call, gateway) => {
   return toController(call, gateway, request.timeoutMs, (errorCode) =>
     answer(call, writeCreatePartitionsResponse, {
       results: request.topics.map(({ name }) => ({ name, errorCode, errorMessage })),
-    }),
-  );
-};
-
-export const alterConfigs: Handler = (call, gateway) => {
-  const request = decode(call, readAlterConfigsRequest);
-  return toController(call, gateway, defaultTimeoutMs, (errorCode) =>
-    answer(call, writeAlterConfigsResponse, {
-      responses: request.resources.map(({ resourceType, resourceName }) => ({
-        resourceType,
-        resourceName,
-        errorCode,
-        errorMessage,
-      })),
     }),
   );
 };

@@ -117,6 +117,6 @@ export class ClientListeners {
   }
 }
 
-function isSame(a: Listener, b: Listener | undefined): boolean {
+export function isSame(a: Listener, b: Listener | undefined): boolean {
   return b !== undefined && a.name === b.name && a.host === b.host && a.port === b.port;
 }

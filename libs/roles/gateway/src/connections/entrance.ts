@@ -1,3 +1,4 @@
+import type { AuditEvent, AuditLog, RoleContext } from "@moldau/host";
 import type { Connection } from "@moldau/net";
 import type { Login } from "../logins/login";
 import { Logins, type LoginsOptions } from "../logins/logins";
@@ -13,17 +14,23 @@ export interface Guest {
   readonly login: Login | undefined;
   /** Why its requests are not served; undefined if they are. */
   readonly refusal: string | undefined;
+  /** Set if the listener may have had outdated TLS settings at the handshake; tells whether it had. */
+  readonly isOutdated: (() => boolean) | undefined;
 }
 
 /** Where clients come in: by certificate, by login, or freely, as their listener's configuration says. */
 export class Entrance {
   private readonly logins: Logins;
   private readonly doors: ListenerDoors;
+  private readonly audit: AuditLog | undefined;
+  private readonly observer: RoleContext["observer"];
 
   /** @throws ConfigError if a file with accounts cannot be used */
   constructor(options: LoginsOptions) {
     this.logins = new Logins(options);
     this.doors = new ListenerDoors(options.context, this.logins);
+    this.audit = options.context.audit;
+    this.observer = options.context.observer;
   }
 
   /**
@@ -38,28 +45,46 @@ export class Entrance {
     const client = { port: connection.remotePort, address: connection.remoteAddress };
     const found = this.doors.identify(connection);
     const isKnown = typeof found !== "string";
+    const { label: listener, remoteAddress: host } = connection;
+    const login = this.logins.begin(connection, client);
+    if (!isKnown) this.auditCertificate({ outcome: "refused", principal: undefined, host, listener, reason: found });
+    else if (login === undefined && connection.peerCertificate !== undefined) {
+      this.auditCertificate({ outcome: "accepted", principal: found.requester.principal, host, listener });
+    }
     return {
       identity: isKnown ? found : anonymousAt(connection.remoteAddress),
       client,
-      login: this.logins.begin(connection, client),
+      login,
       refusal: isKnown ? undefined : found,
+      isOutdated: this.doors.certificatesOf(listener)?.watchHandshake(this.observer.caughtUp),
     };
   }
 
+  /** Where clients authenticate with certificates, a handshake that fails over one is a failed authentication. */
+  handshakeFailed(listener: string, host: string, reason: string): void {
+    if (this.doors.certificatesOf(listener)?.clientAuth === "none" || !reason.includes("certificate")) return;
+    this.auditCertificate({ outcome: "refused", principal: undefined, host, listener, reason });
+  }
+
   /** Whether a request may be served. All others go to `receive`. */
-  admits({ login, refusal }: Guest, frame: Uint8Array): boolean {
-    return (login === undefined || login.admits(frame)) && refusal === undefined;
+  admits({ login, refusal, isOutdated }: Guest, frame: Uint8Array): boolean {
+    return (login === undefined || login.admits(frame)) && refusal === undefined && isOutdated?.() !== true;
   }
 
   /** @throws CloseConnection */
   receive(frame: Uint8Array, connection: Connection<Guest>): Promise<Answer> {
-    const { login, refusal } = connection.data;
-    if (login === undefined) throw new CloseConnection(refusal ?? "its client is nobody");
+    const { login, refusal, isOutdated } = connection.data;
+    if (isOutdated?.()) throw new CloseConnection("its handshake preceded the listener's stored TLS settings");
+    if (login === undefined || refusal !== undefined) throw new CloseConnection(refusal ?? "its client is nobody");
     return this.logins.receive(login, frame, connection);
   }
 
   stop(): void {
     this.doors.stop();
     this.logins.stop();
+  }
+
+  private auditCertificate(fields: Omit<Extract<AuditEvent, { event: "login" }>, "event">): void {
+    this.audit?.write({ event: "login", ...fields, mechanism: "SSL" });
   }
 }

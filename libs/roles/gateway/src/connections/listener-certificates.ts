@@ -1,11 +1,12 @@
-import type { ListenerSecurity } from "@moldau/config";
-import type { RoleContext } from "@moldau/host";
+import { isDeepStrictEqual } from "node:util";
+import { type ListenerSecurity, listenerSecurity, type ProposedConfig } from "@moldau/config";
+import { isForControllers, parseListeners, type RoleContext } from "@moldau/host";
 import type { TlsPort } from "@moldau/net";
 import { Credentials, TlsError, type TlsSettings, tlsSettingsOf } from "@moldau/tls";
 
 type Context = Pick<RoleContext, "config" | "telemetry">;
 
-/** The keys that may change at run time, for one listener or for all. Source: DynamicSecurityConfigs. */
+/** The keys that may change at run time, for one listener or for all. Kafka applies only those of the stores. */
 const changing: readonly string[] = [
   "ssl.keystore.location",
   "ssl.keystore.password",
@@ -15,47 +16,73 @@ const changing: readonly string[] = [
   "ssl.truststore.location",
   "ssl.truststore.password",
   "ssl.truststore.certificates",
+  "ssl.client.auth",
+  "ssl.enabled.protocols",
+  "ssl.cipher.suites",
 ];
 
 const DAY_MS = 86_400_000;
+
+/** @throws TlsError */
+export function tlsSettingsOfListener(listener: string, security: ListenerSecurity): TlsSettings {
+  const found = tlsSettingsOf((key) => security.read(key));
+  if (found.keystore === undefined) throw new TlsError(`listener ${listener} needs ssl.keystore.location`);
+  return found;
+}
 
 /**
  * A listener's key and certificates as its files and the configuration have them now. New connections use the newest; what cannot be
  * used changes nothing and is logged.
  */
 export class ListenerCertificates implements TlsPort {
+  /** Changes of the settings that were noticed, and those that are done. */
+  private noticed = 0;
+  private applied = 0;
+  private readonly unfollow: readonly (() => void)[];
+
   private constructor(
+    private readonly owner: Context,
+    private readonly listener: string,
     private readonly credentials: Credentials,
-    private readonly unfollow: () => void,
-  ) {}
+  ) {
+    const keys = [...changing, ...changing.map((key) => `listener.name.${listener.toLowerCase()}.${key}`)];
+    this.unfollow = [
+      owner.config.onChange(keys, () => void this.change()),
+      owner.config.onProposal(async (next) => {
+        if (keys.some((key) => next.changed.has(key))) await this.check(next);
+      }),
+    ];
+  }
 
   /** @throws TlsError */
   static async open(context: Context, listener: string, security: ListenerSecurity): Promise<ListenerCertificates> {
-    const { config, telemetry } = context;
-    const { log } = telemetry;
-    const settings = (): TlsSettings => {
-      const found = tlsSettingsOf((key) => security.read(key));
-      if (found.keystore === undefined) throw new TlsError(`listener ${listener} needs ssl.keystore.location`);
-      return found;
-    };
-    const credentials = await Credentials.load(settings(), {
-      onChange: ({ certificate }) => log.info({ listener, certificate }, "new connections use another certificate"),
+    const { log } = context.telemetry;
+    const settings = tlsSettingsOfListener(listener, security);
+    const credentials = await Credentials.load(settings, {
+      onChange: ({ certificate }) => log.info({ listener, certificate }, "new connections use other TLS settings"),
       onProblem: ({ message }) => log.warn({ listener }, message),
     });
-    const prefix = `listener.name.${listener.toLowerCase()}.`;
-    const change = async (): Promise<void> => {
-      try {
-        await credentials.update(settings());
-      } catch (error) {
-        log.error({ listener }, `the certificate of before stays in use: ${(error as Error).message}`);
-      }
-    };
-    const unfollow = config.onChange([...changing, ...changing.map((key) => prefix + key)], () => void change());
-    return new ListenerCertificates(credentials, unfollow);
+    const opened = new ListenerCertificates(context, listener, credentials);
+    // The stored settings may have arrived while the files were read.
+    if (!isDeepStrictEqual(settings, tlsSettingsOfListener(listener, security))) await opened.change();
+    return opened;
+  }
+
+  /**
+   * A port opens before the node knows its stored settings, which may be stricter. For a handshake that has just ended,
+   * returns a function that tells whether its settings were outdated; undefined if they are certainly current.
+   */
+  watchHandshake(knowsMetadata: boolean): (() => boolean) | undefined {
+    const { applied } = this;
+    return knowsMetadata && applied === this.noticed ? undefined : () => this.noticed !== applied;
   }
 
   get context(): TlsPort["context"] {
     return this.credentials.context;
+  }
+
+  get settings(): TlsSettings {
+    return this.credentials.settings;
   }
 
   get clientAuth(): TlsPort["clientAuth"] {
@@ -68,7 +95,27 @@ export class ListenerCertificates implements TlsPort {
   }
 
   close(): void {
-    this.unfollow();
+    for (const unfollow of this.unfollow) unfollow();
     this.credentials.close();
+  }
+
+  private async change(): Promise<void> {
+    const { owner, listener } = this;
+    this.noticed++;
+    try {
+      await this.credentials.update(tlsSettingsOfListener(listener, listenerSecurity(owner.config, listener)));
+    } catch (error) {
+      owner.telemetry.log.error({ listener }, `the previous TLS settings stay in use: ${(error as Error).message}`);
+    }
+    this.applied++;
+  }
+
+  private async check({ config }: ProposedConfig): Promise<void> {
+    const { listener } = this;
+    const security = listenerSecurity(config, listener);
+    const stays =
+      isForControllers(config, listener) ||
+      parseListeners("listeners", config.list("listeners")).some(({ name }) => name === listener);
+    if (stays && security.isEncrypted) await this.credentials.validate(tlsSettingsOfListener(listener, security));
   }
 }

@@ -60,7 +60,10 @@ export class ListenerDoors {
 
   /** Who a new connection's client is, before any login. A text says why it is nobody. */
   identify({ label, remoteAddress, peerCertificate }: Peer): Identity | string {
-    const { security, rules = [] } = this.listeners.get(label) ?? {};
+    const { security, certificates, rules = [] } = this.listeners.get(label) ?? {};
+    if (peerCertificate === undefined && certificates?.clientAuth === "required") {
+      return "it showed no certificate, and ssl.client.auth became required during its handshake";
+    }
     if (peerCertificate === undefined || security === undefined || security.hasLogins) {
       return anonymousAt(remoteAddress);
     }
@@ -69,6 +72,10 @@ export class ListenerDoors {
     return user === undefined
       ? `no rule of ${RULES} matches its certificate's name, ${name}; DEFAULT as the last rule takes all`
       : identityOf(user, remoteAddress);
+  }
+
+  certificatesOf(listener: string): ListenerCertificates | undefined {
+    return this.listeners.get(listener)?.certificates;
   }
 
   private *expiryDays(): Iterable<[[string], number]> {
@@ -82,7 +89,8 @@ export class ListenerDoors {
   }
 }
 
-function rulesOf(security: ListenerSecurity, listener: string): PrincipalRule[] {
+/** @throws ConfigError */
+export function rulesOf(security: ListenerSecurity, listener: string): PrincipalRule[] {
   try {
     return readPrincipalRules(security.read(RULES) ?? "DEFAULT");
   } catch (error) {

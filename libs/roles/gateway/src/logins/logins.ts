@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { timerMsAtLeast } from "@moldau/base";
-import { listenerSecurity } from "@moldau/config";
+import { type Config, listenerSecurity } from "@moldau/config";
 import type { RoleContext } from "@moldau/host";
 import type { Connection } from "@moldau/net";
 import { type Mechanism, refused } from "@moldau/sasl";
@@ -14,6 +14,7 @@ import { javaProperty, readLoginFile } from "./java-options";
 import { ListenerLogins } from "./listener-logins";
 import { Login, type LoginRules, SessionEnded, UnexpectedRequest } from "./login";
 import { LoginRecords } from "./login-records";
+import { LoginSettings } from "./login-settings";
 import { PasswordHashing, TryAgainLater } from "./password-hashing";
 import { keyUrl, TokenKeys } from "./token-keys";
 
@@ -30,6 +31,19 @@ interface Session {
 }
 
 const ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
+
+/**
+ * Does what `Logins.prepare` does with a configuration, without fetching keys or changing anything.
+ * @throws ConfigError
+ */
+export function checkLogins(config: Config, listener: string): void {
+  const settings = new LoginSettings({ config, listener, loginFile: () => readLoginFile(process.env) });
+  settings.check(allowedKeyUrl);
+}
+
+function allowedKeyUrl(text: string): URL {
+  return keyUrl(text, javaProperty(process.env, ALLOWED_URLS)?.split(","));
+}
 
 /** The logins at all listeners of a gateway. */
 export class Logins {
@@ -133,7 +147,7 @@ export class Logins {
       const { read } = listenerSecurity(config, listener);
       const number = (key: string) => Number(read(`sasl.oauthbearer.jwks.endpoint.${key}`, "OAUTHBEARER"));
       keys = new TokenKeys({
-        url: keyUrl(text, javaProperty(process.env, ALLOWED_URLS)?.split(",")),
+        url: allowedKeyUrl(text),
         refreshMs: number("refresh.ms"),
         retryMs: number("retry.backoff.ms"),
         retryMsMax: number("retry.backoff.max.ms"),

@@ -13,6 +13,7 @@ import { offsetForLeaderEpoch } from "../apis/23-offset-for-leader-epoch";
 import { writeTxnMarkers } from "../apis/27-write-txn-markers";
 import { createAcls, deleteAcls, describeAcls } from "../apis/29-acls";
 import { describeConfigs } from "../apis/32-describe-configs";
+import { alterConfigs } from "../apis/33-alter-configs";
 import { alterReplicaLogDirs } from "../apis/34-alter-replica-log-dirs";
 import { describeLogDirs } from "../apis/35-describe-log-dirs";
 import {
@@ -36,7 +37,6 @@ import { describeTopicPartitions } from "../apis/75-describe-topic-partitions";
 import {
   addRaftVoter,
   alterClientQuotas,
-  alterConfigs,
   alterPartitionReassignments,
   createPartitions,
   createTopics,

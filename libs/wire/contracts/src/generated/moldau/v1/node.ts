@@ -9,6 +9,17 @@ import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { Frame } from "./common";
 
 export interface DescribeNodeRequest {
+  /** A change of the dynamic configuration to validate. Releases that do not know this field report no problem. */
+  proposed?: ProposedConfig | undefined;
+}
+
+export interface ProposedConfig {
+  /** The values are the default of all brokers, not those of this node. */
+  isDefault: boolean;
+  /** All dynamic values of the resource after the change. */
+  values: GivenSetting[];
+  /** The keys that the change sets or removes. */
+  changed: string[];
 }
 
 export interface DescribeNodeReply {
@@ -16,6 +27,8 @@ export interface DescribeNodeReply {
   loggers: LoggerLevel[];
   /** The highest levels of the cluster's features that this release can work with. Empty for the first release. */
   features: SupportedFeature[];
+  /** Why the node could not use the proposed configuration; absent if it could. */
+  problem?: string | undefined;
 }
 
 export interface SupportedFeature {
@@ -26,7 +39,7 @@ export interface SupportedFeature {
 /** A configuration key that was set explicitly; defaults are not listed. */
 export interface GivenSetting {
   key: string;
-  /** Absent for secrets, which never leave the process. */
+  /** In a reply absent for secrets, which never leave the process. */
   value?: string | undefined;
 }
 
@@ -75,11 +88,14 @@ export interface ReportReply {
 }
 
 function createBaseDescribeNodeRequest(): DescribeNodeRequest {
-  return {};
+  return { proposed: undefined };
 }
 
 export const DescribeNodeRequest: MessageFns<DescribeNodeRequest> = {
-  encode(_: DescribeNodeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: DescribeNodeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.proposed !== undefined) {
+      ProposedConfig.encode(message.proposed, writer.uint32(10).fork()).join();
+    }
     return writer;
   },
 
@@ -96,6 +112,82 @@ export const DescribeNodeRequest: MessageFns<DescribeNodeRequest> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.proposed = ProposedConfig.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseProposedConfig(): ProposedConfig {
+  return { isDefault: false, values: [], changed: [] };
+}
+
+export const ProposedConfig: MessageFns<ProposedConfig> = {
+  encode(message: ProposedConfig, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.isDefault !== false) {
+      writer.uint32(8).bool(message.isDefault);
+    }
+    for (const v of message.values) {
+      GivenSetting.encode(v!, writer.uint32(18).fork()).join();
+    }
+    for (const v of message.changed) {
+      writer.uint32(26).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ProposedConfig {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseProposedConfig();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.isDefault = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.values.push(GivenSetting.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.changed.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -110,7 +202,7 @@ export const DescribeNodeRequest: MessageFns<DescribeNodeRequest> = {
 };
 
 function createBaseDescribeNodeReply(): DescribeNodeReply {
-  return { given: [], loggers: [], features: [] };
+  return { given: [], loggers: [], features: [], problem: undefined };
 }
 
 export const DescribeNodeReply: MessageFns<DescribeNodeReply> = {
@@ -123,6 +215,9 @@ export const DescribeNodeReply: MessageFns<DescribeNodeReply> = {
     }
     for (const v of message.features) {
       SupportedFeature.encode(v!, writer.uint32(26).fork()).join();
+    }
+    if (message.problem !== undefined) {
+      writer.uint32(34).string(message.problem);
     }
     return writer;
   },
@@ -162,6 +257,14 @@ export const DescribeNodeReply: MessageFns<DescribeNodeReply> = {
             }
 
             message.features.push(SupportedFeature.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.problem = reader.string();
             continue;
           }
         }
@@ -728,7 +831,7 @@ export const NodeDefinition = {
       responseStream: true,
       options: {},
     },
-    /** Returns the configuration that was set at the start, and the loggers. */
+    /** Returns the configuration that was set at the start, and the loggers. Also validates a proposed change. */
     describe: {
       name: "Describe",
       requestType: DescribeNodeRequest as typeof DescribeNodeRequest,

@@ -1,0 +1,116 @@
+import { type Config, ConfigError, listenerSecurity, type ListenerSecurity, splitList } from "@moldau/config";
+import {
+  type JaasModule,
+  type Mechanism,
+  mechanisms as knownMechanisms,
+  plainAccounts,
+  readJaas,
+  type TokenRules,
+} from "@moldau/sasl";
+import { modulesOf } from "./java-options";
+
+export interface LoginSources {
+  readonly config: Pick<Config, "string" | "isSet">;
+  readonly listener: string;
+  /** The sections of the file that KAFKA_OPTS names. Only PLAIN reads it: the variable may be meant for a client. */
+  readonly loginFile: () => ReadonlyMap<string, readonly JaasModule[]>;
+}
+
+const PLAIN_MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule";
+/** As `sasl.oauthbearer.expected.audience`: tokens for everybody. */
+const ANY_AUDIENCE = "*";
+
+/** The SASL settings of a listener, read from the configuration at each use. */
+export class LoginSettings {
+  private readonly security: ListenerSecurity;
+  private configured: { text: string | undefined; accounts: ReadonlyMap<string, string> } | undefined;
+
+  constructor(private readonly sources: LoginSources) {
+    this.security = listenerSecurity(sources.config, sources.listener);
+  }
+
+  /** The mechanisms that are enabled and exist. */
+  get mechanisms(): readonly Mechanism[] {
+    const enabled = splitList((this.security.read("sasl.enabled.mechanisms") ?? "").toUpperCase());
+    return knownMechanisms.filter((mechanism) => enabled.includes(mechanism));
+  }
+
+  maxSessionMs(mechanism: string): number {
+    return Math.max(0, Number(this.security.read("connections.max.reauth.ms", mechanism)));
+  }
+
+  get maxReceiveBytes(): number {
+    return Number(this.security.read("sasl.server.max.receive.size"));
+  }
+
+  protected keysUrl(): string {
+    const url = this.security.read("sasl.oauthbearer.jwks.endpoint.url", "OAUTHBEARER");
+    if (!url) {
+      throw this.problem("OAUTHBEARER needs sasl.oauthbearer.jwks.endpoint.url, where the keys are that sign tokens");
+    }
+    return url;
+  }
+
+  protected tokenRules(): TokenRules {
+    const read = (key: string) => this.security.read(key, "OAUTHBEARER") ?? "";
+    const isTrue = (key: string) => read(key).trim().toLowerCase() === "true";
+    const audiences = splitList(read("sasl.oauthbearer.expected.audience"));
+    const issuer = read("sasl.oauthbearer.expected.issuer") || undefined;
+    if (audiences.length === 0 && !isTrue("sasl.oauthbearer.allow.unverified.audience")) {
+      const remedy = `sasl.oauthbearer.expected.audience must name this cluster's (or be ${ANY_AUDIENCE})`;
+      throw this.problem(`whoever gets a token for another service could log in here: ${remedy}`);
+    }
+    // Large providers sign the tokens of all their customers with the same keys.
+    if (issuer === undefined && !isTrue("sasl.oauthbearer.allow.unverified.issuer")) {
+      const remedy = "set sasl.oauthbearer.expected.issuer (or sasl.oauthbearer.allow.unverified.issuer=true)";
+      throw this.problem(`whoever gets a token from another issuer with these keys could log in here: ${remedy}`);
+    }
+    return {
+      audiences: audiences.length === 0 || audiences.includes(ANY_AUDIENCE) ? "any" : audiences,
+      issuer,
+      skewMs: Number(read("sasl.oauthbearer.clock.skew.seconds")) * 1000,
+      subjectClaim: read("sasl.oauthbearer.sub.claim.name"),
+    };
+  }
+
+  /** The accounts of the listener's configuration, or else of the file that KAFKA_OPTS names. */
+  protected plainAccounts(): ReadonlyMap<string, string> {
+    const text = this.security.read("sasl.jaas.config", "PLAIN");
+    if (this.configured === undefined || this.configured.text !== text) {
+      this.configured = { text, accounts: this.readAccounts(text) };
+    }
+    return this.configured.accounts;
+  }
+
+  private readAccounts(text: string | undefined): ReadonlyMap<string, string> {
+    const { loginFile, listener } = this.sources;
+    if (!text) {
+      const module = modulesOf(loginFile(), listener).find(({ className }) => className === PLAIN_MODULE);
+      return module === undefined ? new Map() : plainAccounts(module);
+    }
+    try {
+      return plainAccounts(readJaas(text));
+    } catch (error) {
+      throw this.problem(`sasl.jaas.config for PLAIN: ${(error as Error).message}`);
+    }
+  }
+
+  /** `useKeys` gets the address of the keys that sign tokens. @throws ConfigError if nobody could authenticate */
+  check(useKeys: (url: string) => unknown): void {
+    const { mechanisms } = this;
+    if (mechanisms.length === 0) {
+      const given = this.security.read("sasl.enabled.mechanisms") ?? "";
+      throw this.problem(
+        `sasl.enabled.mechanisms is ${given}; it must contain at least one of ${knownMechanisms.join(", ")}`,
+      );
+    }
+    if (mechanisms.includes("PLAIN")) this.plainAccounts();
+    if (!mechanisms.includes("OAUTHBEARER")) return;
+    this.tokenRules();
+    useKeys(this.keysUrl());
+  }
+
+  private problem(text: string): ConfigError {
+    return new ConfigError(`listener ${this.sources.listener}: ${text}`);
+  }
+}
