@@ -145,12 +145,12 @@ export class Logins {
     if (keys === undefined) {
       const { config, clock, telemetry } = this.options.context;
       const { read } = listenerSecurity(config, listener);
-      const number = (key: string) => Number(read(`sasl.oauthbearer.jwks.endpoint.${key}`, "OAUTHBEARER"));
+      const number = (key: string) => Number(read(key, "OAUTHBEARER"));
       keys = new TokenKeys({
         url: allowedKeyUrl(text),
-        refreshMs: number("refresh.ms"),
-        retryMs: number("retry.backoff.ms"),
-        retryMsMax: number("retry.backoff.max.ms"),
+        refreshMs: number("sasl.oauthbearer.jwks.endpoint.refresh.ms"),
+        retryMs: number("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms"),
+        retryMsMax: number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms"),
         clock,
         log: rateLimited(telemetry.log),
       });
