@@ -39,7 +39,7 @@ interface Listener {
 
 /** Setting such a key again, to the same file, asks for the file's new content. */
 const namesFile = /^listener\.name\..+\.ssl\.(keystore|truststore)\.location$/;
-const IGNORE = "moldau.dynamic.config.ignore";
+export const IGNORE = "moldau.dynamic.config.ignore";
 const nothing: ReadonlyMap<string, string> = new Map();
 
 /**

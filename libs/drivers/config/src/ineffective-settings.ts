@@ -1,8 +1,8 @@
 // Settings that are valid, but have no effect on the node that has them.
-import { canonicalValue } from "./definitions/definition";
+import { canonicalValue, splitList } from "./definitions/definition";
 import { brokerDefinitionOf, isSecretKey, topicConfigDefinitions } from "./definitions/definitions";
 import { readersOf } from "./definitions/key-readers";
-import { acceptable, type DynamicLayers } from "./dynamic-config";
+import { acceptable, type DynamicLayers, IGNORE } from "./dynamic-config";
 import { scaled } from "./load-config";
 
 type Settings = ReadonlyMap<string, string>;
@@ -34,6 +34,7 @@ export function settingsAgainstStored(
   const { nodeId, roles, given } = node;
   const own = new Map(acceptable(layers.own));
   const stored = new Map([...acceptable(layers.clusterDefault, "cluster-wide"), ...own]);
+  for (const key of splitList(given.get(IGNORE) ?? "")) stored.delete(key);
   const warnings = [...own.keys()].flatMap((key) => {
     const warning = otherRolesWarning(key, roles);
     return warning === undefined ? [] : `the dynamic configuration of node ${nodeId}: ${warning}`;
