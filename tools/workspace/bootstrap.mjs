@@ -114,7 +114,7 @@ export function ensureBuilt() {
       format: "cjs",
       conditions: ["@moldau/source"],
       alias,
-      external: [...external, ...late.map((name) => `*/${name}.cjs`)],
+      external: [...external, "*/zstd-binary.mjs", ...late.map((name) => `*/${name}.cjs`)],
       sourcemap: "linked",
       logLevel: "warning",
     });

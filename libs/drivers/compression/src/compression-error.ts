@@ -1,7 +1,7 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 
 /**
- * Invalid input for its codec (CORRUPT_MESSAGE), more output than the caller's bound (MESSAGE_TOO_LARGE), or an unknown codec
+ * Invalid input for its codec (CORRUPT_MESSAGE), more output than the caller's bound (MESSAGE_TOO_LARGE), or a codec that is unknown or cannot be loaded
  * (UNSUPPORTED_COMPRESSION_TYPE).
  */
 export class CompressionError extends Error {

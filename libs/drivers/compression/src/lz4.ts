@@ -1,7 +1,7 @@
-import { createRequire } from "node:module";
 import { asBuffer } from "./bytes";
 import { CompressionError } from "./compression-error";
 import { lz4CompressHigh } from "./lz4-high";
+import { loadNativeCodec } from "./native-codec";
 
 /**
  * LZ4 in its frame format. lz4-napi writes independent blocks without checksums, as Java's reader requires (it refuses dependent
@@ -11,7 +11,7 @@ type Lz4 = Pick<typeof import("lz4-napi"), "compressFrameSync" | "decompressFram
 
 let loaded: Lz4 | undefined;
 function lz4(): Lz4 {
-  return (loaded ??= createRequire(__filename)("lz4-napi") as Lz4);
+  return (loaded ??= loadNativeCodec("lz4", "lz4-napi") as Lz4);
 }
 
 const FRAME_MAGIC = 0x184d2204;
@@ -33,8 +33,9 @@ export function lz4Decompress(bytes: Uint8Array, maxBytes: number): Uint8Array {
   if (outputSize(input, boundOfBlock) > maxBytes && outputSize(input, sizeOfBlock) > maxBytes) {
     throw CompressionError.tooLarge("lz4", maxBytes);
   }
+  const native = lz4();
   try {
-    return lz4().decompressFrameSync(input);
+    return native.decompressFrameSync(input);
   } catch (error) {
     throw CompressionError.corrupt("lz4", error);
   }

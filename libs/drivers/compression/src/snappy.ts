@@ -1,6 +1,6 @@
-import { createRequire } from "node:module";
 import { asBuffer } from "./bytes";
 import { CompressionError } from "./compression-error";
+import { loadNativeCodec } from "./native-codec";
 
 /**
  * Snappy in Kafka's variants. The Java client (xerial's snappy-java) writes a stream: an 8-byte magic, two int32 versions, then
@@ -11,7 +11,7 @@ type Snappy = Pick<typeof import("snappy"), "compressSync" | "uncompressSync">;
 
 let loaded: Snappy | undefined;
 function snappy(): Snappy {
-  return (loaded ??= createRequire(__filename)("snappy") as Snappy);
+  return (loaded ??= loadNativeCodec("snappy", "snappy") as Snappy);
 }
 
 const MAGIC = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00);
@@ -75,8 +75,9 @@ function block(input: Buffer, room: number, maxBytes: number): Uint8Array {
   if (claimed > input.length * RATIO_MAX + 64) {
     throw new CompressionError(`snappy: ${input.length} bytes claim to hold ${claimed}`);
   }
+  const native = snappy();
   try {
-    return snappy().uncompressSync(input, { asBuffer: true }) as Buffer;
+    return native.uncompressSync(input, { asBuffer: true }) as Buffer;
   } catch (error) {
     throw CompressionError.corrupt("snappy", error);
   }

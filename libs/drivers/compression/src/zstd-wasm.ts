@@ -1,5 +1,7 @@
 import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
+import { KafkaError } from "@moldau/base";
 import { CompressionError } from "./compression-error";
 
 /**
@@ -97,9 +99,35 @@ function call(
   }
 }
 
+function binary(): Uint8Array {
+  try {
+    return readFileSync(join(dirname(createRequire(__filename).resolve("@bokuweb/zstd-wasm")), "zstd.wasm"));
+  } catch (cause) {
+    try {
+      return bundledBinary();
+    } catch {
+      const what = 'zstd: its WebAssembly binary cannot be read; run "npm install moldau" where the program runs';
+      throw new CompressionError(what, KafkaError.UNSUPPORTED_COMPRESSION_TYPE, { cause });
+    }
+  }
+}
+
+/** In an application's bundle. Without a target, esbuild decodes it with `Uint8Array.fromBase64`, which Node has from 25 on. */
+function bundledBinary(): Uint8Array {
+  const statics = Uint8Array as { fromBase64?: (text: string) => Uint8Array };
+  const isMissing = statics.fromBase64 === undefined;
+  if (isMissing) statics.fromBase64 = (text) => Buffer.from(text, "base64");
+  try {
+    // eslint-disable-next-line @typescript-eslint/no-require-imports -- synchronous, late, and visible to bundlers
+    return (require("./zstd-binary.mjs") as { default: Uint8Array }).default;
+  } finally {
+    if (isMissing) delete statics.fromBase64;
+  }
+}
+
 function load(): ZstdExports {
   if (current) return current;
-  compiled ??= new WebAssembly.Module(readFileSync(join(dirname(require.resolve("@bokuweb/zstd-wasm")), "zstd.wasm")));
+  compiled ??= new WebAssembly.Module(binary());
   const stop = (): never => {
     throw new Error("zstd: the WebAssembly module gave up");
   };

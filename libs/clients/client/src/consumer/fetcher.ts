@@ -304,5 +304,6 @@ function unreadable(partition: AssignedPartition, offset: number, error: unknown
     const remedy = "the consumer's option decompressedBytesMax allows no more";
     return new KafkaClientError(`${what}; ${remedy}`, error.code, { cause: error });
   }
-  return new KafkaClientError(what, KafkaError.CORRUPT_MESSAGE, { cause: error });
+  const code = error instanceof CompressionError ? error.code : KafkaError.CORRUPT_MESSAGE;
+  return new KafkaClientError(what, code, { cause: error });
 }

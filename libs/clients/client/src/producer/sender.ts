@@ -1,7 +1,7 @@
 // Sends batches from the accumulator to the leaders of their partitions and handles the answers.
 // A batch: waiting → in flight → acknowledged | waiting again (same bytes, same sequence number) | split | failed.
 import { KafkaError, timerMs } from "@moldau/base";
-import { compress } from "@moldau/compression";
+import { compress, CompressionError } from "@moldau/compression";
 import type { ProduceResponse, ProduceResponsePartitionProduceResponse } from "@moldau/protocol";
 import { buildBatch, Codec } from "@moldau/record-batch";
 import { calls } from "../calls";
@@ -369,7 +369,9 @@ export class Sender {
       batch.encoded = { bytes, identity, baseSequence };
       return true;
     } catch (error) {
-      this.fail(queue, error instanceof Error ? error : new Error(String(error)));
+      const failure =
+        error instanceof CompressionError ? new KafkaClientError(error.message, error.code, { cause: error }) : error;
+      this.fail(queue, failure instanceof Error ? failure : new Error(String(failure)));
       return false;
     }
   }
