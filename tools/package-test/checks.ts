@@ -188,9 +188,24 @@ export function tsc(place: Place, ...args: string[]): Promise<string> {
   return run(place, "node", [tool("typescript/bin/tsc"), ...shared, ...args]);
 }
 
+const strictest = [
+  "--exactOptionalPropertyTypes",
+  "--noUncheckedIndexedAccess",
+  "--noPropertyAccessFromIndexSignature",
+  "--noImplicitOverride",
+  "--noImplicitReturns",
+  "--noUnusedLocals",
+  "--noUnusedParameters",
+  "--noUncheckedSideEffectImports",
+  "--isolatedModules",
+  "--erasableSyntaxOnly",
+  ...["--skipLibCheck", "false", "--lib", "es2022"],
+];
+
 export const types: Check = {
-  what: "tsc --strict, CommonJS and ES modules",
-  run: async (place) => void (await tsc(place, "--noEmit", "--module", "nodenext", "typed.cts", "typed.mts")),
+  what: "tsc with its strictest options, CommonJS and ES modules",
+  run: async (place) =>
+    void (await tsc(place, ...strictest, "--noEmit", "--module", "nodenext", "typed.cts", "typed.mts")),
 };
 
 /** How TypeScript 5 finds modules for projects that say nothing about it. */
@@ -203,12 +218,16 @@ export const olderTypes: Check = {
 };
 
 export const jest: Check = {
-  what: "a test with Jest",
-  run: async (place) =>
-    void (await run(place, "node", [tool("jest/bin/jest.js"), "--rootDir=.", "--runTestsByPath", "jest.test.cjs"])),
+  what: "tests with Jest, with real and with fake timers",
+  async run(place) {
+    const files = ["jest.test.cjs", "fake-timers.jest.test.cjs"];
+    await run(place, "node", [tool("jest/bin/jest.js"), "--rootDir=.", "--runInBand", "--runTestsByPath", ...files]);
+  },
 };
 
 export const vitest: Check = {
-  what: "a test with Vitest",
-  run: async (place) => void (await run(place, "node", [tool("vitest/vitest.mjs"), "run", "vitest.test.mjs"])),
+  what: "tests with Vitest, with real and with fake timers",
+  async run(place) {
+    await run(place, "node", [tool("vitest/vitest.mjs"), "run", "vitest.test.mjs", "fake-timers.vitest.test.mjs"]);
+  },
 };

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
+import { bundledClient, bundledTestkit, openTelemetry } from "./bundles";
 import {
   type Check,
   commands,
@@ -113,12 +114,12 @@ async function main(): Promise<void> {
   writeFileSync(join(work, "package.json"), "{}\n");
   await run(here, "npm", ["install", ...testTools, ...(values.brief ? [] : nestPackages)]);
 
-  const all = [size, lateModules, commands, programs, serdes, types, jest, vitest];
+  const all = [size, lateModules, commands, programs, serdes, types, jest, vitest, bundledClient, bundledTestkit];
   const once = values.brief ? [speed, serviceExamples] : [speed, serviceExamples, nestExample, processes, olderTypes];
   for (const version of values.brief ? [ownVersion] : values.node.split(",")) {
     const node = await nodeOf(version);
     if (node === undefined) continue;
-    const checks = version === ownVersion ? [...all, ...once] : all;
+    const checks = version === ownVersion ? [...all, ...once, openTelemetry] : all;
     await inProject(`tarball, Node ${version}`, `tarball-${version}`, node, join(work, tarball), checks);
   }
   if (values.brief) return;

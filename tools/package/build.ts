@@ -17,6 +17,7 @@ import {
   root,
 } from "./contents";
 import { bundleDeclarations } from "./declarations";
+import { embeddedModules, embeddedSources, type Embedding } from "./embedding";
 
 const installed = join(root, "node_modules");
 /** Written first, and put into place when it is whole: another build, or `npm pack`, may run at the same time. */
@@ -46,7 +47,11 @@ function keptApart(filter: RegExp, path: string): Plugin {
 }
 
 /** Bundles sources of this repository; third-party modules and the rooms in `apart` stay outside. */
-async function bundleSource(source: string, outfile: string, apart = late): Promise<Metafile> {
+async function bundleSource(
+  source: string,
+  outfile: string,
+  { apart = late, inject = [], plugins = [] }: { apart?: string[] } & Partial<Embedding> = {},
+): Promise<Metafile> {
   const external = [...dependencies, ...bundled.flatMap(({ modules }) => modules)];
   const { metafile } = await build({
     ...common,
@@ -57,7 +62,12 @@ async function bundleSource(source: string, outfile: string, apart = late): Prom
     supported: { "dynamic-import": false },
     alias: Object.fromEntries(apart.map((name) => [`@moldau/${name}`, `./${name}.cjs`])),
     external: [...external, ...apart.map((name) => `*/${name}.cjs`)],
-    plugins: [keptApart(/opentelemetry-peer\.cjs$/, `../${peerLoader}`)],
+    inject,
+    plugins: [
+      keptApart(/opentelemetry-peer\.cjs$/, `../${peerLoader}`),
+      keptApart(/^\.\/zstd-binary\.mjs$/, "./zstd-binary.cjs"),
+      ...plugins,
+    ],
   });
   return metafile;
 }
@@ -73,6 +83,7 @@ async function bundleModules({ modules, files = [], external = [] }: Bundled): P
   const file = join(vendor, modules[0]!, "bundle.js");
   const { metafile } = await build({
     ...common,
+    ...embeddedModules,
     // Each is loaded when it is first asked for.
     stdin: {
       contents: modules.map((name) => `exports[${JSON.stringify(name)}] = () => require("${name}");`).join("\n"),
@@ -147,8 +158,11 @@ async function main(): Promise<void> {
   refuseUnknown(folders.values());
   const metafiles = await Promise.all([
     ...programs.map((name) => bundleSource(`apps/${name}/src/main.ts`, `${name}.cjs`)),
-    ...Object.entries(libraries).map(([name, source]) => bundleSource(source, `${name}.js`)),
-    ...late.map((name) => bundleSource(`libs/clients/${name}/src/index.ts`, `${name}.cjs`, [])),
+    ...Object.entries(libraries).map(([name, source]) => bundleSource(source, `${name}.js`, embeddedSources)),
+    ...late.map((name) =>
+      bundleSource(`libs/clients/${name}/src/index.ts`, `${name}.cjs`, { apart: [], ...embeddedSources }),
+    ),
+    bundleSource("libs/drivers/compression/src/zstd-binary.mjs", "zstd-binary.cjs"),
     bundleForBrowsers(),
     bundleSource("libs/drivers/schema-validation/src/thread/main.ts", "schema-validator.cjs"),
     ...bundled.map(bundleModules),

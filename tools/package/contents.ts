@@ -69,6 +69,7 @@ export const bundled: readonly Bundled[] = [
   { modules: ["cli-table3"] },
   { modules: ["commander"] },
   { modules: ["find-my-way"] },
+  { modules: ["jose/jws/compact/verify"] },
   // Its binaries are packages of their own, one for each system.
   { modules: ["koffi"], external: ["@koromix/*"] },
   { modules: ["node-forge"] },

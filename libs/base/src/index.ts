@@ -1,6 +1,7 @@
 export * from "./address";
 export * from "./assert";
 export * from "./buffer-pool";
+export * from "./fake-timers";
 export * from "./fields";
 export * from "./client-file";
 export * from "./config-providers";

@@ -5,6 +5,8 @@ import {
   createProducer,
   type IncomingRecord,
   KafkaClientError,
+  KafkaError,
+  type KafkaErrorCode,
   type Serde,
 } from "moldau/client";
 import { createRegistryClient, schemaSerde } from "moldau/serdes";
@@ -19,12 +21,13 @@ export async function firstValue(groups: Admin): Promise<string | undefined> {
     topic: "t",
     value: "1",
   });
-  const consumer = createConsumer({ bootstrap, groupId: `group-${sent.offset}` });
+  const consumer = createConsumer({ bootstrap, groupId: `group-${sent.offset}`, rack: process.env["RACK"] });
   const records: readonly IncomingRecord[] = await consumer.poll(10);
   try {
     await groups.deleteGroup("none");
   } catch (error) {
-    if (error instanceof KafkaClientError) return `${error.code}`;
+    const missing: KafkaErrorCode = KafkaError.GROUP_ID_NOT_FOUND;
+    if (error instanceof KafkaClientError && error.code !== missing) return error.remedy;
   }
   // @ts-expect-error: an answer that were `any` would have this
   void consumer.notThere;

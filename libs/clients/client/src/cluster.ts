@@ -1,6 +1,6 @@
 // A client's view of its cluster: nodes, topics with their leaders, coordinators, and the connections to them.
 import { setMaxListeners } from "node:events";
-import { formatAddress, KafkaError, type Uuid } from "@moldau/base";
+import { fakeTimersProblem, formatAddress, KafkaError, type Uuid } from "@moldau/base";
 import type { MetadataResponse } from "@moldau/protocol";
 import type { ClientOptions, SaslOptions } from "./api";
 import { type Call, calls, type RequestFor } from "./calls";
@@ -391,6 +391,8 @@ export class Cluster {
 
   private connection(key: string, address: Address): Promise<Connection> {
     if (this.ended.signal.aborted) return Promise.reject(closedError());
+    const problem = fakeTimersProblem(setTimeout);
+    if (problem !== undefined) return Promise.reject(new KafkaClientError(problem, KafkaError.INVALID_REQUEST));
     const known = this.connections.get(key);
     if (known !== undefined) {
       if (known.connection?.hasRested) known.ready = known.connection.probe();

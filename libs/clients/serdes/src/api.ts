@@ -11,15 +11,15 @@ export type RegistryAuth =
 export interface RegistryOptions {
   /** One or several nodes, also separated by commas. A URL may contain `user:password@`. */
   url: string | readonly string[];
-  auth?: RegistryAuth;
+  auth?: RegistryAuth | undefined;
   /** For `https` URLs; the same options as for the cluster. */
-  tls?: boolean | TlsOptions;
+  tls?: boolean | TlsOptions | undefined;
   /** Bounds a request with all its attempts. 30 s by default. */
-  timeoutMs?: number;
+  timeoutMs?: number | undefined;
   /** How long the latest version of a subject is used before the registry is asked again. 60 s by default. */
-  latestTtlMs?: number;
+  latestTtlMs?: number | undefined;
   /** Estimated memory for schemas, 64 MiB by default. */
-  cacheBytesMax?: number;
+  cacheBytesMax?: number | undefined;
 }
 
 export interface SchemaReference {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { entriesOf } from "@moldau/base";
+import { entriesOf, fakeTimersProblem } from "@moldau/base";
 import { type ClientOptions, createAdmin } from "@moldau/client";
 import { loadConfig } from "@moldau/config";
 import { chooseFreePorts, type ClusterShape, planTopology, type Role, type RunningHost, startHost } from "@moldau/host";
@@ -53,6 +53,8 @@ export interface TestCluster {
  * cannot be sent over a network.
  */
 export async function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
+  const problem = fakeTimersProblem(setTimeout);
+  if (problem !== undefined) throw new Error(problem);
   const dataDir = options.dataDir ?? mkdtempSync(join(tmpdir(), "moldau-test-"));
   const shape = await chooseFreePorts<ClusterShape>({
     split: false,

@@ -5,9 +5,9 @@ import type { SaslOptions, TlsOptions } from "./security";
 export interface ClientOptions {
   /** `host:port`; several, in case one is down. */
   bootstrap: readonly string[];
-  clientId?: string;
+  clientId?: string | undefined;
   /** Time limit of a call, retries included; 30 s. */
-  timeoutMs?: number;
+  timeoutMs?: number | undefined;
   /** Encrypts all connections; `true` trusts the public authorities that come with Node. */
   tls?: boolean | TlsOptions | undefined;
   /** The login, if the cluster asks for one. */
@@ -16,9 +16,9 @@ export interface ClientOptions {
    * The trace that requests belong to, as a W3C traceparent; Moldau's own spans appear below it. Asked for each request. Absent: the
    * current span of `@opentelemetry/api`, if the program uses it, for records and for calls of `Admin`.
    */
-  traceparent?: () => string | undefined;
+  traceparent?: (() => string | undefined) | undefined;
   /** Called with connections, retries and rebalances, for logs and metrics; see `logEvents`. */
-  onEvent?: (event: ClientEvent) => void;
+  onEvent?: ((event: ClientEvent) => void) | undefined;
 }
 
 /** A client metric, with the group and name that Java's client uses. */

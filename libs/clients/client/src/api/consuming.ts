@@ -6,35 +6,35 @@ import type { EachOptions, Handler, SeekTarget } from "./handling";
 
 export interface ConsumerOptions extends ClientOptions {
   /** The rack or zone of this program: records come from a replica there, if there is one (KIP-392). */
-  rack?: string;
+  rack?: string | undefined;
   /** Without a group, partitions are assigned with `assign`. */
-  groupId?: string;
+  groupId?: string | undefined;
   /**
    * "classic" (the default), or "consumer" for KIP-848 groups (Kafka 4.0): the coordinator assigns partitions, and a rebalance
    * takes only those that have to move. Session timeout and heartbeat interval are then set in the cluster.
    */
-  groupProtocol?: "classic" | "consumer";
+  groupProtocol?: "classic" | "consumer" | undefined;
   /** A static member (KIP-345): it keeps its partitions through a restart, as long as its session has not expired. */
-  groupInstanceId?: string;
+  groupInstanceId?: string | undefined;
   /**
    * For classic groups: "range" (the default) takes all partitions away for each rebalance; "cooperative-sticky" only those that move
    * (KIP-429). All members of a group need the same one.
    */
-  assignor?: "range" | "cooperative-sticky";
+  assignor?: "range" | "cooperative-sticky" | undefined;
   /** For groupProtocol "consumer": an assignor of the coordinator, "uniform" or "range"; the coordinator's first one if absent. */
-  serverAssignor?: string;
+  serverAssignor?: string | undefined;
   /** Where to start without a committed offset; "latest" by default, as in Kafka's clients. */
-  offsetReset?: "earliest" | "latest" | "none";
+  offsetReset?: "earliest" | "latest" | "none" | undefined;
   /** The default, "read_uncommitted", delivers records of aborted transactions too, as in Java and unlike kafkajs. */
-  isolation?: "read_uncommitted" | "read_committed";
-  sessionTimeoutMs?: number;
-  heartbeatIntervalMs?: number;
-  maxWaitMs?: number;
-  fetchBytesMax?: number;
+  isolation?: "read_uncommitted" | "read_committed" | undefined;
+  sessionTimeoutMs?: number | undefined;
+  heartbeatIntervalMs?: number | undefined;
+  maxWaitMs?: number | undefined;
+  fetchBytesMax?: number | undefined;
   /**
    * Maximum size of a batch after decompression; a larger batch is an error that names its partition and offset. Default 256 MB.
    */
-  decompressedBytesMax?: number;
+  decompressedBytesMax?: number | undefined;
   /**
    * Called with newly assigned partitions after each rebalance of this member, even if there are none. `generation`: the group
    * generation in which they belong to this member.

@@ -3,13 +3,13 @@ import type { IncomingRecord } from "./records";
 
 export interface EachOptions {
   /** Records that are handled at a time; 1. */
-  concurrency?: number;
+  concurrency?: number | undefined;
   /** Which records are handled one after the other: those of a partition (the default), or only those with the same key. */
-  orderBy?: "partition" | "key";
+  orderBy?: "partition" | "key" | undefined;
   /** How often the offsets of handled records are committed; 5 s. They also are when partitions are given up, and at the end. */
-  commitEveryMs?: number;
+  commitEveryMs?: number | undefined;
   /** Ends the loop cleanly when it is aborted; `terminationSignal()` is when the process is asked to end. */
-  signal?: AbortSignal;
+  signal?: AbortSignal | undefined;
   /**
    * Called when the handler has failed. If the returned promise resolves, the record counts as handled, for example because it is in a
    * dead-letter topic (`deadLetters`). Default: the loop ends and `each` rejects; the record is delivered again later.

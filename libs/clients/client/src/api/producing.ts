@@ -5,19 +5,19 @@ import type { Consumer } from "./consuming";
 
 export interface ProducerOptions extends ClientOptions {
   /** -1 all in-sync replicas (the default), 0, 1. */
-  acks?: -1 | 0 | 1;
-  compression?: "none" | "gzip" | "snappy" | "lz4" | "zstd";
+  acks?: -1 | 0 | 1 | undefined;
+  compression?: "none" | "gzip" | "snappy" | "lz4" | "zstd" | undefined;
   /** Default true; needs acks=-1. */
-  idempotent?: boolean;
+  idempotent?: boolean | undefined;
   /**
    * How long a record may wait for others, to share a request with them. Default: up to 5 ms while others are on their way and there are less than
    * 8 KB, else not at all: a program that awaits each record waits for nobody.
    */
-  lingerMs?: number;
+  lingerMs?: number | undefined;
   /** Default: 128 KiB, and 512 KiB for records from 4 KiB on. */
-  batchBytesMax?: number;
+  batchBytesMax?: number | undefined;
   /** Bytes of records that may be buffered; `send` waits while the buffer is full. */
-  bufferBytesMax?: number;
+  bufferBytesMax?: number | undefined;
 }
 
 export interface Producer {
@@ -43,7 +43,7 @@ export interface TransactionalProducerOptions extends Omit<ProducerOptions, "ack
    */
   transactionalId: string;
   /** The cluster aborts a transaction that is open for longer; 60 s. */
-  transactionTimeoutMs?: number;
+  transactionTimeoutMs?: number | undefined;
 }
 
 /** What `transaction` offers its function. */

@@ -8,11 +8,11 @@ export interface Header {
 export interface OutgoingRecord {
   topic: string;
   /** Absent: chosen by the key (murmur2, as Java's client does), or sticky for records without a key. */
-  partition?: number;
-  key?: Uint8Array | string | null;
+  partition?: number | undefined;
+  key?: Uint8Array | string | null | undefined;
   value: Uint8Array | string | null;
-  headers?: readonly Header[];
-  timestampMs?: number;
+  headers?: readonly Header[] | undefined;
+  timestampMs?: number | undefined;
 }
 
 type HeaderValue = Uint8Array | string | null;

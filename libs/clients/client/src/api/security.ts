@@ -7,26 +7,26 @@ import type { KafkaClientErrorShape } from "./outcomes";
  */
 export interface TlsOptions {
   /** The authorities to trust instead of the public ones that come with Node. */
-  ca?: string | readonly string[];
+  ca?: string | readonly string[] | undefined;
   /** Password of `ca`, if it is a PKCS12 or JKS file that has one. */
-  caPassphrase?: string;
+  caPassphrase?: string | undefined;
   /** This client's certificate and its chain, where the cluster asks for one. A PKCS12 or JKS file holds the key too. */
-  cert?: string;
-  key?: string;
+  cert?: string | undefined;
+  key?: string | undefined;
   /** Password of the key, or of the file that holds it. */
-  passphrase?: string;
+  passphrase?: string | undefined;
   /** Password of the key within a JKS file, if it has one of its own. */
-  keyPassphrase?: string;
+  keyPassphrase?: string | undefined;
   /** The name that the cluster's certificate must have, for all nodes; by default each node's host name. Also sent as SNI. */
-  serverName?: string;
+  serverName?: string | undefined;
   /** False accepts certificates that are valid for any host (`ssl.endpoint.identification.algorithm=`). */
-  checkServerName?: boolean;
+  checkServerName?: boolean | undefined;
   /** False accepts any certificate: whoever can intercept the connection can then read and change everything. */
-  rejectUnauthorized?: boolean;
+  rejectUnauthorized?: boolean | undefined;
   /** `TLSv1.2`, `TLSv1.3`; both by default. */
-  protocols?: readonly string[];
+  protocols?: readonly string[] | undefined;
   /** Cipher suites by their IANA names, as in Kafka's configuration, or OpenSSL's. */
-  cipherSuites?: readonly string[];
+  cipherSuites?: readonly string[] | undefined;
 }
 
 export type ScramMechanism = "SCRAM-SHA-256" | "SCRAM-SHA-512";
