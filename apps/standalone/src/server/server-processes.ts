@@ -1,8 +1,16 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { loadConfig } from "@moldau/config";
-import { type FromParent, serverCommand, type ServerCommandOptions, splitOption, UsageError } from "@moldau/host";
+import {
+  automaticProcessCount,
+  exitProcess,
+  type FromParent,
+  heapOptions,
+  serverCommand,
+  type ServerCommandOptions,
+  splitOption,
+  UsageError,
+} from "@moldau/host";
 import { writeStandard } from "@moldau/telemetry";
 import { siblingId, siblingSettings, siblingsOnDisk } from "./sibling-nodes";
 
@@ -22,7 +30,7 @@ export async function serverProcesses(args: readonly string[], options: ServerCo
   const config = configOf(rest);
   if (!config.isSet("node.id")) throw new UsageError(`${FLAG}: node.id is not set: the other ids follow from it`);
   const former = siblingsOnDisk(config) + 1;
-  const wanted = count === "auto" ? Math.max(former, Math.min(PROCESSES_MAX, availableParallelism())) : count;
+  const wanted = count === "auto" ? Math.max(former, Math.min(PROCESSES_MAX, automaticProcessCount())) : count;
   if (wanted < former) {
     throw new UsageError(
       `${FLAG} ${wanted}: ${former} nodes of this machine have data; move the replicas of node ${siblingId(config, former - 1)} away with moldau rebalance apply --remove, then delete its directory`,
@@ -33,7 +41,7 @@ export async function serverProcesses(args: readonly string[], options: ServerCo
     args: index === 0 ? rest : [...rest, "--shared-config", ...optionsOf(siblingSettings(config, index))],
   }));
   if (nodes.length === 1) return serverCommand(rest, options);
-  process.exit(await new Machine(nodes).run());
+  exitProcess(await new Machine(nodes).run());
 }
 
 interface NodeProcess {
@@ -57,7 +65,7 @@ class Machine {
         void this.#stopAll().then(() => resolve(status));
       };
       for (const signal of ["SIGINT", "SIGTERM"] as const) {
-        process.on(signal, () => (signal === "SIGINT" && this.#stopping !== undefined ? process.exit(1) : stop(0)));
+        process.on(signal, () => (signal === "SIGINT" && this.#stopping !== undefined ? exitProcess(1) : stop(0)));
       }
       for (const node of this.nodes) this.#start(node, stop);
     });
@@ -70,8 +78,9 @@ class Machine {
   }
 
   #start(node: NodeProcess, stop: (status: number) => void): void {
+    const nodeOptions = [...process.execArgv, ...heapOptions(this.nodes.length)];
     // Ctrl-C does not reach a process group of its own: the order of the stop matters. A process without its parent stops by itself.
-    const child = spawn(process.execPath, [...process.execArgv, process.argv[1]!, "server", ...node.args], {
+    const child = spawn(process.execPath, [...nodeOptions, process.argv[1]!, "server", ...node.args], {
       stdio: ["ignore", "inherit", "inherit", "ipc"],
       detached: true,
     });

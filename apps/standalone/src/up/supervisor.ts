@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { withoutSettings } from "@moldau/config";
 import type { KnownNode, ProcessReport, ReportPart } from "@moldau/console-api";
-import type { FromChild, FromParent, NodePlan, RoleName } from "@moldau/host";
+import { type FromChild, type FromParent, heapOptions, type NodePlan, type RoleName } from "@moldau/host";
 import type { FinishedSpan, SpanQuery } from "@moldau/telemetry";
 import { mergeMetrics } from "./merge-metrics";
 
@@ -86,16 +86,17 @@ export class Supervisor {
     // It may contain passwords of key stores.
     rmSync(config, { force: true });
     writeFileSync(config, formatProperties(settings), { mode: 0o600 });
-    // In its own process group, Ctrl-C does not reach the child: the supervisor stops the roles in order.
-    const started = spawn(
-      process.execPath,
-      [this.options.programOf(child.plan.role), "--config", config, "--shared-config"],
-      {
-        stdio: ["ignore", "pipe", "pipe", "ipc"],
-        detached: true,
-        env: withoutSettings(process.env),
-      },
+    // The heaps of brokers and coordinators grow with their data; the other roles need little.
+    const heap = heapOptions(
+      this.children.filter(({ plan }) => plan.role === "broker" || plan.role === "coordinator").length,
     );
+    // In its own process group, Ctrl-C does not reach the child: the supervisor stops the roles in order.
+    const args = [...heap, this.options.programOf(child.plan.role), "--config", config, "--shared-config"];
+    const started = spawn(process.execPath, args, {
+      stdio: ["ignore", "pipe", "pipe", "ipc"],
+      detached: true,
+      env: withoutSettings(process.env),
+    });
     // Children write their own log files. This handles rare output such as a crash message of V8; the file is opened each time,
     // because the child may have rotated it.
     for (const output of [started.stdout, started.stderr]) {

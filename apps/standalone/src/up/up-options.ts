@@ -1,9 +1,8 @@
 import { parseCommand } from "@moldau/offline";
-import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { inHomeDirectory } from "@moldau/config";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { type ClusterShape, splitOption, UsageError } from "@moldau/host";
+import { automaticProcessCount, type ClusterShape, splitOption, UsageError } from "@moldau/host";
 import type { ServiceWishes } from "./http/plan-services";
 
 /** The options of `moldau up`, with defaults. */
@@ -117,7 +116,7 @@ Examples:
     secure: boolean;
   }>();
   const isAuto = given.brokers === "auto";
-  const brokers = given.brokers === "auto" ? Math.min(99, availableParallelism()) : given.brokers;
+  const brokers = given.brokers === "auto" ? Math.min(99, automaticProcessCount()) : given.brokers;
   const split = given.split || (isAuto && brokers > 1);
   return {
     split,

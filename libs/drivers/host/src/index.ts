@@ -40,6 +40,8 @@ export { refuseDataOfKafka } from "./kafka-data";
 export { SharedPort } from "./shared-port";
 export { type StopTimes, stopTimes } from "./process/stop-times";
 export { clusterIdIn } from "./protection/own-cluster";
+export { exitProcess } from "./process/exit-process";
+export { automaticProcessCount, heapOptions } from "./process/resource-limits";
 export { chooseFreePorts } from "./process/free-ports";
 export {
   type ClusterShape,

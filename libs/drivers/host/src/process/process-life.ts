@@ -2,6 +2,7 @@ import { isatty } from "node:tty";
 import { timerMs } from "@moldau/base";
 import { raiseFileThreads } from "@moldau/disk";
 import { type OwnedTelemetry, writeStandard } from "@moldau/telemetry";
+import { exitProcess } from "./exit-process";
 import { returnFreeMemory } from "./free-memory";
 import { raiseGcThreshold } from "./gc-threshold";
 import { allocateYoung, keepTicksFast } from "./short-lived";
@@ -72,7 +73,7 @@ export async function runUntilStopped(
   for (const signal of ["SIGINT", "SIGTERM"] as const) {
     process.on(signal, () => {
       // Supervisors repeat SIGTERM; who presses Ctrl-C during a stop wants to end it.
-      if (ending && signal === "SIGINT") process.exit(1);
+      if (ending && signal === "SIGINT") exitProcess(1);
       end({ reason: signal });
     });
   }
@@ -107,7 +108,7 @@ export async function runUntilStopped(
   });
   const giveUp = (): never => {
     telemetry.log.error("the clean stop took too long; ending now");
-    process.exit(1);
+    exitProcess(1);
   };
   setTimeout(giveUp, timerMs(processMs)).unref();
   setTimeout(() => started ?? giveUp(), UNFINISHED_START_MS).unref();
@@ -118,7 +119,7 @@ export async function runUntilStopped(
   await running?.stop();
   telemetry.log.info("stopped");
   if (refused) throw outcome.error as Error;
-  process.exit(outcome.error ? 1 : 0);
+  exitProcess(outcome.error ? 1 : 0);
 }
 
 /** Runs a program's main function; an error becomes one line on standard error and an exit status. */
@@ -129,6 +130,6 @@ export function runMain(program: string, main: () => Promise<void>): void {
     process.send?.({ type: "failed", message });
     writeStandard(2, `${program}: ${message}\n`);
     if (exitStatusOf(error) === 1 && error instanceof Error && error.stack) writeStandard(2, `${error.stack}\n`);
-    process.exit(exitStatusOf(error));
+    exitProcess(exitStatusOf(error));
   });
 }
