@@ -1,3 +1,4 @@
+import { execFile } from "node:child_process";
 import * as fs from "node:fs/promises";
 
 /**
@@ -14,13 +15,23 @@ const WITHOUT_LOCKS = /^(fuse(\..*)?|virtiofs|9p|vboxsf|prl_fs|vmhgfs)$/;
 /** Mount options of nfs(5) and mount.cifs(8). */
 const LOCKS_OFF = /(^|,)(nolock|local_lock=(all|posix)|nobrl)(,|$)/;
 
-/** On systems without /proc the kernel's locks are trusted. */
+/** Linux without /proc counts as "this machine". */
 export async function sharingOf(directory: string): Promise<FileSharing> {
+  if (process.platform !== "linux") return (await isLocal(directory)) ? "this machine" : "unlocked";
   const mounts = await fs.readFile("/proc/self/mountinfo", "utf8").catch(() => "");
   return sharingIn(mounts, (await fs.stat(directory)).dev);
 }
 
-/** The same from the text of `/proc/self/mountinfo` and the device's number. Source: proc(5). */
+/** On Windows, the real path of a network drive is a UNC path. Elsewhere, `df -l` lists only local file systems. */
+async function isLocal(directory: string): Promise<boolean> {
+  const path = await fs.realpath(directory);
+  if (process.platform === "win32") return !path.startsWith("\\\\");
+  return new Promise((resolve) => {
+    execFile("df", ["-l", "-P", path], (error, text) => resolve(!error && text.trim().split("\n").length > 1));
+  });
+}
+
+/** The same as `sharingOf`, from the text of `/proc/self/mountinfo` and the device's number. Source: proc(5). */
 export function sharingIn(mounts: string, device: number): FileSharing {
   const { major, minor } = deviceOf(device);
   const line = mounts.split("\n").find((text) => text.split(" ")[2] === `${major}:${minor}`);

@@ -25,6 +25,7 @@ const heldHere = new Map<string, { users: Set<string>; taken: Promise<Release> }
  * - The text's process had one: taken. On FUSE, virtiofs, 9p and NFS with `nolock` only if it was on this machine.
  * - The text's process runs here (pid and start time): refused.
  * - It has ended, or another process has its pid: taken.
+ * - It has another host name, on a local disk of macOS or Windows: judged by its pid, as above.
  * - It belongs to another host or container: refused. An operator has to check, and to remove `.lock`.
  *
  * Two machines with the same host name cannot be told apart by the text of releases before this lock.

@@ -30,6 +30,13 @@ it("treats a process from before the machine's last start as ended if no other m
   expect(await stateOf(before, me, () => Promise.resolve("this machine"))).toBe("ended");
 });
 
+it("ignores a changed host name on a laptop, unless the directory is on a network share", async () => {
+  const laptop = { ...me, bootId: "", pidNamespace: "" };
+  const before = { ...laptop, pid: GONE, host: "at-home.local" };
+  expect(await stateOf(before, laptop, () => Promise.resolve("this machine"))).toBe("ended");
+  expect(await stateOf(before, laptop, () => Promise.resolve("locked"))).toBe("unknown");
+});
+
 it("recognizes a running process, and names it", async () => {
   const here = await thisProcess(false);
   const child = spawn("sleep", ["60"]);

@@ -59,8 +59,11 @@ export async function stateOf(holder: Holder, me: Holder, sharing: () => Promise
   if (holder.bootId !== "" && me.bootId !== "" && holder.bootId !== me.bootId) {
     return (await sharing()) === "this machine" ? "ended" : "unknown";
   }
-  // Earlier releases wrote no boot id. Then the host name identifies the machine.
-  if (holder.bootId === "" && holder.host !== me.host) return "unknown";
+  if (holder.bootId === "" && holder.host !== me.host) {
+    // On Linux, the file is from an earlier release, perhaps in another container. macOS and Windows have no boot id, and a laptop's
+    // host name changes with its network: there it matters only if other machines can access the directory.
+    if (me.bootId !== "" || (await sharing()) !== "this machine") return "unknown";
+  }
   if (holder.pidNamespace !== "" && holder.pidNamespace !== me.pidNamespace) return "unknown";
   if (!isProcessAlive(holder.pid)) return "ended";
   const startTicks = await startOf(holder.pid);
