@@ -28,6 +28,7 @@ import { HttpServices } from "./http/http-services";
 import { planServices } from "./http/plan-services";
 import { scatteredLogs } from "./scattered-logs";
 import { ADMINISTRATOR, findSecureCluster } from "./secure/secure-cluster";
+import { freeReservesIfFull } from "./free-reserves";
 import { Supervisor } from "./supervisor";
 import { parseUpArguments, type UpArguments } from "./up-options";
 
@@ -218,6 +219,7 @@ function programOf(role: string): string {
 async function claimDataDirectory(dataDir: string): Promise<() => Promise<void>> {
   const run = join(dataDir, "run");
   try {
+    await freeReservesIfFull(dataDir);
     for (const folder of [run, join(dataDir, "log")]) mkdirSync(folder, { recursive: true });
     const lock = await nodeDisk.lock(run, "cluster");
     try {

@@ -28,6 +28,13 @@ it("finds no problem in a healthy cluster", () => {
   expect(after({})).toEqual({ status: "healthy", problems: [] });
 });
 
+it("reports a full disk as unhealthy", () => {
+  expect(after({ fullLogDirs: [{ brokerId: 2, path: "/data" }] })).toEqual({
+    status: "unhealthy",
+    problems: ["1 disk full, so writes are rejected until space is freed: /data of broker 2"],
+  });
+});
+
 it("reports degraded while all partitions can still be written", () => {
   expect(after({ topics: [topic("a", { leader: 1, replicas: [1, 2], isr: [1] })] })).toEqual({
     status: "degraded",

@@ -21,8 +21,15 @@ export interface Health {
   underReplicatedPartitions: string[];
   /** Partitions that are being reassigned, which is no problem. */
   reassigningPartitions: string[];
+  /** Log directories that reject writes because their disk is full. */
+  fullLogDirs: FullLogDir[];
   /** One line each, the worst first. */
   problems: string[];
+}
+
+export interface FullLogDir {
+  brokerId: number;
+  path: string;
 }
 
 export interface HealthFacts {
@@ -40,10 +47,13 @@ export interface HealthFacts {
   reassigning?: readonly { topic: string; partition: number; adding: readonly number[] }[];
   /** By topic; only for topics with replicas out of sync. */
   minInSync: ReadonlyMap<string, number>;
+  fullLogDirs?: readonly FullLogDir[];
 }
 
 /** A controller that the leader has not heard from for so long is down or disconnected. */
 const SILENT_MS = 5000;
+/** A broker that was just killed is still listed, and must not delay the verdict for long. */
+const LOG_DIRS_WAIT_MS = 2000;
 /** As in marker.ts of the room `backup`, which is too large to load for a name. */
 const RESTORE_MARKER = "moldau-restore-unfinished-";
 
@@ -58,7 +68,19 @@ export async function examineHealth(admin: Admin): Promise<Health> {
   const names = lacking.map(({ name }) => name);
   const values = await admin.topicConfigValues(names, "min.insync.replicas").catch(() => []);
   const minInSync = new Map([...values].map(([name, value]) => [name, Number(value)]));
-  return assessHealth({ nodes, controllerId, quorum, topics, reassigning, minInSync });
+  const brokers = nodes.filter(({ state, roles }) => state === "up" && roles.includes("broker"));
+  const fullLogDirs = (await Promise.all(brokers.map(({ nodeId }) => fullLogDirsOf(admin, nodeId)))).flat();
+  return assessHealth({ nodes, controllerId, quorum, topics, reassigning, minInSync, fullLogDirs });
+}
+
+/** Empty if the broker does not respond, or this user may not describe the cluster. */
+async function fullLogDirsOf(admin: Admin, brokerId: number): Promise<FullLogDir[]> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<[]>((resolve) => (timer = setTimeout(() => resolve([]), LOG_DIRS_WAIT_MS)));
+  const [broker] = await Promise.race([admin.describeLogDirs([brokerId]).catch(() => []), late]);
+  clearTimeout(timer);
+  const full = broker?.dirs.filter(({ totalBytes, usableBytes }) => totalBytes > 0 && usableBytes === 0) ?? [];
+  return full.map(({ path }) => ({ brokerId, path }));
 }
 
 /** Assesses a cluster from what any client may ask for. */
@@ -106,6 +128,11 @@ export function assessHealth(facts: HealthFacts): Health {
   if (underMinIsr.length > 0) {
     broken.push(`${count(underMinIsr.length, "partition")} below min.insync.replicas: ${listed(underMinIsr)}`);
   }
+  const fullLogDirs = [...(facts.fullLogDirs ?? [])];
+  if (fullLogDirs.length > 0) {
+    const where = fullLogDirs.map(({ brokerId, path }) => `${path} of broker ${brokerId}`);
+    broken.push(`${count(where.length, "disk")} full, so writes are rejected until space is freed: ${listed(where)}`);
+  }
   if (missing.size > 0) {
     const ids = [...missing].sort((a, b) => a - b);
     weak.push(`${count(ids.length, "node")} with replicas not running: ${ids.join(", ")}`);
@@ -132,6 +159,7 @@ export function assessHealth(facts: HealthFacts): Health {
     underMinIsrPartitions: underMinIsr,
     underReplicatedPartitions: underReplicated,
     reassigningPartitions: [...adding.keys()],
+    fullLogDirs,
     problems: [...broken, ...weak],
   };
 }

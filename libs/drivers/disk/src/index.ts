@@ -8,7 +8,7 @@ export {
 } from "./disk";
 export { lockHolderOf } from "./lock/directory-lock";
 export { raiseFileThreads } from "./scheduling/file-threads";
-export { errnoOf, isMissing } from "./errno";
+export { errnoOf, isMissing, isOutOfSpace } from "./errno";
 export {
   foldCase,
   isReservedOnWindows,
@@ -19,5 +19,7 @@ export {
 export { MemoryDisk, type DiskOperation, type Survival } from "./memory/memory-disk";
 export { nodeDisk } from "./node-disk";
 export { isProcessAlive } from "./lock/process-alive";
+export { type DiskReserve, RESERVE_FILE_PREFIX, type WriteKind } from "./resilient/disk-reserve";
+export { isWithin, ResilientDisk } from "./resilient/resilient-disk";
 export { Semaphore } from "./scheduling/semaphore";
 export { makeDurableDirectory, readText, replaceFile, syncName, writeFile } from "./small-files";

@@ -181,14 +181,17 @@ export const nodeDisk: Disk = {
   async syncDirectory(path) {
     // Windows cannot open directories; its file systems write names in order.
     if (!rules.syncsDirectories) return;
-    const descriptor = await call<number>((done) => fs.open(path, fs.constants.O_RDONLY, done));
-    try {
-      await semaphoreOf("syncs").run(() => callVoid((done) => fs.fsync(descriptor, done)));
-    } catch (error) {
-      if (!NO_SYNC.has(errnoOf(error) ?? "")) throw error;
-    } finally {
-      await callVoid((done) => fs.close(descriptor, done));
-    }
+    // The directory is opened in its turn, so that waiting calls hold no descriptors.
+    await semaphoreOf("syncs").run(async () => {
+      const descriptor = await call<number>((done) => fs.open(path, fs.constants.O_RDONLY, done));
+      try {
+        await callVoid((done) => fs.fsync(descriptor, done));
+      } catch (error) {
+        if (!NO_SYNC.has(errnoOf(error) ?? "")) throw error;
+      } finally {
+        await callVoid((done) => fs.close(descriptor, done));
+      }
+    });
   },
 
   async facts(path) {

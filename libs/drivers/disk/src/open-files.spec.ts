@@ -9,11 +9,11 @@ Max locked memory         8388608              8388608              bytes
 
 it.each([
   ["a quarter of what is allowed", "20000", 5_000],
-  ["no fewer than a small broker needs", "300", 256],
+  ["a quarter of a low limit too", "300", 75],
   ["no more than is useful", "1048576", 16_384],
   ["no more than is useful without a limit either", "unlimited", 16_384],
 ])("keeps open %s", (_, soft, expected) => expect(idleFilesOf(limits(soft))).toBe(expected));
 
 it("stays far below any usual limit if it is unknown", () => expect(idleFilesOf("")).toBe(512));
 
-it("reads the system's limit", () => expect(nodeDisk.idleFilesMax!()).toBeGreaterThanOrEqual(256));
+it("reads the system's limit", () => expect(nodeDisk.idleFilesMax!()).toBeGreaterThanOrEqual(16));

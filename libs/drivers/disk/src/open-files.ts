@@ -1,6 +1,6 @@
-/** The rest is for clients and for further brokers in the process. */
+/** Files in use may take another quarter (see `DescriptorQueue`). The rest is for connections. */
 const SHARE = 4;
-const LEAST = 256;
+const LEAST = 16;
 const MOST = 16_384;
 /** If the limit is unknown: well below what current systems allow. */
 const UNKNOWN = 512;

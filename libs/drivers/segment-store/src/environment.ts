@@ -2,7 +2,7 @@ import type { BufferPool, Clock, Random } from "@moldau/base";
 import type { FoundRecord, RecordCursor, RecordSearch } from "@moldau/record-batch";
 import type { ByteLru } from "./caches/byte-lru";
 import type { DescriptorCache } from "./caches/descriptor-cache";
-import type { Disk } from "@moldau/disk";
+import type { Disk, DiskReserve } from "@moldau/disk";
 import type { IndexCache } from "./caches/index-cache";
 import type { RetentionReason } from "./segment/retention";
 import type { RollReason } from "./segment/roll";
@@ -14,6 +14,8 @@ import type { TransactionIndex } from "./files/transaction-index";
 export type StoreEvent =
   /** From now on all calls to the logs in this directory fail with KAFKA_STORAGE_ERROR. */
   | { type: "directoryOffline"; directory: string; error: StorageError }
+  /** The free space fell below the reserve, or rose above it again. */
+  | { type: "directoryFull" | "directoryWritable"; directory: string; usableBytes: number; reserveBytes: number }
   /** While the store opens: the number of logs to load, and then one event for each loaded log. */
   | { type: "logsFound"; total: number }
   | { type: "logLoaded"; path: string; loaded: number; total: number; elapsedMs: number }
@@ -83,6 +85,7 @@ export interface Environment {
 export interface LogHome {
   readonly path: string;
   readonly offline: StorageError | undefined;
+  readonly reserve: Pick<DiskReserve, "hasSpaceFor">;
   /** Takes the directory offline after an I/O error, and returns the error for later calls to its logs. */
   fail(doing: string, path: string, error: unknown): StorageError;
   /** Syncs the names of the logs in this directory. Concurrent calls share a sync. */

@@ -12,6 +12,7 @@ export { UNDEFINED_EPOCH, UNDEFINED_OFFSET, type EpochEndOffset } from "./files/
 export { defaultLogConfig, type LogConfig } from "./log/log-config";
 export type { ReadResult } from "./segment/read-result";
 export { LogStore, type DirectoryStatus, type LogStoreOptions, type NewLog } from "./store/log-store";
+export { createLogDirectory } from "./store/log-names";
 export { partsOf } from "./log/parts";
 export type { ReadRequest, VisitedBatch } from "./log/log-reads";
 export { PartitionLog } from "./log/partition-log";

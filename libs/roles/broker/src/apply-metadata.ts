@@ -266,7 +266,7 @@ export class MetadataApplier {
 
   /**
    * Creates the log in the directory that AlterReplicaLogDirs asked for, else in the one that the controller knows, else in the
-   * working directory with the fewest logs. Logs that are being created count too, since a topic's partitions arrive together.
+   * working directory with the fewest logs, preferring those with space. Logs that are being created count too, since a topic's partitions arrive together.
    */
   async #createLog(log: NewLog): Promise<PartitionLog> {
     const { store, moves } = this.#options;
@@ -280,7 +280,7 @@ export class MetadataApplier {
       working.find(({ path }) => path === wanted) ?? working.find(({ directoryId }) => directoryId === known);
     if (given) return store.createLog({ ...log, directory: given.path });
     const load = ({ path, logCount }: DirectoryStatus) => logCount + (this.#creating.get(path) ?? 0);
-    const [least] = working.sort((a, b) => load(a) - load(b));
+    const [least] = working.sort((a, b) => Number(a.isFull) - Number(b.isFull) || load(a) - load(b));
     if (!least) return store.createLog(log);
     const { path } = least;
     this.#creating.set(path, (this.#creating.get(path) ?? 0) + 1);

@@ -30,6 +30,8 @@ export interface BrokerCore {
   readonly answerMemory: AnswerMemory;
   readonly verification: TransactionVerification;
   readonly schemas: SchemaValidation;
+  /** `moldau.schema.topic`. */
+  readonly schemaTopic: string;
   /** `replica.selector.class` names the rack-aware selector: consumers are sent to a replica in their rack (KIP-392). */
   readonly readsFromClosest: boolean;
 }

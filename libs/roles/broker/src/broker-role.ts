@@ -237,6 +237,7 @@ function createCore(context: RoleContext, parts: BrokerParts): BrokerCore {
     answerMemory: new AnswerMemory(),
     verification: new TransactionVerification(context, timers),
     schemas: new SchemaValidation(context),
+    schemaTopic: config.string("moldau.schema.topic"),
     readsFromClosest: config.string("replica.selector.class").endsWith("RackAwareReplicaSelector"),
   };
 }
@@ -265,6 +266,7 @@ function registerGauges({ clock, config, disk, telemetry }: RoleContext, parts: 
 async function stopParts(parts: BrokerParts): Promise<void> {
   const { registration, applier, isrChanges, assignments, moves, fetchers, housekeeping, cleaner } = parts;
   const { partitions, store, timers } = parts;
+  store.stopWaitingForSpace();
   registration.stop();
   applier.stop();
   isrChanges.stop();

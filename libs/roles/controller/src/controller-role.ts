@@ -7,6 +7,7 @@ import type { MetadataImage, MetadataRecord } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import { rateLimited, startChildSpan } from "@moldau/telemetry";
 import { startAutoJoin } from "./nodes/auto-join";
+import { metadataDisk } from "./metadata-disk";
 import { ClusterIdentity, DataDirectoryError } from "./cluster-id";
 import { registerControllerMetrics } from "./controller-metrics";
 import { ControllerQueue, isForNow } from "./metadata/controller-queue";
@@ -42,12 +43,14 @@ export const controllerRole: Role = {
 };
 
 async function startController(context: RoleContext): Promise<RunningRole> {
-  const { config, disk, nodeId, services, telemetry } = context;
+  const { config, nodeId, services, telemetry } = context;
   const { voters, dynamic } = quorumConfigOf(context);
   const shared = dynamic === undefined ? sharedMachine(voters) : undefined;
   if (shared !== undefined) telemetry.log.warn(`controller.quorum.voters: ${shared}`);
   const settings = controlSettingsOf(config);
   const directory = metadataDirectory(config);
+  const storage = metadataDisk(context, directory, voters.length > 1 || dynamic !== undefined);
+  const { disk } = storage;
   const identity = await ClusterIdentity.open({
     disk,
     directory,
@@ -57,12 +60,14 @@ async function startController(context: RoleContext): Promise<RunningRole> {
   // Only the beginning of a cluster needs it, so a damaged file does no harm afterwards.
   const formatted = await firstRecords(context, directory).catch((error: unknown) => error as Error);
   const lock = await lockDirectory(disk, directory);
-  const quorum = await openQuorum(context, { directory, voters, dynamic, clusterId: identity.clusterId }).catch(
-    async (error: unknown) => {
-      await lock.release();
-      throw error;
-    },
-  );
+  const quorum = await openQuorum(
+    { ...context, disk },
+    { directory, voters, dynamic, clusterId: identity.clusterId },
+  ).catch(async (error: unknown) => {
+    await lock.release();
+    throw error;
+  });
+  storage.start();
 
   // No `await` before all listeners are registered: the quorum calls them from the next turn of the event loop on.
   const parts = createParts(context, { settings, identity, formatted, quorum });
@@ -109,6 +114,7 @@ async function startController(context: RoleContext): Promise<RunningRole> {
       elections.stop();
       tokenExpiry.stop();
       joining?.stop();
+      await storage.stop();
       await quorum.stop();
       await identity.written();
       // This fails if the disk is lost. The lock then ends with the process.

@@ -1,4 +1,5 @@
 import { type NodeId, SeededRandom } from "@moldau/base";
+import { OPERATING_SYSTEMS } from "@moldau/disk";
 import type { NetworkConditions } from "./network/network";
 import { drawSchedule, type Fault, type FaultKind } from "./schedule";
 import type { NodeSpec } from "./node/simulated-node";
@@ -142,7 +143,14 @@ export function drawPlan(seed: number, profile: string): Plan {
       ...(role === "broker" ? ([["broker.rack", rackOf(nodeId)]] as const) : []),
     ]);
     const bootstrapPort = isOwnGateway || role === "gateway" ? port : undefined;
-    return { nodeId, role, bootstrapPort, voters: controllers, config };
+    return {
+      nodeId,
+      role,
+      bootstrapPort,
+      voters: controllers,
+      system: OPERATING_SYSTEMS[seed % OPERATING_SYSTEMS.length]!,
+      config,
+    };
   };
   return {
     seed,
@@ -208,6 +216,7 @@ function sharedConfig(random: SeededRandom, controllers: readonly NodeId[], fsyn
     ["group.consumer.session.timeout.ms", "1500"],
     ["group.consumer.min.heartbeat.interval.ms", "100"],
     ["group.consumer.heartbeat.interval.ms", "200"],
+    ["moldau.disk.reserve.bytes", "4096"],
     ["log.cleaner.backoff.ms", "150"],
     ["log.cleaner.dedupe.buffer.size", "1200"],
     ["leader.imbalance.check.interval.seconds", String(random.pick([1, 5, 300]))],

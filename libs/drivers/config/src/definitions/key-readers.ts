@@ -14,7 +14,7 @@ const limitsMessages = { roles: roleNames, effect: "raises the size limit of mes
 
 /** The first match counts. Every process reads the keys that match none. `readers.spec.ts` compares this with the code. */
 const readers: readonly (readonly [RegExp, KeyReaders])[] = [
-  [/^(log\.dirs?|min\.insync\.replicas)$/, { roles: ["controller", "broker"] }],
+  [/^(log\.dirs?|min\.insync\.replicas|moldau\.disk\.reserve\.bytes)$/, { roles: ["controller", "broker"] }],
   [/^delegation\.token\.secret\.key$/, { roles: ["controller", "gateway"] }],
   [/^transaction\.partition\.verification\./, { roles: ["broker", "coordinator"] }],
   [/^broker\.(rack|heartbeat\.)/, { roles: ["broker", "coordinator", "gateway"] }],

@@ -65,6 +65,13 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "",
     "Keys whose stored dynamic values this node ignores, so that it can start and they can be deleted.",
   ),
+  define(
+    "long",
+    "moldau.disk.reserve.bytes",
+    -1,
+    "Free space below which a log directory rejects writes with a retriable error. -1 for a tenth of the disk, at most 128 MiB; 0 for no reserve.",
+    { min: -1 },
+  ),
   define("string", "moldau.admin.listener", "", "host:port of /metrics, /livez, /readyz and /traces; empty for none.", {
     check: listener,
   }),

@@ -15,6 +15,13 @@ export class MemoryDirectory {
     this.#rules = rules;
   }
 
+  /** The size of all files in this directory and below it. */
+  get sizeBytes(): number {
+    let bytes = 0;
+    for (const each of this.now.values()) bytes += each instanceof MemoryDirectory ? each.sizeBytes : each.size;
+    return bytes;
+  }
+
   get(name: string): Entry | undefined {
     return this.now.get(this.#spellingOf(name));
   }

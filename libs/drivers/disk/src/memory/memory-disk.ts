@@ -10,6 +10,7 @@ import { type Entry, MemoryDirectory } from "./memory-directory";
 import { MemoryFile } from "./memory-file";
 
 const NAME_BYTES_MAX = 255;
+const UNLIMITED_BYTES = 1024 ** 4;
 
 export type DiskOperation = Exclude<keyof Disk, "rules">;
 
@@ -44,7 +45,8 @@ export class MemoryDisk implements Disk {
     new Promise((resolve) => setImmediate(resolve));
   /** Whether `readNow` and `writeNow` succeed. By default every read and write is asynchronous. */
   isAtOnce: () => boolean = () => false;
-  totalBytes = 1024 ** 4;
+  /** A write that would make all files larger than this fails with ENOSPC. */
+  totalBytes = UNLIMITED_BYTES;
   #boots = 1;
   readonly counts = new Map<DiskOperation, number>();
   readonly system: OperatingSystem;
@@ -69,6 +71,7 @@ export class MemoryDisk implements Disk {
   /** Stops the process or the machine. Returns the disk as the next start finds it; this one fails with EIO from now on. */
   crash(survival: Survival): MemoryDisk {
     const next = new MemoryDisk({ system: this.system });
+    next.totalBytes = this.totalBytes;
     next.#boots = survival === "process" ? this.#boots : this.#boots + 1;
     const survivors = new Map<MemoryFile, MemoryFile>();
     const survive = (file: MemoryFile): MemoryFile => {
@@ -135,12 +138,12 @@ export class MemoryDisk implements Disk {
   }
 
   async write(descriptor: number, parts: readonly Uint8Array[], position: number): Promise<void> {
-    (await this.#descriptor("write", descriptor)).file.write(parts, position);
+    this.#write((await this.#descriptor("write", descriptor)).file, parts, position);
   }
 
   writeNow(descriptor: number, parts: readonly Uint8Array[], position: number): boolean {
     if (!this.isAtOnce()) return false;
-    this.#now("writeNow", descriptor).write(parts, position);
+    this.#write(this.#now("writeNow", descriptor), parts, position);
     return true;
   }
 
@@ -223,14 +226,7 @@ export class MemoryDisk implements Disk {
 
   async space(path: string): Promise<DiskSpace> {
     await this.#before("space", path);
-    const sizeOf = (entry: Entry): number => {
-      if (entry instanceof MemoryFile) return entry.size;
-      let bytes = 0;
-      for (const each of entry.now.values()) bytes += sizeOf(each);
-      return bytes;
-    };
-    const used = sizeOf(this.#root);
-    return { totalBytes: this.totalBytes, usableBytes: Math.max(0, this.totalBytes - used) };
+    return { totalBytes: this.totalBytes, usableBytes: Math.max(0, this.totalBytes - this.#root.sizeBytes) };
   }
 
   bootId(): Promise<string> {
@@ -241,6 +237,14 @@ export class MemoryDisk implements Disk {
   async lock(directory: string): Promise<HeldLock> {
     await this.#before("lock", directory);
     return { release: () => Promise.resolve() };
+  }
+
+  #write(file: MemoryFile, parts: readonly Uint8Array[], position: number): void {
+    if (this.totalBytes < UNLIMITED_BYTES) {
+      const growth = parts.reduce((end, part) => end + part.length, position) - file.size;
+      if (growth > 0 && this.#root.sizeBytes + growth > this.totalBytes) throw fault("ENOSPC", "write", "");
+    }
+    file.write(parts, position);
   }
 
   /** The file of a synchronous operation. */

@@ -1,12 +1,12 @@
 import * as fs from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { randomUuid, type NodeId, type Random, type Uuid } from "@moldau/base";
-import { type Disk, makeDurableDirectory, nodeDisk, writeFile } from "@moldau/disk";
+import { type Disk, makeDurableDirectory, nodeDisk, Semaphore, writeFile } from "@moldau/disk";
 import { packEntry, writeMetadataRecord } from "@moldau/metadata";
 import {
   CLEAN_SHUTDOWN_FILE,
   META_PROPERTIES_FILE,
-  partitionDirectory,
+  createLogDirectory,
   writeCleanShutdown,
   writeMetaProperties,
 } from "@moldau/segment-store";
@@ -130,12 +130,12 @@ export async function writeDataDirectory(
   const tell = () => options.onProgress({ ...progress, copyBytesTotal: copyBytes });
   for (const node of plan.nodes) await fs.mkdir(join(building, brokerDirectory(node.nodeId)));
   // In parallel, because each file waits for its own sync.
+  const oneAtATime = new Semaphore(1);
   const waiting = fileList.replicas.values();
   const take = async (): Promise<void> => {
     for (const { replica, files } of waiting) {
-      const name = partitionDirectory(replica.topic, replica.partition);
-      const target = join(building, brokerDirectory(replica.nodeId), name);
-      await fs.mkdir(target);
+      const directory = join(building, brokerDirectory(replica.nodeId));
+      const target = await oneAtATime.run(() => createLogDirectory(nodeDisk, directory, replica));
       for (const file of files) {
         progress.copiedBytes += await copyFile(
           file,

@@ -1,8 +1,7 @@
-import { MemoryDisk } from "@moldau/disk";
 import { buildBatch, checkCrc, readBatchHeader } from "@moldau/record-batch";
 import { CleaningAborted } from "./cleaning-aborted";
 import { batchesIn, clean, codecs, compacting, contentOf, mark, put } from "../testing/compacting";
-import { createLog, openStore, TOPIC_ID, type TestStore } from "../testing/harness";
+import { newDisk, createLog, openStore, TOPIC_ID, type TestStore } from "../testing/harness";
 import type { LogConfig } from "../log/log-config";
 import type { PartitionLog } from "../log/partition-log";
 
@@ -335,7 +334,7 @@ describe("concurrent operations", () => {
 });
 
 it("readers get the old or the new log at any moment of the replacement", async () => {
-  const disk = new MemoryDisk();
+  const disk = newDisk();
   let die = 1;
   const random = (): number => (die = (die * 16807) % 2147483647) / 2147483647;
   // Renames are slow here, and files are opened at any time.

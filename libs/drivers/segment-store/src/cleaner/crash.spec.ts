@@ -1,6 +1,15 @@
-import { MemoryDisk, type Survival } from "@moldau/disk";
+import { type MemoryDisk, type Survival } from "@moldau/disk";
 import { clean, codecs, compacting, contentOf, put } from "../testing/compacting";
-import { batch, createLog, openStore, readAll, smallSegments, TOPIC_ID, type TestStore } from "../testing/harness";
+import {
+  newDisk,
+  batch,
+  createLog,
+  openStore,
+  readAll,
+  smallSegments,
+  TOPIC_ID,
+  type TestStore,
+} from "../testing/harness";
 import type { LogConfig } from "../log/log-config";
 import { partsOf } from "../log/parts";
 import type { PartitionLog } from "../log/partition-log";
@@ -50,7 +59,7 @@ function imageOf(disk: MemoryDisk, survival: Survival): MemoryDisk {
 }
 
 /** Operations whose order does not matter here complete without a turn of the event loop. */
-function hasty(disk = new MemoryDisk()): MemoryDisk {
+function hasty(disk = newDisk()): MemoryDisk {
   disk.latency = () => Promise.resolve();
   return disk;
 }
@@ -74,7 +83,7 @@ async function checkKeyed(opened: TestStore, promised: Promised): Promise<void> 
 
 /** A synced log of several small segments with many outdated records. */
 async function dirtyLog(config: LogConfig): Promise<TestStore & { log: PartitionLog; promised: Promised }> {
-  const disk = new MemoryDisk();
+  const disk = newDisk();
   const { latency } = disk;
   const opened = await openStore({ disk: hasty(disk), configOf: () => config, ...codecs });
   const log = await createLog(opened.store, config);

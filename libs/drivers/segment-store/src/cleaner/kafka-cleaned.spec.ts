@@ -1,10 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { MemoryDisk } from "@moldau/disk";
 import { batchesOf, compressionCodec, isControl, type BatchHeader } from "@moldau/record-batch";
 import { defaultLogConfig } from "../log/log-config";
 import { codecs, unhurried } from "../testing/compacting";
-import { openStore } from "../testing/harness";
+import { newDisk, openStore } from "../testing/harness";
 import type { ProducerLastRecord } from "./batch-filter";
 
 /** Logs of Moldau, and the result of Apache Kafka's Cleaner for them; see README.md there. */
@@ -49,7 +48,7 @@ it.each(readdirSync(GOLDEN).filter((name) => /^\d+$/.test(name)))(
   async (name) => {
     const golden = JSON.parse(readFileSync(join(GOLDEN, name, "rounds.json"), "utf8")) as Rounds;
     const before = join(GOLDEN, name, "before");
-    const disk = new MemoryDisk();
+    const disk = newDisk();
     disk.latency = () => Promise.resolve();
     await disk.makeDirectory("/data");
     const file = async (path: string, bytes: Uint8Array): Promise<void> => {

@@ -1,10 +1,10 @@
 import * as fc from "fast-check";
-import { MemoryDisk } from "@moldau/disk";
+import { OPERATING_SYSTEMS, type MemoryDisk } from "@moldau/disk";
 import { buildBatch } from "@moldau/record-batch";
 import type { LogConfig } from "../log/log-config";
 import type { PartitionLog } from "../log/partition-log";
 import { batchesIn, clean, codecs, compacting, mark, put } from "../testing/compacting";
-import { createLog, openStore, TOPIC_ID, type TestStore } from "../testing/harness";
+import { newDisk, createLog, openStore, TOPIC_ID, type TestStore } from "../testing/harness";
 
 /**
  * A simple model of a compacted log, without table of keys, groups or files: everything that was appended, and for each
@@ -55,6 +55,7 @@ class Model {
 
 const key = fc.integer({ min: 0, max: 5 }).map((i) => `k${i}`);
 const record = fc.record({ key, value: fc.option(fc.string({ maxLength: 4 }), { freq: 4 }) });
+const systems = fc.constantFrom(...OPERATING_SYSTEMS);
 const step = fc.oneof(
   {
     weight: 8,
@@ -135,12 +136,12 @@ async function check(log: PartitionLog, model: Model): Promise<void> {
 it("has the same records as the model, through compaction, transactions, truncation, restarts and crashes", async () => {
   let rounds = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 60, size: "max" }), async (steps) => {
+    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 60, size: "max" }), systems, async (steps, system) => {
       const quick = (disk: MemoryDisk): MemoryDisk => {
         disk.latency = () => Promise.resolve();
         return disk;
       };
-      let opened: TestStore = await openStore({ configOf: () => config, disk: quick(new MemoryDisk()), ...codecs });
+      let opened: TestStore = await openStore({ configOf: () => config, disk: quick(newDisk(system)), ...codecs });
       let log = await createLog(opened.store, config);
       const model = new Model();
       let nowMs = opened.clock.ms;

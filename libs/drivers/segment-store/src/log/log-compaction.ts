@@ -133,7 +133,7 @@ export class LogCompaction {
         path,
         config: this.#log.config(),
         segments: () => segments.all,
-        isAborted: () => this.isAborted,
+        isAborted: () => this.isAborted || !home.reserve.hasSpaceFor("system"),
         abortedTransactions: async (range) => reads.abortedTransactions(range),
         replace: async (cleaned, kinds, sources) => {
           const steps = { mayGoOn: () => !this.isAborted, onReplaced: () => tail.dropBelow(round.endOffset) };

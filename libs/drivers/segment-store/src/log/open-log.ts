@@ -9,6 +9,7 @@ import { EpochFile } from "./epoch-file";
 import type { LogCompaction } from "./log-compaction";
 import type { LogConfig } from "./log-config";
 import { LogFlusher } from "./log-flusher";
+import { StorageError } from "../storage-error";
 import { LogIo } from "./log-io";
 import { LogReads, type LogBounds } from "./log-reads";
 import { LogWriter } from "./log-writer";
@@ -79,7 +80,9 @@ export function openLog(environment: Environment, home: LogHome, loaded: LoadedL
         flusher.directoryDirty = true;
       },
       onWritten: () => undefined,
-      onFailure: (failed, error) => home.fail("Writing", failed, error),
+      // A write that waits for space ends when its log is deleted, which is no disk error.
+      onFailure: (failed, error) =>
+        io.isGone && error instanceof StorageError ? error : home.fail("Writing", failed, error),
     },
     logEndOffset,
   );

@@ -406,7 +406,7 @@ it("writes synchronously if the disk allows it, and handles errors the same way"
   await log.append(partsOf(batch({ baseOffset: log.logEndOffset })));
   expect([disk.counts.get("writeNow"), disk.counts.get("write")]).toEqual([2, before]);
   expect(log.writtenOffset).toBe(log.logEndOffset);
-  disk.failing = (operation) => (operation === "writeNow" ? "ENOSPC" : undefined);
+  disk.failing = (operation) => (operation === "writeNow" ? "EIO" : undefined);
   await expect(log.append(partsOf(batch({ baseOffset: log.logEndOffset })))).rejects.toMatchObject({
     code: KafkaError.KAFKA_STORAGE_ERROR,
   });

@@ -1,4 +1,5 @@
 import { assert, type Uuid } from "@moldau/base";
+import type { WriteKind } from "@moldau/disk";
 import type { Dirtiness } from "../cleaner/cleanable";
 import type { CleaningRound, CleaningStats } from "../cleaner/clean-log";
 import { bothSettled } from "../coalesced";
@@ -339,6 +340,11 @@ export class PartitionLog {
   latestProducerSnapshot(offset = Infinity): Promise<{ offset: number; entries: ProducerSnapshotEntry[] } | undefined> {
     this.#log.io.throwIfRefused();
     return this.#log.io.run("Reading a producer snapshot", this.#log.path, () => this.#log.snapshots.latest(offset));
+  }
+
+  /** Whether the disk has space for such a write. `append` does not check this: if no space is left, it waits. */
+  hasSpaceFor(kind: WriteKind): boolean {
+    return this.#log.home.reserve.hasSpaceFor(kind);
   }
 
   /** For the store: flushes the log and writes the indexes. Later calls fail. */

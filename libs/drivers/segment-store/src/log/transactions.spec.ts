@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import * as fc from "fast-check";
-import { MemoryDisk } from "@moldau/disk";
+import { MemoryDisk, OPERATING_SYSTEMS } from "@moldau/disk";
 import type { PartitionLog } from "./partition-log";
-import { createLog, openStore, smallSegments, TOPIC_ID, type TestStore } from "../testing/harness";
+import { createLog, newDisk, openStore, smallSegments, TOPIC_ID, type TestStore } from "../testing/harness";
 import { judge, partOf, snapshotOf, type TransactionalBatch } from "../testing/transactional";
 
 const FOLDER = "/data/orders-0";
@@ -21,8 +21,8 @@ class Transactional {
     this.attach();
   }
 
-  static async create(config = smallSegments): Promise<Transactional> {
-    const opened = await openStore({ configOf: () => config });
+  static async create(config = smallSegments, disk = newDisk()): Promise<Transactional> {
+    const opened = await openStore({ configOf: () => config, disk });
     return new Transactional(opened, await createLog(opened.store, config));
   }
 
@@ -123,8 +123,9 @@ it("returns the aborted transactions of every range, across segments, truncation
     fc.asyncProperty(
       fc.array(step, { minLength: 1, maxLength: 30 }),
       fc.array(fc.tuple(part, part), { minLength: 3, maxLength: 3 }),
-      async (steps, ranges) => {
-        const model = await Transactional.create();
+      fc.constantFrom(...OPERATING_SYSTEMS),
+      async (steps, ranges, system) => {
+        const model = await Transactional.create(smallSegments, newDisk(system));
         for (const one of steps) {
           const { log, opened } = model;
           const at = (share: number) =>

@@ -33,13 +33,13 @@ export class DeletionQueue {
     for (const path of paths) this.#pending.push({ path, dueMs });
   }
 
-  /** Deletes what is due, one after another. A failure is reported, and tried again at the next start. */
-  async step(nowMs: number): Promise<void> {
-    const due = this.#pending.filter((one) => one.dueMs <= nowMs);
-    this.#pending = this.#pending.filter((one) => one.dueMs > nowMs);
-    for (const { path } of due) {
+  /** Deletes what is due or urgent, one after another. A failure is reported, and tried again at the next start. */
+  async step(nowMs: number, isUrgent: (path: string) => boolean): Promise<void> {
+    const due = new Set(this.#pending.filter(({ path, dueMs }) => dueMs <= nowMs || isUrgent(path)));
+    this.#pending = this.#pending.filter((one) => !due.has(one));
+    for (const { path, dueMs } of due) {
       try {
-        this.#emit({ type: "filesDeleted", path, sizeBytes: await this.#remove(path) });
+        this.#emit({ type: "filesDeleted", path, sizeBytes: await this.#remove(path, dueMs <= nowMs) });
       } catch (error) {
         if (!isMissing(error))
           this.#emit({ type: "deletionFailed", path, error: storageFailure(path, "Deleting", error) });
@@ -47,18 +47,19 @@ export class DeletionQueue {
     }
   }
 
-  async #remove(path: string): Promise<number> {
+  /** Before its delay has passed a file may still be read, so it is not truncated. */
+  async #remove(path: string, mayTruncate: boolean): Promise<number> {
     const entries = await this.#disk.list(path).catch(() => undefined);
-    if (!entries) return this.#removeFile(path);
+    if (!entries) return this.#removeFile(path, mayTruncate);
     let bytes = 0;
-    for (const entry of entries) bytes += await this.#remove(join(path, entry.name));
+    for (const entry of entries) bytes += await this.#remove(join(path, entry.name), mayTruncate);
     await this.#disk.removeDirectory(path);
     return bytes;
   }
 
-  async #removeFile(path: string): Promise<number> {
+  async #removeFile(path: string, mayTruncate: boolean): Promise<number> {
     const { sizeBytes } = await this.#disk.facts(path);
-    if (sizeBytes > STEP_BYTES) {
+    if (mayTruncate && sizeBytes > STEP_BYTES) {
       const descriptor = await this.#disk.open(path);
       try {
         for (let left = sizeBytes - STEP_BYTES; left > 0; left -= STEP_BYTES)

@@ -1,11 +1,12 @@
 import { KafkaError } from "@moldau/base";
-import { MemoryDisk, type Survival } from "@moldau/disk";
+import { OPERATING_SYSTEMS, type OperatingSystem, type MemoryDisk, type Survival } from "@moldau/disk";
 import { copyProducerSnapshots, copyStep, rewindCopy } from "../log/copy-log";
 import { parsePartitionDirectory } from "../files/file-names";
 import type { LogStore } from "./log-store";
 import type { PartitionLog } from "../log/partition-log";
 import {
   appendOne,
+  newDisk,
   openStore,
   OTHER_TOPIC_ID,
   readAll,
@@ -301,12 +302,13 @@ const survivals: [string, (seed: number) => Survival][] = [
 /** Runs `check` on the disk that a crash at each disk operation of `work` leaves. */
 async function atEveryOperation(
   how: (seed: number) => Survival,
-  prepare: () => Promise<TestStore>,
+  system: OperatingSystem,
+  prepare: (disk: MemoryDisk) => Promise<TestStore>,
   work: (store: LogStore) => Promise<unknown>,
   check: (disk: MemoryDisk, stopAt: number) => Promise<void>,
 ): Promise<number> {
   for (let stopAt = 0; ; stopAt++) {
-    const { store, disk } = await prepare();
+    const { store, disk } = await prepare(newDisk(system));
     const wasKilled = await killedAt(disk, stopAt, () => work(store));
     await check(disk.crash(how(stopAt)), stopAt);
     if (!wasKilled) return stopAt;
@@ -325,12 +327,17 @@ async function afterStart({ store }: TestStore): Promise<PartitionLog> {
   return store.promoteFutureLog(TOPIC_ID, 0);
 }
 
-describe.each(survivals)("at every disk operation, %s", (_name, how) => {
+describe.each(survivals)("at every disk operation, %s", (name, how) => {
+  /** Each test meets each system under one of the three kinds of crash. */
+  const systemOf = (test: number): OperatingSystem =>
+    OPERATING_SYSTEMS[(test + survivals.findIndex(([each]) => each === name)) % OPERATING_SYSTEMS.length]!;
+
   it("in a move leaves one log with all acknowledged records, and the move can continue", async () => {
     const operations = await atEveryOperation(
       how,
-      async () => {
-        const opened = await openStore({ directories });
+      systemOf(0),
+      async (disk) => {
+        const opened = await openStore({ directories, disk });
         const log = await create(opened.store);
         for (let i = 0; i < 12; i++) await appendOne(log, { records: 2, epoch: i >> 2 });
         await log.writeProducerSnapshot(24, []);
@@ -366,8 +373,9 @@ describe.each(survivals)("at every disk operation, %s", (_name, how) => {
     let wasGone = false;
     const operations = await atEveryOperation(
       how,
-      async () => {
-        const opened = await openStore({ directories });
+      systemOf(1),
+      async (disk) => {
+        const opened = await openStore({ directories, disk });
         const log = await create(opened.store);
         for (let i = 0; i < 12; i++) await appendOne(log);
         await log.flush();
@@ -402,8 +410,9 @@ describe.each(survivals)("at every disk operation, %s", (_name, how) => {
     let acknowledged = 0;
     await atEveryOperation(
       how,
-      async () => {
-        const opened = await openStore({ directories });
+      systemOf(2),
+      async (disk) => {
+        const opened = await openStore({ directories, disk });
         const log = await create(opened.store);
         for (let i = 0; i < 12; i++) await appendOne(log);
         await log.flush();

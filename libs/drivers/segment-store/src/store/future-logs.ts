@@ -5,6 +5,7 @@ import { writePartitionMetadata } from "../files/checkpoint-files";
 import type { Environment } from "../environment";
 import { futureDirectory, markedDirectory, PARTITION_METADATA_FILE, partitionDirectory } from "../files/file-names";
 import type { LogDirectory } from "./log-directory";
+import { storableTopic, writeTopicName } from "./log-names";
 import { emptyLog } from "../recovery/log-loader";
 import { PartitionLog } from "../log/partition-log";
 import { StorageError } from "../storage-error";
@@ -53,15 +54,16 @@ export class FutureLogs {
   /** Creates an empty copy. Throws INVALID_TOPIC_EXCEPTION if the directory's name would be too long. */
   async create(directory: LogDirectory, current: PartitionLog, topicId: Uuid): Promise<PartitionLog> {
     const { topic, partition, config } = current;
-    const name = futureDirectory(topic, partition, uniqueDigits(this.#environment));
+    const { disk } = this.#environment;
+    const name = futureDirectory(storableTopic(disk, topic), partition, uniqueDigits(this.#environment));
     if (name === undefined) {
       const message = `the name of topic ${topic} is too long for its log to be moved between directories`;
       throw new StorageError(KafkaError.INVALID_TOPIC_EXCEPTION, directory.path, message);
     }
     const path = join(directory.path, name);
-    const { disk } = this.#environment;
     try {
       await disk.makeDirectory(path);
+      await writeTopicName(disk, path, topic);
       const metadata = writePartitionMetadata(topicId);
       await replaceFile(disk, join(path, PARTITION_METADATA_FILE), metadata, { syncDirectory: false });
     } catch (error) {
@@ -92,7 +94,8 @@ export async function setAsideAs(
   log: PartitionLog,
   { state, delayMs }: { state: "delete" | "stray"; delayMs: number },
 ): Promise<void> {
-  const marked = join(dirname(log.path), markedDirectory(log.topic, log.partition, uniqueDigits(environment), state));
+  const topic = storableTopic(environment.disk, log.topic);
+  const marked = join(dirname(log.path), markedDirectory(topic, log.partition, uniqueDigits(environment), state));
   await directory.guard("Deleting a log", log.path, async () => {
     await environment.disk.rename(log.path, marked);
     await environment.disk.syncDirectory(directory.path);

@@ -11,7 +11,8 @@ import {
 } from "../files/checkpoint-files";
 import { Coalesced } from "../coalesced";
 import type { DeletionQueue } from "./deletion-queue";
-import type { Environment, LogHome } from "../environment";
+import type { LogHome } from "../environment";
+import type { StoreEnvironment } from "./store-environment";
 import {
   CLEAN_SHUTDOWN_FILE,
   CLEANER_OFFSET_FILE,
@@ -24,6 +25,7 @@ import {
 } from "../files/file-names";
 import {
   DirectoryInUseError,
+  type DiskReserve,
   type HeldLock,
   makeDurableDirectory,
   readText,
@@ -41,7 +43,7 @@ export interface DirectoryIdentity {
 
 /**
  * After these errors at the start the broker runs without the directory. Others, such as wrong paths or permissions, are mistakes in the
- * configuration, and the start fails. In use, any I/O error takes the directory offline, as in Kafka.
+ * configuration, and the start fails. In use, any I/O error that `ResilientDisk` does not overcome takes the directory offline.
  */
 const DISK_FAULTS = new Set(["EIO", "ENOSPC", "EROFS", "EDQUOT", "ENXIO", "ENODEV", "ESTALE", "EUCLEAN"]);
 
@@ -56,9 +58,10 @@ export interface Checkpoints {
 /** One of the log.dirs: its identity, lock and checkpoints, and whether it is online. */
 export class LogDirectory implements LogHome {
   readonly path: string;
+  readonly reserve: DiskReserve;
   readonly logs = new Set<PartitionLog>();
   #directoryId: Uuid | undefined;
-  readonly #environment: Environment;
+  readonly #environment: StoreEnvironment;
   readonly #deletions: DeletionQueue;
   readonly #saveCheckpoints: Coalesced;
   readonly #saveCleanOffsets: Coalesced;
@@ -68,8 +71,9 @@ export class LogDirectory implements LogHome {
   /** Checkpoints are written only when all logs are loaded: the files would lose the entries of the others. */
   #loaded = false;
 
-  constructor(environment: Environment, deletions: DeletionQueue, path: string) {
+  constructor(environment: StoreEnvironment, deletions: DeletionQueue, path: string) {
     this.path = path;
+    this.reserve = environment.disk.reserveOf(path)!;
     this.#environment = environment;
     this.#deletions = deletions;
     this.#saveCheckpoints = new Coalesced(() => this.#writeCheckpoints());

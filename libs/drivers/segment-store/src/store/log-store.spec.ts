@@ -227,7 +227,7 @@ describe("a failing disk", () => {
     return { ...opened, sick, well };
   }
 
-  it.each(["EIO", "ENOSPC", "EROFS"])("with %s takes its directory offline, and the other one works", async (code) => {
+  it.each(["EIO", "EROFS"])("with %s takes its directory offline, and the other one works", async (code) => {
     const { store, disk, events, sick, well } = await twoDisks();
     disk.failing = (operation, path) => (operation === "write" && path.startsWith("/disk1") ? code : undefined);
     const offline = { code: KafkaError.KAFKA_STORAGE_ERROR, errno: code };

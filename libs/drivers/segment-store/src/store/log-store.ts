@@ -1,28 +1,26 @@
-import { assert, BufferPool, KafkaError, type Clock, type Random, type Uuid } from "@moldau/base";
+import { assert, KafkaError, type Clock, type Random, type Uuid } from "@moldau/base";
 import { basename, join, resolve } from "node:path";
 import { writePartitionMetadata } from "../files/checkpoint-files";
 import { DeletionQueue } from "./deletion-queue";
-import { DescriptorCache } from "../caches/descriptor-cache";
-import { batchCodecs } from "../batch-codecs";
-import type { BatchCodecs, Environment, StoreEvent } from "../environment";
+import { CleaningAborted } from "../cleaner/cleaning-aborted";
+import type { BatchCodecs, StoreEvent } from "../environment";
 import {
   CLUSTER_METADATA_DIRECTORY,
+  FileSuffix,
   parsePartitionDirectory,
   PARTITION_METADATA_FILE,
   partitionDirectory,
   type PartitionDirectoryName,
 } from "../files/file-names";
 import { FutureLogs, setAsideAs } from "./future-logs";
-import { nodeDisk, replaceFile, type Disk } from "@moldau/disk";
-import { ByteLru } from "../caches/byte-lru";
-import { IndexCache } from "../caches/index-cache";
+import { foldCase, isWithin, replaceFile, type Disk } from "@moldau/disk";
 import { defaultLogConfig, type LogConfig } from "../log/log-config";
 import { LogDirectory, type Checkpoints, type DirectoryIdentity } from "./log-directory";
 import { emptyLog, loadLog, loadTopicId } from "../recovery/log-loader";
 import { PartitionLog } from "../log/partition-log";
-import { DescriptorLimitDisk } from "./descriptor-limit-disk";
+import { createLogDirectory, pathOfNewLog, readTopicName, writeTopicName } from "./log-names";
 import { StorageError } from "../storage-error";
-import { TailCache } from "../caches/tail-cache";
+import { environmentOf, type StoreEnvironment } from "./store-environment";
 
 export interface LogStoreOptions extends DirectoryIdentity {
   /** log.dirs */
@@ -52,6 +50,8 @@ export interface LogStoreOptions extends DirectoryIdentity {
   readBufferBytes?: number;
   /** `isQueueFull` is true when this much waits for the disk in a log. Default 16 MB. */
   writeQueueBytes?: number;
+  /** moldau.disk.reserve.bytes. Default: -1, which depends on the size of the disk. */
+  reserveBytes?: number;
   /** Default: the real disk. */
   disk?: Disk;
 }
@@ -62,6 +62,8 @@ export interface DirectoryStatus {
   logCount: number;
   /** The error that took the directory offline; undefined if it works. */
   offline: StorageError | undefined;
+  /** Its free space is below the reserve. */
+  isFull: boolean;
 }
 
 export interface NewLog {
@@ -73,12 +75,11 @@ export interface NewLog {
   directory?: string;
 }
 
-const MB = 1024 * 1024;
 const PARALLEL_LOADS = 16;
 
 /** All logs of one broker, over one or several directories. */
 export class LogStore {
-  readonly #environment: Environment;
+  readonly #environment: StoreEnvironment;
   readonly #directories: LogDirectory[];
   readonly #deletions: DeletionQueue;
   readonly #futures: FutureLogs;
@@ -86,14 +87,18 @@ export class LogStore {
   readonly #logs = new Map<string, PartitionLog>();
   /** By `topic-partition`, whatever the topic id. */
   readonly #byName = new Map<string, PartitionLog>();
-  /** The last operation for each directory name, so that a deletion and a new creation run one after the other. */
+  /** The last operation for each directory name, ignoring case, so that a deletion and a new creation run one after the other. */
   readonly #pending = new Map<string, Promise<unknown>>();
+  /** The directories of logs that wait for their last writes before they are deleted. */
+  readonly #retiring = new Set<string>();
   #closed = false;
 
-  private constructor(environment: Environment, directories: LogDirectory[], deletions: DeletionQueue) {
+  private constructor(options: LogStoreOptions) {
+    const paths = [...new Set(options.directories.map((path) => resolve(path)))];
+    const environment = environmentOf({ ...options, directories: paths }, (path) => this.#onNoSpace(path));
     this.#environment = environment;
-    this.#directories = directories;
-    this.#deletions = deletions;
+    this.#deletions = new DeletionQueue(environment.disk, environment.emit);
+    this.#directories = paths.map((path) => new LogDirectory(environment, this.#deletions, path));
     this.#futures = new FutureLogs(environment);
   }
 
@@ -103,23 +108,21 @@ export class LogStore {
    */
   static async open(options: LogStoreOptions): Promise<LogStore> {
     assert(options.directories.length > 0, "a store needs at least one directory");
-    const environment = environmentOf(options);
-    const deletions = new DeletionQueue(environment.disk, environment.emit);
-    const paths = [...new Set(options.directories.map((path) => resolve(path)))];
-    const directories = paths.map((path) => new LogDirectory(environment, deletions, path));
-    const store = new LogStore(environment, directories, deletions);
+    const store = new LogStore(options);
+    const directories = store.#directories;
     const identity = { clusterId: options.clusterId, nodeId: options.nodeId };
-    const found = await Promise.all(directories.map((directory) => directory.inspect(identity)));
-    refuseCopies(directories);
     try {
+      const found = await Promise.all(directories.map((directory) => directory.inspect(identity)));
+      refuseCopies(directories);
       for (const [i, directory] of directories.entries()) {
         await directory.acquire(identity, found[i]);
       }
       await store.#load(options);
+      await Promise.all(directories.map(({ reserve }) => reserve.measure()));
       const failed = directories.filter((directory) => directory.offline);
       if (failed.length === directories.length) throw failed[0]!.offline!;
     } catch (error) {
-      await environment.files.closeAll();
+      await store.#closeFiles();
       await Promise.all(directories.map((directory) => directory.unlock()));
       throw error;
     }
@@ -132,6 +135,7 @@ export class LogStore {
       directoryId: directory.directoryId,
       logCount: directory.logs.size,
       offline: directory.offline,
+      isFull: directory.reserve.isFull,
     }));
   }
 
@@ -240,9 +244,20 @@ export class LogStore {
     await Promise.all(this.#directories.map((directory) => this.#ignoringFailures(() => directory.checkpoint())));
   }
 
-  /** Deletes the files whose delay has passed. */
+  /** Deletes the files whose delay has passed, and without delay those on a full disk. */
   async runDeletions(nowMs: number): Promise<void> {
-    await this.#deletions.step(nowMs);
+    const full = this.#directories.filter(({ reserve }) => reserve.isFull);
+    await this.#deletions.step(nowMs, (path) => full.some((directory) => isWithin(path, directory.path)));
+  }
+
+  /** Measures the free space of the directories, and maintains their reserves. Call this about once a second. */
+  async checkSpace(): Promise<void> {
+    await Promise.all(this.#directories.flatMap(({ offline, reserve }) => (offline ? [] : [reserve.check()])));
+  }
+
+  /** For a stop: writes that wait for space fail from now on, and take their directory offline. */
+  stopWaitingForSpace(): void {
+    this.#environment.disk.stopWaitingForSpace();
   }
 
   /** Frees half of the idle read buffers. Called periodically, so that an idle store keeps none. */
@@ -270,6 +285,7 @@ export class LogStore {
   async close(brokerEpoch = -1): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
+    this.stopWaitingForSpace();
     await Promise.all([...this.#pending.values()].map((pending) => pending.catch(() => undefined)));
     const logs = [...this.#byName.values(), ...this.#futures.all()];
     const failures = new Map<LogDirectory, unknown>();
@@ -287,8 +303,22 @@ export class LogStore {
       }
       await directory.unlock();
     }
-    await this.#environment.files.closeAll();
+    await this.#closeFiles();
     for (const error of failures.values()) if (!(error instanceof StorageError)) throw error;
+  }
+
+  async #closeFiles(): Promise<void> {
+    this.#environment.disk.setCache(undefined);
+    await this.#environment.files.closeAll();
+  }
+
+  /** A write waits for space. Writes whose end frees space do not wait: those of a compaction, and those to a log that is deleted. */
+  #onNoSpace(path: string): void {
+    if (path.endsWith(FileSuffix.cleaned)) throw new CleaningAborted(path);
+    if ([...this.#retiring].some((directory) => isWithin(path, directory))) {
+      throw new StorageError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, path, `the log of ${path} was deleted`);
+    }
+    void this.runDeletions(this.#environment.clock.nowMs());
   }
 
   async #load(options: LogStoreOptions): Promise<void> {
@@ -338,9 +368,11 @@ export class LogStore {
     found: PartitionDirectoryName & { path: string; cleanStop: boolean; checkpoints: Checkpoints },
     options: LogStoreOptions,
   ): Promise<void> {
-    const { topic, partition, path, cleanStop, checkpoints } = found;
+    const { partition, path, cleanStop, checkpoints } = found;
+    const topic = await readTopicName(this.#environment.disk, path);
+    if (topic === undefined) return this.#environment.emit({ type: "directoryIgnored", path, reason: "notAPartition" });
     // Checkpoints have no separate names for copies: a directory never has both the log and its copy.
-    const name = found.state === "live" ? basename(path) : partitionDirectory(topic, partition);
+    const name = partitionDirectory(topic, partition);
     const topicId = await loadTopicId(this.#environment, path);
     const loaded = await loadLog(this.#environment, directory, {
       topic,
@@ -381,15 +413,13 @@ export class LogStore {
     }
     if (existing?.topicId !== undefined) return existing;
     const directory = existing ? this.#directoryOf(existing) : this.#choose(log.directory);
-    const path = join(directory.path, name);
+    const { disk } = this.#environment;
+    let path = join(directory.path, name);
     try {
-      await this.#environment.disk.makeDirectory(path);
-      await replaceFile(
-        this.#environment.disk,
-        join(path, PARTITION_METADATA_FILE),
-        writePartitionMetadata(log.topicId),
-        { syncDirectory: false },
-      );
+      path = existing?.path ?? (await createLogDirectory(disk, directory.path, log));
+      await replaceFile(disk, join(path, PARTITION_METADATA_FILE), writePartitionMetadata(log.topicId), {
+        syncDirectory: false,
+      });
     } catch (error) {
       throw directory.fail("Creating a log", path, error);
     }
@@ -422,7 +452,8 @@ export class LogStore {
   }
 
   async #retire(directory: LogDirectory, log: PartitionLog, state: "delete" | "stray"): Promise<void> {
-    await log.retire();
+    this.#retiring.add(log.path);
+    await log.retire().finally(() => this.#retiring.delete(log.path));
     await setAsideAs(this.#environment, directory, log, { state, delayMs: log.config.fileDeleteDelayMs });
     this.#byName.delete(partitionDirectory(log.topic, log.partition));
     directory.logs.delete(log);
@@ -432,7 +463,6 @@ export class LogStore {
     const { topic, partition, topicId, logStartOffset } = future;
     const name = partitionDirectory(topic, partition);
     const home = this.#directoryOf(future);
-    const path = join(home.path, name);
     const current = this.#byName.get(name);
     const { config, highWatermark } = current ?? future;
     const cleanOffset = this.#futures.cleanOffsetOf(future);
@@ -448,8 +478,11 @@ export class LogStore {
       if (left.offline) throw left.offline;
     }
     const promoted = await home.guard("Moving a log", future.path, async () => {
-      await this.#environment.disk.rename(future.path, path);
-      await this.#environment.disk.syncDirectory(home.path);
+      const { disk } = this.#environment;
+      const path = await pathOfNewLog(disk, home.path, future);
+      await writeTopicName(disk, future.path, topic, basename(path));
+      await disk.rename(future.path, path);
+      await disk.syncDirectory(home.path);
       const found = { topic, partition, topicId, path, config, highWatermark, logStartOffset, cleanOffset };
       const loaded = await loadLog(this.#environment, home, { ...found, recoveryPoint: 0, cleanStop: true });
       return new PartitionLog(this.#environment, home, loaded);
@@ -514,11 +547,12 @@ export class LogStore {
     if (this.#closed) {
       return Promise.reject(new StorageError(KafkaError.KAFKA_STORAGE_ERROR, name, `the store is closed: ${name}`));
     }
-    const before = this.#pending.get(name) ?? Promise.resolve();
+    const key = foldCase(name);
+    const before = this.#pending.get(key) ?? Promise.resolve();
     const turn = before.catch(() => undefined).then(work);
-    this.#pending.set(name, turn);
+    this.#pending.set(key, turn);
     const clear = (): void => {
-      if (this.#pending.get(name) === turn) this.#pending.delete(name);
+      if (this.#pending.get(key) === turn) this.#pending.delete(key);
     };
     turn.then(clear, clear);
     return turn;
@@ -533,28 +567,6 @@ export class LogStore {
       throw error;
     }
   }
-}
-
-function environmentOf(options: LogStoreOptions): Environment {
-  const given = options.disk ?? nodeDisk;
-  const disk = new DescriptorLimitDisk(given);
-  const files = new DescriptorCache(disk, options.openFilesMax ?? given.idleFilesMax?.() ?? 512);
-  disk.closeIdleFiles = () => files.closeSome();
-  const buffers = new BufferPool(options.readBufferBytes ?? 32 * MB);
-  const emit = options.onEvent ?? ((): void => undefined);
-  return {
-    disk,
-    files,
-    indexes: new IndexCache(disk, options.indexCacheBytes ?? 16 * MB),
-    transactions: new ByteLru(options.transactionCacheBytes ?? 8 * MB, ({ sizeBytes }) => sizeBytes + 256),
-    buffers,
-    tails: new TailCache(options.tailCacheBytes ?? 16 * MB, buffers),
-    clock: options.clock,
-    random: options.random ?? { next: () => Math.random() },
-    batches: options.batches ?? batchCodecs({}),
-    writeQueueBytes: options.writeQueueBytes ?? 16 * MB,
-    emit,
-  };
 }
 
 function refuseCopies(directories: readonly LogDirectory[]): void {

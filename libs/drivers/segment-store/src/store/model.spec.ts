@@ -1,9 +1,18 @@
-import { MemoryDisk } from "@moldau/disk";
+import { OPERATING_SYSTEMS, type MemoryDisk } from "@moldau/disk";
 import * as fc from "fast-check";
 import { batchesOf } from "@moldau/record-batch";
 import { partsOf } from "../log/parts";
 import type { PartitionLog } from "../log/partition-log";
-import { batch, createLog, openStore, readAll, smallSegments, TOPIC_ID, type TestStore } from "../testing/harness";
+import {
+  newDisk,
+  batch,
+  createLog,
+  openStore,
+  readAll,
+  smallSegments,
+  TOPIC_ID,
+  type TestStore,
+} from "../testing/harness";
 
 /** What the log must have: batches in order, and how many of them must survive a crash. */
 interface Model {
@@ -16,6 +25,7 @@ interface Model {
 
 const config = { ...smallSegments, segmentBytes: 700, indexIntervalBytes: 100 };
 
+const systems = fc.constantFrom(...OPERATING_SYSTEMS);
 const step = fc.oneof(
   {
     weight: 6,
@@ -71,96 +81,106 @@ async function check(log: PartitionLog, model: Model): Promise<void> {
 
 it("has the same batches as a simple model, through truncation, restarts and crashes", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 40 }), fc.boolean(), async (steps, hasRoom) => {
-      /** Two of three reads and writes are synchronous, as with enough room in the page cache. */
-      const paced = (disk: MemoryDisk): MemoryDisk => {
-        let count = 0;
-        disk.isAtOnce = () => hasRoom && ++count % 3 > 0;
-        return disk;
-      };
-      let opened: TestStore = await openStore({ configOf: () => config, disk: paced(new MemoryDisk()) });
-      let log = await createLog(opened.store, config);
-      const model: Model = { batches: [], logStartOffset: 0, logEndOffset: 0, durableOffset: 0 };
-      let epoch = 0;
-      const cut = (offset: number): void => {
-        const gone = model.batches.find((one) => one.endOffset > offset);
-        model.batches = model.batches.filter((one) => one.endOffset <= offset);
-        model.logEndOffset = Math.min(offset, gone?.baseOffset ?? offset);
-        model.durableOffset = Math.min(model.durableOffset, model.logEndOffset);
-      };
-      for (const one of steps) {
-        switch (one.kind) {
-          case "append": {
-            if (one.newEpoch) epoch += 1;
-            const parts = one.batches.map((records) => {
-              const bytes = batch({ baseOffset: model.logEndOffset, records, epoch });
-              const endOffset = model.logEndOffset + records;
-              model.batches.push({ baseOffset: model.logEndOffset, endOffset, bytes });
-              model.logEndOffset = endOffset;
-              return bytes;
-            });
-            await Promise.all(parts.map((bytes) => log.append(partsOf(bytes))));
-            break;
+    fc.asyncProperty(
+      fc.array(step, { minLength: 1, maxLength: 40 }),
+      fc.boolean(),
+      systems,
+      async (steps, hasRoom, system) => {
+        /** Two of three reads and writes are synchronous, as with enough room in the page cache. */
+        const paced = (disk: MemoryDisk): MemoryDisk => {
+          let count = 0;
+          disk.isAtOnce = () => hasRoom && ++count % 3 > 0;
+          return disk;
+        };
+        let opened: TestStore = await openStore({ configOf: () => config, disk: paced(newDisk(system)) });
+        let log = await createLog(opened.store, config);
+        const model: Model = { batches: [], logStartOffset: 0, logEndOffset: 0, durableOffset: 0 };
+        let epoch = 0;
+        const cut = (offset: number): void => {
+          const gone = model.batches.find((one) => one.endOffset > offset);
+          model.batches = model.batches.filter((one) => one.endOffset <= offset);
+          model.logEndOffset = Math.min(offset, gone?.baseOffset ?? offset);
+          model.durableOffset = Math.min(model.durableOffset, model.logEndOffset);
+        };
+        for (const one of steps) {
+          switch (one.kind) {
+            case "append": {
+              if (one.newEpoch) epoch += 1;
+              const parts = one.batches.map((records) => {
+                const bytes = batch({ baseOffset: model.logEndOffset, records, epoch });
+                const endOffset = model.logEndOffset + records;
+                model.batches.push({ baseOffset: model.logEndOffset, endOffset, bytes });
+                model.logEndOffset = endOffset;
+                return bytes;
+              });
+              await Promise.all(parts.map((bytes) => log.append(partsOf(bytes))));
+              break;
+            }
+            case "truncate": {
+              const from = model.logStartOffset;
+              const offset = from + Math.floor(one.at * (model.logEndOffset - from + 1));
+              await log.truncateTo(offset);
+              if (offset < model.logEndOffset) cut(offset);
+              model.logStartOffset = Math.min(model.logStartOffset, model.logEndOffset);
+              break;
+            }
+            case "flush":
+              await log.flush();
+              model.durableOffset = model.logEndOffset;
+              break;
+            case "checkpoint":
+              await opened.store.writeCheckpoints();
+              break;
+            case "roll":
+              log.roll();
+              break;
+            case "deleteRecords": {
+              const from = model.logStartOffset;
+              model.logStartOffset = from + Math.floor(one.at * (model.logEndOffset - from));
+              await log.advanceLogStartOffset(model.logStartOffset);
+              break;
+            }
+            case "retain":
+              log.highWatermark = model.logEndOffset;
+              await opened.store.runRetention(opened.clock.ms);
+              await opened.store.runDeletions(Infinity);
+              break;
+            case "startAnew": {
+              const offset = model.logEndOffset + one.ahead;
+              await log.truncateFullyAndStartAt(offset);
+              Object.assign(model, {
+                batches: [],
+                logStartOffset: offset,
+                logEndOffset: offset,
+                durableOffset: offset,
+              });
+              break;
+            }
+            case "restart":
+              await opened.store.close();
+              expect(opened.disk.openCount).toBe(0);
+              opened = await openStore({ configOf: () => config, disk: opened.disk });
+              log = opened.store.log(TOPIC_ID, 0)!;
+              model.durableOffset = model.logEndOffset;
+              break;
+            case "crash": {
+              let die = 0;
+              const disk = paced(opened.disk.crash(() => one.dice[die++ % one.dice.length]!));
+              opened = await openStore({ configOf: () => config, disk });
+              log = await createLog(opened.store, config);
+              // Only batches that were not flushed may be lost, from the end.
+              expect(log.logEndOffset).toBeGreaterThanOrEqual(model.durableOffset);
+              expect(log.logEndOffset).toBeLessThanOrEqual(model.logEndOffset);
+              model.batches = model.batches.filter((one) => one.endOffset <= log.logEndOffset);
+              model.logEndOffset = log.logEndOffset;
+              break;
+            }
           }
-          case "truncate": {
-            const from = model.logStartOffset;
-            const offset = from + Math.floor(one.at * (model.logEndOffset - from + 1));
-            await log.truncateTo(offset);
-            if (offset < model.logEndOffset) cut(offset);
-            model.logStartOffset = Math.min(model.logStartOffset, model.logEndOffset);
-            break;
-          }
-          case "flush":
-            await log.flush();
-            model.durableOffset = model.logEndOffset;
-            break;
-          case "checkpoint":
-            await opened.store.writeCheckpoints();
-            break;
-          case "roll":
-            log.roll();
-            break;
-          case "deleteRecords": {
-            const from = model.logStartOffset;
-            model.logStartOffset = from + Math.floor(one.at * (model.logEndOffset - from));
-            await log.advanceLogStartOffset(model.logStartOffset);
-            break;
-          }
-          case "retain":
-            log.highWatermark = model.logEndOffset;
-            await opened.store.runRetention(opened.clock.ms);
-            await opened.store.runDeletions(Infinity);
-            break;
-          case "startAnew": {
-            const offset = model.logEndOffset + one.ahead;
-            await log.truncateFullyAndStartAt(offset);
-            Object.assign(model, { batches: [], logStartOffset: offset, logEndOffset: offset, durableOffset: offset });
-            break;
-          }
-          case "restart":
-            await opened.store.close();
-            expect(opened.disk.openCount).toBe(0);
-            opened = await openStore({ configOf: () => config, disk: opened.disk });
-            log = opened.store.log(TOPIC_ID, 0)!;
-            model.durableOffset = model.logEndOffset;
-            break;
-          case "crash": {
-            let die = 0;
-            const disk = paced(opened.disk.crash(() => one.dice[die++ % one.dice.length]!));
-            opened = await openStore({ configOf: () => config, disk });
-            log = await createLog(opened.store, config);
-            // Only batches that were not flushed may be lost, from the end.
-            expect(log.logEndOffset).toBeGreaterThanOrEqual(model.durableOffset);
-            expect(log.logEndOffset).toBeLessThanOrEqual(model.logEndOffset);
-            model.batches = model.batches.filter((one) => one.endOffset <= log.logEndOffset);
-            model.logEndOffset = log.logEndOffset;
-            break;
-          }
+          await check(log, model);
         }
-        await check(log, model);
-      }
-      await opened.store.close();
-    }),
+        await opened.store.close();
+      },
+    ),
     { numRuns: 150 },
   );
 }, 60_000);

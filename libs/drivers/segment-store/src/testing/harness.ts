@@ -5,7 +5,7 @@ import { defaultLogConfig, type LogConfig } from "../log/log-config";
 import { LogStore, type LogStoreOptions } from "../store/log-store";
 import { partsOf } from "../log/parts";
 import type { PartitionLog } from "../log/partition-log";
-import { MemoryDisk } from "@moldau/disk";
+import { MemoryDisk, type OperatingSystem } from "@moldau/disk";
 
 export const TOPIC_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
 export const OTHER_TOPIC_ID = "AAAAAAAAAAAAAAAAAAAAAg";
@@ -22,6 +22,17 @@ export class TestClock implements Clock {
 
 export const smallSegments: LogConfig = { ...defaultLogConfig, segmentBytes: 1000, indexIntervalBytes: 150 };
 
+let defaultSystem: OperatingSystem = "linux";
+
+/** Makes the tests of this file run under the file system rules of that system. */
+export function useSystem(system: OperatingSystem): void {
+  defaultSystem = system;
+}
+
+export function newDisk(system = defaultSystem): MemoryDisk {
+  return new MemoryDisk({ system });
+}
+
 export interface TestStore {
   store: LogStore;
   disk: MemoryDisk;
@@ -30,7 +41,7 @@ export interface TestStore {
 }
 
 export async function openStore(options: Partial<LogStoreOptions> & { disk?: MemoryDisk } = {}): Promise<TestStore> {
-  const disk = options.disk ?? new MemoryDisk();
+  const disk = options.disk ?? newDisk();
   const clock = new TestClock();
   const events: StoreEvent[] = [];
   const store = await LogStore.open({

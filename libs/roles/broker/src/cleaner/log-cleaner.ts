@@ -17,6 +17,8 @@ import type { TopicSettings } from "../partitions/topic-settings";
 /** One round uses no more memory than this. */
 const MEMORY_MAX_BYTES = 2 ** 31 - 1;
 const CHUNK_MIN_BYTES = 4 * 1024;
+/** How long a log whose compaction ran out of disk space leaves the cleaner to other logs. */
+const NO_SPACE_BACKOFF_MS = 60_000;
 
 /** A log that may be cleaned next. */
 export interface Candidate {
@@ -57,6 +59,8 @@ export class LogCleaner {
   readonly #throttle = new IoThrottle(Infinity);
   /** Logs that could not be cleaned, with the size of their cleanable part. */
   readonly #uncleanable = new Map<PartitionLog, { bytes: number; settings: TopicSettings }>();
+  /** When each log that ran out of disk space is tried again (monotonic ms). */
+  readonly #notBeforeMs = new WeakMap<PartitionLog, number>();
   readonly #rounds = new Set<Promise<void>>();
   #timer: NodeJS.Timeout | undefined;
   #checking: Promise<void> | undefined;
@@ -159,6 +163,7 @@ export class LogCleaner {
       const { log, replica, settings, topicId, partition } = hosted;
       known.add(log);
       if (!settings.compacted || hosted.isRemoved || log.isBeingCleaned) continue;
+      if (this.#context.clock.monotonicMs() < (this.#notBeforeMs.get(log) ?? -Infinity)) continue;
       // A log that failed is tried again when its topic's configuration has changed.
       if (this.#uncleanable.get(log)?.settings === settings) continue;
       this.#uncleanable.delete(log);
@@ -203,6 +208,11 @@ export class LogCleaner {
       telemetry.log.info({ partition: name, ...stats, elapsedMs }, "a log was compacted");
       return true;
     } catch (error) {
+      if (error instanceof CleaningAborted && !log.hasSpaceFor("client")) {
+        this.#notBeforeMs.set(log, clock.monotonicMs() + NO_SPACE_BACKOFF_MS);
+        telemetry.log.warn({ partition: name }, "the disk has no space to compact a log; trying again in a minute");
+        return false;
+      }
       if (error instanceof CleaningAborted || hosted.isRemoved || this.#stopped || this.#isOffline(log)) {
         telemetry.log.debug({ err: error, partition: name }, "the compaction of a log was aborted");
         return false;

@@ -13,6 +13,7 @@ function brokerWith(free: Record<string, number | undefined>): Directories {
           path,
           directoryId: path,
           logCount: 0,
+          isFull: bytes === 10,
           offline: bytes === undefined ? (offline as never) : undefined,
         })),
     },
@@ -30,6 +31,7 @@ it("log directories of all brokers in a process are told, with their space of la
   expect(text).toContain('\nmoldau_log_directory_free_bytes{logDirectory="/a"} 600\n');
   expect(text).toContain('\nmoldau_log_directory_size_bytes{logDirectory="/b"} 1000\n');
   expect(text).not.toContain("/c");
+  expect(text).toContain('\nmoldau_log_directory_full{logDirectory="/a"} 0\n');
   expect(text).toContain("\nkafka_log_logmanager_offlinelogdirectorycount 1\n");
 
   stopSecond();
@@ -40,6 +42,7 @@ it("log directories of all brokers in a process are told, with their space of la
   await nextTurn();
   const later = await metrics.render();
   expect(later).toContain('\nmoldau_log_directory_free_bytes{logDirectory="/a"} 10\n');
+  expect(later).toContain('\nmoldau_log_directory_full{logDirectory="/a"} 1\n');
   expect(later).not.toContain("/b");
   expect(later).toContain("\nkafka_log_logmanager_offlinelogdirectorycount 1\n");
 });

@@ -1,5 +1,5 @@
 import type { Disk, DiskSpace } from "@moldau/disk";
-import type { LogStore } from "@moldau/segment-store";
+import type { DirectoryStatus, LogStore } from "@moldau/segment-store";
 import type { Metrics } from "@moldau/telemetry";
 import { sharedGauges } from "../shared-gauges";
 
@@ -21,6 +21,11 @@ const observe = sharedGauges<DirectorySpaces>((metrics, all) => {
     for (const each of all) n += each.offlineCount();
     return [[[], n]];
   });
+  const help = "1 while a log directory rejects writes because its free space is below the reserve.";
+  metrics.gauge("moldau_log_directory_full", help, ["logDirectory"], function* () {
+    for (const each of all)
+      for (const { path, offline, isFull } of each.statuses()) if (!offline) yield [[path], Number(isFull)] as const;
+  });
   const space = (name: string, help: string, value: (space: DiskSpace) => number) =>
     metrics.gauge(`moldau_log_directory_${name}`, `${help} Unit: bytes.`, ["logDirectory"], function* () {
       for (const each of all) for (const [path, known] of each.read()) yield [[path], value(known)] as const;
@@ -36,8 +41,12 @@ class DirectorySpaces {
 
   constructor(private readonly directories: Directories) {}
 
+  statuses(): DirectoryStatus[] {
+    return this.directories.store.directories();
+  }
+
   offlineCount(): number {
-    return this.directories.store.directories().filter(({ offline }) => offline !== undefined).length;
+    return this.statuses().filter(({ offline }) => offline !== undefined).length;
   }
 
   read(): readonly (readonly [path: string, space: DiskSpace])[] {

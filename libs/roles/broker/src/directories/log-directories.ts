@@ -72,6 +72,7 @@ export function openStore(
     clock,
     random,
     disk,
+    reserveBytes: config.number("moldau.disk.reserve.bytes"),
     batches: { findInBatch, unpack, rewrite },
     parallelLoads: config.number("num.recovery.threads.per.data.dir") * directories.length,
     onEvent: (event) => {
@@ -98,6 +99,12 @@ function logEvent({ telemetry: { log } }: RoleContext, event: StoreEvent): void 
         { directory: event.directory, err: event.error },
         "a log directory is offline, and so are the partitions in it",
       );
+      break;
+    case "directoryFull":
+      log.error(facts, "a log directory is full; it rejects writes until space is freed, and still serves reads");
+      break;
+    case "directoryWritable":
+      log.info(facts, "a log directory has space again and accepts writes");
       break;
     case "segmentRecovered":
       if (event.truncatedBytes > 0) log.warn(facts, "a segment was truncated at its first damaged batch");

@@ -8,7 +8,7 @@ import type { HostedPartition } from "../partitions/hosted-partition";
 
 /** How much is copied before other moves and requests get their turn. */
 const STEP_BYTES = 1024 * 1024;
-/** Delay while the throttle is exceeded, and while a complete copy waits for records or for the controller. */
+/** Delay while the throttle is exceeded or the new directory is full, and while a complete copy waits for records or for the controller. */
 const PAUSE_MS = 100;
 /** Delay after a failed read: the log is being truncated, or has a damaged batch. */
 const RETRY_MS = 1_000;
@@ -96,7 +96,7 @@ export class ReplicaMove {
     const { clock } = this.#options.context;
     const { throttle, turns } = this.#options;
     if (this.hosted.isBusy) await this.hosted.whenIdle();
-    if (throttle.isExceeded(clock.monotonicMs())) return this.#sleep(PAUSE_MS);
+    if (throttle.isExceeded(clock.monotonicMs()) || !this.copy.hasSpaceFor("client")) return this.#sleep(PAUSE_MS);
     const { copiedBytes, caughtUp } = await turns.run(() => copyStep(this.hosted.log, this.copy, STEP_BYTES));
     throttle.record(copiedBytes, clock.monotonicMs());
     if (this.#isOver) return;

@@ -8,16 +8,20 @@ const TICK_MS = 1_000;
 const SNAPSHOT_INTERVAL_MS = 60_000;
 /** How often the store frees half of its idle read buffers. */
 const SHRINK_INTERVAL_MS = 10_000;
+/** How often retention runs while a disk is full. */
+const FULL_DISK_RETENTION_MS = 2_000;
 
 interface Chore {
-  everyMs: number;
+  everyMs: () => number;
   lastMs: number;
+  running?: Promise<void> | undefined;
   run: () => Promise<void> | void;
 }
 
 /**
  * All periodic work, driven by one timer: flushes, checkpoints, retention, file deletion, producer expiry, producer snapshots, and
- * followers that fell behind. A chore never overlaps with itself or another one.
+ * followers that fell behind. A chore never overlaps with itself. It does not wait for the others, because a write may wait for the space
+ * that retention frees.
  */
 export class Housekeeping {
   readonly #context: RoleContext;
@@ -26,7 +30,6 @@ export class Housekeeping {
   readonly #isrChanges: IsrChanges;
   readonly #chores: Chore[];
   #timer: NodeJS.Timeout | undefined;
-  #busy: Promise<void> | undefined;
 
   constructor(context: RoleContext, store: LogStore, partitions: Partitions, isrChanges: IsrChanges) {
     this.#context = context;
@@ -34,12 +37,22 @@ export class Housekeeping {
     this.#partitions = partitions;
     this.#isrChanges = isrChanges;
     const { config, clock } = context;
-    const chore = (everyMs: number, run: Chore["run"]): Chore => ({ everyMs, lastMs: clock.monotonicMs(), run });
+    const chore = (every: number | Chore["everyMs"], run: Chore["run"]): Chore => ({
+      everyMs: typeof every === "number" ? () => every : every,
+      lastMs: clock.monotonicMs(),
+      run,
+    });
+    const retentionMs = config.number("log.retention.check.interval.ms");
+    const isAnyFull = () => store.directories().some(({ isFull }) => isFull);
     this.#chores = [
+      chore(0, () => store.checkSpace()),
       chore(TICK_MS, () => store.runFlushes(clock.nowMs())),
       chore(TICK_MS, () => store.runDeletions(clock.nowMs())),
       chore(config.number("replica.high.watermark.checkpoint.interval.ms"), () => store.writeCheckpoints()),
-      chore(config.number("log.retention.check.interval.ms"), () => this.retain()),
+      chore(
+        () => (isAnyFull() ? Math.min(retentionMs, FULL_DISK_RETENTION_MS) : retentionMs),
+        () => this.retain(),
+      ),
       chore(config.number("producer.id.expiration.check.interval.ms"), () => this.#expireProducers()),
       chore(SHRINK_INTERVAL_MS, () => store.shrinkBuffers()),
       chore(SNAPSHOT_INTERVAL_MS, () => this.writeSnapshots()),
@@ -54,7 +67,7 @@ export class Housekeeping {
 
   async stop(): Promise<void> {
     clearInterval(this.#timer);
-    await this.#busy;
+    for (const { running } of this.#chores) await running;
   }
 
   /** Writes the producer snapshots of all partitions with appends since the last one. */
@@ -74,18 +87,14 @@ export class Housekeeping {
   }
 
   #tick(): void {
-    if (this.#busy) return;
-    this.#busy = this.#runDue()
-      .catch((error: unknown) => this.#context.telemetry.log.error({ err: error }, "housekeeping failed"))
-      .finally(() => (this.#busy = undefined));
-  }
-
-  async #runDue(): Promise<void> {
     const nowMs = this.#context.clock.monotonicMs();
     for (const chore of this.#chores) {
-      if (nowMs - chore.lastMs < chore.everyMs) continue;
+      if (chore.running || nowMs - chore.lastMs < chore.everyMs()) continue;
       chore.lastMs = nowMs;
-      await chore.run();
+      chore.running = Promise.resolve()
+        .then(chore.run)
+        .catch((error: unknown) => this.#context.telemetry.log.error({ err: error }, "housekeeping failed"))
+        .finally(() => (chore.running = undefined));
     }
   }
 

@@ -5,6 +5,7 @@ import { truncationOffset } from "@moldau/partition";
 import { batchesOf, checkCrc, isControl, lastOffset, readControlMarker } from "@moldau/record-batch";
 import { StorageError, type AppendPart } from "@moldau/segment-store";
 import { startChildSpan } from "@moldau/telemetry";
+import { hasSpaceFor } from "../directories/disk-space";
 import { reportWritten } from "../partitions/report-written";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { ReplicationThrottles } from "./replication-throttles";
@@ -54,6 +55,7 @@ export class FetchLoop {
   readonly #context: RoleContext;
   readonly #registration: NodeRegistration;
   readonly #fsync: boolean;
+  readonly #schemaTopic: string;
   readonly #throttles: ReplicationThrottles;
   readonly #settings: FetchSettings;
   readonly #leaderId: NodeId;
@@ -76,6 +78,7 @@ export class FetchLoop {
     this.#context = options.context;
     this.#registration = options.registration;
     this.#fsync = options.fsync;
+    this.#schemaTopic = options.context.config.string("moldau.schema.topic");
     this.#throttles = options.throttles;
     this.#settings = options.settings;
     this.#leaderId = leaderId;
@@ -259,7 +262,11 @@ export class FetchLoop {
           this.#truncate(hosted, { epoch: result.divergingEpoch, endOffset: result.divergingEndOffset });
           return undefined;
         }
-        return this.#append(following, result);
+        if (result.records.length === 0 || hasSpaceFor(hosted.log, "replica", this.#schemaTopic))
+          return this.#append(following, result);
+        // Fetching goes on slowly on a full disk, because the leader's log start offset may free space here.
+        following.notBeforeMs = this.#context.clock.monotonicMs() + this.#settings.backoffMs;
+        return this.#append(following, { ...result, records: [] });
       case KafkaError.OFFSET_OUT_OF_RANGE:
         hosted.step(() => this.#moveIntoRange(following));
         return undefined;

@@ -23,6 +23,7 @@ import type { CallContext } from "@moldau/rpc";
 import type { PartitionLog } from "@moldau/segment-store";
 import { type Span, startChildSpan } from "@moldau/telemetry";
 import type { BrokerCore } from "../broker-core";
+import { hasSpaceFor } from "../directories/disk-space";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { reportWritten } from "../partitions/report-written";
 import { recordSlowAppend, traceAppend } from "./trace-append";
@@ -266,6 +267,19 @@ function refusalNow(hosted: HostedPartition, { leaderEpoch }: AppendPartition): 
   return { error, message: "this broker is not the partition's leader in that epoch" };
 }
 
+/** Both errors are retriable. A coordinator can tell only from NOT_ENOUGH_REPLICAS that nothing was written. */
+function diskFull(
+  { nodeId, schemaTopic }: BrokerCore,
+  { log }: HostedPartition,
+  { internal }: AppendTerms,
+): Outcome | undefined {
+  if (hasSpaceFor(log, "client", schemaTopic)) return undefined;
+  return {
+    error: internal ? KafkaError.NOT_ENOUGH_REPLICAS : KafkaError.KAFKA_STORAGE_ERROR,
+    message: `the disk of broker ${nodeId} is full; writes resume when space is freed, for example by deleting records or topics`,
+  };
+}
+
 /** Large batches, and those that need a schema, are validated in a worker thread; the partition's later appends wait meanwhile. */
 function prepareAndAppend(
   core: BrokerCore,
@@ -274,7 +288,7 @@ function prepareAndAppend(
   terms: AppendTerms,
   finish: (outcome: Outcome) => void,
 ): (() => void) | undefined {
-  const refusal = refusalNow(hosted, asked);
+  const refusal = refusalNow(hosted, asked) ?? diskFull(core, hosted, terms);
   if (refusal) {
     finish(refusal);
     return undefined;

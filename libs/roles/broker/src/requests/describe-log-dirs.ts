@@ -10,7 +10,7 @@ export function createDescribeLogDirs(
   return async (request) => {
     const wanted = request.topicIds.length === 0 ? undefined : new Set(request.topicIds);
     const dirs = await Promise.all(
-      core.store.directories().map(async ({ path, offline }): Promise<LogDir> => {
+      core.store.directories().map(async ({ path, offline, isFull }): Promise<LogDir> => {
         const none = { path, totalBytes: -1, usableBytes: -1, replicas: [] };
         if (offline) return { ...none, errorCode: KafkaError.KAFKA_STORAGE_ERROR };
         const space = await core.disk.space(path).catch(() => undefined);
@@ -18,7 +18,8 @@ export function createDescribeLogDirs(
           ...none,
           errorCode: KafkaError.NONE,
           totalBytes: space?.totalBytes ?? -1,
-          usableBytes: space?.usableBytes ?? -1,
+          // Clients cannot write to the reserve. `moldau cluster health` recognizes a full directory by this.
+          usableBytes: isFull ? 0 : (space?.usableBytes ?? -1),
         };
       }),
     );

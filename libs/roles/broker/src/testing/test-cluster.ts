@@ -13,7 +13,7 @@ import {
   type ReadPartition,
   type ReadRequest,
 } from "@moldau/contracts";
-import type { Disk } from "@moldau/disk";
+import type { Disk, DiskSpace } from "@moldau/disk";
 import { followDynamicConfig, openAccess, type RoleContext, type RunningRole, systemEnvironment } from "@moldau/host";
 import { applyRecords, emptyImage, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
 import type { MetadataListener, MetadataObserver } from "@moldau/metadata-observer";
@@ -70,6 +70,8 @@ export class TestCluster {
   fatal: Error | undefined;
   /** Called before every disk operation with a path: the returned errno makes it fail. */
   failing: (operation: keyof Disk, path: string) => string | undefined = () => undefined;
+  /** Replaces the space that the file system reports for a log directory. */
+  spaceOf: (path: string) => DiskSpace | undefined = () => undefined;
   /** Registrations wait for this promise. */
   registrationsHeld: Promise<void> = Promise.resolve();
   /** Failed directories from heartbeats, by node. */
@@ -235,6 +237,8 @@ export class TestCluster {
   /** The real disk, with the errors that `failing` returns. */
   readonly #disk: Disk = new Proxy(systemEnvironment.disk, {
     get: (disk, operation: keyof Disk) => {
+      if (operation === "rules") return disk.rules;
+      if (operation === "space") return async (path: string) => this.spaceOf(path) ?? disk.space(path);
       const work = disk[operation] as (...args: unknown[]) => unknown;
       return (...args: unknown[]) => {
         const path = args[0];

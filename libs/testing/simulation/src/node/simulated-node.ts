@@ -1,6 +1,6 @@
 import { type Clock, type NodeId, randomUuid, type SeededRandom } from "@moldau/base";
 import { type Config, loadConfig } from "@moldau/config";
-import { MemoryDisk, type Survival } from "@moldau/disk";
+import { MemoryDisk, type OperatingSystem, type Survival } from "@moldau/disk";
 import { followDynamicConfig, openAccess, type Role, type RoleContext, type RunningRole } from "@moldau/host";
 import type { MetadataImage } from "@moldau/metadata";
 import { type RunningMetadataObserver, startMetadataObserver } from "@moldau/metadata-observer";
@@ -24,6 +24,8 @@ export interface NodeSpec {
   readonly bootstrapPort: number | undefined;
   readonly config: ReadonlyMap<string, string>;
   readonly voters: readonly NodeId[];
+  /** Whose file system rules the disk follows. */
+  readonly system: OperatingSystem;
 }
 
 export interface NodeEnvironment {
@@ -57,7 +59,7 @@ const calmDisk: DiskTrouble = { latencyMinMs: 0.02, latencyMaxMs: 0.4, errno: un
 export class SimulatedNode {
   readonly nodeId: NodeId;
   readonly role: NodeRole;
-  disk = new MemoryDisk();
+  disk: MemoryDisk;
   trouble: DiskTrouble = { ...calmDisk };
   /** The disk has failed since the process started, so the role may give up. */
   hadDiskTrouble = false;
@@ -68,6 +70,7 @@ export class SimulatedNode {
   #running: readonly RunningRole[] | undefined;
   #observer: RunningMetadataObserver | undefined;
   #starts = 0;
+  readonly #diskBytes: number;
   readonly #config: Config;
 
   constructor(
@@ -76,6 +79,8 @@ export class SimulatedNode {
   ) {
     this.nodeId = spec.nodeId;
     this.role = spec.role;
+    this.disk = new MemoryDisk({ system: spec.system });
+    this.#diskBytes = this.disk.totalBytes;
     this.#config = loadConfig({ overrides: spec.config });
   }
 
@@ -120,8 +125,7 @@ export class SimulatedNode {
     this.disk.isAtOnce = () => atOnce && this.trouble.latencyMaxMs <= calmDisk.latencyMaxMs;
     this.disk.failing = (operation) => {
       const { errno, errorChance } = this.trouble;
-      if (errno === undefined || !failable.has(operation)) return undefined;
-      if (errno === "ENOSPC" && operation !== "write" && operation !== "writeNow") return undefined;
+      if (errno === undefined || errno === "ENOSPC" || !failable.has(operation)) return undefined;
       return random.chance(errorChance) ? errno : undefined;
     };
   }
@@ -213,14 +217,16 @@ export class SimulatedNode {
     if (owner !== undefined) owner.pausedUntilMs = Math.max(owner.pausedUntilMs, untilMs);
   }
 
-  /** From now on, reads, writes and syncs fail with this probability. */
+  /** From now on, reads, writes and syncs fail with this probability. With ENOSPC the disk is full instead. */
   fail(errno: string, errorChance: number): void {
     this.hadDiskTrouble = true;
     this.trouble = { ...this.trouble, errno, errorChance };
+    if (errno === "ENOSPC") this.disk.totalBytes = 1;
   }
 
   endTrouble(): void {
     this.trouble = { ...calmDisk };
+    this.disk.totalBytes = this.#diskBytes;
   }
 }
 
