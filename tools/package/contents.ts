@@ -68,6 +68,7 @@ export const bundled: readonly Bundled[] = [
   { modules: ["cli-progress"] },
   { modules: ["cli-table3"] },
   { modules: ["commander"] },
+  { modules: ["fast-xml-parser"] },
   { modules: ["find-my-way"] },
   { modules: ["jose/jws/compact/verify"] },
   // Its binaries are packages of their own, one for each system.

@@ -1,5 +1,6 @@
 // What the commands for backups share: the store, the choice of topics, progress, and the words for a snapshot.
-import type { Part, Selection, SnapshotSummary, Store, Watcher } from "@moldau/backup";
+import type { Part, Selection, SnapshotSummary, Watcher } from "@moldau/backup";
+import type { Addressing, ObjectStore } from "@moldau/object-store";
 import type { Command } from "commander";
 import { CliError, usageError } from "../errors";
 import { collect } from "../parse-options";
@@ -10,6 +11,7 @@ import { plural } from "../terminal/render";
 export interface StoreFlags {
   s3Endpoint?: string;
   s3Region?: string;
+  s3Addressing?: Addressing;
   s3Credentials?: string;
 }
 
@@ -20,14 +22,25 @@ export interface SelectionFlags {
 }
 
 const PARTS: readonly Part[] = ["groups", "configs", "quotas", "acls"];
+const ADDRESSING_STYLES: readonly Addressing[] = ["auto", "path", "virtual"];
+const OPTION_NAMES = { endpoint: "--s3-endpoint", region: "--s3-region", addressing: "--s3-addressing" };
 const PROGRESS_LINE_MS = 10_000;
+/** Interrupted work gets this long to record its progress. Docker kills a process 10 seconds after SIGTERM. */
+const STOP_MS = 5000;
 
 export function withStore(command: Command): Command {
   return command
     .argument("<location>", "a directory, or s3://BUCKET/FOLDER")
     .option("--s3-endpoint <url>", "an S3 store other than AWS's; env AWS_ENDPOINT_URL")
     .option("--s3-region <region>", "the bucket's region; env AWS_REGION")
-    .option("--s3-credentials <file>", "in AWS's format; env AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+    .option("--s3-addressing <style>", "auto, path, or virtual for the bucket in the host name", parseAddressing)
+    .option("--s3-credentials <file>", "in AWS's format; default: AWS's variables, profiles and roles");
+}
+
+function parseAddressing(text: string): Addressing {
+  const style = ADDRESSING_STYLES.find((each) => each === text);
+  if (style === undefined) throw usageError(`--s3-addressing takes ${ADDRESSING_STYLES.join(", ")}, not ${text}`);
+  return style;
 }
 
 export function withSelection(command: Command): Command {
@@ -50,10 +63,17 @@ export function selectionOf({ topic, exclude, without }: SelectionFlags): Select
   return { topics: topic, exclude, without };
 }
 
-export async function storeOf({ terminal }: Session, location: string, flags: StoreFlags): Promise<Store> {
-  const { openStore } = await import("@moldau/backup");
+export async function storeOf({ terminal }: Session, location: string, flags: StoreFlags): Promise<ObjectStore> {
+  const { openObjectStore } = await import("@moldau/object-store");
   const credentials = flags.s3Credentials === undefined ? undefined : await terminal.readFile(flags.s3Credentials);
-  return openStore(location, { endpoint: flags.s3Endpoint, region: flags.s3Region, credentials, env: terminal.env });
+  return openObjectStore(location, {
+    endpoint: flags.s3Endpoint,
+    region: flags.s3Region,
+    addressing: flags.s3Addressing,
+    credentials,
+    env: terminal.env,
+    optionNames: OPTION_NAMES,
+  });
 }
 
 /** Runs work with a progress bar, or a line now and then where standard error is a log, and stops it at a signal. */
@@ -73,11 +93,18 @@ export async function watched<T>(
     lineMs = terminal.nowMs();
     void terminal.notes.write(`${what}: ${done.toLocaleString("en-US")} of ${plural(total, "record")}\n`);
   };
+  // A request to a cluster that does not respond cannot be cancelled. The work is resumable wherever it stops.
+  const ended = new AbortController();
+  const abandoned = new Promise<never>((_, reject) => {
+    const giveUp = () => void terminal.sleep(STOP_MS, ended.signal).then(() => reject(signal.reason as Error));
+    signal.addEventListener("abort", giveUp, { signal: ended.signal });
+  });
   try {
-    return await work({ signal, onProgress, onWarning: (text) => warnings.push(text) });
+    return await Promise.race([work({ signal, onProgress, onWarning: (text) => warnings.push(text) }), abandoned]);
   } catch (error) {
     throw signal.aborted ? new CliError(`interrupted: the ${what} is unfinished; run the same command again`) : error;
   } finally {
+    ended.abort();
     (await bar)?.stop();
     for (const text of warnings) await terminal.notes.write(`warning: ${text}\n`);
   }

@@ -4,7 +4,5 @@ export { listSnapshots, pruneSnapshots, verifySnapshot } from "./maintenance";
 export type { RestoreOptions } from "./restoring/plan";
 export { restore } from "./restoring/restore";
 export { backUp, type BackupOptions } from "./saving/back-up";
-export { openStore, type StoreOptions } from "./stores/open-store";
-export type { Store } from "./stores/store";
 export type { Part, Selection } from "./selection";
 export type { Watcher } from "./work";

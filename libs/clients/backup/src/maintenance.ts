@@ -1,34 +1,37 @@
 // What is done with backups without a cluster.
 import { assert } from "@moldau/base";
+import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { readCheckpoint, readSnapshot, snapshotNumbers, snapshotPath } from "./format/documents";
-import { DamagedFileError, readRecordFile, snapshotOfPath } from "./format/record-files";
+import { readRecordFile, snapshotOfPath } from "./format/record-files";
 import { filesOf, recordsIn, type SnapshotSummary, summaryOf } from "./format/snapshot";
-import type { Store } from "./stores/store";
+import { DamagedFileError, StoredFiles } from "./format/stored-files";
 import { inLanes, progressOf, sum, type Watcher } from "./work";
 
 /** `unfinished`: the number of a backup that runs, or was interrupted. */
 export async function listSnapshots(
-  store: Store,
+  store: ObjectStore,
+  call: CallOptions = {},
 ): Promise<{ snapshots: SnapshotSummary[]; unfinished: number | null }> {
-  const numbers = await snapshotNumbers(store);
+  const numbers = await snapshotNumbers(store, call);
   const snapshots = [];
-  for (const number of numbers) snapshots.push(summaryOf(await readSnapshot(store, number)));
-  return { snapshots, unfinished: (await readCheckpoint(store, numbers.at(-1)))?.number ?? null };
+  for (const number of numbers) snapshots.push(summaryOf(await readSnapshot(store, number, call)));
+  return { snapshots, unfinished: (await readCheckpoint(store, numbers.at(-1), call))?.number ?? null };
 }
 
 /** Reads every record of a snapshot, the newest by default, as a restore would. */
 export async function verifySnapshot(
-  store: Store,
+  store: ObjectStore,
   options: Watcher & { snapshot?: number } = {},
 ): Promise<SnapshotSummary & { damaged: { path: string; problem: string }[] }> {
-  const snapshot = await readSnapshot(store, options.snapshot);
+  const snapshot = await readSnapshot(store, options.snapshot, options);
+  const stored = await StoredFiles.list(store, options);
   const files = filesOf(snapshot.topics);
   const advance = progressOf(options, recordsIn(files));
   const damaged: { path: string; problem: string }[] = [];
-  await inLanes(files, options, async (file) => {
+  await inLanes(files, options, async (file, signal) => {
     try {
       let count = 0;
-      for await (const records of readRecordFile(store, file)) count += records.length;
+      for await (const records of readRecordFile(stored, file, { signal })) count += records.length;
       if (count !== file.records) damaged.push({ path: file.path, problem: `has ${count} of ${file.records} records` });
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error;
@@ -41,22 +44,23 @@ export async function verifySnapshot(
 
 /** Deletes all but the newest `keep` snapshots, and the files that those do not need. Returns how much. A backup may run meanwhile. */
 export async function pruneSnapshots(
-  store: Store,
+  store: ObjectStore,
   options: Watcher & { keep: number; dryRun?: boolean },
 ): Promise<{ snapshots: number; files: number; bytes: number }> {
   assert(options.keep >= 1, "the newest snapshot is always kept");
-  const newest = (await readSnapshot(store)).number;
-  const numbers = (await snapshotNumbers(store)).filter((number) => number <= newest);
-  const unused = await store.list("records");
+  const newest = (await readSnapshot(store, undefined, options)).number;
+  const numbers = (await snapshotNumbers(store, options)).filter((number) => number <= newest);
+  const stored = await StoredFiles.list(store, options);
+  const needed = new Set<string>();
   for (const number of numbers.slice(-options.keep)) {
-    for (const { path } of filesOf((await readSnapshot(store, number)).topics)) unused.delete(path);
+    for (const { path } of filesOf((await readSnapshot(store, number, options)).topics)) needed.add(path);
   }
-  const files = [...unused].filter(([path]) => (snapshotOfPath(path) ?? Infinity) <= newest);
+  const files = stored.except(needed).filter(({ key }) => (snapshotOfPath(key) ?? Infinity) <= newest);
   const old = numbers.slice(0, -options.keep);
   if (!options.dryRun) {
     // Snapshots first, so that an interruption leaves none without its files.
-    await inLanes(old, options, (number) => store.delete(snapshotPath(number)));
-    await inLanes(files, options, ([path]) => store.delete(path));
+    await inLanes(old, options, (number, signal) => store.delete(snapshotPath(number), { signal }));
+    await inLanes(files, options, ({ key }, signal) => store.delete(key, { signal }));
   }
-  return { snapshots: old.length, files: files.length, bytes: sum(files, ([, bytes]) => bytes) };
+  return { snapshots: old.length, files: files.length, bytes: sum(files, ({ sizeBytes }) => sizeBytes) };
 }

@@ -1,3 +1,5 @@
+import { setTimeout as delay } from "node:timers/promises";
+
 /** How a caller follows and stops long work. */
 export interface Watcher {
   /** Ends the work with the signal's reason. The same call goes on from there. */
@@ -31,6 +33,22 @@ export async function inLanes<T>(
 export function progressOf(watcher: Watcher, total: number): (count: number) => void {
   let done = 0;
   return (count) => watcher.onProgress?.(Math.min(total, (done += count)), total);
+}
+
+const POLL_MS = 50;
+const POLL_TIMEOUT_MS = 30_000;
+
+/** Repeats a call until it returns something. Returns undefined after the timeout. */
+export async function pollUntil<T>(
+  look: () => Promise<T | false | undefined>,
+  { timeoutMs = POLL_TIMEOUT_MS, signal }: { timeoutMs?: number; signal?: AbortSignal },
+): Promise<T | undefined> {
+  for (const deadlineMs = performance.now() + timeoutMs; ; await delay(POLL_MS)) {
+    signal?.throwIfAborted();
+    const found = await look();
+    if (found) return found;
+    if (performance.now() > deadlineMs) return undefined;
+  }
 }
 
 export function sum<T>(items: readonly T[], of: (item: T) => number): number {

@@ -1,3 +1,4 @@
+import { createHash, randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -5,11 +6,9 @@ import {
   backUp,
   type BackupOptions,
   listSnapshots,
-  openStore,
   pruneSnapshots,
   restore,
   type RestoreOptions,
-  type Store,
   verifySnapshot,
 } from "@moldau/backup";
 import {
@@ -21,6 +20,8 @@ import {
   createTransactionalProducer,
   type Producer,
 } from "@moldau/client";
+import { MemoryDisk, OPERATING_SYSTEMS, writeFile } from "@moldau/disk";
+import { directoryStore, type ObjectStore } from "@moldau/object-store";
 import { startCluster, type TestCluster } from "./start-cluster";
 
 jest.setTimeout(120_000);
@@ -79,7 +80,7 @@ async function contentOf({ client, admin }: Side, topic: string, partition = 0) 
 
 /** A topic with a store of its own. Two of its records make a file. */
 async function scene(topic: string, count: number, configs: Record<string, string> = {}) {
-  const store = openStore(join(folder, topic));
+  const store = directoryStore(join(folder, topic));
   let sent = 0;
   const send = (length: number) =>
     source.producer.sendAll(
@@ -97,6 +98,12 @@ async function scene(topic: string, count: number, configs: Record<string, strin
     expectSame: async (prefix = "") =>
       expect(await contentOf(target, prefix + topic)).toEqual(await contentOf(source, topic)),
   };
+}
+
+async function keysIn(store: ObjectStore, prefix: string): Promise<string[]> {
+  const keys = [];
+  for await (const { key } of store.list(prefix)) keys.push(key);
+  return keys.sort();
 }
 
 function stopAtFirstProgress() {
@@ -145,7 +152,7 @@ it("restores committed records, offsets over gaps, and settings", async () => {
 
   const warnings: string[] = [];
   const onWarning = (text: string) => void warnings.push(text);
-  const store = openStore(join(folder, "all"));
+  const store = directoryStore(join(folder, "all"));
   await backUp(store, { client, onWarning });
   await producer.close();
   await restore(store, { client: target.client, onWarning });
@@ -204,7 +211,7 @@ it("starts again for a topic that was made anew, and where a tombstone may have 
 
 it("follows retention that overtakes it", async () => {
   const { store, save, load, expectSame } = await scene("overtaken", 30);
-  const put: Store["put"] = async (path, bytes) => {
+  const put: ObjectStore["put"] = async (path, bytes) => {
     if (path.endsWith(".log"))
       await source.admin.deleteRecords([{ topic: "overtaken", partition: 0, beforeOffset: 27 }]);
     await store.put(path, bytes);
@@ -254,7 +261,7 @@ it("refuses to mix with other data", async () => {
 it("finds damage, and a newer format", async () => {
   const { store, save, load } = await scene("damaged", 4);
   await save();
-  const [first, second] = [...(await store.list("records")).keys()].sort() as [string, string];
+  const [first, second] = (await keysIn(store, "records/")) as [string, string];
   await store.put(first, (await store.get(first))!.fill(7, 100, 101));
   await expect(load()).rejects.toThrow("does not match its checksum");
   await store.delete(second);
@@ -274,5 +281,131 @@ it("finds damage, and a newer format", async () => {
   ] as const) {
     writeFileSync(file, changed);
     await expect(verifySnapshot(store)).rejects.toThrow(message);
+  }
+});
+
+/** Gives a backup the paths of release 43dd64d, which used topic names unchanged. */
+async function useFormerPaths(disk: MemoryDisk, store: ObjectStore): Promise<void> {
+  const path = "snapshots/000001.json";
+  const document = JSON.parse(String(await store.get(path))) as {
+    content: { topics: { name: string; partitions: { files: { path: string }[] }[] }[] };
+  };
+  for (const { name, partitions } of document.content.topics) {
+    const [file] = partitions[0]!.files as [{ path: string }];
+    const bytes = (await store.get(file.path))!;
+    await store.delete(file.path);
+    await disk.makeDirectory(`/backup/records/1/${name}-0`);
+    file.path = `records/1/${name}-0/${file.path.split("/").at(-1)}`;
+    await writeFile(disk, `/backup/${file.path}`, bytes, true);
+  }
+  const sha256 = createHash("sha256").update(JSON.stringify(document.content)).digest("hex");
+  await store.put(path, Buffer.from(JSON.stringify({ ...document, sha256 })));
+}
+
+describe("topic names that a file system confuses or rejects", () => {
+  const twins = ["Twin", "twin"];
+  const all = [...twins, "con.log", "L".repeat(230)];
+  beforeAll(async () => {
+    for (const topic of all) {
+      await source.admin.createTopic({ name: topic });
+      await source.producer.send({ topic, value: topic });
+    }
+  });
+
+  async function continueAndRestore(disk: MemoryDisk, topics: string[], prefix: string): Promise<void> {
+    const store = directoryStore("/backup", disk);
+    await source.producer.send({ topic: "twin", value: prefix });
+    expect(await backUp(store, { client: source.client, topics })).toMatchObject({ snapshot: 2, newRecords: 1 });
+    expect(await pruneSnapshots(store, { keep: 1 })).toMatchObject({ snapshots: 1, files: 0 });
+    const afterPowerFailure = directoryStore("/backup", disk.crash("onlySynced"));
+    expect(await verifySnapshot(afterPowerFailure)).toMatchObject({ snapshot: 2, damaged: [] });
+    await restore(afterPowerFailure, { client: target.client, prefix });
+    for (const topic of topics) expect(await contentOf(target, prefix + topic)).toEqual(await contentOf(source, topic));
+  }
+
+  it.each(OPERATING_SYSTEMS)("are backed up, pruned and restored on %s", async (system) => {
+    const disk = new MemoryDisk({ system });
+    await backUp(directoryStore("/backup", disk), { client: source.client, topics: all });
+    expect(await disk.list("/backup/records/1")).toHaveLength(all.length);
+    await continueAndRestore(disk, all, `${system}.`);
+  });
+
+  it("are found where an earlier release put them into one folder", async () => {
+    const disk = new MemoryDisk({ system: "windows" });
+    const store = directoryStore("/backup", disk);
+    await backUp(store, { client: source.client, topics: twins });
+    await useFormerPaths(disk, store);
+    expect(await disk.list("/backup/records/1")).toHaveLength(1);
+    await continueAndRestore(disk, twins, "former.");
+  });
+});
+
+it("restores records that fit the topic's limits only in their own codec, or no longer fit at all", async () => {
+  const topic = "limited";
+  const { save, load, expectSame } = await scene(topic, 0);
+  const producer = createProducer({ ...source.client, compression: "gzip", lingerMs: 0 });
+  for (const value of ["a", randomBytes(30_000).toString("hex"), "b", randomBytes(90_000).toString("hex"), "c"]) {
+    await producer.send({ topic, value, timestampMs: -1 });
+  }
+  await producer.close();
+  await source.admin.alterConfigs({ type: "topic", name: topic }, { "segment.bytes": "50000" });
+  await save({ fileBytes: 1e6 });
+  const warnings: string[] = [];
+  await load({ onWarning: (text) => warnings.push(text) });
+  await expectSame();
+  expect(warnings).toEqual([expect.stringContaining("segment.bytes no longer admits")]);
+  const own = (await target.admin.describeConfigs({ type: "topic", name: topic })).filter(({ source }) => source === 1);
+  expect(own.map(({ name, value }) => `${name}=${value}`).sort()).toEqual([
+    "retention.ms=3600000000",
+    "segment.bytes=50000",
+  ]);
+
+  // With this limit the large record fits in gzip, though not in lz4.
+  await load({ prefix: "fitting.", configs: { "segment.bytes": "130000" }, onWarning: (text) => warnings.push(text) });
+  await expectSame("fitting.");
+  expect(warnings).toHaveLength(1);
+});
+
+it.each([true, false])(
+  "never replaces the snapshot of a backup that finished first; hard links: %s",
+  async (hasLinks) => {
+    const disk = new MemoryDisk();
+    disk.failing = (operation) => (operation === "link" && !hasLinks ? "EPERM" : undefined);
+    const store = directoryStore("/backup", disk);
+    const { save, send } = await scene(`overlapping-${hasLinks}`, 1);
+    const put: ObjectStore["put"] = async (path, bytes) => {
+      await store.put(path, bytes);
+      if (!path.endsWith(".log")) return;
+      await send(1);
+      await save({}, store);
+      await pruneSnapshots(store, { keep: 1 });
+    };
+    expect(await save({}, { ...store, put })).toMatchObject({ snapshot: 2, records: 2 });
+    for (const snapshot of [1, 2]) expect((await verifySnapshot(store, { snapshot })).damaged).toEqual([]);
+  },
+);
+
+it("passes its signal to every call to the store", async () => {
+  const { store, save } = await scene("hanging", 1);
+  await save();
+  const { client } = target;
+  const commands = [
+    (to: ObjectStore, signal: AbortSignal) => save({ signal, full: true }, to),
+    (to: ObjectStore, signal: AbortSignal) => verifySnapshot(to, { signal }),
+    (to: ObjectStore, signal: AbortSignal) => restore(to, { client, signal, prefix: "signalled." }),
+    (to: ObjectStore, signal: AbortSignal) => pruneSnapshots(to, { keep: 1, signal }),
+  ];
+  for (const command of commands) {
+    const stop = new AbortController();
+    const signals: (AbortSignal | undefined)[] = [];
+    const watched = Object.entries(store).map(([name, method]) => [
+      name,
+      typeof method !== "function"
+        ? method
+        : (...args: { signal?: AbortSignal }[]) => (signals.push(args.at(-1)?.signal), method(...args)),
+    ]);
+    await command(Object.fromEntries(watched) as ObjectStore, stop.signal);
+    stop.abort();
+    expect(new Set(signals.map((signal) => signal?.aborted))).toEqual(new Set([true]));
   }
 });

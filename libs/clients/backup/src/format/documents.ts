@@ -1,6 +1,6 @@
 // The JSON files of a backup: snapshots/NUMBER.json for each finished one, unfinished.json while one is made.
+import { type CallOptions, type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { BackupError, some } from "../backup-error";
-import type { Store } from "../stores/store";
 import { sha256, snapshotOfPath } from "./record-files";
 import { type Checkpoint, filesOf, type Snapshot } from "./snapshot";
 
@@ -12,13 +12,42 @@ export function snapshotPath(number: number): string {
   return `snapshots/${String(number).padStart(6, "0")}.json`;
 }
 
-export function writeDocument(store: Store, path: string, content: Checkpoint): Promise<void> {
+function documentOf(content: Checkpoint): Buffer {
   const document = { format: FORMAT, version: VERSION, sha256: sha256(JSON.stringify(content)), content };
-  return store.put(path, Buffer.from(`${JSON.stringify(document)}\n`));
+  return Buffer.from(`${JSON.stringify(document)}\n`);
 }
 
-async function readDocument<T extends Checkpoint>(store: Store, path: string): Promise<T | undefined> {
-  const bytes = await store.get(path);
+export function writeCheckpoint(store: ObjectStore, checkpoint: Checkpoint, { signal }: CallOptions): Promise<void> {
+  return store.put(CHECKPOINT_PATH, documentOf(checkpoint), { signal });
+}
+
+/**
+ * Returns false if another backup has taken the number. Its snapshot must stay: it may have been verified, and the files of this
+ * one may have been pruned since.
+ */
+export async function createSnapshot(
+  store: ObjectStore,
+  snapshot: Snapshot,
+  { signal }: CallOptions,
+): Promise<boolean> {
+  const [path, bytes] = [snapshotPath(snapshot.number), documentOf(snapshot)];
+  const isOwn = async () => (await store.get(path, { signal }))?.equals(bytes);
+  // Some stores ignore the condition and others reject it. The reads leave those only a brief window for a collision.
+  if ((await isOwn()) === false) return false;
+  try {
+    return (await store.swap(path, bytes, { expected: null, signal })) !== undefined;
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError)) throw error;
+  }
+  return (await isOwn()) ?? store.put(path, bytes, { signal }).then(() => true);
+}
+
+async function readDocument<T extends Checkpoint>(
+  store: ObjectStore,
+  path: string,
+  { signal }: CallOptions,
+): Promise<T | undefined> {
+  const bytes = await store.get(path, { signal });
   if (bytes === undefined) return undefined;
   const damaged = (why: string) =>
     new BackupError(`${path} in ${store.location} is damaged (${why}); move it away to go on with the other snapshots`);
@@ -39,27 +68,38 @@ async function readDocument<T extends Checkpoint>(store: Store, path: string): P
 }
 
 /** In ascending order. */
-export async function snapshotNumbers(store: Store): Promise<number[]> {
-  const paths = [...(await store.list("snapshots")).keys()];
-  const numbers = paths.flatMap((path) => /^snapshots\/(\d{6,})\.json$/.exec(path)?.[1] ?? []);
-  return numbers.map(Number).sort((a, b) => a - b);
+export async function snapshotNumbers(store: ObjectStore, { signal }: CallOptions): Promise<number[]> {
+  const numbers = [];
+  for await (const { key } of store.list("snapshots/", { signal })) {
+    const digits = /^snapshots\/(\d{6,})\.json$/.exec(key)?.[1];
+    if (digits) numbers.push(Number(digits));
+  }
+  return numbers.sort((a, b) => a - b);
 }
 
 /** That of the backup after `newest`, if one has begun. */
-export async function readCheckpoint(store: Store, newest = 0): Promise<Checkpoint | undefined> {
-  const checkpoint = await readDocument(store, CHECKPOINT_PATH);
-  return checkpoint?.number === newest + 1 ? checkpoint : undefined;
+export async function readCheckpoint(
+  store: ObjectStore,
+  newest: number | undefined,
+  call: CallOptions,
+): Promise<Checkpoint | undefined> {
+  const checkpoint = await readDocument(store, CHECKPOINT_PATH, call);
+  return checkpoint?.number === (newest ?? 0) + 1 ? checkpoint : undefined;
 }
 
 /** The newest one if no number is given. @throws BackupError if it is missing or damaged */
-export async function readSnapshot(store: Store, wanted?: number): Promise<Snapshot> {
-  const number = wanted ?? (await snapshotNumbers(store)).at(-1);
-  const snapshot = number && (await readDocument<Snapshot>(store, snapshotPath(number)));
+export async function readSnapshot(
+  store: ObjectStore,
+  wanted: number | undefined,
+  call: CallOptions,
+): Promise<Snapshot> {
+  const number = wanted ?? (await snapshotNumbers(store, call)).at(-1);
+  const snapshot = number && (await readDocument<Snapshot>(store, snapshotPath(number), call));
   if (snapshot) return snapshot;
-  const others = (await snapshotNumbers(store)).reverse().map(String);
+  const others = (await snapshotNumbers(store, call)).reverse().map(String);
   if (others.length > 0) throw new BackupError(`${store.location} has no snapshot ${number}, only ${some(others)}`);
   throw new BackupError(
-    (await readCheckpoint(store))
+    (await readCheckpoint(store, undefined, call))
       ? `the backup in ${store.location} is unfinished; moldau backup goes on with it`
       : `there is no backup in ${store.location}`,
   );

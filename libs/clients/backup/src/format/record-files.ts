@@ -1,11 +1,11 @@
 // Records are stored as in a log segment: batches of format v2, with the offsets that they had in the cluster.
 import { createHash } from "node:crypto";
-import type { IncomingRecord } from "@moldau/client";
+import type { IncomingRecord, TopicPartitionName } from "@moldau/client";
 import { compress, decompress } from "@moldau/compression";
+import { type CallOptions, type ObjectStore, portableName } from "@moldau/object-store";
 import { batchesOf, buildBatch, Codec, cursorOf } from "@moldau/record-batch";
-import { BackupError } from "../backup-error";
-import type { Store } from "../stores/store";
 import type { RecordFile } from "./snapshot";
+import { DamagedFileError, type StoredFiles } from "./stored-files";
 
 export type SavedRecord = Pick<IncomingRecord, "offset" | "timestampMs" | "key" | "value" | "headers">;
 
@@ -28,7 +28,14 @@ export function snapshotOfPath(path: string): number | undefined {
   return Number(/^records\/(\d+)\/[\w.-]+-\d+\/\d{20}\.[\w.-]+$/.exec(path)?.[1]) || undefined;
 }
 
-function batchOf(records: readonly SavedRecord[], codec: number): Uint8Array {
+/** An upper bound for the bytes that a record takes in an uncompressed batch. */
+export function sizeOf({ key, value, headers }: SavedRecord): number {
+  let bytes = OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
+  for (const header of headers) bytes += OVERHEAD_BYTES + Buffer.byteLength(header.name) + (header.value?.length ?? 0);
+  return bytes;
+}
+
+export function batchOf(records: readonly SavedRecord[], codec: number): Uint8Array {
   const baseOffset = records[0]!.offset;
   const drafts = records.map(({ offset, timestampMs, key, value, headers }) => ({
     key,
@@ -44,8 +51,7 @@ async function* inBatches(source: AsyncIterable<readonly SavedRecord[]>): AsyncG
   let [batch, batchBytes] = [[] as SavedRecord[], 0];
   for await (const records of source) {
     for (const record of records) {
-      let bytes = OVERHEAD_BYTES + (record.key?.length ?? 0) + (record.value?.length ?? 0);
-      for (const { name, value } of record.headers) bytes += OVERHEAD_BYTES + name.length + (value?.length ?? 0);
+      const bytes = sizeOf(record);
       const first = batch[0];
       if (first && (batchBytes + bytes > BATCH_BYTES_MAX || record.offset - first.offset > OFFSET_DELTA_MAX)) {
         yield batch;
@@ -60,9 +66,9 @@ async function* inBatches(source: AsyncIterable<readonly SavedRecord[]>): AsyncG
 
 /** Writes records to files of about `fileBytes`, and yields each when it is durable. */
 export async function* writeRecordFiles(
-  store: Store,
+  store: ObjectStore,
   source: AsyncIterable<readonly SavedRecord[]>,
-  { snapshot, partition, fileBytes }: { snapshot: number; partition: string; fileBytes: number },
+  { snapshot, at, fileBytes, signal }: CallOptions & { snapshot: number; at: TopicPartitionName; fileBytes: number },
 ): AsyncGenerator<RecordFile> {
   const batches: Uint8Array[] = [];
   let facts: Pick<RecordFile, "bytes" | "records" | "firstOffset" | "oldestTimestampMs"> | undefined;
@@ -72,8 +78,8 @@ export async function* writeRecordFiles(
     const checksum = sha256(content);
     // With the checksum in the name, two backups that run at once never overwrite a file with other content.
     const name = `${String(known.firstOffset).padStart(20, "0")}.${checksum.slice(0, 16)}.log`;
-    const path = `records/${snapshot}/${partition}/${name}`;
-    await store.put(path, content);
+    const path = `records/${snapshot}/${portableName(at.topic)}-${at.partition}/${name}`;
+    await store.put(path, content, { signal });
     return { path, sha256: checksum, lastOffset: last.offset, lastRecordSha256: recordSha256(last), ...known };
   };
   for await (const records of inBatches(source)) {
@@ -92,19 +98,13 @@ export async function* writeRecordFiles(
   if (facts) yield await write(facts);
 }
 
-export class DamagedFileError extends BackupError {
-  constructor(
-    path: string,
-    readonly problem: string,
-  ) {
-    super(`${path} ${problem}; moldau backup verify lists all damage, and --snapshot chooses an earlier backup`);
-  }
-}
-
 /** The records of a file, batch by batch. @throws DamagedFileError before the first one */
-export async function* readRecordFile(store: Store, file: RecordFile): AsyncGenerator<SavedRecord[]> {
-  const bytes = await store.get(file.path);
-  if (bytes === undefined) throw new DamagedFileError(file.path, "is missing");
+export async function* readRecordFile(
+  stored: StoredFiles,
+  file: RecordFile,
+  call: CallOptions,
+): AsyncGenerator<SavedRecord[]> {
+  const bytes = await stored.read(file, call);
   if (sha256(bytes) !== file.sha256) throw new DamagedFileError(file.path, "does not match its checksum");
   for (const { header, position } of batchesOf(bytes)) {
     const records: SavedRecord[] = [];

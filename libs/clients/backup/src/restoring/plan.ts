@@ -2,10 +2,9 @@
 import { KafkaError } from "@moldau/base";
 import type { Admin, ClientOptions } from "@moldau/client";
 import { BackupError, hasCode, some, unless } from "../backup-error";
-import { DamagedFileError } from "../format/record-files";
 import { filesOf, groupsOf, type SavedTopic, type Snapshot } from "../format/snapshot";
+import type { StoredFiles } from "../format/stored-files";
 import { type Part, type Selection, selectTopics } from "../selection";
-import type { Store } from "../stores/store";
 import { inLanes, type Watcher } from "../work";
 import { isMarker, markerOf } from "./marker";
 
@@ -52,13 +51,14 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
 /** Returns whether this restore has begun before, and the topics still to be created. @throws BackupError with the reason against it */
 export async function checkRestore(
   admin: Admin,
-  store: Store,
+  stored: StoredFiles,
   plan: Snapshot,
   watcher: Watcher,
 ): Promise<{ hasBegun: boolean; missing: SavedTopic[] }> {
-  const stored = await store.list("records");
-  const lost = filesOf(plan.topics).find(({ path, bytes }) => stored.get(path) !== bytes);
-  if (lost) throw new DamagedFileError(lost.path, stored.has(lost.path) ? "has the wrong size" : "is missing");
+  for (const file of filesOf(plan.topics)) {
+    const damage = stored.damageOf(file);
+    if (damage) throw damage;
+  }
 
   const existing = new Map((await admin.listTopics()).map(({ name, partitions }) => [name, partitions]));
   const hasBegun = existing.has(markerOf(plan));

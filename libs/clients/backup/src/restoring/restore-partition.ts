@@ -1,16 +1,17 @@
 // A restored partition has no gaps: the n-th saved record gets offset n.
-import type { Admin, Producer, TopicPartitionName } from "@moldau/client";
+import type { Admin, TopicPartitionName } from "@moldau/client";
 import { BackupError } from "../backup-error";
 import { readRecordFile, type SavedRecord } from "../format/record-files";
 import type { RecordFile } from "../format/snapshot";
+import type { StoredFiles } from "../format/stored-files";
 import { nameOf, offsetOf, type PartitionReader } from "../partition-reader";
-import type { Store } from "../stores/store";
+import type { RecordWriter } from "./record-writer";
 
 export interface Restoring {
   admin: Admin;
-  producer: Producer;
+  writer: RecordWriter;
   reader: PartitionReader;
-  store: Store;
+  stored: StoredFiles;
   advance: (records: number) => void;
 }
 
@@ -26,7 +27,7 @@ const UNVERIFIED_BATCHES_MAX = 6;
 
 /** Writes the records that the partition lacks, and compares all with the backup; those of an earlier attempt before it adds any. */
 export async function restorePartition(
-  { admin, producer, reader, store, advance }: Restoring,
+  { admin, writer, reader, stored, advance }: Restoring,
   { at, files, positions }: PartitionToRestore,
   signal: AbortSignal,
 ): Promise<void> {
@@ -49,29 +50,19 @@ export async function restorePartition(
     if (verified !== range.to) throw differs(verified);
   };
 
-  const { topic, partition } = at;
   const written = await offsetOf(admin, at, "latest");
   const waiting = [...positions].sort((a, b) => b.offset - a.offset);
   let next = 0;
   for (const file of files) {
     // One batch at a time: a later one that passed a failed one would leave a hole that no second attempt can fill.
-    for await (const records of readRecordFile(store, file)) {
+    for await (const records of readRecordFile(stored, file, { signal })) {
       signal.throwIfAborted();
       const present = Math.max(0, written - next);
       if (present > 0) unverified.push(records.slice(0, present));
       if (present < records.length) {
         if (verified < written) await verify();
         const absent = records.slice(present);
-        await producer.sendAll(
-          absent.map(({ key, value, headers, timestampMs }) => ({
-            topic,
-            partition,
-            key,
-            value,
-            headers,
-            timestampMs,
-          })),
-        );
+        await writer.write(at, absent, signal);
         unverified.push(absent);
       }
       if (unverified.length >= UNVERIFIED_BATCHES_MAX) await verify();

@@ -1,10 +1,9 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
-import { type Admin, createAdmin, createProducer } from "@moldau/client";
+import { type Admin, createAdmin } from "@moldau/client";
+import type { ObjectStore } from "@moldau/object-store";
 import { BackupError, some, unless } from "../backup-error";
 import { OWN_SOURCE, valuesOf } from "../configs";
 import { readSnapshot } from "../format/documents";
-import { BATCH_BYTES_MAX } from "../format/record-files";
 import {
   filesOf,
   recordsIn,
@@ -13,11 +12,12 @@ import {
   type SnapshotSummary,
   summaryOf,
 } from "../format/snapshot";
+import { StoredFiles } from "../format/stored-files";
 import { nameOf, offsetOf, PartitionReader } from "../partition-reader";
-import type { Store } from "../stores/store";
-import { inLanes, progressOf } from "../work";
+import { inLanes, pollUntil, progressOf } from "../work";
 import { markerOf } from "./marker";
 import { checkRestore, planRestore, type RestoreOptions } from "./plan";
+import { FOR_OVERSIZED_RECORDS, RecordWriter } from "./record-writer";
 import { restorePartition, type Restoring } from "./restore-partition";
 import { writeSettings } from "./write-settings";
 
@@ -39,15 +39,18 @@ const WHERE_ALLOWED = {
 const FROM_THE_START = /^(compression\.|segment\.bytes$|min\.insync\.replicas$|max\.message\.bytes$)/;
 
 /** Writes a snapshot into a cluster and reads it back. After a failure, the same call goes on; marker.ts has the states. */
-export async function restore(store: Store, options: RestoreOptions): Promise<SnapshotSummary & { resumed: boolean }> {
-  const plan = planRestore(await readSnapshot(store, options.snapshot), options);
+export async function restore(
+  store: ObjectStore,
+  options: RestoreOptions,
+): Promise<SnapshotSummary & { resumed: boolean }> {
+  const plan = planRestore(await readSnapshot(store, options.snapshot, options), options);
+  const stored = await StoredFiles.list(store, options);
   const { client } = options;
   const admin = createAdmin(client);
-  // A saved batch becomes one batch of the producer.
-  const producer = createProducer({ ...client, compression: "lz4", lingerMs: 1, batchBytesMax: 4 * BATCH_BYTES_MAX });
+  const writer = new RecordWriter(admin, options);
   const reader = new PartitionReader(client);
   try {
-    const { hasBegun, missing } = await checkRestore(admin, store, plan, options);
+    const { hasBegun, missing } = await checkRestore(admin, stored, plan, options);
     const result = { ...summaryOf(plan), resumed: hasBegun };
     if (options.dryRun) return result;
 
@@ -63,15 +66,15 @@ export async function restore(store: Store, options: RestoreOptions): Promise<Sn
     if (!isVerified) {
       await inLanes(missing, options, (topic) => createTopic(admin, topic, temporary, options));
       const advance = progressOf(options, recordsIn(filesOf(plan.topics)));
-      await writeRecordsAndOffsets({ admin, producer, reader, store, advance }, plan, options);
-      await producer.send({ ...marker, value: "all records are verified" });
+      await writeRecordsAndOffsets({ admin, writer, reader, stored, advance }, plan, options);
+      await writer.producer().send({ ...marker, value: "all records are verified" });
     }
     await writeSettings(admin, plan, options);
     await configureTopics(admin, plan.topics, temporary, options);
     await admin.deleteTopic(marker.topic);
     return result;
   } finally {
-    await Promise.allSettled([producer.close(), reader.close(), admin.close()]);
+    await Promise.allSettled([writer.close(), reader.close(), admin.close()]);
   }
 }
 
@@ -97,6 +100,9 @@ async function createTopic(
   const { name, partitions, replicationFactor } = topic;
   const early = Object.entries(topic.configs).filter(([key]) => FROM_THE_START.test(key));
   const configs = { ...Object.fromEntries(early), ...temporary };
+  // Before Kafka 4.0, such a topic accepts records only from producers that do not wait for all replicas.
+  if (Number(configs["min.insync.replicas"]) > replicationFactor)
+    configs["min.insync.replicas"] = String(replicationFactor);
   await admin.createTopic({ name, partitions: partitions.length, replicationFactor, configs });
   await shown(`topic ${name}`, options, () =>
     unless(admin.describeTopics([name]), KafkaError.UNKNOWN_TOPIC_OR_PARTITION),
@@ -132,7 +138,7 @@ async function configureTopics(
   temporary: Record<string, string>,
   options: RestoreOptions,
 ): Promise<void> {
-  const cleared = Object.fromEntries(Object.keys(temporary).map((key) => [key, null]));
+  const cleared = Object.fromEntries(Object.keys({ ...temporary, ...FOR_OVERSIZED_RECORDS }).map((key) => [key, null]));
   const expiring: string[] = [];
   await inLanes(topics, options, async (topic) => {
     const resource = { type: "topic", name: topic.name } as const;
@@ -159,12 +165,7 @@ async function configureTopics(
 
 /** Waits until the cluster shows a change: brokers learn of it a moment after the controller has answered. */
 async function shown<T>(what: string, options: RestoreOptions, look: () => Promise<T | false | undefined>): Promise<T> {
-  const deadlineMs = performance.now() + (options.client.timeoutMs ?? 30_000);
-  for (;;) {
-    const found = await look();
-    if (found) return found;
-    if (performance.now() > deadlineMs)
-      throw new BackupError(`the cluster does not show ${what} as restored; the same command tries again`);
-    await delay(50);
-  }
+  const found = await pollUntil(look, { timeoutMs: options.client.timeoutMs, signal: options.signal });
+  if (found) return found;
+  throw new BackupError(`the cluster does not show ${what} as restored; the same command tries again`);
 }

@@ -1,27 +1,29 @@
 import { type Admin, type ClientOptions, createAdmin, type TopicDescription } from "@moldau/client";
+import type { ObjectStore } from "@moldau/object-store";
 import { BackupError, some } from "../backup-error";
 import { ownEntries, valuesOf } from "../configs";
 import {
   CHECKPOINT_PATH,
+  createSnapshot,
   readCheckpoint,
   readSnapshot,
   snapshotNumbers,
-  snapshotPath,
-  writeDocument,
+  writeCheckpoint,
 } from "../format/documents";
 import { snapshotOfPath } from "../format/record-files";
 import {
   type Checkpoint,
   groupsOf,
+  type RecordFile,
   type SavedTopic,
   type Snapshot,
   type SnapshotSummary,
   summaryOf,
 } from "../format/snapshot";
+import { StoredFiles } from "../format/stored-files";
 import { nameOf, PartitionReader } from "../partition-reader";
 import { isMarker } from "../restoring/marker";
 import { type Selection, selectTopics } from "../selection";
-import type { Store } from "../stores/store";
 import { inLanes, progressOf, sum, type Watcher } from "../work";
 import { readSettings } from "./read-settings";
 import { nextOffset, type PartitionToSave, savePartition, type Saving } from "./save-partition";
@@ -39,47 +41,66 @@ type Copied = { newRecords: number; newBytes: number };
 const FILE_BYTES = 8 * 1024 * 1024;
 /** The pause between two checkpoints, as a multiple of the time that one takes. */
 const CHECKPOINT_PAUSE_FACTOR = 20;
+/** Bounds the last checkpoint of a backup that has failed or was interrupted. */
+const LAST_CHECKPOINT_MS = 3000;
 const SCHEMAS_TOPIC = "_schemas";
 
 /** Adds a snapshot of the cluster to the store, and copies only the records that the store lacks. */
-export async function backUp(store: Store, options: BackupOptions): Promise<SnapshotSummary & Copied> {
+export async function backUp(store: ObjectStore, options: BackupOptions): Promise<SnapshotSummary & Copied> {
   const admin = createAdmin(options.client);
   try {
-    const { clusterId } = await admin.describeCluster();
-    const newest = (await snapshotNumbers(store)).at(-1);
-    const earlier = (await readCheckpoint(store, newest)) ?? (newest ? await readSnapshot(store, newest) : undefined);
-    if (earlier && earlier.clusterId !== clusterId) {
-      throw new BackupError(
-        `${store.location} has backups of cluster ${earlier.clusterId}, and this is ${clusterId}; give each cluster a location of its own`,
+    for (;;) {
+      const added = await addSnapshot(admin, store, options);
+      if (added) return added;
+      options.onWarning?.(
+        `another backup to ${store.location} finished first, so this one continued from its snapshot`,
       );
     }
-    const time = new Date().toISOString();
-    // Groups' offsets are read before the ends of the logs, so that a restored group repeats work rather than skips it.
-    const settings = await readSettings(admin, options);
-    const number = (newest ?? 0) + 1;
-    const files = [...(await store.list("records"))];
-    const stored = new Map(files.filter(([path]) => !options.full || snapshotOfPath(path) === number));
-    const topics = await planTopics(admin, stored, earlier?.topics ?? [], options);
-    const checkpoint = { number, clusterId, topics };
-    const copied = await copyRecords(admin, store, checkpoint, options);
-
-    const kept = await stillThere(admin, topics);
-    const gone = topics.filter((topic) => !kept.has(topic)).map(({ name }) => name);
-    if (gone.length > 0) options.onWarning?.(`deleted during the backup, and left out: ${some(gone)}`);
-    const groups = groupsOf(settings.groups, [...kept]);
-    const snapshot: Snapshot = { ...checkpoint, ...settings, time, topics: [...kept], groups };
-    await writeDocument(store, snapshotPath(snapshot.number), snapshot);
-    await store.delete(CHECKPOINT_PATH);
-    return { ...summaryOf(snapshot), ...copied };
   } finally {
     await admin.close();
   }
 }
 
+/** Returns undefined if another backup has added a snapshot meanwhile. */
+async function addSnapshot(
+  admin: Admin,
+  store: ObjectStore,
+  options: BackupOptions,
+): Promise<(SnapshotSummary & Copied) | undefined> {
+  const { clusterId } = await admin.describeCluster();
+  const newest = (await snapshotNumbers(store, options)).at(-1);
+  const earlier =
+    (await readCheckpoint(store, newest, options)) ?? (newest ? await readSnapshot(store, newest, options) : undefined);
+  if (earlier && earlier.clusterId !== clusterId) {
+    throw new BackupError(
+      `${store.location} has backups of cluster ${earlier.clusterId}, and this is ${clusterId}; give each cluster a location of its own`,
+    );
+  }
+  const time = new Date().toISOString();
+  // Groups' offsets are read before the ends of the logs, so that a restored group repeats work rather than skips it.
+  const settings = await readSettings(admin, options);
+  const number = (newest ?? 0) + 1;
+  const stored = await StoredFiles.list(store, options);
+  const isUsable = (file: RecordFile) =>
+    !stored.damageOf(file) && (!options.full || snapshotOfPath(file.path) === number);
+  const topics = await planTopics(admin, isUsable, earlier?.topics ?? [], options);
+  const checkpoint = { number, clusterId, topics };
+  const copied = await copyRecords(admin, store, checkpoint, options);
+
+  const kept = await stillThere(admin, topics);
+  const gone = topics.filter((topic) => !kept.has(topic)).map(({ name }) => name);
+  if (gone.length > 0) options.onWarning?.(`deleted during the backup, and left out: ${some(gone)}`);
+  const groups = groupsOf(settings.groups, [...kept]);
+  const snapshot: Snapshot = { ...checkpoint, ...settings, time, topics: [...kept], groups };
+  if (!(await createSnapshot(store, snapshot, options))) return undefined;
+  await store.delete(CHECKPOINT_PATH, { signal: options.signal });
+  return { ...summaryOf(snapshot), ...copied };
+}
+
 /** The topics to save, each partition with the files of earlier backups that can be used again. */
 async function planTopics(
   admin: Admin,
-  stored: ReadonlyMap<string, number>,
+  isUsable: (file: RecordFile) => boolean,
   earlier: SavedTopic[],
   options: BackupOptions,
 ): Promise<SavedTopic[]> {
@@ -109,7 +130,7 @@ async function planTopics(
       configs: valuesOf(ownEntries("topic", entries)),
       partitions: partitions.map((_, index) => {
         const saved = before.get(identityOf(topic))?.partitions[index];
-        const isWhole = saved?.files.every(({ path, bytes }) => stored.get(path) === bytes);
+        const isWhole = saved?.files.every(isUsable);
         return saved && isWhole && nowMs - saved.sinceMs < ageMsMax ? saved : { sinceMs: nowMs, files: [] };
       }),
     });
@@ -145,7 +166,7 @@ async function planPartitions(
 
 async function copyRecords(
   admin: Admin,
-  store: Store,
+  store: ObjectStore,
   checkpoint: Checkpoint,
   options: BackupOptions,
 ): Promise<Copied> {
@@ -163,13 +184,13 @@ async function copyRecords(
   );
 
   let dueMs = 0;
-  const writeCheckpoint = async (): Promise<void> => {
+  const recordProgress = async (): Promise<void> => {
     const startMs = performance.now();
     dueMs = Infinity;
-    await writeDocument(store, CHECKPOINT_PATH, checkpoint);
+    await writeCheckpoint(store, checkpoint, options);
     dueMs = startMs + (performance.now() - startMs) * CHECKPOINT_PAUSE_FACTOR;
   };
-  await writeCheckpoint();
+  await recordProgress();
 
   const copied = { newRecords: 0, newBytes: 0 };
   const saving: Saving = {
@@ -182,7 +203,7 @@ async function copyRecords(
       copied.newRecords += file.records;
       copied.newBytes += file.bytes;
       advance(file.lastOffset + 1 - file.firstOffset);
-      if (performance.now() >= dueMs) await writeCheckpoint();
+      if (performance.now() >= dueMs) await recordProgress();
     },
   };
   const deleted = new Set<SavedTopic>();
@@ -200,7 +221,9 @@ async function copyRecords(
     return copied;
   } catch (error) {
     // The first failure is the one to report, also if the store is its cause.
-    await writeCheckpoint().catch(() => undefined);
+    await writeCheckpoint(store, checkpoint, { signal: AbortSignal.timeout(LAST_CHECKPOINT_MS) }).catch(
+      () => undefined,
+    );
     throw error;
   } finally {
     await saving.reader.close();

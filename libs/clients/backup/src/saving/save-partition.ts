@@ -1,15 +1,15 @@
 import { KafkaError } from "@moldau/base";
 import type { Admin, TopicPartitionName } from "@moldau/client";
+import type { ObjectStore } from "@moldau/object-store";
 import { hasCode } from "../backup-error";
 import { recordSha256, writeRecordFiles } from "../format/record-files";
 import type { RecordFile, SavedPartition } from "../format/snapshot";
-import { nameOf, offsetOf, type PartitionReader } from "../partition-reader";
-import type { Store } from "../stores/store";
+import { offsetOf, type PartitionReader } from "../partition-reader";
 
 export interface Saving {
   admin: Admin;
   reader: PartitionReader;
-  store: Store;
+  store: ObjectStore;
   snapshot: number;
   fileBytes: number;
   /** Called when a new file is durable. */
@@ -39,7 +39,7 @@ export async function savePartition(saving: Saving, partition: PartitionToSave, 
 async function save(saving: Saving, { at, endOffset, saved }: PartitionToSave, signal: AbortSignal): Promise<void> {
   const { admin, reader, store, snapshot, fileBytes } = saving;
   const copy = (from: number, to: number) =>
-    writeRecordFiles(store, reader.read(at, { from, to }, signal), { snapshot, partition: nameOf(at), fileBytes });
+    writeRecordFiles(store, reader.read(at, { from, to }, signal), { snapshot, at, fileBytes, signal });
   const isStillThere = async ({ lastOffset, lastRecordSha256 }: RecordFile): Promise<boolean> => {
     let found = false;
     for await (const [record] of reader.read(

@@ -1,0 +1,224 @@
+import { createHash } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { AwsConfig } from "../aws/aws-config";
+import { MADE_UP_KEYS, s3Error, startMockS3 } from "../testing/mock-s3";
+import { closeMockServers, type MockRequest, type MockResponse, startMockServer } from "../testing/mock-server";
+import { resolveAllToLoopback, useScratchFolders } from "../testing/scratch";
+import { containerUrlOf } from "./container";
+import { instanceUrlOf, isInstanceRoleDisabled } from "./instance";
+
+const scratch = useScratchFolders();
+resolveAllToLoopback();
+afterEach(closeMockServers);
+
+const LATER = "2999-01-01T00:00:00Z";
+const ROLES = "/latest/meta-data/iam/security-credentials/";
+const keys = (heading: string, id: string) => `[${heading}]\naws_access_key_id = ${id}\naws_secret_access_key = s\n`;
+const json = (value: object): MockResponse => ({ body: JSON.stringify(value) });
+const roleJson = (id: string) => json({ AccessKeyId: id, SecretAccessKey: "s", Token: `t-${id}`, Expiration: LATER });
+const signerOf = ({ headers }: MockRequest) => /Credential=([^/]+)/.exec(headers.authorization ?? "")?.[1];
+
+/** STS, IAM Identity Center, a container's agent and the instance metadata service. Key ids tell how they were obtained. */
+function issue(request: MockRequest): MockResponse {
+  const { method, target, headers, body } = request;
+  if (target === "/container") return roleJson(`container(${headers.authorization ?? ""})`);
+  if (target === "/latest/api/token") return { status: method === "PUT" ? 200 : 405, body: "imds-token" };
+  if (target === ROLES) return { body: "role\n" };
+  if (target === `${ROLES}role`) return roleJson(`instance(${headers["x-aws-ec2-metadata-token"] ?? ""})`);
+  if (target === "/token") {
+    const { refreshToken } = JSON.parse(body.toString()) as { refreshToken: string };
+    return json({ accessToken: `from-${refreshToken}`, refreshToken: "next", expiresIn: 3600 });
+  }
+  if (target === "/federation/credentials?account_id=1&role_name=a%2Bb") {
+    const accessKeyId = `sso(${headers["x-amz-sso_bearer_token"]})`;
+    return json({ roleCredentials: { accessKeyId, secretAccessKey: "s", expiration: Date.parse(LATER) } });
+  }
+  const form = new URLSearchParams(body.toString());
+  const [action, id] = [
+    form.get("Action"),
+    `${form.get("RoleArn")}(${form.get("WebIdentityToken") ?? signerOf(request)})`,
+  ];
+  const fields = `<AccessKeyId>${id}</AccessKeyId><SecretAccessKey>s</SecretAccessKey><Expiration>${LATER}</Expiration>`;
+  return {
+    body: `<${action}Response><${action}Result><Credentials>${fields}</Credentials></${action}Result></${action}Response>`,
+  };
+}
+
+/** Every service that the chain can reach is a mock. */
+async function scene(files: Record<string, string | Buffer> = {}) {
+  const s3 = await startMockS3();
+  const faults: (MockResponse | undefined)[] = [];
+  const services = await startMockServer((request) => faults.shift() ?? issue(request));
+  const HOME = scratch(files);
+  const base = {
+    HOME,
+    AWS_ENDPOINT_URL: services.url,
+    AWS_EC2_METADATA_SERVICE_ENDPOINT: services.url,
+    AWS_METADATA_SERVICE_TIMEOUT: "20",
+  };
+  const open = (env: Record<string, string> = {}, credentials?: string) =>
+    s3.open({ env: { ...base, ...env }, credentials });
+  const signer = async (env?: Record<string, string>, credentials?: string) => {
+    await (await open(env, credentials)).get("a");
+    return signerOf(s3.requests.at(-1)!);
+  };
+  return { s3, services, faults, HOME, open, signer };
+}
+
+it("tries the sources in the order of AWS's SDKs", async () => {
+  const { signer, services, HOME, s3 } = await scene({
+    jwt: "jwt\n",
+    pod: "pod\r\n",
+    shared: keys("default", "profile"),
+  });
+  const steps: [Record<string, string>, string][] = [
+    [{}, "instance(imds-token)"],
+    [
+      { AWS_CONTAINER_CREDENTIALS_FULL_URI: `${services.url}/container`, AWS_CONTAINER_AUTHORIZATION_TOKEN: "a" },
+      "container(a)",
+    ],
+    [{ AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: join(HOME, "pod") }, "container(pod)"],
+    [{ AWS_WEB_IDENTITY_TOKEN_FILE: join(HOME, "jwt"), AWS_ROLE_ARN: "web" }, "web(jwt)"],
+    [{ AWS_SHARED_CREDENTIALS_FILE: "~/shared" }, "profile"],
+    [{ ...MADE_UP_KEYS, AWS_PROFILE: "absent" }, "MADEUP"],
+  ];
+  const env = {};
+  for (const [more, expected] of steps) expect(await signer(Object.assign(env, more))).toBe(expected);
+  expect(s3.requests[0]!.headers["x-amz-security-token"]).toBe("t-instance(imds-token)");
+});
+
+it("uses only the credentials text if it is given", async () => {
+  const { signer, services } = await scene();
+  const text = keys("default", "sandbox") + keys("prod", "prod").replace("]", "]  # careful");
+  expect(await signer(MADE_UP_KEYS, text)).toBe("sandbox");
+  expect(await signer({ AWS_PROFILE: "prod" }, text)).toBe("prod");
+  expect(await signer({ AWS_PROFILE: "any" }, "AWS_ACCESS_KEY_ID=plain\nAWS_SECRET_ACCESS_KEY=s")).toBe("plain");
+  await expect(signer(MADE_UP_KEYS, keys("other", "other"))).rejects.toThrow("under [default]");
+  expect(services.requests).toEqual([]);
+});
+
+describe("a profile", () => {
+  const sso = "sso_account_id = 1\nsso_role_name = a+b\n";
+  const cacheOf = (name: string) => `.aws/sso/cache/${createHash("sha1").update(name).digest("hex")}.json`;
+  const files = {
+    ".aws/credentials": Buffer.from(`\ufeff${keys("base", "base")}${keys("own", "own")}`, "utf16le"),
+    [cacheOf("team")]: JSON.stringify({ accessToken: "old", expiresAt: "2020-01-01T00:00:00Z", refreshToken: "first" }),
+    [cacheOf("https://valid")]: JSON.stringify({ accessToken: "cached", expiresAt: "2999-01-01T00:00:00UTC" }),
+    [cacheOf("https://expired")]: JSON.stringify({ accessToken: "old", expiresAt: "2020-01-01T00:00:00Z" }),
+    ".aws/config": Object.entries({
+      one: "role_arn = one\nsource_profile = base",
+      two: "role_arn = two\nsource_profile = one\nexternal_id = x\nduration_seconds = 900\nrole_session_name = me",
+      own: "role_arn = role\nsource_profile = own",
+      ec2: "role_arn = role\ncredential_source = Ec2InstanceMetadata",
+      process: `credential_process = "${process.execPath}" -p "JSON.stringify({Version:1,AccessKeyId:'run',SecretAccessKey:'s'})"`,
+      session: `${sso}sso_session = team\n[sso-session team]\nsso_region = eu-west-1`,
+      legacy: `${sso}sso_start_url = https://valid\nsso_region = eu-west-1`,
+      expired: `${sso}sso_start_url = https://expired\nsso_region = eu-west-1`,
+      cycle: "role_arn = role\nsource_profile = cycle",
+      mfa: "role_arn = role\nsource_profile = base\nmfa_serial = 1",
+      failing: "credential_process = exit 3",
+      talkative: "credential_process = echo secret",
+    })
+      .map(([name, text]) => `[profile ${name}]\n${text}\n`)
+      .join(""),
+  };
+
+  it.each([
+    ["own", "role(own)"],
+    ["ec2", "role(instance(imds-token))"],
+    ["process", "run"],
+    ["legacy", "sso(cached)"],
+  ])("%s signs as %s", async (AWS_PROFILE, expected) => {
+    expect(await (await scene(files)).signer({ AWS_PROFILE })).toBe(expected);
+  });
+
+  it("assumes a chain of roles, and retries a throttled call", async () => {
+    const { signer, services, faults } = await scene(files);
+    faults.push({ status: 400, body: "<ErrorResponse><Error><Code>Throttling</Code></Error></ErrorResponse>" });
+    expect(await signer({ AWS_PROFILE: "two" })).toBe("two(one(base))");
+    expect(String(services.requests[2]!.body)).toMatch(/RoleSessionName=me&DurationSeconds=900&ExternalId=x$/);
+  });
+
+  it("refreshes an SSO token, and stores it for the next time", async () => {
+    const { signer, HOME } = await scene(files);
+    expect(await signer({ AWS_PROFILE: "session" })).toBe("sso(from-first)");
+    expect(JSON.parse(readFileSync(join(HOME, cacheOf("team")), "utf8"))).toMatchObject({ refreshToken: "next" });
+  });
+
+  it.each([
+    ["absent", /neither the config file nor/],
+    ["expired", /run aws sso login --profile expired/],
+    ["cycle", /forms a cycle/],
+    ["mfa", /needs a prompt/],
+    ["failing", /it failed \(3\)/],
+    ["talkative", /talkative: it did not return a JSON object$/],
+  ])("%s fails, and no later source is tried", async (AWS_PROFILE, message) => {
+    const { signer, services } = await scene(files);
+    await expect(signer({ AWS_PROFILE })).rejects.toThrow(message);
+    expect(services.requests).toEqual([]);
+  });
+});
+
+it("gets new credentials, with the rotated token file, when the store reports them expired", async () => {
+  const { open, HOME, s3 } = await scene({ jwt: "first" });
+  const store = await open({ AWS_WEB_IDENTITY_TOKEN_FILE: join(HOME, "jwt"), AWS_ROLE_ARN: "web" });
+  await store.get("a");
+  writeFileSync(join(HOME, "jwt"), "second");
+  s3.bucket.faults.push(() => s3Error(400, "ExpiredToken"));
+  await store.get("a");
+  expect(s3.requests.map(signerOf)).toEqual(["web(first)", "web(first)", "web(second)"]);
+});
+
+it("reports why STS rejects a web identity", async () => {
+  const { signer, faults, HOME } = await scene({ jwt: "jwt" });
+  faults.push({
+    status: 403,
+    body: "<ErrorResponse><Error><Code>AccessDenied</Code><Message>No</Message></Error></ErrorResponse>",
+  });
+  await expect(signer({ AWS_WEB_IDENTITY_TOKEN_FILE: join(HOME, "jwt"), AWS_ROLE_ARN: "web" })).rejects.toThrow(
+    "403 AccessDenied: No",
+  );
+});
+
+describe("the instance role", () => {
+  it("falls back to IMDSv1 unless that is disabled, and bypasses proxies", async () => {
+    const { signer, faults, services, s3 } = await scene();
+    faults.push({ status: 405 });
+    expect(
+      await signer({ AWS_EC2_METADATA_SERVICE_ENDPOINT: `http://mock.localhost:${services.port}`, HTTP_PROXY: s3.url }),
+    ).toBe("instance()");
+    faults.push({ status: 405 });
+    await expect(signer({ AWS_EC2_METADATA_V1_DISABLED: "true" })).rejects.toThrow("no credentials for S3");
+  });
+
+  it("is absent if the instance has none, if nothing responds, and if it is disabled", async () => {
+    const { signer, faults, services } = await scene();
+    await expect(signer({ AWS_EC2_METADATA_DISABLED: "True" })).rejects.toThrow("no credentials for S3");
+    expect(services.requests).toEqual([]);
+    faults.push(undefined, { status: 404 });
+    await expect(signer()).rejects.toThrow("no credentials for S3");
+    const silent = {
+      AWS_EC2_METADATA_SERVICE_ENDPOINT: (await startMockServer(() => undefined)).url,
+      AWS_METADATA_SERVICE_TIMEOUT: "0.05",
+    };
+    await expect(signer(silent)).rejects.toThrow("no credentials for S3");
+  });
+});
+
+// These functions only compute addresses.
+it("knows the default addresses, and sends no token in plain text to other hosts", async () => {
+  const config = (env: Record<string, string> = {}) => AwsConfig.load(env);
+  expect(isInstanceRoleDisabled(await config())).toBe(true);
+  expect(instanceUrlOf(await config()).host).toBe("169.254.169.254");
+  expect(instanceUrlOf(await config({ AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE: "IPv6" })).host).toBe("[fd00:ec2::254]");
+  expect(containerUrlOf(await config({ AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: "/v2" }))?.href).toBe(
+    "http://169.254.170.2/v2",
+  );
+  for (const env of [
+    await config({ AWS_CONTAINER_CREDENTIALS_FULL_URI: "http://127.0.0.1.example.org/" }),
+    await config({ AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: "@example.org/" }),
+  ]) {
+    expect(() => containerUrlOf(env)).toThrow("must");
+  }
+});

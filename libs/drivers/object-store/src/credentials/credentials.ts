@@ -1,0 +1,95 @@
+import { readFile } from "node:fs/promises";
+import { textOf } from "@moldau/config";
+import type { AwsConfig } from "../aws/aws-config";
+import { type HttpClient, type HttpRequest, type HttpResponse, TransportError } from "../http/http-client";
+import { backOff, isTransientStatus } from "../http/retries";
+import { ObjectStoreError } from "../object-store-error";
+
+export interface Credentials {
+  accessKeyId: string;
+  secretAccessKey: string;
+  sessionToken?: string;
+  /** Milliseconds since the epoch. */
+  expiresMs?: number;
+  /** Where they come from, for messages. */
+  source: string;
+}
+
+/** What a source of credentials needs. */
+export interface Lookup {
+  config: AwsConfig;
+  http: HttpClient;
+  /** The region of the bucket, in which STS is called. */
+  region: string;
+  signal: AbortSignal;
+}
+
+const ATTEMPTS_MAX = 3;
+const TIMEOUT_MS = 10_000;
+
+export function sourceFailure(source: string, problem: string): ObjectStoreError {
+  return new ObjectStoreError("credentials", `cannot get credentials from ${source}: ${problem}`);
+}
+
+/** Checks the values that a source returned. The expiration is a date in ISO 8601, or milliseconds since the epoch. */
+export function credentialsOf(
+  source: string,
+  found: Record<"id" | "secret" | "token" | "expiration", unknown>,
+): Credentials {
+  const { id, secret } = found;
+  const [token, expiration] = [found.token || undefined, found.expiration || undefined];
+  // The id and the token are sent in headers.
+  const isPrintable = (value: unknown): value is string => typeof value === "string" && /^[ -~]+$/.test(value);
+  if (!isPrintable(id) || typeof secret !== "string" || secret === "") {
+    throw sourceFailure(source, "the access key id or the secret access key is missing or malformed");
+  }
+  if (token !== undefined && !isPrintable(token)) throw sourceFailure(source, "the session token is malformed");
+  const expiresMs = expiration === undefined ? undefined : new Date(expiration as string).getTime();
+  if (Number.isNaN(expiresMs)) throw sourceFailure(source, "the expiration is not a date");
+  return { accessKeyId: id, secretAccessKey: secret, sessionToken: token, expiresMs, source };
+}
+
+/** A parser's message would quote the text, which may be secret. */
+export function jsonOf(source: string, text: Buffer | string): Record<string, unknown> {
+  try {
+    const value: unknown = JSON.parse(text.toString().trim());
+    if (typeof value === "object" && value !== null) return value as Record<string, unknown>;
+  } catch {
+    // Reported below.
+  }
+  throw sourceFailure(source, "it did not return a JSON object");
+}
+
+/** Token files are rotated, so each renewal reads them again. */
+export async function readToken(source: string, path: string): Promise<string> {
+  try {
+    return textOf(await readFile(path)).trim();
+  } catch (error) {
+    throw sourceFailure(source, `cannot read the token file (${(error as Error).message})`);
+  }
+}
+
+/** Sends a request to a source and retries transient failures. Returns the last response, whatever its status. */
+export async function requestFrom(
+  source: string,
+  { http, signal }: Lookup,
+  request: HttpRequest,
+  isTransient = (response: HttpResponse) => isTransientStatus(response.status),
+): Promise<HttpResponse> {
+  for (let attempt = 1; ; attempt++) {
+    let response: HttpResponse | undefined;
+    try {
+      response = await http.send({ timeoutMs: TIMEOUT_MS, ...request, signal });
+      if (attempt === ATTEMPTS_MAX || !isTransient(response)) return response;
+    } catch (error) {
+      if (!(error instanceof TransportError)) throw error;
+      if (attempt === ATTEMPTS_MAX || !error.isRetriable) throw sourceFailure(source, error.message);
+    }
+    await backOff(attempt, signal, response);
+  }
+}
+
+/** Appends a path to an endpoint, which may have a path of its own. */
+export function below(endpoint: URL, path: string): URL {
+  return new URL(endpoint.href.replace(/\/+$/, "") + path);
+}

@@ -1,0 +1,31 @@
+import { fileURLToPath } from "node:url";
+import { directoryStore } from "./directory/directory-store";
+import type { ObjectStore } from "./object-store";
+import { ObjectStoreError } from "./object-store-error";
+import type { S3Options } from "./s3/s3-options";
+import { openS3Store } from "./s3/s3-store";
+
+/**
+ * Opens a directory, a `file:` URL or `s3://BUCKET/FOLDER`. It reads configuration files, but sends no request and creates nothing.
+ * @throws ObjectStoreError if the location or a setting is invalid
+ */
+export async function openObjectStore(location: string, options: S3Options = {}): Promise<ObjectStore> {
+  if (/^s3:\/\//i.test(location)) return openS3Store(location, options);
+  const path = /^file:\/\//i.test(location) ? pathOf(location) : location;
+  // One letter before the colon is a drive of Windows.
+  if (!path || /^\w{2,}:\//.test(path) || options.endpoint !== undefined) {
+    throw new ObjectStoreError(
+      "settings",
+      "a location is a directory, or s3://BUCKET/FOLDER; the URL of an S3 store is given separately, as its endpoint",
+    );
+  }
+  return directoryStore(path);
+}
+
+function pathOf(url: string): string | undefined {
+  try {
+    return /[?#]/.test(url) ? undefined : fileURLToPath(url);
+  } catch {
+    return undefined;
+  }
+}

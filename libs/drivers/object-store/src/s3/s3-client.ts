@@ -1,0 +1,173 @@
+// Sends one request to a bucket: signs it, corrects what the store objects to, and retries transient failures.
+import { createHash } from "node:crypto";
+import { setImmediate as nextIteration } from "node:timers/promises";
+import { isRegion } from "../aws/partitions";
+import { encode, sha256Of, signed } from "../aws/signing";
+import type { Credentials } from "../credentials/credentials";
+import type { RenewedCredentials } from "../credentials/renewal";
+import { type HttpClient, type HttpRequest, type HttpResponse, TransportError } from "../http/http-client";
+import { backOff } from "../http/retries";
+import { type FailureKind, ObjectStoreError } from "../object-store-error";
+import { bucketUrlOf, canBeVirtual, type S3Endpoint, signingRegionOf } from "./s3-endpoint";
+import {
+  describe,
+  failureOf,
+  isTransient,
+  kindOf,
+  needsOtherRegion,
+  needsVirtualHost,
+  rejectsCredentials,
+  type S3Failure,
+} from "./s3-errors";
+import type { OptionNames } from "./s3-options";
+
+export interface S3Request extends Pick<HttpRequest, "method" | "headers" | "body" | "signal" | "responseBytesMax"> {
+  /** The complete key. Absent for a request to the bucket itself. */
+  key?: string;
+  query?: Record<string, string>;
+  /** Error codes or statuses that the caller handles. */
+  expected?: readonly (string | number)[];
+  /** Whether a successful response is complete. One that is not is retried. */
+  isComplete?(response: HttpResponse): boolean;
+}
+
+export interface S3Response extends HttpResponse {
+  /** One of the expected failures. */
+  failure?: S3Failure;
+  /** An earlier attempt may have taken effect although it failed. */
+  wasRetried: boolean;
+}
+
+export interface S3ClientSettings {
+  location: string;
+  endpoint: S3Endpoint;
+  http: HttpClient;
+  credentials: RenewedCredentials;
+  attemptsMax: number;
+  names: OptionNames;
+}
+
+/** The region, the addressing style, the clock and the credentials can each need one correction. */
+const CORRECTIONS_MAX = 4;
+const MD5_SLICE_BYTES = 1024 * 1024;
+
+export class S3Client {
+  private endpoint: S3Endpoint;
+  /** The store's clock minus this machine's. */
+  private clockOffsetMs = 0;
+
+  constructor(private readonly settings: S3ClientSettings) {
+    this.endpoint = settings.endpoint;
+  }
+
+  error(kind: FailureKind, problem: string): ObjectStoreError {
+    return new ObjectStoreError(kind, `${this.settings.location}: ${problem}`);
+  }
+
+  /** For a response that S3 would not send. */
+  notS3(what: string): ObjectStoreError {
+    return this.error(
+      "rejected",
+      `${what}; check that ${this.settings.names.endpoint} is an S3 store, named without the bucket`,
+    );
+  }
+
+  /** @throws ObjectStoreError, or the signal's reason */
+  async send(request: S3Request): Promise<S3Response> {
+    const { method, signal } = request;
+    const { http, attemptsMax, names } = this.settings;
+    signal?.throwIfAborted();
+    const headers = { ...request.headers, ...(await digestsOf(request.body)) };
+    for (let attempt = 1, corrections = 0; ;) {
+      const credentials = await this.settings.credentials.get(signal);
+      const { endpoint } = this;
+      const scope = {
+        service: "s3",
+        region: signingRegionOf(endpoint),
+        credentials,
+        nowMs: Date.now() + this.clockOffsetMs,
+      };
+      let response: HttpResponse;
+      try {
+        response = await http.send(await signed({ ...request, url: urlOf(endpoint, request), headers }, scope));
+      } catch (error) {
+        if (!(error instanceof TransportError)) throw error;
+        if (!error.isRetriable || attempt >= attemptsMax) {
+          const remedy = error.isUntrusted
+            ? "if the store has a private CA, set AWS_CA_BUNDLE"
+            : `check ${names.endpoint}`;
+          throw this.error(error.isRetriable ? "unavailable" : "rejected", `${error.message}; ${remedy}`);
+        }
+        await backOff(attempt++, signal);
+        continue;
+      }
+
+      const failure = failureOf(method, response);
+      if (!failure) {
+        if (request.isComplete?.(response) ?? true) return { wasRetried: attempt > 1, ...response };
+        if (attempt >= attemptsMax) throw this.notS3(`the response to ${method} is incomplete or malformed`);
+      } else {
+        if (request.expected?.some((each) => each === failure.code || each === failure.status)) {
+          return { failure, wasRetried: attempt > 1, ...response };
+        }
+        if (
+          corrections < CORRECTIONS_MAX &&
+          (await this.correct(failure, response, { endpoint, credentials, signal }))
+        ) {
+          corrections++;
+          continue;
+        }
+        if (!isTransient(failure) || attempt >= attemptsMax) {
+          const what = request.key === undefined ? method : `${method} ${request.key}`;
+          throw this.error(kindOf(failure), `${what} failed with ${describe(failure, names, credentials.source)}`);
+        }
+      }
+      await backOff(attempt++, signal, response);
+    }
+  }
+
+  /** Returns whether the request should be sent again at once. A correction also applies to all later requests. */
+  private async correct(
+    failure: S3Failure,
+    response: HttpResponse,
+    sent: { endpoint: S3Endpoint; credentials: Credentials; signal?: AbortSignal },
+  ): Promise<boolean> {
+    const { region = "" } = failure;
+    if (needsOtherRegion(failure) && isRegion(region) && region !== sent.endpoint.region) {
+      this.endpoint = { ...this.endpoint, region };
+      return true;
+    }
+    if (needsVirtualHost(failure) && sent.endpoint.addressing === "auto" && canBeVirtual(sent.endpoint)) {
+      this.endpoint = { ...this.endpoint, addressing: "virtual" };
+      return true;
+    }
+    const storeTimeMs = Date.parse(response.headers.date ?? "");
+    if (failure.code === "RequestTimeTooSkewed" && !Number.isNaN(storeTimeMs)) {
+      this.clockOffsetMs = storeTimeMs - Date.now();
+      return true;
+    }
+    return rejectsCredentials(failure) && this.settings.credentials.replace(sent.credentials, sent.signal);
+  }
+}
+
+function urlOf(endpoint: S3Endpoint, { key, query = {} }: S3Request): URL {
+  const path = key === undefined ? "" : `/${key.split("/").map(encode).join("/")}`;
+  const search = Object.entries(query).map(([name, value]) => `${name}=${encode(value)}`);
+  return new URL(bucketUrlOf(endpoint) + path + (search.length > 0 ? `?${search.join("&")}` : ""));
+}
+
+/** With these, the store rejects a body that was damaged in transit. Every store checks MD5, and Object Lock requires it. */
+async function digestsOf(body: Uint8Array | undefined): Promise<Record<string, string>> {
+  const [sha256, md5] = await Promise.all([sha256Of(body), body && md5Of(body)]);
+  return { "x-amz-content-sha256": sha256, ...(md5 && { "content-md5": md5 }) };
+}
+
+/** Node cannot compute MD5 in the thread pool, so other work gets to run between slices. */
+async function md5Of(body: Uint8Array): Promise<string> {
+  const hash = createHash("md5");
+  for (let from = 0; from < body.length; from += MD5_SLICE_BYTES) {
+    if (from > 0) await nextIteration();
+    hash.update(body.subarray(from, from + MD5_SLICE_BYTES));
+  }
+  return hash.digest("base64");
+}

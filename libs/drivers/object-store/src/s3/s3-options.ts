@@ -1,0 +1,33 @@
+import type { Environment } from "../http/proxies";
+
+/** Where the bucket's name goes: in the path, or in the host name. */
+export type Addressing = "auto" | "path" | "virtual";
+
+/** An option takes precedence over AWS's variables and files. */
+export interface S3Options {
+  endpoint?: string;
+  region?: string;
+  addressing?: Addressing;
+  /** The text of a file in the format of AWS's `credentials`. With it, the other sources of credentials are not tried. */
+  credentials?: string;
+  /** For the `AWS_…` and proxy variables, and the home directory. Default: empty. */
+  env?: Environment;
+  /** Attempts for each request, including the first. Default: `AWS_MAX_ATTEMPTS`, or 5. */
+  attemptsMax?: number;
+  /** An attempt fails if no byte moves for this long. Default: 30 seconds. */
+  stallMs?: number;
+  /** The limit for one attempt. Default: 5 minutes. */
+  attemptTimeoutMs?: number;
+  /** The size of the parts of a streamed upload or download. Default: 8 MiB. S3 rejects uploads in parts below 5 MiB. */
+  partBytes?: number;
+  /** What the user calls these options, for messages. */
+  optionNames?: Partial<OptionNames>;
+}
+
+export type OptionNames = Record<"endpoint" | "region" | "addressing", string>;
+
+export const DEFAULT_OPTION_NAMES: OptionNames = {
+  endpoint: "AWS_ENDPOINT_URL",
+  region: "AWS_REGION",
+  addressing: "addressing_style",
+};
