@@ -4,9 +4,10 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const script = join(dirname(fileURLToPath(import.meta.url)), "run.ts");
+const guard = join(dirname(script), "../workspace/no-cloud-credentials.cjs");
 const run = spawn(
   process.execPath,
-  ["--import", "tsx", "--conditions", "@moldau/source", script, ...process.argv.slice(2)],
+  ["--require", guard, "--import", "tsx", "--conditions", "@moldau/source", script, ...process.argv.slice(2)],
   { stdio: "inherit" },
 );
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => run.kill("SIGTERM"));

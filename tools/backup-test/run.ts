@@ -1,22 +1,27 @@
 // npm run backup-test: the commands for backups as processes, with a real S3 server and Apache Kafka.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { openObjectStore } from "@moldau/object-store";
 import { startCluster } from "@moldau/testkit";
+// eslint-disable-next-line @nx/enforce-module-boundaries -- the package does not export its tests
+import { CONTRACT, keysOf } from "../../libs/drivers/object-store/src/testing/contract";
 import { prepareReference, ReferenceCluster, referenceVersion } from "../apache-kafka/reference.mjs";
+import { commandFor } from "./command";
 import { digestOf, setUp, write } from "./data";
+import { testEarlierRelease } from "./earlier-release";
 import { hasS3Server, startS3Server } from "./s3-server";
 
 const USAGE = `npm run backup-test [-- --brief]
-Backs a cluster up to rclone's S3 server and restores it, both killed halfway. Without --brief also into Apache Kafka and back.`;
-const PROGRAM = join(__dirname, "../../apps/cli/bin/moldau.cjs");
+Backs a cluster up to MinIO and restores it, both killed halfway. Without --brief also into Apache Kafka and back.`;
+const BUCKET = "backups";
 /** With characters that a signature has to encode. */
-const FOLDER = "backups/prüf+1";
-const AT = `s3://${FOLDER}`;
+const AT = `s3://${BUCKET}/prüf+1`;
+/** The smallest that S3 allows. */
+const PART_BYTES = 5 * 1024 * 1024;
 const config = {
   "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
   "super.users": "User:ANONYMOUS",
@@ -25,32 +30,21 @@ const config = {
   "transaction.state.log.num.partitions": "1",
 };
 
-type Expected = { prints: RegExp; status?: number } | { killWhen: () => boolean };
-
-/** `moldau` with these variables alone, for one cluster. */
-function commandFor(variables: Record<string, string>, bootstrap: readonly string[]) {
-  const env = { ...variables, MOLDAU_BOOTSTRAP: bootstrap.join() };
-  return async (line: string, expected: Expected): Promise<void> => {
-    const child = spawn(process.execPath, [PROGRAM, ...line.split(" ")], { env, timeout: 300_000 });
-    let output = "";
-    for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += String(chunk)));
-    const watch = setInterval(() => "killWhen" in expected && expected.killWhen() && child.kill("SIGKILL"), 5);
-    await once(child, "close").finally(() => clearInterval(watch));
-    console.log(`$ moldau ${line}\n${child.signalCode ?? output.trimEnd()}`);
-    if ("killWhen" in expected) return assert.equal(child.signalCode, "SIGKILL");
-    assert.equal(child.exitCode, expected.status ?? 0);
-    assert.match(output, expected.prints);
-  };
-}
-
 const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 
+async function testContract(env: Record<string, string>): Promise<void> {
+  const checks = Object.entries(CONTRACT).map(async ([name, check], index) => {
+    const open = () => openObjectStore(`s3://${BUCKET}/contract/${index}`, { env, partBytes: PART_BYTES });
+    await check({ store: await open(), other: await open(), partBytes: PART_BYTES });
+    console.log(`the store ${name}`);
+  });
+  await Promise.all(checks);
+}
+
 async function test(directory: string, isBrief = false): Promise<void> {
-  const stored = join(directory, "s3", FOLDER);
-  mkdirSync(stored, { recursive: true });
-  const files = () =>
-    readdirSync(stored, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".log"));
-  const env = { ...(await startS3Server(join(directory, "s3"))), HOME: directory };
+  const env = { ...(await startS3Server(join(directory, "s3"), BUCKET)), HOME: directory };
+  await testContract(env);
+  const store = await openObjectStore(AT, { env });
   const source = await startCluster({ config, direct: true, dataDir: join(directory, "source") });
   const target = await startCluster({ config, direct: true, dataDir: join(directory, "target") });
   const [atSource, atTarget] = [commandFor(env, source.bootstrap), commandFor(env, target.bootstrap)];
@@ -60,7 +54,11 @@ async function test(directory: string, isBrief = false): Promise<void> {
   const withWrongKey = commandFor({ ...env, AWS_SECRET_ACCESS_KEY: "mistyped" }, source.bootstrap);
   await withWrongKey(`backup ${AT}`, { status: 1, prints: /check the credentials/ });
   await atSource("backup s3://missing", { status: 1, prints: /the bucket must exist/ });
-  await atSource(`backup ${AT}`, { killWhen: () => files().length >= 7 });
+  let files: string[] = [];
+  const watchFiles = async (): Promise<void> => {
+    for (; files.length < 5; await delay(20)) files = await keysOf(store, "records/");
+  };
+  await Promise.all([atSource(`backup ${AT}`, { killWhen: () => files.length >= 5 }), watchFiles()]);
   await atTarget(`restore ${AT}`, { status: 1, prints: /is unfinished/ });
   await atSource(`backup ${AT}`, { prints: /snapshot 1: 1 topic, 45,000 records/ });
   await write(source.bootstrap, 1);
@@ -79,6 +77,9 @@ async function test(directory: string, isBrief = false): Promise<void> {
   };
   await compare("in the restored cluster", target.bootstrap);
 
+  const locations = [`s3://${BUCKET}/earlier`, ...(isBrief ? [] : [join(directory, "earlier")])];
+  await testEarlierRelease(directory, env, source.bootstrap, locations);
+
   const reason = isBrief ? "--brief" : prepareReference(console.log);
   if (reason) console.log(`SKIPPED Apache Kafka: ${reason}`);
   else {
@@ -93,7 +94,8 @@ async function test(directory: string, isBrief = false): Promise<void> {
     await compare("after the way back", target.bootstrap, "back.");
   }
 
-  writeFileSync(join(stored, files()[0]!), "rot", { flag: "r+" });
+  const [damaged] = (await keysOf(store, "records/")) as [string];
+  await store.put(damaged, (await store.get(damaged))!.fill("rot", 0, 3));
   await atSource(`backup verify ${AT}`, { status: 1, prints: /does not match its checksum/ });
   await Promise.all([source.stop(), target.stop()]);
 }
@@ -101,7 +103,7 @@ async function test(directory: string, isBrief = false): Promise<void> {
 async function main(): Promise<string> {
   const { values } = parseArgs({ options: { brief: { type: "boolean" }, help: { type: "boolean" } } });
   if (values.help) return USAGE;
-  if (!hasS3Server()) return "SKIPPED backup-test: rclone 1.65 or later not found; conda-forge has it";
+  if (!hasS3Server()) return "SKIPPED backup-test: minio not found; conda-forge has it as minio-server";
   const directory = mkdtempSync(join(tmpdir(), "moldau-backup-test-"));
   process.once("exit", () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
   for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(130));

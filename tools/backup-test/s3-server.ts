@@ -1,25 +1,50 @@
-// rclone's S3 server on a free port of loopback, with a folder for each bucket.
+// MinIO on a free port of loopback, with made-up credentials and without its console, update checks and telemetry.
 import { spawn, spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { createInterface } from "node:readline";
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { AwsClient } from "aws4fetch";
+
+const START_MS_MAX = 60_000;
+const QUIET = { MINIO_UPDATE: "off", MINIO_BROWSER: "off", MINIO_CALLHOME_ENABLE: "off" };
 
 export function hasS3Server(): boolean {
-  return String(spawnSync("rclone", ["serve", "s3", "--help"]).stdout).includes("--auth-key");
+  return spawnSync("minio", ["--version"], { env: { PATH: process.env.PATH, ...QUIET } }).status === 0;
 }
 
-/** Returns the variables that lead to it. It ends with this process. */
-export async function startS3Server(folder: string): Promise<Record<string, string>> {
-  const secret = randomUUID();
-  const args = ["serve", "s3", folder, "--addr", "127.0.0.1:0", "--auth-key", `moldau,${secret}`, "--config", ""];
-  const child = spawn("rclone", args, { env: { PATH: process.env.PATH }, stdio: ["ignore", "ignore", "pipe"] });
-  process.prependOnceListener("exit", () => child.kill("SIGKILL"));
-  const url = await new Promise<string>((resolve, reject) => {
-    let last = "";
-    child.once("close", () => reject(new Error(`rclone has ended: ${last}`)));
-    createInterface(child.stderr).on("line", (line) => {
-      const found = /http:\/\/127\.0\.0\.1:\d+/.exec((last = line));
-      if (found) resolve(found[0]);
-    });
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), "close");
+  return port;
+}
+
+/** Returns the variables that lead to the server, which has one bucket and ends with this process. */
+export async function startS3Server(folder: string, bucket: string): Promise<Record<string, string>> {
+  const [accessKeyId, secretAccessKey, address] = ["moldau", randomUUID(), `127.0.0.1:${await freePort()}`];
+  const child = spawn("minio", ["server", "--quiet", "--address", address, join(folder, "data")], {
+    env: {
+      PATH: process.env.PATH,
+      HOME: folder,
+      MINIO_ROOT_USER: accessKeyId,
+      MINIO_ROOT_PASSWORD: secretAccessKey,
+      ...QUIET,
+    },
+    stdio: ["ignore", "ignore", "inherit"],
   });
-  return { AWS_ENDPOINT_URL: url, AWS_ACCESS_KEY_ID: "moldau", AWS_SECRET_ACCESS_KEY: secret };
+  process.prependOnceListener("exit", () => child.kill("SIGKILL"));
+  const client = new AwsClient({ accessKeyId, secretAccessKey, service: "s3", region: "us-east-1", retries: 0 });
+  for (const deadlineMs = performance.now() + START_MS_MAX; ; await delay(100)) {
+    const response = await client.fetch(`http://${address}/${bucket}`, { method: "PUT" }).catch(() => undefined);
+    if (response?.ok) break;
+    if (child.exitCode !== null || performance.now() > deadlineMs) throw new Error("MinIO did not start");
+  }
+  return {
+    AWS_ENDPOINT_URL: `http://${address}`,
+    AWS_ACCESS_KEY_ID: accessKeyId,
+    AWS_SECRET_ACCESS_KEY: secretAccessKey,
+  };
 }

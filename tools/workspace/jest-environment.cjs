@@ -2,9 +2,7 @@
 const { AsyncLocalStorage } = require("node:async_hooks");
 const { runInContext } = require("node:vm");
 const { TestEnvironment } = require("jest-environment-node");
-const { keepAwayFromCloudCredentials } = require("./no-cloud-credentials.cjs");
-
-keepAwayFromCloudCredentials();
+require("./no-cloud-credentials.cjs");
 
 /** Globals of hot loops that no test replaces. */
 const constantGlobals = "Array, BigInt, Buffer, DataView, Map, Math, Number, Object, Set, String, Symbol, Uint8Array";

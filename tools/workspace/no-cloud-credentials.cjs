@@ -1,5 +1,5 @@
 // Keeps tests away from the cloud credentials of the machine that runs them. On a cloud host, the end of AWS's credential chain
-// returns the real credentials of that host.
+// returns the real credentials of that host. Loading this file protects the process and those that it starts.
 const childProcess = require("node:child_process");
 const net = require("node:net");
 const { devNull } = require("node:os");
@@ -48,11 +48,8 @@ function disableInstanceRoleInChildren() {
   }
 }
 
-/** Applies to this process and to those that it starts. */
-function keepAwayFromCloudCredentials() {
-  cleanEnvironment(process.env);
-  blockConnections(isMetadataAddress);
-  disableInstanceRoleInChildren();
-}
+cleanEnvironment(process.env);
+blockConnections(isMetadataAddress);
+disableInstanceRoleInChildren();
 
-module.exports = { blockConnections, isMetadataAddress, keepAwayFromCloudCredentials };
+module.exports = { blockConnections, isMetadataAddress };
