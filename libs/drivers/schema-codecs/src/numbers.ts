@@ -100,8 +100,8 @@ export function integerIn(value: unknown, [min, max]: readonly [bigint, bigint])
   throw new Mismatch("a number beyond 2^53 is not exact; give a bigint");
 }
 
-export const INT32 = [-(2n ** 31n), 2n ** 31n - 1n] as const;
-export const INT64 = [-(2n ** 63n), 2n ** 63n - 1n] as const;
+export const INT32: readonly [bigint, bigint] = [-(2n ** 31n), 2n ** 31n - 1n];
+export const INT64: readonly [bigint, bigint] = [-(2n ** 63n), 2n ** 63n - 1n];
 
 /** Accepts a longer number only if it is a double that was printed with more digits than necessary, as C's `%.17g` does. */
 export function asDouble(value: Numeric): number {
