@@ -108,3 +108,14 @@ it("a trace continues through poll and transaction", async () => {
   const [bill] = await bills.poll(20_000);
   expect(String(bill!.headers[0]!.value)).toContain(spans[0]!.spanContext().traceId);
 });
+
+it("from the sources, fake timers cause an error instead of a hang; the package test covers the built package", async () => {
+  await using producer = createProducer({ bootstrap: cluster.bootstrap });
+  jest.useFakeTimers();
+  try {
+    await expect(startCluster()).rejects.toThrow("fake timers");
+    await expect(producer.send({ topic: "orders", value: "tea" })).rejects.toThrow("fake timers");
+  } finally {
+    jest.useRealTimers();
+  }
+});
