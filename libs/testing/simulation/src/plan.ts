@@ -217,6 +217,8 @@ function sharedConfig(random: SeededRandom, controllers: readonly NodeId[], fsyn
     ["group.consumer.min.heartbeat.interval.ms", "100"],
     ["group.consumer.heartbeat.interval.ms", "200"],
     ["moldau.disk.reserve.bytes", "4096"],
+    // A full disk runs retention at once, and the timestamps of the clients count from the start of the run.
+    ["log.retention.ms", "-1"],
     ["log.cleaner.backoff.ms", "150"],
     ["log.cleaner.dedupe.buffer.size", "1200"],
     ["leader.imbalance.check.interval.seconds", String(random.pick([1, 5, 300]))],

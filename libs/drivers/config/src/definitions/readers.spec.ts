@@ -50,7 +50,10 @@ it("the roles that are said to read a key are those whose code names it", () => 
     const naming = roleNames.filter((role) => textOf.get(role)!.includes(`"${key}"`));
     if (naming.length === 0 || roles.length === 0 || topicConfigDefinitions.has(key)) return [];
     // These are also read by code that all roles share.
-    if (/^(listeners|(node|broker|moldau\.cluster)\.id|controller\.quorum\.voters|log\.dirs?)$/.test(key)) return [];
+    if (
+      /^(listeners|process\.roles|(node|broker|moldau\.cluster)\.id|controller\.quorum\.voters|log\.dirs?)$/.test(key)
+    )
+      return [];
     const isRight =
       roles.every((role) => naming.includes(role)) &&
       naming.every((role) => roles.includes(role) || partly?.roles.includes(role));
