@@ -21,6 +21,8 @@ const shared = [
   "-q",
   "-b",
   task.bootstrap,
+  // Without it kcat exits as soon as its last connection closes.
+  ...(task.losesConnections ? ["-E"] : []),
   ...Object.entries(settings).flatMap(([key, value]) => ["-X", `${key}=${value}`]),
 ];
 
