@@ -91,6 +91,7 @@ const nodeClient = (name, file, packageName) => ({
  * KIP-848; `mechanisms`: those with which it can log in; `staticMembers`: those that support static members; `transactions.workers`:
  * how many processes may share a transactional stage: more than one only if commits carry the member's generation (KIP-447). `mixes`:
  * protocols with which it is a member of groups of several clients; `invitesOthers`: whose cases those groups are.
+ * `idleNeedsBootstrap`: an idle producer ignores a closed connection, so it finds another gateway only among its bootstrap addresses.
  */
 export const clients = [
   {
@@ -114,7 +115,6 @@ export const clients = [
     ...nodeClient("kafkajs", "kafkajs.mjs", "kafkajs"),
     protocols: ["roundrobin"],
     mixes: ["range"],
-    // It does nothing when an idle connection closes, so an idle producer finds another gateway only among its bootstrap addresses.
     idleNeedsBootstrap: true,
     transactions: { workers: 1 },
   },
@@ -123,6 +123,7 @@ export const clients = [
     protocols: ["roundrobin", "consumer"],
     // After a rebalance it reads again from the committed offset, although it had read further; also with Apache Kafka 4.0.0.
     rereads: true,
+    idleNeedsBootstrap: true,
     noChain:
       "its consumer (1.35.0) filters only one aborted transaction per producer and fetch, so the result cannot be exact",
   },

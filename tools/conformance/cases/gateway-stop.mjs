@@ -23,7 +23,8 @@ export async function replaceGateway(context) {
     for (const pair of pairs) pair.resume();
     const resumeMs = await timeOf(() => untilEachReads(pairs, RESUME_MS));
     const acked = (await Promise.all(pairs.map((pair) => pair.finish()))).reduce((a, b) => a + b);
-    return `stopped in ${stopMs} ms, idle and busy clients continued ${resumeMs} ms later; ${acked} acknowledged, all read`;
+    const checked = acked > 0 ? `; ${acked} acknowledged, all read` : "";
+    return `stopped in ${stopMs} ms, idle and busy clients continued ${resumeMs} ms later${checked}`;
   } finally {
     await Promise.all(pairs.map((pair) => pair.end()));
     await Promise.all([FIRST, SECOND].map((id) => cluster.stopNode(id)));

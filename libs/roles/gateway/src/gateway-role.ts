@@ -162,6 +162,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
   const unsubscribe = observer.subscribe((_delta, image) => {
     for (const each of ports) each.follow(addressableNodes(image));
     moves?.follow();
+    if (shared) gateway.coordinatorResets.follow(image.brokers);
   });
   const endpoints = shared ? served.map((each) => each.endpoint) : [{ ...endpoint, port: endpoint.port || bound }];
   // Other nodes reach it there, for example to have a change of its configuration validated.

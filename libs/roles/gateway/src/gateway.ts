@@ -10,6 +10,7 @@ import { gatewayClientMetrics } from "./client-metrics/gateway-client-metrics";
 import type { Cell } from "@moldau/telemetry";
 import { ClientQuotas } from "./quotas/client-quotas";
 import { FetchSessions } from "./fetch-sessions";
+import { CoordinatorResets } from "./handover/coordinator-resets";
 import { Redirects } from "./handover/redirects";
 import { NodeDescriptions } from "./node-descriptions";
 import { CallAudit } from "./requests/call-audit";
@@ -29,6 +30,7 @@ export class Gateway {
   readonly redirects: Redirects | undefined;
   /** Undefined without an audit log. */
   readonly audit: CallAudit | undefined;
+  readonly coordinatorResets: CoordinatorResets;
   /**
    * The listener for administrators of the controllers, as it is advertised. `isOfQuorum`: the controllers reach each other there too,
    * so each has one.
@@ -54,6 +56,7 @@ export class Gateway {
       .cell();
     this.redirects = policy.kind === "self" ? undefined : new Redirects(context.clock);
     this.audit = context.audit && new CallAudit(context.audit);
+    this.coordinatorResets = new CoordinatorResets(context.nodeId, context.clock);
     this.producerIds = startProducerIds(context);
     this.clientMetrics = gatewayClientMetrics(context, { next: random });
   }

@@ -10,7 +10,7 @@ export interface StopTimes {
   readonly handoverMs: number;
   /** The time over which a gateway closes the connections of its clients. */
   readonly clientsMs: number;
-  /** How long a standalone gateway, which has nothing to flush, waits for group members to send a heartbeat. */
+  /** How long a standalone gateway, which has nothing to flush, may take to send its clients to the others. */
   readonly gatewayMs: number;
 }
 

@@ -14,7 +14,7 @@ import { type Answer, answer, type Call, decode } from "../requests/call";
 import { GROUP, TRANSACTIONAL_ID } from "../requests/rights";
 import type { Gateway } from "../gateway";
 import { ensureShardTopic } from "../internal-topics";
-import { keepsAddresses } from "../handover/redirects";
+import { keepsAddresses } from "../handover/client-families";
 import { routeToOwner } from "../routing/routes";
 import { answerInSlices } from "../slices";
 
@@ -44,8 +44,11 @@ export async function findCoordinator(call: Call, gateway: Gateway): Promise<Ans
   if (isMissing && keys.some(mayFind)) await ensureShardTopic(gateway, shardTopic);
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
-  const endpointOf = (ownerId: NodeId) =>
-    keepsAddresses(call.client) ? endpoints.unmovedStandInFor(ownerId) : endpoints.standInFor(ownerId);
+  const isReset = shardTopic !== undefined && gateway.coordinatorResets.takes(call.client, request.keyType);
+  const endpointOf = (ownerId: NodeId) => {
+    if (isReset) return undefined;
+    return keepsAddresses(call.client) ? endpoints.unmovedStandInFor(ownerId) : endpoints.standInFor(ownerId);
+  };
   const describe = (key: string) =>
     resource === undefined || mayFind(key)
       ? find({ image, endpointOf, shardTopic, keyType: request.keyType }, key)

@@ -92,7 +92,9 @@ it("closes the connections of named clients, and rejects the records of those th
   expect([second.closed, state.isOver]).toEqual([true, false]);
   const third = connect("java");
   expect([await third.produce(), await third.produce(0)]).toEqual([KafkaError.NOT_LEADER_OR_FOLLOWER, 0]);
-  await pass(1_000);
+  await pass(1_400);
+  expect(state.isOver).toBe(false);
+  await pass(200);
   expect(state.isOver).toBe(true);
 });
 
@@ -105,7 +107,7 @@ it("ends the waiting fetch of a client without a name, and waits for its next he
   await pass(5_000);
   expect([member.closed, state.isOver]).toEqual([false, false]);
   expect(await member.heartbeat()).toBe(KafkaError.NOT_COORDINATOR);
-  await pass(1_000);
+  await pass(1_600);
   expect(state.isOver).toBe(true);
 });
 

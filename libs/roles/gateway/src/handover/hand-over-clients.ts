@@ -1,8 +1,9 @@
 import type { Clock } from "@moldau/base";
 import type { Connection } from "@moldau/net";
 import type { ClientInformation } from "../requests/call";
+import { keepsAddresses } from "./client-families";
 import { dismissClients } from "./dismiss-clients";
-import { keepsAddresses, type Redirects } from "./redirects";
+import type { Redirects } from "./redirects";
 
 const POLL_MS = 50;
 
@@ -24,9 +25,9 @@ export interface HandoverOptions {
  *
  * 1. Connections are closed between two requests. Most clients then request metadata, also idle ones. Clients that keep
  *    addresses get errors instead.
- * 2. Whoever is still here gets errors, and connections are closed once more. librdkafka first reconnects to the old
- *    address, and without another connection it requests metadata only when it loses that one too.
- * 3. Group members that keep addresses stay connected until a heartbeat has sent them to another gateway.
+ * 2. All clients that are still here get errors, and their connections are closed once more.
+ * 3. Group members that keep addresses stay connected until a heartbeat has sent them to another gateway. A client
+ *    that got an error has time for its next attempt, which may come after a backoff of a second.
  *
  * Behind a load balancer no address changes, so closing the connections is enough.
  */
@@ -58,12 +59,11 @@ async function redirectClients(options: HandoverOptions): Promise<void> {
     redirects.expectsLostMember || connections((client) => redirects.isOfMember(client)).length > 0;
 
   if (connections(() => true).length === 0 && !expectsMembers()) return;
+  const startMs = clock.monotonicMs();
   redirects.enter("some", listeners);
   await dismiss((client) => !keepsAddresses(client));
+  await waitWhile(() => redirects.isPairing && clock.monotonicMs() < startMs + clientsMs);
   redirects.enter("all", listeners);
   await dismiss((client) => !redirects.isOfMember(client));
-  if (!expectsMembers()) return;
-  await waitWhile(expectsMembers);
-  // A member commits its offsets before it rejoins.
-  await letClientsReact();
+  await waitWhile(() => expectsMembers() || clock.monotonicMs() < redirects.rejectedMs + clientsMs / 2);
 }

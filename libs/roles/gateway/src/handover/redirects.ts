@@ -1,18 +1,12 @@
 import { type Clock, InFlightSet } from "@moldau/base";
 import { ApiKey } from "@moldau/protocol";
 import type { Answer, Call, ClientInformation } from "../requests/call";
+import { isLibrdkafka, keepsAddresses } from "./client-families";
+import { ConnectionPairs } from "./connection-pairs";
 import { redirectFetch, redirectHeartbeat, redirectJoinGroup, redirectProduce } from "./redirect-responses";
 
 /** By default kafkajs sends a heartbeat after the first fetch (5 s) that ends 3 s or more after the last heartbeat. */
 const HEARTBEAT_GAP_MS = 8_000;
-
-/**
- * Whether a client may reconnect to a known address without requesting metadata, so that only an error code moves it to
- * another gateway. kafkajs does. It cannot be recognized by name, so this holds for all clients without one (KIP-511).
- */
-export function keepsAddresses({ softwareName }: Pick<ClientInformation, "softwareName">): boolean {
-  return softwareName === undefined;
-}
 
 /**
  * Which requests are rejected:
@@ -30,7 +24,10 @@ export class Redirects {
   private readonly waitingFetches = new InFlightSet<() => void>();
   /** Connections of group members that keep addresses, and that would send their next heartbeat here. */
   private readonly members = new Set<ClientInformation>();
+  private readonly pairs = new ConnectionPairs();
   private lostMemberMs = -Infinity;
+  /** When a request was last rejected or delayed. */
+  rejectedMs = -Infinity;
 
   constructor(private readonly clock: Pick<Clock, "monotonicMs">) {}
 
@@ -56,9 +53,13 @@ export class Redirects {
       case ApiKey.JoinGroup:
         if (this.stage === "all" && this.listeners.has(call.listener)) {
           this.members.delete(call.client);
+          this.rejectedMs = this.clock.monotonicMs();
           return call.apiKey === ApiKey.Heartbeat ? redirectHeartbeat(call) : redirectJoinGroup(call);
         }
         if (keepsAddresses(call.client) && !call.signal.aborted) this.members.add(call.client);
+        break;
+      case ApiKey.ApiVersions:
+        if (this.listeners.has(call.listener)) return this.inPairs(call, handler(call, gateway));
         break;
       case ApiKey.LeaveGroup:
         this.members.delete(call.client);
@@ -85,9 +86,25 @@ export class Redirects {
     return this.clock.monotonicMs() < this.lostMemberMs + HEARTBEAT_GAP_MS;
   }
 
+  /** Whether the handshake of a connection is being delayed; see `ConnectionPairs`. */
+  get isPairing(): boolean {
+    return this.pairs.isBusy;
+  }
+
   private rejectsRecords({ listener, client }: Call): boolean {
     if (this.stage === "none" || !this.listeners.has(listener)) return false;
-    return this.stage === "all" || keepsAddresses(client);
+    if (this.stage === "some" && !keepsAddresses(client)) return false;
+    this.rejectedMs = this.clock.monotonicMs();
+    return true;
+  }
+
+  /** The client's name is known only after the handler has run. */
+  private async inPairs(call: Call, handled: Promise<Answer> | Answer): Promise<Answer> {
+    const response = await handled;
+    if (!isLibrdkafka(call.client)) return response;
+    this.rejectedMs = this.clock.monotonicMs();
+    await this.pairs.hold(call);
+    return response;
   }
 
   private untilRejected(call: Call, fetching: Promise<Answer> | Answer): Promise<Answer> {

@@ -84,6 +84,8 @@ export type Request = Pick<Call, "apiKey" | "version" | "correlationId" | "body"
 export interface Channel {
   /** Hands over no further request for this long; answers still leave. */
   mute(ms: number): void;
+  /** Closes the connection between two requests. */
+  leave?(reason: string): void;
   /** While a request is handed over: since when it waited for the end of a mute; 0 if it did not. */
   readonly heldSinceMs?: number;
 }

@@ -1,0 +1,17 @@
+// Clients that need more than a closed connection to leave a gateway, by the name that they report (KIP-511).
+import type { ClientInformation } from "../requests/call";
+
+type Named = Pick<ClientInformation, "softwareName">;
+
+/**
+ * Whether a client may reconnect to a known address without requesting metadata, so that only an error code moves it to
+ * another gateway. kafkajs does. It reports no name, so this holds for all clients without one.
+ */
+export function keepsAddresses({ softwareName }: Named): boolean {
+  return softwareName === undefined;
+}
+
+/** librdkafka, or one of its bindings. */
+export function isLibrdkafka({ softwareName = "" }: Named): boolean {
+  return /rdkafka|confluent-kafka/i.test(softwareName);
+}
