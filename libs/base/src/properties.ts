@@ -15,7 +15,7 @@ export function parseProperties(text: string): PropertiesEntry[] {
   for (let i = 0; i < lines.length; i++) {
     const line = i + 1;
     let logical = lines[i]!.trimStart();
-    if (logical === "" || logical.startsWith("#") || logical.startsWith("!")) continue;
+    if (logical === "" || logical === "\\" || logical.startsWith("#") || logical.startsWith("!")) continue;
     while (/(?:^|[^\\])(?:\\\\)*\\$/.test(logical)) logical = logical.slice(0, -1) + (lines[++i]?.trimStart() ?? "");
     const [, key, value] = /^((?:\\.|[^\\=:\s])*)(?:\s*[=:][ \t\f]*|\s*)(.*)$/s.exec(logical)!;
     entries.push({ key: unescape(key!), value: unescape(value!), line });

@@ -60,3 +60,35 @@ it.each([
 ])("%s makes of %s: %s", (rules, name, user) => {
   expect(principalOf(name, readPrincipalRules(rules))).toBe(user);
 });
+
+// `npm run java-comparison` checks these constructs, and generated ones, against Kafka's SslPrincipalMapper.
+it.each([
+  ["RULE:^CN=(?<user>[^,]+),O=Shop$/${user}/", "CN=alice,O=Shop", "alice"],
+  [String.raw`RULE:\ACN=(\p{Alpha}++)\Q.*\E\z/$1/`, "CN=ab.*", "ab"],
+  ["RULE:CN=([a-z&&[^b]]+)/$1/", "CN=ab", undefined],
+  ["RULE:CN=([a[0-9]]+)/$1/", "CN=a1", "a1"],
+  ["RULE:(?i:cn)=(a)/$1/", "Cn=A", undefined],
+  ["RULE:(?i)cn=(ä)/$1/", "CN=Ä", undefined],
+  ["RULE:(?iu)cn=(ä)/$1/", "CN=Ä", "Ä"],
+  ["RULE:(?:CN=([a-z]+),?|O=[a-z]+,?)+/$1/", "CN=ada,O=shop", "ada"],
+  [String.raw`RULE:(x)?a\1/b/`, "a", undefined],
+  ["RULE:(?>a|ab)c/x/", "abc", undefined],
+  ["RULE:(?x) CN = (.+) # name/$1/", "CN=ada", "ada"],
+  [String.raw`RULE:CN=(\S+)/$1/`, "CN=a\u00a0b", "a\u00a0b"],
+  ["RULE:CN=([^[]+)/$1/", "CN=ada", "ada"],
+])("%s maps %s to %s", (rules, name, user) => {
+  expect(principalOf(name, readPrincipalRules(rules))).toBe(user);
+});
+
+it.each([
+  ["RULE:CN=(.*)/${user}/", "no group (?<user>…)"],
+  ["RULE:CN=.*/$1/", "no group for $1"],
+  [String.raw`RULE:\p{InGreek}/a/`, String.raw`\p{InGreek} is not supported`],
+  [String.raw`RULE:\X/a/`, "grapheme clusters"],
+])("rejects %s with its cause", (rules, cause) => {
+  expect(() => readPrincipalRules(rules)).toThrow(cause);
+});
+
+it("a rule that backtracks without end rejects the client and does not fall through to the next rule", () => {
+  expect(() => principalOf("a".repeat(60), readPrincipalRules("RULE:(a+)+b/x/,DEFAULT"))).toThrow("takes too long");
+});

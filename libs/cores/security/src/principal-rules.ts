@@ -1,8 +1,14 @@
+import { Matcher } from "./java-regex/matcher";
+import { parsePattern, type Pattern, PatternError } from "./java-regex/parse-pattern";
+
 /** A rule of `ssl.principal.mapping.rules`. Source: KIP-371, SslPrincipalMapper. */
 export interface PrincipalRule {
+  /** The rule as it is written. */
+  readonly text: string;
   /** Undefined for DEFAULT, which takes the whole name. */
-  readonly pattern: RegExp | undefined;
-  readonly replacement: string;
+  readonly pattern: Pattern | undefined;
+  /** Literal text and numbers of groups. */
+  readonly replacement: readonly (string | number)[];
   readonly letters: "lower" | "upper" | "same";
 }
 
@@ -11,7 +17,7 @@ export class PrincipalRulesError extends Error {
   override name = "PrincipalRulesError";
 }
 
-const takesName: PrincipalRule = { pattern: undefined, replacement: "", letters: "same" };
+const takesName: PrincipalRule = { text: "DEFAULT", pattern: undefined, replacement: [], letters: "same" };
 
 /**
  * Reads rules: `DEFAULT` or `RULE:pattern/replacement/[L|U]`, separated by commas. Commas in a pattern separate nothing; a slash in it
@@ -42,51 +48,59 @@ function readRule(text: string): [rule: PrincipalRule | undefined, length: numbe
   }
   const [all, source = "", replacement = "", letter = ""] = parts;
   const letters = letter === "L" ? "lower" : letter === "U" ? "upper" : "same";
-  return [{ pattern: patternOf(source), replacement, letters }, all.length];
+  return withRule(all, () => {
+    const pattern = parsePattern(source);
+    return [{ text: all, pattern, replacement: readReplacement(replacement, pattern), letters }, all.length];
+  });
 }
 
-/** Java's expressions mean the same here, but for escaped characters that need no escape, and a leading `(?i)`. */
-function patternOf(source: string): RegExp {
-  const ignoresCase = source.startsWith("(?i)");
-  const plain = (ignoresCase ? source.slice(4) : source).replace(/\\(.)/gs, (escape, character: string) =>
-    /[\w^$\\.*+?()[\]{}|/-]/.test(character) ? escape : character,
-  );
+/** Names the rule in the errors of its pattern. */
+function withRule<T>(text: string, work: () => T): T {
   try {
-    return new RegExp(plain, ignoresCase ? "giu" : "gu");
+    return work();
   } catch (error) {
-    throw new PrincipalRulesError(`the pattern "${source}" cannot be used: ${(error as Error).message}`);
+    throw error instanceof PatternError ? new PrincipalRulesError(`${text} cannot be used: ${error.message}`) : error;
   }
 }
 
 /**
- * The name of the user with this certificate, by the first rule that matches its whole distinguished name; undefined if none does, and
- * the client is nobody.
+ * `${name}` is a named group. `$12` is group 12 if there is one, else group 1 and a 2. As in Kafka, a number above those of the groups stays as it
+ * is written. Source: Matcher.appendReplacement.
+ */
+function readReplacement(text: string, { groupCount, groupNames }: Pattern): (string | number)[] {
+  return [...text.matchAll(/\\(.)|\$\{([^}]*)\}|\$(\d+)|./gs)].flatMap(([all, escaped, name, digits]) => {
+    if (name !== undefined) {
+      const index = groupNames.get(name);
+      if (index === undefined) throw new PatternError(`the pattern has no group (?<${name}>…)`);
+      return [index];
+    }
+    if (digits === undefined) return [escaped ?? all];
+    for (let length = digits.length; length > 0; length--) {
+      const index = Number(digits.slice(0, length));
+      if (index <= groupCount) return [index, digits.slice(length)];
+    }
+    // Every client would become the same user. Java fails at each connection.
+    if (groupCount === 0) throw new PatternError(`the pattern has no group for ${all}`);
+    return [all];
+  });
+}
+
+/**
+ * The name of the user with this certificate, by the first rule that matches its whole distinguished name; undefined if none does.
+ * @throws PrincipalRulesError if a rule takes too long for this name
  */
 export function principalOf(distinguishedName: string, rules: readonly PrincipalRule[]): string | undefined {
-  for (const { pattern, replacement, letters } of rules) {
+  for (const { text, pattern, replacement, letters } of rules) {
     if (pattern === undefined) return distinguishedName;
-    if (!new RegExp(`^(?:${pattern.source})$`, pattern.flags).test(distinguishedName)) continue;
+    const matcher = new Matcher(pattern, distinguishedName);
+    if (!withRule(text, () => matcher.matches())) continue;
     // Like Java, replaces each match: `.*` also matches the empty end.
-    const name = distinguishedName.replace(pattern, (...match: unknown[]) => filled(replacement, groupsOf(match)));
+    const name = withRule(text, () =>
+      matcher.replaceAll((group) =>
+        replacement.map((part) => (typeof part === "number" ? group(part) : part)).join(""),
+      ),
+    );
     return letters === "same" ? name : letters === "lower" ? name.toLowerCase() : name.toUpperCase();
   }
   return undefined;
-}
-
-/** The arguments of a replacer: match and groups, then a number. */
-function groupsOf(match: readonly unknown[]): readonly string[] {
-  const end = match.findIndex((each) => typeof each === "number");
-  return match.slice(0, end).map((group) => (group as string | undefined) ?? "");
-}
-
-/** `$12` is group 12 if there is one, else group 1 and a 2; a group that does not exist stays as it is written. */
-function filled(replacement: string, groups: readonly string[]): string {
-  return replacement.replace(/\\(.)|\$(\d+)/gs, (all, escaped: string | undefined, digits: string | undefined) => {
-    if (digits === undefined) return escaped!;
-    for (let length = digits.length; length > 0; length--) {
-      const group = groups[Number(digits.slice(0, length))];
-      if (group !== undefined) return group + digits.slice(length);
-    }
-    return all;
-  });
 }

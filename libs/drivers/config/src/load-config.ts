@@ -183,7 +183,7 @@ function readFile(file: string, given: Map<string, Given>, { mistakes }: Finding
 function examine(key: string, value: string, where: string, { problems, mistakes, notes }: Findings): void {
   const definition = brokerDefinitionOf(key);
   if (definition) {
-    const wrong = validateValue(definition, value);
+    const wrong = validateValue(definition, value) ?? (directoryLists.has(key) ? directoriesProblem(value) : undefined);
     const isQuoted = /^(["']).*\1$/.test(value.trim());
     const remedy = isQuoted
       ? "; leave the quotation marks out"

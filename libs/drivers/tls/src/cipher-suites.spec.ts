@@ -1,6 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { getCiphers } from "node:tls";
 import { cipherList } from "./cipher-suites";
+import { contextOptionsOf } from "./secure-context";
+import { tlsSettingsOf } from "./tls-settings";
 
 it("knows IANA's names of OpenSSL's ciphers", () => {
   const known = new Set(getCiphers().map((name) => name.toUpperCase()));
@@ -19,4 +21,24 @@ it("takes what is known of a list, and refuses a list of which nothing is", () =
   expect(cipherList(["ecdhe-rsa-aes128-gcm-sha256"])).toBe("ECDHE-RSA-AES128-GCM-SHA256");
   expect(() => cipherList(["TLS_NULL"])).toThrow("no cipher is known by TLS_NULL");
   expect(cipherList([])).toMatch(/^TLS_AES_128_GCM_SHA256:/);
+});
+
+it("all default suites have forward secrecy", () => {
+  expect(
+    cipherList([])
+      .split(":")
+      .filter((name) => !/^(TLS_|ECDHE-)/.test(name)),
+  ).toEqual([]);
+});
+
+it("enables only the versions and key exchanges for which suites are listed", () => {
+  const none = { key: undefined, certificateChain: undefined, trusted: undefined };
+  const options = (suites: string, protocols = "") =>
+    contextOptionsOf(
+      none,
+      tlsSettingsOf((key) => ({ "ssl.cipher.suites": suites, "ssl.enabled.protocols": protocols })[key]),
+    );
+  expect(options("TLS_DHE_RSA_WITH_AES_128_GCM_SHA256")).toMatchObject({ maxVersion: "TLSv1.2", dhparam: "auto" });
+  expect(options("TLS_AES_128_GCM_SHA256")).toMatchObject({ minVersion: "TLSv1.3" });
+  expect(() => options("TLS_AES_128_GCM_SHA256", "TLSv1.2")).toThrow("has no suite for TLSv1.2");
 });

@@ -1,9 +1,9 @@
-import { getCiphers } from "node:tls";
+import { createSecureContext, getCiphers } from "node:tls";
 import { TlsError } from "./tls-error";
 
 /**
  * First AES with 128 bits, which takes a quarter of the CPU less than 256 bits and is as safe in practice; then what else Java and OpenSSL
- * offer by default.
+ * offer by default. All have forward secrecy.
  */
 const usual = [
   "TLS_AES_128_GCM_SHA256",
@@ -19,23 +19,41 @@ const usual = [
   "ECDHE-RSA-AES128-SHA256",
   "ECDHE-ECDSA-AES128-SHA",
   "ECDHE-RSA-AES128-SHA",
-  "AES128-GCM-SHA256",
-  "AES256-GCM-SHA384",
 ];
 
-/** OpenSSL's list for Kafka's `ssl.cipher.suites`. Throws a TlsError for a name that OpenSSL does not know. */
+/** Java lists this signal for secure renegotiation among its suites. OpenSSL always sends it. */
+const SIGNAL = "TLS_EMPTY_RENEGOTIATION_INFO_SCSV";
+
+/** OpenSSL's list for Kafka's `ssl.cipher.suites`. Throws a TlsError if OpenSSL has none of them. */
 export function cipherList(suites: readonly string[]): string {
   if (suites.length === 0) return usual.join(":");
-  const known = new Set(getCiphers().map((name) => name.toUpperCase()));
-  const names = suites.map((suite) => ({ suite, name: openSslName(suite.toUpperCase()) }));
-  const unknown = names.filter(({ name }) => !known.has(name)).map(({ suite }) => suite);
+  const unknown = unknownSuites(suites);
   // A list for Java may name suites that are out of date. One that is left is enough.
-  if (unknown.length === names.length) {
+  const known = suites.filter((suite) => suite !== SIGNAL && !unknown.includes(suite));
+  if (known.length === 0) {
     throw new TlsError(
-      `ssl.cipher.suites: no cipher is known by ${unknown.join(", ")}; leave the key out for the usual ones`,
+      `ssl.cipher.suites: no cipher is known by ${suites.join(", ")}; leave the key out for the usual ones`,
     );
   }
-  return names.flatMap(({ name }) => (known.has(name) ? [name] : [])).join(":");
+  return known.map((suite) => openSslName(suite.toUpperCase())).join(":");
+}
+
+/** The suites of a list that OpenSSL does not have. */
+export function unknownSuites(suites: readonly string[]): string[] {
+  if (suites.length === 0) return [];
+  const known = new Set(getCiphers().map((name) => name.toUpperCase()));
+  const isKnown = (name: string) => known.has(name) || (/^DHE-(RSA|DSS)-[A-Z\d-]+$/.test(name) && isAccepted(name));
+  return suites.filter((suite) => suite !== SIGNAL && !isKnown(openSslName(suite.toUpperCase())));
+}
+
+/** `getCiphers` lists only the default suites, from which a system may have removed DHE. Suites that are named explicitly still work. */
+function isAccepted(name: string): boolean {
+  try {
+    createSecureContext({ ciphers: name });
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /**

@@ -1,7 +1,9 @@
-import { createHash } from "node:crypto";
+import { createHash, type X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
-import { type CertificateSummary, summaryOf, validityNotice } from "./key-entry";
+import { unknownSuites } from "./cipher-suites";
+import { isIssuedByNamesake } from "./issuers";
+import { type CertificateSummary, type KeyEntry, summaryOf, validityNotice } from "./key-entry";
 import { contextOptionsOf, type PemCredentials, pemOf } from "./secure-context";
 import { keyStoreFiles, openKeyStore, openTrustStore } from "./stores";
 import { TlsError } from "./tls-error";
@@ -15,11 +17,14 @@ export interface CredentialsOptions {
   onProblem?: ((problem: TlsError) => void) | undefined;
 }
 
+type Subject = "files" | "validity" | "suites";
+
 interface Loaded {
   readonly settings: TlsSettings;
   readonly context: SecureContext;
   readonly certificate: CertificateSummary | undefined;
   readonly pem: PemCredentials;
+  readonly trusted: readonly X509Certificate[];
   /** Of the settings, and of what their files contain. */
   readonly digest: string;
 }
@@ -37,7 +42,7 @@ export class Credentials {
   private work: Promise<unknown> = Promise.resolve();
   private refusedDigest = "";
   /** What was last reported, by subject. */
-  private readonly reported = new Map<"files" | "validity", string>();
+  private readonly reported = new Map<Subject, string>();
   private isClosed = false;
 
   private constructor(private readonly options: CredentialsOptions) {}
@@ -73,6 +78,11 @@ export class Credentials {
 
   get clientAuth(): ClientAuth {
     return this.loaded.settings.clientAuth;
+  }
+
+  /** Whether a peer's certificate that OpenSSL took for self-signed is to be trusted; see `isIssuedByNamesake`. */
+  trustsNamesake(certificate: X509Certificate, peer: "server" | "client"): boolean {
+    return isIssuedByNamesake(certificate, this.loaded.trusted, { peer, nowMs: Date.now() });
   }
 
   /**
@@ -116,6 +126,9 @@ export class Credentials {
     const isWatched = files.length > 0 || this.options.onProblem !== undefined;
     this.files = isWatched ? new WatchedFiles(files, () => void this.check()) : undefined;
     this.checkValidity();
+    const unknown = unknownSuites(loaded.settings.cipherSuites);
+    if (unknown.length > 0)
+      this.report("suites", `ssl.cipher.suites: not available, and left out: ${unknown.join(", ")}`);
   }
 
   /** Called when a file may have changed, and once a minute. */
@@ -139,7 +152,7 @@ export class Credentials {
     else this.report("validity", notice);
   }
 
-  private report(subject: "files" | "validity", text: string): void {
+  private report(subject: Subject, text: string): void {
     if (this.isClosed || this.reported.get(subject) === text) return;
     this.reported.set(subject, text);
     this.options.onProblem?.(new TlsError(text));
@@ -147,8 +160,8 @@ export class Credentials {
 }
 
 async function load(settings: TlsSettings, digest: string): Promise<Loaded> {
-  const entry = settings.keystore && (await openKeyStore(settings.keystore));
   const trusted = settings.truststore && (await openTrustStore(settings.truststore));
+  const entry = settings.keystore && (await openKeyStore(settings.keystore, trusted));
   if (trusted === undefined && settings.clientAuth !== "none") {
     throw new TlsError(
       `ssl.client.auth=${settings.clientAuth} needs ssl.truststore.location or ssl.truststore.certificates, with the authorities of the clients`,
@@ -156,7 +169,27 @@ async function load(settings: TlsSettings, digest: string): Promise<Loaded> {
   }
   const pem = pemOf(entry, trusted);
   const certificate = entry && summaryOf(entry.chain[0]!);
-  return { settings, context: createSecureContext(contextOptionsOf(pem, settings)), certificate, pem, digest };
+  return { settings, context: contextOf(entry, pem, settings), certificate, pem, trusted: trusted ?? [], digest };
+}
+
+function contextOf(entry: KeyEntry | undefined, pem: PemCredentials, settings: TlsSettings): SecureContext {
+  const options = contextOptionsOf(pem, settings);
+  const store =
+    settings.keystore?.location === undefined
+      ? "ssl.keystore.key"
+      : `ssl.keystore.location=${settings.keystore.location}`;
+  // keytool made DSA keys by default until Java 17. A client can still show one in TLS 1.2.
+  if (entry?.key.asymmetricKeyType === "dsa" && !settings.keystore?.isOfClient && !options.ciphers!.includes("DSS")) {
+    throw new TlsError(
+      `${store}: the key is a DSA key, which no enabled cipher suite can use; make one with keytool -keyalg RSA or EC`,
+    );
+  }
+  try {
+    return createSecureContext(options);
+  } catch (error) {
+    const { reason, message } = error as Error & { reason?: string };
+    throw new TlsError(`${store}: OpenSSL rejects the key or its certificates: ${reason ?? message}`);
+  }
 }
 
 function filesOf({ keystore, truststore }: TlsSettings): string[] {

@@ -21,13 +21,20 @@ export const TAG = {
   set: 0x31,
 } as const;
 
-/** The element that begins at `offset`. Throws a RangeError if that is no element with a definite length within `bytes`. */
+/**
+ * The element that begins at `offset`. Its length may be indefinite (BER), as in the PKCS12 files of Bouncy Castle and NSS. Throws a RangeError
+ * if it does not end within `bytes`.
+ */
 export function readDer(bytes: Uint8Array, offset = 0): DerElement {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const tag = buffer.readUInt8(offset);
   let position = offset + 2;
   let length = buffer.readUInt8(offset + 1);
-  if (length === 0x80) throw new RangeError("an element has no definite length: BER instead of DER");
+  if (length === 0x80) {
+    let end = position;
+    while (buffer.readUInt16BE(end) !== 0) end += readDer(buffer, end).whole.length;
+    return { tag, content: buffer.subarray(position, end), whole: buffer.subarray(offset, end + 2) };
+  }
   if (length > 0x80) {
     const lengthBytes = length & 0x7f;
     if (lengthBytes > 4) throw new RangeError("the length of a DER element is too long");
@@ -48,6 +55,12 @@ export function childrenOf({ content }: DerElement): DerElement[] {
     offset += child.whole.length;
   }
   return children;
+}
+
+/** The bytes of an octet string, which BER may split into parts. */
+export function octetsOf(element: DerElement): Buffer {
+  const isConstructed = (element.tag & 0x20) !== 0;
+  return isConstructed ? Buffer.concat(childrenOf(element).map(octetsOf)) : element.content;
 }
 
 /** The number in a short integer. Throws a RangeError if it has more than 6 bytes. */

@@ -9,7 +9,7 @@ export { Credentials, type CredentialsOptions } from "./credentials";
 export { type PemCredentials } from "./secure-context";
 export { distinguishedName } from "./distinguished-name";
 export { type CertificateSummary } from "./key-entry";
-export { type StoreFormat, storeFormatOf } from "./store-format";
+export { pemText, type StoreFormat, storeFormatOf } from "./store-format";
 export { TlsError } from "./tls-error";
 export {
   type ClientAuth,

@@ -1,5 +1,6 @@
 import { createHash, createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { childrenOf, oidOf, readDer } from "./der";
+import { decryptKey } from "./password-decryption";
 import { type StoreContent, type StoredKey, StoreError, type StorePasswords } from "./store-content";
 
 /** Java mixes this into a store's digest. */
@@ -8,8 +9,8 @@ const PROTECTION = "1.3.6.1.4.1.42.2.17.1.1";
 const DIGEST_BYTES = 20;
 
 /**
- * Reads Java's own format, which is Kafka's default. Throws a StoreError, or any other error if the file is damaged. Source:
- * sun.security.provider.JavaKeyStore, KeyProtector.
+ * Reads JKS, which is Kafka's default, and JCEKS. Throws a StoreError, or any other error if the file is damaged. Source:
+ * JavaKeyStore, JceKeyStore and KeyProtector in OpenJDK.
  */
 export function readJks(bytes: Buffer, { store, key = store }: StorePasswords): StoreContent {
   const end = bytes.length - DIGEST_BYTES;
@@ -44,17 +45,22 @@ export function readJks(bytes: Buffer, { store, key = store }: StorePasswords): 
     else if (kind === 1) {
       const encrypted = take(integer());
       const certificates = Array.from({ length: Math.min(integer(), 100) }, certificate);
-      keys.push({ decrypt: async () => unprotected(encrypted, key), own: certificates[0], certificates });
-    } else throw new StoreError("damaged");
+      keys.push({ decrypt: () => unprotected(encrypted, key), own: certificates[0], certificates });
+    } else if (kind === 3)
+      throw new StoreError("unsupported", "a secret key in JCEKS, which is a serialized Java object,");
+    else throw new StoreError("damaged");
   }
   return { keys, trusted };
 }
 
 /** Decrypts a key: SHA-1 of password and salt makes a stream of bytes. */
-function unprotected(encrypted: Buffer, password: string | undefined): KeyObject {
-  if (password === undefined) throw new StoreError("no-password");
+async function unprotected(encrypted: Buffer, password: string | undefined): Promise<KeyObject> {
+  if (password === undefined) {
+    // keytool does not allow an empty password, but programs that use Java's API do.
+    return unprotected(encrypted, "").catch(() => Promise.reject(new StoreError("no-password")));
+  }
   const [algorithm, data] = childrenOf(readDer(encrypted));
-  if (oidOf(childrenOf(algorithm!)[0]!.content) !== PROTECTION) throw new StoreError("unsupported");
+  if (oidOf(childrenOf(algorithm!)[0]!.content) !== PROTECTION) return decryptKey(encrypted, password);
   const secret = passwordBytes(password);
   const { content } = data!;
   const plain = Buffer.from(content.subarray(DIGEST_BYTES, -DIGEST_BYTES));

@@ -1,5 +1,6 @@
 import type { KeyObject, X509Certificate } from "node:crypto";
 import { distinguishedName, nameOf, certificateFields } from "./distinguished-name";
+import { isIssuedBy, isValidAt } from "./issuers";
 import { TlsError } from "./tls-error";
 
 /** A private key and its certificates, the key's own first. */
@@ -46,11 +47,32 @@ export function checkedEntry({ key, chain }: KeyEntry, where: string): KeyEntry 
   }
   const ordered = [own];
   for (let last = own; ;) {
-    const isRoot = last.checkIssued(last);
-    const issuer = isRoot ? undefined : chain.find((each) => !ordered.includes(each) && last.checkIssued(each));
+    const issuer = isIssuedBy(last, last)
+      ? undefined
+      : chain.find((each) => !ordered.includes(each) && isIssuedBy(last, each));
     if (issuer === undefined) return { key, chain: ordered };
     ordered.push((last = issuer));
   }
+}
+
+/**
+ * Chooses among the keys of a store. Java chooses during the handshake, by the algorithms and CAs that the peer names, but Node needs the key
+ * before. So this prefers, in this order: an algorithm of TLS 1.3, a certificate that is valid at `nowMs`, and for a client one that a CA in
+ * `trusted` or any other CA has issued. Of equal keys it takes the first.
+ */
+export function preferredEntry(
+  entries: readonly KeyEntry[],
+  { nowMs, client }: { nowMs: number; client: { trusted: readonly X509Certificate[] } | undefined },
+): KeyEntry {
+  const rank = ({ key, chain }: KeyEntry): number => {
+    const own = chain[0]!;
+    const isTrusted = client?.trusted.some((ca) =>
+      chain.some((each) => each.raw.equals(ca.raw) || isIssuedBy(each, ca)),
+    );
+    const merits = [key.asymmetricKeyType !== "dsa", isValidAt(own, nowMs), isTrusted, client && !isIssuedBy(own, own)];
+    return merits.reduce((sum, merit) => sum * 2 + (merit ? 1 : 0), 0);
+  };
+  return entries.length === 1 ? entries[0]! : entries.toSorted((a, b) => rank(b) - rank(a))[0]!;
 }
 
 const DAY_MS = 86_400_000;

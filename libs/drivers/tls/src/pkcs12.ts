@@ -1,8 +1,19 @@
 import { createHmac, createPrivateKey, type KeyObject, timingSafeEqual, X509Certificate } from "node:crypto";
-import { childrenOf, type DerElement, integerOf, oidOf, readDer } from "./der";
-import { decrypt, deriveKey } from "./password-decryption";
+import { childrenOf, type DerElement, integerOf, octetsOf, oidOf, readDer, TAG } from "./der";
+import {
+  decrypt,
+  decryptKey,
+  deriveKey,
+  derivePbkdf2,
+  digestOfHmac,
+  NO_PASSWORD,
+  unsupported,
+} from "./password-decryption";
 import { type StoreContent, type StoredKey, StoreError, type StorePasswords } from "./store-content";
 
+const DATA = "1.2.840.113549.1.7.1";
+/** Source: RFC 9579. */
+const PBMAC1 = "1.2.840.113549.1.5.14";
 const ENCRYPTED_DATA = "1.2.840.113549.1.7.6";
 const bagTypes = {
   keyBag: "1.2.840.113549.1.12.10.1.1",
@@ -18,6 +29,10 @@ const digests: Readonly<Record<string, readonly [name: string, bytes: number]>> 
   "2.16.840.1.101.3.4.2.1": ["sha256", 32],
   "2.16.840.1.101.3.4.2.2": ["sha384", 48],
   "2.16.840.1.101.3.4.2.3": ["sha512", 64],
+  "2.16.840.1.101.3.4.2.4": ["sha224", 28],
+  "2.16.840.1.101.3.4.2.5": ["sha512-224", 28],
+  "2.16.840.1.101.3.4.2.6": ["sha512-256", 32],
+  "1.2.840.113549.2.5": ["md5", 16],
 };
 
 interface Bag {
@@ -30,10 +45,16 @@ interface Bag {
  * Reads a PKCS12 file (RFC 7292): Node opens only those with a key, and none of Java 8's. Rejects with a StoreError, or any other error
  * if the file is damaged.
  */
-export async function readPkcs12(bytes: Uint8Array, passwords: StorePasswords): Promise<StoreContent> {
-  const [, safe, mac] = childrenOf(readDer(bytes));
-  const content = contentOf(safe!).content;
-  if (mac !== undefined) await checkMac(mac, content, passwords.store);
+export async function readPkcs12(bytes: Uint8Array, given: StorePasswords): Promise<StoreContent> {
+  const [version, safe, mac] = childrenOf(readDer(bytes));
+  if (version!.tag !== TAG.integer || integerOf(version!) !== 3) {
+    throw new StoreError("unsupported", "a DER file that is not PKCS12, such as a single certificate, a key or BCFKS,");
+  }
+  const content = octetsOf(contentOf(safe!));
+  const passwords = {
+    ...given,
+    store: mac === undefined ? given.store : await checkedPassword(mac, content, given.store),
+  };
   const bags: Bag[] = [];
   for (const part of childrenOf(readDer(content))) bags.push(...(await bagsIn(part, passwords.store)));
 
@@ -51,19 +72,39 @@ export async function readPkcs12(bytes: Uint8Array, passwords: StorePasswords): 
   return { keys, trusted: keys.length === 0 ? all : marked };
 }
 
-async function checkMac(mac: DerElement, content: Uint8Array, password: string | undefined): Promise<void> {
-  if (password === undefined) return;
-  const [info, salt, count] = childrenOf(mac);
-  const [algorithm, expected] = childrenOf(info!);
-  const [name, size] = digests[oidOf(childrenOf(algorithm!)[0]!.content)] ?? [];
-  if (name === undefined) throw new StoreError("unsupported");
-  const iterations = count === undefined ? 1 : integerOf(count);
-  const derivation = { algorithm: name, password, salt: salt!.content, iterations, bytes: size! };
-  const key = await deriveKey({ ...derivation, purpose: 3 });
-  const found = createHmac(name, key).update(content).digest();
-  if (found.length !== expected!.content.length || !timingSafeEqual(found, expected!.content)) {
+/** The password that fits the file's MAC. Without a password it is the empty one if that fits, or else undefined. */
+async function checkedPassword(
+  mac: DerElement,
+  content: Uint8Array,
+  given: string | undefined,
+): Promise<string | undefined> {
+  if (given !== undefined) {
+    if (await fitsMac(mac, content, given)) return given;
     throw new StoreError("wrong-password");
   }
+  for (const empty of ["", NO_PASSWORD]) if (await fitsMac(mac, content, empty).catch(() => false)) return empty;
+  return undefined;
+}
+
+async function fitsMac(mac: DerElement, content: Uint8Array, password: string): Promise<boolean> {
+  const [info, salt, count] = childrenOf(mac);
+  const [algorithm, expected] = childrenOf(info!);
+  const [type, parameters] = childrenOf(algorithm!);
+  const fits = (digest: string, key: Buffer): boolean => {
+    const found = createHmac(digest, key).update(content).digest();
+    return found.length === expected!.content.length && timingSafeEqual(found, expected!.content);
+  };
+  if (oidOf(type!.content) === PBMAC1) {
+    const [derivation, hmac] = childrenOf(parameters!);
+    return fits(digestOfHmac(hmac!), await derivePbkdf2(derivation!, password));
+  }
+  const [name, bytes] = digests[oidOf(type!.content)] ?? [];
+  if (name === undefined) throw unsupported("MAC", type!);
+  const iterations = count === undefined ? 1 : integerOf(count);
+  return fits(
+    name,
+    await deriveKey({ algorithm: name, password, salt: salt!.content, iterations, bytes: bytes!, purpose: 3 }),
+  );
 }
 
 /** The octets in a ContentInfo of type data. */
@@ -73,13 +114,16 @@ function contentOf(info: DerElement): DerElement {
 }
 
 async function bagsIn(info: DerElement, password: string | undefined): Promise<Bag[]> {
-  let safe = contentOf(info).content;
-  if (oidOf(childrenOf(info)[0]!.content) === ENCRYPTED_DATA) {
-    const [, encrypted] = childrenOf(contentOf(info));
-    const [, algorithm, data] = childrenOf(encrypted!);
-    if (password === undefined) throw new StoreError("no-password");
-    safe = await decrypt(algorithm!, data!.content, password).catch(wrongPassword("wrong-password"));
-  }
+  const [type] = childrenOf(info);
+  if (oidOf(type!.content) === DATA) return bagsOf(octetsOf(contentOf(info)));
+  if (oidOf(type!.content) !== ENCRYPTED_DATA) throw new StoreError("unsupported", "encryption with a public key");
+  const [, encrypted] = childrenOf(contentOf(info));
+  const [, algorithm, data] = childrenOf(encrypted!);
+  if (password === undefined) throw new StoreError("no-password");
+  return decrypt(algorithm!, octetsOf(data!), password).then(bagsOf).catch(wrongPassword);
+}
+
+function bagsOf(safe: Buffer): Bag[] {
   return childrenOf(readDer(safe)).map((bag) => {
     const [type, value, attributes] = childrenOf(bag);
     const pairs = attributes === undefined ? [] : childrenOf(attributes).map(childrenOf);
@@ -93,28 +137,20 @@ async function bagsIn(info: DerElement, password: string | undefined): Promise<B
 
 function certificateIn({ value }: Bag): X509Certificate {
   const [, explicit] = childrenOf(value);
-  return new X509Certificate(readDer(explicit!.content).content);
+  return new X509Certificate(octetsOf(readDer(explicit!.content)));
 }
 
 /** A key may have another password than its store, though most tools do not make such files. */
 async function privateKeyIn(bag: Bag, { store, key = store }: StorePasswords): Promise<KeyObject> {
-  if (isOf("keyBag")(bag)) return privateKey(bag.value.whole);
-  const [algorithm, data] = childrenOf(bag.value);
+  if (isOf("keyBag")(bag)) return createPrivateKey({ key: bag.value.whole, format: "der", type: "pkcs8" });
   if (key === undefined) throw new StoreError("no-password");
-  const decryptBy = async (password: string) => privateKey(await decrypt(algorithm!, data!.content, password));
-  return decryptBy(key).catch((error: unknown) => {
-    const fallback = store === undefined || store === key ? Promise.reject(error as Error) : decryptBy(store);
-    return fallback.catch(wrongPassword("wrong-key-password"));
+  return decryptKey(bag.value.whole, key).catch((error: unknown) => {
+    if (store === undefined || store === key) throw error;
+    return decryptKey(bag.value.whole, store);
   });
 }
 
 /** What cannot be decrypted was encrypted with another password, as far as one can know. */
-function wrongPassword(cause: "wrong-password" | "wrong-key-password"): (error: unknown) => never {
-  return (error) => {
-    throw error instanceof StoreError ? error : new StoreError(cause);
-  };
-}
-
-function privateKey(der: Buffer): KeyObject {
-  return createPrivateKey({ key: der, format: "der", type: "pkcs8" });
+function wrongPassword(error: unknown): never {
+  throw error instanceof StoreError ? error : new StoreError("wrong-password");
 }

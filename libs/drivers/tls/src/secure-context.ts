@@ -28,6 +28,7 @@ const groups = parseFloat(process.versions.openssl) < 3.5 ? { ecdhCurve: "X25519
 
 /** Node's options for these credentials. Throws a TlsError for protocols and ciphers that nobody can use. */
 export function contextOptionsOf(pem: PemCredentials, { protocols, cipherSuites }: TlsSettings): SecureContextOptions {
+  const ciphers = cipherList(cipherSuites);
   return {
     key: pem.key,
     cert: pem.certificateChain,
@@ -35,8 +36,10 @@ export function contextOptionsOf(pem: PemCredentials, { protocols, cipherSuites 
     ca: pem.trusted,
     // Java trusts whatever is in the trust store, also an intermediate authority or a single server.
     allowPartialTrustChain: true,
-    ...versions(protocols),
-    ciphers: cipherList(cipherSuites),
+    ...versions(protocols, ciphers.split(":")),
+    ciphers,
+    // Without parameters, a server never agrees on a suite with DHE.
+    ...(/(^|:)DHE-/.test(ciphers) && { dhparam: "auto" }),
     honorCipherOrder: true,
     ...groups,
     // Without it, clients that show certificates could not resume their sessions.
@@ -44,13 +47,23 @@ export function contextOptionsOf(pem: PemCredentials, { protocols, cipherSuites 
   } as SecureContextOptions;
 }
 
-/** Older versions in a list are left out, as Java does by default since 2021. */
-function versions(protocols: readonly string[]): { minVersion: SecureVersion; maxVersion: SecureVersion } {
+/**
+ * Older versions in a list are left out, as Java does by default since 2021. So is a version for which no suite is listed: Node would use its
+ * default suites for it.
+ */
+function versions(
+  protocols: readonly string[],
+  ciphers: readonly string[],
+): { minVersion: SecureVersion; maxVersion: SecureVersion } {
   const safe = (["TLSv1.2", "TLSv1.3"] as const).filter((version) => protocols.includes(version));
   if (safe.length === 0) {
     throw new TlsError(
       `ssl.enabled.protocols: ${protocols.join(", ") || "nothing"} is not safe any more; give TLSv1.2,TLSv1.3`,
     );
   }
-  return { minVersion: safe[0]!, maxVersion: safe.at(-1)! };
+  const usable = safe.filter((version) => ciphers.some((name) => name.startsWith("TLS_") === (version === "TLSv1.3")));
+  if (usable.length === 0) {
+    throw new TlsError(`ssl.cipher.suites has no suite for ${safe[0]}, the only version in ssl.enabled.protocols`);
+  }
+  return { minVersion: usable[0]!, maxVersion: usable.at(-1)! };
 }

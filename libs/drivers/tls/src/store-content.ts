@@ -26,7 +26,11 @@ export interface StorePasswords {
 
 /** Why a store cannot be opened. */
 export class StoreError extends Error {
-  constructor(readonly problem: "wrong-password" | "wrong-key-password" | "no-password" | "damaged" | "unsupported") {
+  constructor(
+    readonly problem: "wrong-password" | "wrong-key-password" | "no-password" | "damaged" | "unsupported",
+    /** What is not supported. */
+    readonly feature = "",
+  ) {
     super(problem);
   }
 }

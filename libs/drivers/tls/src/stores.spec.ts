@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto";
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -29,6 +30,9 @@ describe("key stores", () => {
     ["java8-ec.p12", "ec", undefined],
     ["java8-rsa.p12", "rsa", undefined],
     ["ec.jks", "ec", "key-secret"],
+    ["ec.jceks", "ec", "key-secret"],
+    ["bouncycastle-ec.p12", "ec", undefined],
+    ["java-rc4-ec.p12", "ec", undefined],
   ])("%s opens", async (name, type, keyPassword) => {
     const { key, chain } = await openKeyStore({ location: testdata(name), password, keyPassword });
     expect([key.type, key.asymmetricKeyType]).toEqual(["private", type]);
@@ -40,6 +44,8 @@ describe("key stores", () => {
     ["plain.pem", "ec", undefined],
     ["encrypted.pem", "ec", "key-secret"],
     ["traditional.pem", "rsa", "key-secret"],
+    ["pbes1.pem", "ec", "key-secret"],
+    ["empty-password.p12", "ec", undefined],
   ])("%s opens", async (name, type, keyPassword) => {
     const { key, chain } = await openKeyStore({ location: testdata(name), keyPassword });
     expect([key.asymmetricKeyType, distinguishedName(chain[0]!.raw)]).toEqual([type, `CN=${type}.example`]);
@@ -59,7 +65,7 @@ describe("key stores", () => {
     ["ec.jks", undefined, undefined, "it is encrypted; give ssl.keystore.password"],
     ["java-trust.p12", password, undefined, "there is no private key in it, only trusted certificates"],
     ["trust.jks", password, undefined, "there is no private key in it"],
-    ["trust.jceks", password, undefined, "it is neither PEM nor PKCS12 nor JKS"],
+    ["trust.jceks", password, undefined, "there is no private key in it"],
     ["plain.pem", password, undefined, "PEM has no store password"],
     ["encrypted.pem", undefined, undefined, "the key is encrypted; give ssl.key.password"],
     ["encrypted.pem", undefined, "wrong-secret", "ssl.key.password is wrong"],
@@ -72,6 +78,12 @@ describe("key stores", () => {
     const message = await refusal(openKeyStore({ location, password: store, keyPassword }));
     expect(message).toContain(`ssl.keystore.location=${location}: `);
     expect(message).toContain(cause);
+  });
+
+  it("a single certificate in DER is not called a damaged store", async () => {
+    const location = join(folder, "ca.der");
+    writeFileSync(location, new X509Certificate(readFileSync(testdata("ca.pem"))).raw);
+    expect(await refusal(openKeyStore({ location }))).toContain("a DER file that is not PKCS12");
   });
 
   it("a file that is cut off or changed anywhere is refused in words", async () => {
@@ -125,6 +137,7 @@ describe("trust stores", () => {
     ["java8-trust.p12", password],
     ["trust.jks", password],
     ["trust.jks", undefined],
+    ["trust.jceks", password],
   ])("%s opens", async (name, store) => {
     const trusted = await openTrustStore({ location: testdata(name), password: store });
     expect(trusted.map(({ raw }) => distinguishedName(raw))).toEqual(["O=Example,CN=Test CA"]);

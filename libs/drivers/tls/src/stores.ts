@@ -2,12 +2,12 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { X509Certificate } from "node:crypto";
-import { checkedEntry, type KeyEntry } from "./key-entry";
+import { checkedEntry, type KeyEntry, preferredEntry } from "./key-entry";
 import { readJks } from "./jks";
 import { certificatesFromPem, keyEntryFromPem } from "./pem";
 import { readPkcs12 } from "./pkcs12";
 import { type StoreContent, StoreError, type StorePasswords } from "./store-content";
-import { type StoreFormat, storeFormatOf } from "./store-format";
+import { pemText, type StoreFormat, storeFormatOf } from "./store-format";
 import { TlsError } from "./tls-error";
 import type { KeyStoreSettings, TrustStoreSettings } from "./tls-settings";
 
@@ -20,15 +20,18 @@ export function keyStoreFiles(location: string): string[] {
   return pair.every((file) => existsSync(file)) ? pair : [location];
 }
 
-/** Reads the private key and its certificates. Rejects with a TlsError. */
-export async function openKeyStore(settings: KeyStoreSettings): Promise<KeyEntry> {
+/** Reads the private key and its certificates. `trusted` helps a client to choose among several keys. Rejects with a TlsError. */
+export async function openKeyStore(
+  settings: KeyStoreSettings,
+  trusted: readonly X509Certificate[] = [],
+): Promise<KeyEntry> {
   const { location, key, certificateChain, password, keyPassword } = settings;
   if (location === undefined) {
     const where = "ssl.keystore.key and ssl.keystore.certificate.chain";
     if (key === undefined) throw new TlsError("ssl.keystore.certificate.chain needs ssl.keystore.key");
     if (certificateChain === undefined) throw new TlsError("ssl.keystore.key needs ssl.keystore.certificate.chain");
     if (password) throw new TlsError(noStorePassword("ssl.keystore.key"));
-    return checkedEntry(keyEntryFromPem({ key, certificates: certificateChain }, keyPassword, where), where);
+    return checkedEntry(await keyEntryFromPem({ key, certificates: certificateChain }, keyPassword, where), where);
   }
   if (key !== undefined || certificateChain !== undefined) {
     throw new TlsError(`${KEYSTORE} and ssl.keystore.key are both given; leave one out`);
@@ -37,16 +40,24 @@ export async function openKeyStore(settings: KeyStoreSettings): Promise<KeyEntry
   const { bytes, format } = await readStore(keyStoreFiles(location), where);
   if (format === "PEM") {
     if (password) throw new TlsError(noStorePassword(where));
-    const text = bytes.toString("latin1");
-    return checkedEntry(keyEntryFromPem({ key: text, certificates: text }, keyPassword, where), where);
+    const text = pemText(bytes);
+    return checkedEntry(await keyEntryFromPem({ key: text, certificates: text }, keyPassword, where), where);
   }
   const place: Place = { where, kind: "keystore", format };
   const { keys } = await openStore(bytes, { store: password, key: keyPassword }, place);
-  const [stored] = keys;
-  if (stored === undefined) {
+  if (keys.length === 0) {
     throw new TlsError(`${where}: there is no private key in it, only trusted certificates: it is a trust store`);
   }
-  return checkedEntry({ key: await stored.decrypt().catch(inWords(place)), chain: stored.certificates }, where);
+  const opened = await Promise.allSettled(
+    keys.map(async (stored) => {
+      // A renewed certificate has the key of its predecessor, so the one that the store names comes first.
+      const chain = [...(stored.own ? [stored.own] : []), ...stored.certificates.filter((each) => each !== stored.own)];
+      return checkedEntry({ key: await stored.decrypt().catch(inWords(place)), chain }, where);
+    }),
+  );
+  const entries = opened.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
+  if (entries.length === 0) throw (opened[0] as PromiseRejectedResult).reason;
+  return preferredEntry(entries, { nowMs: Date.now(), client: settings.isOfClient ? { trusted } : undefined });
 }
 
 /** Reads the trusted certificates; there is at least one. Rejects with a TlsError. */
@@ -67,7 +78,7 @@ export async function openTrustStore({
 
 async function trustedIn(location: string, password: string | undefined, where: string): Promise<X509Certificate[]> {
   const { bytes, format } = await readStore([location], where);
-  if (format === "PEM") return certificatesFromPem(bytes.toString("latin1"), where);
+  if (format === "PEM") return certificatesFromPem(pemText(bytes), where);
   const { keys, trusted } = await openStore(bytes, { store: password }, { where, kind: "truststore", format });
   // As in Java, beside a key only its own certificate is trusted, not the authority that issued it.
   return [...trusted, ...keys.flatMap(({ own }) => own ?? [])];
@@ -90,18 +101,18 @@ async function openStore(bytes: Buffer, passwords: StorePasswords, place: Place)
 
 function inWords({ where, kind, format }: Place): (error: unknown) => never {
   return (error) => {
-    const problem = error instanceof StoreError ? error.problem : "damaged";
-    throw new TlsError(`${where}: ${causes[problem](kind, format)}`);
+    const { problem, feature } = error instanceof StoreError ? error : new StoreError("damaged");
+    throw new TlsError(`${where}: ${causes[problem](kind, format, feature)}`);
   };
 }
 
-const causes: Readonly<Record<StoreError["problem"], (kind: string, format: string) => string>> = {
+const causes: Readonly<Record<StoreError["problem"], (kind: string, format: string, feature: string) => string>> = {
   "wrong-password": (kind) => `the password is wrong, or the file is damaged; check ssl.${kind}.password`,
   "wrong-key-password": () => "the key's password is wrong; check ssl.key.password",
   "no-password": (kind) => `it is encrypted; give ssl.${kind}.password`,
   damaged: (_kind, format) => `it cannot be read as ${format}; it is damaged or cut off`,
-  unsupported: () =>
-    "its encryption is not supported; write it again with keytool -importkeystore or openssl pkcs12 -export",
+  unsupported: (_kind, _format, feature) =>
+    `${feature} is not supported; convert it to PEM or PKCS12 with keytool or openssl`,
 };
 
 function noStorePassword(where: string): string {
@@ -127,7 +138,7 @@ async function readStore(files: readonly string[], where: string): Promise<{ byt
   }
   const format = storeFormatOf(bytes);
   if (format === undefined) {
-    const cause = bytes.length === 0 ? "the file is empty" : "it is neither PEM nor PKCS12 nor JKS";
+    const cause = bytes.length === 0 ? "the file is empty" : "it is not PEM, PKCS12, JKS or JCEKS";
     throw new TlsError(`${where}: ${cause}`);
   }
   return { bytes, format };

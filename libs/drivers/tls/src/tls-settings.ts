@@ -5,6 +5,8 @@ export interface KeyStoreSettings {
   key?: string | undefined;
   certificateChain?: string | undefined;
   keyPassword?: string | undefined;
+  /** Of several keys in the store, a client prefers one that a CA has issued. */
+  isOfClient?: boolean | undefined;
 }
 
 /** The certificates that are trusted: a file, or PEM text. */

@@ -2,7 +2,7 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { isIP } from "node:net";
 import { join } from "node:path";
 import type { ConnectionOptions, SecureContext, TLSSocket } from "node:tls";
-import { KafkaError } from "@moldau/base";
+import { KafkaError, splitAddress } from "@moldau/base";
 import type { TlsSettings } from "@moldau/tls";
 import type { TlsOptions } from "../api";
 import { KafkaClientError } from "../client-error";
@@ -11,6 +11,8 @@ import { untrusted } from "./tls-failure";
 /** Opens TLS connections. Certificates are loaded with the first one, and again when their files have changed. */
 export class TlsConnector {
   private loaded: { context: Promise<SecureContext>; state: string } | undefined;
+  /** Checks a certificate that OpenSSL took for self-signed. Set when the certificates are loaded. */
+  private trustsNamesake: ((socket: TLSSocket, host: string) => boolean) | undefined;
 
   constructor(private readonly options: TlsOptions) {}
 
@@ -37,6 +39,8 @@ export class TlsConnector {
   /** Throws if the node is not to be trusted. To be called before anything is sent. */
   verify(socket: TLSSocket, address: string): void {
     if (socket.authorized || this.options.rejectUnauthorized === false) return;
+    const mayBeNamesake = String(socket.authorizationError) === "DEPTH_ZERO_SELF_SIGNED_CERT";
+    if (mayBeNamesake && this.trustsNamesake?.(socket, splitAddress(address).host)) return;
     throw untrusted(address, socket);
   }
 
@@ -60,6 +64,17 @@ export class TlsConnector {
     try {
       const credentials = await Credentials.load(await this.settings());
       credentials.close();
+      const [{ checkServerIdentity }, { X509Certificate }] = await Promise.all([
+        import("node:tls"),
+        import("node:crypto"),
+      ]);
+      const { serverName, checkServerName = true } = this.options;
+      this.trustsNamesake = (socket, host) => {
+        // Node checks the host name only of certificates that OpenSSL has accepted.
+        const certificate = socket.getPeerCertificate();
+        if (checkServerName && checkServerIdentity(serverName ?? host, certificate) !== undefined) return false;
+        return credentials.trustsNamesake(new X509Certificate(certificate.raw), "server");
+      };
       return credentials.context;
     } catch (error) {
       if (!(error instanceof TlsError)) throw error;
@@ -113,17 +128,18 @@ async function keyStoreOf(
   const { storeFormatOf } = await import("@moldau/tls");
   // PEM files have no password of their own, only their key has.
   const isPemFile = storeFormatOf(await readFile(only).catch(() => new Uint8Array())) === "PEM";
-  return { location: only, keyPassword, password: isPemFile ? undefined : password };
+  return { location: only, keyPassword, password: isPemFile ? undefined : password, isOfClient: true };
 }
 
 function isPem(text: string): boolean {
-  return text.includes("-----BEGIN ");
+  return /-BEGIN\s*[A-Z0-9 ]+-.*-END/s.test(text) || text.includes("-----BEGIN ");
 }
 
 async function pemOf(textOrPath: string): Promise<string> {
   if (isPem(textOrPath)) return textOrPath;
   try {
-    return await readFile(textOrPath, "latin1");
+    const { pemText } = await import("@moldau/tls");
+    return pemText(await readFile(textOrPath));
   } catch (error) {
     const why = (error as NodeJS.ErrnoException).code === "ENOENT" ? "there is no such file" : String(error);
     throw new KafkaClientError(`${textOrPath}: ${why}`, KafkaError.SASL_AUTHENTICATION_FAILED);

@@ -1,4 +1,3 @@
-import { directoriesProblem } from "../directory-lists";
 import { define, LONG_MAX, type ConfigDefinition } from "./definition";
 
 const dynamic = { mode: "cluster-wide" } as const;
@@ -20,13 +19,9 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
   define("int", "default.replication.factor", 1, "Replicas of a topic that is created without a number.", {
     min: 1,
   }),
-  define("list", "log.dir", "data", "Directory of the data if log.dirs is not set.", {
-    ...high,
-    check: directoriesProblem,
-  }),
+  define("list", "log.dir", "data", "Directory of the data if log.dirs is not set.", high),
   define("list", "log.dirs", null, "Directories of the data, separated by commas; partitions are spread over them.", {
     ...high,
-    check: directoriesProblem,
     synonyms: [{ key: "log.dir", scale: 1 }],
   }),
   define(

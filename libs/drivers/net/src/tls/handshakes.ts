@@ -1,3 +1,4 @@
+import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
 import { onFirstBytes } from "./first-bytes";
@@ -9,6 +10,8 @@ export interface TlsPort {
   readonly context: SecureContext;
   /** Whether clients show a certificate. One that is not trusted is refused in either case. */
   readonly clientAuth: "none" | "requested" | "required";
+  /** Whether a certificate that OpenSSL took for self-signed was issued by a trusted CA with the same subject. */
+  trustsNamesake?(certificate: X509Certificate): boolean;
 }
 
 /** What becomes of a handshake: exactly one of these is called. */
@@ -72,7 +75,7 @@ export class Handshakes {
       const closed = () => handshake.fail("the client disconnected during the TLS handshake");
       secure.on("error", failedBy).on("_tlsError", failedBy).on("close", closed);
       secure.once("secure", () => {
-        const refusal = port.clientAuth === "none" ? undefined : certificateRefusal(secure);
+        const refusal = port.clientAuth === "none" ? undefined : certificateRefusal(secure, port);
         if (refusal !== undefined) return handshake.fail(refusal);
         if (!settle()) return;
         secure.off("error", failedBy).off("_tlsError", failedBy).off("close", closed);
@@ -98,9 +101,11 @@ export class Handshakes {
 }
 
 /** Node lets clients with a bad certificate in unless a server of its own refuses them. */
-function certificateRefusal(socket: SecureSocket): string | undefined {
-  if (socket.getPeerX509Certificate() === undefined) return undefined;
+function certificateRefusal(socket: SecureSocket, port: TlsPort): string | undefined {
+  const certificate = socket.getPeerX509Certificate();
+  if (certificate === undefined) return undefined;
   const handle = (socket as unknown as { _handle: { verifyError(): { code: string } | null | undefined } })._handle;
   const error = handle.verifyError();
+  if (error?.code === "DEPTH_ZERO_SELF_SIGNED_CERT" && port.trustsNamesake?.(certificate)) return undefined;
   return error ? certificateProblem(error.code) : undefined;
 }

@@ -1,3 +1,4 @@
+import type { X509Certificate } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { type ListenerSecurity, listenerSecurity, type ProposedConfig } from "@moldau/config";
 import { isForControllers, parseListeners, type RoleContext } from "@moldau/host";
@@ -87,6 +88,10 @@ export class ListenerCertificates implements TlsPort {
 
   get clientAuth(): TlsPort["clientAuth"] {
     return this.credentials.clientAuth;
+  }
+
+  trustsNamesake(certificate: X509Certificate): boolean {
+    return this.credentials.trustsNamesake(certificate, "client");
   }
 
   /** Days until the certificate expires; negative afterwards. */

@@ -1,7 +1,7 @@
 import { ConfigError, type ListenerSecurity, listenerSecurity } from "@moldau/config";
 import type { RoleContext } from "@moldau/host";
 import type { Connection, ListenOptions } from "@moldau/net";
-import { type PrincipalRule, principalOf, readPrincipalRules } from "@moldau/security";
+import { principalOf, type PrincipalRule, PrincipalRulesError, readPrincipalRules } from "@moldau/security";
 import { distinguishedName } from "@moldau/tls";
 import type { Logins } from "../logins/logins";
 import { anonymousAt, type Identity, identityOf } from "./identity";
@@ -68,7 +68,13 @@ export class ListenerDoors {
       return anonymousAt(remoteAddress);
     }
     const name = distinguishedName(peerCertificate);
-    const user = principalOf(name, rules);
+    let user: string | undefined;
+    try {
+      user = principalOf(name, rules);
+    } catch (error) {
+      if (error instanceof PrincipalRulesError) return `${RULES}: ${error.message}, for the name ${name}`;
+      throw error;
+    }
     return user === undefined
       ? `no rule of ${RULES} matches its certificate's name, ${name}; DEFAULT as the last rule takes all`
       : identityOf(user, remoteAddress);
