@@ -7,7 +7,6 @@ import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { openObjectStore } from "@moldau/object-store";
 import { startCluster } from "@moldau/testkit";
-// eslint-disable-next-line @nx/enforce-module-boundaries -- the package does not export its tests
 import { CONTRACT, keysOf } from "../../libs/drivers/object-store/src/testing/contract";
 import { prepareReference, ReferenceCluster, referenceVersion } from "../apache-kafka/reference.mjs";
 import { commandFor } from "./command";
