@@ -40,6 +40,9 @@ it.each([
   [[decimal(2)[1], "string"], '"007"', '{"string":"007"}'],
   [["string", "double"], '{"double":"NaN"}', '{"double":"NaN"}'],
   [["int", logical("long", "time-micros")], '{"long":-1}', '{"long":-1}'],
+  [["string", "double", { type: "map", values: "string" }], '{"map":{"double":"NaN"}}', '{"map":{"double":"NaN"}}'],
+  [["string", "double", { type: "map", values: "string" }], '{"double":"NaN"}', '{"double":"NaN"}'],
+  [["string", "double", map], '{"double":"NaN"}', '{"double":"NaN"}'],
 ])("%j reads the JSON %s back as %s", (schema, given, read) => {
   const codec = codecOf(schema);
   expect(printJson(codec.decode(codec.encode(parseJson(given), "json"), "json"))).toBe(read);

@@ -7,7 +7,7 @@ import { asDouble, shortestFloat } from "../numbers";
 import { type Fields, put } from "../objects";
 import { logicalTypeOf } from "./logical-types";
 import { branchFor, canRead, converted, recordPlan } from "./resolution";
-import { isAmbiguous, looksLikeAnother, typeName } from "./unions";
+import { isAmbiguous, needsName, typeName } from "./unions";
 
 /** Reads one payload. `skip` checks a value without making it. */
 export class AvroReader extends ByteReader {
@@ -69,7 +69,7 @@ export class AvroReader extends ByteReader {
       const value = this.read(written, branch, depth);
       const isNamed =
         branch.type !== "null" &&
-        (this.form === "avro-json" || isAmbiguous(reader) || looksLikeAnother(reader, branch, value));
+        (this.form === "avro-json" || isAmbiguous(reader) || needsName(reader, branch, value, this.form));
       if (isNamed) this.budget.spendOnName(typeName(branch));
       return isNamed ? { [typeName(branch)]: value } : value;
     }

@@ -1,4 +1,7 @@
 import { type AvroSchema, fullName, isNamed, type UnionSchema } from "@moldau/avro";
+import type { Form } from "../codec";
+import { nonFiniteIn } from "../numbers";
+import { isFields } from "../objects";
 import { logicalTypeOf } from "./logical-types";
 
 const ambiguous = new WeakMap<UnionSchema, boolean>();
@@ -18,11 +21,24 @@ export function isAmbiguous(union: UnionSchema): boolean {
   return found;
 }
 
-/** Whether a bare value would be taken for another branch: "NaN" beside a string, or a time without a text beside a number. */
-export function looksLikeAnother({ branches }: UnionSchema, branch: AvroSchema, value: unknown): boolean {
-  const kind = typeof value === "bigint" ? "number" : typeof value;
-  if ((kind !== "number" && kind !== "string") || kind === jsonKindOf(branch)) return false;
-  return branches.some((other) => jsonKindOf(other) === kind);
+/**
+ * Whether a value must name its branch although its union is not ambiguous: "NaN" beside a string, a time without a text beside a
+ * number, or an object that looks like one of these with its name.
+ */
+export function needsName(union: UnionSchema, branch: AvroSchema, value: unknown, form: Form): boolean {
+  const { branches } = union;
+  const has = (kind: string) => branches.some((other) => jsonKindOf(other) === kind);
+  if (branch.type === "float" || branch.type === "double") {
+    return form === "json" && nonFiniteIn(value) !== undefined && has("string");
+  }
+  if (branch.type === "int" || branch.type === "long") {
+    const time = typeof value === "bigint" || Number.isInteger(value) ? logicalTypeOf(branch) : undefined;
+    return time !== undefined && has("number") && typeof time.fromBase(value, "json") !== "string";
+  }
+  if (branches.length < 3 || !isFields(value) || jsonKindOf(branch) !== "object") return false;
+  const keys = Object.keys(value);
+  const named = keys.length === 1 ? branches.find((each) => typeName(each) === keys[0]) : undefined;
+  return named !== undefined && needsName(union, named, value[keys[0]!], form);
 }
 
 /** The type of JSON value that stands for the schema's values. */

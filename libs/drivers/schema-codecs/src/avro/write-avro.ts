@@ -9,7 +9,7 @@ import { Budget, requireDepth } from "../limits";
 import { asDouble, asFloat, INT32, INT64, integerIn, isNumeric, nonFiniteIn } from "../numbers";
 import { entriesOf, fieldOf, type Fields, isFields, keysOf, unexpected, wellFormed } from "../objects";
 import { logicalTypeOf } from "./logical-types";
-import { isAmbiguous, jsonKindOf, typeName } from "./unions";
+import { isAmbiguous, jsonKindOf, needsName, typeName } from "./unions";
 
 /** Defaults in a schema are written like `avro-json`, but their unions are bare. */
 type Notation = Form | "default";
@@ -156,8 +156,11 @@ class AvroWriter {
     };
     const fitting = branches.filter((branch) => this.mayHold(branch, value));
     const named = this.notation === "default" ? undefined : namedBranch(union, value);
-    if (named && (this.notation === "avro-json" || isAmbiguous(union) || fitting.length === 0)) {
-      return writeAs(named, Object.values(value as Fields)[0]);
+    if (named) {
+      const [content] = Object.values(value as Fields);
+      const isExpected =
+        this.notation === "avro-json" || isAmbiguous(union) || needsName(union, named, content, this.notation as Form);
+      if (isExpected || fitting.length === 0) return writeAs(named, content);
     }
     if (fitting.length > 1 && isFields(value) && this.notation !== "default") {
       const names = fitting.map(typeName);
