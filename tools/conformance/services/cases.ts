@@ -12,6 +12,7 @@ import { securedValidation } from "./serializers/validation";
 import { validationCost } from "./serializers/validation-cost";
 import type { Stage } from "./stage";
 import { NO_JOIN_DELAY, runSuite } from "./suite";
+import { differential } from "./values/differential";
 
 export interface Case {
   /** Begins with `registry` or `rest`. */
@@ -35,6 +36,7 @@ export const cases: readonly Case[] = [
   { name: "registry: karapace", run: (stage) => runSuite(stage, "karapace") },
   { name: "registry: schema-diffs", run: schemaDiffs },
   { name: "registry: serializers", brief: true, run: serializers },
+  { name: "registry: values", brief: true, run: differential },
   { name: "registry: validation", brief: true, run: securedValidation },
   { name: "registry: cost of validation", run: validationCost },
   { name: "registry: axonops", run: (stage) => runSuite(stage, "axonops") },

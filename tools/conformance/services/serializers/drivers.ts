@@ -51,7 +51,7 @@ export const drivers: readonly Driver[] = [
   },
 ];
 
-const folderOf = ({ name }: Driver) => join(__dirname, "../../.work/serializers", name);
+const folderOf = ({ name }: Pick<Driver, "name">) => join(__dirname, "../../.work/serializers", name);
 
 function shell(driver: Driver, command: string) {
   return promisify(execFile)("sh", ["-c", command], { cwd: folderOf(driver), timeout: 1_200_000 });
@@ -74,6 +74,17 @@ export async function prepare(driver: Driver, mayInstall: boolean): Promise<stri
   await shell(driver, `(${driver.install}) >&2`);
   writeFileSync(stamp, state);
   return undefined;
+}
+
+/** Runs another program with the packages of the Python driver. It reads `input` as JSON, and prints lines of JSON. */
+export async function runPython(path: string, input: unknown): Promise<unknown[]> {
+  const python = join(folderOf({ name: "python" }), "env/bin/python");
+  const running = promisify(execFile)(python, [path], { maxBuffer: 2 ** 28, timeout: 1_200_000 });
+  running.child.stdin!.end(JSON.stringify(input));
+  return (await running).stdout
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line) as unknown);
 }
 
 export async function runDriver(driver: Driver, job: Job): Promise<Outcome[]> {
