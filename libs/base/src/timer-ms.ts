@@ -13,6 +13,6 @@ export function timerMs(delayMs: number): number {
  * The delay for a timer that must not fire before `delayMs` is over, because a client can measure it. Node's timers
  * count from the last whole millisecond, so they fire up to one millisecond early.
  */
-export function timerMsAtLeast(delayMs: number): number {
-  return timerMs(delayMs > 0 ? Math.ceil(delayMs) + 1 : 0);
+export function atLeastMs(delayMs: number): number {
+  return delayMs > 0 ? Math.ceil(delayMs) + 1 : 0;
 }

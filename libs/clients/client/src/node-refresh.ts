@@ -1,3 +1,5 @@
+import { timerMs } from "@moldau/base";
+
 const PAUSE_MS_MIN = 20;
 const PAUSE_MS_MAX = 10_000;
 
@@ -22,7 +24,7 @@ export class NodeRefresh {
       this.lastMs = performance.now();
       // The next call of the application repeats the request, and reports its failure.
       this.refresh().catch(() => undefined);
-    }, this.pauseMs).unref();
+    }, timerMs(this.pauseMs)).unref();
   }
 
   stop(): void {

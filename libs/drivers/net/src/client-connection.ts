@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
-import { type BufferPool, FileRange, InFlightSet, type Piece, timerMsAtLeast } from "@moldau/base";
+import { atLeastMs, type BufferPool, FileRange, InFlightSet, type Piece, timerMs } from "@moldau/base";
 import type { Connection, EndedBy, FrameHandler } from "./connection";
 import { ConnectionEnd } from "./connection-end";
 import { framed, FrameError, FrameReader } from "./frame-reader";
@@ -184,11 +184,14 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     this.mutedUntilMs = untilMs;
     if (this.muteTimer === undefined) this.muteStartedMs = this.options.nowMs();
     clearTimeout(this.muteTimer);
-    this.muteTimer = setTimeout(() => {
-      this.muteTimer = undefined;
-      this.muteEndedMs = this.options.nowMs();
-      this.pump();
-    }, timerMsAtLeast(ms));
+    this.muteTimer = setTimeout(
+      () => {
+        this.muteTimer = undefined;
+        this.muteEndedMs = this.options.nowMs();
+        this.pump();
+      },
+      timerMs(atLeastMs(ms)),
+    );
   }
 
   loggedIn(): void {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { timerMsAtLeast } from "@moldau/base";
+import { atLeastMs, timerMs } from "@moldau/base";
 import { type Config, listenerSecurity } from "@moldau/config";
 import type { RoleContext } from "@moldau/host";
 import type { Connection } from "@moldau/net";
@@ -122,7 +122,8 @@ export class Logins {
       this.records.entered(connection, entered);
     }
     if (!ends) return answer;
-    await sleep(timerMsAtLeast(this.options.context.config.number("connection.failed.authentication.delay.ms")));
+    const delayMs = this.options.context.config.number("connection.failed.authentication.delay.ms");
+    await sleep(timerMs(atLeastMs(delayMs)));
     if (answer === null) throw new CloseConnection("its login was refused", "login");
     connection.leave("its login was refused", "refused_login");
     return answer;
