@@ -29,7 +29,7 @@ export {
 export { CLIENT_METRICS_INTERVAL_MS } from "./definitions/client-metrics-definitions";
 export { type ClientAttributes, type ClientMatch, readClientMatch } from "./checks/client-match";
 export { protocolsOf } from "./checks/listener-problems";
-export { type ListenerSecurity, listenerSecurity, type SecurityProtocol } from "./listener-security";
+export { declaredListeners, type ListenerSecurity, listenerSecurity, type SecurityProtocol } from "./listener-security";
 export { nearestName } from "./checks/nearest-name";
 export { joinDirectories } from "./directory-lists";
 export { withoutSettings } from "./sources/environment";

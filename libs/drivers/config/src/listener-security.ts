@@ -43,3 +43,9 @@ export function listenerSecurity(config: Pick<Config, "string" | "isSet">, liste
     },
   };
 }
+
+/** The names, in lower case, that a given protocol map declares: also listeners of other nodes, and future ones. */
+export function declaredListeners(config: Pick<Config, "string" | "isSet">): string[] {
+  const key = "listener.security.protocol.map";
+  return config.isSet(key) ? [...protocolsOf(config.string(key)).keys()].map((name) => name.toLowerCase()) : [];
+}

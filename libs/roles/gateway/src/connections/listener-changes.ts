@@ -4,6 +4,7 @@ import { createServer } from "node:net";
 import {
   type Config,
   ConfigError,
+  declaredListeners,
   type DynamicConfig,
   isOfListeners,
   listenerKeyOf,
@@ -18,7 +19,6 @@ import { checkLogins } from "../logins/logins";
 import { clientListeners, isSame } from "./client-listeners";
 import { tlsSettingsOfListener } from "./listener-certificates";
 import { rulesOf } from "./listener-doors";
-import { declaredListeners } from "./listener-names";
 import { sharedListeners } from "./listener-policies";
 
 const JAAS = "sasl.jaas.config";

@@ -1,13 +1,5 @@
-import { type Config, ConfigError, listenerKeyOf, listenerSecurity, protocolsOf } from "@moldau/config";
+import { type Config, ConfigError, declaredListeners, listenerKeyOf, listenerSecurity } from "@moldau/config";
 import { parseListeners } from "@moldau/host";
-
-const PROTOCOLS = "listener.security.protocol.map";
-
-/** The names, in lower case, that a protocol map declares: also listeners of other nodes, and future ones. */
-export function declaredListeners(config: Config): string[] {
-  const names = config.isSet(PROTOCOLS) ? [...protocolsOf(config.string(PROTOCOLS)).keys()] : [];
-  return names.map((name) => name.toLowerCase());
-}
 
 /**
  * Checks the listener names in the keys of a node's static configuration. A name that is declared nowhere is an error
@@ -33,7 +25,7 @@ export function checkListenerNames(config: Config, warn: (message: string) => vo
     const what = `${name}: there is no listener ${found.listener.toUpperCase()}`;
     if (meant === undefined) warn(`${what}, so the key has no effect`);
     else {
-      const remedy = `if the listener belongs to another node, add it to ${PROTOCOLS}`;
+      const remedy = "if the listener belongs to another node, add it to listener.security.protocol.map";
       problems.push(`${what}; did you mean listener.name.${meant}.${rest}? Otherwise remove the key or, ${remedy}`);
     }
   }
