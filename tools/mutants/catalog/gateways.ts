@@ -25,7 +25,7 @@ export const gatewayMutants: readonly Mutant[] = [
     why: "the new leader may reject the batch too",
   },
   {
-    name: "gateway-resends-out-of-order",
+    name: "gateway-completes-batch-before-resend",
     ...inSimulation,
     file: APPENDS,
     find: "await this.#sendInOrder(resends);",

@@ -1,9 +1,9 @@
 import type { Cell } from "./telemetry";
 
 /** Records whose headers may be searched for each trace of the limit. Searching them takes about as long as recording a request. */
-const RECORDS_PER_TRACE = 2_000;
+const RECORDS_PER_TRACE = 4_000;
 /** Bounds the time that one request can spend on the search, whatever the limit. */
-const RECORDS_AT_ONCE_MAX = 200_000;
+const RECORDS_AT_ONCE_MAX = 400_000;
 
 /**
  * The rate limit for following the sampling decisions of producers, which would otherwise decide how much CPU time tracing takes. It

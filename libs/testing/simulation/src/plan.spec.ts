@@ -13,6 +13,15 @@ it("some hundred seeds cover every fault, size and durability", () => {
   expect(new Set(plans.map(({ fsync }) => fsync))).toEqual(new Set([true, false]));
 });
 
+it("gateways run in the brokers' processes, in separate ones, or not at all", () => {
+  const modesOf = (profile: string) => {
+    const plans = Array.from({ length: 40 }, (_, seed) => drawPlan(seed, profile));
+    return new Set(plans.map(({ nodes }) => nodes.find(({ bootstrapPort }) => bootstrapPort !== undefined)?.role));
+  };
+  expect(modesOf("all")).toEqual(new Set(["broker", "gateway", undefined]));
+  expect(modesOf("gateway")).toEqual(new Set(["broker", "gateway"]));
+});
+
 it("all machines lose power at once only if acknowledged records are synced", () => {
   for (let seed = 0; seed < 400; seed++) {
     const { fsync, schedule } = drawPlan(seed, "power");

@@ -153,26 +153,6 @@ export class RecordCursor {
     return headers;
   }
 
-  /** Where the value of the first header with this key and at least `minBytes` begins in `bytes`; -1 if there is none. */
-  findHeader(key: Uint8Array, minBytes: number): number {
-    const { bytes } = this;
-    this.at = this.headersStart;
-    for (let i = 0; i < this.headerCount; i++) {
-      const keyLength = this.varint();
-      if (keyLength < 0) throw new CorruptBatchError(`record ${this.index} has a header without a key`);
-      const keyStart = this.at;
-      this.skip(keyLength);
-      const valueLength = this.varint();
-      const valueStart = this.at;
-      if (valueLength > 0) this.skip(valueLength);
-      if (keyLength !== key.length || valueLength < minBytes) continue;
-      let same = 0;
-      while (same < keyLength && bytes[keyStart + same] === key[same]) same++;
-      if (same === keyLength) return valueStart;
-    }
-    return -1;
-  }
-
   private skip(length: number): void {
     if (length > this.recordEnd - this.at) {
       throw new CorruptBatchError(

@@ -10,15 +10,9 @@
  */
 import { KafkaError, type KafkaErrorCode, type NodeId, ZERO_UUID } from "@moldau/base";
 import { type AppendPartition, newAppendResult } from "@moldau/contracts";
-import { LoopTurn } from "@moldau/host";
+import { LoopTurn, mapInTurns } from "@moldau/host";
 import { isInternalTopic } from "@moldau/metadata";
-import {
-  type Draft,
-  type ProduceRequest,
-  type ProduceResponse,
-  readProduceRequest,
-  writeProduceResponse,
-} from "@moldau/protocol";
+import { type ProduceRequest, readProduceRequest, writeProduceResponse } from "@moldau/protocol";
 import { isTransactional, Layout } from "@moldau/record-batch";
 import { AclOperation } from "@moldau/security";
 import type { Gateway } from "../gateway";
@@ -35,6 +29,8 @@ import { type LeaderRoute, routeToLeader } from "../routing/routes";
 const LEADER_HINT_VERSION = 10;
 /** From this version on, a leader requires a transactional producer that it does not know to start at sequence 0 (KIP-890). */
 const TRANSACTIONS_V2_VERSION = 12;
+/** A response with more partitions is built over several event-loop iterations. */
+const PARTITIONS_AT_ONCE = 256;
 const NO_RECORDS = new Uint8Array(0);
 const NO_LEADER = { topicId: ZERO_UUID, leaderId: -1, leaderEpoch: -1 };
 
@@ -52,10 +48,12 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
   const failed = items.find(hasFailed);
   if (failed !== undefined) noteFailure(call, failed.result!.errorCode);
   if (request.acks === 0) return endWithoutResponse(call, gateway, failed);
-  const responses = await topicResponses(call, gateway, request, items);
+  const describe = (item: PartitionAppend) => partitionResponse(call, item);
+  const partitions =
+    items.length > PARTITIONS_AT_ONCE ? await mapInTurns(gateway.clock, items, describe) : items.map(describe);
   return answer(call, writeProduceResponse, {
     throttleTimeMs: gateway.quotas.produceThrottleMs(call, bandwidthThrottleMs),
-    responses,
+    responses: groupByTopic(request, partitions),
     nodeEndpoints: failed === undefined ? [] : hintedEndpoints(call, gateway, items),
   });
 }
@@ -148,24 +146,14 @@ function endWithoutResponse(call: Call, gateway: Gateway, failed: PartitionAppen
   return null;
 }
 
-async function topicResponses(
-  call: Call,
-  gateway: Gateway,
-  request: ProduceRequest,
-  items: readonly PartitionAppend[],
-): Promise<Draft<ProduceResponse["responses"][number]>[]> {
-  const responses = [];
-  const turn = new LoopTurn(gateway.clock);
+/** `partitions` are in the order of the request. */
+function groupByTopic<T>({ topicData }: ProduceRequest, partitions: readonly T[]) {
   let next = 0;
-  for (const { name, topicId, partitionData } of request.topicData) {
-    const partitionResponses = [];
-    for (let end = next + partitionData.length; next < end; next++) {
-      if (turn.isOver()) await turn.next();
-      partitionResponses.push(partitionResponse(call, items[next]!));
-    }
-    responses.push({ name, topicId, partitionResponses });
-  }
-  return responses;
+  return topicData.map(({ name, topicId, partitionData }) => ({
+    name,
+    topicId,
+    partitionResponses: partitions.slice(next, (next += partitionData.length)),
+  }));
 }
 
 function partitionResponse(call: Call, item: PartitionAppend) {

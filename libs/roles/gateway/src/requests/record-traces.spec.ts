@@ -78,7 +78,7 @@ it("limits the traces of a second, and counts the requests beyond the limit", as
 
 it("limits the searched records, but always searches the first one of a batch", async () => {
   const { produce, tracesOf, limited } = start({ parentsPerSecond: 1 });
-  await produce(batchOf([...unsampled(1_500), context(1)]));
+  await produce(batchOf([...unsampled(4_500), context(1)]));
   await produce(batchOf([context(2), context(3)]));
   expect([tracesOf("kafka.Produce"), limited()]).toEqual([[traceIdOf(2)], 2]);
 });

@@ -2,37 +2,22 @@
 import { CompressionError, decompress } from "@moldau/compression";
 import type { RoleContext } from "@moldau/host";
 import type { ProduceRequest } from "@moldau/protocol";
-import {
-  type BatchHeader,
-  batchesOf,
-  Codec,
-  compressionCodec,
-  CorruptBatchError,
-  HEADER_BYTES,
-  Layout,
-  readBatchHeader,
-  RecordCursor,
-} from "@moldau/record-batch";
+import { batchesOf, Codec, compressionCodec, CorruptBatchError, HEADER_BYTES, Layout } from "@moldau/record-batch";
 import { type ParentBudget, parseTraceparent, type Span } from "@moldau/telemetry";
 import type { Call } from "./call";
+import { ContextCursor, TRACEPARENT_BYTES } from "./context-cursor";
 
 /** Sampled contexts that one Produce request follows. */
 const PARENTS_MAX = 64;
 /** Batches of one Fetch response whose first record is searched. */
 const FETCHED_BATCHES_MAX = 32;
-/** A record with more headers is not searched: it may have half a million. */
-const HEADERS_MAX = 64;
 /** Compressed batches of one request are opened up to this size before, and up to this size in total after decompression: less than a millisecond's work. */
 const PACKED_BYTES_MAX = 32 * 1024;
 const UNPACKED_BYTES_MAX = 128 * 1024;
 /** Each costs a call of the decompressor, however small it is. */
 const PACKED_BATCHES_MAX = 32;
 /** What parsing a sampled context costs, in searched records. */
-const PARSE_COST = 10;
-
-const TRACEPARENT = Buffer.from("traceparent");
-/** Of version 00, which ends with the flags. Later versions may append fields. */
-const TRACEPARENT_BYTES = 55;
+const PARSE_COST = 100;
 
 type Context = Pick<RoleContext, "nodeId" | "telemetry">;
 
@@ -111,47 +96,35 @@ class ParentSearch {
   }
 
   run({ topicData }: ProduceRequest): void {
-    try {
-      for (const { partitionData } of topicData) {
-        for (const { records } of partitionData) if (records !== null) this.#searchBatch(records);
-      }
-    } catch (error) {
-      // The broker rejects such a batch and reports why.
-      if (!(error instanceof CorruptBatchError)) throw error;
+    for (const { partitionData } of topicData) {
+      for (const { records } of partitionData) if (records !== null) this.#searchBatch(records);
     }
   }
 
-  #searchBatch(bytes: Uint8Array): void {
-    if (bytes.length < HEADER_BYTES) return;
-    const header = readBatchHeader(bytes, 0);
-    const cursor = header.sizeBytes > bytes.length ? undefined : cursorAt(bytes, 0, header, this.#unpack);
+  /** A request has one batch for each partition. */
+  #searchBatch(batch: Uint8Array): void {
+    const cursor = batch.length > HEADER_BYTES ? cursorAt(batch, 0, batch.length, this.#unpack) : undefined;
     if (cursor?.next() !== true) return;
-    const hasContext = this.#inspect(cursor);
+    const hasContext = cursor.contextAt >= 0;
+    if (hasContext) this.#inspect(cursor);
     const { budget } = this;
-    if (budget === undefined || header.recordCount === 1) return;
+    if (budget === undefined || !cursor.hasMore) return;
     const allowed = this.isRecorded || budget.hasTrace ? budget.records(hasContext) : 0;
-    let spent = 0;
-    while (spent < allowed && cursor.next()) {
-      const before = this.sampled.length;
-      this.#inspect(cursor);
-      spent += 1 + (Math.min(cursor.headerCount, HEADERS_MAX) >> 1) + (this.sampled.length - before) * PARSE_COST;
-    }
-    budget.spendRecords(spent);
-    if (hasContext && cursor.index + 1 < header.recordCount) this.isLimited = true;
+    cursor.cost = 0;
+    while (cursor.cost < allowed && cursor.next()) if (cursor.contextAt >= 0) this.#inspect(cursor);
+    budget.spendRecords(cursor.cost);
+    if (hasContext && cursor.hasMore) this.isLimited = true;
   }
 
-  /** Returns whether the record has a context. */
-  #inspect(cursor: RecordCursor): boolean {
-    const at = contextAt(cursor);
-    if (at < 0) return false;
+  #inspect(cursor: ContextCursor): void {
+    const at = cursor.contextAt;
     if (!claimsSampled(cursor.bytes, at)) this.hasUnsampled = true;
     else if (this.sampled.length >= PARENTS_MAX || !(this.isRecorded || this.budget!.hasTrace)) this.isLimited = true;
     else {
       const traceparent = sampledContext(cursor.bytes, at);
       if (traceparent !== undefined) this.sampled.push(traceparent);
-      else this.budget?.spendRecords(PARSE_COST);
+      cursor.cost += PARSE_COST;
     }
-    return true;
   }
 }
 
@@ -209,8 +182,8 @@ function firstContexts(
     let searched = 0;
     for (const { header, position } of batchesOf(bytes)) {
       if (++searched > max) break;
-      const cursor = cursorAt(bytes, position, header, unpack);
-      const at = cursor?.next() === true ? contextAt(cursor) : -1;
+      const cursor = cursorAt(bytes, position, position + header.sizeBytes, unpack);
+      const at = cursor?.next() === true ? cursor.contextAt : -1;
       const traceparent = at < 0 ? undefined : sampledContext(cursor!.bytes, at);
       if (traceparent !== undefined) found.push({ traceparent, offset: header.baseOffset });
     }
@@ -219,12 +192,6 @@ function firstContexts(
     if (!(error instanceof CorruptBatchError)) throw error;
   }
   return found;
-}
-
-/** Where the value of the record's `traceparent` begins; -1 if it has none. */
-function contextAt(cursor: RecordCursor): number {
-  const { headerCount } = cursor;
-  return headerCount === 0 || headerCount > HEADERS_MAX ? -1 : cursor.findHeader(TRACEPARENT, TRACEPARENT_BYTES);
 }
 
 /** Reads the lowest bit of the last hexadecimal digit, so that no string is created for a context that is not sampled. */
@@ -242,19 +209,18 @@ function sampledContext(bytes: Uint8Array, at: number): string | undefined {
 function cursorAt(
   bytes: Uint8Array,
   position: number,
-  header: BatchHeader,
+  end: number,
   unpack: UnpackBudget | undefined,
-): RecordCursor | undefined {
+): ContextCursor | undefined {
   const start = position + Layout.records;
-  const end = position + header.sizeBytes;
-  const codec = compressionCodec(header.attributes);
-  if (codec === Codec.none) return new RecordCursor(header, bytes, start, end);
+  const codec = compressionCodec(bytes[position + Layout.attributes + 1]!);
+  if (codec === Codec.none) return new ContextCursor(bytes, start, end);
   if (unpack === undefined || end - start > Math.min(PACKED_BYTES_MAX, unpack.bytes)) return undefined;
   if (--unpack.batches < 0) return undefined;
   try {
     const records = decompress(codec, bytes.subarray(start, end), unpack.bytes);
     unpack.bytes -= records.length;
-    return new RecordCursor(header, records, 0, records.length);
+    return new ContextCursor(records, 0, records.length);
   } catch (error) {
     if (!(error instanceof CompressionError)) throw error;
     unpack.bytes = 0;
