@@ -1,11 +1,11 @@
 import nx from "@nx/eslint-plugin";
 import { existsSync } from "node:fs";
 import tseslint from "typescript-eslint";
-import { nameOf, rooms } from "./tools/workspace/rooms.mjs";
-import { spreadLast } from "./tools/workspace/spread-last.mjs";
-import { timerLength } from "./tools/workspace/timer-length.mjs";
+import { nameOf, rooms } from "./tools/build/workspace/rooms.mjs";
+import { spreadLast } from "./tools/build/workspace/spread-last.mjs";
+import { timerLength } from "./tools/build/workspace/timer-length.mjs";
 
-// Who may import whom comes from one table, tools/workspace/rooms.json.
+// Who may import whom comes from one table, tools/build/workspace/rooms.json.
 const pure = rooms.filter(([, room]) => room.pure).map(([path]) => path);
 const forBrowsers = rooms.filter(([, room]) => room.browser).map(([path]) => path);
 
@@ -41,7 +41,7 @@ if (gone.length > 0) throw new Error(`eslint.config.mjs names files that do not 
 
 export default tseslint.config(
   {
-    ignores: ["**/dist/**", "**/node_modules/**", "**/generated/**", ".nx/**", "data/**", "tools/*/.work/**"],
+    ignores: ["**/dist/**", "**/node_modules/**", "**/generated/**", ".nx/**", "data/**", "tools/*/*/.work/**"],
   },
   ...tseslint.configs.recommended.map((config) => ({ ...config, files: ["**/*.{ts,tsx}"] })),
   {
@@ -61,7 +61,7 @@ export default tseslint.config(
           enforceBuildableLibDependency: false,
           allowCircularSelfDependency: true,
           // The codecs' tests run the generator that wrote them.
-          allow: ["^(\\.\\./)+tools/protocol/"],
+          allow: ["^(\\.\\./)+tools/generate/protocol/"],
           depConstraints: rooms.map(([path, room]) => ({
             sourceTag: `room:${nameOf(path)}`,
             onlyDependOnLibsWithTags: [nameOf(path), ...room.imports].map((name) => `room:${name}`),

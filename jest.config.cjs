@@ -13,9 +13,9 @@ module.exports = {
   // jose has only ES modules.
   transformIgnorePatterns: ["/node_modules/(?!jose/)"],
   moduleFileExtensions: ["ts", "js", "mjs", "json", "node"],
-  testEnvironment: "<rootDir>/tools/workspace/jest-environment.cjs",
+  testEnvironment: "<rootDir>/tools/build/workspace/jest-environment.cjs",
   testEnvironmentOptions: { customExportConditions: ["@moldau/source", "node", "node-addons"] },
-  reporters: ["default", "<rootDir>/tools/workspace/jest-summary-reporter.cjs"],
+  reporters: ["default", "<rootDir>/tools/build/workspace/jest-summary-reporter.cjs"],
   maxWorkers: 2,
   // Files leave garbage that cannot be collected, and a large heap slows the tests after them.
   workerIdleMemoryLimit: "400MB",

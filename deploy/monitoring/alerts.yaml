@@ -1,4 +1,4 @@
-# Alerts for Prometheus. docs/monitoring.md says what to do about each.
+# Alerts for Prometheus. docs/operations/monitoring.md says what to do about each.
 # A cluster is one combination of the labels job, namespace and strimzi_io_cluster; the chart sets the last two.
 groups:
   - name: moldau

@@ -16,7 +16,7 @@ const command = process.argv[2];
 const server = ["up", "server", "cert", "import", "log", "kafka-dump-log", "kafka-storage"];
 const program = server.includes(command) ? "standalone" : "cli";
 // A checkout has its own bundles, and builds them if necessary. An installed package has no tools, and all its bundles in one folder.
-const bootstrap = join(root, "tools", "workspace", "bootstrap.mjs");
+const bootstrap = join(root, "tools", "build", "workspace", "bootstrap.mjs");
 const isCheckout = existsSync(bootstrap);
 const bundle = join(root, ...(isCheckout ? ["apps", program, "dist"] : ["dist"]), `${program}.cjs`);
 if (isCheckout && !existsSync(bundle)) {

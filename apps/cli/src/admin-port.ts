@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
-import { usageError } from "./errors";
+import { usageError } from "@moldau/admin-kit";
 
 /** Environment variable with the folder of a certificate for admin ports, as `moldau cert monitor` makes it. */
 const CERTIFICATES = "MOLDAU_ADMIN_CERTIFICATES";

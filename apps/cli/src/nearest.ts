@@ -1,6 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
-import { CliError, hasCode } from "./errors";
+import { CliError, hasCode } from "@moldau/admin-kit";
 
 /** Runs an action on a topic; if the topic does not exist, the error suggests the most similar name, or how to create it. */
 export async function withTopic<T>(admin: Admin, name: string, run: () => Promise<T>, advice?: "create"): Promise<T> {

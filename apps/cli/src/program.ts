@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { addGlobalOptions, createSession, examples, type Session, type Terminal, version } from "@moldau/admin-kit";
 import { clusterFinalize } from "./commands/cluster-finalize";
 import { aclCommands } from "./commands/acl";
 import { backupCommands } from "./commands/backup";
@@ -37,9 +38,6 @@ import { txnDescribe } from "./commands/txn-describe";
 import { txnFindHanging } from "./commands/txn-find-hanging";
 import { txnList } from "./commands/txn-list";
 import { userCommands } from "./commands/user";
-import { addGlobalOptions, createSession, examples, type Session } from "./session";
-import type { Terminal } from "./terminal/terminal";
-import { version } from "./version";
 
 /** The whole command line, ready to parse. Commands load their heavy dependencies only when they run, so that --help is fast. */
 export function createProgram(terminal: Terminal): { program: Command; session: Session } {

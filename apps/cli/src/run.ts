@@ -1,9 +1,8 @@
 import type { Command } from "commander";
+import { CliError, describeError, type Terminal } from "@moldau/admin-kit";
+import { isKafkaTool, runKafkaTool } from "@moldau/kafka-tools";
 import { runComplete } from "./complete/run-complete";
-import { CliError, describeError } from "./errors";
-import { isKafkaTool, runKafkaTool } from "./kafka/tools";
 import { createProgram } from "./program";
-import type { Terminal } from "./terminal/terminal";
 
 /**
  * Runs one command line and resolves to the exit status: 0 success, 1 failure, 2 wrong usage, 130 interrupted. Every failure is

@@ -4,7 +4,7 @@
 // MOLDAU_TRANSCRIPT=write updates it; review the difference before committing.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { unreachable } from "./errors";
+import { unreachable } from "@moldau/admin-kit";
 import { run } from "./run";
 import { FakeCluster } from "./testing/fake-cluster";
 import { fakeTerminal } from "./testing/fake-terminal";

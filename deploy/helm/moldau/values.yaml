@@ -13,7 +13,7 @@ clusterDomain: cluster.local
 # On OpenShift, pods take their user and group ids from the namespace and may reach its DNS. auto, true or false.
 openShift: auto
 
-# Keys of docs/configuration.md, for all roles. ${env:NAME} and ${dir:FOLDER:FILE} read what `env` and `volumes` provide.
+# Keys of docs/reference/configuration.md, for all roles. ${env:NAME} and ${dir:FOLDER:FILE} read what `env` and `volumes` provide.
 # Put numbers with more than 15 digits in quotes.
 config: {}
 

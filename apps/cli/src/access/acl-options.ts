@@ -1,8 +1,6 @@
 import type { Acl, AclFilter, AclOperation, AclResourceType } from "@moldau/client";
 import type { Command } from "commander";
-import { usageError } from "../errors";
-import { collect } from "../parse-options";
-import { CLUSTER, operationsOn, roles } from "./operations";
+import { CLUSTER, collect, operationsOn, roles, usageError } from "@moldau/admin-kit";
 
 export interface AclOptions {
   user?: string[];

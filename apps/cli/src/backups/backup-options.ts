@@ -2,11 +2,8 @@
 import type { Part, Selection, SnapshotSummary, Watcher } from "@moldau/backup";
 import type { Addressing, ObjectStore } from "@moldau/object-store";
 import type { Command } from "commander";
-import { CliError, usageError } from "../errors";
-import { collect } from "../parse-options";
-import type { Session } from "../session";
+import { CliError, collect, plural, type Session, usageError } from "@moldau/admin-kit";
 import { bytes, type Progress, startProgress } from "../terminal/progress";
-import { plural } from "../terminal/render";
 
 export interface StoreFlags {
   s3Endpoint?: string;

@@ -1,6 +1,5 @@
 import type { ConnectionReport } from "@moldau/client";
-import { inProperties } from "../errors";
-import { plural } from "../terminal/render";
+import { inProperties, plural } from "@moldau/admin-kit";
 import type { Finding } from "./doctor";
 
 const DAY_MS = 86_400_000;

@@ -1,11 +1,9 @@
 import { KafkaError } from "@moldau/base";
 import type { Acl, Admin } from "@moldau/client";
 import type { Command } from "commander";
+import { CliError, examples, hasCode, plural, type Session, table, usageError } from "@moldau/admin-kit";
 import { type AclOptions, aclsOf, declareResources, declareRights, filtersOf } from "../access/acl-options";
 import { rulesOf } from "../access/words";
-import { CliError, hasCode, usageError } from "../errors";
-import { examples, type Session } from "../session";
-import { plural, table } from "../terminal/render";
 
 /** Access rights (KIP-11, KIP-290). */
 export function aclCommands(parent: Command, session: Session): void {

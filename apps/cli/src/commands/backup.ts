@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { examples, plural, type Session, table, wholeNumber } from "@moldau/admin-kit";
 import {
   describeSnapshot,
   type SelectionFlags,
@@ -9,10 +10,7 @@ import {
   withSelection,
   withStore,
 } from "../backups/backup-options";
-import { wholeNumber } from "../parse-options";
-import { examples, type Session } from "../session";
 import { bytes } from "../terminal/progress";
-import { plural, table } from "../terminal/render";
 
 export function backupCommands(program: Command, session: Session): void {
   const backup = program

@@ -1,8 +1,6 @@
 import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
-import { CliError } from "../errors";
-import { plural, table } from "../terminal/render";
-import { examples, type Session } from "../session";
+import { CliError, examples, plural, type Session, table } from "@moldau/admin-kit";
 
 /** Changes how the quorum is configured, for good, and belongs to no release. */
 const QUORUM_FEATURE = "kraft.version";

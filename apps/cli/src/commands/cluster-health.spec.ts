@@ -1,4 +1,4 @@
-import { unreachable } from "../errors";
+import { unreachable } from "@moldau/admin-kit";
 import { run } from "../run";
 import { FakeCluster } from "../testing/fake-cluster";
 import { fakeTerminal, type FakeTerminalOptions } from "../testing/fake-terminal";

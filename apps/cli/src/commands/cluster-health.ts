@@ -1,9 +1,16 @@
 import { examineHealth, type Health } from "@moldau/inspect";
 import type { Command } from "commander";
-import { CliError, describeError, isKafkaClientError } from "../errors";
-import { parseBrokers, wholeNumber } from "../parse-options";
-import { fields, plural } from "../terminal/render";
-import { examples, type Session } from "../session";
+import {
+  CliError,
+  describeError,
+  examples,
+  fields,
+  isKafkaClientError,
+  parseBrokers,
+  plural,
+  type Session,
+  wholeNumber,
+} from "@moldau/admin-kit";
 
 interface Options {
   wait?: number;

@@ -1,7 +1,6 @@
 import { formatAddress } from "@moldau/base";
 import type { Command } from "commander";
-import { fields, plural, table } from "../terminal/render";
-import { examples, type Session } from "../session";
+import { examples, fields, plural, type Session, table } from "@moldau/admin-kit";
 
 export function clusterInfo(parent: Command, session: Session): void {
   parent

@@ -1,6 +1,5 @@
 import type { Command } from "commander";
-import { usageError } from "../errors";
-import { examples } from "../session";
+import { examples, usageError } from "@moldau/admin-kit";
 
 /**
  * Commands of the standalone program, which bin/moldau.cjs starts if they come first on the command line. They are declared here

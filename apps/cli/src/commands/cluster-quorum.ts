@@ -1,9 +1,7 @@
 import { formatAddress } from "@moldau/base";
 import type { Admin, QuorumEndpoint, QuorumReplica } from "@moldau/client";
 import type { Command } from "commander";
-import { usageError } from "../errors";
-import { fields, plural, table } from "../terminal/render";
-import { examples, type Session } from "../session";
+import { examples, fields, plural, type Session, table, usageError } from "@moldau/admin-kit";
 
 const UNKNOWN_DIRECTORY = "A".repeat(22);
 

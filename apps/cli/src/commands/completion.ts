@@ -1,6 +1,6 @@
 import { Argument, type Command } from "commander";
+import { examples, type Session } from "@moldau/admin-kit";
 import { completionScript, shells, type Shell } from "../complete/shell-scripts";
-import { examples, type Session } from "../session";
 
 export function completion(parent: Command, session: Session): void {
   parent

@@ -1,10 +1,7 @@
 import type { ConfigEntry, ConfigResourceName } from "@moldau/client";
 import { type Command, Option } from "commander";
-import { CliError, usageError } from "../errors";
+import { CliError, examples, parseConfigs, type Session, table, usageError } from "@moldau/admin-kit";
 import { withConfigKeys } from "../nearest";
-import { parseConfigs } from "../parse-options";
-import { table } from "../terminal/render";
-import { examples, type Session } from "../session";
 
 const types = ["topic", "broker", "broker-logger", "group", "client-metrics"] as const;
 

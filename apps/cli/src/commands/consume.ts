@@ -1,16 +1,22 @@
 import { partitionName } from "@moldau/inspect";
 import { Option, type Command } from "commander";
 import type { Admin, Consumer, ConsumerOptions } from "@moldau/client";
+import {
+  CliError,
+  collect,
+  examples,
+  parsePartitions,
+  registryOption,
+  type Session,
+  usageError,
+  wholeNumber,
+} from "@moldau/admin-kit";
 import { consumeLoop, type ConsumeRun } from "../records/consume-loop";
-import { CliError, usageError } from "../errors";
 import { compileFormat, formatVerbs, type RecordFormat } from "../records/format-record";
 import { withTopic } from "../nearest";
-import { collect, parsePartitions, wholeNumber } from "../parse-options";
 import { startProgress } from "../terminal/progress";
 import { jsonFormat, writeRecords, yamlFormat } from "../records/record-writer";
 import { jsonDecoder, type SchemaFlags } from "../schemas/json-records";
-import { registryOption } from "../schemas/registry-target";
-import { examples, type Session } from "../session";
 import { parseStart, startOffset, type Start } from "../records/start-offset";
 
 interface Options extends SchemaFlags {

@@ -1,12 +1,10 @@
 import { formatAddress, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
+import { CliError, collect, examples, hasCode, type Session } from "@moldau/admin-kit";
 import { connectionFindings } from "../cluster/connection-findings";
 import { diagnose, type DoctorFacts, type Finding } from "../cluster/doctor";
-import { CliError, hasCode } from "../errors";
-import { collect } from "../parse-options";
 import { readProcessFacts } from "../cluster/process-facts";
-import { examples, type Session } from "../session";
 
 export function doctor(program: Command, session: Session): void {
   program

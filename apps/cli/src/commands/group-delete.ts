@@ -1,8 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import type { Command } from "commander";
-import { hasCode } from "../errors";
+import { examples, hasCode, type Session } from "@moldau/admin-kit";
 import { unknownGroup } from "../nearest";
-import { examples, type Session } from "../session";
 
 export function groupDelete(parent: Command, session: Session): void {
   parent

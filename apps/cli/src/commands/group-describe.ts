@@ -1,9 +1,7 @@
 import type { GroupLag } from "@moldau/inspect";
 import type { Command } from "commander";
+import { examples, fields, type Session, showSeconds, showTime, table } from "@moldau/admin-kit";
 import { describeGroup } from "../groups/describe-group";
-import { fields, table } from "../terminal/render";
-import { examples, type Session } from "../session";
-import { showSeconds, showTime } from "../terminal/times";
 
 export function groupDescribe(parent: Command, session: Session): void {
   parent

@@ -1,7 +1,5 @@
 import type { Command } from "commander";
-import { collect } from "../parse-options";
-import { table } from "../terminal/render";
-import { examples, type Session } from "../session";
+import { collect, examples, type Session, table } from "@moldau/admin-kit";
 
 interface Options {
   state?: string[];

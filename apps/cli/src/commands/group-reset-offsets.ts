@@ -1,15 +1,22 @@
 import type { Admin } from "@moldau/client";
 import { NothingToShift, planReset, type Reset, type ResetTarget, type TopicPartition } from "@moldau/inspect";
 import type { Command } from "commander";
-import { CliError, usageError } from "../errors";
+import {
+  CliError,
+  collect,
+  examples,
+  parseDatetime,
+  parseDuration,
+  plural,
+  type Session,
+  table,
+  usageError,
+  wholeNumber,
+} from "@moldau/admin-kit";
 import { withTopic } from "../nearest";
 import { formatOffsetsFile, parseOffsetsFile } from "../groups/offsets-file";
-import { collect, wholeNumber } from "../parse-options";
-import { plural, table } from "../terminal/render";
 import { decodeText } from "../terminal/decode-text";
 import { parseTopicScope } from "../groups/topic-scope";
-import { examples, type Session } from "../session";
-import { parseDatetime, parseDuration } from "../terminal/times";
 
 interface Options {
   topic?: string[];

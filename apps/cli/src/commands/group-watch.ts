@@ -1,10 +1,7 @@
 import type { GroupLag } from "@moldau/inspect";
 import type { Command } from "commander";
+import { examples, plural, type Session, showSeconds, showTime, wholeNumber } from "@moldau/admin-kit";
 import { describeGroup } from "../groups/describe-group";
-import { wholeNumber } from "../parse-options";
-import { plural } from "../terminal/render";
-import { examples, type Session } from "../session";
-import { showSeconds, showTime } from "../terminal/times";
 
 interface Options {
   interval: number;

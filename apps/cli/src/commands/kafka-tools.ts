@@ -1,8 +1,6 @@
 import type { Command } from "commander";
-import { usageError } from "../errors";
-import { commandOf } from "../kafka/run-tool";
-import { kafkaTools } from "../kafka/tools";
-import { examples, type Session } from "../session";
+import { examples, type Session, usageError } from "@moldau/admin-kit";
+import { commandOf, kafkaTools } from "@moldau/kafka-tools";
 
 /**
  * Kafka's tools under their own names. They have options of their own and are started before this program parses the command line

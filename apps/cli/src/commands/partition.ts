@@ -1,13 +1,19 @@
 import { KafkaError } from "@moldau/base";
 import { partitionName } from "@moldau/inspect";
 import type { Command } from "commander";
-import { CliError, describeError, usageError } from "../errors";
+import {
+  CliError,
+  describeError,
+  examples,
+  parsePartitions,
+  type Session,
+  table,
+  usageError,
+  wholeNumber,
+} from "@moldau/admin-kit";
 import { withTopic } from "../nearest";
-import { parsePartitions, wholeNumber } from "../parse-options";
 import { bytes } from "../terminal/progress";
 import { readClusterLoad } from "../rebalance/cluster-load";
-import { table } from "../terminal/render";
-import { examples, type Session } from "../session";
 import { reassignTopics } from "./topic-reassign";
 
 export function partitionCommands(parent: Command, session: Session): void {

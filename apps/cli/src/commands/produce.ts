@@ -1,18 +1,24 @@
 import { Option, type Command } from "commander";
 import type { ProducerOptions } from "@moldau/client";
-import { CliError, usageError } from "../errors";
+import {
+  asUtf8,
+  CliError,
+  collect,
+  examples,
+  parseHeader,
+  plural,
+  registryOption,
+  type Session,
+  splitLines,
+  usageError,
+  wholeNumber,
+} from "@moldau/admin-kit";
 import { unescape } from "../records/escapes";
-import { splitLines } from "../records/lines";
 import { withTopic } from "../nearest";
-import { collect, parseHeader, wholeNumber } from "../parse-options";
 import { keyAndValue, produceLines, untilAborted, type ProduceOutcome } from "../records/produce-lines";
 import { bytes, startProgress } from "../terminal/progress";
-import { plural } from "../terminal/render";
 import { InTransactions } from "../groups/in-transactions";
-import { asUtf8 } from "../records/as-utf8";
 import { jsonEncoder, type SchemaFlags } from "../schemas/json-records";
-import { registryOption } from "../schemas/registry-target";
-import { examples, type Session } from "../session";
 
 const codecs = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
 

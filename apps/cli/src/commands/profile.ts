@@ -1,14 +1,22 @@
 import { resolve } from "node:path";
 import { formatProperties, parseClientFile } from "@moldau/base";
 import { type Command, Option } from "commander";
-import { chooseProfile, chosenProfile, profileNames, profilePath, readProfile } from "../connection/profiles";
+import {
+  chooseProfile,
+  chosenProfile,
+  examples,
+  parseBootstrap,
+  parseProperties,
+  profileNames,
+  profilePath,
+  readProfile,
+  readSettings,
+  type Session,
+  table,
+  targetFlags,
+  usageError,
+} from "@moldau/admin-kit";
 import { readPassword } from "../connection/read-password";
-import { readSettings } from "../connection/target";
-import { usageError } from "../errors";
-import { parseProperties } from "../kafka/properties";
-import { parseBootstrap } from "../parse-options";
-import { examples, type Session, targetFlags } from "../session";
-import { table } from "../terminal/render";
 
 interface SaveOptions {
   user?: string;

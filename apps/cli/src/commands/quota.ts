@@ -1,8 +1,6 @@
 import type { QuotaEntity } from "@moldau/client";
 import type { Command } from "commander";
-import { usageError } from "../errors";
-import { table } from "../terminal/render";
-import { examples, type Session } from "../session";
+import { examples, type Session, table, usageError } from "@moldau/admin-kit";
 
 interface QuotaOptions {
   user?: string;

@@ -1,19 +1,24 @@
 import type { Admin } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";
 import type { Command } from "commander";
-import { CliError, describeError, usageError } from "../errors";
-import { parseBrokers, wholeNumber } from "../parse-options";
+import {
+  CliError,
+  describeError,
+  examples,
+  parseBrokers,
+  plural,
+  type Session,
+  table,
+  throttleCopies,
+  type ThrottledCopy,
+  unthrottleBrokers,
+  unthrottleTopics,
+  usageError,
+  wholeNumber,
+} from "@moldau/admin-kit";
 import { bytes, startProgress } from "../terminal/progress";
 import { readClusterLoad } from "../rebalance/cluster-load";
 import { planRebalance, type PlannedMove, type RebalancePlan } from "../rebalance/rebalance-plan";
-import { plural, table } from "../terminal/render";
-import {
-  type ThrottledCopy,
-  throttleCopies,
-  unthrottleBrokers,
-  unthrottleTopics,
-} from "../cluster/replication-throttle";
-import { examples, type Session } from "../session";
 
 interface PlanOptions {
   brokers?: string;

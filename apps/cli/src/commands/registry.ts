@@ -1,8 +1,6 @@
 import { once } from "node:events";
 import type { Command } from "commander";
-import { usageError } from "../errors";
-import { collect } from "../parse-options";
-import { examples, type Session, targetFlags } from "../session";
+import { collect, examples, type Session, targetFlags, usageError } from "@moldau/admin-kit";
 
 interface Options {
   listen?: string;

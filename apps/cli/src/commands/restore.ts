@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { collect, examples, parseConfigs, type Session, wholeNumber } from "@moldau/admin-kit";
 import {
   describeSnapshot,
   type SelectionFlags,
@@ -9,8 +10,6 @@ import {
   withSelection,
   withStore,
 } from "../backups/backup-options";
-import { collect, parseConfigs, wholeNumber } from "../parse-options";
-import { examples, type Session } from "../session";
 
 interface Flags extends StoreFlags, SelectionFlags {
   snapshot?: number;

@@ -1,11 +1,17 @@
 import type { RegistryClient, Schema, SchemaVersion } from "@moldau/serdes";
 import type { Command } from "commander";
-import { isRegistryError, usageError } from "../errors";
-import { registryOf, registryOption } from "../schemas/registry-target";
+import {
+  examples,
+  isRegistryError,
+  plural,
+  registryOf,
+  registryOption,
+  type Session,
+  table,
+  usageError,
+} from "@moldau/admin-kit";
 import { diffSchemas } from "../schemas/schema-diff";
 import { type FileOptions, readable, readSchemaFile, versionIn, withFileOptions } from "../schemas/schema-file";
-import { examples, type Session } from "../session";
-import { plural, table } from "../terminal/render";
 
 interface Options extends FileOptions {
   registry?: string;

@@ -1,8 +1,6 @@
 import type { Command } from "commander";
-import { CliError, usageError } from "../errors";
+import { CliError, collect, examples, parseConfigs, type Session, usageError, wholeNumber } from "@moldau/admin-kit";
 import { withConfigKeys, withTopic } from "../nearest";
-import { collect, parseConfigs, wholeNumber } from "../parse-options";
-import { examples, type Session } from "../session";
 
 interface Options {
   partitions?: number;

@@ -1,9 +1,16 @@
 import { KafkaError } from "@moldau/base";
 import type { Command } from "commander";
-import { hasCode, usageError } from "../errors";
+import {
+  collect,
+  examples,
+  hasCode,
+  parseAssignments,
+  parseConfigs,
+  type Session,
+  usageError,
+  wholeNumber,
+} from "@moldau/admin-kit";
 import { withConfigKeys } from "../nearest";
-import { collect, parseAssignments, parseConfigs, wholeNumber } from "../parse-options";
-import { examples, type Session } from "../session";
 
 interface Options {
   partitions?: number;

@@ -1,8 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import type { Command } from "commander";
-import { hasCode } from "../errors";
+import { examples, hasCode, type Session } from "@moldau/admin-kit";
 import { unknownTopic } from "../nearest";
-import { examples, type Session } from "../session";
 
 export function topicDelete(parent: Command, session: Session): void {
   parent

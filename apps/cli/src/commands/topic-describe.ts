@@ -1,9 +1,8 @@
 import type { Admin } from "@moldau/client";
 import { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName } from "@moldau/inspect";
 import type { Command } from "commander";
+import { examples, fields, plural, type Session, table } from "@moldau/admin-kit";
 import { withTopic } from "../nearest";
-import { fields, plural, table } from "../terminal/render";
-import { examples, type Session } from "../session";
 
 export function topicDescribe(parent: Command, session: Session): void {
   parent

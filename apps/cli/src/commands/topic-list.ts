@@ -1,6 +1,5 @@
 import type { Command } from "commander";
-import { table } from "../terminal/render";
-import { examples, type Session } from "../session";
+import { examples, type Session, table } from "@moldau/admin-kit";
 
 export function topicList(parent: Command, session: Session): void {
   parent

@@ -1,13 +1,22 @@
 import type { Admin, Reassignment } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";
 import type { Command } from "commander";
-import { CliError, describeError, usageError } from "../errors";
+import {
+  CliError,
+  describeError,
+  examples,
+  parseAssignments,
+  parseBrokers,
+  parsePartitions,
+  plural,
+  type Session,
+  table,
+  usageError,
+  wholeNumber,
+} from "@moldau/admin-kit";
 import { withTopic } from "../nearest";
-import { parseAssignments, parseBrokers, parsePartitions, wholeNumber } from "../parse-options";
 import { startProgress } from "../terminal/progress";
 import { planReassignment, type PlanPartition } from "../cluster/reassign-plan";
-import { plural, table } from "../terminal/render";
-import { examples, type Session } from "../session";
 
 interface Options {
   brokers?: string;

@@ -1,9 +1,7 @@
 import { type Trace, tracesOf, workMs } from "@moldau/inspect";
 import type { Command } from "commander";
+import { collect, examples, type Session, table, wholeNumber } from "@moldau/admin-kit";
 import { withTopic } from "../nearest";
-import { collect, wholeNumber } from "../parse-options";
-import { examples, type Session } from "../session";
-import { table } from "../terminal/render";
 import { readSpans } from "../traces/read-spans";
 import { traceRecord } from "../traces/trace-record";
 import { ms, waterfall } from "../traces/waterfall";

@@ -1,8 +1,6 @@
 import type { Command } from "commander";
-import { CliError, usageError } from "../errors";
+import { CliError, examples, type Session, usageError, wholeNumber } from "@moldau/admin-kit";
 import { withTopic } from "../nearest";
-import { wholeNumber } from "../parse-options";
-import { examples, type Session } from "../session";
 import { describeTransaction } from "./txn-describe";
 
 interface Options {

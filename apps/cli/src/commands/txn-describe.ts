@@ -2,10 +2,7 @@ import { KafkaError } from "@moldau/base";
 import type { Admin, TransactionDescription } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";
 import type { Command } from "commander";
-import { CliError, hasCode } from "../errors";
-import { fields } from "../terminal/render";
-import { examples, type Session } from "../session";
-import { showSeconds, showTime } from "../terminal/times";
+import { CliError, examples, fields, hasCode, type Session, showSeconds, showTime } from "@moldau/admin-kit";
 
 export function txnDescribe(parent: Command, session: Session): void {
   parent

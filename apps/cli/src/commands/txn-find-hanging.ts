@@ -1,11 +1,8 @@
 import type { ActiveProducer, Admin } from "@moldau/client";
 import type { Command } from "commander";
+import { collect, examples, parseDuration, plural, type Session, showSeconds, table } from "@moldau/admin-kit";
 import { hangingOf, openForLong } from "../groups/hanging";
 import { withTopic } from "../nearest";
-import { collect } from "../parse-options";
-import { plural, table } from "../terminal/render";
-import { examples, type Session } from "../session";
-import { parseDuration, showSeconds } from "../terminal/times";
 
 interface Options {
   topic?: string[];

@@ -1,8 +1,5 @@
 import type { Command } from "commander";
-import { collect, wholeNumber } from "../parse-options";
-import { table } from "../terminal/render";
-import { examples, type Session } from "../session";
-import { parseDuration } from "../terminal/times";
+import { collect, examples, parseDuration, type Session, table, wholeNumber } from "@moldau/admin-kit";
 
 interface Options {
   state?: string[];

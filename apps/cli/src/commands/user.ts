@@ -1,9 +1,7 @@
 import type { Admin, ScramChange, ScramMechanism } from "@moldau/client";
 import { type Command, Option } from "commander";
+import { CliError, examples, plural, type Session, table } from "@moldau/admin-kit";
 import { readPassword } from "../connection/read-password";
-import { CliError } from "../errors";
-import { examples, type Session } from "../session";
-import { plural, table } from "../terminal/render";
 
 const mechanisms: readonly ScramMechanism[] = ["SCRAM-SHA-512", "SCRAM-SHA-256"];
 const PASSWORD_FILE = "file whose first line is the password; - is standard input";

@@ -1,6 +1,6 @@
 // Computes completions from the commands' own definitions, so that they match --help.
 import type { Argument, Command, Option } from "commander";
-import type { TargetFlags } from "../connection/target";
+import type { TargetFlags } from "@moldau/admin-kit";
 
 export interface Candidate {
   word: string;

@@ -1,10 +1,7 @@
 // The hidden `moldau __complete -- words…`, which the shells' scripts call at each Tab. It never fails and never takes long.
 import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
-import { profileNames } from "../connection/profiles";
-import { type TargetFlags, targetOf } from "../connection/target";
-import { plural } from "../terminal/render";
-import type { Terminal } from "../terminal/terminal";
+import { plural, profileNames, type TargetFlags, targetOf, type Terminal } from "@moldau/admin-kit";
 import { complete, type Candidate, type Completion } from "./candidates";
 
 /** Enough for a nearby cluster, short enough for a Tab. */

@@ -1,5 +1,4 @@
-import { usageError } from "../errors";
-import type { Terminal } from "../terminal/terminal";
+import { type Terminal, usageError } from "@moldau/admin-kit";
 
 /**
  * Reads a password: from a file's first line (`-` is standard input), else asks for it without showing it, or takes the first line of

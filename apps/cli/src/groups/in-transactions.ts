@@ -1,10 +1,8 @@
 // Sends standard input in transactions. Only committed records count, even if others were acknowledged.
 import type { TransactionalProducer } from "@moldau/client";
-import { CliError, describeError, isKafkaClientError } from "../errors";
+import { CliError, describeError, isKafkaClientError, plural, type Session } from "@moldau/admin-kit";
 import type { ProduceOutcome } from "../records/produce-lines";
 import { bytes } from "../terminal/progress";
-import { plural } from "../terminal/render";
-import type { Session } from "../session";
 
 export class InTransactions {
   private committed: Pick<ProduceOutcome, "acknowledged" | "bytes"> = { acknowledged: 0, bytes: 0 };

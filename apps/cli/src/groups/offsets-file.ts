@@ -1,7 +1,6 @@
 // Offsets of a group in the format of kafka-consumer-groups.sh: topic,partition,offset lines.
 import type { TopicPartition } from "@moldau/inspect";
-import { CliError } from "../errors";
-import { offsetRows, hintAbout } from "./offset-rows";
+import { CliError, hintAbout, offsetRows } from "@moldau/admin-kit";
 
 export interface FileOffset extends TopicPartition {
   offset: number;

@@ -1,4 +1,4 @@
-import { usageError } from "../errors";
+import { usageError } from "@moldau/admin-kit";
 
 /** `orders` for all partitions, `orders:0,2` for some. */
 export function parseTopicScope(text: string): { topic: string; partitions: number[] | null } {

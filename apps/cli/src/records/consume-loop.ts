@@ -2,7 +2,7 @@
 import { KafkaError } from "@moldau/base";
 import type { Consumer, IncomingRecord } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";
-import { hasCode } from "../errors";
+import { hasCode } from "@moldau/admin-kit";
 
 export type Ended = "count" | "end" | "interrupted" | "reader-gone";
 

@@ -1,6 +1,6 @@
 // kcat's format strings (`-f`), compiled once and applied to each record. Bytes are printed unchanged.
 import type { IncomingRecord } from "@moldau/client";
-import { usageError } from "../errors";
+import { usageError } from "@moldau/admin-kit";
 import { unescape } from "./escapes";
 
 /** Appends the output for one record, in pieces that may be views of the record. */

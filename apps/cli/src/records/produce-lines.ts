@@ -1,7 +1,7 @@
 // Sends lines of input to a topic: reads no faster than the cluster acknowledges, and needs little memory.
 import { KafkaError } from "@moldau/base";
 import type { OutgoingRecord } from "@moldau/client";
-import { describeError, hasCode } from "../errors";
+import { describeError, hasCode } from "@moldau/admin-kit";
 
 export interface LineOptions {
   /** Separates key and value at its first occurrence; a line without it is a value. */

@@ -1,4 +1,4 @@
-import { usageError } from "../errors";
+import { usageError } from "@moldau/admin-kit";
 
 /** A value of `--offset`. */
 export type Start =

@@ -1,9 +1,7 @@
 // `produce --schema` and `consume --schema`: keys and values are plain JSON at the terminal, and in their schema's format in the topic.
 import { KafkaError } from "@moldau/base";
 import type { IncomingRecord, OutgoingRecord } from "@moldau/client";
-import { CliError, describeError, isRegistryError, usageError } from "../errors";
-import type { Session } from "../session";
-import { registryOf } from "./registry-target";
+import { CliError, describeError, isRegistryError, registryOf, type Session, usageError } from "@moldau/admin-kit";
 import { readSchemaFile, versionIn } from "./schema-file";
 
 export interface SchemaFlags {

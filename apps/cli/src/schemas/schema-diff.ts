@@ -1,6 +1,5 @@
 import type { RegistryClient } from "@moldau/serdes";
-import { CliError } from "../errors";
-import type { Session } from "../session";
+import { CliError, type Session } from "@moldau/admin-kit";
 import { lineDiff } from "./line-diff";
 import { type FileOptions, readable, readSchemaFile, versionIn } from "./schema-file";
 

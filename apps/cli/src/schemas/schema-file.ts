@@ -1,8 +1,6 @@
 import type { RegistryClient, Schema, SchemaReference } from "@moldau/serdes";
 import { type Command, Option } from "commander";
-import { usageError } from "../errors";
-import { collect } from "../parse-options";
-import type { Terminal } from "../terminal/terminal";
+import { collect, type Terminal, usageError } from "@moldau/admin-kit";
 
 export interface FileOptions {
   type?: string;

@@ -1,4 +1,4 @@
-import { CliError } from "../errors";
+import { CliError } from "@moldau/admin-kit";
 
 const CTRL_C = "\u0003";
 const CTRL_D = "\u0004";

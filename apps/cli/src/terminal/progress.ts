@@ -1,4 +1,4 @@
-import type { Output } from "./terminal";
+import type { Output } from "@moldau/admin-kit";
 
 export interface Progress {
   update(value: number): void;

@@ -4,10 +4,9 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promise
 import { connect } from "node:net";
 import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { unreachable } from "../errors";
+import { type Input, type Output, type Terminal, unreachable } from "@moldau/admin-kit";
 import { askSecret } from "./ask-secret";
 import { decodeText } from "./decode-text";
-import type { Input, Output, Terminal } from "./terminal";
 
 /** The process's own streams, signals and network. */
 export function realTerminal(): Terminal {

@@ -19,7 +19,7 @@ import type {
   TopicDescription,
   TransactionDescription,
 } from "@moldau/client";
-import type { Client } from "../terminal/terminal";
+import type { Client } from "@moldau/admin-kit";
 import { FakeSecurity } from "./fake-security";
 
 export class FakeClientError extends Error {

@@ -1,5 +1,4 @@
-import type { CliError } from "../errors";
-import type { Output, Terminal } from "../terminal/terminal";
+import type { CliError, Output, Terminal } from "@moldau/admin-kit";
 import type { FakeCluster } from "./fake-cluster";
 
 export interface FakeTerminal extends Terminal {

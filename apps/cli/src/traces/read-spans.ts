@@ -1,7 +1,7 @@
 import { timerMs } from "@moldau/base";
 import type { Span } from "@moldau/inspect";
+import { CliError } from "@moldau/admin-kit";
 import { adminUrl, askAdminPort } from "../admin-port";
-import { CliError } from "../errors";
 
 const ANSWER_MS = 5_000;
 

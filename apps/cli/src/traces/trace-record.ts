@@ -1,7 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { CLI, type Span } from "@moldau/inspect";
-import type { Session } from "../session";
-import { CliError } from "../errors";
+import { CliError, type Session } from "@moldau/admin-kit";
 
 /** How long the record may take to come back. */
 const READ_MS = 10_000;

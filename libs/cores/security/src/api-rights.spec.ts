@@ -5,7 +5,7 @@ import { AclOperation, AclResourceType } from "./acl-codes";
 import { apiRights } from "./api-rights";
 import { wordOfCode } from "./code-names";
 
-const manual = readFileSync(join(__dirname, "../../../../docs/access-rights.md"), "utf8");
+const manual = readFileSync(join(__dirname, "../../../../docs/security/acls.md"), "utf8");
 const right = /[A-Z]\w+ (?:Topic|Group|Cluster|TransactionalId|User|DelegationToken)\b/g;
 
 it("the manual names the rights that each request needs", () => {

@@ -3,7 +3,7 @@ import { AclOperation, AclResourceType } from "./acl-codes";
 /** The roles that ask, each for the names that it knows. */
 export type AskingRole = "gateway" | "coordinator" | "controller";
 
-/** An API, and the rights that its requests may need. Which of them, and what happens without, is in docs/access-rights.md. */
+/** An API, and the rights that its requests may need. Which of them, and what happens without, is in docs/security/acls.md. */
 export interface ApiRights {
   readonly name: string;
   readonly needs: readonly {

@@ -1,4 +1,4 @@
-// Reads exported snapshots back with the importer. tools/conformance checks them with Kafka's own tool.
+// Reads exported snapshots back with the importer. tools/verify/conformance checks them with Kafka's own tool.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,13 +1,13 @@
 // The generated files are committed; this test fails if the generator was not run.
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { generate } from "../../../../tools/protocol/generate";
-import { parseSchema } from "../../../../tools/protocol/schema";
+import { generate } from "../../../../tools/generate/protocol/generate";
+import { parseSchema } from "../../../../tools/generate/protocol/schema";
 import { PROTOCOL_FOLDER } from "./testing/table";
 
 const folder = join(PROTOCOL_FOLDER, "src", "generated");
 
-it("is what the generator writes from the table (npx tsx tools/protocol/generate.ts)", () => {
+it("is what the generator writes from the table (npx tsx tools/generate/protocol/generate.ts)", () => {
   const texts = generate();
   expect(readdirSync(folder).sort()).toEqual([...texts.keys()].sort());
   const stale = [...texts].filter(([name, text]) => readFileSync(join(folder, name), "utf8") !== text);

@@ -1,4 +1,4 @@
-// Cases that the fuzzer in tools/fuzz does not create: unknown versions, and the reader's own checks by name.
+// Cases that the fuzzer in tools/verify/fuzz does not create: unknown versions, and the reader's own checks by name.
 import { ProtocolError } from "./protocol-error";
 import { Reader } from "./reader";
 import { codecOf, messages, versionsOf } from "./testing/table";

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import type { Handler, HttpServer, ServerOptions } from "@moldau/http-service";
+import type { Handler, HttpServer, ServerOptions } from "@moldau/services-kit";
 
 /** For requests that are running when the cluster stops. */
 const GRACE_MS = 500;
@@ -55,7 +55,7 @@ export class ServicePort {
   }
 
   private async loadServer(): Promise<HttpServer> {
-    const { createHttpServer, HttpError, sendError } = await import("@moldau/http-service");
+    const { createHttpServer, HttpError, sendError } = await import("@moldau/services-kit");
     return createHttpServer({
       ...this.options,
       handle: (request, response) =>

@@ -53,7 +53,7 @@ export function findSecureCluster(
       : undefined;
     if (data !== undefined) {
       throw new UsageError(
-        `--secure is for a new cluster, and ${join(dataDir, data)} has data already: choose another directory with --data, or see docs/security.md for closing a running cluster`,
+        `--secure is for a new cluster, and ${join(dataDir, data)} has data already: choose another directory with --data, or see docs/security/overview.md for closing a running cluster`,
       );
     }
   }

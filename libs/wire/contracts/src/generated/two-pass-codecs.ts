@@ -1,4 +1,4 @@
-// Generated from proto/ by tools/contracts/generate.ts. Do not edit.
+// Generated from proto/ by tools/generate/contracts/generate.ts. Do not edit.
 import type { TwoPasses } from "../codec";
 import type { AbortedTransaction, AppendPartition, AppendReply, AppendRequest, AppendResult, ReadPartition, ReadReply, ReadRequest, ReadResult, RecordError } from "./moldau/v1/broker";
 import type { Frame, KafkaAnswer, KafkaCall, Parcel } from "./moldau/v1/common";

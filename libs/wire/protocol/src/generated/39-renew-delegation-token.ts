@@ -1,4 +1,4 @@
-// Generated from the table in libs/wire/protocol/schema by tools/protocol/generate.ts. Do not edit.
+// Generated from the table in libs/wire/protocol/schema by tools/generate/protocol/generate.ts. Do not edit.
 import { type Draft, NO_BYTES, notInVersion, versionError } from "../message";
 import type { Reader, TaggedField } from "../reader";
 import type { Writer } from "../writer";

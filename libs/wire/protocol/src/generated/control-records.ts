@@ -1,4 +1,4 @@
-// Generated from the table in libs/wire/protocol/schema by tools/protocol/generate.ts. Do not edit.
+// Generated from the table in libs/wire/protocol/schema by tools/generate/protocol/generate.ts. Do not edit.
 import { type Uuid, ZERO_UUID } from "@moldau/base";
 import { type Draft, notInVersion, versionError } from "../message";
 import type { Reader, TaggedField } from "../reader";

@@ -1,4 +1,4 @@
-// Generated from the table in libs/wire/protocol/schema by tools/protocol/generate.ts. Do not edit.
+// Generated from the table in libs/wire/protocol/schema by tools/generate/protocol/generate.ts. Do not edit.
 export * from "./00-produce";
 export * from "./01-fetch";
 export * from "./02-list-offsets";

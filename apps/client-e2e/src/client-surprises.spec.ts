@@ -1,0 +1,200 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { type Consumer, type ConsumerOptions, createAdmin, createConsumer, createProducer } from "@moldau/client";
+import { startCluster, type TestCluster } from "@moldau/testkit";
+
+// What a program, or the world around it, does to the client unexpectedly.
+
+let cluster: TestCluster;
+beforeAll(async () => (cluster = await startCluster({ brokers: 1 })));
+afterAll(() => cluster.stop());
+
+async function withAdmin<T>(work: (admin: ReturnType<typeof createAdmin>) => Promise<T>): Promise<T> {
+  const admin = createAdmin({ bootstrap: cluster.bootstrap });
+  return work(admin).finally(() => admin.close());
+}
+
+async function write(topic: string, values: readonly string[], partition = 0): Promise<void> {
+  const producer = createProducer({ bootstrap: cluster.bootstrap, lingerMs: 0 });
+  await Promise.all(values.map((value) => producer.send({ topic, partition, value })));
+  await producer.close();
+}
+
+async function read(consumer: Consumer, count: number): Promise<string[]> {
+  const values: string[] = [];
+  for (const untilMs = Date.now() + 20_000; values.length < count && Date.now() < untilMs;) {
+    for (const { value } of await consumer.poll(250)) values.push(String(value));
+  }
+  return values;
+}
+
+describe.each(["classic", "consumer"] as const)("a member of a %s group", (groupProtocol) => {
+  const join = async (topic: string, more: Partial<ConsumerOptions> = {}): Promise<Consumer> => {
+    const options = { bootstrap: cluster.bootstrap, groupId: `${groupProtocol}-${topic}`, groupProtocol };
+    const consumer = createConsumer({ ...options, ...more });
+    await consumer.subscribe([topic]);
+    return consumer;
+  };
+
+  it.each([
+    ["throws", () => { throw new Error("a mistake"); }], // prettier-ignore
+    ["rejects", () => Promise.reject(new Error("a mistake"))],
+  ])("keeps its place when onAssigned %s, and poll tells it once", async (how, mistake) => {
+    const topic = `${groupProtocol}-${how}`;
+    await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 1 }));
+    await write(topic, ["a"]);
+    const onAssigned = jest.fn(mistake as () => void);
+    const consumer = await join(topic, { onAssigned, offsetReset: "earliest" });
+    const told: string[] = [];
+    const values: string[] = [];
+    for (const untilMs = Date.now() + 20_000; values.length + told.length < 2 && Date.now() < untilMs;) {
+      const records = await consumer.poll(250).catch((error: Error) => void told.push(error.message));
+      for (const { value } of records ?? []) values.push(String(value));
+    }
+    expect([values, told, onAssigned.mock.calls.length]).toEqual([["a"], ["a mistake"], 1]);
+    await consumer.close();
+  });
+
+  it("reads a topic that was deleted and made anew from its start", async () => {
+    const topic = `${groupProtocol}-anew`;
+    await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 1 }));
+    await write(topic, ["old"]);
+    const consumer = await join(topic, { offsetReset: "earliest" });
+    expect(await read(consumer, 1)).toEqual(["old"]);
+    await withAdmin(async (admin) => {
+      await admin.deleteTopic(topic);
+      await admin.createTopic({ name: topic, partitions: 1 });
+    });
+    await write(topic, ["new 1", "new 2"]);
+    expect(await read(consumer, 2)).toEqual(["new 1", "new 2"]);
+    await consumer.close();
+  });
+
+  it("misses nothing of a topic that comes to match its pattern, although it starts at the latest offset", async () => {
+    const name = `${groupProtocol}-pattern`;
+    await withAdmin((admin) => admin.createTopic({ name: `${name}-1`, partitions: 1 }));
+    await write(`${name}-1`, ["before"]);
+    const consumer = createConsumer({ bootstrap: cluster.bootstrap, groupId: name, groupProtocol });
+    await consumer.subscribe({ pattern: `${name}-.*` });
+    while (!consumer.assignment().some(({ position }) => position >= 0)) await consumer.poll(100);
+    await withAdmin((admin) => admin.createTopic({ name: `${name}-2`, partitions: 1 }));
+    await write(`${name}-2`, ["first"]);
+    expect(await read(consumer, 1)).toEqual(["first"]);
+    await consumer.close();
+  });
+
+  it("misses nothing of partitions that are added, although it starts at the latest offset", async () => {
+    const topic = `${groupProtocol}-grows`;
+    await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 1 }));
+    await write(topic, ["before"]);
+    const consumer = await join(topic);
+    while (consumer.assignment().every(({ position }) => position < 0)) await consumer.poll(100);
+    await withAdmin((admin) => admin.createPartitions(topic, 2));
+    await write(topic, ["behind"], 1);
+    expect(await read(consumer, 1)).toEqual(["behind"]);
+    await consumer.close();
+  });
+});
+
+it("each send ends in time while the cluster is away, also those that wait for room in the buffer", async () => {
+  const away = await startCluster({ brokers: 1 });
+  const timeoutMs = 1_000;
+  const producer = createProducer({
+    bootstrap: away.bootstrap,
+    timeoutMs,
+    bufferBytesMax: 50_000,
+    batchBytesMax: 20_000,
+  });
+  // A new cluster may need longer than this producer's limit for its first record.
+  await using patient = createProducer({ bootstrap: away.bootstrap });
+  await patient.send({ topic: "t", value: "first" });
+  await producer.send({ topic: "t", value: "second" });
+  await away.stop();
+  const startMs = performance.now();
+  const value = Buffer.alloc(10_000);
+  const ends = await Promise.all(
+    Array.from({ length: 40 }, () => producer.send({ topic: "t", value }).then(() => -1, () => performance.now() - startMs)), // prettier-ignore
+  );
+  // Without a limit for the whole, the last of these eight buffers would end after eight times as long.
+  expect(Math.min(...ends)).toBeGreaterThan(0);
+  expect(Math.max(...ends)).toBeLessThan(4 * timeoutMs);
+  await producer.close();
+});
+
+it("a member hears of new partitions without waiting for its next heartbeat", async () => {
+  const topic = "between-heartbeats";
+  await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 1 }));
+  const rarely = { heartbeatIntervalMs: 200_000, sessionTimeoutMs: 600_000 };
+  await using consumer = createConsumer({ bootstrap: cluster.bootstrap, groupId: topic, ...rarely });
+  await consumer.subscribe([topic]);
+  while (consumer.assignment().length === 0) await consumer.poll(100);
+  await withAdmin((admin) => admin.createPartitions(topic, 2));
+  await write(topic, ["behind"], 1);
+  expect(await read(consumer, 1)).toEqual(["behind"]);
+});
+
+it("a producer that keeps sending uses partitions that are added", async () => {
+  const topic = "grows-under-producer";
+  await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 1 }));
+  await using producer = createProducer({ bootstrap: cluster.bootstrap });
+  await producer.send({ topic, key: "first", value: "" });
+  await withAdmin((admin) => admin.createPartitions(topic, 2));
+  let partition = 0;
+  for (let key = 0, untilMs = Date.now() + 20_000; partition === 0 && Date.now() < untilMs; key++) {
+    ({ partition } = await producer.send({ topic, key: String(key), value: "" }));
+    await delay(20);
+  }
+  expect(partition).toBe(1);
+});
+
+describe("what is written as for other clients", () => {
+  const topic = "habits";
+  beforeAll(async () => {
+    await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 1 }));
+    await using producer = createProducer({ bootstrap: cluster.bootstrap });
+    await producer.send([{ topic, value: "a", headers: { trace: "1" } }]);
+    await producer.send({ messages: [{ topic, value: "b" }] } as never);
+  });
+
+  it("fromBeginning reads from the start", async () => {
+    await using consumer = createConsumer({ bootstrap: cluster.bootstrap, groupId: "from-beginning" });
+    await consumer.subscribe({ topics: [topic], fromBeginning: true } as never);
+    expect(await read(consumer, 2)).toEqual(["a", "b"]);
+  });
+
+  it("partitions and offsets may be digits, and a topic stands for its partitions", async () => {
+    await using consumer = createConsumer({ bootstrap: cluster.bootstrap, groupId: "digits" });
+    const at = { topic, partition: "0", offset: "1" } as never;
+    await consumer.assign([at]);
+    expect(await read(consumer, 1)).toEqual(["b"]);
+    await consumer.commit([at]);
+    expect(await withAdmin((admin) => admin.committedOffsets("digits"))).toMatchObject([{ partition: 0, offset: 1 }]);
+    consumer.pause([{ topic }] as never);
+    consumer.seek(at);
+    expect(await consumer.poll(200)).toEqual([]);
+    consumer.resume([{ topic, partitions: [0] }] as never);
+    expect(await read(consumer, 1)).toEqual(["b"]);
+  });
+
+  it("a number that is none is refused", async () => {
+    await using consumer = createConsumer({ bootstrap: cluster.bootstrap, groupId: "no-numbers" });
+    await consumer.assign([{ topic, partition: 0, offset: 0 }]);
+    for (const offset of [NaN, undefined, null, 1.5, "next"]) {
+      await expect(consumer.commit([{ topic, partition: 0, offset } as never])).rejects.toThrow("an offset is");
+    }
+    await expect(consumer.commit([{ topic, offset: 1 } as never])).rejects.toThrow("expected { topic, partition }");
+    await expect(consumer.poll(0, NaN)).rejects.toThrow("a number of records");
+    expect(await withAdmin((admin) => admin.committedOffsets("no-numbers"))).toEqual([]);
+  });
+});
+
+it("large records stay whole although their batches share memory one after the other", async () => {
+  const topic = "large";
+  await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 3 }));
+  const values = Array.from({ length: 300 }, (_, i) => `${i} `.repeat(2_000 + 17 * i));
+  await using producer = createProducer({ bootstrap: cluster.bootstrap });
+  await producer.send(values.map((value, i) => ({ topic, partition: i % 3, value })));
+  await using consumer = createConsumer({ bootstrap: cluster.bootstrap });
+  await consumer.assign([0, 1, 2].map((partition) => ({ topic, partition, offset: 0 })));
+  const found = new Set(await read(consumer, values.length));
+  expect(values.filter((value) => !found.has(value)).length).toBe(0);
+});

@@ -1,0 +1,50 @@
+import dns from "node:dns";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { setTimeout as delay } from "node:timers/promises";
+import { startCluster } from "@moldau/testkit";
+
+/** ApiVersions 0 with correlation id 7. */
+const request = Buffer.from([0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 7, 255, 255]);
+
+async function freePort(): Promise<number> {
+  const holder = createServer().listen(0, "127.0.0.1");
+  await once(holder, "listening");
+  const { port } = holder.address() as AddressInfo;
+  await new Promise((resolve) => holder.close(resolve));
+  return port;
+}
+
+async function connected(port: number): Promise<Socket> {
+  for (;;) {
+    const socket = connect({ host: "127.0.0.1", port });
+    const opened = await once(socket, "connect").then(
+      () => true,
+      () => false,
+    );
+    if (opened) return socket;
+    await delay(5);
+  }
+}
+
+it("a client that comes while other listeners are being opened gets its answer", async () => {
+  const { lookup } = dns;
+  jest.spyOn(dns, "lookup").mockImplementation(((host: string, ...rest: unknown[]) => {
+    const look = () => (lookup as (...args: unknown[]) => void)(host, ...rest);
+    if (host === "localhost") setTimeout(look, 500);
+    else look();
+  }) as typeof lookup);
+  const port = await freePort();
+  const starting = startCluster({
+    config: {
+      listeners: `PLAINTEXT://127.0.0.1:${port},SECOND://localhost:0`,
+      "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,SECOND:PLAINTEXT",
+    },
+  });
+  const socket = await connected(port);
+  socket.write(request);
+  const [answer] = (await once(socket, "data")) as [Buffer];
+  expect(answer.readInt32BE(4)).toBe(7);
+  socket.destroy();
+  await (await starting).stop();
+});

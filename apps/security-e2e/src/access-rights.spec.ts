@@ -1,0 +1,152 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { type Acl, type Admin, createAdmin, createConsumer } from "@moldau/client";
+import { Kafka, logLevel } from "kafkajs";
+import { startCluster, type TestCluster } from "@moldau/testkit";
+
+// Access rights as an independent client meets them.
+
+let cluster: TestCluster;
+let admin: Admin;
+let port: number;
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port: free } = server.address() as AddressInfo;
+  await new Promise((resolve) => server.close(resolve));
+  return free;
+}
+
+beforeAll(async () => {
+  port = await freePort();
+  cluster = await startCluster({
+    config: {
+      listeners: `PLAINTEXT://127.0.0.1:${await freePort()},CLIENTS://127.0.0.1:${port}`,
+      "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CLIENTS:SASL_PLAINTEXT",
+      "sasl.enabled.mechanisms": "PLAIN",
+      "listener.name.clients.plain.sasl.jaas.config":
+        'org.apache.kafka.common.security.plain.PlainLoginModule required username="x" password="y" user_alice="a" user_bob="b";',
+      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "super.users": "User:ANONYMOUS",
+    },
+  });
+  admin = createAdmin({ bootstrap: cluster.bootstrap });
+  for (const name of ["orders", "bills"]) await admin.createTopic({ name });
+});
+afterAll(async () => {
+  await admin.close();
+  await cluster.stop();
+});
+
+const clientOf = (username: string) =>
+  new Kafka({
+    clientId: username,
+    brokers: [`127.0.0.1:${port}`],
+    sasl: { mechanism: "plain", username, password: username[0]! },
+    logLevel: logLevel.NOTHING,
+    retry: { retries: 2, initialRetryTime: 50 },
+  });
+
+const right = (
+  user: string,
+  operation: Acl["operation"],
+  resourceType: Acl["resourceType"],
+  resourceName: string,
+  permission: Acl["permission"] = "allow",
+): Acl => ({
+  principal: `User:${user}`,
+  operation,
+  resourceType,
+  resourceName,
+  patternType: "literal",
+  host: "*",
+  permission,
+});
+
+async function grant(...acls: Acl[]): Promise<void> {
+  for (const { error } of await admin.createAcls(acls)) expect(error).toBeNull();
+}
+
+async function send(username: string, topic: string, transactionalId?: string): Promise<void> {
+  const settings = { idempotent: true, maxInFlightRequests: 1 };
+  const producer = clientOf(username).producer(
+    transactionalId === undefined ? settings : { ...settings, transactionalId },
+  );
+  await producer.connect();
+  try {
+    const messages = [{ value: `from ${username}` }];
+    if (transactionalId === undefined) await producer.send({ topic, messages });
+    else {
+      const transaction = await producer.transaction();
+      await transaction.send({ topic, messages });
+      await transaction.commit();
+    }
+  } finally {
+    await producer.disconnect();
+  }
+}
+
+it("a stranger sees nothing, and may do nothing", async () => {
+  const stranger = clientOf("bob").admin();
+  await stranger.connect();
+  expect(await stranger.listTopics()).toEqual([]);
+  await expect(stranger.createTopics({ topics: [{ topic: "mine" }] })).rejects.toThrow();
+  await stranger.disconnect();
+  await expect(send("bob", "orders")).rejects.toThrow(/authoriz/i);
+});
+
+it("a producer, a transaction, a consumer, and what happens when a right ends", async () => {
+  await grant(right("alice", "write", "topic", "orders"), right("bob", "read", "topic", "orders"));
+  await send("alice", "orders");
+  await expect(send("alice", "bills")).rejects.toThrow(/authoriz/i);
+  // kafkajs does not say why it got no coordinator.
+  const noCoordinator = /authoriz|Failed to find group coordinator/i;
+  await expect(send("alice", "orders", "tx")).rejects.toThrow(noCoordinator);
+  await grant(right("alice", "write", "transactional-id", "tx"));
+  await send("alice", "orders", "tx");
+
+  const consume = async (): Promise<string[]> => {
+    const consumer = clientOf("bob").consumer({ groupId: "readers" });
+    try {
+      await consumer.connect();
+      await consumer.subscribe({ topic: "orders", fromBeginning: true });
+      return await new Promise<string[]>((resolve, reject) => {
+        const values: string[] = [];
+        consumer.on("consumer.crash", ({ payload }) => reject(payload.error));
+        const eachMessage = ({ message }: { message: { value: Buffer | null } }) => {
+          values.push(String(message.value));
+          if (values.length === 2) resolve(values);
+          return Promise.resolve();
+        };
+        consumer.run({ eachMessage }).catch(reject);
+      });
+    } finally {
+      await consumer.disconnect();
+    }
+  };
+  await expect(consume()).rejects.toThrow(noCoordinator);
+  await grant(right("bob", "read", "group", "readers"));
+  expect(await consume()).toEqual(["from alice", "from alice"]);
+
+  await grant(right("alice", "write", "topic", "orders", "deny"));
+  await expect(send("alice", "orders")).rejects.toThrow(/authoriz/i);
+});
+
+it.each([
+  ["salaries", "TOPIC_AUTHORIZATION_FAILED"],
+  ["news, sports", "INVALID_TOPIC_EXCEPTION"],
+])("this project's consumer says that it will never read %s", async (topic, error) => {
+  await grant(right("bob", "read", "group", error), {
+    ...right("bob", "read", "topic", "news"),
+    patternType: "prefixed",
+  });
+  const sasl = { mechanism: "PLAIN", username: "bob", password: "b" } as const;
+  const consumer = createConsumer({ bootstrap: [`127.0.0.1:${port}`], sasl, groupId: error });
+  try {
+    await consumer.subscribe([topic]);
+    await expect(consumer.poll(20_000)).rejects.toThrow(new RegExp(`subscribe to ${topic}: .*${error}`));
+  } finally {
+    await consumer.close();
+  }
+});

@@ -1,0 +1,2 @@
+export { commandOf } from "./run-tool";
+export { isKafkaTool, kafkaTools, runKafkaTool } from "./tools";

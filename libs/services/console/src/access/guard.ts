@@ -1,0 +1,59 @@
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { isIP } from "node:net";
+import { TLSSocket } from "node:tls";
+import type { ConsoleSettings } from "@moldau/console-api";
+import { HttpError, isLoopback, refuseOtherSites } from "@moldau/services-kit";
+
+/** No inline code, no other origin, no frames; and with Trusted Types no string can become markup. */
+const policy = [
+  "default-src 'none'",
+  "script-src 'self'",
+  "style-src 'self'",
+  "img-src 'self'",
+  "connect-src 'self'",
+  "base-uri 'none'",
+  "form-action 'none'",
+  "frame-ancestors 'none'",
+  "require-trusted-types-for 'script'",
+  "trusted-types 'none'",
+];
+
+const headers = new Map([
+  ["content-security-policy", policy.join("; ")],
+  ["cache-control", "no-store"],
+  ["cross-origin-resource-policy", "same-origin"],
+  ["referrer-policy", "same-origin"],
+  ["x-content-type-options", "nosniff"],
+]);
+
+/** Runs before every route. @throws HttpError */
+export function guard(
+  request: IncomingMessage,
+  response: ServerResponse,
+  { hosts, requiresLogin }: Pick<ConsoleSettings, "hosts" | "requiresLogin">,
+): void {
+  response.setHeaders(headers);
+  const { socket, method } = request;
+  // Checked at every address, not only on loopback: a container's port is published on the loopback of its machine.
+  const name = (request.headers.host ?? "").toLowerCase().replace(/:\d+$/, "");
+  const isKnown =
+    name === "localhost" ||
+    isIP(name.replace(/^\[(.*)\]$/, "$1")) !== 0 ||
+    hosts.some((host) => host.toLowerCase() === name);
+  if (!isKnown)
+    throw new HttpError(
+      403,
+      `the console is not called ${name}: use its address, or set moldau.console.access=network and add the name to moldau.console.hosts`,
+    );
+  refuseOtherSites(request, hosts);
+  if (requiresLogin && !(socket instanceof TLSSocket) && !isLoopback(socket.remoteAddress ?? "")) {
+    throw new HttpError(
+      403,
+      "use https, since passwords would cross the network; the admin port has it with moldau.cluster.certificates",
+    );
+  }
+  // A form of another site cannot send this type.
+  if (method === "POST" && !/^application\/json(;|$)/i.test(request.headers["content-type"] ?? "")) {
+    throw new HttpError(415, "send the body as application/json");
+  }
+}

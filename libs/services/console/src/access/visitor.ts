@@ -1,0 +1,84 @@
+import { KafkaError } from "@moldau/base";
+import { type Admin, createAdmin, type TopicDescription } from "@moldau/client";
+import type { ConsoleSettings } from "@moldau/console-api";
+import { type Caller, HttpError } from "@moldau/services-kit";
+import { createRegistryClient, type RegistryClient } from "@moldau/serdes";
+import { hasCode } from "../errors";
+import type { Inside } from "../inside";
+import { Recent } from "../recent";
+import { rememberingTimestamps } from "../records/timestamps";
+
+const REGISTRY_TIMEOUT_MS = 8_000;
+const SCHEMA_BYTES_MAX = 8 * 1024 * 1024;
+
+/** One user's clients of the cluster and the registry. Nothing that they fetch is shared with other users. */
+export class Visitor {
+  readonly principal: string;
+  readonly admin: Admin;
+  readonly registry: RegistryClient | undefined;
+  readonly recent = new Recent();
+
+  constructor(
+    private readonly parts: {
+      caller: Caller;
+      authorization: string | undefined;
+      settings: ConsoleSettings;
+      inside: Inside;
+    },
+  ) {
+    const { caller, authorization, settings } = parts;
+    const admin = createAdmin(caller.client);
+    this.principal = caller.principal;
+    this.admin = {
+      ...admin,
+      describeTopics: (names) =>
+        names === undefined ? this.recent.get("topics", () => admin.describeTopics()) : admin.describeTopics(names),
+      recordTimestamps: rememberingTimestamps(admin),
+    };
+    this.registry =
+      settings.registryUrl === ""
+        ? undefined
+        : createRegistryClient({
+            url: settings.registryUrl,
+            auth: authorization === undefined ? undefined : { header: authorization },
+            tls: caller.client.tls,
+            timeoutMs: REGISTRY_TIMEOUT_MS,
+            cacheBytesMax: SCHEMA_BYTES_MAX,
+          });
+  }
+
+  async topic(name: string): Promise<TopicDescription> {
+    return (await this.admin.describeTopics([name]))[0]!;
+  }
+
+  /** Load, nodes and traces need Describe on the cluster, as Kafka's DescribeLogDirs does. Rejects with 403 without it. */
+  async inside(): Promise<Inside> {
+    const inside = await this.insideIfAllowed();
+    if (inside === undefined) throw new HttpError(403, "load, nodes and traces need the right Describe on the cluster");
+    return inside;
+  }
+
+  async insideIfAllowed(): Promise<Inside | undefined> {
+    const { caller, settings, inside } = this.parts;
+    // An open cluster need not be asked, so its nodes can be seen while its gateways are down.
+    if (!settings.hasAuthorizer && caller.client.sasl === undefined) return inside;
+    return (await this.recent.get("right", () => this.mayDescribeCluster())) ? inside : undefined;
+  }
+
+  close(): Promise<void> {
+    this.registry?.close();
+    return this.admin.close();
+  }
+
+  /** Tries a small request that needs this right, and that a gateway answers without the controllers. */
+  private async mayDescribeCluster(): Promise<boolean> {
+    try {
+      await this.admin.describeAcls({ resourceType: "cluster", principal: this.principal });
+      return true;
+    } catch (error) {
+      if (hasCode(error, KafkaError.CLUSTER_AUTHORIZATION_FAILED)) return false;
+      if (hasCode(error, KafkaError.SECURITY_DISABLED)) return true;
+      throw error;
+    }
+  }
+}

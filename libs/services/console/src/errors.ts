@@ -1,0 +1,32 @@
+import { KafkaError } from "@moldau/base";
+import { KafkaClientError } from "@moldau/client";
+import { HttpError } from "@moldau/services-kit";
+import { NothingToShift } from "@moldau/inspect";
+import { SchemaRegistryError } from "@moldau/serdes";
+
+const denials = [
+  KafkaError.TOPIC_AUTHORIZATION_FAILED,
+  KafkaError.GROUP_AUTHORIZATION_FAILED,
+  KafkaError.CLUSTER_AUTHORIZATION_FAILED,
+];
+
+export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
+  return error instanceof KafkaClientError && codes.includes(error.code);
+}
+
+/** Undefined for what is a fault of the console itself. */
+export function httpErrorOf(error: unknown): HttpError | undefined {
+  if (error instanceof NothingToShift) return new HttpError(400, error.message);
+  if (error instanceof SchemaRegistryError)
+    return new HttpError([403, 404].includes(error.status) ? error.status : 502, error.message);
+  if (!(error instanceof KafkaClientError)) return undefined;
+  if (hasCode(error, ...denials))
+    return new HttpError(403, `your user lacks a right for this. The cluster says: ${error.message}`);
+  if (hasCode(error, KafkaError.SECURITY_DISABLED))
+    return new HttpError(
+      404,
+      "this cluster has no ACLs: every client may do everything. Set authorizer.class.name to switch them on",
+    );
+  if (hasCode(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) return new HttpError(404, error.message);
+  return new HttpError(error.retriable ? 503 : 400, error.message);
+}

@@ -1,0 +1,87 @@
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { createHandler, HttpError, readJson, type Route } from "@moldau/services-kit";
+import { guard } from "./access/guard";
+import { Visitors } from "./access/visitors";
+import { assetRoutes } from "./assets";
+import { httpErrorOf } from "./errors";
+import { Given } from "./given";
+import { Inside, type Options } from "./inside";
+import { clusterReads } from "./pages/cluster";
+import { groupReads, groupWrites } from "./pages/groups";
+import type { Readers, Writers } from "./pages/page";
+import { schemaReads } from "./pages/schemas";
+import { settingReads, settingWrites } from "./pages/settings";
+import { topicReads } from "./pages/topics";
+import { traceReads } from "./pages/traces";
+import { recordReads, Searches } from "./records/searches";
+
+const reads: Readers = {
+  ...clusterReads,
+  ...topicReads,
+  ...recordReads,
+  ...groupReads,
+  ...settingReads,
+  ...schemaReads,
+  ...traceReads,
+};
+const writes: Writers = { ...groupWrites, ...settingWrites };
+
+const BODY_BYTES_MAX = 4 * 1024 * 1024;
+const LOGIN_BYTES_MAX = 16 * 1024;
+
+/** The console as a request handler. It is a client of the cluster with each visitor's own login, so the cluster checks the rights. */
+export function openConsole(options: Options): {
+  handle(request: IncomingMessage, response: ServerResponse): void;
+  close(): Promise<void>;
+} {
+  const { settings, log } = options;
+  const inside = new Inside(options.cluster);
+  const visitors = new Visitors(settings, inside);
+  const searches = new Searches();
+  const bodyOf = async (request: IncomingMessage, bytesMax = BODY_BYTES_MAX) =>
+    new Given(await readJson(request, bytesMax));
+  const routes = [
+    ...assetRoutes(),
+    api("GET", "session", ({ request }) => visitors.sessionOf(request)),
+    api("POST", "login", async ({ request }) => visitors.logIn(request, await bodyOf(request, LOGIN_BYTES_MAX))),
+    api("POST", "logout", ({ request }) => visitors.logOut(request)),
+    api("POST", "search", async ({ request, response }) =>
+      searches.stream(await visitors.of(request), await bodyOf(request), response),
+    ),
+    ...Object.entries(reads).map(([name, read]) =>
+      api("GET", name, async ({ request, query }) =>
+        read(new Given(Object.fromEntries(query)), await visitors.of(request)),
+      ),
+    ),
+    ...Object.entries(writes).map(([name, write]) =>
+      api("POST", name, async ({ request }) => {
+        const visitor = await visitors.of(request);
+        if (!settings.allowsWrites)
+          throw new HttpError(403, "this console is read-only; moldau.console.writes=true allows changes");
+        await write(await bodyOf(request), visitor);
+        visitor.recent.clear();
+        // The cluster's audit log has the details, but the console's address instead of the browser's.
+        log.info(
+          { change: name, principal: visitor.principal, from: request.socket.remoteAddress },
+          "changed in the console",
+        );
+      }),
+    ),
+  ];
+  return {
+    handle: createHandler({
+      routes,
+      before: (request, response) => guard(request, response, settings),
+      errorOf(error) {
+        const known = httpErrorOf(error);
+        if (known === undefined) log.error({ err: error }, "the console could not answer");
+        return known;
+      },
+    }),
+    close: () => visitors.close(),
+  };
+}
+
+function api(method: Route["method"], name: string, answer: Route["answer"]): Route {
+  return { method, path: `/console/api/${name}`, answer };
+}

@@ -1,0 +1,50 @@
+import { HttpError } from "@moldau/services-kit";
+import type { RegistryClient } from "@moldau/serdes";
+import type { Visitor } from "../access/visitor";
+import { type Readers, sortedPageOf } from "./page";
+
+const VERSIONS_MAX = 200;
+
+export const schemaReads: Readers<"subjects" | "schema"> = {
+  async subjects(given, visitor) {
+    const registry = registryOf(visitor);
+    const page = sortedPageOf(
+      given,
+      await visitor.recent.get("subjects", () => registry.subjects()),
+      (subject) => subject,
+    );
+    const rows = page.rows.map(async (subject) => {
+      // It may have been deleted just now, or be closed to this user.
+      const found = await registry.version(subject).catch(() => null);
+      return { subject, latest: found && { version: found.version, id: found.id, type: found.schemaType ?? "AVRO" } };
+    });
+    return { ...page, rows: await Promise.all(rows) };
+  },
+
+  async schema(given, visitor) {
+    const registry = registryOf(visitor);
+    const subject = given.text("subject");
+    const [{ version, id, schemaType, schema, references = [] }, versions, config] = await Promise.all([
+      registry.version(subject, given.has("version") ? given.whole("version") : "latest"),
+      registry.versions(subject),
+      registry
+        .request<{ compatibilityLevel?: string }>("GET", `/config/${encodeURIComponent(subject)}?defaultToGlobal=true`)
+        .catch(() => undefined),
+    ]);
+    return {
+      version,
+      id,
+      versions: versions.slice(-VERSIONS_MAX),
+      type: schemaType ?? "AVRO",
+      compatibility: config?.compatibilityLevel ?? null,
+      text: schema,
+      references: [...references],
+    };
+  },
+};
+
+function registryOf({ registry }: Visitor): RegistryClient {
+  if (registry === undefined)
+    throw new HttpError(404, "this console knows no schema registry: set moldau.console.schema.registry.url");
+  return registry;
+}

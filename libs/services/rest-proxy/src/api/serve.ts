@@ -1,0 +1,68 @@
+// What happens around every operation: login, media type, body, errors.
+import type { IncomingMessage } from "node:http";
+import { type Call, type Logins, parseJson, readBody, Reply, type Route } from "@moldau/services-kit";
+import type { ClientPool } from "../clients";
+import type { Instances } from "../consumers/instances";
+import type { Limits } from "../options";
+import { answerTypeFor } from "../v2/media-types";
+import { found, httpErrorOf } from "./errors";
+import type { Lease, Memory } from "./memory";
+import { type Asked, type Operation, statusesOf, versionOf } from "./operation";
+import { checked } from "./shape";
+
+export interface Parts {
+  readonly logins: Logins;
+  readonly pool: ClientPool;
+  readonly instances: Instances;
+  readonly memory: Memory;
+  readonly limits: Limits;
+}
+
+export function routeOf(operation: Operation, parts: Parts): Route {
+  return {
+    method: operation.method,
+    path: operation.path.replaceAll(":", "::").replace(/\{(\w+)\}/g, ":$1"),
+    async answer(call) {
+      const memory = parts.memory.lease();
+      try {
+        const result = await serve(operation, call, memory, parts);
+        return result instanceof Reply ? result : Reply.json(statusesOf(operation)[0]!, result);
+      } catch (error) {
+        throw httpErrorOf(error, versionOf(operation));
+      } finally {
+        memory.release();
+      }
+    },
+  };
+}
+
+async function serve(operation: Operation, call: Call, memory: Lease, parts: Parts): Promise<unknown> {
+  const { request, response, params } = call;
+  const { instances, limits } = parts;
+  const caller = await parts.logins.callerOf(request);
+  if (versionOf(operation) === "v2") response.setHeader("content-type", answerTypeFor(request.headers.accept));
+  const { body, raw } = await bodyOf(operation, () => readBody(request, limits.requestBytesMax, memory.take));
+  // The body may have taken any time to arrive.
+  await caller.confirm();
+  return parts.pool.use(caller, async (clients) => {
+    const { cluster_id: id } = params;
+    if (id !== undefined) found(id === (await clients.clusterId()) || undefined, `Cluster ${id}`);
+    const origin = originOf(request);
+    return operation.answer({ caller, clients, instances, limits, memory, body, raw, origin, ...call });
+  });
+}
+
+async function bodyOf(operation: Operation, read: () => Promise<Buffer>): Promise<Pick<Asked, "body" | "raw">> {
+  const shape = operation.isStream ? undefined : operation.body;
+  if (shape === undefined) return { body: undefined, raw: { bytes: Buffer.alloc(0), text: "" } };
+  const raw = { bytes: await read(), text: "" };
+  const value = parseJson(raw.bytes, (text) => JSON.parse((raw.text = text)));
+  return { body: checked(shape, value), raw };
+}
+
+/** Only for links in the answer to this same caller, so the headers need not be trusted. */
+function originOf({ headers, socket }: IncomingMessage): string {
+  const first = (name: string): string | undefined => headers[name]?.toString().split(",")[0];
+  const scheme = first("x-forwarded-proto") ?? ("encrypted" in socket ? "https" : "http");
+  return `${scheme}://${first("x-forwarded-host") ?? headers.host ?? `localhost:${socket.localPort}`}`.slice(0, 300);
+}

@@ -1,0 +1,120 @@
+import { type Admin, createAdmin } from "@moldau/client";
+import {
+  createForwarder,
+  createHandler,
+  createLogins,
+  createServiceMetrics,
+  type Handler,
+  HttpError,
+  refuseOtherSites,
+  Reply,
+  type Route,
+  type ServiceMetrics,
+} from "@moldau/services-kit";
+import { Memory } from "./api/memory";
+import { describe } from "./api/openapi";
+import { type Parts, routeOf } from "./api/serve";
+import { ClientPool } from "./clients";
+import { Instances } from "./consumers/instances";
+import { OWNER_PATH, Peers } from "./consumers/peers";
+import { defaultLimits, type RestProxyOptions } from "./options";
+import { consumerOperations } from "./v2/consumers";
+import { metadataOperations } from "./v2/metadata";
+import { produceOperations } from "./v2/produce";
+import { aclOperations } from "./v3/acls";
+import { clusterOperations } from "./v3/clusters";
+import { configOperations } from "./v3/configs";
+import { groupOperations } from "./v3/groups";
+import { partitionOperations } from "./v3/partitions";
+import { recordOperations } from "./v3/produce";
+import { topicOperations } from "./v3/topics";
+
+export interface RestProxy {
+  readonly handle: Handler;
+  /** Sends the records that wait, and has all consumer instances leave their groups. */
+  stop(): Promise<void>;
+}
+
+const operations = [
+  ...metadataOperations,
+  ...produceOperations,
+  ...consumerOperations,
+  ...clusterOperations,
+  ...topicOperations,
+  ...partitionOperations,
+  ...configOperations,
+  ...aclOperations,
+  ...groupOperations,
+  ...recordOperations,
+];
+
+const READY_MS = 2_000;
+
+/** The proxy without a listener. It connects to the cluster at the first request. */
+export async function openRestProxy(options: RestProxyOptions): Promise<RestProxy> {
+  const { client } = options;
+  const limits = { ...defaultLimits, ...options.limits };
+  const logins = createLogins({ client, ...options.logins });
+  const admin = createAdmin(client);
+  // Without a login of its own, the proxy cannot ask a secured cluster anything.
+  const probe = logins.required && !client.sasl ? undefined : createAdmin({ ...client, timeoutMs: READY_MS });
+  const peers = await peersOf(options, { admin, hasLogins: logins.required });
+  const instances = new Instances(options, limits, peers);
+  const parts = { logins, limits, instances, pool: new ClientPool(options), memory: new Memory(limits.bufferBytesMax) };
+  const metrics = await metricsOf(parts);
+  const names = [...(options.names ?? []), ...(options.peers ? [new URL(options.peers.url).hostname] : [])];
+  const get = (path: string, answer: Route["answer"]): Route => ({ method: "GET", path, answer });
+  const routes = [
+    ...operations.map((operation) => routeOf(operation, parts)),
+    ...(["GET", "POST"] as const).map((method): Route => ({ method, path: "/", answer: () => ({}) })),
+    get("/livez", () => ({ status: "alive" })),
+    get("/readyz", async () => {
+      await probe?.describeCluster().catch((error: Error) => {
+        throw new HttpError(503, error.message);
+      });
+      return { status: "ready" };
+    }),
+    get("/metrics", ({ request }) => logins.callerOf(request).then(() => metrics.reply())),
+    get("/openapi.json", () => describe(operations, { hasLogins: logins.required })),
+    get(`${OWNER_PATH}/:key`, async ({ params, query }) => {
+      if (peers === undefined || !instances.has(params.key!)) return undefined;
+      return new Reply(200, await peers.proof(query.get("nonce") ?? ""), { "content-type": "text/plain" });
+    }),
+  ];
+  return {
+    handle: createHandler({
+      routes,
+      before: (request) => refuseOtherSites(request, names),
+      onAnswered: metrics.onAnswered,
+    }),
+    async stop() {
+      await instances.close();
+      await Promise.all([parts.pool.close(), peers?.close(), admin.close(), probe?.close()]);
+    },
+  };
+}
+
+async function peersOf(
+  { peers, client }: RestProxyOptions,
+  { admin, hasLogins }: { admin: Admin; hasLogins: boolean },
+): Promise<Peers | undefined> {
+  if (peers === undefined) return undefined;
+  const secret = peers.secret ?? (client.sasl && "password" in client.sasl ? client.sasl.password : "");
+  if (hasLogins && secret === "") {
+    throw new Error(
+      "proxies without a password of their own cannot recognise each other; set moldau.peers.secret, or moldau.peers.enable=false for a single proxy",
+    );
+  }
+  return new Peers({ ...peers, secret }, { client, admin, forwarder: await createForwarder({ tls: peers.tls }) });
+}
+
+async function metricsOf({ pool, instances, memory }: Parts): Promise<ServiceMetrics> {
+  const metrics = await createServiceMetrics("moldau_rest");
+  metrics.counter("records_produced_total", "Records that the cluster acknowledged.", () => pool.records.produced);
+  metrics.counter("records_failed_total", "Records that were sent and not acknowledged.", () => pool.records.failed);
+  metrics.counter("records_consumed_total", "Records delivered to callers.", () => instances.delivered);
+  metrics.counter("forwarded_total", "Requests that another proxy answered.", () => instances.forwarded);
+  metrics.gauge("consumer_instances", "Consumer instances of this proxy.", () => instances.size);
+  metrics.gauge("buffer_bytes", "Bytes of the requests that are being served.", () => memory.bytes);
+  return metrics;
+}

@@ -1,0 +1,99 @@
+// Options from the configuration of Confluent's proxy. Source: KafkaRestConfig, and RestConfig of rest-utils.
+import { type ClientOptions, optionsFromProperties } from "@moldau/client";
+import {
+  clientOf,
+  exposedPasswords,
+  listenersOf,
+  needsLogins,
+  Properties,
+  type SettingSources,
+} from "@moldau/services-kit";
+import type { Limits } from "../options";
+import type { StartOptions } from "../start-rest-proxy";
+
+const limitKeys: Record<keyof Limits, string> = {
+  requestBytesMax: "moldau.request.max.bytes",
+  bufferBytesMax: "moldau.buffer.max.bytes",
+  readBytesMax: "consumer.request.max.bytes",
+  readWaitMs: "consumer.request.timeout.ms",
+  instanceIdleMs: "consumer.instance.timeout.ms",
+  instancesMax: "moldau.consumer.instances.max",
+};
+
+/** Keys that keep callers out at Confluent's proxy. Ignoring one would let them in. */
+const restrictions =
+  /^(?:api\.endpoints\.(?:allow|block)list|api\.v[23]\.enable|authentication\.roles|(?:kafka\.rest\.)?resource\.extension\.class(?:es)?|rest\.servlet\.initializor\.classes|listener\.name\..*)$/;
+
+/** Rejects with an error that names key and remedy. */
+export async function readSettings(sources: SettingSources): Promise<{ options: StartOptions; warnings: string[] }> {
+  const properties = new Properties("KAFKA_REST_", sources);
+  const [restriction] = properties.under("", restrictions).filter(([, value]) => !/^(?:true|\**)$/i.test(value));
+  if (restriction) throw new Error(`${restriction[0]} is not supported; remove it, and restrict callers with ACLs`);
+  const client = {
+    ...(await clientOf(properties, {
+      bootstrapKey: "bootstrap.servers",
+      prefix: "client.",
+      otherwise: sources.client,
+    })),
+    clientId: properties.text("client.id") || "moldau-rest",
+  };
+  const required = needsLogins(properties, client);
+  const listeners = listenersOf(properties, 8082);
+  const limits = Object.entries(limitKeys).map(([name, key]) => [name, properties.number(key)]);
+  const options: StartOptions = {
+    client,
+    listeners,
+    logins: { required, subjectClaim: properties.text("sasl.oauthbearer.sub.claim.name") },
+    registry: await registryOf(properties, client, required),
+    peers: peersOf(properties),
+    names: properties.list("moldau.host.names"),
+    producer: {
+      compression: properties.word("producer.compression.type", ["none", "gzip", "snappy", "lz4", "zstd"]),
+      lingerMs: properties.number("producer.linger.ms", 0),
+    },
+    consumer: {
+      isolation: properties.word("consumer.isolation.level", ["read_committed", "read_uncommitted"]),
+      offsetReset: properties.word("consumer.auto.offset.reset", ["earliest", "latest", "none"]),
+      sessionTimeoutMs: properties.number("consumer.session.timeout.ms"),
+    },
+    commitsByDefault: properties.word("consumer.enable.auto.commit", ["true", "false"]) !== "false",
+    limits: Object.fromEntries(limits.filter(([, value]) => value !== undefined)) as Partial<Limits>,
+  };
+  const warnings = properties.unread().map((key) => `${key} has no effect here`);
+  if (required) warnings.push(...exposedPasswords(listeners));
+  return { options, warnings };
+}
+
+async function registryOf(
+  properties: Properties,
+  client: ClientOptions,
+  hasLogins: boolean,
+): Promise<StartOptions["registry"]> {
+  // Callers' passwords go only to a registry that was named.
+  const url = properties.text("schema.registry.url") ?? (hasLogins ? "" : "http://127.0.0.1:8081");
+  const keys = new Map(["client.", "schema.registry."].flatMap((prefix) => properties.under(prefix, /^basic\.auth\./)));
+  const [, username, password = ""] = /^([^:]+):(.*)$/.exec(keys.get("basic.auth.user.info") ?? "") ?? [];
+  const ssl = properties.under("schema.registry.", /^ssl\./);
+  if (url === "") return undefined;
+  if (!url.split(",").every((each) => isHttpUrl(each.trim())))
+    throw new Error("schema.registry.url: expected http://host:port");
+  const { ca, caPassphrase } = typeof client.tls === "object" ? client.tls : {};
+  const own = ssl.length > 0 && (await optionsFromProperties(new Map([...ssl, ["security.protocol", "SSL"]]))).tls;
+  return { url, auth: username === undefined ? undefined : { username, password }, tls: own || { ca, caPassphrase } };
+}
+
+function peersOf(properties: Properties): StartOptions["peers"] {
+  const [url] = properties.list("advertised.listeners");
+  if (url !== undefined && !isHttpUrl(url)) throw new Error(`cannot advertise ${url}: expected http://host:port`);
+  const peers = {
+    url: url && new URL(url).origin,
+    host: properties.text("host.name") || undefined,
+    groupId: properties.text("moldau.peers.group.id") || undefined,
+    secret: properties.text("moldau.peers.secret") || undefined,
+  };
+  return properties.word("moldau.peers.enable", ["true", "false"]) === "false" ? undefined : peers;
+}
+
+function isHttpUrl(text: string): boolean {
+  return /^https?:\/\//i.test(text) && URL.canParse(text);
+}

@@ -1,0 +1,55 @@
+import { HttpError } from "@moldau/services-kit";
+import { Code } from "../api/errors";
+import { name, object, optional, setting, text, type ValueOf } from "../api/shape";
+import type { InstanceSettings } from "../consumers/instance";
+import { formats } from "./media-types";
+
+/** Open, since clients send the keys of other proxies too. Source: CreateConsumerInstanceRequest. */
+export const instanceRequest = object(
+  {
+    id: optional(name),
+    name: optional(name),
+    format: optional(text),
+    "auto.offset.reset": optional(text),
+    "auto.commit.enable": optional(setting),
+    "enable.auto.commit": optional(setting),
+    "isolation.level": optional(text),
+    "fetch.min.bytes": optional(setting),
+    "consumer.request.timeout.ms": optional(setting),
+  },
+  { isOpen: true },
+);
+
+type Request = ValueOf<typeof instanceRequest>;
+
+const resets = {
+  earliest: "earliest",
+  latest: "latest",
+  none: "none",
+  smallest: "earliest",
+  largest: "latest",
+} as const;
+
+export function settingsOf(request: Request): Omit<InstanceSettings, "group" | "name"> {
+  const read = (key: keyof Request, expected: string, isValid: (value: string) => boolean): string | undefined => {
+    const value = request[key]?.toString().toLowerCase();
+    if (value === undefined || isValid(value)) return value;
+    throw new HttpError(Code.INVALID_CONSUMER_CONFIG, `${key} must be ${expected}`);
+  };
+  const word = <const T extends string>(key: keyof Request, words: readonly T[]) =>
+    read(key, `one of ${words.join(", ")}`, (value) => words.includes(value as T)) as T | undefined;
+  const number = (key: keyof Request): number | undefined => {
+    const value = Number(read(key, "a whole number, or -1 for the default", (each) => /^(?:-1|\d+)$/.test(each)));
+    return value >= 0 ? value : undefined;
+  };
+  const reset = word("auto.offset.reset", Object.keys(resets) as (keyof typeof resets)[]);
+  const commits = word("auto.commit.enable", ["true", "false"]) ?? word("enable.auto.commit", ["true", "false"]);
+  return {
+    format: word("format", formats) ?? "binary",
+    offsetReset: reset && resets[reset],
+    isolation: word("isolation.level", ["read_committed", "read_uncommitted"]),
+    commitsItself: commits && commits === "true",
+    bytesMin: number("fetch.min.bytes") ?? 0,
+    waitMs: number("consumer.request.timeout.ms"),
+  };
+}

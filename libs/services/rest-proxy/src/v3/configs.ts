@@ -1,0 +1,188 @@
+// Version 3: the configuration of a topic, of a broker, and of all brokers. The three have the same operations.
+import type { ConfigEntry, ConfigResourceName } from "@moldau/client";
+import { HttpError, Reply } from "@moldau/services-kit";
+import { found, httpErrorOf } from "../api/errors";
+import { type Asked, type Operation, operation } from "../api/operation";
+import { flag, integer, list, name, object, oneOf, optional, setting, text, type ValueOf } from "../api/shape";
+import { brokerOf, brokersOf } from "./clusters";
+import { BROKER, CLUSTER, type Resource, resource, TOPIC } from "./resource";
+
+type Entry = ConfigEntry & { owner: string };
+
+/** By their number in DescribeConfigs. */
+const sources = [
+  "UNKNOWN",
+  "DYNAMIC_TOPIC_CONFIG",
+  "DYNAMIC_BROKER_CONFIG",
+  "DYNAMIC_DEFAULT_BROKER_CONFIG",
+  "STATIC_BROKER_CONFIG",
+  "DEFAULT_CONFIG",
+  "DYNAMIC_BROKER_LOGGER_CONFIG",
+];
+const PARALLEL_MAX = 32;
+
+const synonym = { name: text, value: optional(text), source: oneOf(sources) };
+const fields = {
+  ...synonym,
+  is_default: flag,
+  is_read_only: flag,
+  is_sensitive: flag,
+  synonyms: list(object(synonym)),
+};
+
+function synonymOf({ name, value, source }: ConfigEntry["synonyms"][number]) {
+  return { name, value, source: sources[source] ?? "UNKNOWN" };
+}
+
+function fieldsOf(entry: Entry) {
+  return {
+    ...synonymOf(entry),
+    is_default: entry.isDefault,
+    is_read_only: entry.readOnly,
+    is_sensitive: entry.sensitive,
+    synonyms: entry.synonyms.map(synonymOf),
+  };
+}
+
+const ofTopic = resource("KafkaTopicConfig", { topic_name: text, ...fields }, (entry: Entry, cluster) => ({
+  at: cluster.child("topic", entry.owner).child("config", entry.name),
+  topic_name: entry.owner,
+  ...fieldsOf(entry),
+}));
+const ofBroker = resource("KafkaBrokerConfig", { broker_id: integer, ...fields }, (entry: Entry, cluster) => ({
+  at: cluster.child("broker", entry.owner).child("config", entry.name),
+  broker_id: Number(entry.owner),
+  ...fieldsOf(entry),
+}));
+const ofCluster = resource("KafkaClusterConfig", { config_type: text, ...fields }, (entry: Entry, cluster) => ({
+  at: cluster.child("broker-config", entry.name),
+  config_type: "BROKER",
+  ...fieldsOf(entry),
+}));
+
+const change = object({ name, value: optional(setting), operation: optional(oneOf(["SET", "DELETE"])) });
+const changesOfTopics = object({
+  data: list(object({ topic_name: name, configs: list(change) })),
+  validate_only: optional(flag),
+});
+
+export const configOperations = [
+  operation({
+    method: "POST",
+    path: `${CLUSTER}/topics/-/configs:alter`,
+    summary: "Change the configs of several topics",
+    body: changesOfTopics,
+    answers: object({ failures: list(object({ topic_name: text, error_code: integer, message: text })) }),
+    statuses: [204, 207],
+    answer: alterTopics,
+  }),
+  ...operationsOf(ofTopic, { path: `${TOPIC}/configs`, title: "topic" }, async ({ params }) => ({
+    type: "topic",
+    name: params.topic_name!,
+  })),
+  ...operationsOf(ofBroker, { path: `${BROKER}/configs`, title: "broker" }, async (asked) => ({
+    type: "broker",
+    name: String((await brokerOf(asked)).nodeId),
+  })),
+  ...operationsOf(ofCluster, { path: `${CLUSTER}/broker-configs`, title: "cluster" }, async () => ({
+    type: "broker",
+    name: "",
+  })),
+  ofTopic.list({ path: `${CLUSTER}/topics/-/configs`, summary: "List the configs of all topics" }, entriesOfAllTopics),
+  ofBroker.list({ path: `${CLUSTER}/brokers/-/configs`, summary: "List the configs of all brokers" }, async (asked) => {
+    const brokers = await brokersOf(asked);
+    const each = brokers.map(({ nodeId }) => entriesOf(asked, { type: "broker", name: String(nodeId) }));
+    return (await Promise.all(each)).flat();
+  }),
+];
+
+function operationsOf(
+  configs: Resource<Entry>,
+  { path, title }: { path: string; title: string },
+  ownerOf: (asked: Asked) => Promise<ConfigResourceName>,
+): Operation[] {
+  const all = async (asked: Asked): Promise<Entry[]> => entriesOf(asked, await ownerOf(asked));
+  const alter = async (asked: Asked, changes: Record<string, string | null>, validateOnly = false): Promise<void> =>
+    asked.clients.admin.alterConfigs(await ownerOf(asked), changes, { validateOnly });
+  return [
+    configs.list({ path, summary: `List ${title} configs` }, all),
+    configs.get({ path: `${path}/{name}`, summary: `Get a ${title} config` }, async (asked) => {
+      const entry = (await all(asked)).find((each) => each.name === asked.params.name);
+      return found(entry, `Config ${asked.params.name}`);
+    }),
+    operation({
+      method: "PUT",
+      path: `${path}/{name}`,
+      summary: `Set a ${title} config`,
+      body: object({ value: setting }),
+      answer: (asked) => alter(asked, { [asked.params.name!]: String(asked.body.value) }),
+    }),
+    operation({
+      method: "DELETE",
+      path: `${path}/{name}`,
+      summary: `Reset a ${title} config`,
+      answer: (asked) => alter(asked, { [asked.params.name!]: null }),
+    }),
+    operation({
+      method: "POST",
+      path: `${path}:alter`,
+      summary: `Change several ${title} configs`,
+      body: object({ data: list(change), validate_only: optional(flag) }),
+      answer: (asked) => alter(asked, changesOf(asked.body.data), asked.body.validate_only ?? false),
+    }),
+  ];
+}
+
+/** Null resets a key. */
+function changesOf(changes: readonly ValueOf<typeof change>[]): Record<string, string | null> {
+  return Object.fromEntries(
+    changes.map(({ name: key, value = null, operation: kind }) => {
+      if (kind === "DELETE") return [key, null];
+      if (value === null) throw new HttpError(400, `${key} needs a value, or the operation DELETE`);
+      return [key, String(value)];
+    }),
+  );
+}
+
+/** A mistake in the request changes nothing. After that, each topic succeeds or fails on its own. */
+async function alterTopics({ clients, body }: Asked<ValueOf<typeof changesOfTopics>>): Promise<Reply | void> {
+  const wanted = new Map(body.data.map(({ topic_name, configs }) => [topic_name, changesOf(configs)]));
+  if (wanted.size < body.data.length) throw new HttpError(400, "a topic is named twice; give its configs in one entry");
+  const options = { validateOnly: body.validate_only ?? false };
+  const failures = await fewAtATime([...wanted], async ([topic, changes]) => {
+    try {
+      await clients.admin.alterConfigs({ type: "topic", name: topic }, changes, options);
+      return [];
+    } catch (error) {
+      const { code, message } = httpErrorOf(error, "v3");
+      return [{ topic_name: topic, error_code: code, message }];
+    }
+  });
+  return failures.length === 0 ? undefined : Reply.json(207, { failures });
+}
+
+async function entriesOf({ clients }: Asked, owner: ConfigResourceName): Promise<Entry[]> {
+  const entries = await clients.admin.describeConfigs(owner);
+  return entries.map((entry) => ({ owner: owner.name, ...entry })).sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** Without topics that are deleted meanwhile, or whose configuration the caller may not see. */
+async function entriesOfAllTopics(asked: Asked): Promise<Entry[]> {
+  const topics = (await asked.clients.admin.listTopics()).filter(({ internal }) => !internal);
+  const skip = (error: unknown): Entry[] => {
+    if ([403, 404].includes(httpErrorOf(error, "v3").status)) return [];
+    throw error;
+  };
+  return fewAtATime(topics, ({ name }) => entriesOf(asked, { type: "topic", name }).catch(skip));
+}
+
+async function fewAtATime<Item, Found>(
+  items: readonly Item[],
+  ask: (item: Item) => Promise<Found[]>,
+): Promise<Found[]> {
+  const answers: Found[][] = [];
+  for (let at = 0; at < items.length; at += PARALLEL_MAX) {
+    answers.push(...(await Promise.all(items.slice(at, at + PARALLEL_MAX).map(ask))));
+  }
+  return answers.flat();
+}

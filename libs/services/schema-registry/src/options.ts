@@ -1,0 +1,47 @@
+import type { ClientOptions } from "@moldau/client";
+import type { TlsSettings } from "@moldau/services-kit";
+import type { Config } from "@moldau/schemas";
+
+export type Log = (level: "info" | "warn", message: string) => void;
+
+/** What the topic and the group are called, and how a node behaves in them. */
+export const defaultSettings = {
+  topic: "_schemas",
+  keyTopic: "_dek_registry_keys",
+  /** Of a new topic; at most the number of brokers. */
+  replicationFactor: 3,
+  groupId: "schema-registry",
+  isEligible: true,
+  sessionTimeoutMs: 10_000,
+  heartbeatIntervalMs: 1_000,
+  isModeMutable: true,
+};
+
+export interface NodeOptions extends Partial<typeof defaultSettings> {
+  /** How to reach the cluster that keeps the schemas. */
+  client: ClientOptions;
+  /** Where the other nodes reach this one. */
+  url: string;
+  /** Identifies the node across restarts; by default its URL. */
+  nodeName?: string | undefined;
+  /** Names by which a proxy on this machine calls the registry. */
+  names?: readonly string[] | undefined;
+  /** For HTTPS: the node's certificate, and whom it trusts. */
+  tls?: TlsSettings | undefined;
+  /** Whether callers log in as users of the cluster; by default, if `client` logs in. */
+  requiresLogin?: boolean | undefined;
+  /** The claim of a token that names its user; `sub`. */
+  subjectClaim?: string | undefined;
+  /** URLs of Confluent's or Karapace's nodes to which logins may be forwarded. */
+  trustedLeaders?: readonly string[] | undefined;
+  /** Applies where the topic has no setting. */
+  defaults?: Config | undefined;
+  log?: Log | undefined;
+}
+
+export type NodeSettings = NodeOptions & typeof defaultSettings & { requiresLogin: boolean; log: Log };
+
+export function withDefaults(options: NodeOptions): NodeSettings {
+  const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as NodeOptions;
+  return { ...defaultSettings, requiresLogin: options.client.sasl !== undefined, log: () => undefined, ...given };
+}

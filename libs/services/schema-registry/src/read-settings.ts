@@ -1,0 +1,92 @@
+// Options from the configuration of Confluent's registry. Source: SchemaRegistryConfig.java.
+import {
+  clientOf,
+  exposedPasswords,
+  listenersOf,
+  needsLogins,
+  Properties,
+  type SettingSources,
+} from "@moldau/services-kit";
+import { readLevel } from "@moldau/schemas";
+import { defaultSettings } from "./options";
+import type { RegistryOptions } from "./start-registry";
+
+/** Keys that protect something at Confluent's registry. Ignoring one would expose it. */
+const protections =
+  /^(?:authentication\.roles|(?:schema\.registry\.)?resource\.extension\.class(?:es)?|rest\.servlet\.initializor\.classes|listener\.name\..*|metadata\.encoder\.secret)$/;
+/** Values that restrict nothing, and extensions that are built in. */
+const harmless = /^(?:\**|[\w.]+\.(?:DekRegistry|RuleSet)ResourceExtension)$/;
+
+/** Rejects with an error that names key and remedy. */
+export async function readSettings(sources: SettingSources): Promise<{ options: RegistryOptions; warnings: string[] }> {
+  const properties = new Properties("SCHEMA_REGISTRY_", sources);
+  const text = (key: string): string | undefined => properties.text(key) || undefined;
+  const flag = (key: string): boolean | undefined =>
+    text(key) ? properties.word(key, ["true", "false"]) === "true" : undefined;
+  for (const [key] of properties.under("", protections)) {
+    if (properties.list(key).every((value) => harmless.test(value))) continue;
+    throw new Error(`${key} is not supported; remove it, and protect subjects and _schemas with the cluster's ACLs`);
+  }
+  if (text("kafkastore.connection.url") && !text("kafkastore.bootstrap.servers")) {
+    throw new Error("kafkastore.connection.url names ZooKeeper; set kafkastore.bootstrap.servers instead");
+  }
+  const client = {
+    ...(await clientOf(properties, {
+      bootstrapKey: "kafkastore.bootstrap.servers",
+      prefix: "kafkastore.",
+      otherwise: sources.client,
+    })),
+    clientId: "moldau-registry",
+  };
+  const requiresLogin = needsLogins(properties, client);
+  const listeners = listenersOf(properties, 8081);
+  const scheme = properties.word("inter.instance.protocol", ["http", "https"]);
+  // HTTPS by default: forwarded requests carry passwords.
+  const own =
+    listeners.find(({ tls }) => (tls === undefined) === (scheme === "http")) ?? (scheme ? undefined : listeners[0]);
+  if (own === undefined) throw new Error(`inter.instance.protocol=${scheme}, but listeners has no such one`);
+  const sessionTimeoutMs = properties.number("kafkagroup.session.timeout.ms") ?? defaultSettings.sessionTimeoutMs;
+  const heartbeatIntervalMs =
+    properties.number("kafkagroup.heartbeat.interval.ms") ?? defaultSettings.heartbeatIntervalMs;
+  if (heartbeatIntervalMs >= sessionTimeoutMs) {
+    throw new Error("kafkagroup.heartbeat.interval.ms must be less than kafkagroup.session.timeout.ms");
+  }
+  const options: RegistryOptions = {
+    ...own,
+    alsoAt: listeners.filter((listener) => listener !== own),
+    url: urlsOf(properties, "moldau.advertised.url")[0],
+    advertised: { host: text("host.name"), port: properties.number("host.port") },
+    names: properties.list("moldau.host.names"),
+    client,
+    requiresLogin,
+    subjectClaim: text("sasl.oauthbearer.sub.claim.name"),
+    trustedLeaders: urlsOf(properties, "moldau.trusted.leaders"),
+    topic: text("kafkastore.topic"),
+    keyTopic: text("dek.registry.topic"),
+    replicationFactor: properties.number("kafkastore.topic.replication.factor"),
+    groupId: text("schema.registry.group.id"),
+    isEligible: flag("master.eligibility") ?? flag("leader.eligibility"),
+    sessionTimeoutMs,
+    heartbeatIntervalMs,
+    isModeMutable: flag("mode.mutability"),
+    defaults: {
+      compatibilityLevel: readLevel(
+        text("avro.compatibility.level") ?? text("schema.compatibility.level") ?? "BACKWARD",
+        "",
+      ),
+      validateFields: flag("schema.validate.fields"),
+      validateNewSchemas: flag("schema.validate.new.schemas"),
+    },
+  };
+  // Clients read SCHEMA_REGISTRY_URL, often from the same environment.
+  const unread = properties.unread().filter((key) => key !== "url");
+  const warnings = unread.map((key) => `${key} has no effect here`);
+  return { options, warnings: requiresLogin ? [...warnings, ...exposedPasswords(listeners)] : warnings };
+}
+
+function urlsOf(properties: Properties, key: string): string[] {
+  return properties.list(key).map((url) => {
+    if (/^https?:\/\//.test(url) && URL.canParse(url)) return url.replace(/\/$/, "");
+    throw new Error(`${key}=${url}: expected http://host:port or https://host:port`);
+  });
+}

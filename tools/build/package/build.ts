@@ -1,0 +1,198 @@
+// Writes the folder dist: the bundled programs and libraries that make the repository's root an npm package.
+import { build, type BuildOptions, type Metafile, type Plugin } from "esbuild";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
+import consoleBundles from "../workspace/console-bundles.json";
+import { folders as lateFolders } from "../workspace/late-bundles.json";
+import {
+  type Bundled,
+  bundled,
+  dist,
+  foreignTypes,
+  libraries,
+  manifestOf,
+  packageOf,
+  peerLoader,
+  programs,
+  root,
+} from "./contents";
+import { bundleDeclarations } from "./declarations";
+import { embeddedModules, embeddedSources, type Embedding } from "./embedding";
+
+const installed = join(root, "node_modules");
+/** Written first, and put into place when it is whole: another build, or `npm pack`, may run at the same time. */
+const draft = join(installed, `.moldau-package-${process.pid}`);
+const vendor = join(draft, "node_modules");
+const manifest = manifestOf(root);
+const dependencies = [...Object.keys(manifest.dependencies ?? {}), "@koromix/*"];
+
+const common = {
+  absWorkingDir: root,
+  bundle: true,
+  platform: "node",
+  target: "node20",
+  format: "cjs",
+  metafile: true,
+  legalComments: "none",
+  logLevel: "warning",
+  // A third of the size. Names stay, so that stack traces and error messages can be read.
+  minifyWhitespace: true,
+  minifySyntax: true,
+  lineLimit: 200,
+} satisfies BuildOptions;
+
+/** Leaves a file of this repository out of the bundles, which find it at `path`. */
+function keptApart(filter: RegExp, path: string): Plugin {
+  return { name: path, setup: (build) => build.onResolve({ filter }, () => ({ path, external: true })) };
+}
+
+const late = Object.keys(lateFolders);
+
+/** Bundles sources of this repository; third-party modules and the rooms in `apart` stay outside. */
+async function bundleSource(
+  source: string,
+  outfile: string,
+  { apart = late, inject = [], plugins = [] }: { apart?: string[] } & Partial<Embedding> = {},
+): Promise<Metafile> {
+  const external = [...dependencies, ...bundled.flatMap(({ modules }) => modules)];
+  const { metafile } = await build({
+    ...common,
+    entryPoints: [source],
+    outfile: join(draft, outfile),
+    conditions: ["@moldau/source"],
+    // A native import() sees no named exports in the bundled modules, and Jest refuses it.
+    supported: { "dynamic-import": false },
+    alias: Object.fromEntries(apart.map((name) => [`@moldau/${name}`, `./${name}.cjs`])),
+    external: [...external, ...apart.map((name) => `*/${name}.cjs`)],
+    inject,
+    plugins: [
+      keptApart(/opentelemetry-peer\.cjs$/, `../${peerLoader}`),
+      keptApart(/^\.\/zstd-binary\.mjs$/, "./zstd-binary.cjs"),
+      ...plugins,
+    ],
+  });
+  return metafile;
+}
+
+/** The console's pages, with their third-party code inside. */
+async function bundleForBrowsers(): Promise<Metafile> {
+  const options = consoleBundles.browser as BuildOptions;
+  return (await build({ ...options, absWorkingDir: root, outdir: join(draft, "console"), metafile: true })).metafile;
+}
+
+/** Bundles third-party modules into one file, and puts a module at the place of each that refers to it. */
+async function bundleModules({ modules, files = [], external = [] }: Bundled): Promise<Metafile> {
+  const file = join(vendor, modules[0]!, "bundle.js");
+  const { metafile } = await build({
+    ...common,
+    ...embeddedModules,
+    // Each is loaded when it is first asked for.
+    stdin: {
+      contents: modules.map((name) => `exports[${JSON.stringify(name)}] = () => require("${name}");`).join("\n"),
+      resolveDir: root,
+    },
+    outfile: file,
+    external: [...external],
+  });
+  for (const name of modules) {
+    const folder = join(vendor, name);
+    mkdirSync(folder, { recursive: true });
+    const path = relative(folder, file);
+    writeFileSync(
+      join(folder, "index.js"),
+      `module.exports = require("${path.startsWith(".") ? path : `./${path}`}")["${name}"]();\n`,
+    );
+  }
+  for (const path of files) copyFileSync(join(installed, path), join(vendor, packageOf(path), basename(path)));
+  return metafile;
+}
+
+/** Keeps the name and version of a third-party package beside its code, for tools that look for them. */
+function describe(packageName: string, types?: string): void {
+  const { name, version, license } = manifestOf(join(installed, packageName));
+  const folder = join(vendor, packageName);
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, "package.json"), `${JSON.stringify({ name, version, license, types })}\n`);
+}
+
+/** The licences of all packages whose code is in the bundles. */
+function licences(metafiles: readonly Metafile[]): string {
+  const folders = new Set<string>();
+  for (const path of metafiles.flatMap(({ inputs }) => Object.keys(inputs))) {
+    const at = path.lastIndexOf("node_modules/");
+    if (at < 0) continue;
+    const start = at + "node_modules/".length;
+    folders.add(path.slice(0, start) + packageOf(path.slice(start)));
+  }
+  const texts = [...folders].sort().map((folder) => {
+    const { name, version, license } = manifestOf(join(root, folder));
+    const files = readdirSync(join(root, folder)).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file));
+    const said = files.map((file) => readFileSync(join(root, folder, file), "utf8").trim());
+    return [`${name} ${version} (${license ?? "see below"})`, ...said].join("\n\n");
+  });
+  return `${texts.join(`\n\n${"-".repeat(80)}\n\n`)}\n`;
+}
+
+/** Folders of this repository's packages for Node, by name. */
+function workspaceFolders(): Map<string, string> {
+  const rooms = JSON.parse(readFileSync(join(root, "tools/build/workspace/rooms.json"), "utf8")) as Record<
+    string,
+    { browser?: boolean }
+  >;
+  const folders = Object.keys(rooms).filter(
+    (path) => !path.startsWith("$") && !rooms[path]!.browser && !path.endsWith("-e2e"),
+  );
+  return new Map(folders.map((folder) => [manifestOf(join(root, folder)).name, folder]));
+}
+
+/** A package that is loaded late would otherwise be missed only when a user needs it. */
+function refuseUnknown(folders: Iterable<string>): void {
+  const known = new Set([...dependencies, ...bundled.flatMap(({ modules }) => modules.map(packageOf))]);
+  for (const folder of folders) {
+    for (const name of Object.keys(manifestOf(join(root, folder)).dependencies ?? {})) {
+      if (!known.has(name) && !name.startsWith("@moldau/")) {
+        throw new Error(`${folder} uses ${name}: add it to "bundled" in tools/build/package/contents.ts`);
+      }
+    }
+  }
+}
+
+async function main(): Promise<void> {
+  const folders = workspaceFolders();
+  refuseUnknown(folders.values());
+  const metafiles = await Promise.all([
+    ...programs.map((name) => bundleSource(`apps/${name}/src/main.ts`, `${name}.cjs`)),
+    ...Object.entries(libraries).map(([name, source]) => bundleSource(source, `${name}.js`, embeddedSources)),
+    ...Object.entries(lateFolders).map(([name, folder]) =>
+      bundleSource(`${folder}/src/index.ts`, `${name}.cjs`, { apart: [], ...embeddedSources }),
+    ),
+    bundleSource("libs/drivers/compression/src/zstd-binary.mjs", "zstd-binary.cjs"),
+    bundleForBrowsers(),
+    bundleSource("libs/drivers/schema-validation/src/thread/main.ts", "schema-validator.cjs"),
+    ...bundled.map(bundleModules),
+  ]);
+  for (const name of new Set(bundled.flatMap(({ modules }) => modules.map(packageOf)))) describe(name);
+  for (const [name, source] of Object.entries(libraries)) {
+    writeFileSync(
+      join(draft, `${name}.d.ts`),
+      bundleDeclarations(source, (packageName) => folders.get(packageName)),
+    );
+  }
+  for (const path of foreignTypes) {
+    const name = packageOf(path);
+    const target = join(vendor, path);
+    mkdirSync(dirname(target), { recursive: true });
+    copyFileSync(join(installed, path), target);
+    describe(name, relative(name, path));
+  }
+  writeFileSync(join(draft, "third-party-licenses.txt"), licences(metafiles));
+  rmSync(dist, { recursive: true, force: true });
+  renameSync(draft, dist);
+}
+
+void main()
+  .catch((error: unknown) => {
+    console.error(error);
+    process.exitCode = 1;
+  })
+  .finally(() => rmSync(draft, { recursive: true, force: true }));

@@ -1,0 +1,111 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+export const root = join(__dirname, "../../..");
+/** What is installed, apart from package.json, the README, the licence and the command's launcher. */
+export const dist = join(root, "dist");
+
+/** Server programs and the commands of the CLI; each becomes dist/NAME.cjs, from apps/NAME/src/main.ts. */
+export const programs = ["standalone", "controller", "broker", "coordinator", "gateway", "cli", "registry", "rest"];
+
+/**
+ * What programs import as `moldau/NAME`. Each becomes dist/NAME.js and dist/NAME.d.ts. A new one also needs its lines in `exports` and
+ * `typesVersions` of package.json.
+ */
+export const libraries = {
+  client: "libs/sdk/client/src/index.ts",
+  serdes: "libs/sdk/serdes/src/index.ts",
+  testkit: "libs/testing/testkit/src/index.ts",
+};
+
+/** Loads the client's optional peer dependency. It is shipped as it is, outside dist: see `files` in package.json. */
+export const peerLoader = "libs/sdk/client/opentelemetry-peer.cjs";
+
+/** Third-party modules that become one file. */
+export interface Bundled {
+  readonly modules: readonly string[];
+  /** Files that a package reads beside its main file, by their path in node_modules. */
+  readonly files?: readonly string[];
+  readonly external?: readonly string[];
+}
+
+/**
+ * Packages that a user does not install, because they come along in dist/node_modules. There every program and library, and the worker
+ * threads, find them as they find them in a checkout. Packages with native code are dependencies instead, so that npm chooses the
+ * binary.
+ */
+export const bundled: readonly Bundled[] = [
+  {
+    modules: ["@bokuweb/zstd-wasm"],
+    files: ["@bokuweb/zstd-wasm/dist/common/zstd.wasm"],
+  },
+  // Every program loads the first; the rest of the package is for schemas.
+  { modules: ["@bufbuild/protobuf/wire"] },
+  {
+    modules: [
+      "@bufbuild/protobuf",
+      "@bufbuild/protobuf/codegenv2",
+      "@bufbuild/protobuf/reflect",
+      "@bufbuild/protobuf/wkt",
+    ],
+  },
+  // Modules of one package, or with a common one, are one bundle: they must share their classes.
+  {
+    modules: ["@grpc/grpc-js", "@grpc/grpc-js/build/src/stream-decoder", "@grpc/grpc-js/build/src/transport"],
+  },
+  {
+    modules: [
+      "@opentelemetry/api",
+      "@opentelemetry/otlp-exporter-base/node-http",
+      "@opentelemetry/otlp-transformer",
+      "@opentelemetry/resources",
+      "@opentelemetry/sdk-trace-node",
+    ],
+  },
+  { modules: ["ajv"] },
+  { modules: ["ajv-formats/dist/formats"] },
+  { modules: ["aws4fetch"] },
+  { modules: ["cli-progress"] },
+  { modules: ["cli-table3"] },
+  { modules: ["commander"] },
+  { modules: ["fast-xml-parser"] },
+  { modules: ["find-my-way"] },
+  { modules: ["jose/jws/compact/verify"] },
+  // Its binaries are packages of their own, one for each system.
+  { modules: ["koffi"], external: ["@koromix/*"] },
+  { modules: ["node-forge"] },
+  { modules: ["pino"] },
+  { modules: ["pino-pretty"] },
+  { modules: ["prom-client"], external: ["@opentelemetry/api"] },
+  { modules: ["re2js"] },
+  { modules: ["yaml"] },
+];
+
+/** Declarations of third-party packages that those of the libraries refer to, by their path in node_modules. */
+export const foreignTypes = [
+  "pino/pino.d.ts",
+  "pino-std-serializers/index.d.ts",
+  "sonic-boom/types/index.d.ts",
+  "thread-stream/index.d.ts",
+];
+
+export interface Manifest {
+  name: string;
+  version: string;
+  license?: string;
+  main?: string;
+  dependencies?: Record<string, string>;
+  optionalDependencies?: Record<string, string>;
+}
+
+export function manifestOf(folder: string): Manifest {
+  return JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
+}
+
+/** `@grpc/grpc-js` for `@grpc/grpc-js/build/src/transport`. */
+export function packageOf(module: string): string {
+  return module
+    .split("/")
+    .slice(0, module.startsWith("@") ? 2 : 1)
+    .join("/");
+}

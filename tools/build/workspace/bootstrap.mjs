@@ -1,0 +1,168 @@
+// Runs `npm start`, `npm test` and `npm run build`: installs and builds only if necessary. It needs no package, since it must run
+// in a fresh clone.
+//   node tools/build/workspace/bootstrap.mjs start|test|bundle|build|run [arguments]
+import { spawn, spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { dirname, join, relative } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { rooms } from "./rooms.mjs";
+
+export const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
+const installStamp = join(root, "node_modules/.moldau-installed");
+const [major, minor] = process.versions.node.split(".").map(Number);
+if (major < 20 || (major === 20 && minor < 19)) {
+  console.error(`Moldau needs Node 20.19 or newer; this is ${process.versions.node} (${process.execPath}).`);
+  process.exit(2);
+}
+
+function run(command, args, options = {}) {
+  const result = spawnSync(command, args, { cwd: root, stdio: "inherit", ...options });
+  if (result.status !== 0) process.exit(result.status ?? 1);
+}
+
+/** Runs `npm ci` if the lock file has changed since the last installation. */
+export function ensureInstalled() {
+  const wanted = createHash("sha256")
+    .update(readFileSync(join(root, "package-lock.json")))
+    .digest("hex");
+  const isInstalled = () => existsSync(installStamp) && readFileSync(installStamp, "utf8") === wanted;
+  if (isInstalled()) return;
+  // Tests start several commands at once, and two installations destroy each other.
+  const claim = join(tmpdir(), `moldau-install-${createHash("sha256").update(root).digest("hex").slice(0, 12)}`);
+  while (!claimed(claim)) {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+    if (isInstalled()) return;
+  }
+  try {
+    if (isInstalled()) return;
+    process.stderr.write("Installing packages (once; about half a minute) …\n");
+    run("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"], {
+      shell: process.platform === "win32",
+    });
+    writeFileSync(installStamp, wanted);
+  } finally {
+    rmSync(claim, { force: true });
+  }
+}
+
+/** Makes a file that names this process. False while it names another one that lives. */
+function claimed(file) {
+  try {
+    writeFileSync(file, String(process.pid), { flag: "wx" });
+    return true;
+  } catch (error) {
+    if (error.code !== "EEXIST") throw error;
+  }
+  try {
+    process.kill(Number(readFileSync(file, "utf8")) || process.pid, 0);
+  } catch {
+    rmSync(file, { force: true });
+  }
+  return false;
+}
+
+/** When the newest source in a folder was changed, in ms. */
+export function newestSource(dir, newest = 0) {
+  for (const entry of readdirSync(dir, { withFileTypes: true })) {
+    if (entry.name === "dist" || entry.name === "node_modules" || entry.name === "testdata") continue;
+    const path = join(dir, entry.name);
+    if (entry.isDirectory()) newest = newestSource(path, newest);
+    else if (/\.(tsx?|json|css|html|svg)$/.test(entry.name)) newest = Math.max(newest, statSync(path).mtimeMs);
+  }
+  return newest;
+}
+
+/** Apps that are programs; each becomes one bundle, without third-party packages. */
+export const programs = ["controller", "broker", "coordinator", "gateway", "standalone", "cli", "registry", "rest"];
+export const bundleOf = (app) => join(root, "apps", app, "dist", `${app}.cjs`);
+
+/** Bundles the programs if any source is newer than the bundles; 0.2 s. */
+export function ensureBuilt() {
+  const stamp = join(root, "apps/cli/dist/.bundled");
+  const newest = Math.max(newestSource(join(root, "libs")), newestSource(join(root, "apps")));
+  if (existsSync(stamp) && statSync(stamp).mtimeMs > newest) return;
+  const external = rooms.flatMap(([, { npm = [] }]) => npm);
+  const { buildSync } = createRequire(join(root, "package.json"))("esbuild");
+  const read = (name) => JSON.parse(readFileSync(join(root, "tools/build/workspace", name), "utf8"));
+  buildSync({
+    ...read("console-bundles.json").browser,
+    absWorkingDir: root,
+    outdir: "libs/services/console/dist/console",
+  });
+  const { folders } = read("late-bundles.json");
+  const late = Object.keys(folders);
+  const lateBundleOf = (name) => `${folders[name]}/dist/${name}.cjs`;
+  const toLate = Object.fromEntries(late.map((name) => [`@moldau/${name}`, `../../../${lateBundleOf(name)}`]));
+  const validator = "libs/drivers/schema-validation/src/thread/main.ts";
+  // Bundles of one build share the parsing of their sources.
+  const builds = [
+    [late.map((name) => [`${folders[name]}/src/index.ts`, lateBundleOf(name)])],
+    [programs.map((app) => [`apps/${app}/src/main.ts`, relative(root, bundleOf(app))]), toLate],
+    [["standalone", "broker"].map((app) => [validator, `apps/${app}/dist/schema-validator.cjs`])],
+  ];
+  for (const [bundles, alias] of builds) {
+    buildSync({
+      absWorkingDir: root,
+      entryPoints: bundles.map(([source, file]) => ({ in: source, out: file.replace(/\.cjs$/, "") })),
+      outdir: root,
+      outExtension: { ".js": ".cjs" },
+      bundle: true,
+      platform: "node",
+      target: "node20",
+      format: "cjs",
+      conditions: ["@moldau/source"],
+      alias,
+      external: [...external, "*/zstd-binary.mjs", ...late.map((name) => `*/${name}.cjs`)],
+      sourcemap: "linked",
+      logLevel: "warning",
+    });
+  }
+  mkdirSync(dirname(stamp), { recursive: true });
+  writeFileSync(stamp, "");
+}
+
+/** Type-checks everything and writes the declarations. */
+export function typeCheck() {
+  run(process.execPath, [join(root, "tools/build/workspace/tsc.mjs")]);
+  run(process.execPath, [join(root, "tools/build/workspace/tsc.mjs"), "-p", "tsconfig.spec.json"]);
+}
+
+async function main([command, ...args]) {
+  process.chdir(root);
+  ensureInstalled();
+  switch (command) {
+    case "start":
+      ensureBuilt();
+      process.argv.splice(1, process.argv.length - 1, bundleOf("standalone"), "up", ...args);
+      await import(pathToFileURL(bundleOf("standalone")).href);
+      return;
+    case "test":
+      ensureBuilt();
+      if (args.length === 0) typeCheck();
+      run(process.execPath, [join(root, "node_modules/jest/bin/jest.js"), ...args]);
+      return;
+    case "bundle":
+      ensureBuilt();
+      return;
+    case "build":
+      typeCheck();
+      ensureBuilt();
+      return;
+    case "run": {
+      // Runs a tool of the repository that needs the packages and bundles: bootstrap.mjs run tools/x.mjs …
+      ensureBuilt();
+      const child = spawn(process.execPath, args, { cwd: root, stdio: "inherit" });
+      for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => child.kill(signal));
+      child.on("exit", (code, signal) => process.exit(signal ? 1 : (code ?? 1)));
+      return;
+    }
+    default:
+      console.error(`bootstrap.mjs: unknown command ${command}; one of start, test, bundle, build, run`);
+      process.exit(2);
+  }
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) await main(process.argv.slice(2));

@@ -1,0 +1,44 @@
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+
+const root = join(__dirname, "../../..");
+
+/** Lines reported by the project's own lint rules, for code in a file where they apply. */
+function linesNamed(code: string): Record<string, number[]> {
+  const eslint = join(root, "node_modules/eslint/bin/eslint.js");
+  const args = [eslint, "--format", "json", "--stdin", "--stdin-filename", "libs/drivers/net/src/kafka-server.ts"];
+  // In single-run mode, the parser would read the file on disk instead of the given code.
+  const env = { ...process.env, TSESTREE_SINGLE_RUN: "false" };
+  const { stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, input: code, encoding: "utf8", env });
+  // The output may begin with messages of the module boundary rule, which builds its project graph in the first run.
+  const begin = stdout.indexOf('[{"filePath"');
+  if (begin < 0) throw new Error(`${stdout}\n${stderr}`);
+  const [{ messages }] = JSON.parse(stdout.slice(begin)) as [{ messages: { ruleId: string; line: number }[] }];
+  const linesOf = (rule: string) => messages.filter(({ ruleId }) => ruleId === rule).map(({ line }) => line);
+  return { spread: linesOf("moldau/spread-last"), timers: linesOf("timers/timer-length") };
+}
+
+it("report keys added after a spread, and timers with delays that may be too long", () => {
+  const code = [
+    `export const known = { a: 1, b: 2 };`,
+    `export const gains = { ...known, c: 3 };`,
+    `export const between = { c: 3, ...known, d: 4 };`,
+    `export const replaces = { ...known, a: 3 };`,
+    `export const before = { c: 3, ...known };`,
+    `export const maybe = (more: { a?: number }) => ({ ...more, a: 3 });`,
+    `export const unknown = (more: Record<string, number>) => ({ ...more, a: 3 });`,
+    `import { timerMs } from "@moldau/base";`,
+    `import { setTimeout as sleep } from "node:timers/promises";`,
+    `const PAUSE_MS = 60 * 1000, AGE_MS = 2 ** 40;`,
+    `export const run = (ms: number, done = () => undefined) => [`,
+    `  setTimeout(done, ms),`,
+    `  setInterval(done, Math.max(ms, PAUSE_MS)),`,
+    `  sleep(ms),`,
+    `  AbortSignal.timeout(ms + 1),`,
+    `  setTimeout(done, AGE_MS),`,
+    `  [setTimeout(done), setTimeout(done, 5), setTimeout(done, PAUSE_MS), setInterval(done, Math.min(ms, 2 * PAUSE_MS))],`,
+    `  [setTimeout(done, timerMs(ms)), sleep(timerMs(AGE_MS)), AbortSignal.timeout(PAUSE_MS)],`,
+    `];`,
+  ];
+  expect(linesNamed(code.join("\n"))).toEqual({ spread: [2, 3], timers: [12, 13, 14, 15, 16] });
+}, 120_000);

@@ -1,0 +1,14 @@
+// The rooms of the house, by path, and how their packages are called.
+import { readFileSync } from "node:fs";
+
+/** @type {[path: string, room: { layer: string, pure?: boolean, imports: string[], npm?: string[] }][]} */
+export const rooms = Object.entries(JSON.parse(readFileSync(new URL("rooms.json", import.meta.url), "utf8"))).filter(
+  ([path]) => !path.startsWith("$"),
+);
+
+/** `raft` for libs/cores/raft, `roles-broker` for libs/roles/broker, `admin-kit` for libs/admin/kit, `app-cli` for apps/cli. */
+export function nameOf(path) {
+  const [top, ...rest] = path.split("/");
+  if (top === "apps") return `app-${rest.join("-")}`;
+  return rest[0] === "roles" || rest[1] === "kit" ? rest.join("-") : rest.at(-1);
+}

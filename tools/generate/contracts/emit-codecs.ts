@@ -1,0 +1,179 @@
+import { ScalarType, type DescField, type DescMessage, type FileRegistry } from "@bufbuild/protobuf";
+import { Lines } from "../protocol/source-lines";
+
+/** Messages that carry records, and small ones that are sent as often. */
+const MESSAGES = ["AppendRequest", "AppendReply", "ReadRequest", "ReadReply", "KafkaCall", "KafkaAnswer", "Frame"];
+
+/** Messages of which the field `payload` is also written apart, by hand: the name of the rest. */
+const HEADS: Partial<Record<string, string>> = { Frame: "FrameHead" };
+
+/** For each kind of a field: its functions in wire.ts, the reader's method, and the default. */
+interface Kind {
+  size: string;
+  write: string;
+  read: string;
+  empty: string;
+}
+const number = (read: string): Kind => ({ size: "numberFieldSize", write: "writeNumberField", read, empty: "0" });
+const SCALARS: Partial<Record<ScalarType, Kind>> = {
+  [ScalarType.INT32]: number("int32"),
+  [ScalarType.UINT32]: number("uint32"),
+  [ScalarType.INT64]: number("int64"),
+  [ScalarType.BOOL]: { ...number("bool"), empty: "false" },
+  [ScalarType.STRING]: { size: "stringFieldSize", write: "writeStringField", read: "string", empty: '""' },
+  [ScalarType.BYTES]: { size: "bytesFieldSize", write: "writeBytesField", read: "view", empty: "NO_BYTES" },
+};
+
+/** The source of the codecs: for each message, functions without loops over fields that compute its size, write it and read it. */
+export function emitCodecs(contracts: FileRegistry): string {
+  const messages: DescMessage[] = [];
+  const include = (message: DescMessage): void => {
+    if (messages.includes(message)) return;
+    messages.push(message);
+    for (const field of message.fields) if (field.message !== undefined) include(field.message);
+  };
+  for (const name of MESSAGES) include(contracts.getMessage(`moldau.v1.${name}`)!);
+
+  const out = new Lines();
+  out.add("const NO_BYTES = new Uint8Array(0);", "");
+  for (const message of messages) {
+    const { name, fields } = message;
+    if (MESSAGES.includes(name)) emitPasses(out, name);
+    emitSize(out, name, fields);
+    emitWrite(out, name, fields);
+    emitRead(out, message);
+    const head = HEADS[name];
+    if (head === undefined) continue;
+    out.add(`export type ${head} = Omit<${name}, "payload">;`, "");
+    const rest = fields.filter(({ localName }) => localName !== "payload");
+    emitSize(out, head, rest, "export ");
+    emitWrite(out, head, rest, "export ");
+  }
+  return imports(messages, out.toString()) + out.toString();
+}
+
+function emitPasses(out: Lines, name: string): void {
+  const constant = name.charAt(0).toLowerCase() + name.slice(1);
+  out.block(
+    `export const ${constant}: TwoPasses<${name}> = {`,
+    () =>
+      out.add(`size: size${name},`, `write: write${name},`, `decode: (bytes) => read${name}(new WireReader(bytes)),`),
+    "};",
+  );
+  out.add("");
+}
+
+function emitSize(out: Lines, name: string, fields: DescField[], visibility = ""): void {
+  out.block(`${visibility}function size${name}(message: ${name}): number {`, () => {
+    const [lists, single] = [fields.filter(isList), fields.filter((field) => !isList(field))];
+    const sizes = single.map((field) => `${kindOf(field).size}(${valueOf(field)})`);
+    out.add(`${lists.length === 0 ? "return" : "let size ="} ${sizes.join(" +\n    ") || "0"};`);
+    for (const field of lists) {
+      const length = field.message === undefined ? "item.length" : `size${field.message.name}(item)`;
+      out.add(`for (const item of message.${field.localName}) size += delimitedSize(${length});`);
+    }
+    if (lists.length > 0) out.add("return size;");
+  });
+  out.add("");
+}
+
+function emitWrite(out: Lines, name: string, fields: DescField[], visibility = ""): void {
+  const head = `${visibility}function write${name}(message: ${name}, target: Buffer, position: number): number {`;
+  out.block(head, () => {
+    for (const field of fields) {
+      const tag = tagOf(field);
+      const value = valueOf(field);
+      if (!isList(field)) out.add(`position = ${kindOf(field).write}(target, position, ${tag}, ${value});`);
+      else if (field.message === undefined) {
+        out.add(`for (const item of ${value}) position = writeDelimited(target, position, ${tag}, item);`);
+      } else {
+        const type = field.message.name;
+        out.block(`for (const item of ${value}) {`, () =>
+          out.add(
+            `target[position] = ${tag};`,
+            `position = writeVarint(target, position + 1, size${type}(item));`,
+            `position = write${type}(item, target, position);`,
+          ),
+        );
+      }
+    }
+    out.add("return position;");
+  });
+  out.add("");
+}
+
+function emitRead(out: Lines, { name, fields }: DescMessage): void {
+  out.block(`function read${name}(reader: WireReader): ${name} {`, () => {
+    out.block(
+      `const message: ${name} = {`,
+      () => {
+        for (const field of fields) out.add(`${field.localName}: ${isList(field) ? "[]" : kindOf(field).empty},`);
+      },
+      "};",
+    );
+    out.block("for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {", () => {
+      fields.forEach((field, index) =>
+        emitReadField(out, field, `${index === 0 ? "" : "else "}if (tag === ${tagOf(field)})`),
+      );
+      out.add("else reader.skip(tag);");
+    });
+    out.add("return message;");
+  });
+  out.add("");
+}
+
+function emitReadField(out: Lines, field: DescField, condition: string): void {
+  const target = `message.${field.localName}`;
+  if (field.message !== undefined) {
+    const type = field.message.name;
+    out.block(`${condition} {`, () =>
+      out.add("const outer = reader.enter();", `${target}.push(read${type}(reader));`, "reader.leave(outer);"),
+    );
+  } else if (isList(field)) out.add(`${condition} ${target}.push(reader.view());`);
+  else out.add(`${condition} ${target} = reader.${kindOf(field).read}();`);
+}
+
+/** What wire.ts is given to write: a bool is a number there. */
+function valueOf(field: DescField): string {
+  return `message.${field.localName}${field.scalar === ScalarType.BOOL ? " ? 1 : 0" : ""}`;
+}
+
+/** Lists of messages or bytes. Other lists would be packed, which wire.ts does not know. */
+function isList(field: DescField): boolean {
+  if (field.fieldKind !== "list") return false;
+  if (field.listKind === "message" || field.scalar === ScalarType.BYTES) return true;
+  throw unsupported(field);
+}
+
+function kindOf(field: DescField): Kind {
+  const kind =
+    field.fieldKind === "enum" ? number("int32") : field.fieldKind === "scalar" ? SCALARS[field.scalar] : undefined;
+  if (kind === undefined) throw unsupported(field);
+  if (!field.proto.proto3Optional) return kind;
+  if (kind.size !== "numberFieldSize") throw unsupported(field);
+  return { size: "optionalFieldSize", write: "writeOptionalField", read: kind.read, empty: "undefined" };
+}
+
+/** Number and wire type of a field: the byte before its value. */
+function tagOf(field: DescField): string {
+  const isDelimited = isList(field) || field.scalar === ScalarType.STRING || field.scalar === ScalarType.BYTES;
+  if (field.number > 15) throw unsupported(field);
+  return `0x${((field.number << 3) | (isDelimited ? 2 : 0)).toString(16).padStart(2, "0")}`;
+}
+
+function unsupported(field: DescField): Error {
+  return new Error(`${field.toString()}: the codecs in two passes do not support such fields yet`);
+}
+
+function imports(messages: DescMessage[], body: string): string {
+  const lines = [
+    "// Generated from proto/ by tools/generate/contracts/generate.ts. Do not edit.",
+    'import type { TwoPasses } from "../../codec";',
+  ];
+  for (const file of new Set(messages.map((message) => message.file))) {
+    const names = messages.filter((message) => message.file === file).map((message) => message.name);
+    lines.push(`import type { ${names.sort().join(", ")} } from "./${file.name}";`);
+  }
+  const wire = new Set(body.match(/\b(?:\w+Size|write\w*(?:Field|Varint|Delimited)|WireReader)\b/g));
+  return [...lines, `import { ${[...wire].sort().join(", ")} } from "../../wire";`, "", ""].join("\n");
+}

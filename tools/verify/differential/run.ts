@@ -1,0 +1,213 @@
+// npm run differential: sends the same requests to Apache Kafka and to Moldau, and compares the answers field by field.
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { ApiKey, apis, readApiVersionsResponse, Reader, readResponseHeader } from "@moldau/protocol";
+import { prepareReference, ReferenceCluster } from "../../support/apache-kafka/reference.mjs";
+import { Cluster, shapes } from "../conformance/cluster.mjs";
+import { compare, explanationOf, type Explanation } from "./compare";
+import { Connection, type ConnectionOptions } from "./connection";
+import { plainLogin } from "./login";
+import { Report } from "./report";
+import { requestBytes } from "./request";
+import { allScenarios } from "./scenarios/all";
+import type { Scenario } from "./scenarios/scenario";
+import { type SecuredCluster, securedKafka, securedMoldau } from "./secured/clusters";
+import { administrator } from "./secured/rights";
+import { securedRounds } from "./secured/rounds";
+import { type Exchange, Stage, type VersionRange } from "./stage";
+
+const { values: options } = parseArgs({
+  options: {
+    port: { type: "string", default: "29500" },
+    scenarios: { type: "string" },
+    secured: { type: "boolean", default: false },
+    self: { type: "boolean", default: false },
+    verbose: { type: "boolean", short: "v", default: false },
+    out: { type: "string" },
+    answers: { type: "string" },
+    keep: { type: "boolean", default: false },
+    help: { type: "boolean", short: "h" },
+  },
+});
+if (options.help) {
+  console.log(`Sends the same requests to Apache Kafka and to Moldau, and compares the answers field by field.
+
+  --secured         clusters with logins and access rights: each request with each relevant right granted, denied and absent
+  --self            with --secured: Apache Kafka against itself, to see which answers vary
+  --scenarios a,b   scenarios by the beginning of their names (default all)
+  --verbose         print explained differences as well
+  --out FILE        write every difference to a file, as JSON
+  --answers FILE    write every answer of Apache Kafka to a file, one a line
+  --port P          first port to use (default 29500)
+  --keep            keep data and logs of both clusters, and print their path
+
+Examples:
+  npm run differential
+  npm run differential -- --secured
+  npm run differential -- --scenarios "metadata,offsets"`);
+  process.exit(0);
+}
+
+/** The same configuration for both clusters: small, for a quick start, and without delays. */
+const config = {
+  "offsets.topic.num.partitions": "2",
+  "offsets.topic.replication.factor": "1",
+  "transaction.state.log.num.partitions": "2",
+  "transaction.state.log.replication.factor": "1",
+  "transaction.state.log.min.isr": "1",
+  "group.initial.rebalance.delay.ms": "0",
+};
+/** ApiVersions reports a lower minimum for Produce than is supported, for librdkafka's sake. */
+const firstProduce = 3;
+
+async function servedBy(address: string): Promise<Map<number, VersionRange>> {
+  const connection = new Connection(address);
+  const outcome = await connection.send(requestBytes(ApiKey.ApiVersions, 2, {}, 1)!);
+  connection.close();
+  if (!("frame" in outcome)) throw new Error(`${address} does not answer ApiVersions`);
+  const reader = new Reader(outcome.frame);
+  readResponseHeader(reader, ApiKey.ApiVersions, 2);
+  const { apiKeys } = readApiVersionsResponse(reader, 2);
+  return new Map(apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, { min: minVersion, max: maxVersion }]));
+}
+
+async function commonVersions(addresses: string[]): Promise<Map<number, VersionRange>> {
+  const [theirs, ours] = (await Promise.all(addresses.map(servedBy))) as [
+    Map<number, VersionRange>,
+    Map<number, VersionRange>,
+  ];
+  const common = new Map<number, VersionRange>();
+  for (const [key, { min, max }] of theirs) {
+    const own = ours.get(key);
+    if (own === undefined || !apis.has(key)) continue;
+    const least = key === ApiKey.Produce ? firstProduce : 0;
+    const range = { min: Math.max(min, own.min, least), max: Math.min(max, own.max) };
+    if (range.min <= range.max) common.set(key, range);
+  }
+  return common;
+}
+
+/** Runs a scenario on one cluster. A failure is recorded, since it must fail on both. */
+async function play(stage: Stage, run: (stage: Stage) => Promise<void>): Promise<Exchange[]> {
+  const from = stage.exchanges.length;
+  await run(stage).catch((error: Error) => {
+    process.stderr.write(`  ${stage.name}: ${error.stack}\n`);
+    stage.exchanges.push({ api: "scenario", version: 0, label: "went through", answer: { error: error.message } });
+  });
+  return stage.exchanges.slice(from);
+}
+
+/** Two clusters to compare, and what to ask them. */
+interface Round {
+  readonly title?: string;
+  readonly apache: SecuredCluster;
+  readonly moldau: SecuredCluster;
+  readonly login?: ConnectionOptions;
+  readonly scenarios: readonly Scenario[];
+}
+
+function openRound(dir: string, port: number): Round {
+  const moldau = new Cluster(shapes.one, {
+    dir: join(dir, "moldau"),
+    port: port + 20,
+    adminPort: port + 21,
+    options: Object.entries(config).flatMap(([key, value]) => ["-o", `${key}=${value}`]),
+  });
+  return {
+    apache: new ReferenceCluster({ dir: join(dir, "apache"), port, options: config }),
+    moldau: {
+      bootstrap: `127.0.0.1:${port + 20}`,
+      start: async () => void (await moldau.start()),
+      stop: async () => void (await moldau.stop()),
+    },
+    scenarios: allScenarios,
+  };
+}
+
+function securedRoundsOf(dir: string, port: number): Round[] {
+  return securedRounds.map(({ title, options: own, scenarios }, i) => {
+    const place = (name: string, first: number) => ({
+      dir: join(dir, `${name}-${i}`),
+      port: first,
+      options: { ...config, ...own },
+    });
+    return {
+      title,
+      apache: securedKafka(place("apache", port)),
+      moldau: (options.self ? securedKafka : securedMoldau)(place("moldau", port + 20)),
+      login: plainLogin(administrator.user, administrator.password),
+      scenarios,
+    };
+  });
+}
+
+async function main(): Promise<number> {
+  const missing = prepareReference((line) => process.stderr.write(`${line}\n`));
+  if (missing !== undefined) {
+    console.log(`SKIPPED comparison with Apache Kafka: ${missing}`);
+    return 0;
+  }
+  const explained = (file: string) => JSON.parse(readFileSync(join(__dirname, file), "utf8")) as Explanation[];
+  const own = explained(options.secured ? "secured/explained.json" : "explained.json");
+  const explanations = options.secured ? [...own, ...explained("explained.json")] : own;
+  const wanted = options.scenarios?.split(",");
+  const isWanted = ({ name }: Scenario) => !wanted || wanted.some((start) => name.startsWith(start));
+  const dir = mkdtempSync(join(tmpdir(), "moldau-differential-"));
+  const port = Number(options.port);
+  const rounds = options.secured ? securedRoundsOf(dir, port) : [openRound(dir, port)];
+  const report = new Report(explanations);
+  let versions: ReadonlyMap<number, VersionRange> = new Map();
+  try {
+    for (const { title, apache, moldau, login, scenarios } of rounds) {
+      if (!scenarios.some(isWanted)) continue;
+      if (title !== undefined) process.stderr.write(`${title}\n`);
+      try {
+        await Promise.all([apache.start(), moldau.start()]);
+        versions = await commonVersions([apache.bootstrap, moldau.bootstrap]);
+        const stages = [
+          new Stage("apache", apache.bootstrap, versions, login),
+          new Stage("moldau", moldau.bootstrap, versions, login),
+        ];
+        for (const scenario of scenarios.filter(isWanted)) await compareBoth(scenario, stages, report, explanations);
+        stages.forEach((stage) => stage.close());
+      } finally {
+        await Promise.all([apache.stop(), moldau.stop()]);
+      }
+    }
+    report.print({
+      versions,
+      verbose: options.verbose,
+      expected: wanted === undefined ? { apis: options.secured ? "secured" : "open", explanations: own } : undefined,
+    });
+    if (options.out) writeFileSync(options.out, JSON.stringify(report.differences, null, 1));
+    return report.isClean ? 0 : 1;
+  } finally {
+    if (options.keep) process.stderr.write(`data and logs: ${dir}\n`);
+    else rmSync(dir, { recursive: true, force: true });
+  }
+}
+
+async function compareBoth(
+  { name, run }: Scenario,
+  stages: readonly Stage[],
+  report: Report,
+  explanations: readonly Explanation[],
+): Promise<void> {
+  const [theirs, ours] = (await Promise.all(stages.map((stage) => play(stage, run)))) as [Exchange[], Exchange[]];
+  if (options.answers) {
+    const lines = theirs.map(
+      ({ api, version, label, answer }) => `${api} v${version}, ${label}: ${JSON.stringify(answer)}\n`,
+    );
+    appendFileSync(options.answers, lines.join(""));
+  }
+  const results = compare(theirs, ours);
+  for (const { exchange, differences } of results) report.add(exchange, differences);
+  const differing = results.filter(({ differences }) => differences.some((each) => !explanationOf(each, explanations)));
+  process.stderr.write(`  ${name}: ${results.length} requests, ${differing.length} different\n`);
+}
+
+// With an exit of its own, the program ends the clusters, too.
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.once(signal, () => process.exit(1));
+void main().then((status) => process.exit(status));

@@ -1,0 +1,45 @@
+// Dashboards made for Kafka read these names, and none of this project's panels or alerts would miss most of them.
+import { createAdmin } from "@moldau/client";
+import { createMetrics, createTestTelemetry } from "@moldau/telemetry";
+import { startCluster } from "@moldau/testkit";
+import { eventually } from "@moldau/e2e-support";
+import { calls } from "../../../libs/sdk/client/src/calls";
+import { Cluster as Connections } from "../../../libs/sdk/client/src/cluster";
+
+it("has the metrics of Strimzi's and kafka_exporter's dashboards, once for each partition", async () => {
+  const telemetry = { ...createTestTelemetry(), metrics: createMetrics({ process: true }) };
+  const cluster = await startCluster({ telemetry, brokers: 3 });
+  const client = { bootstrap: [...cluster.bootstrap] };
+  const [admin, connections] = [createAdmin(client), new Connections(client)];
+  try {
+    await admin.createTopic({ name: "tight", assignments: [[1, 2]], configs: { "min.insync.replicas": "2" } });
+    await admin.createTopic({ name: "roomy", assignments: [[1, 2, 3]], configs: { "min.insync.replicas": "2" } });
+    // Another order leaves the leader where it is.
+    await connections.callAny(calls.alterPartitionReassignments, {
+      timeoutMs: connections.timeoutMs,
+      topics: [{ name: "roomy", partitions: [{ partitionIndex: 0, replicas: [3, 2, 1] }] }],
+    });
+    await eventually(async () => {
+      const lines = (await cluster.metrics()).split("\n");
+      const values = (start: string) =>
+        lines.filter((line) => line.startsWith(start)).map((line) => Number(line.split(" ").at(-1)));
+      const byTopic = (name: string) => ["tight", "roomy"].flatMap((topic) => values(`${name}{topic="${topic}"`));
+      const expected = {
+        kafka_topic_partitions: [1, 1],
+        kafka_topic_partition_replicas: [2, 3],
+        kafka_topic_partition_in_sync_replica: [2, 3],
+        kafka_topic_partition_leader_is_preferred: [1, 0],
+        kafka_cluster_partition_atminisr: [1, 0],
+        kafka_cluster_partition_underminisr: [0, 0],
+      };
+      expect(Object.fromEntries(Object.keys(expected).map((name) => [name, byTopic(name)]))).toEqual(expected);
+      expect(values("kafka_controller_controllerstats_uncleanleaderelections_total ")).toEqual([0]);
+      expect(values("kafka_log_logmanager_offlinelogdirectorycount ")).toEqual([0]);
+      expect(values("kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent ")).toHaveLength(1);
+      expect(values("kafka_network_socketserver_networkprocessoravgidle_percent ")).toHaveLength(1);
+    });
+  } finally {
+    await Promise.all([admin.close(), connections.close()]);
+    await cluster.stop();
+  }
+}, 90_000);

@@ -1,0 +1,56 @@
+import { PartitionReplica, type ProducerSnapshotEntry } from "@moldau/partition";
+import type { BatchHeader } from "@moldau/record-batch";
+import { headerOf } from "../../../../libs/cores/partition/src/testing/batches";
+import type { HostedPartition } from "../../../../libs/roles/broker/src/partitions/hosted-partition";
+import { loadProducers } from "../../../../libs/roles/broker/src/partitions/producer-snapshots";
+import { expect, type Scenario } from "./scenario";
+
+/** The batch at `offset`, of a different producer for each offset. */
+function batchAt(offset: number): BatchHeader {
+  return headerOf({ baseOffset: offset, producerId: 100 + offset, producerEpoch: 0, baseSequence: 0 });
+}
+
+const snapshotEntry: ProducerSnapshotEntry = {
+  producerId: 100,
+  producerEpoch: 0,
+  lastSequence: 0,
+  lastOffset: 0,
+  offsetDelta: 0,
+  timestamp: 1_000,
+  coordinatorEpoch: -1,
+  currentTxnFirstOffset: -1,
+};
+
+/** A replica after a restart of its broker, with a log of two batches, the first of which is in the snapshot. */
+async function reopened(): Promise<PartitionReplica> {
+  const replica = new PartitionReplica({
+    nodeId: 1,
+    settings: { minInsyncReplicas: 1, replicaLagTimeMaxMs: 10_000, producerIdExpirationMs: 86_400_000 },
+    logStartOffset: 0,
+    logEndOffset: 2,
+    highWatermark: 0,
+  });
+  const log = {
+    logStartOffset: 0,
+    logEndOffset: 2,
+    latestProducerSnapshot: () => Promise.resolve({ offset: 1, entries: [snapshotEntry] }),
+    forEachBatch: (range: { from: number }, visit: (batch: { header: BatchHeader }) => void) => {
+      for (let offset = range.from; offset < 2; offset++) visit({ header: batchAt(offset) });
+      return Promise.resolve();
+    },
+  };
+  await loadProducers({ log, replica, snapshots: { noteLoaded: () => undefined } } as unknown as HostedPartition, 0);
+  return replica;
+}
+
+export const scenarios: Readonly<Record<string, Scenario>> = {
+  "producers in the snapshot are restored": async () => {
+    const { producers } = await reopened();
+    expect(producers.check(batchAt(0)).kind === "duplicate", "a batch in the snapshot is a duplicate");
+  },
+
+  "producers after the snapshot are restored": async () => {
+    const { producers } = await reopened();
+    expect(producers.check(batchAt(1)).kind === "duplicate", "a batch after the snapshot is a duplicate");
+  },
+};

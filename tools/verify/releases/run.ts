@@ -1,0 +1,79 @@
+// `npm run releases`: checks that what worked with a release still works with this checkout.
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Command, Option } from "commander";
+import { compareNames, type Comparison, type Explanation, isExplained } from "./comparison";
+import { compareConfigKeys } from "./config-keys";
+import explained from "./explained.json";
+import { compareExportedTypes } from "./exported-types";
+import { flagsOf } from "./flags";
+import { runReleasedSpecs } from "./released-specs";
+import { checkoutTree, entryOf, hasCommit, releases, releaseTree, type Tree } from "./releases";
+import { observeCluster } from "./running-cluster";
+
+const kinds = ["types", "flags", "keys", "routes", "metrics", "specs"] as const;
+type Kind = (typeof kinds)[number];
+type Check = (release: Tree) => Comparison | Promise<Comparison>;
+
+const options = new Command("npm run releases --")
+  .description("Checks that programs, scripts and dashboards written against a release work with this checkout.")
+  .addOption(new Option("--release <commits...>", "the releases to compare with").choices(releases).default(releases))
+  .addOption(new Option("--only <kinds...>", "what to compare").choices(kinds).default(kinds))
+  .option("--brief", "run only the main specs of the client", false)
+  .addHelpText("after", "\nExamples:\n  npm run releases\n  npm run releases -- --release 211cb3f --only types flags")
+  .parse()
+  .opts<{ release: string[]; only: Kind[]; brief: boolean }>();
+
+function checksOf(current: Tree, scratch: string): Record<Kind, Check> {
+  const flags = onceForEachTree(flagsOf);
+  const served = onceForEachTree((tree) => observeCluster(tree, scratch));
+  const modulesOf = (release: Tree) =>
+    ["client", "serdes", "testkit"].flatMap((name) => {
+      const released = entryOf(release, name);
+      return released ? [{ name: `moldau/${name}`, released, current: entryOf(current, name)! }] : [];
+    });
+  return {
+    types: (release) => compareExportedTypes(modulesOf(release)),
+    flags: async (release) => compareNames(await flags(release), await flags(current)),
+    keys: (release) => compareConfigKeys(release, current),
+    routes: async (release) => compareNames((await served(release)).routes, (await served(current)).routes),
+    metrics: async (release) => compareNames((await served(release)).metrics, (await served(current)).metrics),
+    specs: (release) => runReleasedSpecs(release, current, scratch, options.brief),
+  };
+}
+
+function onceForEachTree<T>(read: (tree: Tree) => T): (tree: Tree) => T {
+  const results = new Map<Tree, T>();
+  return (tree) => results.get(tree) ?? results.set(tree, read(tree)).get(tree)!;
+}
+
+async function main(scratch: string): Promise<number> {
+  const checks = checksOf(checkoutTree(), scratch);
+  const total = { passed: 0, failed: 0, skipped: 0 };
+  for (const release of options.release) {
+    if (!hasCommit(release)) {
+      console.log(`SKIPPED ${release}: this clone has no such commit; run git fetch --unshallow`);
+      total.skipped += options.only.length;
+      continue;
+    }
+    const tree = releaseTree(release, scratch);
+    for (const kind of options.only) {
+      const { checked, breaks } = await checks[kind](tree);
+      const reasons = (explained as Explanation[]).filter((each) => each.release === release && each.kind === kind);
+      const unexplained = breaks.filter((line) => !isExplained(line, reasons));
+      const isOk = unexplained.length === 0 && checked > 0;
+      const counts = `${checked} checked, ${breaks.length - unexplained.length} explained, ${unexplained.length} broken`;
+      console.log(`${isOk ? "ok    " : "FAILED"} ${release} ${kind}: ${counts}`);
+      for (const line of unexplained) console.log(`         ${line}`);
+      total[isOk ? "passed" : "failed"]++;
+    }
+  }
+  console.log(`${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`);
+  return total.failed === 0 ? 0 : 1;
+}
+
+const scratch = realpathSync(mkdtempSync(join(tmpdir(), "moldau-releases-")));
+void main(scratch)
+  .then((status) => (process.exitCode = status))
+  .finally(() => rmSync(scratch, { recursive: true, force: true }));
