@@ -71,6 +71,11 @@ export default tseslint.config(
     },
   },
   {
+    // Tools are not packages, and may import any source file.
+    files: ["tools/**/*.ts"],
+    rules: { "@nx/enforce-module-boundaries": "off" },
+  },
+  {
     // Scripts that run without a compiler.
     files: ["**/*.{mjs,cjs}"],
     rules: {

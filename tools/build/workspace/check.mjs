@@ -1,19 +1,20 @@
-// `npm run check`: types, lint, format and the tests beside the files that differ from a revision, in seconds.
+// `npm run check`: types, lint and format, and the tests of every project that nx finds affected by a change.
 //   node tools/build/workspace/check.mjs [--base REV]
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { ensureInstalled } from "./bootstrap.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
-const help = `Checks what you changed: types of everything; lint, format and neighbouring tests of the changed files.
+const help = `Checks what you changed: types of everything, lint and format of the changed files, and the tests of every
+project that the change affects (nx affected). Tests that have passed with the same inputs come from the cache.
 
   npm run check                    what is not committed yet
   npm run check -- --base main     everything since main
 
-npm test runs all tests, npx nx affected -t test those of every room that the change reaches.`;
+npm test runs all tests without a cache.`;
 
 const { values } = parseArgs({ options: { base: { type: "string", default: "HEAD" }, help: { type: "boolean" } } });
 if (values.help) {
@@ -33,8 +34,8 @@ const changed = [...lines("diff", "--name-only", values.base, "--"), ...lines("l
   .filter((file) => existsSync(file) && !file.includes("/generated/"))
   .sort();
 const sources = changed.filter((file) => /^(libs|apps|tools)\/.*\.(tsx?|mjs)$/.test(file));
-const folders = [...new Set(sources.map((file) => `${dirname(file)}/[^/]+$`))];
 
+const nxProgram = join("node_modules/nx", JSON.parse(readFileSync("node_modules/nx/package.json", "utf8")).bin.nx);
 let failed = 0;
 function step(what, program, args) {
   const startMs = performance.now();
@@ -48,10 +49,7 @@ step("types of the browser's code", "tools/build/workspace/tsc.mjs", ["libs/serv
 if (sources.length > 0) {
   step("lint", "node_modules/eslint/bin/eslint.js", ["--no-warn-ignored", ...sources]);
   step("format", "node_modules/prettier/bin/prettier.cjs", ["--check", "--log-level", "warn", ...sources]);
-  step("tests beside the changed files", "node_modules/jest/bin/jest.js", [
-    "--passWithNoTests",
-    "--silent",
-    ...folders,
-  ]);
 }
+const affected = ["affected", "--target", "test", "--base", values.base, "--output-style", "static"];
+step("tests of the affected projects", nxProgram, affected);
 process.exit(failed === 0 ? 0 : 1);

@@ -12,3 +12,9 @@ export function nameOf(path) {
   if (top === "apps") return `app-${rest.join("-")}`;
   return rest[0] === "roles" || rest[1] === "kit" ? rest.join("-") : rest.at(-1);
 }
+
+/** The name in nx: `broker` for apps/broker, `roles-broker` for libs/roles/broker, `tools-chaos` for tools/verify/chaos. */
+export function projectNameOf(path) {
+  const [top, ...rest] = path.split("/");
+  return top === "libs" ? nameOf(path) : top === "apps" ? rest[0] : `tools-${rest[1]}`;
+}

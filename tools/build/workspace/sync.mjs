@@ -4,7 +4,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { nameOf, rooms } from "./rooms.mjs";
+import { nameOf, projectNameOf, rooms } from "./rooms.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 const check = process.argv.includes("--check");
@@ -52,8 +52,8 @@ for (const [path, room] of rooms) {
           }
         : {}),
       nx: {
+        name: projectNameOf(path),
         tags: [`room:${nameOf(path)}`, `layer:${room.layer}`, ...(room.pure ? ["pure"] : [])],
-        targets: { build: {}, test: {}, lint: {} },
       },
       dependencies: Object.fromEntries(Object.entries(dependencies).sort(([a], [b]) => (a < b ? -1 : 1))),
     }),

@@ -1,0 +1,58 @@
+// Tells nx the targets of every library, app and tool, and what their results depend on.
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { referencesOf } from "./references.mjs";
+import { projectNameOf, rooms } from "./rooms.mjs";
+
+const here = "tools/build/workspace";
+const roomAt = new Map(rooms);
+
+/** Every project has a README; tools have no package.json. */
+export const createNodesV2 = [
+  "{libs/*,libs/*/*,apps/*,tools/*/*}/README.md",
+  (readmes, _options, { workspaceRoot }) => {
+    const paths = readmes.map(dirname).filter((path) => roomAt.has(path) || path.startsWith("tools/"));
+    const references = referencesOf(workspaceRoot, paths);
+    return paths.map((path) => {
+      const project = { name: projectNameOf(path), targets: targetsOf(workspaceRoot, path, references.get(path)) };
+      return [`${path}/README.md`, { projects: { [path]: project } }];
+    });
+  },
+];
+
+function targetsOf(workspaceRoot, path, { hasSpecs, readsOutside }) {
+  const tsc = `node ${here}/tsc.mjs {projectRoot}`;
+  const bundle = `node ${here}/bootstrap.mjs bundle`;
+  const targets = {
+    lint: {
+      command: "eslint --max-warnings 0 --no-error-on-unmatched-pattern {projectRoot}",
+      inputs: ["default", "^production", "{workspaceRoot}/eslint.config.mjs", `{workspaceRoot}/${here}/*.{mjs,json}`],
+      cache: true,
+    },
+  };
+  if (hasSpecs) {
+    targets.test = {
+      command: "jest --silent --roots {projectRoot}",
+      dependsOn: [{ projects: [projectNameOf(here)], target: "bundle" }],
+      inputs: [
+        "default",
+        "^production",
+        ...["jest.config.cjs", `${here}/jest-*`, ...readsOutside].map((pattern) => `{workspaceRoot}/${pattern}`),
+      ],
+      cache: true,
+    };
+  }
+  // All programs are bundled together, which takes less time than restoring them from a cache.
+  if (path === here) targets.bundle = { command: bundle };
+  if (!existsSync(join(workspaceRoot, path, "tsconfig.json"))) return targets;
+  targets.build = path.startsWith("apps/")
+    ? { command: `${tsc} && ${bundle}`, dependsOn: ["^build"] }
+    : {
+        command: tsc,
+        dependsOn: ["^build"],
+        inputs: ["production", "^production"],
+        outputs: ["{projectRoot}/dist", "!{projectRoot}/dist/*.cjs*", "!{projectRoot}/dist/console"],
+        cache: true,
+      };
+  return targets;
+}
