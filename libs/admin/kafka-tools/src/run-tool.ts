@@ -6,12 +6,12 @@ import {
   examples,
   isKafkaClientError,
   parseBootstrap,
+  readClientFile,
   readSettings,
   targetOf,
   type Terminal,
   version,
 } from "@moldau/admin-kit";
-import { readClientFile } from "../../../../apps/cli/src/connection/client-file";
 import { messageOf } from "./java-error";
 import { declareOptions, Options, usageErrorOf } from "./options";
 import type { ClientSettings, KafkaTool, ToolCommand, ToolRun } from "./tool";

@@ -1,3 +1,4 @@
+export * from "./connection/client-file";
 export * from "./connection/profiles";
 export * from "./connection/properties";
 export * from "./connection/registry-target";

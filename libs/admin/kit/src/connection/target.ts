@@ -5,7 +5,7 @@ import { isKafkaClientError, usageError } from "../errors";
 import { parseProperties } from "./properties";
 import { parseBootstrap } from "../parse-options";
 import type { Terminal } from "../terminal/terminal";
-import { readClientFile, withProvidedValues } from "../../../../../apps/cli/src/connection/client-file";
+import { readClientFile, withProvidedValues } from "./client-file";
 import { chosenProfile, readProfile } from "./profiles";
 
 export interface TargetFlags {

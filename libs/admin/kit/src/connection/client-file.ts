@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseClientFile, provideSettings } from "@moldau/base";
-import type { Terminal } from "@moldau/admin-kit";
+import type { Terminal } from "../terminal/terminal";
 
 /** The settings in a file of a Java client or of kcat, with the values of its config providers. */
 export async function readClientFile(path: string, terminal: Terminal): Promise<Map<string, string>> {
