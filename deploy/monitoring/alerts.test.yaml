@@ -175,6 +175,20 @@ tests:
               logDirectory: /data
             exp_annotations:
               summary: "14% of the disk of /data on a:9644 is free"
+  - name: MoldauDiskFull
+    interval: 1m
+    input_series:
+      - series: 'moldau_log_directory_full{job="moldau",instance="a:9644",logDirectory="/data"}'
+        values: 0x9 1x9
+    alert_rule_test:
+      - alertname: MoldauDiskFull
+        eval_time: 10m
+      - alertname: MoldauDiskFull
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: moldau, instance: "a:9644", logDirectory: /data }
+            exp_annotations:
+              summary: "a:9644 rejects writes to /data, because only the disk's reserve is left"
   - name: MoldauEventLoopBusy
     interval: 1m
     input_series:

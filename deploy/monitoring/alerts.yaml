@@ -85,6 +85,13 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value | humanizePercentage }} of the disk of {{ $labels.logDirectory }} on {{ $labels.instance }} is free"
+      - alert: MoldauDiskFull
+        expr: moldau_log_directory_full > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} rejects writes to {{ $labels.logDirectory }}, because only the disk's reserve is left"
       - alert: MoldauEventLoopBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent < 0.1
         for: 5m

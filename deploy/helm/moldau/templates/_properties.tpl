@@ -59,11 +59,18 @@ advertised.listeners: {{ join "," $advertised }}
 {{- $replicas := min 3 $.Values.broker.replicas }}
 {{- /* One replica may always be missing, or a roll would stop the producers. */}}
 {{- $inSync := max 1 (sub $replicas 1) }}
+{{- /* A node warns of keys that only other roles read. */}}
+{{- if eq $role "controller" }}
 default.replication.factor: {{ $replicas }}
+{{- end }}
+{{- if has $role (list "controller" "broker") }}
+min.insync.replicas: {{ $inSync }}
+{{- end }}
+{{- if eq $role "gateway" }}
 offsets.topic.replication.factor: {{ $replicas }}
 transaction.state.log.replication.factor: {{ $replicas }}
-min.insync.replicas: {{ $inSync }}
 transaction.state.log.min.isr: {{ $inSync }}
+{{- end }}
 {{- if $.Values.security.enabled }}
 authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
 super.users: User:admin
