@@ -1,8 +1,8 @@
 import { parseCommand } from "@moldau/offline";
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { inHomeDirectory } from "@moldau/config";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { automaticProcessCount, type ClusterShape, splitOption, UsageError } from "@moldau/host";
+import { automaticProcessCount, clusterIdIn, type ClusterShape, splitOption, UsageError } from "@moldau/host";
 import type { ServiceWishes } from "./http/plan-services";
 
 /** The options of `moldau up`, with defaults. */
@@ -15,6 +15,16 @@ export interface UpArguments extends ClusterShape {
   strict: boolean;
   /** Whether a new cluster is to have logins, access rights and certificates. */
   secure: boolean;
+}
+
+const BROKERS_MAX = 99;
+
+/** Never fewer than have data: with a lower CPU or memory limit than before, their partitions would be offline. */
+function automaticBrokerCount(dataDir: string): number {
+  const suitable = Math.min(BROKERS_MAX, automaticProcessCount());
+  let count = BROKERS_MAX;
+  while (count > suitable && clusterIdIn(join(dataDir, `broker-${count}`)) === undefined) count--;
+  return count;
 }
 
 function wholeNumber(minimum: number, maximum: number) {
@@ -39,7 +49,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     .addOption(new Option("--controllers <n>", "controllers: 1, 3 or 5").argParser(wholeNumber(1, 5)).default(1))
     .addOption(
       new Option("--brokers <n>", "storage brokers, node ids 1…n; auto: a process for each processor core")
-        .argParser((text) => (text === "auto" ? text : wholeNumber(1, 99)(text)))
+        .argParser((text) => (text === "auto" ? text : wholeNumber(1, BROKERS_MAX)(text)))
         .default(1),
     )
     .addOption(new Option("--coordinators <n>", "group coordinators").argParser(wholeNumber(1, 99)).default(1))
@@ -116,7 +126,8 @@ Examples:
     secure: boolean;
   }>();
   const isAuto = given.brokers === "auto";
-  const brokers = given.brokers === "auto" ? Math.min(99, automaticProcessCount()) : given.brokers;
+  const dataDir = resolve(inHomeDirectory(given.data));
+  const brokers = given.brokers === "auto" ? automaticBrokerCount(dataDir) : given.brokers;
   const split = given.split || (isAuto && brokers > 1);
   return {
     split,
@@ -124,7 +135,7 @@ Examples:
     brokers,
     coordinators: given.coordinators,
     gateways: given.gateways,
-    dataDir: resolve(inHomeDirectory(given.data)),
+    dataDir,
     port: given.port,
     adminPort: given.adminPort,
     http: { host: given.httpHost, registry: given.registry && given.registryPort, rest: given.rest && given.restPort },
