@@ -23,6 +23,9 @@ const changing: readonly string[] = [
 ];
 
 const DAY_MS = 86_400_000;
+/** Stored settings that cannot be used are tried again, because a missing file may return. */
+const RETRY_MS = 250;
+const RETRY_MS_MAX = 30_000;
 
 /** @throws TlsError */
 export function tlsSettingsOfListener(listener: string, security: ListenerSecurity): TlsSettings {
@@ -39,6 +42,10 @@ export class ListenerCertificates implements TlsPort {
   /** Changes of the settings that were noticed, and those that are done. */
   private noticed = 0;
   private applied = 0;
+  /** Why the configured settings are not in use. */
+  private problem: string | undefined;
+  private retry: NodeJS.Timeout | undefined;
+  private isClosed = false;
   private readonly unfollow: readonly (() => void)[];
 
   private constructor(
@@ -100,19 +107,35 @@ export class ListenerCertificates implements TlsPort {
   }
 
   close(): void {
+    this.isClosed = true;
+    clearTimeout(this.retry);
     for (const unfollow of this.unfollow) unfollow();
     this.credentials.close();
   }
 
   private async change(): Promise<void> {
-    const { owner, listener } = this;
     this.noticed++;
+    this.problem = undefined;
+    await this.apply();
+    this.applied++;
+  }
+
+  private async apply(pauseMs = RETRY_MS): Promise<void> {
+    const { owner, listener } = this;
+    clearTimeout(this.retry);
     try {
       await this.credentials.update(tlsSettingsOfListener(listener, listenerSecurity(owner.config, listener)));
     } catch (error) {
-      owner.telemetry.log.error({ listener }, `the previous TLS settings stay in use: ${(error as Error).message}`);
+      const { message } = error as Error;
+      if (message !== this.problem) {
+        owner.telemetry.log.error({ listener }, `the previous TLS settings stay in use: ${message}`);
+      }
+      this.problem = message;
+      // Each attempt may decrypt a key store, so the pauses grow.
+      clearTimeout(this.retry);
+      const nextMs = Math.min(2 * pauseMs, RETRY_MS_MAX);
+      if (!this.isClosed) this.retry = setTimeout(() => void this.apply(nextMs), pauseMs).unref();
     }
-    this.applied++;
   }
 
   private async check({ config }: ProposedConfig): Promise<void> {

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -118,6 +118,23 @@ async function isApplied(node: Awaited<ReturnType<typeof start>>, change: Values
   await node.state();
   return true;
 }
+
+it("a stored ssl.client.auth=required admits no anonymous client while its trust store is missing", async () => {
+  using node = await start();
+  const anonymous = () => node.doors.identify({ label: "SSL", remoteAddress: "127.0.0.1", peerCertificate: undefined });
+  expect(anonymous()).toMatchObject({ requester: { principal: "User:ANONYMOUS" } });
+  const stored = {
+    "listener.name.ssl.ssl.client.auth": "required",
+    "listener.name.ssl.ssl.truststore.location": file("late.pem"),
+  };
+  // Stored values arrive in this way after a restart, when their files may be gone.
+  node.config.update({ own: new Map(Object.entries(stored)), clusterDefault: new Map() });
+  await node.state();
+  expect(anonymous()).toMatch("moldau.dynamic.config.ignore");
+
+  copyFileSync(file("ca.pem"), file("late.pem"));
+  while (node.doors.certificatesOf("SSL")!.clientAuth !== "required") await delay(10);
+});
 
 it("each dynamic key is either rejected, or applied as a start would apply it", async () => {
   const applied = new Set<string>();

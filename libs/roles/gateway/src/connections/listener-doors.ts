@@ -61,8 +61,15 @@ export class ListenerDoors {
   /** Who a new connection's client is, before any login. A text says why it is nobody. */
   identify({ label, remoteAddress, peerCertificate }: Peer): Identity | string {
     const { security, certificates, rules = [] } = this.listeners.get(label) ?? {};
-    if (peerCertificate === undefined && certificates?.clientAuth === "required") {
-      return "it showed no certificate, and ssl.client.auth became required during its handshake";
+    if (peerCertificate === undefined && certificates !== undefined) {
+      if (certificates.clientAuth === "required") {
+        return "it showed no certificate, and ssl.client.auth became required during its handshake";
+      }
+      // The listener must not stay open while its configuration says otherwise.
+      if (security?.read("ssl.client.auth") === "required") {
+        const remedy = "correct the listener's stored TLS settings, or list them in moldau.dynamic.config.ignore";
+        return `it showed no certificate, and ssl.client.auth=required could not be applied yet; ${remedy}`;
+      }
     }
     if (peerCertificate === undefined || security === undefined || security.hasLogins) {
       return anonymousAt(remoteAddress);
