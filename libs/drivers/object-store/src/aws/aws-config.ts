@@ -35,6 +35,11 @@ export class AwsConfig {
     return this.namedProfile ?? "default";
   }
 
+  /** Without the config file, whose roles and tokens then do not apply. */
+  withoutConfigFile(): AwsConfig {
+    return new AwsConfig(this.env, new Map(), this.credentials);
+  }
+
   /** Merges both files. Lines of the credentials file that precede every heading belong to each profile. */
   profile(name = this.profileName): Section | undefined {
     const parts = [

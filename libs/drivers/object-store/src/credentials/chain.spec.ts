@@ -98,6 +98,15 @@ it("uses only the credentials text if it is given", async () => {
   expect(services.requests).toEqual([]);
 });
 
+it("keys in the credentials text take precedence over a role or a token in the config file", async () => {
+  const config = "[default]\nrole_arn = admin\nsource_profile = base\naws_session_token = stale\n";
+  const { signer, services, s3 } = await scene({ ".aws/config": config });
+  expect(await signer({}, keys("default", "backup"))).toBe("backup");
+  expect(s3.requests[0]!.headers["x-amz-security-token"]).toBeUndefined();
+  expect(services.requests).toEqual([]);
+  expect(await signer({}, keys("base", "base"))).toBe("admin(base)");
+});
+
 describe("a profile", () => {
   const sso = "sso_account_id = 1\nsso_role_name = a+b\n";
   const cacheOf = (name: string) => `.aws/sso/cache/${createHash("sha1").update(name).digest("hex")}.json`;

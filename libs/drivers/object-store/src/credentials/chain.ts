@@ -22,7 +22,7 @@ const CHAIN: readonly Source[] = [fromVariables, fromSelectedProfile, fromWebIde
 
 /** Returns a function that finds credentials. After its first success it uses the same source, so the identity stays the same. */
 export function credentialChain(options: { onlyProfile: boolean }): (lookup: Lookup) => Promise<Credentials> {
-  let sources = options.onlyProfile ? [fromSelectedProfile] : CHAIN;
+  let sources = options.onlyProfile ? [fromGivenKeys, fromSelectedProfile] : CHAIN;
   return async (lookup) => {
     for (const source of sources) {
       const credentials = await source(lookup);
@@ -58,6 +58,14 @@ function fromWebIdentity(lookup: Lookup): Promise<Credentials> | undefined {
   if (!tokenFile) return undefined;
   if (!arn) throw sourceFailure("AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_ROLE_ARN is not set");
   return assumeRoleWithWebIdentity(lookup, { arn, sessionName }, tokenFile);
+}
+
+/** Keys in a file that the user has named are used as they are, whichever role the config file has for their profile. */
+function fromGivenKeys(lookup: Lookup): Promise<Credentials | undefined> | undefined {
+  const config = lookup.config.withoutConfigFile();
+  const profile = config.profile();
+  const hasOnlyKeys = profile?.has("aws_access_key_id") && !profile.has("role_arn");
+  return hasOnlyKeys ? fromSelectedProfile({ ...lookup, config }) : undefined;
 }
 
 function fromSelectedProfile(lookup: Lookup): Promise<Credentials | undefined> | undefined {
