@@ -147,6 +147,7 @@ therefore also needs \`moldau.cluster.certificates\`, or \`moldau.cluster.insecu
 
 \`moldau up\` runs in a shell where \`KAFKA_…\` may configure an application. It ignores invalid values and the keys that clients have too, such as
 \`KAFKA_COMPRESSION_TYPE\` and, unless you set \`listeners\`, \`KAFKA_SSL_KEYSTORE_LOCATION\`. It prints which settings it applies and which it ignores.
+An invalid value of a security setting that only brokers have, such as \`KAFKA_SSL_CLIENT_AUTH\`, prevents the start.
 
 ## Nodes: Kafka's keys
 

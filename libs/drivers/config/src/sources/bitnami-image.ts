@@ -141,7 +141,9 @@ function accountsOf(setup: ImageSetup, users: string, passwords: string, split =
   // The image's default names go with a password of the user's own.
   if (names.length === 0 && secrets.length === 1) names.push(users.includes("CONTROLLER") ? "controller_user" : "user");
   if (names.length === secrets.length) return names.map((name, i) => [name, secrets[i]!]);
-  setup.findings.problems.push(`${passwords} must have one password for each name in ${users}`);
+  // Without any password, the image would use its public default.
+  if (secrets.length === 0) setup.findings.notes.push(`${users}: no effect without ${passwords}`);
+  else setup.findings.problems.push(`${passwords} must have one password for each name in ${users}`);
   return [];
 }
 

@@ -136,5 +136,6 @@ function keyOfOwn(variable: string): string {
 }
 
 function isKeyOfKafka(key: string): boolean {
-  return brokerConfigDefinitions.has(key) || key.startsWith("listener.name.") || judgementOf(key, "") !== undefined;
+  const hasOwnName = /^(listener\.name|config\.providers)\./.test(key);
+  return brokerConfigDefinitions.has(key) || hasOwnName || judgementOf(key, "") !== undefined;
 }

@@ -86,7 +86,11 @@ describe("bitnami/kafka", () => {
 
   it("the image's public default password is never accepted", () => {
     expect(JSON.stringify(given(sasl))).not.toContain("bitnami");
-    expect(() => given({ ...sasl, KAFKA_CLIENT_USERS: "ada" })).toThrow("one password for each name");
+    const withoutPassword = loadConfig({ env: { ...sasl, KAFKA_INTER_BROKER_USER: "ada" } });
+    expect(JSON.stringify([...withoutPassword.given()])).not.toContain("ada");
+    expect(withoutPassword.warnings()).toContainEqual(expect.stringMatching(/^KAFKA_INTER_BROKER_USER: no effect/));
+    const tooFew = { KAFKA_CLIENT_USERS: "ada,bob", KAFKA_CLIENT_PASSWORDS: "tea" };
+    expect(() => given({ ...sasl, ...tooFew })).toThrow("one password for each name");
   });
 
   it("the accounts of brokers and controllers are valid only at their listeners", () => {

@@ -6,8 +6,14 @@ import type { EnvironmentSettings } from "./environment";
 /** Broker keys that clients have too, or that applications use for themselves. Source: CommonClientConfigs, librdkafka's CONFIGURATION.md. */
 const clientKeys =
   /^(compression\..+|connections\.max\.idle\.ms|fetch\.max\.bytes|request\.timeout\.ms|socket\.connection\.setup\..+|metrics?\..+|security\.providers|log\.dir)$/;
-const securityKeys = /^(ssl|sasl)\./;
-const brokerSecurityKeys = /^(ssl\.(client\.auth|principal\.|allow\.)|sasl\.(enabled\.|server\.|mechanism\.))/;
+const securityKeys = /^(ssl\.|sasl\.|config\.providers)/;
+/** No client has these keys. An invalid value is an error: ignoring it would remove the protection. */
+const protectiveKeys = [
+  /^(authorizer\.class\.name|super\.users|allow\.everyone\.if\.no\.acl\.found|principal\.builder\.class)$/,
+  /^listener\.(name\.|security\.protocol\.map$)/,
+  /^(create\.topic|alter\.config)\.policy\.class\.name$/,
+  /^(ssl\.(client\.auth|principal\.|allow\.)|sasl\.(enabled\.|server\.|mechanism\.(inter|controller)\.))/,
+];
 
 /**
  * Removes the `KAFKA_…` variables that are probably meant for a client, and reports both those and the ones that apply. TLS and SASL
@@ -20,9 +26,11 @@ export function settingsOfShell(
   const ownsSecurity = hasListeners || found.settings.some(({ key }) => key === "listeners");
   const isIgnored = ({ key, value, variable }: EnvironmentSettings["settings"][number]): boolean => {
     if (!/^KAFKA_(?!CFG_)/.test(variable)) return false;
+    if (protectiveKeys.some((keys) => keys.test(key))) return false;
+    if (key.startsWith("config.providers.")) return !ownsSecurity;
     const definition = brokerDefinitionOf(key);
     if (definition === undefined || validateValue(definition, value) !== undefined) return true;
-    return clientKeys.test(key) || (!ownsSecurity && securityKeys.test(key) && !brokerSecurityKeys.test(key));
+    return clientKeys.test(key) || (!ownsSecurity && securityKeys.test(key));
   };
   const ignored = found.settings.filter(isIgnored);
   const settings = found.settings.filter((setting) => !ignored.includes(setting));
