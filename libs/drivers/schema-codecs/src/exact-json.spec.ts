@@ -64,3 +64,23 @@ it("prints a Map, a Date, toJSON and inherited fields", () => {
   const value = [new Map([["a", 1]]), new Date(0), { toJSON: () => 2n }, Object.create({ b: 3 }), { c: undefined }];
   expect(printJson(value)).toBe('[{"a":1},"1970-01-01T00:00:00.000Z",2,{"b":3},{}]');
 });
+
+it("prints a bigint with the toJSON that the program has defined", () => {
+  function toJSON(this: bigint) {
+    return this.toString();
+  }
+  Object.assign(BigInt.prototype, { toJSON });
+  try {
+    expect(printJson({ id: 2n ** 60n })).toBe('{"id":"1152921504606846976"}');
+  } finally {
+    Reflect.deleteProperty(BigInt.prototype, "toJSON");
+  }
+});
+
+const { rawJSON } = JSON as { rawJSON?: (text: string) => unknown };
+
+// Node 20 has no JSON.rawJSON.
+(rawJSON ? it : it.skip)("prints raw JSON as its value", () => {
+  const value = [rawJSON!("0.123456789012345678"), { toJSON: () => rawJSON!('"a"') }];
+  expect(printJson(value)).toBe('[0.123456789012345678,"a"]');
+});

@@ -1,7 +1,7 @@
 // How the codecs look at JavaScript values. Type tests also work across realms, such as Jest's sandbox.
 import { types } from "node:util";
 import { Mismatch, shortened } from "./codec-error";
-import { isNumeric } from "./numbers";
+import { isNumeric, numberIn } from "./numbers";
 
 export type Fields = Record<string, unknown>;
 
@@ -49,10 +49,19 @@ export function put(object: Fields, key: string, value: unknown): void {
 
 /** Applies `toJSON` as `JSON.stringify` does, except that an invalid `Date` does not become null. */
 export function afterToJson(value: unknown): unknown {
+  // Programs define `BigInt.prototype.toJSON`, because `JSON.stringify` rejects a bigint without it.
+  if (typeof value === "bigint") return withoutRawJson((value as { toJSON?(): unknown }).toJSON?.() ?? value);
   if (typeof value !== "object" || value === null || isNumeric(value)) return value;
   if (types.isDate(value)) return new Date(millisecondsOf(value)).toISOString();
   if (types.isBoxedPrimitive(value)) return value.valueOf();
-  return "toJSON" in value && typeof value.toJSON === "function" ? value.toJSON() : value;
+  return withoutRawJson("toJSON" in value && typeof value.toJSON === "function" ? value.toJSON() : value);
+}
+
+/** `JSON.rawJSON` (Node 21) wraps the text of a primitive value in an object. */
+function withoutRawJson(value: unknown): unknown {
+  if ((JSON as { isRawJSON?(value: unknown): boolean }).isRawJSON?.(value) !== true) return value;
+  const { rawJSON } = value as { rawJSON: string };
+  return numberIn(rawJSON) ?? JSON.parse(rawJSON);
 }
 
 export function millisecondsOf(date: Date): number {

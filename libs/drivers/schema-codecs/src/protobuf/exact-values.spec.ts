@@ -127,3 +127,21 @@ it.each([
   expect(() => decode(changed)).toThrow(`/n/v: the reader's ${read} cannot hold ${changed}`);
   expect(decode(kept).n.v.map(Number)).toEqual([kept]);
 });
+
+it("writes the objects of other code generators, with their own properties and their 64-bit integers", () => {
+  // As in the package `long`.
+  const id: unknown = Object.create({ __isLong__: true, toString: () => "9007199254740993" });
+  const next: unknown = Object.assign(Object.create({ $type: {} }), { id });
+  expect(order.encode({ $type: "Order", next })).toEqual(order.encode({ next: { id: 2n ** 53n + 1n } }));
+});
+
+it("keeps the type URL of an Any in JSON, at any depth", () => {
+  const codec = compiled(`syntax = "proto3"; ${imports.join("")}
+    message M { google.protobuf.Any one = 1; repeated M a_list = 2; map<int64, google.protobuf.Any> by_id = 3; }`).codec();
+  const empty = { aList: [], byId: {} };
+  const leaf = { "@type": "/google.protobuf.Duration", value: "1s" };
+  const byId = { 7: { "@type": "example.com/types/google.protobuf.Any", value: leaf } };
+  const json = { ...empty, aList: [{ ...empty, one: { "@type": "example.com/M", ...empty, byId } }] };
+  expect(codec.decode(codec.encode(json, "json"), "json")).toEqual(json);
+  expect(codec.encode({ by_id: byId }, "json")).toEqual(codec.encode({ byId }, "json"));
+});

@@ -45,13 +45,18 @@ function givenMembers(type: DescMessage, value: Fields): Map<Member, string> {
     const member = membersByName.get(type)!.get(key);
     if (member && !given.has(member)) given.set(member, key);
     else if (member) throw Mismatch.under(key, new Mismatch(`the field is also given as ${given.get(member)}`));
-    else if (key !== "$typeName" && key !== "$unknown" && !(isGenerated && isUnset(value[key]))) {
+    else if (!isAnnotation(key) && !(isGenerated && isUnset(value[key]))) {
       const field = type.fields.find(({ name, localName }) => name === key || localName === key);
       const remedy = field?.oneof ? `; write ${field.oneof.localName}: { case: "${field.localName}", value }` : "";
       throw Mismatch.under(key, new Mismatch(`${type.typeName} has no such field${remedy}`));
     }
   }
   return given;
+}
+
+/** No field's name begins with `$`. Code generators use such properties for themselves, as ts-proto does with `$type`. */
+function isAnnotation(key: string): boolean {
+  return key.startsWith("$");
 }
 
 /** Code generated from a newer schema has further fields. Nothing is lost while they have their zero values. */

@@ -1,11 +1,12 @@
 import { type DescFile, type DescMessage, fromBinary, fromJson, type Registry, toBinary } from "@bufbuild/protobuf";
-import { nestedTypes } from "@bufbuild/protobuf/reflect";
+import { nestedTypes, reflect } from "@bufbuild/protobuf/reflect";
 import { fileDescriptorsOf } from "@moldau/protobuf";
 import type { Codec, CompiledSchema, Form, SchemaSource } from "../codec";
 import { blaming, CodecError } from "../codec-error";
 import { checkMessage } from "./check-message";
 import { checkedJson } from "./checked-json";
 import { messageOf } from "./message-of";
+import { restoreTypeUrls } from "./type-urls";
 import { usableRegistry } from "./usable-registry";
 import { wholeJson } from "./whole-json";
 
@@ -63,14 +64,13 @@ class MessageCodec implements Codec {
 
   encode(value: unknown, form: Form = "value"): Uint8Array {
     const { message, registry } = this;
-    return blaming("data", () =>
-      toBinary(
-        message,
-        form === "value"
-          ? messageOf(message, value)
-          : fromJson(message, checkedJson(message, value, registry), { registry }),
-      ),
-    );
+    return blaming("data", () => {
+      if (form === "value") return toBinary(message, messageOf(message, value));
+      const json = checkedJson(message, value, registry);
+      const made = fromJson(message, json, { registry });
+      restoreTypeUrls(reflect(message, made, false), json, registry);
+      return toBinary(message, made);
+    });
   }
 
   decode(payload: Uint8Array, form: Form = "value", reader?: Codec): unknown {

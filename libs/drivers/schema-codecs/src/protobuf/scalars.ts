@@ -3,7 +3,7 @@ import { types } from "node:util";
 import { type JsonValue, ScalarType } from "@bufbuild/protobuf";
 import { Mismatch } from "../codec-error";
 import { asDouble, asFloat, INT32, INT64, integerIn, isNumeric, nonFiniteIn, numberIn } from "../numbers";
-import { afterToJson, entriesOf, type Fields, put, under, unexpected, wellFormed } from "../objects";
+import { afterToJson, entriesOf, type Fields, isFields, put, under, unexpected, wellFormed } from "../objects";
 
 /** As in Google's parsers. */
 export const MESSAGE_DEPTH_MAX = 100;
@@ -40,13 +40,19 @@ export function scalarOf(type: ScalarType, value: unknown): string | boolean | n
     const isByte = (each: unknown) => typeof each === "number" && (each & 0xff) === each;
     if (types.isUint8Array(value) || (Array.isArray(value) && [...value].every(isByte))) return Uint8Array.from(value);
   } else {
-    const number = typeof value === "string" ? (nonFiniteIn(value) ?? numberIn(value)) : value;
+    const given = isLong(value) ? value.toString() : value;
+    const number = typeof given === "string" ? (nonFiniteIn(given) ?? numberIn(given)) : given;
     const range = integerRanges.get(type);
     if (!range && isNumeric(number)) return type === ScalarType.FLOAT ? asFloat(number) : asDouble(number);
     const integer = range && integerIn(number, range);
     if (integer !== undefined) return range === INT32 || range === UINT32 ? Number(integer) : BigInt(integer);
   }
   throw unexpected(ScalarType[type].toLowerCase(), value);
+}
+
+/** An integer of the package `long`, which protobuf.js and gRPC use for 64 bits. The property is its own type test. */
+function isLong(value: unknown): value is { toString(): string } {
+  return isFields(value) && value.__isLong__ === true;
 }
 
 /** A `Map` or an object as an object with canonical keys. */
