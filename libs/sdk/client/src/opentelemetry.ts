@@ -5,10 +5,19 @@ export type OpenTelemetry = typeof Api;
 let loaded: OpenTelemetry | null | undefined;
 
 /** The application's `@opentelemetry/api`; null if it has none. Loaded on first use. */
-export function openTelemetry(): OpenTelemetry | null {
+function openTelemetry(): OpenTelemetry | null {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- synchronous, late, and visible to bundlers
   if (loaded === undefined) loaded = require("../opentelemetry-peer.cjs") as OpenTelemetry | null;
   return loaded;
+}
+
+export const TRACER_NAME = "moldau-client";
+
+/** Null unless the application has registered a tracer provider. Many have the package only as a dependency of another. */
+export function registeredOpenTelemetry(): OpenTelemetry | null {
+  const api = openTelemetry();
+  // The API returns a proxy until there is a provider.
+  return api === null || api.trace.getTracer(TRACER_NAME) instanceof api.ProxyTracer ? null : api;
 }
 
 const SAMPLED = 1;

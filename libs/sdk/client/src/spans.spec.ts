@@ -1,7 +1,7 @@
 import { SpanKind, trace } from "@opentelemetry/api";
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
 import type { IncomingRecord } from "./api";
-import { inTraceOf, SendSpan, withTrace } from "./spans";
+import { inTraceOf, SendSpan, tracePoll, withTrace } from "./spans";
 
 const record = (headers: IncomingRecord["headers"]): IncomingRecord => {
   return { topic: "orders", partition: 1, offset: 7, timestampMs: 0, key: null, value: null, headers };
@@ -12,6 +12,14 @@ it("without an SDK nothing happens", () => {
   const run = jest.fn();
   inTraceOf(record([]), run);
   expect(run).toHaveBeenCalled();
+});
+
+it("without an SDK no record is examined", () => {
+  const headers = jest.fn(() => []);
+  const watched = Object.defineProperty(record([]), "headers", { get: headers });
+  tracePoll([watched], 0);
+  inTraceOf(watched, () => undefined);
+  expect(headers).not.toHaveBeenCalled();
 });
 
 it("sending and handling a record are spans of one trace, with the conventions' names", async () => {

@@ -2,7 +2,7 @@
 import { types } from "node:util";
 import type { Attributes, Context, Link, Span, SpanContext, SpanOptions } from "@opentelemetry/api";
 import type { IncomingRecord } from "./api";
-import { type OpenTelemetry, openTelemetry, traceparentOf } from "./opentelemetry";
+import { type OpenTelemetry, registeredOpenTelemetry, TRACER_NAME, traceparentOf } from "./opentelemetry";
 
 type DraftHeaders = readonly { key: string; value: Uint8Array | null }[];
 
@@ -11,7 +11,7 @@ const TRACEPARENT = "traceparent";
 const LINKS_MAX = 128;
 
 function startSpan(api: OpenTelemetry, name: string, options: SpanOptions, parent: Context): Span {
-  return api.trace.getTracer("moldau-client").startSpan(name, options, parent);
+  return api.trace.getTracer(TRACER_NAME).startSpan(name, options, parent);
 }
 
 function attributesOf(name: string, type: string, topic: string | undefined): Attributes {
@@ -32,7 +32,7 @@ export class SendSpan {
 
   /** Undefined without OpenTelemetry. A record that is forwarded with its headers stays in the trace that they name. */
   static open(topic: string, headers?: DraftHeaders): SendSpan | undefined {
-    const api = openTelemetry();
+    const api = registeredOpenTelemetry();
     if (api === null) return undefined;
     const { parent, links } = parentFor(api, contextIn(headers?.find(({ key }) => key === TRACEPARENT)));
     const options = { kind: api.SpanKind.PRODUCER, attributes: attributesOf("send", "send", topic), links };
@@ -64,7 +64,7 @@ export function inTraceOf<T>(
   record: Pick<IncomingRecord, "topic" | "partition" | "offset" | "headers">,
   work: () => T,
 ): T {
-  const api = openTelemetry();
+  const api = registeredOpenTelemetry();
   if (api === null) return work();
   const { parent, links } = parentFor(api, producerOf(record));
   const attributes = attributesOf("process", "process", record.topic);
@@ -76,7 +76,7 @@ export function inTraceOf<T>(
 
 /** Runs a transaction in a span: the parent of its polls, its sends and its commit. */
 export function inTransactionSpan<T>(transactionalId: string, work: () => T): T {
-  const api = openTelemetry();
+  const api = registeredOpenTelemetry();
   if (api === null) return work();
   const attributes = { "messaging.system": "kafka", "messaging.kafka.transactional.id": transactionalId };
   return runIn(api, startSpan(api, "transaction", { attributes }, api.context.active()), work);
@@ -84,7 +84,7 @@ export function inTransactionSpan<T>(transactionalId: string, work: () => T): T 
 
 /** Records a poll that has returned records. They belong to many traces, so the span has a link to each producer. */
 export function tracePoll(records: readonly IncomingRecord[], startedMs: number): void {
-  const api = openTelemetry();
+  const api = registeredOpenTelemetry();
   if (api === null || records.length === 0) return;
   const links: Link[] = [];
   for (let i = 0; i < records.length && links.length < LINKS_MAX; i++) {
