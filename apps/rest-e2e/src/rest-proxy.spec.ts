@@ -374,8 +374,10 @@ describe("version 3", () => {
     await produce("late", 1, 2, 3);
     const at = await instance("late");
     await ok(`POST ${at}/subscription`, { topics: ["late"] });
-    await ok(`POST ${at}/offsets`, { offsets: await read(at, "max_bytes=1") });
+    const offsets = await read(at, "max_bytes=1");
     const group = "consumer-groups/late";
+    expect(await rows(`${group}/lags`)).toMatchObject([{ current_offset: -1, log_end_offset: 3, lag: 3 }]);
+    await ok(`POST ${at}/offsets`, { offsets });
     const id = (await rows(`${group}/consumers`))[0]!.consumer_id as string;
     const lag = { consumer_id: id, topic_name: "late", current_offset: 1, log_end_offset: 3, lag: 2 };
     expect(await ok(`GET ${v3}/${group}`)).toMatchObject({ state: "STABLE", type: "CLASSIC", is_simple: false });

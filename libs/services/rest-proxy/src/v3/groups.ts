@@ -1,6 +1,6 @@
 // Version 3: consumer groups, their members, and their lag.
 import type { GroupDescription, TopicPartitionName } from "@moldau/client";
-import { partitionName } from "@moldau/inspect";
+import { firstOffsetsWhereKnown, partitionName } from "@moldau/inspect";
 import { Code, found } from "../api/errors";
 import { numberIn } from "../api/look-up";
 import type { Asked } from "../api/operation";
@@ -164,7 +164,10 @@ function assignmentsOf(member: Member): Assignment[] {
   );
 }
 
-/** Of all partitions with a committed offset, the largest lag first. One without a consumer has empty ids. */
+/**
+ * Of all partitions that are assigned or have a committed offset, the largest lag first. One without a consumer has empty
+ * ids. One without a committed offset counts from its log start offset, as in the CLI and the metrics.
+ */
 async function lagsOf(asked: Asked): Promise<Lag[]> {
   const { admin } = asked.clients;
   const groupId = asked.params.consumer_group_id!;
@@ -172,15 +175,20 @@ async function lagsOf(asked: Asked): Promise<Lag[]> {
   const owners = new Map(assigned.map((each) => [partitionName(each), each.member]));
   const none = { groupId, memberId: "", instanceId: null, clientId: "", host: "", assignment: [] };
   const committed = (await admin.committedOffsets(groupId)).filter(({ offset }) => offset >= 0);
-  const ends = await admin.listOffsets(committed, "latest");
-  const all = committed.map(({ topic, partition, offset }) => {
-    const name = partitionName({ topic, partition });
+  const offsets = new Map(committed.map((each) => [partitionName(each), each.offset]));
+  const uncommitted = assigned.filter((each) => !offsets.has(partitionName(each)));
+  const starts = await firstOffsetsWhereKnown(admin, uncommitted);
+  const known = uncommitted.filter((each) => starts.has(partitionName(each)));
+  const partitions = new Map([...committed, ...known].map((each) => [partitionName(each), each]));
+  const ends = await admin.listOffsets([...partitions.values()], "latest");
+  const all = [...partitions].map(([name, { topic, partition }]) => {
+    const offset = offsets.get(name) ?? starts.get(name)!;
     const end = ends.get(name) ?? offset;
     return {
       topic,
       partition,
       member: owners.get(name) ?? none,
-      committed: offset,
+      committed: offsets.get(name) ?? -1,
       end,
       lag: Math.max(0, end - offset),
     };
