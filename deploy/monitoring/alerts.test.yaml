@@ -213,6 +213,17 @@ tests:
         values: 0x9 600x30
       - series: 'kafka_consumergroup_lag_seconds{job="moldau",instance="a:9644",group="billing",topic="orders",partition="1",consumergroup="billing"}'
         values: 0x40
+      - series: 'kafka_consumergroup_current_offset{job="moldau",instance="a:9644",group="billing",topic="orders",partition="0",consumergroup="billing"}'
+        values: 7x40
+      # Without committed offsets: one group waits at the end of a quiet partition, the other one is stuck.
+      - series: 'kafka_consumergroup_lag_seconds{job="moldau",instance="a:9644",group="waiting",topic="orders",partition="2",consumergroup="waiting"}'
+        values: 0x9 600x30
+      - series: 'kafka_consumergroup_lag{job="moldau",instance="a:9644",group="waiting",topic="orders",partition="2",consumergroup="waiting"}'
+        values: 50x40
+      - series: 'kafka_consumergroup_lag_seconds{job="moldau",instance="a:9644",group="stuck",topic="orders",partition="0",consumergroup="stuck"}'
+        values: 0x9 600x30
+      - series: 'kafka_consumergroup_lag{job="moldau",instance="a:9644",group="stuck",topic="orders",partition="0",consumergroup="stuck"}'
+        values: 50+1x40
     alert_rule_test:
       - alertname: MoldauConsumerBehind
         eval_time: 19m
@@ -226,6 +237,13 @@ tests:
               topic: orders
             exp_annotations:
               summary: "Group billing is 10m 0s behind in orders"
+          - exp_labels:
+              severity: warning
+              job: moldau
+              group: stuck
+              topic: orders
+            exp_annotations:
+              summary: "Group stuck is 10m 0s behind in orders"
   - name: MoldauCertificateExpires
     interval: 1m
     input_series:

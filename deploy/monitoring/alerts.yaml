@@ -100,7 +100,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is idle for only {{ $value | humanizePercentage }} of the time"
       - alert: MoldauConsumerBehind
-        expr: max by (job, namespace, strimzi_io_cluster, group, topic) (kafka_consumergroup_lag_seconds) > 300
+        # A consumer that starts at the end of a quiet partition has nothing to commit, so without a committed offset
+        # the lag counts only while records arrive.
+        expr: >-
+          max by (job, namespace, strimzi_io_cluster, group, topic) (
+            kafka_consumergroup_lag_seconds
+            and (kafka_consumergroup_current_offset or changes(kafka_consumergroup_lag[5m]) > 0)
+          ) > 300
         for: 10m
         labels:
           severity: warning
