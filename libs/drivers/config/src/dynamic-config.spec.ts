@@ -25,6 +25,14 @@ it("updates topics' defaults; the finer unit takes precedence", () => {
   expect(dynamic.number("log.retention.ms")).toBe(5000);
 });
 
+it("whitespace around a boolean or a choice does not change its meaning", () => {
+  const dynamic = config();
+  const own = layer(["unclean.leader.election.enable", "true "], ["listener.name.ssl.ssl.client.auth", " required"]);
+  dynamic.update({ own, clusterDefault: none });
+  expect(dynamic.boolean("unclean.leader.election.enable")).toBe(true);
+  expect(dynamic.string("listener.name.ssl.ssl.client.auth")).toBe("required");
+});
+
 it("does not change the static values", () => {
   const dynamic = config(["log.cleaner.threads", "2"]);
   dynamic.update({ own: layer(["log.cleaner.threads", "4"]), clusterDefault: none });

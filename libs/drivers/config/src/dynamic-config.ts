@@ -158,6 +158,11 @@ export class DynamicConfig implements Config {
   #usable({ own, clusterDefault }: DynamicLayers): ReadonlyMap<string, string> {
     const set = new Map([...acceptable(clusterDefault, "cluster-wide"), ...acceptable(own)]);
     for (const key of this.#static.list(IGNORE)) set.delete(key);
+    // Validation ignores whitespace around these values, as Kafka's ConfigDef does.
+    for (const [key, value] of set) {
+      const { type, allowed } = brokerDefinitionOf(key)!;
+      if (type === "boolean" || allowed !== undefined) set.set(key, value.trim());
+    }
     return set;
   }
 }

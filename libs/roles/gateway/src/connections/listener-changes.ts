@@ -95,7 +95,7 @@ function checkKey(config: Config, served: readonly string[], name: string, value
   if (suitable.length === 0) {
     throw new ConfigError(`${name} would have no effect: ${named.join(", ")} without ${needsTls ? "TLS" : "SASL"}`);
   }
-  if (!suitable.some(({ read }) => read(key, mechanism) === value)) {
+  if (!suitable.some(({ read }) => read(key, mechanism)?.trim() === value.trim())) {
     throw new ConfigError(`${name} would have no effect on any listener; set listener.name.NAME.${key} instead`);
   }
 }
