@@ -24,6 +24,13 @@ export function keysOf(object: Fields): string[] {
   return keys;
 }
 
+/** The names under which an object has a value that `keysOf` does not find, such as a getter of its class. */
+export function hiddenKeysOf(object: Fields, names: Iterable<string>): string[] {
+  if (Object.getPrototypeOf(object) === Object.prototype) return [];
+  const listed = new Set(keysOf(object));
+  return [...names].filter((name) => !listed.has(name) && fieldOf(object, name) !== undefined);
+}
+
 /** The entries of a `Map` or an object, for types whose schema does not list the keys. Undefined for other values. */
 export function entriesOf(value: unknown): [unknown, unknown][] | undefined {
   if (types.isMap(value)) return [...value];

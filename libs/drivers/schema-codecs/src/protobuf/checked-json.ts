@@ -12,7 +12,18 @@ import {
 import { hasCustomJsonRepresentation, isWrapperDesc } from "@bufbuild/protobuf/wkt";
 import { bufferOf } from "../bytes";
 import { Mismatch } from "../codec-error";
-import { afterToJson, entriesOf, type Fields, isFields, keysOf, put, under, unexpected, wellFormed } from "../objects";
+import {
+  afterToJson,
+  entriesOf,
+  type Fields,
+  hiddenKeysOf,
+  isFields,
+  keysOf,
+  put,
+  under,
+  unexpected,
+  wellFormed,
+} from "../objects";
 import { listOf, mapOf, requireMessageDepth, scalarOf, structOf, structValueOf } from "./scalars";
 
 const fieldsByName = new WeakMap<DescMessage, ReadonlyMap<string, DescField>>();
@@ -66,7 +77,7 @@ class JsonChecker {
     const entries = entriesOf(value);
     if (entries === undefined) throw unexpected(`an object for ${type.typeName}`, value);
     const json: Fields = {};
-    for (const [name, content] of entries) {
+    for (const [name, content] of isFields(value) ? withGetters(type, value, entries) : entries) {
       const key = String(name);
       const field = this.fieldNamed(type, key);
       if (field === undefined)
@@ -77,19 +88,8 @@ class JsonChecker {
   }
 
   private fieldNamed(type: DescMessage, key: string): DescField | DescExtension | undefined {
-    if (!fieldsByName.has(type)) {
-      fieldsByName.set(
-        type,
-        new Map(
-          type.fields.flatMap((field) => [
-            [field.name, field],
-            [field.jsonName, field],
-          ]),
-        ),
-      );
-    }
     const extension = /^\[.*\]$/.test(key) ? this.registry.getExtension(key.slice(1, -1)) : undefined;
-    return extension?.extendee === type ? extension : fieldsByName.get(type)!.get(key);
+    return extension?.extendee === type ? extension : fieldsByNameOf(type).get(key);
   }
 
   private field(field: DescField | DescExtension, value: unknown, depth: number): unknown {
@@ -101,6 +101,26 @@ class JsonChecker {
     if (field.fieldKind === "list") return listOf(value, item);
     return field.fieldKind === "map" ? mapOf(field.mapKey, value, item) : item(value);
   }
+}
+
+/** Adds the fields that an instance of a class has only as getters. */
+function withGetters(type: DescMessage, value: Fields, entries: [unknown, unknown][]): [unknown, unknown][] {
+  const fields = fieldsByNameOf(type);
+  const given = new Set(entries.map(([name]) => fields.get(String(name))));
+  const all = [...entries];
+  for (const key of hiddenKeysOf(value, fields.keys())) {
+    if (!given.has(fields.get(key))) all.push([key, value[key]]);
+    given.add(fields.get(key));
+  }
+  return all;
+}
+
+function fieldsByNameOf(type: DescMessage): ReadonlyMap<string, DescField> {
+  if (!fieldsByName.has(type)) {
+    const names = type.fields.flatMap((field) => [field.name, field.jsonName].map((name) => [name, field] as const));
+    fieldsByName.set(type, new Map(names));
+  }
+  return fieldsByName.get(type)!;
 }
 
 function scalar(type: ScalarType, given: unknown): unknown {

@@ -145,3 +145,17 @@ it("keeps the type URL of an Any in JSON, at any depth", () => {
   expect(codec.decode(codec.encode(json, "json"), "json")).toEqual(json);
   expect(codec.encode({ by_id: byId }, "json")).toEqual(codec.encode({ byId }, "json"));
 });
+
+it.each(["value", "json"] as const)("writes getters under either name of their field, in the form %s", (form) => {
+  class Item {
+    count = 2;
+    get item_name() {
+      return "tea";
+    }
+    get paid() {
+      return true;
+    }
+  }
+  const plain = { count: 2, itemName: "tea", paid: true };
+  expect(order.encode({ next: new Item() }, form)).toEqual(order.encode({ next: plain }, form));
+});

@@ -3,7 +3,7 @@ import { types } from "node:util";
 import { create, type DescField, type DescMessage, type DescOneof, type Message, ScalarType } from "@bufbuild/protobuf";
 import { isWrapperDesc, timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { Mismatch } from "../codec-error";
-import { fieldOf, type Fields, isFields, keysOf, millisecondsOf, under, unexpected } from "../objects";
+import { fieldOf, type Fields, hiddenKeysOf, isFields, keysOf, millisecondsOf, under, unexpected } from "../objects";
 import { listOf, mapOf, requireMessageDepth, scalarOf, structOf } from "./scalars";
 
 type Member = DescField | DescOneof;
@@ -39,10 +39,11 @@ function givenMembers(type: DescMessage, value: Fields): Map<Member, string> {
     const names = (key: "name" | "localName") => type.members.map((member) => [member[key], member] as const);
     membersByName.set(type, new Map([...names("name"), ...names("localName")]));
   }
+  const members = membersByName.get(type)!;
   const isGenerated = value.$typeName !== undefined;
   const given = new Map<Member, string>();
   for (const key of isGenerated ? Object.keys(value) : keysOf(value)) {
-    const member = membersByName.get(type)!.get(key);
+    const member = members.get(key);
     if (member && !given.has(member)) given.set(member, key);
     else if (member) throw Mismatch.under(key, new Mismatch(`the field is also given as ${given.get(member)}`));
     else if (!isAnnotation(key) && !(isGenerated && isUnset(value[key]))) {
@@ -50,6 +51,10 @@ function givenMembers(type: DescMessage, value: Fields): Map<Member, string> {
       const remedy = field?.oneof ? `; write ${field.oneof.localName}: { case: "${field.localName}", value }` : "";
       throw Mismatch.under(key, new Mismatch(`${type.typeName} has no such field${remedy}`));
     }
+  }
+  for (const key of isGenerated ? [] : hiddenKeysOf(value, members.keys())) {
+    const member = members.get(key)!;
+    if (!given.has(member)) given.set(member, key);
   }
   return given;
 }
