@@ -1,70 +1,72 @@
-# docs/kubernetes.md explains these values; values.schema.json checks them.
+# docs/kubernetes.md describes the chart; values.schema.json validates these values.
 
 image:
-  # Required: there is no public image. docs/containers.md says how to build one.
+  # Required: there is no public image. docs/containers.md explains how to build one.
   repository: ""
-  # Default: the chart's appVersion. May end with @sha256:…
+  # Default: the chart's appVersion. The tag can end with a digest (@sha256:…).
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
 clusterDomain: cluster.local
 
-# On OpenShift, pods take their user and group ids from the namespace and may reach its DNS. auto, true or false.
+# On OpenShift, pods take their user and group ids from the namespace and can reach OpenShift's DNS.
+# One of auto, true and false.
 openShift: auto
 
-# Keys of docs/reference/configuration.md, for all roles. ${env:NAME} and ${dir:FOLDER:FILE} read what `env` and `volumes` provide.
-# Put numbers with more than 15 digits in quotes.
+# Configuration keys for all roles (docs/reference/configuration.md). Quote numbers with more than 15 digits.
+# The placeholders ${env:NAME} and ${dir:FOLDER:FILE} read values from `pods.env` and `pods.volumes`.
 config: {}
 
 security:
-  # TLS, logins and access rights for clients, and certificates between the roles. It cannot change after the installation.
+  # Enables TLS, authentication and ACLs for clients, and mutual TLS between nodes. Cannot change after installation.
   enabled: true
-  # cert-manager, or secrets: they exist already, for example from `moldau cert kubernetes`.
+  # Either cert-manager, or secrets to use existing Secrets, for example from `moldau cert kubernetes`.
   certificates: cert-manager
-  # An issuer that signs for this cluster only, as {name, kind}. Default: the chart makes an authority.
+  # An issuer that signs only for this cluster, as {name, kind}. Default: the chart creates a certificate authority (CA).
   issuerRef: {}
-  # A Secret with `password` and `client.properties` of the user admin. Default: the chart makes one.
+  # A Secret with the `password` and `client.properties` of the user admin. Default: the chart creates one.
   adminSecret: ""
 
-# Clients outside of Kubernetes.
+# Access for clients outside Kubernetes.
 external:
   # None, LoadBalancer, NodePort or TLSRoute.
   type: None
   # The name or address that clients connect to.
   host: ""
-  # The bootstrap port; node n is at this port + n, except with TLSRoute. Default: 9092, 30092 for NodePort, 443 for TLSRoute.
+  # The bootstrap port. Node n is at this port + n, except with TLSRoute.
+  # Default: 9092, 30092 for NodePort, 443 for TLSRoute.
   port: 0
-  # Of the Service.
+  # Annotations of the external Service.
   annotations: {}
   loadBalancerClass: ""
-  # CIDRs that the load balancer lets in; empty for all.
+  # CIDR ranges that the load balancer accepts. An empty list allows all addresses.
   sourceRanges: []
-  # Local keeps the clients' addresses, for access rights and limits by host.
+  # Local preserves the clients' source addresses, which host-based ACLs and per-address limits need.
   trafficPolicy: Local
-  # TLSRoute: the listeners of a Gateway, in Passthrough mode.
+  # For TLSRoute: the Gateway listeners to attach to. They must be in Passthrough mode.
   parentRefs: []
-  # The certificate for `host`, if not from the cluster's authority: another issuer, or a TLS Secret.
+  # To use a certificate for `host` that is not from the cluster's CA, set either an issuer or a TLS Secret.
   issuerRef: {}
   tlsSecret: ""
 
-# For all pods. Each of these keys can also be given for one role, where it replaces the value here.
+# Settings for all pods. Setting one of these keys under a role replaces the value for that role.
 pods:
-  # required: never two pods of a role on one machine. preferred: also runs on a Kubernetes of one machine.
+  # With required, two pods of a role never share a machine. With preferred, a single-node Kubernetes cluster works too.
   spreadOverHosts: preferred
   # required or preferred. With required, nodes without a zone label are not used.
   spreadOverZones: preferred
-  # For the recovery of logs after a crash; then the pod is restarted.
+  # Time allowed for startup, including log recovery after a crash. A pod that takes longer is restarted.
   startupSeconds: 3600
   nodeSelector: {}
   nodeAffinity: {}
   tolerations: []
   priorityClassName: ""
-  # An existing ServiceAccount, for a cloud's workload identity or OpenShift's security context constraints.
+  # An existing ServiceAccount, for cloud workload identity or OpenShift's security context constraints.
   serviceAccountName: ""
   annotations: {}
   labels: {}
-  # An entry replaces the chart's variable of that name; NODE_OPTIONS is added to the chart's heap size.
+  # An entry replaces the chart's variable of that name. NODE_OPTIONS is added to the chart's heap size option.
   env: []
   volumes: []
   volumeMounts: []
@@ -73,13 +75,14 @@ pods:
     runAsUser: 65532
     runAsGroup: 65532
     fsGroup: 65532
-    # Otherwise each start walks through the whole volume.
+    # Without this policy, every pod start would traverse the whole volume to change ownership.
     fsGroupChangePolicy: OnRootMismatch
     seccompProfile: { type: RuntimeDefault }
 
-# In each role, `cpu` is a request without a limit. `memory` is request and limit; the JavaScript heap may take half of it.
+# For each role, `cpu` is a request without a limit, and `memory` is both the request and the limit.
+# The JavaScript heap can use half of `memory`.
 controller:
-  # 1, 3 or 5. It cannot change after the installation.
+  # 1, 3 or 5. Cannot change after installation.
   replicas: 3
   cpu: 250m
   memory: 1Gi
@@ -91,17 +94,17 @@ controller:
 broker:
   replicas: 3
   cpu: 1
-  # The page cache counts towards it.
+  # The page cache counts towards this limit.
   memory: 4Gi
   gracePeriodSeconds: 120
-  # How long a restarted broker holds up a roll until its replicas are in sync; -1 for no limit.
+  # How long a rolling restart waits for a restarted broker's replicas to be in sync. -1 means no limit.
   inSyncTimeoutSeconds: 3600
   spreadOverHosts: required
   storage:
     # An upgrade with a larger size expands the volumes.
     size: 100Gi
     className: ""
-    # Only with `helm template` or Argo CD, when `size` has grown: the size at the installation.
+    # With `helm template` or Argo CD, set this to the size at installation when you raise `size`.
     initialSize: ""
   config: {}
 
@@ -117,12 +120,12 @@ gateway:
   cpu: 1
   memory: 1Gi
   gracePeriodSeconds: 60
-  # The first part of the grace period, in which load balancers learn that the pod is leaving.
+  # The first part of the grace period, during which the pod keeps serving while load balancers remove it.
   preStopSeconds: 5
-  # Clients connect anew after about this time, so that new gateways get work.
+  # Connections are closed after about this time, so that reconnecting clients reach new gateways.
   connectionMaxAgeSeconds: 900
   autoscaling:
-    # From `replicas` to `maxReplicas`.
+    # Scales the gateways between `replicas` and `maxReplicas`.
     enabled: false
     maxReplicas: 10
     # eventLoop needs a metrics adapter; cpu needs only the metrics server.
@@ -137,9 +140,9 @@ registry:
   memory: 512Mi
   gracePeriodSeconds: 30
   preStopSeconds: 5
-  # A Secret with the `client.properties` of the registry's own user. Default: the administrator's.
+  # A Secret with the `client.properties` of the user that the registry connects as. Default: the user admin.
   clientSecret: ""
-  # Further options of `moldau registry`.
+  # Additional command-line options for `moldau registry`.
   args: []
 
 rest:
@@ -149,24 +152,25 @@ rest:
   memory: 1Gi
   gracePeriodSeconds: 30
   preStopSeconds: 5
-  # As for the registry. Requests run with the rights of their callers.
+  # A Secret with the `client.properties` of the user that the REST proxy connects as. Default: the user admin.
+  # HTTP requests run with the permissions of their callers.
   clientSecret: ""
-  # Further options of `moldau rest`.
+  # Additional command-line options for `moldau rest`.
   args: []
 
 networkPolicy:
   enabled: true
-  # Peers that may use the gateways' internal ports, the registry and the REST proxy; empty for all.
+  # Peers that can connect to the gateways' internal ports, the registry and the REST proxy. An empty list allows all.
   clientsFrom: []
-  # Peers that may use the admin ports; empty for none. Probes and port-forwarding need no rule.
+  # Peers that can connect to the admin ports. An empty list allows none. Probes and port-forwarding need no rule.
   adminFrom:
     - namespaceSelector:
         matchLabels: { kubernetes.io/metadata.name: monitoring }
-  # Rules besides DNS and the release's own pods: for an OTLP collector or an identity provider.
+  # Egress rules in addition to DNS and the release's pods, for example for an OTLP collector or an identity provider.
   egress: []
 
 podMonitor:
   enabled: false
   interval: 30s
-  # Those by which Prometheus selects its monitors.
+  # The labels by which Prometheus selects its PodMonitors.
   labels: {}
