@@ -1,3 +1,4 @@
+// The configuration reference and the list of keys without effect, from the definitions of the keys.
 import {
   brokerConfigDefinitions,
   clientMetricsConfigDefinitions,
@@ -8,99 +9,117 @@ import {
   roleNames,
   topicConfigDefinitions,
 } from "@moldau/config";
+import { code, generatedFrom, table } from "./markdown";
 
 const LONG_MAX = "9223372036854775807";
 const INT_MAX = "2147483647";
-
-const whileRunning = { "read-only": "", "per-broker": "one broker", "cluster-wide": "all brokers" } as const;
-
-function cell(text: string): string {
-  return text.replaceAll("|", "\\|").replaceAll("\n", " ");
-}
 
 function valueOf(value: string | null): string {
   if (value === null) return "";
   if (value === "") return "empty";
   if (value === LONG_MAX || value === INT_MAX) return "no limit";
-  return `\`${cell(value)}\``;
+  return code(value);
 }
 
-/** The valid values, as far as the type does not determine them. */
-function range({ allowed, min, max }: ConfigDefinition): string {
-  if (allowed) return `: ${allowed.join(", ")}`;
-  if (min !== undefined && max !== undefined) return `, ${min} to ${max}`;
-  if (min !== undefined) return `, ≥ ${min}`;
-  return max === undefined ? "" : `, ≤ ${max}`;
-}
-
-function meaning({ documentation, inert }: ConfigDefinition): string {
-  return cell(inert ? `${documentation} **No effect here**: ${inert}.` : documentation);
+/** The type, and the valid values if the type does not determine them. */
+function typeOf({ type, allowed, min, max }: ConfigDefinition): string {
+  if (allowed) return `${type}: ${allowed.join(", ")}`;
+  if (min !== undefined && max !== undefined) return `${type}, ${min} to ${max}`;
+  if (min !== undefined) return `${type}, ≥ ${min}`;
+  return max === undefined ? type : `${type}, ≤ ${max}`;
 }
 
 function readers({ name }: ConfigDefinition): string {
   const { roles, partly } = readersOf(name);
   const named = (each: readonly string[]) => (each.length === roleNames.length ? "all" : each.join(", "));
   if (partly === undefined) return named(roles);
-  return `${named(roles)}; on ${partly.roles.length > 1 ? "others" : `a ${named(partly.roles)}`} it only ${partly.effect}`;
+  const others = partly.roles.length > 1 ? "other roles" : `a ${named(partly.roles)}`;
+  return `${named(roles)}; on ${others} it only ${partly.effect}`;
+}
+
+function effective(definitions: ConfigDefinitions): ConfigDefinition[] {
+  return [...definitions.values()].filter(({ inert }) => !inert);
 }
 
 function nodeTable(definitions: readonly ConfigDefinition[]): string {
-  const rows = definitions.map((each) =>
-    [
-      `\`${each.name}\``,
-      `${each.type}${cell(range(each))}`,
+  return table(
+    ["Key", "Type", "Default", "Read by", "Update mode", "Description"],
+    definitions.map((each) => [
+      code(each.name),
+      typeOf(each),
       valueOf(each.default),
       readers(each),
-      whileRunning[each.mode],
-      meaning(each),
-    ].join(" | "),
+      each.mode,
+      each.documentation,
+    ]),
   );
-  return ["| Key | Type | Default | Read by | May change for | Meaning |", "| --- | --- | --- | --- | --- | --- |"]
-    .concat(rows.map((row) => `| ${row} |`))
-    .join("\n");
 }
 
 function resourceTable(definitions: ConfigDefinitions): string {
-  const rows = [...definitions.values()].map((each) =>
-    [
-      `\`${each.name}\``,
-      `${each.type}${cell(range(each))}`,
-      each.synonyms[0] ? `\`${each.synonyms[0].key}\` of the broker` : valueOf(each.default),
-      meaning(each),
-    ].join(" | "),
+  return table(
+    ["Key", "Type", "Default", "Description"],
+    effective(definitions).map((each) => [
+      code(each.name),
+      typeOf(each),
+      each.synonyms[0] ? `the broker's ${code(each.synonyms[0].key)}` : valueOf(each.default),
+      each.documentation,
+    ]),
   );
-  return ["| Key | Type | Default | Meaning |", "| --- | --- | --- | --- |"]
-    .concat(rows.map((row) => `| ${row} |`))
-    .join("\n");
 }
 
-/** The page with all configuration keys, generated from their definitions. */
+export function keysWithoutEffectPage(): string {
+  const resources = {
+    Nodes: brokerConfigDefinitions,
+    Topics: topicConfigDefinitions,
+    Groups: groupConfigDefinitions,
+    "Client metrics subscriptions": clientMetricsConfigDefinitions,
+  };
+  const sections = Object.entries(resources).flatMap(([title, definitions]) => {
+    const rows = [...definitions.values()].flatMap(({ name, documentation, inert }) =>
+      inert ? [[code(name), documentation, inert]] : [],
+    );
+    return rows.length === 0 ? [] : [`## ${title}\n\n${table(["Key", "Meaning in Kafka", "Reason"], rows)}`];
+  });
+  return `${generatedFrom("libs/drivers/config")}
+
+# Keys without effect
+
+Moldau recognizes these configuration keys of Apache Kafka, so that existing files and tools keep working, but it ignores their values.
+A node logs a warning at startup if its configuration sets one of them to a value other than the default. [Configuration](configuration.md) lists the keys that take effect.
+
+${sections.join("\n\n")}
+`;
+}
+
 export function configurationPage(): string {
-  const nodes = [...brokerConfigDefinitions.values()];
-  return `<!-- Written by npm run generate:manual from libs/drivers/config. -->
+  const nodes = effective(brokerConfigDefinitions);
+  return `${generatedFrom("libs/drivers/config")}
 
 # Configuration
 
-Keys are Apache Kafka's; those that only Moldau has begin with \`moldau.\`. Of several sources, the last in this table wins:
+Moldau uses Apache Kafka's configuration keys, and its own keys begin with \`moldau.\`. Kafka's [keys without effect](keys-without-effect.md) have a separate page.
+If several sources set a key, the source that is lowest in this table takes precedence:
 
 | Source | Example for \`num.partitions\` |
 | --- | --- |
 | \`--config FILE\`: \`.properties\`, \`.yaml\` or \`.json\` | \`num.partitions=3\` |
-| variables of the images apache/kafka and confluentinc/cp-kafka | \`KAFKA_NUM_PARTITIONS=3\` |
-| variables of the image bitnami/kafka | \`KAFKA_CFG_NUM_PARTITIONS=3\` |
-| Moldau's variables | \`MOLDAU_NUM_PARTITIONS=3\`; \`MOLDAU_LOG_LEVEL\` is \`moldau.log.level\` |
-| options | \`-o num.partitions=3\` |
+| Environment variables of the apache/kafka and confluentinc/cp-kafka images | \`KAFKA_NUM_PARTITIONS=3\` |
+| Environment variables of the bitnami/kafka image | \`KAFKA_CFG_NUM_PARTITIONS=3\` |
+| Moldau's environment variables | \`MOLDAU_NUM_PARTITIONS=3\`; \`MOLDAU_LOG_LEVEL\` sets \`moldau.log.level\` |
+| Command-line options | \`-o num.partitions=3\` |
 
-What is wrong is reported all at once, with its place:
+A node reports all configuration problems together, each with its source:
 
-| | |
+| Problem | Result |
 | --- | --- |
-| invalid values, and those that ask for something that Moldau does not have, such as TLS or an authorizer | prevent the start |
-| unknown keys, keys of Kafka 3, a key given twice (the last one counts) | a warning with the nearest known name; with \`--strict\`, or given with \`-o\`, they prevent the start |
-| keys that only tune something that Moldau does not have | a warning |
+| A value is invalid, or enables an [unsupported feature](compatibility.md). | Startup fails. |
+| A key is unknown, exists only in Kafka 3, or is set twice (the last value applies). | The node logs a warning, and suggests a similar key for an unknown one. With \`--strict\`, or for an unknown key passed with \`-o\`, startup fails. |
+| A key has no effect in Moldau. | The node logs a warning. |
 
-Keys that may change while the cluster runs are set with \`moldau config set\` or Kafka's \`kafka-configs\`: for one broker, or for one
-broker and all of them.
+## Dynamic configuration
+
+Use \`moldau config set\` or \`kafka-configs\` to change a key without a restart. The column "Update mode" has Kafka's meaning: \`read-only\` requires a restart,
+\`per-broker\` can be changed for one broker, and \`cluster-wide\` can be changed for one broker or as the default of all brokers.
 
 \`\`\`console
 $ moldau config set topic orders retention.ms=86400000
@@ -109,43 +128,42 @@ $ moldau config describe broker 1
 
 ## Which node needs a key
 
-Each node reads only its own configuration. The column "Read by" names the [roles](../operations/operating.md#roles) that read a key; set it on every node that has one of them. A node warns
-at startup of each key that only other roles read. If all nodes get the same file, \`moldau server --shared-config\` turns these warnings off.
+Each node reads only its own configuration. The column "Read by" lists the [roles](../concepts/overview.md#roles) that read a key; set the key on every node that has one of these roles.
+At startup, a node logs a warning for each key that only other roles read. If all nodes share one file, \`moldau server --shared-config\` disables these warnings.
 
-A value that is stored in the cluster overrides the file. The node logs a warning when the two differ; a controller does so while it is the active one.
+A dynamic value overrides the file. The node logs a warning when the two values differ; a controller logs it only while it is the active controller.
 
-\`min.insync.replicas\` always has a stored value while eligible leader replicas are enabled, as they are by default (KIP-966): a new cluster stores that of its first active controller. Change it with
-\`moldau config set broker all min.insync.replicas=2\`.
+\`min.insync.replicas\` always has a dynamic value while eligible leader replicas (KIP-966) are enabled, which is the default. A new cluster stores the value of its first active controller.
+Change it with \`moldau config set broker all min.insync.replicas=2\`.
 
 ## Files and variables of Apache Kafka
 
-Files are read as Java reads them: \`\\\` at the end of a line continues it, and elsewhere it is an escape sign, so paths of Windows need \`/\` or \`\\\\\`. They
-may be UTF-8, Latin-1, or UTF-16 with a byte order mark. \`~\` at the start of a path is the home directory. \`config.providers\` may name Kafka's own
-providers, for variables of the environment (\`\${env:NAME}\`), files and directories, with their parameters \`allowlist.pattern\` and \`allowed.paths\`.
-YAML files may use anchors, aliases and merge keys. A directory with a comma in its name is a URL in \`log.dirs\`: \`file:///srv/a%2Cb\`.
+Properties files follow Java's rules: \`\\\` continues a line or starts an escape sequence, so Windows paths need \`/\` or \`\\\\\`. A file can be encoded in UTF-8, Latin-1, or UTF-16 with a
+byte order mark. \`~\` at the start of a path is the home directory. \`config.providers\` supports Kafka's providers for environment variables (\`\${env:NAME}\`), files and directories,
+including their parameters \`allowlist.pattern\` and \`allowed.paths\`. YAML files can use anchors, aliases and merge keys.
+In \`log.dirs\`, write a directory whose name contains a comma as a URL: \`file:///srv/a%2Cb\`.
 
-In \`KAFKA_…\`, \`_\` is a dot, \`__\` an underscore and \`___\` a hyphen. \`CLUSTER_ID\` is the id of a new cluster. Images have default directories of their own, so name
-the volume in \`KAFKA_LOG_DIRS\`. Variables for Java, such as \`KAFKA_HEAP_OPTS\`, have
-no effect; those that Kubernetes creates for services are ignored.
+In the name of a \`KAFKA_…\` variable, \`_\` stands for a dot, \`__\` for an underscore and \`___\` for a hyphen. \`CLUSTER_ID\` sets the ID of a new cluster. Each image has a different
+default data directory, so set \`KAFKA_LOG_DIRS\` to the volume. JVM variables such as \`KAFKA_HEAP_OPTS\` have no effect, and the variables that Kubernetes creates for services are ignored.
 
-The variables that the images' start scripts interpret work too. A key that is set explicitly takes precedence over them.
+Moldau also supports the following variables of the images' start scripts. A key that is set explicitly takes precedence over them.
 
 | Image | Variables | Meaning |
 | --- | --- | --- |
-| apache/kafka, cp-kafka | \`KAFKA_SSL_KEYSTORE_FILENAME\`, \`KAFKA_SSL_TRUSTSTORE_FILENAME\` | stores in \`/etc/kafka/secrets\` |
-| | \`KAFKA_SSL_KEYSTORE_CREDENTIALS\`, \`KAFKA_SSL_KEY_CREDENTIALS\`, \`KAFKA_SSL_TRUSTSTORE_CREDENTIALS\` | password files in that directory |
-| | \`KAFKA_ADVERTISED_LISTENERS\` without \`KAFKA_LISTENERS\` | a broker listens at the same ports on all interfaces |
-| all | \`KAFKA_OPTS=-Djava.security.auth.login.config=FILE\` | a JAAS file with PLAIN users |
-| bitnami/kafka | \`KAFKA_CLIENT_USERS\`, \`KAFKA_CLIENT_PASSWORDS\` | PLAIN users, and the SCRAM users of a new cluster. The image's default password is never accepted |
-| | \`KAFKA_INTER_BROKER_USER\`, \`KAFKA_CONTROLLER_USER\`, each with \`…_PASSWORD\` | users of the inter-broker and controller listeners |
-| | \`KAFKA_TLS_TYPE\`, \`KAFKA_CERTIFICATE_PASSWORD\`, \`KAFKA_TLS_TRUSTSTORE_FILE\` | \`kafka.keystore.*\` and \`kafka.truststore.*\` in \`/bitnami/kafka/config/certs\` or \`/opt/bitnami/kafka/config/certs\` |
-| | \`KAFKA_TLS_CLIENT_AUTH\`, \`KAFKA_TLS_<LISTENER>_CLIENT_AUTH\` | \`ssl.client.auth\`; \`required\` by default with these stores |
-| | any of these with the suffix \`_FILE\` | a file that contains the value |
+| apache/kafka, cp-kafka | \`KAFKA_SSL_KEYSTORE_FILENAME\`, \`KAFKA_SSL_TRUSTSTORE_FILENAME\` | The keystore and truststore in \`/etc/kafka/secrets\`. |
+| apache/kafka, cp-kafka | \`KAFKA_SSL_KEYSTORE_CREDENTIALS\`, \`KAFKA_SSL_KEY_CREDENTIALS\`, \`KAFKA_SSL_TRUSTSTORE_CREDENTIALS\` | Password files in \`/etc/kafka/secrets\`. |
+| apache/kafka, cp-kafka | \`KAFKA_ADVERTISED_LISTENERS\` without \`KAFKA_LISTENERS\` | The broker listens at the advertised ports on all interfaces. |
+| all | \`KAFKA_OPTS=-Djava.security.auth.login.config=FILE\` | A JAAS file with PLAIN users. |
+| bitnami/kafka | \`KAFKA_CLIENT_USERS\`, \`KAFKA_CLIENT_PASSWORDS\` | PLAIN users, and the SCRAM users of a new cluster. The image's default password is never accepted. |
+| bitnami/kafka | \`KAFKA_INTER_BROKER_USER\`, \`KAFKA_CONTROLLER_USER\`, each with \`…_PASSWORD\` | The users of the inter-broker and controller listeners. |
+| bitnami/kafka | \`KAFKA_TLS_TYPE\`, \`KAFKA_CERTIFICATE_PASSWORD\`, \`KAFKA_TLS_TRUSTSTORE_FILE\` | \`kafka.keystore.*\` and \`kafka.truststore.*\` in \`/bitnami/kafka/config/certs\` or \`/opt/bitnami/kafka/config/certs\`. |
+| bitnami/kafka | \`KAFKA_TLS_CLIENT_AUTH\`, \`KAFKA_TLS_<LISTENER>_CLIENT_AUTH\` | \`ssl.client.auth\`, which defaults to \`required\` with these stores. |
+| bitnami/kafka | Any of its variables above with the suffix \`_FILE\` | A file that contains the value. |
 
-Nodes authenticate each other with [node certificates](../security/between-nodes.md), not with these stores and users. A node whose peers connect to a TLS or SASL listener
-therefore also needs \`moldau.cluster.certificates\`, or \`moldau.cluster.insecure=true\` in a trusted network.
+Nodes authenticate each other with [node certificates](../security/between-nodes.md), not with these stores and users. If other nodes connect to a TLS or SASL listener,
+the node also needs \`moldau.cluster.certificates\`, or \`moldau.cluster.insecure=true\` in a trusted network.
 
-\`moldau up\` runs in a shell where \`KAFKA_…\` may configure an application. It ignores invalid values and the keys that clients have too, such as
+\`moldau up\` often runs in a shell where \`KAFKA_…\` variables configure an application. It therefore ignores invalid values and keys that are also client settings, such as
 \`KAFKA_COMPRESSION_TYPE\` and, unless you set \`listeners\`, \`KAFKA_SSL_KEYSTORE_LOCATION\`. It prints which settings it applies and which it ignores.
 An invalid value of a security setting that only brokers have, such as \`KAFKA_SSL_CLIENT_AUTH\`, prevents the start.
 
@@ -165,7 +183,7 @@ ${resourceTable(topicConfigDefinitions)}
 
 ${resourceTable(groupConfigDefinitions)}
 
-## Subscriptions to clients' metrics
+## Client metrics subscriptions
 
 ${resourceTable(clientMetricsConfigDefinitions)}
 `;

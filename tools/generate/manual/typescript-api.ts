@@ -1,0 +1,94 @@
+// The TypeScript reference: the declaration and documentation of every export of the package's modules.
+import { realpathSync } from "node:fs";
+import { join } from "node:path";
+import ts from "typescript";
+import { byName, code, codeBlock, generatedFrom, root } from "./markdown";
+
+const modules = [
+  { name: "client", guide: "[client guide](../guides/client.md)" },
+  { name: "serdes", guide: "[serializers guide](../guides/serializers.md)" },
+  { name: "testkit", guide: "[testing guide](../guides/testing.md)" },
+];
+
+export const sourceOptions: ts.CompilerOptions = {
+  strict: true,
+  target: ts.ScriptTarget.ES2023,
+  module: ts.ModuleKind.Preserve,
+  customConditions: ["@moldau/source"],
+};
+
+/** The source file behind each module that users import, by its public name. */
+export const entryFiles: ReadonlyMap<string, string> = new Map(
+  modules.map(({ name }) => [`moldau/${name}`, realpathSync(join(root, "node_modules/@moldau", name, "src/index.ts"))]),
+);
+
+export function typeScriptPage(): string {
+  const program = programOfExports();
+  const checker = program.getTypeChecker();
+  const sections = modules.map(({ name, guide }) => {
+    const file = program.getSourceFile(entryFiles.get(`moldau/${name}`)!)!;
+    const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(file)!).sort(byName);
+    const entries = exported.map((alias) => {
+      const symbol = alias.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(alias) : alias;
+      return { name: alias.name, isValue: (symbol.flags & ts.SymbolFlags.Value) !== 0, text: declarationOf(symbol) };
+    });
+    return [
+      `## moldau/${name}`,
+      `The ${guide} has examples. Functions, classes and constants: ${entries
+        .filter(({ isValue }) => isValue)
+        .map((entry) => code(entry.name))
+        .join(", ")}.`,
+      ...[true, false]
+        .flatMap((values) => entries.filter(({ isValue }) => isValue === values))
+        .map((entry) => `### ${entry.name}\n\n${codeBlock("ts", entry.text)}`),
+    ].join("\n\n");
+  });
+  return `${generatedFrom("the exports of the client, serdes and testkit libraries")}
+
+# TypeScript API reference
+
+This page lists every export of [moldau/client](#moldauclient), [moldau/serdes](#moldauserdes) and [moldau/testkit](#moldautestkit).
+In each module, the functions, classes and constants come first, followed by the types. The admin client is the interface [Admin](#admin).
+
+${sections.join("\n\n")}
+`;
+}
+
+/** Follows `export … from` only. Following imports too would load the whole server, which takes seconds. */
+function programOfExports(): ts.Program {
+  const options = { ...sourceOptions, noLib: true, types: [] };
+  const host = ts.createCompilerHost(options, true);
+  host.resolveModuleNameLiterals = (literals, file) =>
+    literals.map((literal) =>
+      ts.isExportDeclaration(literal.parent)
+        ? ts.resolveModuleName(literal.text, file, options, host)
+        : { resolvedModule: undefined },
+    );
+  return ts.createProgram([...entryFiles.values()], options, host);
+}
+
+const declarationFiles = new Map<ts.SourceFile, ts.SourceFile>();
+
+/** The statements of the symbol in its file's `.d.ts` form, which keeps doc comments and omits bodies. */
+function declarationOf(symbol: ts.Symbol): string {
+  const source = symbol.declarations?.[0]?.getSourceFile();
+  if (source === undefined) throw new Error(`the declaration of ${symbol.name} was not found`);
+  if (!declarationFiles.has(source)) {
+    const { outputText } = ts.transpileDeclaration(source.text, { compilerOptions: sourceOptions });
+    declarationFiles.set(source, ts.createSourceFile("module.d.ts", outputText, ts.ScriptTarget.Latest, true));
+  }
+  const statements = declarationFiles.get(source)!.statements.filter((each) => nameOf(each) === symbol.name);
+  if (statements.length === 0) throw new Error(`${source.fileName} does not declare ${symbol.name}`);
+  return statements
+    .map((statement) => statement.getFullText().trim())
+    .join("\n")
+    .replace(/\r/g, "")
+    .replace(/^export (declare )?/gm, "")
+    .replace(/^ +(#private|private .*);\n/gm, "")
+    .replace(/^( {4})+/gm, (indent) => indent.slice(indent.length / 2));
+}
+
+function nameOf(statement: ts.Statement): string | undefined {
+  const declaration = ts.isVariableStatement(statement) ? statement.declarationList.declarations[0] : statement;
+  return ts.getNameOfDeclaration(declaration as ts.Declaration)?.getText();
+}
