@@ -88,9 +88,9 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   configCommands(config, session);
   const quota = program.command("quota").description("limit what clients may use");
   quotaCommands(quota, session);
-  const user = program.command("user").description("create, list and delete users who log in with a password");
+  const user = program.command("user").description("create, list and delete SCRAM users");
   userCommands(user, session);
-  const acl = program.command("acl").description("allow or deny users something, show who may do what");
+  const acl = program.command("acl").description("add, list and remove ACLs");
   aclCommands(acl, session);
   const rebalance = program.command("rebalance").description("balance replicas, leaders and bytes between brokers");
   rebalanceCommands(rebalance, session);
@@ -108,7 +108,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   program.commandsGroup("Other:");
   const profile = program
     .command("profile")
-    .description("save how to connect to clusters, with login and certificates");
+    .description("save connection settings, including credentials and certificates");
   profileCommands(profile, session);
   completion(program, session);
   program.helpCommand("help [command]", "show help for a command");
@@ -128,7 +128,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
     examples([["moldau quota set --client-id batch producer_byte_rate=10000000", "10 MB/s to each broker"]]),
   );
   user.addHelpText("after", examples([["moldau user create alice", "asks for the password"]]));
-  acl.addHelpText("after", examples([["moldau acl list --topic orders", "who may do what with it"]]));
+  acl.addHelpText("after", examples([["moldau acl list --topic orders", "the ACLs that apply to the topic"]]));
   profile.addHelpText(
     "after",
     examples([

@@ -9,36 +9,36 @@ import { rulesOf } from "../access/words";
 export function aclCommands(parent: Command, session: Session): void {
   declareRights(parent.command("add"))
     .description("allow or deny users something")
-    .option("--dry-run", "show the rights, change nothing")
+    .option("--dry-run", "show the ACLs, change nothing")
     .addHelpText(
       "after",
       examples([
         ["moldau acl add --user alice --producer --topic orders", "alice may write to orders"],
         ["moldau acl add --user bob --consumer --topic 'orders-*' --group billing", "bob may read"],
-        ["moldau acl add --user ops --cluster --allow describe,alter", "rights on the cluster"],
+        ["moldau acl add --user ops --cluster --allow describe,alter", "ACLs on the cluster"],
         ["moldau acl add --user '*' --topic salaries --deny read", "nobody, whatever else is allowed"],
       ]),
     )
     .action((options: AclOptions & { dryRun?: boolean }) => add(session, options));
   declareResources(parent.command("list"))
-    .description("list who may do what; for a named resource, all that applies to it")
+    .description("list ACLs; for a named resource, all ACLs that apply to it")
     .addHelpText(
       "after",
       examples([
-        ["moldau acl list", "all rights; super.users need none"],
-        ["moldau acl list --topic orders", "who may do what with orders, also by rights on 'ord*' or '*'"],
+        ["moldau acl list", "all ACLs; super.users need none"],
+        ["moldau acl list --topic orders", "the ACLs for orders, including those on 'ord*' or '*'"],
         ["moldau acl list --user alice", "what alice may do"],
       ]),
     )
     .action((options: AclOptions) => list(session, options));
   declareRights(parent.command("remove"))
-    .description("remove rights: the named ones, or all of a user or resource")
-    .option("--dry-run", "show the rights, change nothing")
+    .description("remove the specified ACLs, or all ACLs of a user or resource")
+    .option("--dry-run", "show the ACLs, change nothing")
     .addHelpText(
       "after",
       examples([
         ["moldau acl remove --user alice --producer --topic orders", "what add has added"],
-        ["moldau acl remove --user alice", "all of her rights"],
+        ["moldau acl remove --user alice", "all of her ACLs"],
       ]),
     )
     .action((options: AclOptions & { dryRun?: boolean }) => remove(session, options));

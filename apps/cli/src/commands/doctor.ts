@@ -10,7 +10,7 @@ export function doctor(program: Command, session: Session): void {
   program
     .command("doctor")
     .description(
-      "check for common problems: certificates, logins, listeners, clocks, disks, replication, open files; exit status 1 on errors",
+      "check for common problems: certificates, authentication, listeners, clocks, disks, replication, open files; exit status 1 on errors",
     )
     .option(
       "--admin <host:port>",
@@ -21,7 +21,7 @@ export function doctor(program: Command, session: Session): void {
       "after",
       examples([
         ["moldau doctor --bootstrap kafka.example.org:9092", "run it where the clients are"],
-        ["moldau doctor --command-config client.properties", "why a client's login or certificate is refused"],
+        ["moldau doctor --command-config client.properties", "why a client's credentials or certificate are rejected"],
         ["moldau doctor --admin 127.0.0.1:9644", "with the clock and open files of a process"],
       ]),
     )

@@ -19,7 +19,7 @@ export function registry(program: Command, session: Session): void {
     .option("--advertise <url>", "where the registry's other nodes reach this one")
     .option("--name <host>", "name by which a reverse proxy on this machine calls it; repeat it", collect)
     .option("--tls-keystore <path>", "key and certificate for HTTPS")
-    .option("--tls-truststore <file>", "authority of the other nodes' certificates")
+    .option("--tls-truststore <file>", "CA of the other nodes' certificates")
     .option("--config <file>", "schema-registry.properties; SCHEMA_REGISTRY_* variables and flags take precedence")
     .addHelpText(
       "after",

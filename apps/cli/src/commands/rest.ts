@@ -21,7 +21,7 @@ export function rest(program: Command, session: Session): void {
     .option("--name <host>", "name by which a reverse proxy on this machine calls it; repeat it", collect)
     .option("--registry <url>", "schema registry, for Avro, JSON Schema and Protobuf")
     .option("--tls-keystore <path>", "key and certificate for HTTPS")
-    .option("--tls-truststore <file>", "authority of the other proxies' certificates")
+    .option("--tls-truststore <file>", "CA of the other proxies' certificates")
     .option("--config <file>", "kafka-rest.properties; KAFKA_REST_* variables and flags take precedence")
     .addHelpText(
       "after",

@@ -10,10 +10,10 @@ const PASSWORD_FILE = "file whose first line is the password; - is standard inpu
 export function userCommands(parent: Command, session: Session): void {
   parent
     .command("create")
-    .description("create a user who logs in with a password; asks for it")
+    .description("create a SCRAM user; prompts for the password")
     .argument("<user>", "name")
     .addOption(
-      new Option("--mechanism <mechanism>", "how the user will log in").choices(mechanisms).default(mechanisms[0]),
+      new Option("--mechanism <mechanism>", "SASL mechanism of the user").choices(mechanisms).default(mechanisms[0]),
     )
     .option("--password-file <file>", PASSWORD_FILE)
     .addHelpText(
@@ -31,7 +31,7 @@ export function userCommands(parent: Command, session: Session): void {
     .command("passwd")
     .description("change a user's password; open connections stay until their session ends")
     .argument("<user>", "name")
-    .addOption(new Option("--mechanism <mechanism>", "one more way in which the user can log in").choices(mechanisms))
+    .addOption(new Option("--mechanism <mechanism>", "add this SASL mechanism for the user").choices(mechanisms))
     .option("--password-file <file>", PASSWORD_FILE)
     .addHelpText(
       "after",
@@ -45,18 +45,18 @@ export function userCommands(parent: Command, session: Session): void {
     );
   parent
     .command("list")
-    .description("list users and how they log in")
+    .description("list users and their SASL mechanisms")
     .addHelpText("after", examples([["moldau user list", "no passwords: the cluster does not know them"]]))
     .action(() => list(session));
   parent
     .command("delete")
-    .description("delete users; their access rights stay")
+    .description("delete users; their ACLs remain")
     .argument("<user...>", "names")
     .addHelpText(
       "after",
       examples([
-        ["moldau user delete alice", "she cannot log in any more"],
-        ["moldau acl remove --user alice", "her rights"],
+        ["moldau user delete alice", "she can no longer authenticate"],
+        ["moldau acl remove --user alice", "her ACLs"],
       ]),
     )
     .action((users: string[]) => remove(session, users));

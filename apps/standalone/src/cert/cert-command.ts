@@ -55,7 +55,7 @@ Examples:
     if (rest.length > 0) child.arguments(rest.join(" "));
     return child;
   };
-  const dir = () => new Option("--dir <dir>", "folder of the cluster's authority").default("certs");
+  const dir = () => new Option("--dir <dir>", "directory of the cluster's certificate authority (CA)").default("certs");
   const days = () => new Option("--days <n>", "how long it is valid").argParser(whole(1, 3650)).default(365);
   const cluster = () => new Option("--cluster <id>", "the only cluster that it is good for, by its id");
   const host = () => new Option("--host <names...>", "also valid for these host names and addresses");
@@ -64,7 +64,7 @@ Examples:
       .argParser(rolesOf)
       .makeOptionMandatory();
 
-  command("node <ids...>", "for processes of the cluster; makes the authority if there is none")
+  command("node <ids...>", "for processes of the cluster; creates the CA if there is none")
     .addOption(roles())
     .addOption(dir())
     .addOption(days())
@@ -119,7 +119,7 @@ Examples:
         if (rows.some(({ daysLeft }) => daysLeft < given.within)) process.exitCode = 1;
       };
     });
-  command("renew [folders...]", "new keys and certificates with the same names; default: all in the authority's folder")
+  command("renew [folders...]", "new keys and certificates with the same names; default: all in the CA's directory")
     .addOption(dir())
     .addOption(days())
     .action((folders: string[], given: Issue) => {
@@ -129,7 +129,7 @@ Examples:
         for (const folder of renewed) say(`${folder}: copy it to its machine; it is taken up without a restart`);
       };
     });
-  command("rotate", "replaces the authority, in three rounds: run it, copy the folders to the nodes, and again")
+  command("rotate", "replaces the CA in three rounds: run it, copy the folders to the nodes, and again")
     .addOption(dir())
     .action((given: Issue) => {
       run = async () => {

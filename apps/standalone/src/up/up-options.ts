@@ -56,7 +56,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     .addOption(
       new Option("--gateways <n>", "protocol gateways (with --advertise ports)").argParser(instances).default(1),
     )
-    .option("--secure", "a new cluster whose clients log in and use TLS; later starts need no option", false)
+    .option("--secure", "a new cluster with TLS, authentication and ACLs; later starts need no option", false)
     .option("--data <dir>", "data directory", "./data")
     .addOption(
       new Option("--port <p>", "bootstrap port; 0 lets the system choose")

@@ -55,6 +55,6 @@ function registerLoad(metrics: Metrics, load: () => RpcLoad): void {
     metrics.gauge(`moldau_rpc_${name}`, help, [], () => [[[], read(load())]]);
   gauge("connections", "Connections of other processes to this one", ({ connections }) => connections);
   gauge("bulk_lanes", "Connections of other processes for the bytes of records", ({ bulkLanes }) => bulkLanes);
-  gauge("requests_bytes", "Bytes of unanswered requests from other processes", (now) => now.requestBytes);
+  gauge("requests_bytes", "Bytes of pending requests from other processes", (now) => now.requestBytes);
   gauge("replies_bytes", "Bytes of replies that wait for credit from other processes", (now) => now.replyBytes);
 }

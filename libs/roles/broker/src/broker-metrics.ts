@@ -29,8 +29,8 @@ export function brokerMetrics(metrics: Metrics): BrokerMetrics {
   const bytesOut = perTopic("bytesout", "Bytes read by consumers.");
   const produceRequests = perTopic("totalproducerequests", "Appends, one per partition of a request.");
   const fetchRequests = perTopic("totalfetchrequests", "Reads, one per partition of a request.");
-  const failedProduce = perTopic("failedproducerequests", "Appends that were refused.");
-  const failedFetch = perTopic("failedfetchrequests", "Reads that were refused.");
+  const failedProduce = perTopic("failedproducerequests", "Failed appends, one per partition of a request.");
+  const failedFetch = perTopic("failedfetchrequests", "Failed fetches, one per partition of a request.");
   const replicationIn = perTopic("replicationbytesin", "Bytes that followers on this broker received.");
   const replicationOut = perTopic("replicationbytesout", "Bytes that leaders on this broker sent to followers.");
   const shrinks = metrics.counter("kafka_server_replicamanager_isrshrinks_total", "Replicas left an ISR led here.");

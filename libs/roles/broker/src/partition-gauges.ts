@@ -56,7 +56,7 @@ function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>):
   });
   metrics.gauge(
     "kafka_server_delayedoperationpurgatory_purgatorysize",
-    "Requests that wait.",
+    "Produce and Fetch requests that are waiting to complete.",
     ["delayedOperation"],
     () => {
       let appends = 0;

@@ -17,12 +17,12 @@ export async function createServiceMetrics(prefix: string): Promise<ServiceMetri
   const named = (name: string, help: string) => ({ name: `${prefix}_${name}`, help, registers: [registry] });
   const requests = new Counter({
     labelNames: ["route", "status"],
-    ...named("requests_total", "HTTP requests that were answered."),
+    ...named("requests_total", "Completed HTTP requests."),
   });
   const durations = new Histogram({
     labelNames: ["route"],
     buckets: [0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 10],
-    ...named("request_seconds", "Time from the headers of a request to its answer."),
+    ...named("request_seconds", "Duration of HTTP requests."),
   });
   return {
     onAnswered({ route, status, seconds }) {

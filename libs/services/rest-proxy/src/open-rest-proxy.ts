@@ -113,7 +113,7 @@ async function metricsOf({ pool, instances, memory }: Parts): Promise<ServiceMet
   metrics.counter("records_produced_total", "Records that the cluster acknowledged.", () => pool.records.produced);
   metrics.counter("records_failed_total", "Records that were sent and not acknowledged.", () => pool.records.failed);
   metrics.counter("records_consumed_total", "Records delivered to callers.", () => instances.delivered);
-  metrics.counter("forwarded_total", "Requests that another proxy answered.", () => instances.forwarded);
+  metrics.counter("forwarded_total", "Requests that were forwarded to another proxy.", () => instances.forwarded);
   metrics.gauge("consumer_instances", "Consumer instances of this proxy.", () => instances.size);
   metrics.gauge("buffer_bytes", "Bytes of the requests that are being served.", () => memory.bytes);
   return metrics;

@@ -40,7 +40,7 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
   metrics.gauge("subjects", "Subjects, soft-deleted ones included.", () => schemas.counts.subjects);
   metrics.gauge("schemas", "Ids that stand for a schema.", () => schemas.counts.schemas);
   metrics.counter("elections_total", "Elections in which this node took part.", () => leadership.term);
-  metrics.counter("forwarded_total", "Requests that the leader answered for this node.", () => dispatcher.forwarded);
+  metrics.counter("forwarded_total", "Requests that this node forwarded to the leader.", () => dispatcher.forwarded);
 
   let failure: Error | undefined;
   store.failed.catch((error: Error) => (failure = error));

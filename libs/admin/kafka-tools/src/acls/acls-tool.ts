@@ -10,7 +10,7 @@ const actions = ["add", "remove", "list"] as const;
 
 export const aclsTool: KafkaTool = {
   name: "kafka-acls",
-  purpose: "list, add and remove access rights",
+  purpose: "list, add and remove ACLs",
   summary: "This tool helps to manage acls on kafka.",
   examples: [
     ["--bootstrap-server localhost:9092 --list", "all rights"],

@@ -160,7 +160,9 @@ export const brokerClusterRows: readonly ConfigDefinition[] = [
   define("int", "replica.fetch.wait.max.ms", 500, "How long a follower's read waits for new records.", high),
   define("int", "replica.fetch.min.bytes", 1, "Bytes that a follower's read waits for.", high),
   define("int", "replica.fetch.backoff.ms", 1000, "Pause before a failed read is repeated.", { min: 0 }),
-  define("int", "replica.fetch.response.max.bytes", 10_485_760, "Bytes of one answer to a follower.", { min: 0 }),
+  define("int", "replica.fetch.response.max.bytes", 10_485_760, "Maximum size of a fetch response to a follower.", {
+    min: 0,
+  }),
   define("int", "num.replica.fetchers", 1, "Readers that a follower has for each leader.", {
     ...high,
     mode: "cluster-wide",

@@ -117,8 +117,8 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     "long",
     "moldau.connection.max.age.ms",
     900_000,
-    "Gateways apart from brokers (moldau.advertise=ports or sni) close a client's connection at about this age, between two requests, so that " +
-      "clients spread over the gateways that there are; negative for never.",
+    "Standalone gateways (moldau.advertise=ports or sni) close a client's connection at about this age, between two requests, so that " +
+      "clients spread over the available gateways; negative for never.",
   ),
   define(
     "boolean",
@@ -130,14 +130,14 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     "long",
     "moldau.connection.stall.ms",
     60_000,
-    "A client that stops in the middle of a request, or reads none of its answers, is disconnected after this time.",
+    "A client that stops in the middle of a request, or reads none of its responses, is disconnected after this time.",
     { min: 1 },
   ),
   define(
     "long",
     "moldau.login.timeout.ms",
     10_000,
-    "How long a client may take for TLS handshake and login together before it is disconnected.",
+    "How long a client may take for the TLS handshake and authentication before it is disconnected.",
     { min: 1 },
   ),
   define(
@@ -147,11 +147,22 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     "TLS handshakes that may begin in a second. Further clients wait, so that connected ones are not slowed when many come at once.",
     { min: 1 },
   ),
-  define("long", "connections.max.reauth.ms", 0, "How long a SASL login is valid; 0 for as long as the connection."),
-  define("int", "connection.failed.authentication.delay.ms", 100, "How long the answer to a wrong login waits.", {
-    ...low,
-    min: 0,
-  }),
+  define(
+    "long",
+    "connections.max.reauth.ms",
+    0,
+    "Lifetime of a SASL session, after which the client must reauthenticate; 0 for no limit.",
+  ),
+  define(
+    "int",
+    "connection.failed.authentication.delay.ms",
+    100,
+    "How long the response to a failed authentication is delayed.",
+    {
+      ...low,
+      min: 0,
+    },
+  ),
   define("int", "queued.max.requests", 500, "Requests that Kafka's network threads queue for its request threads.", {
     ...high,
     min: 1,
@@ -161,7 +172,7 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     "long",
     "queued.max.request.bytes",
     -1,
-    "Memory for clients' requests in progress and unread answers together; above it other requests wait. -1 for 268435456.",
+    "Memory limit for client requests in progress and unread responses; above it, new requests wait. -1 for 268435456.",
   ),
   define("int", "num.network.threads", 3, "Threads for the network.", {
     ...dynamic,
@@ -189,13 +200,13 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     3000,
     "The longest setup timeout after repeated failures. Kafka's default is 30000. Zero or less selects the default.",
   ),
-  define("int", "fetch.max.bytes", 57_671_680, "The most bytes in one fetch answer.", { min: 1024 }),
+  define("int", "fetch.max.bytes", 57_671_680, "Maximum size of a Fetch response.", { min: 1024 }),
   define("int", "max.incremental.fetch.session.cache.slots", 1000, "Fetch sessions that a node keeps.", { min: 0 }),
   define(
     "int",
     "max.request.partition.size.limit",
     2000,
-    "The most partitions in one DescribeTopicPartitions answer.",
+    "Maximum number of partitions in a DescribeTopicPartitions response.",
     { min: 1 },
   ),
   define("int", "fetch.purgatory.purge.interval.requests", 1000, "How often Kafka purges its waiting fetches.", {

@@ -6,7 +6,7 @@ export const clusterSecurityRows: readonly ConfigDefinition[] = [
     "string",
     "moldau.cluster.certificates",
     "",
-    "Folder with this node's certificate for the other roles: tls.crt, tls.key, and ca.crt with the authorities that it trusts, as moldau cert node makes them. Changed files are taken up.",
+    "Folder with this node's certificate for the other roles: tls.crt, tls.key, and ca.crt with the trusted CAs, as created by moldau cert node. Changed files are reloaded.",
     { importance: "high" },
   ),
   define(

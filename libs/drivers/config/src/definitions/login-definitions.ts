@@ -6,7 +6,7 @@ const high = { importance: "high" } as const;
 const perBroker = { mode: "per-broker" } as const;
 
 const noKerberos = "there is no Kerberos";
-const betweenNodes = "nodes do not log in to each other, they show certificates";
+const betweenNodes = "nodes authenticate each other with certificates";
 
 const OAUTH = "org.apache.kafka.common.security.oauthbearer";
 const validators = [
@@ -64,7 +64,12 @@ export const loginRows: readonly ConfigDefinition[] = [
     ),
     inert: "what Kafka's own classes do is built in",
   }),
-  define("int", "sasl.server.max.receive.size", 524_288, "Size of the largest request before the login is done."),
+  define(
+    "int",
+    "sasl.server.max.receive.size",
+    524_288,
+    "Maximum size of a request before the client has authenticated.",
+  ),
   define(
     "list",
     "sasl.oauthbearer.expected.audience",

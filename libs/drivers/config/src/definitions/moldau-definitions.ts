@@ -92,7 +92,7 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "boolean",
     "moldau.console.writes",
     "false",
-    "Whether the console may change offsets, configurations, quotas, users and ACLs, within the rights of its user.",
+    "Whether the console may change offsets, configurations, quotas, users and ACLs, within the permissions of its user.",
   ),
   define(
     "list",
@@ -168,7 +168,7 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "string",
     "moldau.audit.log.file",
     "",
-    "File for JSON lines about logins, denied requests and changes of the cluster; empty for none. It is rotated like moldau.log.file, and created again when it was renamed or removed.",
+    "File for JSON lines about authentication, denied requests and changes of the cluster; empty for none. It is rotated like moldau.log.file, and created again when it was renamed or removed.",
   ),
   define("int", "moldau.log.file.max.count", 10, "Number of log files, with the current one; the oldest is removed.", {
     min: 1,

@@ -15,7 +15,7 @@ export const requestRows: readonly ConfigDefinition[] = [
     "list",
     "moldau.request.max.elements",
     "",
-    "Array elements that a request may have, for APIs that need another limit than the default: API:number, e.g. DescribeGroups:200000. Default: 1000000 if a request names partitions, 100 before a login, else 100000.",
+    "Array elements that a request may have, for APIs that need another limit than the default: API:number, e.g. DescribeGroups:200000. Default: 1000000 if a request names partitions, 100 before authentication, otherwise 100000.",
     { mode: "cluster-wide", check: limitsByApi },
   ),
   define(

@@ -62,7 +62,7 @@ export const schemaBrokerRows: readonly ConfigDefinition[] = [
     "_schemas",
     "The registry's topic, from which brokers read the schemas for validation.",
   ),
-  define("int", "moldau.schema.validation.timeout.ms", 10_000, "A batch whose validation takes longer is refused.", {
+  define("int", "moldau.schema.validation.timeout.ms", 10_000, "A batch whose validation takes longer is rejected.", {
     min: 1,
   }),
 ];

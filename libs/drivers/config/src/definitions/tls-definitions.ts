@@ -40,7 +40,13 @@ export const tlsRows: readonly ConfigDefinition[] = [
     "Password of the private key. Default: that of the key store.",
     perBroker,
   ),
-  define("string", "ssl.truststore.location", null, "File with the authorities whose clients are trusted.", perBroker),
+  define(
+    "string",
+    "ssl.truststore.location",
+    null,
+    "Truststore with the certificate authorities (CAs) that issue client certificates.",
+    perBroker,
+  ),
   define("string", "ssl.truststore.type", "JKS", "Format of the trust store.", {
     ...perBroker,
     inert: "the file's content tells its format",
@@ -51,7 +57,7 @@ export const tlsRows: readonly ConfigDefinition[] = [
     "string",
     "ssl.client.auth",
     "none",
-    "Whether clients show a certificate: required, requested (a wrong one is refused), or none. With SASL_SSL only the listener's own key counts.",
+    "Whether clients authenticate with a certificate (mutual TLS): required, requested (an invalid certificate is rejected), or none. With SASL_SSL only the listener's own key counts.",
     { ...perBroker, allowed: ["required", "requested", "none"] },
   ),
   define("list", "ssl.enabled.protocols", "TLSv1.2,TLSv1.3", "Accepted versions of TLS; older ones are not safe.", {

@@ -124,7 +124,7 @@ export const topicRows: readonly ConfigDefinition[] = [
     "int",
     "max.decompressed.message.bytes",
     2_147_483_639,
-    "Size of the largest record in a compressed batch, decompressed; a larger one is refused, and if it is already stored, it ends compaction and searches by time.",
+    "Size of the largest record in a compressed batch, decompressed; a larger one is rejected, and if it is already stored, it ends compaction and searches by time.",
     { min: 1, max: 2_147_483_639, synonyms: same("max.decompressed.message.bytes") },
   ),
   define(
@@ -182,7 +182,7 @@ export const topicRows: readonly ConfigDefinition[] = [
     min: 0,
     synonyms: same("log.cleaner.min.compaction.lag.ms"),
   }),
-  define("int", "min.insync.replicas", 1, "In-sync replicas that acks=all needs; with fewer the write is refused.", {
+  define("int", "min.insync.replicas", 1, "In-sync replicas that acks=all needs; with fewer, the write is rejected.", {
     min: 1,
     synonyms: same("min.insync.replicas"),
   }),

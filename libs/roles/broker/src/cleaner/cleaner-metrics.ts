@@ -21,11 +21,15 @@ export const cleanerGauges = sharedGauges<Observed>((metrics, all) => {
   most("logcleanermanager_max_dirty_percent", "Dirty share of the dirtiest log.", ({ cleaner }) =>
     Math.floor(100 * cleaner.report().dirtiestRatio),
   );
-  most("logcleanermanager_time_since_last_run_ms", "Since the cleaner looked at the logs.", ({ cleaner, nowMs }) =>
-    Math.max(0, nowMs() - cleaner.report().lastRunMs),
+  most(
+    "logcleanermanager_time_since_last_run_ms",
+    "Time since the log cleaner last checked the logs.",
+    ({ cleaner, nowMs }) => Math.max(0, nowMs() - cleaner.report().lastRunMs),
   );
-  most("logcleaner_max_compaction_delay_secs", "Waited beyond max.compaction.lag.ms.", ({ cleaner }) =>
-    Math.floor(cleaner.report().maxDelayMs / 1_000),
+  most(
+    "logcleaner_max_compaction_delay_secs",
+    "How long compaction was delayed beyond max.compaction.lag.ms.",
+    ({ cleaner }) => Math.floor(cleaner.report().maxDelayMs / 1_000),
   );
   most("logcleaner_max_clean_time_secs", "Duration of the last round.", ({ cleaner }) =>
     Math.floor((cleaner.report().lastRound?.elapsedMs ?? 0) / 1_000),

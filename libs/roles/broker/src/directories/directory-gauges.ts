@@ -31,7 +31,7 @@ const observe = sharedGauges<DirectorySpaces>((metrics, all) => {
       for (const each of all) for (const [path, known] of each.read()) yield [[path], value(known)] as const;
     });
   space("size_bytes", "Size of the file system that a log directory is in.", ({ totalBytes }) => totalBytes);
-  space("free_bytes", "What a broker may still write there.", ({ usableBytes }) => usableBytes);
+  space("free_bytes", "Free space that a broker can still use in a log directory.", ({ usableBytes }) => usableBytes);
 });
 
 /** A scrape does not wait for disks: it gets what the scrape before it asked for. */

@@ -21,7 +21,7 @@ export class SchemaValidation {
   constructor(private readonly context: RoleContext) {
     this.#records = context.telemetry.metrics.counter(
       "moldau_broker_schema_validation_records_total",
-      "Records of topics with schema validation: accepted, refused with their batch, dead_letter, or unavailable.",
+      "Records of topics with schema validation: accepted, refused (with their batch), dead_letter, or unavailable.",
       ["topic", "outcome"],
     );
   }

@@ -50,12 +50,18 @@ export class ConnectionQuotas {
         ...[...this.rates.addressRates(nowMs())].map(([ip, rate]) => [["", ip], rate] as const),
       ],
     );
-    const waits = "that connections had to wait for, on average. Unit: ms.";
-    metrics.gauge(name("connection_accept_throttle_time"), `The listener's rate, ${waits}`, ["listener"], () =>
-      [...this.rates.listenerReadings(nowMs())].map((reading) => [[reading.listener], reading.throttleTimeMs]),
+    const waits = "delayed new connections, on average. Unit: ms.";
+    metrics.gauge(
+      name("connection_accept_throttle_time"),
+      `How long the listener's rate limit ${waits}`,
+      ["listener"],
+      () => [...this.rates.listenerReadings(nowMs())].map((reading) => [[reading.listener], reading.throttleTimeMs]),
     );
-    metrics.gauge(name("ip_connection_accept_throttle_time"), `An address's rate, ${waits}`, ["listener"], () =>
-      [...this.rates.listenerReadings(nowMs())].map((reading) => [[reading.listener], reading.ipThrottleTimeMs]),
+    metrics.gauge(
+      name("ip_connection_accept_throttle_time"),
+      `How long the rate limit of an IP address ${waits}`,
+      ["listener"],
+      () => [...this.rates.listenerReadings(nowMs())].map((reading) => [[reading.listener], reading.ipThrottleTimeMs]),
     );
   }
 

@@ -30,7 +30,7 @@ export class ConnectionRecords {
     this.log = new CountedLog(telemetry.log);
     const name = (rest: string) => `moldau_gateway_connections_${rest}_total`;
     this.closedBy = metrics.counter(name("closed"), "Client connections that ended, by reason.", ["reason"]);
-    this.refusedFor = metrics.counter(name("refused"), "New connections that were refused, by reason.", ["reason"]);
+    this.refusedFor = metrics.counter(name("refused"), "New connections that were rejected, by reason.", ["reason"]);
   }
 
   closed({ remoteAddress: client, localPort: port }: Ended, reason: string, endedBy: EndedBy): void {
@@ -83,7 +83,7 @@ export class ConnectionRecords {
     );
     gauge(
       "kafka_network_socketserver_memorypoolused",
-      "Memory that clients' requests and unread answers take. Unit: bytes.",
+      "Memory used by client requests and unread responses. Unit: bytes.",
       () => server.queuedBytes,
     );
     gauge(

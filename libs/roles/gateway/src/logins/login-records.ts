@@ -34,20 +34,23 @@ export class LoginRecords {
       const counter = metrics.counter(`kafka_server_socket_server_metrics_${name}`, help, ["listener"]);
       return (listener) => void counter.cell(listener).value++;
     };
-    this.succeeded = this.count("successful_authentication_total", "Connections that logged in.");
-    this.succeededAgain = this.count("successful_reauthentication_total", "Connections that renewed their login.");
+    this.succeeded = this.count("successful_authentication_total", "Connections that authenticated successfully.");
+    this.succeededAgain = this.count(
+      "successful_reauthentication_total",
+      "Connections that reauthenticated successfully.",
+    );
     this.withoutSessions = this.count(
       "successful_authentication_no_reauth_total",
-      "Connections that logged in with a client that cannot renew its login.",
+      "Authenticated connections whose client does not support reauthentication.",
     );
-    this.refusedLogins = this.count("failed_authentication_total", "Connections whose login was refused.");
+    this.refusedLogins = this.count("failed_authentication_total", "Connections that failed authentication.");
     this.expiredSessions = this.count(
       "expired_connections_killed_count",
-      "Connections that were closed because their login had expired.",
+      "Connections that were closed because their SASL session had expired.",
     );
     this.againMs = metrics.histogram(
       "kafka_server_socket_server_metrics_reauthentication_latency",
-      "How long clients took to renew their login. Unit: ms.",
+      "How long clients took to reauthenticate. Unit: ms.",
       ["listener"],
     );
   }

@@ -23,7 +23,7 @@ export class RequestMetrics {
     let cell = this.cells.get(key);
     if (!cell) {
       cell = this.metrics
-        .counter("kafka_network_requestmetrics_requests_total", "Requests answered", ["request", "version"])
+        .counter("kafka_network_requestmetrics_requests_total", "Completed requests", ["request", "version"])
         .cell(this.nameOf(apiKey), String(version));
       this.cells.set(key, cell);
     }
@@ -31,9 +31,11 @@ export class RequestMetrics {
     let time = this.times.get(apiKey);
     if (!time) {
       time = this.metrics
-        .histogram("kafka_network_requestmetrics_totaltimems", "Milliseconds from a request's arrival to its answer", [
-          "request",
-        ])
+        .histogram(
+          "kafka_network_requestmetrics_totaltimems",
+          "Milliseconds from a request's arrival to its response",
+          ["request"],
+        )
         .of(this.nameOf(apiKey));
       this.times.set(apiKey, time);
     }
