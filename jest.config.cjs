@@ -16,6 +16,9 @@ module.exports = {
   testEnvironment: "<rootDir>/tools/build/workspace/jest-environment.cjs",
   testEnvironmentOptions: { customExportConditions: ["@moldau/source", "node", "node-addons"] },
   reporters: ["default", "<rootDir>/tools/build/workspace/jest-summary-reporter.cjs"],
+  // For `npm run coverage`. Code that runs only in child processes, such as the programs of `apps`, counts as not covered.
+  collectCoverageFrom: ["{libs,apps}/**/src/**/*.ts", "!**/{generated,testing,console-ui}/**", "!**/*.d.ts"],
+  coverageReporters: ["text", "html"],
   maxWorkers: 2,
   // Files leave garbage that cannot be collected, and a large heap slows the tests after them.
   workerIdleMemoryLimit: "400MB",

@@ -1,6 +1,6 @@
 // Writes the folder dist: the bundled programs and libraries that make the repository's root an npm package.
 import { build, type BuildOptions, type Metafile, type Plugin } from "esbuild";
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import consoleBundles from "../workspace/console-bundles.json";
 import { folders as lateFolders } from "../workspace/late-bundles.json";
@@ -18,6 +18,7 @@ import {
 } from "./contents";
 import { bundleDeclarations } from "./declarations";
 import { embeddedModules, embeddedSources, type Embedding } from "./embedding";
+import { billOfMaterials, bundledFolders, licences } from "./third-party";
 
 const installed = join(root, "node_modules");
 /** Written first, and put into place when it is whole: another build, or `npm pack`, may run at the same time. */
@@ -115,24 +116,6 @@ function describe(packageName: string, types?: string): void {
   writeFileSync(join(folder, "package.json"), `${JSON.stringify({ name, version, license, types })}\n`);
 }
 
-/** The licences of all packages whose code is in the bundles. */
-function licences(metafiles: readonly Metafile[]): string {
-  const folders = new Set<string>();
-  for (const path of metafiles.flatMap(({ inputs }) => Object.keys(inputs))) {
-    const at = path.lastIndexOf("node_modules/");
-    if (at < 0) continue;
-    const start = at + "node_modules/".length;
-    folders.add(path.slice(0, start) + packageOf(path.slice(start)));
-  }
-  const texts = [...folders].sort().map((folder) => {
-    const { name, version, license } = manifestOf(join(root, folder));
-    const files = readdirSync(join(root, folder)).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file));
-    const said = files.map((file) => readFileSync(join(root, folder, file), "utf8").trim());
-    return [`${name} ${version} (${license ?? "see below"})`, ...said].join("\n\n");
-  });
-  return `${texts.join(`\n\n${"-".repeat(80)}\n\n`)}\n`;
-}
-
 /** Folders of this repository's packages for Node, by name. */
 function workspaceFolders(): Map<string, string> {
   const rooms = JSON.parse(readFileSync(join(root, "tools/build/workspace/rooms.json"), "utf8")) as Record<
@@ -185,7 +168,9 @@ async function main(): Promise<void> {
     copyFileSync(join(installed, path), target);
     describe(name, relative(name, path));
   }
-  writeFileSync(join(draft, "third-party-licenses.txt"), licences(metafiles));
+  const thirdParty = bundledFolders(metafiles);
+  writeFileSync(join(draft, "third-party-licenses.txt"), licences(thirdParty));
+  writeFileSync(join(draft, "bom.cdx.json"), `${JSON.stringify(billOfMaterials(thirdParty), null, 2)}\n`);
   rmSync(dist, { recursive: true, force: true });
   renameSync(draft, dist);
 }
