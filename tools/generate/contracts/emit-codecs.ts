@@ -168,12 +168,12 @@ function unsupported(field: DescField): Error {
 function imports(messages: DescMessage[], body: string): string {
   const lines = [
     "// Generated from proto/ by tools/generate/contracts/generate.ts. Do not edit.",
-    'import type { TwoPasses } from "../../codec";',
+    'import type { TwoPasses } from "../codec";',
   ];
   for (const file of new Set(messages.map((message) => message.file))) {
     const names = messages.filter((message) => message.file === file).map((message) => message.name);
     lines.push(`import type { ${names.sort().join(", ")} } from "./${file.name}";`);
   }
   const wire = new Set(body.match(/\b(?:\w+Size|write\w*(?:Field|Varint|Delimited)|WireReader)\b/g));
-  return [...lines, `import { ${[...wire].sort().join(", ")} } from "../../wire";`, "", ""].join("\n");
+  return [...lines, `import { ${[...wire].sort().join(", ")} } from "../wire";`, "", ""].join("\n");
 }

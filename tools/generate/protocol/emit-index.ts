@@ -50,7 +50,7 @@ function emitApis(files: readonly SchemaFile[]): string {
   });
   return (
     HEAD +
-    'import { type ApiDescriptor, row } from "../../api-descriptor";\n' +
+    'import { type ApiDescriptor, row } from "../api-descriptor";\n' +
     imports.join("") +
     "\n/** Numbers of the client-facing APIs. */\nexport const ApiKey = {\n" +
     keys.join("") +
@@ -112,7 +112,7 @@ function emitRecordTables(files: readonly SchemaFile[]): string {
   body.push("]);\n");
   return (
     HEAD +
-    'import { type KeyedRecordCodec, type MetadataRecordCodec, keyedRow, recordRow } from "../../record-codecs";\n' +
+    'import { type KeyedRecordCodec, type MetadataRecordCodec, keyedRow, recordRow } from "../record-codecs";\n' +
     imports.join("") +
     "\n" +
     body.join("")

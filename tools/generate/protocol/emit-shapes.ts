@@ -20,7 +20,7 @@ export function emitShapes(files: readonly SchemaFile[]): string {
   const rows = messages.map((message) => `  ${message.name}: ${fieldsOf(message, message.fields, 1)},\n`);
   return (
     HEAD +
-    'import type { FieldShape } from "../../message-json";\n\n' +
+    'import type { FieldShape } from "../message-json";\n\n' +
     "/** The fields of every record by its name, in the order of the schema. */\n" +
     "export const recordShapes = {\n" +
     rows.join("") +

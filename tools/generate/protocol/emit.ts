@@ -69,9 +69,9 @@ function imports(body: string): string {
   return [
     "// Generated from the table in libs/wire/protocol/schema by tools/generate/protocol/generate.ts. Do not edit.",
     ...(base.length === 0 ? [] : [`import { ${base.join(", ")} } from "@moldau/base";`]),
-    `import { ${message.join(", ")} } from "../../message";`,
-    `import type { ${reader.join(", ")} } from "../../reader";`,
-    'import type { Writer } from "../../writer";',
+    `import { ${message.join(", ")} } from "../message";`,
+    `import type { ${reader.join(", ")} } from "../reader";`,
+    'import type { Writer } from "../writer";',
     "",
     "",
   ].join("\n");
