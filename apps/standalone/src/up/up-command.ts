@@ -103,7 +103,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         log: telemetry.log,
         bootstrap: () => ready.then(() => cluster.bootstrap()),
         subjectClaim: listenerSecurity(gateway, "SASL_SSL").read("sasl.oauthbearer.sub.claim.name", "OAUTHBEARER"),
-        secure: secure && { ...secure.certificates, username: ADMINISTRATOR, password: password! },
+        secure: secure && { ...secure.certificates, username: ADMINISTRATOR, readPassword: secure.readPassword },
       });
       const stop = async () => {
         await services.stop();

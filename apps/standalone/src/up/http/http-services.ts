@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { KafkaError } from "@moldau/base";
 import { isEveryAddress, UsageError } from "@moldau/host";
 import { type Logger, writeStandard } from "@moldau/telemetry";
 import type { TlsSettings } from "@moldau/tls";
@@ -15,7 +16,7 @@ export interface ServiceSurroundings {
   /** The claim of a token that names the user. */
   readonly subjectClaim?: string | undefined;
   /** Of a secure cluster: the server's certificate, its authority, and the administrator's login. */
-  readonly secure: { tls: TlsSettings; ca: string; username: string; password: string } | undefined;
+  readonly secure: { tls: TlsSettings; ca: string; username: string; readPassword(): string } | undefined;
 }
 
 /** A service that waits for a broken cluster must not hold up its stop. */
@@ -68,8 +69,9 @@ export class HttpServices {
   private async openRegistry(): Promise<Service> {
     const { secure, log } = this.around;
     const { openRegistry } = await import("@moldau/schema-registry");
+    // The password is read at each attempt, so a changed one needs no restart of the cluster.
     const sasl =
-      secure && ({ mechanism: "SCRAM-SHA-512", username: secure.username, password: secure.password } as const);
+      secure && ({ mechanism: "SCRAM-SHA-512", username: secure.username, password: secure.readPassword() } as const);
     return openRegistry({
       client: { ...(await this.client("moldau-registry")), sasl },
       url: this.urls.registry!,
@@ -77,6 +79,12 @@ export class HttpServices {
       subjectClaim: this.around.subjectClaim,
       nodeName: "moldau-up",
       log: (level, message) => log[level](`registry: ${message}`),
+    }).catch((error: Error & { code?: unknown }) => {
+      if (secure === undefined || error.code !== KafkaError.SASL_AUTHENTICATION_FAILED) throw error;
+      throw new Error(
+        `the cluster rejected the registry's own password; write the current password of ${secure.username} to security/${secure.username}/password in the data directory`,
+        { cause: error },
+      );
     });
   }
 

@@ -30,6 +30,8 @@ export interface SecureCluster {
   settingsOf(plan: NodePlan): [string, string][];
   /** Makes what is missing, and renews certificates. Resolves with the administrator's password. */
   create(plans: readonly NodePlan[]): Promise<string>;
+  /** Reads the administrator's password file, which the user may have updated since `create`. */
+  readPassword(this: void): string;
   /** Writes the administrator's client files. Returns their folder at the first time, undefined later. */
   writeClientFiles(bootstrap: readonly string[], password: string, registryUrl?: string): string | undefined;
 }
@@ -76,6 +78,7 @@ export function findSecureCluster(
       await addFirstAccount(folder, plans, { clusterId, name: ADMINISTRATOR, password });
       return password;
     },
+    readPassword: () => readPassword(folder),
     writeClientFiles(bootstrap, password, registryUrl) {
       const own = join(folder, ADMINISTRATOR);
       if (existsSync(join(own, "client.properties"))) return undefined;
@@ -91,10 +94,18 @@ function isFor(folder: string, roles: NodePlan["roles"], clusterId: string): boo
   return identity?.clusterId === clusterId && roles.every((role) => identity.roles.includes(role));
 }
 
+function passwordFile(folder: string): string {
+  return join(folder, ADMINISTRATOR, "password");
+}
+
+function readPassword(folder: string): string {
+  return readFileSync(passwordFile(folder), "utf8").trim();
+}
+
 /** It is kept beside the client files, which contain it too: a first start that was interrupted can go on. */
 function administratorsPassword(folder: string): string {
-  const file = join(folder, ADMINISTRATOR, "password");
-  if (existsSync(file)) return readFileSync(file, "utf8").trim();
+  const file = passwordFile(folder);
+  if (existsSync(file)) return readPassword(folder);
   const password = randomBytes(18).toString("base64url");
   mkdirSync(join(folder, ADMINISTRATOR), { recursive: true, mode: 0o700 });
   writeFileSync(file, `${password}\n`, { mode: 0o600 });

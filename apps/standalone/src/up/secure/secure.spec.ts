@@ -1,10 +1,12 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text as textOf } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { Kafka, type KafkaConfig, logLevel } from "kafkajs";
 
@@ -48,12 +50,14 @@ async function stop(): Promise<void> {
 const adminFile = (name: string) => join(directory, "data/security/admin", name);
 const portOf = (said: string) => /bootstrap=(\S+)/.exec(said)![1]!.split(",");
 
-function statusOf(url: string, auth?: string): Promise<number | undefined> {
+function request(url: string, auth?: string): Promise<IncomingMessage> {
   const ca = readFileSync(adminFile("../ca.crt"));
   return new Promise((resolve, reject) => {
-    get(url, { ca, auth, agent: false }, (answer) => resolve(answer.resume().statusCode)).on("error", reject);
+    get(url, { ca, auth, agent: false }, resolve).on("error", reject);
   });
 }
+
+const statusOf = async (url: string, auth?: string) => (await request(url, auth)).resume().statusCode;
 
 async function roundTrip(settings: KafkaConfig, topic: string): Promise<string> {
   const kafka = new Kafka({ ...settings, logLevel: logLevel.NOTHING, retry: { retries: 20, maxRetryTime: 500 } });
@@ -125,6 +129,18 @@ it.each([
   },
   120_000,
 );
+
+it("names the registry's password file after a password change, and reads it again without a restart", async () => {
+  const subjects = `${/^http: registry=(\S+)/m.exec(await start("--secure"))![1]}/subjects`;
+  const changed = join(directory, "changed");
+  writeFileSync(changed, "another password\r\n");
+  const change = ["user", "passwd", "admin", "--password-file", changed];
+  await promisify(execFile)(process.execPath, [moldau, ...change, "--command-config", adminFile("client.properties")]);
+
+  expect(await textOf(await request(subjects, "admin:another password"))).toContain("security/admin/password");
+  writeFileSync(adminFile("password"), readFileSync(changed));
+  expect(await statusOf(subjects, "admin:another password")).toBe(200);
+}, 60_000);
 
 it("takes the configured id of the cluster, and the certificates of nodes name it", async () => {
   const id = "ciWo7IWazngRchmPES6q5A";
