@@ -22,7 +22,7 @@ export const FILE_SYSTEM_RULES: Readonly<Record<OperatingSystem, FileSystemRules
 export const OPERATING_SYSTEMS: readonly OperatingSystem[] = ["linux", "macos", "windows"];
 
 const DEVICE_NAME = /^(con|prn|aux|nul|com[1-9¹²³]|lpt[1-9¹²³]) *(\.|$)/i;
-// eslint-disable-next-line no-control-regex -- Windows rejects control characters in names
+// Windows rejects control characters in names.
 const RESERVED_CHARACTER = /[<>:"\\|?*\x00-\x1f]/;
 
 /** Whether the name is that of a device, with or without an extension, or contains a character that Windows rejects. */

@@ -2,7 +2,7 @@ import type { BufferPool, Clock, Random } from "@moldau/base";
 import type { FoundRecord, RecordCursor, RecordSearch } from "@moldau/record-batch";
 import type { ByteLru } from "./caches/byte-lru";
 import type { DescriptorCache } from "./caches/descriptor-cache";
-import type { Disk, DiskReserve } from "@moldau/disk";
+import type { Disk, DiskReserve, ResilientDisk } from "@moldau/disk";
 import type { IndexCache } from "./caches/index-cache";
 import type { RetentionReason } from "./segment/retention";
 import type { RollReason } from "./segment/roll";
@@ -96,4 +96,8 @@ export interface LogHome {
   checkpointCleaner(): Promise<void>;
   /** Deletes files and directories after the delay. */
   deleteLater(paths: readonly string[], delayMs: number): void;
+}
+
+export interface StoreEnvironment extends Environment {
+  disk: ResilientDisk;
 }

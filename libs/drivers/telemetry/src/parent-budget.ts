@@ -1,5 +1,3 @@
-import type { Cell } from "./telemetry";
-
 /** Records whose headers may be searched for each trace of the limit. Searching them takes about as long as recording a request. */
 const RECORDS_PER_TRACE = 4_000;
 /** Bounds the time that one request can spend on the search, whatever the limit. */
@@ -18,7 +16,7 @@ export class ParentBudget {
   /** `limited` counts the requests that may have lost a trace to the limit. */
   constructor(
     readonly tracesPerSecond: number,
-    readonly limited: Cell,
+    readonly limited: { value: number },
   ) {
     this.#traces = tracesPerSecond;
     this.#records = this.#recordsMax = Math.min(RECORDS_AT_ONCE_MAX, tracesPerSecond * RECORDS_PER_TRACE);

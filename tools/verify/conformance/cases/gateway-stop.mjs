@@ -53,7 +53,10 @@ async function startPair({ client, cluster, prefix, create, run, out }, kind) {
   const [acked, read, resumeFile] = ["acked", "read", "resume"].map((name) => out(`${topic}-${name}`));
   const errors = [];
   const start = (task) => {
-    const started = run({ topic, timeoutMs: 600_000, losesConnections: true, ...task }, ({ error }) => error && errors.push(error));
+    const started = run(
+      { topic, timeoutMs: 600_000, losesConnections: true, ...task },
+      ({ error }) => error && errors.push(error),
+    );
     started.finished.catch((error) => errors.push(error.message));
     return started;
   };

@@ -4,13 +4,9 @@ import { nearestName } from "../checks/nearest-name";
 import { judgementOf } from "../definitions/refused-keys";
 import { isBitnamiVariable } from "./bitnami-image";
 import { isSecretsVariable } from "./image-secrets";
+import type { Environment, Setting } from "./setting";
 
-/** A setting with the place that it comes from. */
-export interface Setting {
-  key: string;
-  value: string;
-  where: string;
-}
+export type { Environment, Setting };
 
 export interface EnvironmentSettings {
   /** The later one takes precedence. */
@@ -20,8 +16,6 @@ export interface EnvironmentSettings {
   /** What to tell the user about variables that have no effect. */
   readonly notes: readonly string[];
 }
-
-export type Environment = Readonly<Record<string, string | undefined>>;
 
 const OWN = "MOLDAU_";
 /** Variables of the `moldau` command itself, which may be set in the shell that starts a cluster. */

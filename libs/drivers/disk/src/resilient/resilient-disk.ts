@@ -1,4 +1,5 @@
 import { join, resolve, sep } from "node:path";
+import { timerMs } from "@moldau/base";
 import type { DirectoryEntry, Disk, DiskSpace, FileFacts, HeldLock } from "../disk";
 import { errnoOf, isOutOfSpace } from "../errno";
 import { FILE_SYSTEM_RULES, type FileSystemRules } from "../file-system-rules";
@@ -236,5 +237,5 @@ export function isWithin(path: string, directory: string): boolean {
 }
 
 function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
+  return new Promise((resolve) => setTimeout(resolve, timerMs(ms)));
 }

@@ -12,7 +12,7 @@ import {
 import { Coalesced } from "../coalesced";
 import type { DeletionQueue } from "./deletion-queue";
 import type { LogHome } from "../environment";
-import type { StoreEnvironment } from "./store-environment";
+import type { StoreEnvironment } from "../environment";
 import {
   CLEAN_SHUTDOWN_FILE,
   CLEANER_OFFSET_FILE,

@@ -1,9 +1,9 @@
-import { assert, KafkaError, type Clock, type Random, type Uuid } from "@moldau/base";
+import { assert, KafkaError, type Uuid } from "@moldau/base";
 import { basename, join, resolve } from "node:path";
 import { writePartitionMetadata } from "../files/checkpoint-files";
 import { DeletionQueue } from "./deletion-queue";
 import { CleaningAborted } from "../cleaner/cleaning-aborted";
-import type { BatchCodecs, StoreEvent } from "../environment";
+import type { StoreEnvironment } from "../environment";
 import {
   CLUSTER_METADATA_DIRECTORY,
   FileSuffix,
@@ -13,48 +13,17 @@ import {
   type PartitionDirectoryName,
 } from "../files/file-names";
 import { FutureLogs, setAsideAs } from "./future-logs";
-import { foldCase, isWithin, replaceFile, type Disk } from "@moldau/disk";
+import { foldCase, isWithin, replaceFile } from "@moldau/disk";
 import { defaultLogConfig, type LogConfig } from "../log/log-config";
-import { LogDirectory, type Checkpoints, type DirectoryIdentity } from "./log-directory";
+import { LogDirectory, type Checkpoints } from "./log-directory";
 import { emptyLog, loadLog, loadTopicId } from "../recovery/log-loader";
 import { PartitionLog } from "../log/partition-log";
 import { createLogDirectory, pathOfNewLog, readTopicName, writeTopicName } from "./log-names";
+import type { LogStoreOptions } from "./log-store-options";
 import { StorageError } from "../storage-error";
-import { environmentOf, type StoreEnvironment } from "./store-environment";
+import { environmentOf } from "./store-environment";
 
-export interface LogStoreOptions extends DirectoryIdentity {
-  /** log.dirs */
-  directories: readonly string[];
-  clock: Clock;
-  /** For ids and segment.jitter.ms. Default: Math.random. */
-  random?: Random;
-  /** Settings for the logs that are loaded at the start. The owner may change `log.config` at any time. */
-  configOf?: (log: { topic: string; partition: number; topicId: Uuid | undefined }) => LogConfig;
-  /** Needed to search or compact compressed batches. Default: no codecs. */
-  batches?: BatchCodecs;
-  onEvent?: (event: StoreEvent) => void;
-  /**
-   * How many logs are loaded in parallel after an unclean stop: num.recovery.threads.per.data.dir times the number of directories. Default:
-   * 16, which is also the minimum after a clean stop.
-   */
-  parallelLoads?: number;
-  /** How many idle files stay open. Default: `Disk.idleFilesMax`, else 512. With fewer files than busy partitions, each write opens one. */
-  openFilesMax?: number;
-  /** Size of the cache of recent appends, for all logs together. Default 16 MB. */
-  tailCacheBytes?: number;
-  /** Size of the cache for indexes of closed segments. Default 16 MB. */
-  indexCacheBytes?: number;
-  /** Size of the cache for transaction indexes of closed segments. Default 8 MB. */
-  transactionCacheBytes?: number;
-  /** How much memory idle read buffers may keep. Default 32 MB. */
-  readBufferBytes?: number;
-  /** `isQueueFull` is true when this much waits for the disk in a log. Default 16 MB. */
-  writeQueueBytes?: number;
-  /** moldau.disk.reserve.bytes. Default: -1, which depends on the size of the disk. */
-  reserveBytes?: number;
-  /** Default: the real disk. */
-  disk?: Disk;
-}
+export type { LogStoreOptions };
 
 export interface DirectoryStatus {
   path: string;

@@ -5,14 +5,10 @@ import { ByteLru } from "../caches/byte-lru";
 import { DescriptorCache } from "../caches/descriptor-cache";
 import { IndexCache } from "../caches/index-cache";
 import { TailCache } from "../caches/tail-cache";
-import type { Environment } from "../environment";
-import type { LogStoreOptions } from "./log-store";
+import type { StoreEnvironment } from "../environment";
+import type { LogStoreOptions } from "./log-store-options";
 
 const MB = 1024 * 1024;
-
-export interface StoreEnvironment extends Environment {
-  disk: ResilientDisk;
-}
 
 /** Creates what all logs of a store share. `onNoSpace`: see `ResilientDiskOptions`. */
 export function environmentOf(options: LogStoreOptions, onNoSpace: (path: string) => void): StoreEnvironment {

@@ -1,5 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
+import { timerMs } from "@moldau/base";
 import { type ListenerSecurity, listenerSecurity, type ProposedConfig } from "@moldau/config";
 import { isForControllers, parseListeners, type RoleContext } from "@moldau/host";
 import type { TlsPort } from "@moldau/net";
@@ -134,7 +135,7 @@ export class ListenerCertificates implements TlsPort {
       // Each attempt may decrypt a key store, so the pauses grow.
       clearTimeout(this.retry);
       const nextMs = Math.min(2 * pauseMs, RETRY_MS_MAX);
-      if (!this.isClosed) this.retry = setTimeout(() => void this.apply(nextMs), pauseMs).unref();
+      if (!this.isClosed) this.retry = setTimeout(() => void this.apply(nextMs), timerMs(pauseMs)).unref();
     }
   }
 

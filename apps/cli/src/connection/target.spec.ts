@@ -1,7 +1,6 @@
-import { FakeCluster } from "../../../../../apps/cli/src/testing/fake-cluster";
-import { fakeTerminal } from "../../../../../apps/cli/src/testing/fake-terminal";
-import { chooseProfile } from "./profiles";
-import { type TargetFlags, targetOf } from "./target";
+import { chooseProfile, type TargetFlags, targetOf } from "@moldau/admin-kit";
+import { FakeCluster } from "../testing/fake-cluster";
+import { fakeTerminal } from "../testing/fake-terminal";
 
 const folder = "/home/me/.config/moldau/profiles";
 const login = (user: string) =>

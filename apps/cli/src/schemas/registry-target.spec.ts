@@ -1,6 +1,6 @@
-import { FakeCluster } from "../../../../../apps/cli/src/testing/fake-cluster";
-import { fakeTerminal } from "../../../../../apps/cli/src/testing/fake-terminal";
-import { registryOptions } from "./registry-target";
+import { registryOptions } from "@moldau/admin-kit";
+import { FakeCluster } from "../testing/fake-cluster";
+import { fakeTerminal } from "../testing/fake-terminal";
 
 const login = { username: "ada", password: "secret" };
 const named = { "schema.registry.url": "https://schemas.test" };

@@ -1,5 +1,5 @@
-import { offsetRows } from "./offset-rows";
-import { parseOffsetsFile } from "../../../../../apps/cli/src/groups/offsets-file";
+import { offsetRows } from "@moldau/admin-kit";
+import { parseOffsetsFile } from "./offsets-file";
 
 const own = [
   { topic: "orders", partition: 0, offset: 7 },
