@@ -1,0 +1,36 @@
+import { existsSync } from "node:fs";
+import { join, posix } from "node:path";
+import { root } from "./markdown";
+import { anchorsOf, markdownFiles, readPage, relativeLinksOf } from "./markdown-files";
+
+function resolveLink(file: string, link: string): { target: string; anchor: string | undefined } {
+  const [path, anchor] = decodeURI(link).split("#");
+  return { target: path ? posix.join(posix.dirname(file), path) : file, anchor };
+}
+
+it("finds links and anchors as GitHub does", () => {
+  const page = "# A `b.c`, d's\n## E\n## E\n[1](a.md#b) `[2](c.md)` [3](https://d) ![4](e.svg)\n```\n# F [5](f)\n```\n";
+  expect(relativeLinksOf(page)).toEqual(["a.md#b", "e.svg"]);
+  expect([...anchorsOf(page)]).toEqual(["a-bc-ds", "e", "e-1"]);
+});
+
+it("has no relative link to a missing file or heading", () => {
+  const anchors = new Map(markdownFiles().map((file) => [file, anchorsOf(readPage(file))]));
+  const isBroken = (file: string, link: string) => {
+    const { target, anchor } = resolveLink(file, link);
+    if (!target.endsWith(".md")) return !existsSync(join(root, target));
+    return !anchors.has(target) || (anchor !== undefined && !anchors.get(target)!.has(anchor));
+  };
+  const broken = [...anchors.keys()].flatMap((file) =>
+    relativeLinksOf(readPage(file))
+      .filter((link) => isBroken(file, link))
+      .map((link) => `${file}: ${link}`),
+  );
+  expect(broken).toEqual([]);
+});
+
+it("lists every page of the manual in its index", () => {
+  const index = "docs/README.md";
+  const listed = new Set([index, ...relativeLinksOf(readPage(index)).map((link) => resolveLink(index, link).target)]);
+  expect(markdownFiles("docs/").filter((file) => !listed.has(file))).toEqual([]);
+});
