@@ -44,6 +44,15 @@ export async function withConfigKeys<T>(keys: readonly string[], run: () => Prom
   }
 }
 
+/** Brokers store keys that they do not know, for plug-ins. Returns a warning for each that resembles a known key. */
+export async function mistypedBrokerKeys(keys: readonly string[]): Promise<string[]> {
+  const { brokerConfigDefinitions, brokerDefinitionOf, nearestName } = await import("@moldau/config");
+  return keys.flatMap((key) => {
+    const near = brokerDefinitionOf(key) === undefined && nearestName(key, brokerConfigDefinitions.keys());
+    return near ? [`${key} is not a broker configuration key and has no effect; did you mean ${near}?`] : [];
+  });
+}
+
 /** Without a list there is no suggestion; nor for names of one or two letters, to which every short name is similar. */
 async function nearestOf(name: string, names: () => Promise<string[]>): Promise<string | undefined> {
   if (name.length < 3) return undefined;

@@ -1,7 +1,7 @@
 import type { ConfigEntry, ConfigResourceName } from "@moldau/client";
 import { type Command, Option } from "commander";
 import { CliError, examples, parseConfigs, type Session, table, usageError } from "@moldau/admin-kit";
-import { withConfigKeys } from "../nearest";
+import { mistypedBrokerKeys, withConfigKeys } from "../nearest";
 
 const types = ["topic", "broker", "broker-logger", "group", "client-metrics"] as const;
 
@@ -181,6 +181,10 @@ async function change(
     const alter = () => admin.alterConfigs(resource, changes, { validateOnly: dryRun });
     return resource.type === "topic" ? withConfigKeys(Object.keys(changes), alter) : alter();
   });
+  if (resource.type === "broker") {
+    const keys = Object.keys(changes).filter((key) => changes[key] !== null);
+    for (const warning of await mistypedBrokerKeys(keys)) await session.terminal.notes.write(`moldau: ${warning}\n`);
+  }
   const said = Object.entries(changes).map(([key, value]) => (value === null ? `${key} unset` : `${key}=${value}`));
   await session.print({
     data: { type: resource.type, name: shownName(resource), changes, dryRun },

@@ -39,6 +39,8 @@ it.each([
   ["^a(?i)b(?-i:c)$", "aBc", "aBC"],
   ["\\A\\Qa.\\E\\z", "a.", "ab"],
   ["^\\p{Punct}\\p{IsLatin}\\P{L}\\x{1F600}$", "!é1😀", "!α1😀"],
+  ["(?x) ^ a + # letters\n [0-9 ] \\  $", "aa1 ", "aa  "],
+  ["^(?x: a b ) c$", "ab c", "abc"],
 ])("%s matches %s but not %s", (pattern, valid, invalid) => {
   expect([matches(pattern, valid), matches(pattern, invalid)]).toEqual([true, false]);
 });

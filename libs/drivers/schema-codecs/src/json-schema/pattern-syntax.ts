@@ -48,6 +48,8 @@ export function parsePattern(source: string): ParsedPattern {
 class Parser {
   private at = 0;
   private flags = "";
+  /** The flag x, with which whitespace and comments are not part of the pattern. */
+  private allowsComments = false;
   private groupCount = 0;
   private readonly groups = new Map<string, number>();
 
@@ -63,14 +65,21 @@ class Parser {
     const choices: Term[] = [];
     do {
       const terms: Term[] = [];
-      while (this.at < this.source.length && !"|)".includes(this.source[this.at]!))
+      while (this.skipComments() < this.source.length && !"|)".includes(this.source[this.at]!))
         terms.push(this.repeated(this.atom()));
       choices.push({ kind: "sequence", terms });
     } while (this.take(/\|/y));
     return choices.length === 1 ? choices[0]! : { kind: "choice", terms: choices };
   }
 
+  /** Returns the new position. */
+  private skipComments(): number {
+    if (this.allowsComments) this.take(/(?:[ \t-\r]|#.*)*/y);
+    return this.at;
+  }
+
   private repeated(body: Term): Term {
+    this.skipComments();
     const [, sign, from, comma, to, mode] = this.take(/(?:([*+?])|\{(\d+)(,?)(\d*)\})([?+]?)/y) ?? [];
     if (mode === undefined) return body;
     const min = sign ? Number(sign === "+") : Number(from);
@@ -93,7 +102,7 @@ class Parser {
     const [open] = this.take(/\[\^?/y) ?? [];
     if (!open) return this.character(`[${this.member()}]`);
     const members: string[] = [];
-    while (!this.take(/\]/y)) {
+    for (this.skipComments(); !this.take(/\]/y); this.skipComments()) {
       const from = this.member();
       if (!this.take(/-(?!\])/y)) members.push(from);
       else {
@@ -121,16 +130,17 @@ class Parser {
     const [, look, atomic, name, on, off = "", end] = this.take(
       /\((?:\?(?:(<?[=!])|(>)|P?<([^>]+)>|([a-zA-Z]*)(?:-([a-zA-Z]*))?([:)])))?/y,
     )!;
-    const outer = this.flags;
-    const unknown = /[^imsuUd]/.exec(on ?? "");
+    const [outer, outerAllowsComments] = [this.flags, this.allowsComments];
+    const unknown = /[^imsuUdx]/.exec(on ?? "");
     if (unknown) throw new SyntaxError(`the flag ${unknown[0]} is not supported`);
     this.flags = [..."ims"].filter((flag) => (outer + (on ?? "")).includes(flag) && !off.includes(flag)).join("");
+    this.allowsComments = (outerAllowsComments || (on ?? "").includes("x")) && !off.includes("x");
     if (end === ")") return { kind: "sequence", terms: [] };
     const index = (look ?? atomic ?? end) ? undefined : this.groupCount++;
     if (index !== undefined) for (const key of [`${index + 1}`, name ?? ""]) this.groups.set(key, index);
     const body = this.choice();
     if (!this.take(/\)/y)) throw new SyntaxError("it has an unmatched (");
-    this.flags = outer;
+    [this.flags, this.allowsComments] = [outer, outerAllowsComments];
     if (look) return { kind: "look", isBehind: look.startsWith("<"), isNegated: look.endsWith("!"), body };
     if (atomic) return { kind: "atomic", body };
     return index === undefined ? body : { kind: "capture", index, body };
