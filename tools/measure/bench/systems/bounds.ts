@@ -39,6 +39,7 @@ class Program {
 export class BareBrokers implements System {
   readonly brokers: number;
   readonly bootstrap: string;
+  readonly addresses: readonly string[];
   failed: Promise<never> = new Promise(() => undefined);
   private readonly programs: readonly Program[];
   /** Inside the repository, where it finds its native modules. */
@@ -51,7 +52,8 @@ export class BareBrokers implements System {
     private readonly ports: readonly number[],
   ) {
     this.brokers = ports.length;
-    this.bootstrap = `127.0.0.1:${ports[0]}`;
+    this.addresses = ports.map((port) => `127.0.0.1:${port}`);
+    this.bootstrap = this.addresses[0]!;
     this.programs = ports.map((_, id) => new Program(`bare-${id}`));
   }
 

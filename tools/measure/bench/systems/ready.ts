@@ -9,7 +9,8 @@ export async function untilReady(system: System): Promise<void> {
   const ready = async () => {
     let known = 0;
     for (const deadline = Date.now() + readyTimeoutMs; Date.now() < deadline; await delay(50)) {
-      known = await countBrokers(system.bootstrap).catch(() => 0);
+      const addresses = system.addresses ?? [system.bootstrap];
+      known = Math.min(...(await Promise.all(addresses.map((address) => countBrokers(address).catch(() => 0)))));
       if (known >= system.brokers) return;
     }
     const brokers = `${known} of ${system.brokers} brokers were known`;

@@ -7,6 +7,8 @@ export interface System {
   readonly dir: string;
   /** The `host:port` of one broker or gateway, with `tls://` in front if it is encrypted; clients find the others through it. */
   readonly bootstrap: string;
+  /** Set if brokers list each other before they listen; each of these must respond before the system is ready. */
+  readonly addresses?: readonly string[];
   /** Its processes write a CPU profile on SIGUSR2. That signal would end those of other systems. */
   readonly isProfiled?: boolean;
   /** Preparations that do not count as part of the start, such as formatting a storage directory. */
