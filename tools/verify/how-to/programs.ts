@@ -22,7 +22,7 @@ export function buildFirstRelease(directory: string): string {
   execFileSync("tar", ["-xf", `${source}.tar`, "-C", source]);
   symlinkSync(join(root, "node_modules"), join(source, "node_modules"));
   const read = (path: string) => JSON.parse(readFileSync(join(source, path), "utf8")) as Record<string, string>;
-  const rooms = Object.keys(read("tools/build/workspace/rooms.json")).filter((key) => key.includes("/"));
+  const rooms = Object.keys(read("tools/workspace/rooms.json")).filter((key) => key.includes("/"));
   buildSync({
     absWorkingDir: source,
     entryPoints: ["apps/standalone/src/main.ts"],
