@@ -8,6 +8,7 @@ const changes: Record<string, [string, string, string?]> = {
   addedOption: ["function f(o: { a: number }): void", "function f(o: { a: number | string; b?: 1 }, more?: 1): void"],
   addedResult: ["function f(): Promise<{ a: 1 | 2 }[]>", "function f(): Promise<{ a: 1 | 2 | 3; b: 1 }[]>"],
   addedOverload: ["function f(a: 1): 1", "function f(a: 2): 2; export declare function f(a: 1): 1"],
+  addedDefault: ["function f(a?: number): void", "const unused: 1; export function f(a = 0): void {}"],
   privateMember: ["class A { private x: 1; y: 1 }", "class A { private z: 1; y: 1 }"],
   removedExport: ["const a: 1", "const b: 1", "a is gone"],
   removedOption: ["function f(o: { a?: 1; b?: 1 }): void", "function f(o: { a?: 1 }): void", "f(o).b is gone"],

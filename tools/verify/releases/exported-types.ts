@@ -142,7 +142,11 @@ class TypeWalk {
 
   private compareSignatures(before: ts.Signature, now: ts.Signature, direction: Direction, path: string): string[] {
     const reverse = ({ in: "out", out: "in", none: "none" } as const)[direction];
-    const typeOf = (parameter: ts.Symbol) => this.checker.getTypeOfSymbol(parameter);
+    const typeOf = (parameter: ts.Symbol) => {
+      const type = this.checker.getTypeOfSymbol(parameter);
+      const hasDefault = (parameter.valueDeclaration as ts.ParameterDeclaration | undefined)?.initializer !== undefined;
+      return hasDefault ? this.checker.getNullableType(type, ts.TypeFlags.Undefined) : type;
+    };
     const breaks = before.parameters.flatMap((parameter, at) => {
       const other = now.parameters[at];
       const where = `${path}(${parameter.name})`;

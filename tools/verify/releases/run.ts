@@ -38,7 +38,15 @@ function checksOf(current: Tree, scratch: string): Record<Kind, Check> {
     flags: async (release) => compareNames(await flags(release), await flags(current)),
     keys: (release) => compareConfigKeys(release, current),
     routes: async (release) => compareNames((await served(release)).routes, (await served(current)).routes),
-    metrics: async (release) => compareNames((await served(release)).metrics, (await served(current)).metrics),
+    async metrics(release) {
+      const released = (await served(release)).metrics;
+      const seen = [...(await served(current)).metrics];
+      // A few series exist only after an event that a short run may lack.
+      for (let run = 1; run < 4 && compareNames(released, seen).breaks.length > 0; run++) {
+        seen.push(...(await observeCluster(current, scratch)).metrics);
+      }
+      return compareNames(released, seen);
+    },
     specs: (release) => runReleasedSpecs(release, current, scratch, options.brief),
   };
 }

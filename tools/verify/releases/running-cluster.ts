@@ -28,17 +28,26 @@ export async function observeCluster(tree: Tree, scratch: string): Promise<Serve
   const closed = once(child, "close");
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (output += text.toString()));
+  const printed = async (line: RegExp): Promise<string[]> => {
+    for (const end = performance.now() + START_MS; !line.test(output); await delay(50)) {
+      if (child.exitCode !== null || performance.now() > end) throw new Error(`${program} did not start:\n${output}`);
+    }
+    return line.exec(output)!;
+  };
   const routes: string[] = [];
   let metrics: string[];
   try {
-    const ready = () => /moldau ready: bootstrap=(\S+) admin=(\S+).*\n/.exec(output);
-    for (const end = performance.now() + START_MS; ready() === null; await delay(50)) {
-      if (child.exitCode !== null || performance.now() > end) throw new Error(`${program} did not start:\n${output}`);
+    const [, bootstrap, admin] = await printed(/moldau ready: bootstrap=(\S+) admin=(\S+).*\n/);
+    useCluster(bootstrap!);
+    // Services register their routes on the first request. They print their addresses after the ready line.
+    if (services.length > 0) {
+      const session = await get(`${admin}/console/api/session`);
+      if (session.status !== 200) throw new Error(`the console of ${program} does not load: ${session.text}`);
+      const [, registry, rest] = await printed(/^http: registry=(\S+) rest=(\S+)\n/m);
+      for (const url of [`${registry}/subjects`, `${rest}/topics`]) {
+        for (let attempt = 0; attempt < 600 && (await get(url)).status !== 200; attempt++) await delay(100);
+      }
     }
-    const [, bootstrap, admin] = ready() as string[] as [string, string, string];
-    useCluster(bootstrap);
-    // Services register their routes on the first request.
-    for (const url of [`${admin}/console/api/session`, ...(output.match(/http:\/\/[\d.]+:\d+/g) ?? [])]) await get(url);
     for (const path of adminPaths)
       if ((await get(admin + path)).status === 200) routes.push(`GET ${path} (admin port)`);
     metrics = metricsIn((await get(`${admin}/metrics`)).text);
