@@ -174,7 +174,7 @@ async function grow(release: Release): Promise<void> {
   await release.upgrade("--set", "broker.storage.size=150Gi", ...(isHelm3 ? [] : ["--force-conflicts"]));
   const sizes = () => plane.objects.all("PersistentVolumeClaim").map(({ spec }) => spec.resources.requests.storage);
   await eventually(() => assert.deepEqual(sizes(), Array(7).fill("150Gi")));
-  await assert.rejects(release.upgrade("--set", "broker.storage.size=0.1Ti,image.tag=smaller"), /cannot shrink/);
+  await assert.rejects(release.upgrade("--set", "broker.storage.size=50Gi,image.tag=smaller"), /cannot shrink/);
   assert.deepEqual(kubelet.events.slice(start), [`+${RELEASE}-broker-3`]);
 }
 
