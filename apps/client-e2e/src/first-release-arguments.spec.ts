@@ -1,4 +1,4 @@
-// Arguments that the types of release 211cb3f allowed, and that worked there. This file passes with that release too.
+// Arguments that the types of release 211cb3f allowed, and that this release did not reject.
 import {
   type Admin,
   type ConsumerOptions,
@@ -84,4 +84,15 @@ it("a transaction takes offset -1 for a partition that was not read", async () =
   let committed: { offset: number }[] = [];
   while (committed.length === 0) committed = await admin.committedOffsets("copy");
   expect(committed.filter(({ offset }) => offset >= 0)).toMatchObject([{ partition: 0, offset: 5 }]);
+});
+
+it("a loop, which commits, is rejected for a consumer that turned automatic commits off", async () => {
+  const options = { bootstrap: cluster.bootstrap, groupId: "manual", autoCommit: false };
+  const consumer = createConsumer(options);
+  try {
+    await expect(consumer.each(() => undefined)).rejects.toThrow("autoCommit is false");
+    await expect(consumer[Symbol.asyncIterator]().next()).rejects.toThrow("autoCommit is false");
+  } finally {
+    await consumer.close();
+  }
 });
