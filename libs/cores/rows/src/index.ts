@@ -1,0 +1,2 @@
+export { Decimal } from "./decimal";
+export type * from "./types";

@@ -1,0 +1,4 @@
+export type * from "./byte-store";
+export type * from "./plan";
+export type * from "./records";
+export type * from "./task";

@@ -1,0 +1,53 @@
+// A built topology as a runtime sees it. All topic names are complete: internal ones include the application id.
+import type { ByteStore } from "./byte-store";
+import type { InputRecord } from "./records";
+import type { Task, TaskHost, TaskOptions } from "./task";
+
+export interface TopologyPlan {
+  readonly applicationId: string;
+  readonly subtopologies: readonly SubtopologyPlan[];
+  readonly globalStores: readonly GlobalStorePlan[];
+  readonly repartitionTopics: readonly RepartitionTopic[];
+  /** The topics of each group must have the same number of partitions. */
+  readonly copartitionGroups: readonly (readonly string[])[];
+  /** Makes serdes that depend on a schema registry synchronous. The runtime awaits all results before it processes records. */
+  prepareSerdes(): readonly PromiseLike<unknown>[];
+}
+
+export interface SubtopologyPlan {
+  /** The first part of a task id such as `1_4`. */
+  readonly id: number;
+  readonly sourceTopics: readonly string[];
+  /** Topics that are chosen for each record are not listed. */
+  readonly sinkTopics: readonly string[];
+  readonly stores: readonly StorePlan[];
+  /** The task's stores must be restored, because it reads its stream time and buffers from them. */
+  createTask(partition: number, host: TaskHost, options: TaskOptions): Task;
+}
+
+export interface InternalTopic {
+  readonly name: string;
+  readonly configs: Readonly<Record<string, string>>;
+}
+
+export interface RepartitionTopic extends InternalTopic {
+  /** Set if the application has fixed the number. */
+  readonly partitions?: number | undefined;
+}
+
+export interface StorePlan {
+  readonly name: string;
+  /** The layout and the parameters that stored data depends on, such as `window(size=60000)`. State of another layout does not fit. */
+  readonly layout: string;
+  /** Absent: the application's default. */
+  readonly storage?: "memory" | "disk" | undefined;
+  /** Absent if logging is disabled. `isSource`: a table's source topic is its changelog, and the task does not write to it. */
+  readonly changelog?: (InternalTopic & { readonly isSource: boolean }) | undefined;
+  /** Applies changelog records in order, for restoration and standby replicas. It also removes what has expired. */
+  restore(store: ByteStore, records: readonly InputRecord[]): void;
+}
+
+/** Every instance holds all partitions of the topic in one store. */
+export interface GlobalStorePlan extends StorePlan {
+  readonly topic: string;
+}

@@ -1,0 +1,78 @@
+// The boundary between a task, which decides, and the runtime or test driver, which performs its I/O.
+import type { ByteStore } from "./byte-store";
+import type { InputRecord, OutputRecord } from "./records";
+
+export interface TaskHost {
+  /** A store of the task's subtopology, or a global store. */
+  store(name: string): ByteStore;
+  /** Never waits. The host stops calling `process` while its producer's buffer is full. */
+  send(record: OutputRecord): void;
+  /** For a user's partitioner. */
+  partitionCount(topic: string): number;
+  /** An asynchronous step or serde has finished, so `process` can continue. */
+  wake(): void;
+  /** Runs the processing of one input record. A host that traces passes this, and may replace the record's `traceparent` header. */
+  readonly trace?: ((record: InputRecord, process: () => void) => void) | undefined;
+}
+
+/** A record that could not be decoded, processed or encoded. The position is that of the input record; a punctuator has none. */
+export interface RecordFailure {
+  readonly stage: "deserialization" | "processing" | "serialization";
+  readonly step: string;
+  readonly record: InputRecord | undefined;
+  readonly error: unknown;
+}
+
+export interface TaskOptions {
+  /** The limit of the record caches of this task; 0 forwards every update. See also `Task.resizeCache`. */
+  readonly cacheBytesMax: number;
+  /** Kafka's `max.task.idle.ms`. */
+  readonly idleMsMax: number;
+  /** From the metadata of the committed offsets. */
+  readonly committed?: readonly TaskPosition[] | undefined;
+  /** With "fail", `process` throws a `StreamsError` that names the topic, partition, offset and step. */
+  onFailure(failure: RecordFailure): "fail" | "continue";
+}
+
+export interface TaskPosition {
+  readonly topic: string;
+  /** The offset of the next record to process. */
+  readonly offset: number;
+  /** The partition's time, in the format of Kafka Streams' TopicPartitionMetadata. */
+  readonly metadata: string;
+}
+
+/** Totals since the task was created. */
+export interface TaskCounters {
+  readonly processed: number;
+  readonly droppedLate: number;
+  /** Records with a null key or value where a step needs one, and records that `onFailure` skipped. */
+  readonly droppedInvalid: number;
+}
+
+/**
+ * One partition of a subtopology. A commit has three steps: `drain` until it returns true, `flush`, and `positions`.
+ */
+export interface Task {
+  /** Queues records of one topic, in offset order. */
+  add(topic: string, records: readonly InputRecord[]): void;
+  /**
+   * Reports the consumer's position after the added records, which also passes transaction markers, and the number of records that
+   * remain to be fetched. The task waits for a topic with an empty queue until its lag is known to be 0 (KIP-695).
+   */
+  advance(topic: string, fetched: { readonly position: number; readonly lag: number }): void;
+  queuedBytes(topic: string): number;
+  /** Forwards finished asynchronous results, processes queued records in timestamp order, and runs punctuators. Returns the count. */
+  process(recordsMax: number, nowMs: number): number;
+  /** When `process` must next be called without new records, for wall-clock punctuators and idling; Infinity if never. */
+  nextDeadlineMs(): number;
+  /** Forwards finished asynchronous results, and takes no new input. Returns whether nothing is in flight. */
+  drain(nowMs: number): boolean;
+  /** Writes the caches to the stores and changelogs, and forwards their updates. If that starts asynchronous steps, `drain` again. */
+  flush(nowMs: number): void;
+  positions(): readonly TaskPosition[];
+  resizeCache(bytesMax: number): void;
+  readonly counters: TaskCounters;
+  /** Closes the processors. Results that are in flight are discarded. */
+  close(): void;
+}
