@@ -1,9 +1,9 @@
 // A real Apache Kafka from Maven Central, to compare with. The comparing program starts and stops it.
 import { execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
-import { createServer } from "node:net";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { freePorts } from "../cluster/free-ports.mjs";
 
 const here = dirname(fileURLToPath(import.meta.url));
 
@@ -53,22 +53,10 @@ export function prepareReference(say = () => undefined) {
   return quietly("javac", ["-cp", join(jars, "*"), "-d", classes, ...sources]);
 }
 
-/** Ports that are free now. */
-async function freePorts(count) {
-  const holders = Array.from({ length: count }, () => createServer());
-  const ports = await Promise.all(
-    holders.map(
-      (holder) => new Promise((resolve) => holder.listen(0, "127.0.0.1", () => resolve(holder.address().port))),
-    ),
-  );
-  await Promise.all(holders.map((holder) => new Promise((resolve) => holder.close(resolve))));
-  return ports;
-}
-
 /** Apache Kafka, all brokers in one JVM: node 1 is the controller, too. */
 export class ReferenceCluster {
   /**
-   * `port`: of node 1; the next ones follow, and the controller's is 50 above. Without it the system chooses all ports with the
+   * `port`: of node 1; the next ones follow, and the controller's is 50 above. Without it free ports are chosen with the
    * first start, and `bootstrap` is known then.
    */
   constructor({ dir, port, brokers = 1, logDirs = 1, options = {} }) {

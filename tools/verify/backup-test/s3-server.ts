@@ -1,25 +1,16 @@
 // MinIO on a free port of loopback, with made-up credentials and without its console, update checks and telemetry.
 import { spawn, spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { AwsClient } from "aws4fetch";
+import { freePort } from "../../support/cluster";
 
 const START_MS_MAX = 60_000;
 const QUIET = { MINIO_UPDATE: "off", MINIO_BROWSER: "off", MINIO_CALLHOME_ENABLE: "off" };
 
 export function hasS3Server(): boolean {
   return spawnSync("minio", ["--version"], { env: { PATH: process.env.PATH, ...QUIET } }).status === 0;
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
 }
 
 /** Returns the variables that lead to the server, which has one bucket and ends with this process. */

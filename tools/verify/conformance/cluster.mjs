@@ -1,14 +1,10 @@
 // A local cluster for the conformance run and the benchmark, started with `moldau up`.
-import { spawn } from "node:child_process";
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
+import { launcher, startLocalCluster, until } from "../../support/cluster/index.ts";
 import { Skip } from "./harness.mjs";
 
-export const moldau = join(dirname(fileURLToPath(import.meta.url)), "../../../apps/cli/bin/moldau.cjs");
-
-const running = new Set();
-process.on("exit", () => running.forEach((child) => child.kill()));
+export const moldau = launcher;
 
 export const shapes = {
   one: { title: "one process", args: [], replicationFactor: 1 },
@@ -50,64 +46,26 @@ export class Cluster {
   /** Starts the cluster; resolves when it serves clients, with the time it took in milliseconds. */
   async start() {
     mkdirSync(this.dir, { recursive: true });
-    const started = performance.now();
-    this.process = spawn(
-      process.execPath,
-      [
-        moldau,
-        "up",
-        ...this.shape.args,
-        "--data",
-        this.dir,
-        "--port",
-        String(this.port),
-        "--admin-port",
-        String(this.adminPort),
-        ...this.options,
-      ],
-      { stdio: ["ignore", "pipe", "pipe"] },
-    );
-    let output = "";
-    const child = this.process;
-    running.add(child);
-    this.exited = new Promise((resolve) =>
-      child.on("exit", (code) => {
-        running.delete(child);
-        resolve(code);
-      }),
-    );
-    await new Promise((resolve, reject) => {
-      this.process.stderr.on("data", (data) => (output += data));
-      this.process.stdout.on("data", (data) => {
-        output += data;
-        const ready = /^moldau ready: bootstrap=(\S+) admin=(\S+)$/m.exec(output);
-        if (ready) {
-          [, this.bootstrap, this.admin] = ready;
-          resolve();
-        }
-      });
-      this.process.on("exit", (code) => reject(new Error(`moldau up ended with status ${code}: ${output}`)));
-      setTimeout(() => reject(new Error(`moldau up was not ready after 60 s: ${output}`)), 60_000).unref();
-    });
-    return performance.now() - started;
+    const { dir: data, port, adminPort } = this;
+    this.local = await startLocalCluster({ data, port, adminPort, args: [...this.shape.args, ...this.options] });
+    this.process = this.local.program.child;
+    this.bootstrap = this.local.bootstrap.join();
+    this.admin = this.local.adminUrl;
+    return this.local.readyMs;
   }
 
   /** Stops the cluster cleanly; resolves with the time it took in milliseconds. */
   async stop() {
     if (!this.process || this.process.exitCode !== null) return 0;
     const started = performance.now();
-    this.process.kill("SIGTERM");
-    const late = setTimeout(() => this.process.kill("SIGKILL"), 15_000);
-    const code = await this.exited;
-    clearTimeout(late);
+    const code = await this.local.stop();
     if (code !== 0) throw new Error(`moldau up stopped with status ${code}`);
     return performance.now() - started;
   }
 
   /** Kills the single process of the cluster with kill -9, and starts it again with the same data. */
   async crash() {
-    this.process.kill("SIGKILL");
-    await this.exited;
+    await this.local.stop("SIGKILL");
     await this.start();
   }
 
@@ -122,14 +80,9 @@ export class Cluster {
   async kill(role) {
     const pid = Number(readFileSync(join(this.dir, "run", `${role}.pid`), "utf8"));
     process.kill(pid, "SIGKILL");
-    const deadline = Date.now() + 30_000;
     await new Promise((resolve) => setTimeout(resolve, 1_200));
-    while (Date.now() < deadline) {
-      const response = await fetch(`${this.admin}/readyz`).catch(() => undefined);
-      if (response?.ok) return;
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
-    throw new Error(`${role} was not ready again 30 s after kill -9`);
+    const isReady = async () => (await fetch(`${this.admin}/readyz`).catch(() => undefined))?.ok;
+    await until(`${role} is ready again after kill -9`, isReady, { timeoutMs: 30_000 });
   }
 
   remove() {

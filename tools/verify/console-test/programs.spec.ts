@@ -1,19 +1,14 @@
 // A cluster of four programs, each with an admin port of its own.
-import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
 import { createAdmin, createProducer } from "@moldau/client";
 import type { Failure, Reads, SearchProgress } from "@moldau/console-api";
-import { post, start, statusOf, stopPrograms, until } from "./programs";
+import { freePorts, until } from "../../support/cluster";
+import { post, start, statusOf, stopPrograms } from "./programs";
 
 let bootstrap: string[];
 const consoles: Record<string, string> = {};
 
 async function freeAddresses(count: number): Promise<string[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const addresses = servers.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return addresses;
+  return (await freePorts(count)).map((port) => `127.0.0.1:${port}`);
 }
 
 async function read<Name extends keyof Reads>(app: string, name: Name, query = "") {
@@ -43,10 +38,10 @@ beforeAll(async () => {
       ...(app === "standalone" ? ["server"] : []),
       ...[...settings, `log.dirs=${data}`].flatMap((setting) => ["-o", setting]),
     ]);
-    await until(
-      `${app} is ready`,
-      async () => (await statusOf(`http://${admin}/readyz`).catch(program.output)) === 200,
-    );
+    await until(`${app} is ready`, async () => {
+      if (program.exit !== undefined) throw new Error(`${app} has ended: ${program.output}`);
+      return (await statusOf(`http://${admin}/readyz`).catch(() => undefined)) === 200;
+    });
     if (app !== "coordinator") continue;
     // Before the second broker is there, which clients cannot reach.
     const producer = createProducer({ bootstrap });

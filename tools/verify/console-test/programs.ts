@@ -1,84 +1,45 @@
 // The built programs, started as users start them.
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { get, type OutgoingHttpHeaders } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { type Admin, type ClientOptions, createAdmin, optionsFromProperties } from "@moldau/client";
+import { bundleOf, Program, startLocalCluster } from "../../support/cluster";
 
-export interface Program {
-  /** A directory of its own, deleted at its stop. */
+export interface Cluster {
   readonly data: string;
-  output(): string;
-  stop(): Promise<void>;
-}
-
-export interface Cluster extends Program {
   /** Of the console. */
   readonly url: string;
   readonly client: ClientOptions;
   readonly admin: Admin;
+  stop(): Promise<unknown>;
 }
 
-const PATIENCE_MS = 60_000;
-const started: Program[] = [];
+const CLIENT_TIMEOUT_MS = 120_000;
+/** The last program's comes first. */
+const stops: (() => Promise<unknown>)[] = [];
 
+/** Starts an app with a directory of its own, which is deleted when it stops. */
 export function start(app: string, argsOf: (data: string) => string[]): Program {
   const data = mkdtempSync(join(tmpdir(), "moldau-console-"));
-  const child = spawn(process.execPath, [join(__dirname, `../../../apps/${app}/dist/${app}.cjs`), ...argsOf(data)]);
-  const exit = once(child, "exit");
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += String(chunk)));
-  const program = {
-    data,
-    output() {
-      if (child.exitCode !== null) throw new Error(`${app} has ended: ${output}`);
-      return output;
-    },
-    async stop() {
-      child.kill("SIGTERM");
-      await exit;
-      rmSync(data, { recursive: true, force: true });
-    },
-  };
-  started.unshift(program);
+  const program = Program.node([bundleOf(app), ...argsOf(data)]);
+  stops.unshift(() => program.stop().then(() => rmSync(data, { recursive: true, force: true })));
   return program;
 }
 
-/** The last one first. */
 export async function stopPrograms(): Promise<void> {
-  for (const program of started) await program.stop();
+  for (const stop of stops) await stop();
 }
 
-export async function up(...options: string[]): Promise<Cluster> {
-  const program = start("standalone", (data) => ["up", "--port", "0", "--admin-port", "0", "--data", data, ...options]);
-  const said = (pattern: RegExp) => until("moldau up is ready", () => pattern.exec(program.output())?.[1]);
-  const bootstrap = (await said(/^moldau ready: bootstrap=(\S+)/m)).split(",");
-  const properties = options.includes("--secure")
-    ? readFileSync(join(program.data, "security/admin/client.properties"), "utf8")
+export async function up(...args: string[]): Promise<Cluster> {
+  const { bootstrap, adminUrl, data, stop } = await startLocalCluster({ args });
+  stops.unshift(stop);
+  const properties = args.includes("--secure")
+    ? readFileSync(join(data, "security/admin/client.properties"), "utf8")
     : "";
-  const client = { ...(await optionsFromProperties(properties)), bootstrap, timeoutMs: 2 * PATIENCE_MS };
+  const client = { ...(await optionsFromProperties(properties)), bootstrap, timeoutMs: CLIENT_TIMEOUT_MS };
   const admin = createAdmin(client);
-  return {
-    ...program,
-    client,
-    admin,
-    url: await said(/^console: (\S+)/m),
-    stop: () => admin.close().then(program.stop),
-  };
-}
-
-export async function until<T>(
-  what: string,
-  look: () => Promise<T | false | undefined> | T | false | undefined,
-): Promise<T> {
-  for (const endMs = performance.now() + PATIENCE_MS; performance.now() < endMs; await delay(100)) {
-    const found = await look();
-    if (found) return found;
-  }
-  throw new Error(`waited in vain until ${what}`);
+  return { data, client, admin, url: `${adminUrl}/console/`, stop: () => admin.close().then(() => stop()) };
 }
 
 /** `fetch` does not let a caller set `Host`. */

@@ -1,9 +1,8 @@
-// How the parts of the test report, and wait.
+// How the parts of the test report.
 import { join } from "node:path";
-import { delay, has, monotonicMs, until } from "../chaos/cluster/machine";
+import { has, monotonicMs } from "../chaos/cluster/machine";
 
 export const root = join(__dirname, "../../..");
-const PATIENCE_MS = 240_000;
 
 /** Runs a check and prints its line, with what `run` returns. A failure ends the part, since later checks build on earlier ones. */
 export async function check(name: string, run: () => Promise<string | void>): Promise<void> {
@@ -22,17 +21,4 @@ export function available(name: string, ...programs: string[]): boolean {
   const missing = programs.filter((program) => !has(program));
   if (missing.length > 0) console.log(`SKIPPED ${name}: needs ${missing.join(", ")}`);
   return missing.length === 0;
-}
-
-/** Repeats `attempt` until it does not throw. @throws its last error */
-export async function eventually<T>(attempt: () => Promise<T> | T): Promise<T> {
-  let last!: PromiseSettledResult<T>;
-  await until(async () => {
-    [last] = await Promise.allSettled([Promise.resolve().then(attempt)]);
-    // Some attempts cost a TLS handshake or a process.
-    if (last.status === "rejected") await delay(200);
-    return last.status === "fulfilled";
-  }, PATIENCE_MS);
-  if (last.status === "rejected") throw last.reason;
-  return last.value;
 }

@@ -1,10 +1,10 @@
 // The programs that pages need besides this checkout's.
-import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { buildSync } from "esbuild";
+import { spawnSync } from "node:child_process";
+import { existsSync, renameSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
 import { prepareReference } from "../../support/apache-kafka/reference.mjs";
-import { firstRelease } from "../chaos/options";
+import { bundleOf } from "../../support/cluster";
+import { hasCommit, releases, releaseTree } from "../releases/releases";
 import { root } from "./site";
 
 const MIRROR_MAKER_VERSION = "4.1.0";
@@ -14,26 +14,10 @@ export class Skipped extends Error {}
 
 /** Builds the server of the first release, with this checkout's third-party packages. Returns its path, relative to `directory`. */
 export function buildFirstRelease(directory: string): string {
-  const source = join(directory, "older");
-  mkdirSync(source);
-  if (spawnSync("git", ["-C", root, "archive", "--output", `${source}.tar`, firstRelease]).status !== 0) {
-    throw new Skipped(`this clone lacks commit ${firstRelease}`);
-  }
-  execFileSync("tar", ["-xf", `${source}.tar`, "-C", source]);
-  symlinkSync(join(root, "node_modules"), join(source, "node_modules"));
-  const read = (path: string) => JSON.parse(readFileSync(join(source, path), "utf8")) as Record<string, string>;
-  const rooms = Object.keys(read("tools/workspace/rooms.json")).filter((key) => key.includes("/"));
-  buildSync({
-    absWorkingDir: source,
-    entryPoints: ["apps/standalone/src/main.ts"],
-    outfile: "standalone.cjs",
-    bundle: true,
-    platform: "node",
-    target: "node20",
-    packages: "external",
-    alias: Object.fromEntries(rooms.map((room) => [read(`${room}/package.json`).name!, `./${room}/src`])),
-  });
-  return "older/standalone.cjs";
+  const commit = releases[0]!;
+  if (!hasCommit(commit)) throw new Skipped(`this clone lacks commit ${commit}`);
+  const tree = releaseTree(commit, join(directory, "releases"));
+  return relative(directory, bundleOf("standalone", tree.directory));
 }
 
 /** Gets Apache Kafka and its MirrorMaker 2 from Maven Central, and writes the start script into `bin`. */

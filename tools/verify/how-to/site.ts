@@ -2,8 +2,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, mkdirSync, symlinkSync } from "node:fs";
-import { createServer } from "node:net";
 import { join } from "node:path";
+import { freePorts } from "../../support/cluster";
 
 interface Job {
   ended: Promise<{ status: number | null; output: string }>;
@@ -117,15 +117,4 @@ export class Site {
   async close(): Promise<void> {
     await Promise.all([...this.running].map((job) => job.stop("SIGKILL")));
   }
-}
-
-/** Below the ports of outgoing connections, which could take that of a stopped node. */
-async function freePorts(count: number): Promise<number[]> {
-  const ports: number[] = [];
-  for (let port = 23_000 + Math.floor(Math.random() * 8000); ports.length < count; port++) {
-    const server = createServer().listen(port, "127.0.0.1");
-    if (await once(server, "listening").catch(() => false)) ports.push(port);
-    server.close();
-  }
-  return ports;
 }

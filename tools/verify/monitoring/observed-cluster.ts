@@ -1,47 +1,19 @@
 // A cluster as users start it, with a topic, a producer, and a group that stays a little behind.
-import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { createAdmin, createConsumer, createProducer } from "@moldau/client";
+import { startLocalCluster } from "../../support/cluster";
 
 export interface ObservedCluster {
   /** HOST:PORT of its metrics. */
   readonly admin: string;
   /** Writes and reads for so long. */
   work(ms: number): Promise<void>;
-  stop(): Promise<void>;
+  stop(): Promise<unknown>;
 }
 
-const program = join(__dirname, "../../../apps/standalone/dist/standalone.cjs");
-const READY_MS = 60_000;
-
 export async function startObservedCluster(signal: AbortSignal): Promise<ObservedCluster> {
-  const data = mkdtempSync(join(tmpdir(), "moldau-monitoring-"));
-  const args = [program, "up", "--brokers", "2", "--port", "0", "--admin-port", "0", "--data", data];
-  const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "ignore"] });
-  let output = "";
-  child.stdout.on("data", (chunk) => (output += String(chunk)));
-  const exit = new Promise<void>((resolve) => child.once("exit", () => resolve()));
-  const stop = async (): Promise<void> => {
-    child.kill("SIGTERM");
-    await exit;
-    rmSync(data, { recursive: true, force: true });
-  };
-  const deadlineMs = performance.now() + READY_MS;
-  for (;;) {
-    const ready = /^moldau ready: bootstrap=(\S+) admin=https?:\/\/(\S+)$/m.exec(output);
-    if (ready) {
-      const bootstrap = ready[1]!.split(",");
-      return { admin: ready[2]!, work: (ms) => work(bootstrap, ms, signal), stop };
-    }
-    if (child.exitCode !== null || signal.aborted || performance.now() > deadlineMs) {
-      await stop();
-      throw new Error(`the cluster did not start: ${output}`);
-    }
-    await delay(20);
-  }
+  const { bootstrap, adminUrl, stop } = await startLocalCluster({ args: ["--brokers", "2"] });
+  return { admin: new URL(adminUrl).host, work: (ms) => work(bootstrap, ms, signal), stop };
 }
 
 async function work(bootstrap: string[], ms: number, signal: AbortSignal): Promise<void> {

@@ -1,10 +1,10 @@
 // A Prometheus on loopback that watches one process, every three seconds.
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { freePort } from "../../support/cluster";
 
 export interface Prometheus {
   /** How many series a query finds at the last scrape that succeeded: on a busy machine, some take too long. */
@@ -86,13 +86,4 @@ export async function startPrometheus(options: { target: string; rules: string }
     },
     stop,
   };
-}
-
-function freePort(): Promise<number> {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, "127.0.0.1", () => {
-      const { port } = server.address() as { port: number };
-      server.close(() => resolve(port));
-    });
-  });
 }

@@ -1,5 +1,6 @@
 import { lstatSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { Program, startLocalCluster } from "../../support/cluster";
 import { bundled } from "../../build/package/contents";
 import { type Place, run, start } from "./command";
 
@@ -56,27 +57,19 @@ interface Up {
 
 async function up(place: Place, ...options: string[]): Promise<Up> {
   const data = mkdtempSync(join(place.folder, "data-"));
-  const began = performance.now();
-  const child = start(place, "npx", ["moldau", "up", "--port", "0", "--admin-port", "0", "--data", data, ...options]);
-  const ended = new Promise<number | null>((resolve) => child.on("close", resolve));
-  let said = "";
-  child.stderr!.on("data", (text) => (said += String(text)));
-  const bootstrap = await new Promise<string>((resolve, reject) => {
-    child.stdout!.on("data", (text) => {
-      said += String(text);
-      const ready = /moldau ready: bootstrap=(\S+)/.exec(said);
-      if (ready) resolve(ready[1]!);
-    });
-    void ended.then((code) => reject(new Error(`moldau up: exit status ${code}\n${said}`)));
+  const { bootstrap, adminUrl, readyMs, program } = await startLocalCluster({
+    data,
+    args: options,
+    launch: (args) => new Program(start(place, "npx", ["moldau", ...args])),
   });
   return {
-    bootstrap,
-    admin: / admin=(\S+)/.exec(said)![1]!,
-    readyMs: performance.now() - began,
+    bootstrap: bootstrap.join(),
+    admin: adminUrl,
+    readyMs,
     async stop() {
+      // npx does not pass a signal on through its shell.
       process.kill(Number(readFileSync(join(data, "run/up.pid"), "utf8")), "SIGTERM");
-      const code = await ended;
-      expectThat(code === 0, `moldau up: exit status ${code}\n${said}`);
+      expectThat((await program.ended) === 0, `moldau up: ${program.exit}\n${program.output}`);
     },
   };
 }

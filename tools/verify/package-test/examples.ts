@@ -1,5 +1,5 @@
 // The programs of docs/examples, compiled and run as a reader would.
-import type { ChildProcess } from "node:child_process";
+import { Program } from "../../support/cluster";
 import { type Check, expectThat, tsc, withCluster } from "./checks";
 import { type Place, start } from "./command";
 
@@ -12,34 +12,14 @@ export const nestPackages = [
 ];
 
 /** A program that runs until it is asked to end. */
-class Running {
-  private said = "";
-  private readonly ended: Promise<number | null>;
-  private readonly child: ChildProcess;
-
+class Running extends Program {
   constructor(place: Place, name: string, variables: Record<string, string>) {
-    this.child = start(place, "node", [`examples/out/${name}.js`], variables);
-    this.ended = new Promise((resolve) => this.child.on("close", resolve));
-    for (const output of [this.child.stdout!, this.child.stderr!]) {
-      output.on("data", (text) => (this.said += String(text)));
-    }
-  }
-
-  /** Waits until it has printed this. */
-  async prints(expected: RegExp): Promise<RegExpExecArray> {
-    for (const untilMs = Date.now() + 60_000; Date.now() < untilMs && this.child.exitCode === null;) {
-      const found = expected.exec(this.said);
-      if (found !== null) return found;
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-    throw new Error(`it did not print ${String(expected)}, but: ${this.said}`);
+    super(start(place, "node", [`examples/out/${name}.js`], variables));
   }
 
   /** `expected`: null for a program that ends itself with the same signal once it has cleaned up. */
   async end(expected: 0 | null = 0): Promise<void> {
-    this.child.kill("SIGTERM");
-    const code = await this.ended;
-    expectThat(code === expected, `exit status ${code} after SIGTERM: ${this.said}`);
+    expectThat((await this.stop()) === expected, `${this.exit} after SIGTERM: ${this.output}`);
   }
 }
 
@@ -51,7 +31,7 @@ async function compile(place: Place, ...names: string[]): Promise<void> {
 
 async function withService<T>(place: Place, KAFKA: string, use: (url: string) => Promise<T>): Promise<T> {
   const service = new Running(place, "http-service", { KAFKA, PORT: "0" });
-  const [, port] = await service.prints(/port: (\d+)/);
+  const [, port] = await service.printed(/port: (\d+)/);
   const result = await use(`http://127.0.0.1:${port}/orders`);
   await service.end();
   return result;
@@ -74,7 +54,7 @@ export const serviceExamples: Check = {
         await order(url, "ada", 2);
         const { status } = await fetch(url, { method: "POST", body: "{", headers: { connection: "close" } });
         expectThat(status === 400, `an order that is no JSON: status ${status}`);
-        await worker.prints(/^ada gets 2 tea$/m);
+        await worker.printed(/^ada gets 2 tea$/m);
       });
       await worker.end();
     });
@@ -89,7 +69,7 @@ export const nestExample: Check = {
       await withService(place, KAFKA, async (url) => {
         await order(url, "ada", 2);
         const app = new Running(place, "nest-app", { KAFKA });
-        await app.prints(/^shipping 2 tea$/m);
+        await app.printed(/^shipping 2 tea$/m);
         await app.end(null);
       });
     });

@@ -27,7 +27,7 @@ const options = new Command("npm run releases --")
 
 function checksOf(current: Tree, scratch: string): Record<Kind, Check> {
   const flags = onceForEachTree(flagsOf);
-  const served = onceForEachTree((tree) => observeCluster(tree, scratch));
+  const served = onceForEachTree(observeCluster);
   const modulesOf = (release: Tree) =>
     ["client", "serdes", "testkit"].flatMap((name) => {
       const released = entryOf(release, name);
@@ -43,7 +43,7 @@ function checksOf(current: Tree, scratch: string): Record<Kind, Check> {
       const seen = [...(await served(current)).metrics];
       // A few series exist only after an event that a short run may lack.
       for (let run = 1; run < 4 && compareNames(released, seen).breaks.length > 0; run++) {
-        seen.push(...(await observeCluster(current, scratch)).metrics);
+        seen.push(...(await observeCluster(current)).metrics);
       }
       return compareNames(released, seen);
     },

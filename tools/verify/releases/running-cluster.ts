@@ -1,12 +1,11 @@
 // What a running cluster of a tree serves over HTTP: its routes, and the names and labels of its metrics.
-import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync } from "node:fs";
+import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { bundleOf, Program, startLocalCluster } from "../../support/cluster";
 import { root, type Tree } from "./releases";
 
-const START_MS = 120_000;
+const COMMAND_MS = 120_000;
 const adminPaths = ["/livez", "/readyz", "/metrics", "/traces"];
 
 export interface Served {
@@ -16,34 +15,24 @@ export interface Served {
   readonly metrics: readonly string[];
 }
 
-export async function observeCluster(tree: Tree, scratch: string): Promise<Served> {
-  const program = join(tree.directory, "apps/standalone/dist/standalone.cjs");
+export async function observeCluster(tree: Tree): Promise<Served> {
+  const program = bundleOf("standalone", tree.directory);
   const services = tree.packages.has("@moldau/rest-proxy") ? ["--registry-port", "0", "--rest-port", "0"] : [];
-  const ports = ["--port", "0", "--admin-port", "0", ...services];
-  const settings = ["-o", "offsets.topic.num.partitions=1", "-o", "group.initial.rebalance.delay.ms=0"];
-  const args = ["up", "--data", mkdtempSync(join(scratch, "data-")), "--brokers", "2", ...ports, ...settings];
-  const child = spawn(process.execPath, ["--require", join(__dirname, "record-routes.cjs"), program, ...args], {
-    env: {},
+  const cluster = await startLocalCluster({
+    args: ["--brokers", "2", ...services],
+    config: { "offsets.topic.num.partitions": 1, "group.initial.rebalance.delay.ms": 0 },
+    launch: (args) => Program.node(["--require", join(__dirname, "record-routes.cjs"), program, ...args], { env: {} }),
   });
-  const closed = once(child, "close");
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text: Buffer) => (output += text.toString()));
-  const printed = async (line: RegExp): Promise<string[]> => {
-    for (const end = performance.now() + START_MS; !line.test(output); await delay(50)) {
-      if (child.exitCode !== null || performance.now() > end) throw new Error(`${program} did not start:\n${output}`);
-    }
-    return line.exec(output)!;
-  };
+  const admin = cluster.adminUrl;
   const routes: string[] = [];
   let metrics: string[];
   try {
-    const [, bootstrap, admin] = await printed(/moldau ready: bootstrap=(\S+) admin=(\S+).*\n/);
-    useCluster(bootstrap!);
-    // Services register their routes on the first request. They print their addresses after the ready line.
+    useCluster(cluster.bootstrap.join());
+    // Services register their routes on the first request.
     if (services.length > 0) {
       const session = await get(`${admin}/console/api/session`);
       if (session.status !== 200) throw new Error(`the console of ${program} does not load: ${session.text}`);
-      const [, registry, rest] = await printed(/^http: registry=(\S+) rest=(\S+)\n/m);
+      const [registry, rest] = await Promise.all(["registry", "rest"].map(cluster.serviceUrl));
       for (const url of [`${registry}/subjects`, `${rest}/topics`]) {
         for (let attempt = 0; attempt < 600 && (await get(url)).status !== 200; attempt++) await delay(100);
       }
@@ -52,10 +41,10 @@ export async function observeCluster(tree: Tree, scratch: string): Promise<Serve
       if ((await get(admin + path)).status === 200) routes.push(`GET ${path} (admin port)`);
     metrics = metricsIn((await get(`${admin}/metrics`)).text);
   } finally {
-    child.kill();
-    await closed;
+    await cluster.stop();
   }
-  for (const [, route] of output.matchAll(/^route (.*)$/gm)) routes.push(route!.replace(/(?<=\/):\w+/g, ":"));
+  for (const [, route] of cluster.program.output.matchAll(/^route (.*)$/gm))
+    routes.push(route!.replace(/(?<=\/):\w+/g, ":"));
   return { routes, metrics };
 }
 
@@ -63,7 +52,7 @@ export async function observeCluster(tree: Tree, scratch: string): Promise<Serve
 function useCluster(bootstrap: string): void {
   const moldau = (command: string, input = "") => {
     const args = [join(root, "apps/cli/dist/cli.cjs"), ...command.split(" "), "--bootstrap", bootstrap];
-    execFileSync(process.execPath, args, { input, stdio: "pipe", env: {}, timeout: START_MS });
+    execFileSync(process.execPath, args, { input, stdio: "pipe", env: {}, timeout: COMMAND_MS });
   };
   moldau("topic create orders --partitions 2 --replication-factor 2");
   moldau("produce orders", "tea\n");

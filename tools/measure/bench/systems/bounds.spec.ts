@@ -1,8 +1,7 @@
-import { once } from "node:events";
 import { mkdtempSync, rmSync, statSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePorts } from "../../../support/cluster";
 import { batchOf } from "../generator/batches";
 import { produceAtPeak } from "../generator/closed-loop";
 import { readBatches } from "../generator/consumer";
@@ -14,14 +13,6 @@ import { foldersOf } from "../workloads/topic";
 import { BareBrokers } from "./bounds";
 import { systemOf } from "./catalog";
 import { untilReady } from "./ready";
-
-async function freePorts(length: number): Promise<number[]> {
-  const servers = Array.from({ length }, () => createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return ports;
-}
 
 test.each(["bare", "proxy", "kafka"] as const)("a run with CPU profiles sends no signal to %s", async (kind) => {
   const at = { dir: tmpdir(), port: 1, slot: 0, profiles: tmpdir() };

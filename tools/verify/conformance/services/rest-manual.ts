@@ -13,8 +13,7 @@ export async function followRestManual(stage: Stage): Promise<Result[]> {
   if ((await outputOf("command -v curl")) === "") return skipped("docs/guides/rest-proxy.md", "curl is not installed");
   const page = readFileSync(join(__dirname, "../../../../docs/guides/rest-proxy.md"), "utf8");
   const script = [...page.matchAll(/^```sh\n(.*?)^```/gms)].map(([, block]) => block).join("");
-  const args = ["up", "--data", join(stage.dir, "data"), "--port", "0", "--admin-port", "0"];
-  const { url } = await stage.moldau(args, /rest=(\S+)\s/);
+  const url = await (await stage.up()).serviceUrl("rest");
   const curl = `curl() { command curl -sS --fail --noproxy '*' -w '\\n' "$@"; }`;
   const lines = (await outputOf(`set -e; ${curl}\n${script}`, { REST: url })).split(/[\r\n]+/);
   return [...script.matchAll(/^# (.*)/gm)].map(([, name = ""]) => {

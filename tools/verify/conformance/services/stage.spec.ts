@@ -1,4 +1,5 @@
-import { Stage, until } from "./stage";
+import { until } from "../../../support/cluster";
+import { Stage } from "./stage";
 
 it("a shell command has stopped only when the program that it started has", async () => {
   const stage = new Stage({ brief: true, keep: false, install: false, suites: new Map() });

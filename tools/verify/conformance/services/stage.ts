@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { launcher, type LocalCluster, startLocalCluster, until } from "../../../support/cluster";
 
 export interface StageOptions {
   readonly brief: boolean;
@@ -32,7 +32,6 @@ export interface StagedCluster {
   rest(options: { registryUrl: string; args?: readonly string[] }): Promise<Service>;
 }
 
-export const moldau = join(__dirname, "../../../../apps/cli/bin/moldau.cjs");
 const STOP_MS = 20_000;
 const running = new Set<ChildProcess>();
 process.on("exit", () => running.forEach((child) => signalGroup(child, "SIGKILL")));
@@ -41,15 +40,14 @@ process.on("exit", () => running.forEach((child) => signalGroup(child, "SIGKILL"
 export class Stage {
   readonly dir = mkdtempSync(join(tmpdir(), "moldau-services-"));
   private readonly programs: Program[] = [];
+  private readonly clusters: LocalCluster[] = [];
 
   constructor(readonly options: StageOptions) {}
 
   /** An empty cluster in one process. */
   async cluster({ config = [] }: { config?: readonly string[] } = {}): Promise<StagedCluster> {
-    const data = mkdtempSync(join(this.dir, "data-"));
-    const ports = ["--port", `${await freePort()}`, "--admin-port", `${await freePort()}`];
-    const more = ["--no-registry", "--no-rest", ...config.flatMap((pair) => ["-o", pair])];
-    const { url: bootstrap } = await this.moldau(["up", "--data", data, ...ports, ...more], /bootstrap=(\S+) /);
+    const settings = config.flatMap((pair) => ["-o", pair]);
+    const bootstrap = (await this.up(["--no-registry", "--no-rest", ...settings])).bootstrap.join();
     const at = (own: number): string[] => ["--bootstrap", bootstrap, "--listen", `127.0.0.1:${own}`];
     return {
       bootstrap,
@@ -58,9 +56,17 @@ export class Stage {
     };
   }
 
-  /** Starts a command, and waits until it prints its address. */
-  async moldau(args: readonly string[], ready = /ready: (http\S+)\s/): Promise<Service> {
-    const program = this.start(process.execPath, [moldau, ...args]);
+  /** Runs `moldau up` with these arguments. */
+  async up(args: readonly string[] = []): Promise<LocalCluster> {
+    const cluster = await startLocalCluster({ data: mkdtempSync(join(this.dir, "data-")), args });
+    this.clusters.push(cluster);
+    return cluster;
+  }
+
+  /** Starts an HTTP service, and waits until it prints its URL. */
+  async moldau(args: readonly string[]): Promise<Service> {
+    const ready = /ready: (http\S+)\s/;
+    const program = this.start(process.execPath, [launcher, ...args]);
     let hasEnded = false;
     void program.ended.then(() => (hasEnded = true));
     await until(`moldau ${args[0]} is ready`, () => hasEnded || ready.test(program.output()));
@@ -74,6 +80,10 @@ export class Stage {
 
   async close(): Promise<void> {
     for (const program of this.programs.toReversed()) await program.stop();
+    for (const cluster of this.clusters) {
+      await cluster.stop();
+      writeFileSync(`${cluster.data}.log`, cluster.program.output);
+    }
     if (this.options.keep) console.error(`  data and logs: ${this.dir}`);
     else rmSync(this.dir, { recursive: true, force: true });
   }
@@ -107,20 +117,6 @@ export class Stage {
     this.programs.push(program);
     return program;
   }
-}
-
-export async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (const deadlineMs = Date.now() + 180_000; !(await holds()); await delay(20)) {
-    if (Date.now() > deadlineMs) throw new Error(`not within three minutes: ${what}`);
-  }
-}
-
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
 }
 
 /** Whether the group still has a process. An empty one is forgotten, since its number may be given again. */

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import { until } from "../../../support/cluster";
 import type { Tester } from "../browser";
 import { LARGE_TOPIC, type Size } from "../data/bulk";
-import { type Cluster, until } from "../programs";
+import type { Cluster } from "../programs";
 
 const ELEMENTS_MAX = 1_500;
 

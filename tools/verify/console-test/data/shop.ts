@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type ConsumerOptions, createConsumer, createProducer, type OutgoingRecord } from "@moldau/client";
 import { createRegistryClient, writerFor } from "@moldau/serdes";
-import { type Cluster, until } from "../programs";
+import { until } from "../../../support/cluster";
+import type { Cluster } from "../programs";
 
 const topics = { orders: 6, payments: 3, shipments: 3, "app-logs": 2, thumbnails: 1 };
 const customers = ["ada", "grace", "edsger", "barbara", "alan", "donald", "radia"];

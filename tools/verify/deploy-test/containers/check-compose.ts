@@ -1,7 +1,8 @@
 // Compose itself reads compose.yaml; its services are then started as it says, in the order of their dependencies.
 import { join } from "node:path";
+import { eventually } from "../../../support/cluster";
 import { delay, sh } from "../../chaos/cluster/machine";
-import { check, eventually, root } from "../check";
+import { check, root } from "../check";
 import { type Container, startContainer, volume } from "../sandbox/container";
 import { ask } from "../sandbox/http";
 import { balance } from "../sandbox/load-balancer";

@@ -1,8 +1,8 @@
 // In place of the kubelets: runs the pods that the scheduler has placed, asks their probes, and stops those that are deleted.
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { eventually } from "../../../support/cluster";
 import { delay } from "../../chaos/cluster/machine";
-import { eventually } from "../check";
 import { type Container, startContainer, volume } from "../sandbox/container";
 import { ask } from "../sandbox/http";
 import type { Network, Place } from "../sandbox/network";

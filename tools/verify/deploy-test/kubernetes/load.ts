@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { createAdmin, createConsumer } from "@moldau/client";
+import { eventually } from "../../../support/cluster";
 import { delay, monotonicMs } from "../../chaos/cluster/machine";
-import { available, eventually } from "../check";
+import { available } from "../check";
 import {
   type Access,
   type Client,

@@ -1,9 +1,9 @@
 // A release of the chart, and what its operator does with it.
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { eventually } from "../../../support/cluster";
 import { sh } from "../../chaos/cluster/machine";
 import { chart, NAMESPACE, RELEASE } from "../chart/render";
-import { eventually } from "../check";
 import { moldauOf } from "../containers/build-image";
 import type { Network } from "../sandbox/network";
 import type { Task } from "../sandbox/sandbox";

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { until } from "../../../../support/cluster";
 import { type Result, runSteps } from "../results";
-import { type Service, type Stage, until } from "../stage";
+import type { Service, Stage } from "../stage";
 import { add, ask, isLeader, ok, record } from "./ask";
 
 /** Three processes. Clients register at the followers while the leader is frozen, killed and stopped. */

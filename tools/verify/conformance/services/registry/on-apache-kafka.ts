@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Acl, createAdmin } from "@moldau/client";
+import { freePort } from "../../../../support/cluster";
 import { prepareReference, ReferenceCluster } from "../../../../support/apache-kafka/reference.mjs";
 import { type Result, runSteps, skipped } from "../results";
-import { freePort, type Stage } from "../stage";
+import type { Stage } from "../stage";
 import { ask, ok, record } from "./ask";
 
 const PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";

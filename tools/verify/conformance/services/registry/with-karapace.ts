@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { freePort, until } from "../../../../support/cluster";
 import { type Result, runSteps, skipped } from "../results";
-import { freePort, type Service, type Stage, until } from "../stage";
+import type { Service, Stage } from "../stage";
 import { add, ask, isLeader, ok, record } from "./ask";
 
 /** Karapace and Moldau take over each other's topic, and then work in one group. */

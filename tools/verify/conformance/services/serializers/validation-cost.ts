@@ -1,6 +1,5 @@
 // What validation costs the server, by the CPU time of its process with all threads. Asserts nothing.
 import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { createAdmin, createProducer } from "@moldau/client";
 import { createRegistryClient, writerFor } from "@moldau/serdes";
 import { cpuSeconds, rssMb } from "../../../../measure/bench/figures/process";
@@ -14,11 +13,8 @@ const SINGLE_RECORDS = 200;
 
 export async function validationCost(stage: Stage): Promise<Result[]> {
   if (!existsSync("/proc/self/stat")) return skipped("all", "it needs Linux");
-  const alone = "--port 0 --admin-port 0 --no-registry --no-rest".split(" ");
-  const { url: bootstrap, pid } = await stage.moldau(
-    ["up", "--data", join(stage.dir, "data"), ...alone],
-    /bootstrap=(\S+) /,
-  );
+  const cluster = await stage.up(["--no-registry", "--no-rest"]);
+  const [bootstrap, pid] = [cluster.bootstrap.join(), cluster.program.child.pid!];
   const registry = createRegistryClient(
     await stage.moldau(["registry", "--bootstrap", bootstrap, "--listen", "127.0.0.1:0"]),
   );

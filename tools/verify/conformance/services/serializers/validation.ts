@@ -3,20 +3,23 @@ import { equal, match } from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { appendFileSync, copyFileSync } from "node:fs";
 import { join } from "node:path";
+import { freePort, launcher } from "../../../../support/cluster";
 import { type Result, runSteps } from "../results";
-import { freePort, moldau, type Stage } from "../stage";
+import type { Stage } from "../stage";
 import { schemasFolder } from "./orders";
 
 export async function securedValidation(stage: Stage): Promise<Result[]> {
-  const data = join(stage.dir, "data");
   const registryPort = await freePort();
-  const shape = `--split --secure --brokers 2 --controllers 1 --port 0 --admin-port 0 --no-rest --registry-port ${registryPort}`;
-  const { url: bootstrap } = await stage.moldau(["up", "--data", data, ...shape.split(" ")], /bootstrap=(\S+) /);
+  const shape = `--split --secure --brokers 2 --controllers 1 --no-rest --registry-port ${registryPort}`;
+  const cluster = await stage.up(shape.split(" "));
   const config = join(stage.dir, "client.properties");
-  copyFileSync(join(data, "security/admin/client.properties"), config);
-  appendFileSync(config, `\nbootstrap.servers=${bootstrap}\nschema.registry.url=https://127.0.0.1:${registryPort}\n`);
+  copyFileSync(join(cluster.data, "security/admin/client.properties"), config);
+  appendFileSync(
+    config,
+    `\nbootstrap.servers=${cluster.bootstrap.join()}\nschema.registry.url=https://127.0.0.1:${registryPort}\n`,
+  );
   const run = (line: string, input = "") => {
-    const args = [moldau, ...line.split(" "), "--command-config", config, "--timeout", "120"];
+    const args = [launcher, ...line.split(" "), "--command-config", config, "--timeout", "120"];
     const { stdout, stderr } = spawnSync(process.execPath, args, { cwd: schemasFolder, input, encoding: "utf8" });
     return stdout + stderr;
   };
