@@ -3,7 +3,7 @@ import type { Acl, Admin } from "@moldau/client";
 import type { Command } from "commander";
 import { CliError, examples, hasCode, plural, type Session, table, usageError } from "@moldau/admin-kit";
 import { type AclOptions, aclsOf, declareResources, declareRights, filtersOf } from "../access/acl-options";
-import { rulesOf } from "../access/words";
+import { rulesOf } from "../access/describe-acl";
 
 /** Access rights (KIP-11, KIP-290). */
 export function aclCommands(parent: Command, session: Session): void {
@@ -56,7 +56,7 @@ async function add(session: Session, { dryRun = false, ...options }: AclOptions 
     await session.note("without --group, only a consumer that commits no offsets can read");
   }
   if (!dryRun) {
-    await withRights(session, async (admin) => {
+    await withAclAdmin(session, async (admin) => {
       const failed = (await admin.createAcls(acls)).find(({ error }) => error !== null);
       if (failed) throw failed.error as Error;
     });
@@ -65,7 +65,7 @@ async function add(session: Session, { dryRun = false, ...options }: AclOptions 
 }
 
 async function list(session: Session, options: AclOptions): Promise<void> {
-  const acls = await withRights(session, (admin) => find(admin, options, true));
+  const acls = await withAclAdmin(session, (admin) => find(admin, options, true));
   if (acls.length === 0) await session.note("no rights; only super.users may do anything here");
   await show(session, acls);
 }
@@ -82,7 +82,7 @@ async function remove(
       "name whose rights, or the rights on what: --user, --topic, --group, --transactional-id, --cluster",
     );
   }
-  const removed = await withRights(session, async (admin) => {
+  const removed = await withAclAdmin(session, async (admin) => {
     if (dryRun) return (await Promise.all(filters.map((filter) => admin.describeAcls(filter as object)))).flat();
     const results = await admin.deleteAcls(filters as object[]);
     const matches = results.flatMap((result) => result.matches);
@@ -111,7 +111,7 @@ async function show(session: Session, acls: readonly Acl[]): Promise<void> {
   });
 }
 
-async function withRights<T>(session: Session, work: (admin: Admin) => Promise<T>): Promise<T> {
+async function withAclAdmin<T>(session: Session, work: (admin: Admin) => Promise<T>): Promise<T> {
   try {
     return await session.withAdmin(work);
   } catch (error) {

@@ -10,8 +10,8 @@ export async function readPassword(
 ): Promise<string> {
   const fromInput = file === "-" || (file === undefined && !terminal.input.isTerminal);
   if (!fromInput && file === undefined) {
-    const password = await terminal.askSecret(`password of ${user}: `);
-    if (isNew && password !== "" && (await terminal.askSecret("again: ")) !== password) {
+    const password = await terminal.promptSecret(`password of ${user}: `);
+    if (isNew && password !== "" && (await terminal.promptSecret("again: ")) !== password) {
       throw usageError("the two passwords differ; nothing was changed");
     }
     return checked(password);

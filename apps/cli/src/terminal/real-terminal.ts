@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Input, type Output, type Terminal, unreachable } from "@moldau/admin-kit";
-import { askSecret } from "./ask-secret";
+import { promptSecret } from "./prompt-secret";
 import { decodeText } from "./decode-text";
 
 /** The process's own streams, signals and network. */
@@ -41,7 +41,7 @@ export function realTerminal(): Terminal {
     },
     deleteFile: (path) => rm(path, { force: true }),
     listFiles: (folder) => readdir(folder).catch(() => []),
-    askSecret: (question) => askSecret(question, { input: process.stdin, notes: process.stderr }),
+    promptSecret: (question) => promptSecret(question, { input: process.stdin, notes: process.stderr }),
   };
 }
 

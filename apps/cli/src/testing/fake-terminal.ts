@@ -66,7 +66,7 @@ export function fakeTerminal(cluster: FakeCluster, options: FakeTerminalOptions 
           path.startsWith(`${folder}/`) ? [path.slice(folder.length + 1)] : [],
         ),
       ),
-    askSecret: () => Promise.resolve(options.secrets?.shift() ?? ""),
+    promptSecret: () => Promise.resolve(options.secrets?.shift() ?? ""),
     out: () => output.written(),
     err: () => notes.written().toString(),
     interrupt: () => interruption.abort(),

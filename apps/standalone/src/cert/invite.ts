@@ -24,7 +24,7 @@ export interface JoinRequest {
   /** PEM. The private key never leaves the new node. */
   publicKey: string;
 }
-export interface JoinAnswer {
+export interface JoinResponse {
   certificate: string;
   authorities: string;
 }
@@ -60,7 +60,7 @@ export async function invite(
         if (isUsed) return answer(403, "the token has been used");
         isUsed = true;
         const certificate = certifyKey(authority, String(asked.publicKey), request);
-        const granted: JoinAnswer = { certificate, authorities: authority.certificate };
+        const granted: JoinResponse = { certificate, authorities: authority.certificate };
         response.once("finish", () => accept(incoming.socket.remoteAddress ?? "a new node"));
         answer(200, JSON.stringify(granted));
       })

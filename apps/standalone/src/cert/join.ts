@@ -5,7 +5,7 @@ import type { TLSSocket } from "node:tls";
 import { formatAddress } from "@moldau/base";
 import { type NodeIdentity, identityOf, UsageError } from "@moldau/host";
 import { writeIssued } from "./certificate-folder";
-import { fingerprintOf, type JoinAnswer, type JoinRequest } from "./invite";
+import { fingerprintOf, type JoinResponse, type JoinRequest } from "./invite";
 import { parseToken, type Token } from "./token";
 
 const ANSWER_MS = 10_000;
@@ -35,7 +35,7 @@ function notTrusted({ host, port }: Token): UsageError {
   );
 }
 
-function ask(token: Token, asked: JoinRequest): Promise<JoinAnswer> {
+function ask(token: Token, asked: JoinRequest): Promise<JoinResponse> {
   const { host, port } = token;
   return new Promise((resolve, reject) => {
     // The authority is not known yet, only its fingerprint: it is checked below, before the secret is sent.
@@ -61,7 +61,7 @@ function ask(token: Token, asked: JoinRequest): Promise<JoinAnswer> {
       response.on("data", (part) => (text += String(part)));
       response.on("end", () => {
         if (response.statusCode !== 200) return reject(new UsageError(`${formatAddress(host, port)} refused: ${text}`));
-        resolve(JSON.parse(text) as JoinAnswer);
+        resolve(JSON.parse(text) as JoinResponse);
       });
     });
   });

@@ -118,9 +118,9 @@ function end({ process: child }: NodeProcess): Promise<void> {
 function takeFlag(args: readonly string[]): { count: number | "auto" | undefined; rest: string[] } {
   const at = args.findIndex((arg) => arg === FLAG || arg.startsWith(`${FLAG}=`));
   if (at < 0) return { count: undefined, rest: [...args] };
-  const isApart = args[at] === FLAG;
-  const text = isApart ? args[at + 1] : args[at]!.slice(FLAG.length + 1);
-  const rest = args.filter((_, i) => i !== at && !(isApart && i === at + 1));
+  const isSeparateArgument = args[at] === FLAG;
+  const text = isSeparateArgument ? args[at + 1] : args[at]!.slice(FLAG.length + 1);
+  const rest = args.filter((_, i) => i !== at && !(isSeparateArgument && i === at + 1));
   if (text === "auto") return { count: text, rest };
   const count = Number(text);
   if (Number.isInteger(count) && count >= 1 && count <= PROCESSES_MAX) return { count, rest };

@@ -3,12 +3,12 @@ import { join, resolve } from "node:path";
 import { inHomeDirectory } from "@moldau/config";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { automaticProcessCount, clusterIdIn, type ClusterShape, splitOption, UsageError } from "@moldau/host";
-import type { ServiceWishes } from "./http/plan-services";
+import type { ServiceFlags } from "./http/plan-services";
 
 /** The options of `moldau up`, with defaults. */
 export interface UpArguments extends ClusterShape {
   adminPort: number;
-  http: ServiceWishes;
+  http: ServiceFlags;
   restart: "always" | "never";
   configFile: string | undefined;
   /** Whether unknown keys prevent the start. */

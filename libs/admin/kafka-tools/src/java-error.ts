@@ -162,7 +162,7 @@ export function javaErrorOf(code: KafkaErrorCode, detail: string | null = null):
 }
 
 /** Failures before the first request: the client's own text says more than Java's, which is the same for all of them. */
-const atTheDoor: readonly number[] = [
+const connectionFailures: readonly number[] = [
   KafkaError.UNSUPPORTED_SASL_MECHANISM,
   KafkaError.ILLEGAL_SASL_STATE,
   KafkaError.SASL_AUTHENTICATION_FAILED,
@@ -171,7 +171,9 @@ const atTheDoor: readonly number[] = [
 /** Like `Throwable.getMessage()`. */
 export function messageOf(error: unknown): string {
   if (isKafkaClientError(error)) {
-    return atTheDoor.includes(error.code) ? inProperties(error.message) : javaErrorOf(error.code, error.detail).message;
+    return connectionFailures.includes(error.code)
+      ? inProperties(error.message)
+      : javaErrorOf(error.code, error.detail).message;
   }
   return error instanceof Error ? error.message : String(error);
 }

@@ -20,7 +20,7 @@ export * from "./nodes/producer-ids";
 export * from "./topics/reassign-partitions";
 export * from "./configuration/settings";
 export * from "./topics/topic-collisions";
-export type { MayUseTopic } from "./topics/topic-rights";
+export type { MayUseTopic } from "./topics/topic-authorization";
 export * from "./nodes/heartbeat";
 export * from "./nodes/registration";
 export * from "./nodes/sessions";

@@ -2,7 +2,7 @@ export type { RackAwareReader } from "./closest-replica";
 export type { AppendOutcome, Effects } from "./effects";
 export { PartitionReplica } from "./partition-replica";
 export * from "./producers";
-export type { Assignment, InSync, IsrAnswer, IsrProposal, ReplicaState, Transition } from "./replica-state";
+export type { Assignment, InSync, IsrResponse, IsrProposal, ReplicaState, Transition } from "./replica-state";
 export type { FollowerProgress } from "./follower-progress";
 export * from "./sequence";
 export type { AbortedTransaction } from "./transactions";

@@ -15,7 +15,7 @@ import {
 import { ProducerState } from "./producer-state";
 import type { Producers, ProducerSnapshotEntry } from "./producers";
 import { ReplicaLog } from "./replica-log";
-import type { Assignment, IsrAnswer, IsrProposal, ReplicaState, Transition } from "./replica-state";
+import type { Assignment, IsrResponse, IsrProposal, ReplicaState, Transition } from "./replica-state";
 import type {
   AppendCandidate,
   AppendDecision,
@@ -356,7 +356,7 @@ export class PartitionReplica {
   }
 
   /**
-   * Returns the ISR change that is due, if any. It counts as in progress until `onIsrAnswer` or a newer assignment. Call it when
+   * Returns the ISR change that is due, if any. It counts as in progress until `onIsrResponse` or a newer assignment. Call it when
    * the effects request it, and also periodically: falling behind is not an event. Unlike Kafka's, a proposal may add and remove
    * replicas at once.
    */
@@ -380,7 +380,7 @@ export class PartitionReplica {
    * when it is due. If the outcome is unknown, the maximal ISR stays: the controller may have accepted the proposal and may elect
    * the joining replica, so nothing that this replica lacks may be committed. Answers for an older epoch are ignored.
    */
-  onIsrAnswer(proposal: IsrProposal, answer: IsrAnswer, nowMs: number): void {
+  onIsrResponse(proposal: IsrProposal, answer: IsrResponse, nowMs: number): void {
     const state = this.#state;
     if (state.role !== "leader" || state.leaderEpoch !== proposal.leaderEpoch) return;
     if (answer.kind === "accepted") {

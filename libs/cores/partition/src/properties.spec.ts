@@ -177,7 +177,7 @@ describe("a leader with followers", () => {
             inFlight = undefined;
             // If the answer is lost, the outcome is unknown until the metadata arrive.
             const known = accepted ? ({ kind: "accepted", leaderEpoch: 0, partitionEpoch, isr } as const) : REFUSED;
-            replica.onIsrAnswer(proposal, lost ? { kind: "unknown" } : known, nowMs);
+            replica.onIsrResponse(proposal, lost ? { kind: "unknown" } : known, nowMs);
           };
           const metadata = () => {
             if (inFlight && partitionEpoch > inFlight.proposal.partitionEpoch) inFlight.isSettled = true;

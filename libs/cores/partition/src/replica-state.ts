@@ -62,7 +62,7 @@ export type InSync =
  * The outcome of a proposal. `refused`: the controller certainly did not accept it. `unknown`: it may have. Source:
  * Partition.handleAlterPartitionError.
  */
-export type IsrAnswer =
+export type IsrResponse =
   | { kind: "accepted"; leaderEpoch: number; partitionEpoch: number; isr: readonly NodeId[] }
   | { kind: "refused" }
   | { kind: "unknown" };

@@ -159,7 +159,7 @@ describe.each(readdirSync(folder))("%s", (file) => {
               : "nothing to propose";
           }
           case "isr-answer":
-            replica.onIsrAnswer(
+            replica.onIsrResponse(
               proposal!,
               args.has("refused") || args.has("unknown")
                 ? { kind: args.has("refused") ? "refused" : "unknown" }

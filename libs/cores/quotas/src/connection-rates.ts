@@ -1,7 +1,7 @@
 import { type Expiring, ExpiringClients } from "./expiring";
 import { IP, type QuotaEntry } from "./quota-entry";
 import { QuotaKey } from "./quota-keys";
-import { forPeople, type SampleOptions, SampledSum } from "./sampled-sum";
+import { metricsWindow, type SampleOptions, SampledSum } from "./sampled-sum";
 import { throttleTimeMs } from "./throttle-time";
 
 /** What to do with a new connection. */
@@ -130,8 +130,8 @@ export class ConnectionRates {
     if (listener === undefined) {
       listener = {
         rate: new SampledSum(this.options),
-        throttled: new SampledSum(forPeople),
-        throttledByIp: new SampledSum(forPeople),
+        throttled: new SampledSum(metricsWindow),
+        throttledByIp: new SampledSum(metricsWindow),
       };
       this.listeners.set(name, listener);
     }

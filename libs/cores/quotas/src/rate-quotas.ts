@@ -1,7 +1,7 @@
 import { type Expiring, ExpiringClients } from "./expiring";
 import type { QuotaClient, QuotaEntry } from "./quota-entry";
 import { QuotaTable } from "./quota-table";
-import { forPeople, type SampleOptions, SampledSum } from "./sampled-sum";
+import { metricsWindow, type SampleOptions, SampledSum } from "./sampled-sum";
 import { throttleTimeMs } from "./throttle-time";
 
 interface RatedClient extends Expiring {
@@ -66,7 +66,7 @@ export class RateQuotas {
   /** Records, for metrics, that a client was throttled for this time. */
   throttled(client: QuotaClient, throttleMs: number, nowMs: number): void {
     const state = this.stateOf(client, nowMs);
-    state.throttled ??= new SampledSum(forPeople);
+    state.throttled ??= new SampledSum(metricsWindow);
     state.throttled.record(throttleMs, nowMs);
   }
 

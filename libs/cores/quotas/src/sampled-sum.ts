@@ -6,7 +6,7 @@ export interface SampleOptions {
 }
 
 /** The window for averages in metrics. Source: Kafka's metrics.num.samples and metrics.sample.window.ms. */
-export const forPeople: SampleOptions = { samples: 2, sampleMs: 30_000 };
+export const metricsWindow: SampleOptions = { samples: 2, sampleMs: 30_000 };
 
 interface Sample {
   value: number;

@@ -7,7 +7,7 @@ import { NamePatterns } from "./name-patterns";
 /** In an ACL: a resource of any name, any host. */
 export const WILDCARD = "*";
 /** In an ACL: anybody. */
-export const ANYBODY = "User:*";
+export const WILDCARD_PRINCIPAL = "User:*";
 
 /** `uncovered`: no ACL is about this resource, whoever it is for. */
 export type Verdict = "allowed" | "denied" | "uncovered";
@@ -120,7 +120,7 @@ export class AclIndex {
   private *ofRequester({ principal }: Requester): Generator<NamePatterns<Map<string, AclEntry>>, void, undefined> {
     const own = this.byPrincipal.get(principal);
     if (own !== undefined) yield own;
-    const ofAll = principal === ANYBODY ? undefined : this.byPrincipal.get(ANYBODY);
+    const ofAll = principal === WILDCARD_PRINCIPAL ? undefined : this.byPrincipal.get(WILDCARD_PRINCIPAL);
     if (ofAll !== undefined) yield ofAll;
   }
 

@@ -7,7 +7,7 @@ interface Refusal {
 }
 
 /** What Kafka answers to whom lacks a right on a resource of this type. Source: Errors. */
-export const refusalFor = {
+export const denialFor = {
   [AclResourceType.TOPIC]: {
     errorCode: KafkaError.TOPIC_AUTHORIZATION_FAILED,
     errorMessage: "Topic authorization failed.",

@@ -2,10 +2,10 @@ export { type Access, AclsUnknown, NODE_PRINCIPAL, openAccess, type Requester } 
 export { AclAccess, type AclRules, type Denial } from "./acl-access";
 export * from "./acl-codes";
 export { type AclBinding, type AclFilter, aclProblem, filterProblem, matchesFilter } from "./acl-filter";
-export { AclIndex, ANYBODY, type Verdict, WILDCARD } from "./acl-index";
+export { AclIndex, WILDCARD_PRINCIPAL, type Verdict, WILDCARD } from "./acl-index";
 export { wordOfCode } from "./code-names";
-export { refusalFor } from "./denials";
+export { denialFor } from "./denials";
 export { BITS_NOT_REQUESTED, operationBits, operationsOf } from "./operation-bits";
 export { type PrincipalRule, PrincipalRulesError, principalOf, readPrincipalRules } from "./principal-rules";
-export { type ApiRights, apiRights, type AskingRole } from "./api-rights";
-export { listedRights, RecordedAccess } from "./recorded-access";
+export { type ApiPermissions, apiPermissions, type AuthorizingRole } from "./api-permissions";
+export { listedPermissions, RecordedAccess } from "./recorded-access";

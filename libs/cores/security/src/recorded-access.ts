@@ -1,7 +1,7 @@
 import type { Access, Requester } from "./access";
 import { AclOperation, AclResourceType } from "./acl-codes";
 import { nameOfCode } from "./code-names";
-import { type AskingRole, apiRights } from "./api-rights";
+import { type AuthorizingRole, apiPermissions } from "./api-permissions";
 import { operationBits, operationsOf } from "./operation-bits";
 
 /**
@@ -36,10 +36,10 @@ export class RecordedAccess implements Access {
   }
 }
 
-/** What `apiRights` says of an API and a role, in the words of `RecordedAccess.asked`. */
-export function listedRights(apiKey: number, role: AskingRole): Set<string> {
+/** What `apiPermissions` says of an API and a role, in the words of `RecordedAccess.asked`. */
+export function listedPermissions(apiKey: number, role: AuthorizingRole): Set<string> {
   return new Set(
-    apiRights
+    apiPermissions
       .get(apiKey)!
       .needs.filter((each) => each.role === role)
       .map(({ operation, type }) => `${nameOfCode(AclOperation, operation)} ${nameOfCode(AclResourceType, type)}`),

@@ -54,7 +54,7 @@ export interface LoadedConfig extends Config {
   mistakes(): readonly string[];
 }
 
-interface Given {
+interface ExplicitValue {
   value: string;
   where: string;
 }
@@ -75,7 +75,7 @@ interface Findings {
  */
 export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
   const found: Findings = { problems: [], mistakes: [], notes: [] };
-  const given = new Map<string, Given>();
+  const given = new Map<string, ExplicitValue>();
   if (sources.file !== undefined) readFile(sources.file, given, found);
   const { env = {}, shell } = sources;
   const hasListeners = given.has("listeners") || sources.overrides?.has("listeners") === true;
@@ -128,7 +128,7 @@ const storageKeys: ReadonlySet<string> = new Set(["node.id", "broker.id", "log.d
  */
 export function loadStorageConfig(file: string, env: Environment): LoadedConfig {
   const found: Findings = { problems: [], mistakes: [], notes: [] };
-  const given = new Map<string, Given>();
+  const given = new Map<string, ExplicitValue>();
   readFile(file, given, found);
   replaceReferences(given, env, {
     problem: (text, key) => void (storageKeys.has(key) && found.problems.push(text)),
@@ -141,7 +141,7 @@ export function loadStorageConfig(file: string, env: Environment): LoadedConfig 
 }
 
 /** The pods of a StatefulSet share their configuration, and differ in the ordinal at the end of their names. */
-function deriveNodeId(given: Map<string, Given>, found: Findings, hostName: string | undefined): void {
+function deriveNodeId(given: Map<string, ExplicitValue>, found: Findings, hostName: string | undefined): void {
   const base = given.get("moldau.node.id.base");
   if (base === undefined || Number(base.value) < 0 || given.has("node.id") || given.has("broker.id")) return;
   const name = (hostName ?? hostname()).split(".")[0]!;
@@ -159,14 +159,14 @@ function deriveNodeId(given: Map<string, Given>, found: Findings, hostName: stri
 
 const CLUSTER_ID = "moldau.cluster.id";
 
-function hasCluster(given: ReadonlyMap<string, Given>, directories?: readonly string[]): boolean {
+function hasCluster(given: ReadonlyMap<string, ExplicitValue>, directories?: readonly string[]): boolean {
   const config = configOf(new Map([...given].map(([key, { value }]) => [key, withHome(key, value.trim())] as const)));
   const places = directories ?? [...config.list("log.dirs"), ...config.list("metadata.log.dir")];
   return places.some((directory) => existsSync(join(directory, "meta.properties")));
 }
 
 /** Of a key that is given twice, the last value counts, as for Java: scripts append to such files. */
-function readFile(file: string, given: Map<string, Given>, { mistakes }: Findings): void {
+function readFile(file: string, given: Map<string, ExplicitValue>, { mistakes }: Findings): void {
   const { entries, hints } = readConfigFile(file);
   mistakes.push(...hints.map(({ text, line }) => `${text} (file ${file} line ${line})`));
   const lines = new Map<string, number>();
@@ -224,7 +224,7 @@ function unknown(key: string): string {
 }
 
 /** Problems that only several keys together show. */
-function contradictions(given: ReadonlyMap<string, Given>): string[] {
+function contradictions(given: ReadonlyMap<string, ExplicitValue>): string[] {
   const problems: string[] = [];
   const value = (key: string): string => given.get(key)?.value ?? brokerConfigDefinitions.get(key)?.default ?? "";
   const protocols = protocolsOf(

@@ -1,4 +1,4 @@
-export type { RefusedFor } from "./pending-connections";
+export type { RejectionReason } from "./pending-connections";
 export type { Connection, EndedBy, ExchangeMemory, FrameHandler } from "./connection";
 export { framed, FrameError, FrameReader } from "./frame-reader";
 export type { FrameReaderOptions } from "./frame-reader";

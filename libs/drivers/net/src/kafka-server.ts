@@ -1,6 +1,6 @@
 import { BufferPool, formatAddress, timerMs } from "@moldau/base";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
-import { type Admission, PendingConnections, type RefusedFor } from "./pending-connections";
+import { type Admission, PendingConnections, type RejectionReason } from "./pending-connections";
 import { ClientConnection } from "./client-connection";
 import type { Connection, EndedBy, FrameHandler } from "./connection";
 import { type ConnectionLimits, defaultLimits, type Limits } from "./limits";
@@ -35,7 +35,7 @@ export interface KafkaServerOptions<D> {
   /** A connection has ended. The reason is for the log, `endedBy` for counters. */
   closed?(connection: Connection<D>, reason: string, endedBy: EndedBy): void;
   /** A connection was closed before it was accepted. `label` is that of the port, given if a TLS handshake has failed. */
-  refused?(remoteAddress: string, localPort: number, reason: string, refusedFor: RefusedFor, label?: string): void;
+  refused?(remoteAddress: string, localPort: number, reason: string, refusedFor: RejectionReason, label?: string): void;
   /** Milliseconds since any fixed moment. Default: performance.now. */
   monotonicMs?(): number;
   /** How often to look for idle and stalled connections. Default: a second, or a tenth of the smaller limit. */

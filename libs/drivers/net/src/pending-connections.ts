@@ -20,7 +20,7 @@ const tooFast = "connections come too fast from there (connection_creation_rate)
  * Why a connection was closed before it was accepted, for counters. The first two name the configuration key or the quota; the last
  * one is about TLS.
  */
-export type RefusedFor = "max_connections_per_ip" | "connection_creation_rate" | "backlog" | "tls_handshake";
+export type RejectionReason = "max_connections_per_ip" | "connection_creation_rate" | "backlog" | "tls_handshake";
 
 export interface PendingConnectionsOptions {
   accept(socket: Socket): void;
@@ -30,7 +30,7 @@ export interface PendingConnectionsOptions {
   /** Connections begin to wait for a slot. */
   blocked(): void;
   /** A connection was closed instead of accepted. */
-  refused(address: string, reason: string, refusedFor: RefusedFor): void;
+  refused(address: string, reason: string, refusedFor: RejectionReason): void;
 }
 
 /**

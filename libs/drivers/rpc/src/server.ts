@@ -23,7 +23,7 @@ import { Bundler, BUNDLES_KEY } from "./pipe/bundles";
 import { collectReceived, poolSent, shrinkMessageMemory } from "./pipe/message-memory";
 import { asSerialized, methodsOf, pipePath, type Method, type ServiceDefinition } from "./method";
 import { TICK_MS } from "./pipe/pipe";
-import { PipeAnswerer } from "./pipe/pipe-answerer";
+import { PipeResponder } from "./pipe/pipe-responder";
 import type { PeerStates } from "./peer-states";
 import type { LocalServices, OfferedService } from "./registry";
 import { PINGS_MAX, ServedConnections } from "./connections/served-connections";
@@ -216,7 +216,7 @@ interface OpenPipe {
   drain(): Promise<void>;
   /** Resolves when the last reply is sent and the stream is closed. */
   end(): Promise<unknown>;
-  readonly queued: PipeAnswerer["queued"];
+  readonly queued: PipeResponder["queued"];
   /** The caller's address and port. */
   readonly peer: string;
   /** Call every TICK_MS. `heard`: something arrived on its connection since the last call. */
@@ -264,7 +264,7 @@ function addService(
         bundler.flush();
         call.end();
       };
-      const pipe = new PipeAnswerer({
+      const pipe = new PipeResponder({
         methods: methodsOf(definition),
         implementation,
         transport: { send: bundler.send, close, bulk },

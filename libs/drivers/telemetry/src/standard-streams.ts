@@ -20,7 +20,7 @@ export function writeStandard(stream: StandardStream, text: string): void {
 
 /** A writer to a standard stream that reports its losses. */
 export function standardWriter(stream: StandardStream, listener: LossListener): LineWriter {
-  const own = openAnew(stream);
+  const own = reopen(stream);
   const writer = new LineWriter(listener, own === undefined ? () => unblock(stream) : undefined);
   writer.fd = own ?? stream;
   return writer;
@@ -30,7 +30,7 @@ export function standardWriter(stream: StandardStream, listener: LossListener): 
  * Opens a terminal or pipe again through /proc/self/fd, so that O_NONBLOCK applies to this process only. A file does not need
  * that.
  */
-function openAnew(stream: StandardStream): number | undefined {
+function reopen(stream: StandardStream): number | undefined {
   if (fstatSync(stream).isFile()) return stream;
   try {
     return openSync(`/proc/self/fd/${stream}`, constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY);

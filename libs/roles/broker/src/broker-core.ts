@@ -4,7 +4,7 @@ import type { NodeRegistration } from "@moldau/host";
 import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { LogStore } from "@moldau/segment-store";
 import type { Tracing } from "@moldau/telemetry";
-import type { AnswerMemory } from "./requests/answer-memory";
+import type { ResponseMemory } from "./requests/response-memory";
 import type { BrokerMetrics } from "./broker-metrics";
 import type { Partitions } from "./partitions/partitions";
 import type { ReplicationThrottles } from "./replication/replication-throttles";
@@ -27,7 +27,7 @@ export interface BrokerCore {
   /** `moldau.durability=fsync`: a record is acknowledged when it is on the disk. */
   readonly fsync: boolean;
   readonly throttles: ReplicationThrottles;
-  readonly answerMemory: AnswerMemory;
+  readonly responseMemory: ResponseMemory;
   readonly verification: TransactionVerification;
   readonly schemas: SchemaValidation;
   /** `moldau.schema.topic`. */

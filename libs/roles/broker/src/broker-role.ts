@@ -12,7 +12,7 @@ import {
 import type { Service } from "@moldau/rpc";
 import type { LogStore } from "@moldau/segment-store";
 import { createAlterReplicaLogDirs } from "./requests/alter-replica-log-dirs";
-import { AnswerMemory } from "./requests/answer-memory";
+import { ResponseMemory } from "./requests/response-memory";
 import { createAppend } from "./requests/append";
 import { MetadataApplier } from "./apply-metadata";
 import type { BrokerCore } from "./broker-core";
@@ -234,7 +234,7 @@ function createCore(context: RoleContext, parts: BrokerParts): BrokerCore {
     registration,
     fsync: isFsync(config),
     throttles,
-    answerMemory: new AnswerMemory(),
+    responseMemory: new ResponseMemory(),
     verification: new TransactionVerification(context, timers),
     schemas: new SchemaValidation(context),
     schemaTopic: config.string("moldau.schema.topic"),

@@ -10,7 +10,7 @@ import { startAutoJoin } from "./nodes/auto-join";
 import { metadataDisk } from "./metadata-disk";
 import { ClusterIdentity, DataDirectoryError } from "./cluster-id";
 import { registerControllerMetrics } from "./controller-metrics";
-import { ControllerQueue, isForNow } from "./metadata/controller-queue";
+import { ControllerQueue, isTemporaryFailure } from "./metadata/controller-queue";
 import { controlSettingsOf } from "./controller-settings";
 import { DelegationTokens, startTokenExpiry } from "./delegation-tokens";
 import { Fencing } from "./nodes/fencing";
@@ -233,7 +233,7 @@ function writeBootstrapRecords(context: RoleContext, parts: ControllerParts): vo
       reply: undefined,
     }))
     .catch((error: unknown) => {
-      if (!isForNow(error)) context.fatal(error as Error);
+      if (!isTemporaryFailure(error)) context.fatal(error as Error);
     });
 }
 

@@ -9,7 +9,7 @@ import {
   type ListGroupsResponse,
   type OffsetFetchResponse,
 } from "@moldau/protocol";
-import { apiRights, listedRights, RecordedAccess } from "@moldau/security";
+import { apiPermissions, listedPermissions, RecordedAccess } from "@moldau/security";
 import { FakeCluster, type FakeCoordinator, ORDERS_ID, partitionRecord, until } from "./testing/fake-cluster";
 
 const PAYMENTS_ID = "cGF5bWVudHNBQUFBQUFBQQ";
@@ -137,11 +137,11 @@ it.each(cases)("%s", async (_what, key, version, request, rights) => {
   for (const each of names) access.granted.add(each);
   expect(codesIn(await ask(key, version, request)).filter((code) => denials.includes(code))).toEqual([]);
   const others: Record<number, string[]> = { [ApiKey.DescribeTransactions]: ["DESCRIBE TOPIC"] };
-  expect([...access.asked, ...(others[key] ?? [])].sort()).toEqual([...listedRights(key, "coordinator")].sort());
+  expect([...access.asked, ...(others[key] ?? [])].sort()).toEqual([...listedPermissions(key, "coordinator")].sort());
 });
 
 it("the table of rights names no other API", () => {
-  const listed = [...apiRights].filter(([, { needs }]) => needs.some(({ role }) => role === "coordinator"));
+  const listed = [...apiPermissions].filter(([, { needs }]) => needs.some(({ role }) => role === "coordinator"));
   const tested = new Set([...cases.map(([, key]) => key), ApiKey.ListGroups, ApiKey.ListTransactions]);
   expect(listed.map(([key]) => key).filter((key) => !tested.has(key))).toEqual([]);
 });
@@ -156,7 +156,7 @@ it("ListGroups shows the groups that may be described, or all to who may describ
   expect(await list()).toEqual([0]);
   expect(await list("DESCRIBE GROUP c")).toEqual([0, "c"]);
   expect(await list("DESCRIBE CLUSTER")).toEqual([0, "c", "g", "h"]);
-  expect([...access.asked].sort()).toEqual([...listedRights(ApiKey.ListGroups, "coordinator")].sort());
+  expect([...access.asked].sort()).toEqual([...listedPermissions(ApiKey.ListGroups, "coordinator")].sort());
 });
 
 it("OffsetFetch of all topics leaves out those that may not be described", async () => {

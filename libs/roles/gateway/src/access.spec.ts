@@ -3,7 +3,7 @@ import { KafkaError } from "@moldau/base";
 import type { AppendRequest, ReadRequest } from "@moldau/contracts";
 import { newReadResult } from "@moldau/contracts";
 import { ApiKey, apis, type Draft, type MetadataResponse, Reader, readResponseHeader } from "@moldau/protocol";
-import { apiRights, listedRights, RecordedAccess } from "@moldau/security";
+import { apiPermissions, listedPermissions, RecordedAccess } from "@moldau/security";
 import { appended, type Brokers, noMemory, startGateway, topicId } from "./testing/one-gateway";
 
 const denials: readonly number[] = [29, 30, 31, 53];
@@ -167,11 +167,11 @@ it("asks for what the table of rights says", async () => {
     await without.ask(key, version, request, atController);
     note(key, [...access.asked, ...without.access.asked]);
   }
-  const listed = [...apiRights].filter(([, { needs }]) => needs.some(({ role }) => role === "gateway"));
+  const listed = [...apiPermissions].filter(([, { needs }]) => needs.some(({ role }) => role === "gateway"));
   // Delegation tokens have a test of their own.
   expect(listed.map(([key]) => key).filter((key) => !asked.has(key))).toEqual([ApiKey.DescribeDelegationToken]);
   for (const [key, rights] of asked)
-    expect([key, [...rights].sort()]).toEqual([key, [...listedRights(key, "gateway")].sort()]);
+    expect([key, [...rights].sort()]).toEqual([key, [...listedPermissions(key, "gateway")].sort()]);
 });
 
 it("transactional records need the transactional id, and then nothing is written", async () => {

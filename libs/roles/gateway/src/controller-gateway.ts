@@ -3,7 +3,7 @@ import { type Connection, createKafkaServer, type ExchangeMemory } from "@moldau
 import { ClientListeners } from "./connections/client-listeners";
 import { clientLimits } from "./connections/connection-limits";
 import { ConnectionRecords } from "./connections/connection-records";
-import { Entrance, type Guest } from "./connections/entrance";
+import { Authenticator, type ClientSession } from "./connections/authenticator";
 import { Gateway } from "./gateway";
 import { dispatch, type Origin } from "./requests/dispatch";
 import { CloseConnection } from "./requests/call";
@@ -12,7 +12,7 @@ import { RequestMetrics } from "./requests/request-metrics";
 
 const STOP_GRACE_MS = 1_500;
 
-type Session = Omit<Origin, "signal" | "memory" | "channel"> & Guest;
+type Session = Omit<Origin, "signal" | "memory" | "channel"> & ClientSession;
 
 /**
  * Serves the listeners of controllers (controller.listener.names): the requests that Kafka's tools send with `--bootstrap-controller`,
@@ -32,17 +32,21 @@ export async function startControllerGateway(
       listener: connection.label,
       forControllers: true,
       targetNode: undefined,
-      ...entrance.greet(connection),
+      ...authenticator.openSession(connection),
     }),
     handle,
     closed: (connection, reason, endedBy) => records.closed(connection, reason, endedBy),
     refused: (client, port, reason, refusedFor, listener) => {
       records.refused(client, port, reason, refusedFor);
-      if (listener !== undefined) entrance.handshakeFailed(listener, client, reason);
+      if (listener !== undefined) authenticator.handshakeFailed(listener, client, reason);
     },
   });
-  const entrance = new Entrance({ context, gateway: () => gateway, answerVersions: answerControllerVersions });
-  const listeners = new ClientListeners(server, telemetry.log, sharedPort, (name) => entrance.open(name));
+  const authenticator = new Authenticator({
+    context,
+    gateway: () => gateway,
+    answerVersions: answerControllerVersions,
+  });
+  const listeners = new ClientListeners(server, telemetry.log, sharedPort, (name) => authenticator.open(name));
   const [first] = controllers;
   const gateway = new Gateway(context, { kind: "self", listener: first!.name }, () => context.random.next());
   try {
@@ -59,9 +63,9 @@ export async function startControllerGateway(
   async function handle(frame: Uint8Array, connection: Connection<Session>, memory: ExchangeMemory) {
     const { signal, data } = connection;
     try {
-      if (!entrance.admits(data, frame)) {
+      if (!authenticator.admits(data, frame)) {
         if (!observer.caughtUp) throw new CloseConnection("the cluster's accounts are not known yet");
-        return await entrance.receive(frame, connection);
+        return await authenticator.receive(frame, connection);
       }
       return await dispatch(frame, { signal, memory, channel: connection, ...data }, gateway, metrics);
     } catch (error) {
@@ -76,7 +80,7 @@ export async function startControllerGateway(
     async stop() {
       await server.close(STOP_GRACE_MS);
       records.stop();
-      entrance.stop();
+      authenticator.stop();
       gateway.audit?.stop();
     },
   };

@@ -122,7 +122,7 @@ function start(records: MetadataRecord[] = []) {
       heldSinceMs: 0,
       isRouted: false,
       hops: undefined,
-      patienceMs: 0,
+      requestedWaitMs: 0,
       signal: new AbortController().signal,
       memory: { frameIsFree: () => undefined, lend: () => undefined, acceptsFileRanges: false },
       channel: { mute: () => undefined },

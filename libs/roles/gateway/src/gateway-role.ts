@@ -29,7 +29,7 @@ import { ConnectionQuotas } from "./connections/connection-quotas";
 import { clientLimits, followConnectionLimits } from "./connections/connection-limits";
 import { ConnectionMoves } from "./connections/connection-moves";
 import { ConnectionRecords } from "./connections/connection-records";
-import { Entrance, type Guest } from "./connections/entrance";
+import { Authenticator, type ClientSession } from "./connections/authenticator";
 import { dispatch, type Origin } from "./requests/dispatch";
 import { Gateway } from "./gateway";
 import { handOverClients } from "./handover/hand-over-clients";
@@ -46,7 +46,7 @@ import { answerApiVersions, pipelineOf } from "./requests/served-apis";
 const stopGraceMs = 1_500;
 
 /** What is stored with a connection. */
-type Session = Omit<Origin, "signal" | "memory" | "channel"> & Guest;
+type Session = Omit<Origin, "signal" | "memory" | "channel"> & ClientSession;
 
 type CreateServer = typeof createKafkaServer;
 
@@ -93,7 +93,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
     open: (connection) => ({
       listener: connection.label,
       targetNode: addresses.get(connection.label)?.targetOf(connection),
-      ...entrance.greet(connection),
+      ...authenticator.openSession(connection),
     }),
     handle,
     pipeline: pipelineOf,
@@ -107,7 +107,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
     blocked: (port, open) => records.blocked(port, open),
     refused: (client, port, reason, refusedFor, listener) => {
       records.refused(client, port, reason, refusedFor);
-      if (listener !== undefined) entrance.handshakeFailed(listener, client, reason);
+      if (listener !== undefined) authenticator.handshakeFailed(listener, client, reason);
     },
   });
   records.follow(
@@ -119,8 +119,8 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
 
   const stopChecks = config.onProposal((next) => checkListenerChange(config, next));
 
-  const entrance = new Entrance({ context, gateway: () => gateway, answerVersions: answerApiVersions });
-  const listeners = new ClientListeners(server, telemetry.log, context.sharedPort, (name) => entrance.open(name));
+  const authenticator = new Authenticator({ context, gateway: () => gateway, answerVersions: answerApiVersions });
+  const listeners = new ClientListeners(server, telemetry.log, context.sharedPort, (name) => authenticator.open(name));
   const bound = await listeners.open(listener);
   const endpoint = advertisedEndpoints(context).find(({ name }) => name === listener.name)!;
   const add = (open: OpenListener): GatewayPolicy => {
@@ -145,7 +145,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
     try {
       if (!gate.isOpen) await gate.wait(connection.signal);
       const { signal, data } = connection;
-      if (!entrance.admits(data, frame)) return await entrance.receive(frame, connection);
+      if (!authenticator.admits(data, frame)) return await authenticator.receive(frame, connection);
       const { identity, client, listener, targetNode } = data;
       const origin = { identity, client, listener, targetNode, signal, memory, channel: connection };
       return await dispatch(frame, origin, gateway, metrics);
@@ -193,7 +193,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
       registration?.stop();
       await server.close(stopGraceMs);
       records.stop();
-      entrance.stop();
+      authenticator.stop();
       gateway.audit?.stop();
     },
   };

@@ -1,6 +1,6 @@
 import { ApiKey, Reader, readMetadataResponse, readResponseHeader, writeMetadataResponse } from "@moldau/protocol";
 import { answer, type Call } from "./requests/call";
-import { answerInSlices } from "./slices";
+import { respondInSlices } from "./slices";
 
 const partition = {
   errorCode: 0,
@@ -32,7 +32,7 @@ it.each([
   let nowMs = 0;
   // A clock that ends a slice after 50 elements.
   const clock = { monotonicMs: () => (nowMs += 0.1) };
-  const chunks = await answerInSlices(call(version), clock, writeMetadataResponse, {
+  const chunks = await respondInSlices(call(version), clock, writeMetadataResponse, {
     items,
     describe: topic,
     messageWith,
@@ -57,7 +57,7 @@ it("lets other work run between slices", async () => {
   const items = Array.from({ length: 1000 }, (_, at) => at);
   // Each element takes a millisecond, so that a turn has ten.
   const describe = (at: number) => ((nowMs += 1), topic(at));
-  await answerInSlices(call(9), { monotonicMs: () => nowMs }, writeMetadataResponse, { items, describe, messageWith });
+  await respondInSlices(call(9), { monotonicMs: () => nowMs }, writeMetadataResponse, { items, describe, messageWith });
   done = true;
   await others;
   expect(turns).toBeGreaterThan(90);

@@ -9,7 +9,7 @@ const elementsAtOnce = 100;
 const shortList = 8;
 
 /** An answer with a long list. */
-export interface LongAnswer<Item, Element, Message> {
+export interface LongResponse<Item, Element, Message> {
   readonly items: readonly Item[];
   /** Creates an element of the list. It must read immutable data, such as a metadata image. */
   describe(item: Item): Element;
@@ -18,11 +18,11 @@ export interface LongAnswer<Item, Element, Message> {
 }
 
 /** Encodes an answer element by element, without blocking the event loop. */
-export async function answerInSlices<Item, Element, Message>(
+export async function respondInSlices<Item, Element, Message>(
   call: Call,
   clock: Pick<Clock, "monotonicMs">,
   write: (writer: Writer, message: Message, version: number) => void,
-  { items, ...list }: LongAnswer<Item, Element, Message>,
+  { items, ...list }: LongResponse<Item, Element, Message>,
 ): Promise<Uint8Array[]> {
   const bytesWith = (elements: Element[]): Uint8Array => {
     const writer = new Writer();

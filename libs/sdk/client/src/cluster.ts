@@ -6,20 +6,20 @@ import type { ClientOptions, SaslOptions } from "./api";
 import { type Call, calls, type RequestFor } from "./calls";
 import { check, isClientError, KafkaClientError, refused } from "./client-error";
 import { Connection } from "./connection";
-import { Doors } from "./doors";
+import { ReconnectBackoff } from "./reconnect-backoff";
 import { Events } from "./events";
-import { firstAnswer } from "./first-answer";
+import { firstResponse } from "./first-response";
 import { NodeRefresh } from "./node-refresh";
 import { type Address, parseAddress } from "./parse-address";
 import { backoffAfter, type RetryOptions, withRetries } from "./retry";
 import { settingsThatDoNotFit } from "./security/closed-early";
 import type { EarlyStage } from "./security/early-stage";
-import { isRefusal } from "./security/refusal";
+import { isAuthenticationError } from "./security/authentication-error";
 import { TlsConnector } from "./security/tls-connector";
 import { type LeaderHint, mergeTopic, type TopicInfo, withLeader } from "./topic-info";
 import type { TopicPartition } from "./topic-partition";
 import { Traffic } from "./traffic";
-import { whileRight } from "./while-right";
+import { whileResponsible } from "./while-responsible";
 
 export interface NodeInfo {
   nodeId: number;
@@ -56,7 +56,7 @@ export type Ask = <Q, S>(call: Call<Q, S>, request: RequestFor<Q>, options?: Cal
 const FIRST_CONTACT_ROUNDS = 5;
 const DEFAULT_TIMEOUT_MS = 30_000;
 /** A node that has not answered a simple question for so long may be frozen: another one is asked too. */
-const PATIENCE_MS = 1_000;
+const HEDGE_DELAY_MS = 1_000;
 /** A node that has been silent for so long may have lost its partitions or groups. */
 const SILENT_MS = 2_000;
 /** Added to the time that a request says it may wait at the broker. */
@@ -87,7 +87,7 @@ export class Cluster {
   private readonly topics = new Map<string, TopicInfo>();
   private readonly coordinators = new Map<string, NodeInfo>();
   private readonly connections = new Map<string, Opening>();
-  private readonly doors: Doors;
+  private readonly backoff: ReconnectBackoff;
   /** Since when addresses owe an answer to a simple question. */
   private readonly silentSinceMs = new Map<string, number>();
   private answeredLast: string | undefined;
@@ -111,7 +111,7 @@ export class Cluster {
     this.events = new Events(options.onEvent);
     // Every waiting call adds a listener.
     setMaxListeners(0, this.ended.signal);
-    this.doors = new Doors(this.ended.signal);
+    this.backoff = new ReconnectBackoff(this.ended.signal);
   }
 
   /** Aborted when the client is closed. */
@@ -212,9 +212,9 @@ export class Cluster {
     );
     if (asLeader === undefined) return answer;
     const { partitions, waitMs } = asLeader;
-    return whileRight(answer, {
-      patienceMs: waitMs + SILENT_MS,
-      isRight: async () => {
+    return whileResponsible(answer, {
+      checkIntervalMs: waitMs + SILENT_MS,
+      isResponsible: async () => {
         await this.metadata([...new Set(partitions.map(({ topic }) => topic))]);
         return partitions.some(({ topic, partition }) => this.leaderOf(topic, partition) === nodeId);
       },
@@ -266,10 +266,10 @@ export class Cluster {
         () =>
           ask(key, address),
     );
-    return firstAnswer(attempts, {
-      patienceMs: PATIENCE_MS,
+    return firstResponse(attempts, {
+      hedgeDelayMs: HEDGE_DELAY_MS,
       // The other nodes know the same accounts: asking them too would only count as more failed logins.
-      isFinal: isRefusal,
+      isFinal: isAuthenticationError,
       failed: (errors) => {
         const other = errors.find((error) => !isClientError(error, ...unreachable));
         if (other instanceof Error) return other;
@@ -301,9 +301,9 @@ export class Cluster {
               const connection = await this.connection(key, node);
               return connection.request(call, request, timeoutMs, this.traceparent());
             };
-            return whileRight(ask(), {
-              patienceMs: SILENT_MS,
-              isRight: async () => (await this.findCoordinator(id, of)).nodeId === node.nodeId,
+            return whileResponsible(ask(), {
+              checkIntervalMs: SILENT_MS,
+              isResponsible: async () => (await this.findCoordinator(id, of)).nodeId === node.nodeId,
               giveUp: () =>
                 this.closeOne(key, `node ${node.nodeId} is silent, and ${of} ${id} has another coordinator`),
             });
@@ -404,7 +404,7 @@ export class Cluster {
     const opening: Opening = {
       connection: undefined,
       ready: Promise.resolve().then(() =>
-        this.doors.through(`${address.host}:${address.port}`, () => this.open(address, opening, forget)),
+        this.backoff.connect(`${address.host}:${address.port}`, () => this.open(address, opening, forget)),
       ),
     };
     this.connections.set(key, opening);
@@ -457,8 +457,8 @@ export class Cluster {
     }
     const nowMs = performance.now();
     const rank = (key: string, { host, port }: Address): number => {
-      if (this.doors.isShut(`${host}:${port}`)) return 4;
-      if (nowMs - (this.silentSinceMs.get(key) ?? nowMs) > PATIENCE_MS / 2) return 3;
+      if (this.backoff.isBackingOff(`${host}:${port}`)) return 4;
+      if (nowMs - (this.silentSinceMs.get(key) ?? nowMs) > HEDGE_DELAY_MS / 2) return 3;
       if (key === this.answeredLast) return 0;
       return this.connections.has(key) ? 1 : 2;
     };

@@ -19,8 +19,8 @@ import type { SaslOptions } from "./api";
 import { type Call, calls, messageFor, type RequestFor } from "./calls";
 import { isClientError, KafkaClientError } from "./client-error";
 import type { EarlyStage } from "./security/early-stage";
-import { logIn } from "./security/log-in";
-import { LoginSession } from "./security/login-session";
+import { authenticate } from "./security/authenticate";
+import { SaslSession } from "./security/sasl-session";
 import { certificateOf, type NodeCertificate } from "./security/node-certificate";
 import type { TlsConnector } from "./security/tls-connector";
 import { refusedHandshake } from "./security/tls-failure";
@@ -71,7 +71,7 @@ export class Connection {
   certificate: NodeCertificate | undefined;
   /** With TLS, undefined until the certificates are loaded. */
   private socket: Socket | undefined;
-  private readonly login: LoginSession | undefined;
+  private readonly login: SaslSession | undefined;
   private stage: "connecting" | EarlyStage | "in use" | "lost" = "connecting";
   private readonly ranges = new Map<number, { min: number; max: number }>();
   private readonly waiting: Waiting[] = [];
@@ -89,8 +89,8 @@ export class Connection {
     this.traffic = options.traffic ?? new Traffic();
     this.traffic.connectionsMade++;
     if (options.sasl !== undefined) {
-      this.login = new LoginSession(
-        () => this.logIn(),
+      this.login = new SaslSession(
+        () => this.authenticate(),
         (error) => this.close(this.notRenewed(error)),
       );
     }
@@ -298,10 +298,10 @@ export class Connection {
     return this.connectionError(`the login was not renewed: ${messageOf(error)}`, error);
   }
 
-  private logIn(): Promise<number> {
+  private authenticate(): Promise<number> {
     const { sasl, tls, connectMs: timeoutMs = CONNECT_MS } = this.options;
     const { address } = this;
-    return logIn(sasl!, {
+    return authenticate(sasl!, {
       address,
       encrypted: tls !== undefined,
       ask: (call, request) =>

@@ -1,6 +1,6 @@
 import { entriesOf, fieldsOf } from "@moldau/base";
 import { CodecError, type SchemaId, type SchemaSource } from "@moldau/schema-codecs";
-import { Answers, type Question } from "./answers";
+import { LookupCache, type Lookup } from "./lookup-cache";
 import type { RegistryOptions, Schema, SchemaReference, SchemaVersion } from "./api";
 import type { SchemaRegistryError } from "./registry-error";
 import { RegistryHttp } from "./registry-http";
@@ -16,11 +16,11 @@ export function createRegistryClient(options: RegistryOptions): RegistryClient {
 export class RegistryClient {
   readonly latestTtlMs: number;
   private readonly http: RegistryHttp;
-  private readonly answers: Answers;
+  private readonly answers: LookupCache;
 
   constructor(options: RegistryOptions) {
     this.http = new RegistryHttp(options);
-    this.answers = new Answers(options.cacheBytesMax ?? 64 * 1024 * 1024);
+    this.answers = new LookupCache(options.cacheBytesMax ?? 64 * 1024 * 1024);
     this.latestTtlMs = options.latestTtlMs ?? 60_000;
   }
 
@@ -133,7 +133,7 @@ export class RegistryClient {
   }
 
   /** Answers from the cache that all serializers of this client share. */
-  cached<T>(key: string, question: Question<T>): Promise<T> {
+  cached<T>(key: string, question: Lookup<T>): Promise<T> {
     return this.answers.get(key, question);
   }
 

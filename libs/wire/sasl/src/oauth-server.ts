@@ -1,5 +1,5 @@
 import { readOauthLogin, writeRefusal } from "./oauth-messages";
-import { type Account, NOT_ITSELF, type Refused, refused, type SaslServer } from "./server";
+import { type Account, IMPERSONATION_REJECTED, type Refused, refused, type SaslServer } from "./server";
 
 /**
  * The server's side of OAUTHBEARER. A refused token takes another round: the client gets the reason as JSON, and acknowledges it.
@@ -19,7 +19,7 @@ export function oauthServer(check: (token: string) => Promise<Account | Refused>
         return { state: "continues", challenge: writeRefusal(), refusal };
       }
       const { authorizationId } = login;
-      if (authorizationId !== "" && authorizationId !== found.user) return refused(NOT_ITSELF, found.user);
+      if (authorizationId !== "" && authorizationId !== found.user) return refused(IMPERSONATION_REJECTED, found.user);
       return { state: "accepted", challenge: new Uint8Array(0), account: found };
     },
   };

@@ -1,5 +1,5 @@
 /** SASL's PLAIN mechanism: one message with name and password. Source: RFC 4616, PlainSaslServer. */
-import { MESSAGE_BYTES_MAX, NOT_ITSELF, refused, type SaslServer } from "./server";
+import { MESSAGE_BYTES_MAX, IMPERSONATION_REJECTED, refused, type SaslServer } from "./server";
 
 export interface PlainLogin {
   /** Who the client wants to act as; empty for itself. */
@@ -38,7 +38,7 @@ export function plainServer(
       const login = readPlain(response);
       if (login === undefined) return refused("the message is not one of PLAIN");
       const { authorizationId, user, password } = login;
-      if (authorizationId !== "" && authorizationId !== user) return refused(NOT_ITSELF, user);
+      if (authorizationId !== "" && authorizationId !== user) return refused(IMPERSONATION_REJECTED, user);
       const reason = await check(user, password);
       if (reason !== undefined) return refused(reason, user);
       return { state: "accepted", challenge: new Uint8Array(0), account: { user } };

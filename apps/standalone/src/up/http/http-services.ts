@@ -8,7 +8,7 @@ import type { TlsSettings } from "@moldau/tls";
 import type { ServiceName, ServicePlan } from "./plan-services";
 import { type Service, ServicePort } from "./service-port";
 
-export interface ServiceSurroundings {
+export interface ServiceEnvironment {
   readonly dataDir: string;
   readonly log: Logger;
   /** Resolves when the cluster is ready. */
@@ -30,7 +30,7 @@ export class HttpServices {
   lastingRegistryUrl: string | undefined;
   private readonly ports: ServicePort[] = [];
 
-  constructor(private readonly around: ServiceSurroundings) {}
+  constructor(private readonly around: ServiceEnvironment) {}
 
   /** @throws UsageError if a port that the user named cannot be had */
   async listen(plans: readonly ServicePlan[]): Promise<void> {

@@ -5,7 +5,7 @@ import { isForControllers, isEveryAddress, parseListeners, UsageError } from "@m
 export type ServiceName = "registry" | "rest";
 
 /** What the command line says. A port is undefined for the default, and false for a service that is switched off. */
-export interface ServiceWishes extends Record<ServiceName, number | false | undefined> {
+export interface ServiceFlags extends Record<ServiceName, number | false | undefined> {
   readonly host: string;
 }
 
@@ -25,7 +25,7 @@ const usualPorts = { registry: 8081, rest: 8082 };
  * @throws UsageError
  */
 export function planServices(
-  wishes: ServiceWishes,
+  wishes: ServiceFlags,
   { gateway, isSecure }: { gateway: Config; isSecure: boolean },
 ): ServicePlan[] {
   const { host } = wishes;

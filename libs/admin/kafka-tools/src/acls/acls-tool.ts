@@ -4,7 +4,7 @@ import { bootstrapController, bootstrapServer, commandConfig, type Options, reje
 import type { KafkaTool, ToolRun } from "../tool";
 import { ToolUsageError } from "../tool-error";
 import { bindingText, entryText, resourceText } from "./java-names";
-import { patternTypeOf, principalsOf, resourcesOf, type RightsOn, rightsOf } from "./rights-of-options";
+import { patternTypeOf, principalsOf, resourcesOf, type ResourceAcls, aclsOfOptions } from "./acls-of-options";
 
 const actions = ["add", "remove", "list"] as const;
 
@@ -106,7 +106,7 @@ function check(options: Options): void {
   }
 }
 
-const indented = (entries: readonly RightsOn["entries"][number][]): string =>
+const indented = (entries: readonly ResourceAcls["entries"][number][]): string =>
   entries.map((entry) => `\t${entryText(entry as Acl)}`).join("\n");
 
 async function add({ options, print }: ToolRun, admin: Admin): Promise<void> {
@@ -116,7 +116,7 @@ async function add({ options, print }: ToolRun, admin: Admin): Promise<void> {
       `A '--resource-pattern-type' value of '${patternType.toUpperCase()}' is not valid when adding acls.`,
     );
   }
-  const rights = rightsOf(options);
+  const rights = aclsOfOptions(options);
   if (rights.some(({ entries }) => entries.length === 0)) {
     throw new ToolUsageError("You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.");
   }
@@ -133,7 +133,7 @@ async function add({ options, print }: ToolRun, admin: Admin): Promise<void> {
 }
 
 async function remove(tool: ToolRun, admin: Admin): Promise<void> {
-  for (const { resource, entries } of rightsOf(tool.options)) {
+  for (const { resource, entries } of aclsOfOptions(tool.options)) {
     const from = `resource filter \`${resourceText(resource)}\`? (y/n)`;
     const question =
       entries.length === 0

@@ -3,7 +3,7 @@ import type { Admin, DelegationToken } from "@moldau/client";
 import { bootstrapServer, commandConfig, type Options, rejectCombination, requireOptions } from "../options";
 import type { KafkaTool, ToolRun } from "../tool";
 import { ToolUsageError } from "../tool-error";
-import { principalsOf } from "../acls/rights-of-options";
+import { principalsOf } from "../acls/acls-of-options";
 
 const actions = ["create", "renew", "expire", "describe"] as const;
 

@@ -59,5 +59,5 @@ export interface Terminal {
   /** Names of the files in a folder; empty if there is no such folder. */
   listFiles(folder: string): Promise<string[]>;
   /** Asks for a password, which is not shown. Only if the input is a terminal. */
-  askSecret(question: string): Promise<string>;
+  promptSecret(question: string): Promise<string>;
 }

@@ -19,7 +19,7 @@ const RESOURCE_NAME_LENGTH_MAX = 1000;
 const Operation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const;
 
 /** Why the client may not alter a resource; undefined if it may. */
-export type RefusalOfResource = (
+export type ResourceAuthorizer = (
   resource: Pick<Resource<unknown>, "resourceType" | "resourceName">,
 ) => ApiError | undefined;
 
@@ -34,7 +34,7 @@ export function alterConfigsInSteps(
   image: MetadataImage,
   settings: ConfigSettings,
   request: AlterConfigsRequest,
-  refusalOf: RefusalOfResource = () => undefined,
+  refusalOf: ResourceAuthorizer = () => undefined,
 ): Steps<Decision<AlteredResource[]>> {
   return alter(image, settings, { ...request, refusalOf }, (resource) => {
     const values = new Map<string, string>();
@@ -52,7 +52,7 @@ export function incrementalAlterConfigsInSteps(
   image: MetadataImage,
   settings: ConfigSettings,
   request: IncrementalAlterConfigsRequest,
-  refusalOf: RefusalOfResource = () => undefined,
+  refusalOf: ResourceAuthorizer = () => undefined,
 ): Steps<Decision<AlteredResource[]>> {
   const { configRules: rules } = settings;
   return alter(image, settings, { ...request, refusalOf }, (resource, current) => {
@@ -118,7 +118,7 @@ function* alter<C>(
   request: {
     readonly resources: readonly Resource<C>[];
     readonly validateOnly: boolean;
-    readonly refusalOf: RefusalOfResource;
+    readonly refusalOf: ResourceAuthorizer;
   },
   next: (resource: Resource<C>, current: ReadonlyMap<string, string>) => ReadonlyMap<string, string> | ApiError,
 ): Steps<Decision<AlteredResource[]>> {

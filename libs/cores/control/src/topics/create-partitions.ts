@@ -14,7 +14,7 @@ import {
 } from "../decision";
 import { isActiveBroker } from "../replicas/leadership";
 import { AclOperation } from "@moldau/security";
-import { type MayUseTopic, mayUseAnyTopic, topicDenied } from "./topic-rights";
+import { type MayUseTopic, mayUseAnyTopic, topicDenied } from "./topic-authorization";
 import { placeReplicas } from "./placement";
 
 export interface ExtendedTopic extends ApiError {

@@ -27,7 +27,7 @@ import {
 } from "../decision";
 import { isActiveBroker, onlyDirectory } from "../replicas/leadership";
 import { AclOperation } from "@moldau/security";
-import { type MayUseTopic, mayUseAnyTopic } from "./topic-rights";
+import { type MayUseTopic, mayUseAnyTopic } from "./topic-authorization";
 import { placeReplicas } from "./placement";
 import type { ControlSettings, NewUuid } from "../configuration/settings";
 import { collisionFinder } from "./topic-collisions";

@@ -3,7 +3,7 @@ import { type MetadataImage, type MetadataRecord, record } from "@moldau/metadat
 import type { DeleteTopicsRequest } from "@moldau/protocol";
 import { type AdmitPartitions, type ApiError, apiError, type Decision, noError, quotaExceeded } from "../decision";
 import { AclOperation } from "@moldau/security";
-import { type MayUseTopic, mayUseAnyTopic, topicDenied } from "./topic-rights";
+import { type MayUseTopic, mayUseAnyTopic, topicDenied } from "./topic-authorization";
 import type { ControlSettings } from "../configuration/settings";
 
 const { DELETE, DESCRIBE } = AclOperation;

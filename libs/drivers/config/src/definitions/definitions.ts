@@ -95,7 +95,7 @@ function validateFrom(definitions: ConfigDefinitions, kind: string, name: string
   if (!definition) return `Unknown ${kind} config name: ${name}`;
   const wrong = validateValue(definition, value);
   if (wrong === undefined) return undefined;
-  return `Invalid value ${wrongPart(definition, value)} for configuration ${name}: ${inKafkasWords(definition, value) ?? wrong}`;
+  return `Invalid value ${wrongPart(definition, value)} for configuration ${name}: ${kafkaProblemText(definition, value) ?? wrong}`;
 }
 
 /** For a list Kafka names the first invalid item, otherwise the value. */
@@ -105,7 +105,7 @@ function wrongPart({ type, allowed }: ConfigDefinition, value: string): string {
 }
 
 /** Kafka's own messages for a value of the wrong type or out of range, since programs may parse them. Source: ConfigDef. */
-function inKafkasWords({ type, min, max, allowed }: ConfigDefinition, value: string): string | undefined {
+function kafkaProblemText({ type, min, max, allowed }: ConfigDefinition, value: string): string | undefined {
   const text = value.trim();
   switch (type) {
     case "boolean":

@@ -1,5 +1,5 @@
 /** What becomes of a key of Kafka that has no definition here. */
-export interface Judgement {
+export interface KeyHandling {
   /** `refused`: the cluster would offer less than the value asks for. `idle`: it changes nothing. `unknown`: Kafka 4 has no such key. */
   readonly kind: "refused" | "idle" | "unknown";
   readonly reason: string;
@@ -64,7 +64,7 @@ const rules: readonly Rule[] = [
 ];
 
 /** What becomes of a key of Kafka without a definition; undefined if it is none of them. */
-export function judgementOf(key: string, value: string): Judgement | undefined {
+export function judgementOf(key: string, value: string): KeyHandling | undefined {
   const rule = rules.find(({ keys }) => keys.test(key));
   if (rule === undefined) return undefined;
   const kind = rule.unknown ? "unknown" : rule.asks?.(value.trim()) ? "refused" : "idle";

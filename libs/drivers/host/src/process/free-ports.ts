@@ -31,10 +31,10 @@ export function portsOf(shape: ClusterShape): number[] {
   const listeners = plans.map(({ config }) =>
     parseListeners("listeners", config.get("listeners")!.split(",").filter(Boolean)),
   );
-  const doors = plans.flatMap(({ role }, i) =>
+  const clientPorts = plans.flatMap(({ role }, i) =>
     role === "gateway" ? plans.map(({ nodeId }) => listeners[i]![0]!.port + nodeId) : [],
   );
-  return [...new Set([...listeners.flat().map(({ port }) => port), ...doors])];
+  return [...new Set([...listeners.flat().map(({ port }) => port), ...clientPorts])];
 }
 
 function isFree(port: number): Promise<boolean> {

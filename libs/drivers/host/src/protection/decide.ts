@@ -10,7 +10,7 @@ export type Protection =
   /** Everybody who reaches the ports may do everything; `because` says who decided that. */
   | { readonly kind: "open"; readonly because: string; readonly where: string };
 
-type Given = Pick<Config, "list" | "string" | "boolean" | "isSet" | "number">;
+type ConfigReader = Pick<Config, "list" | "string" | "boolean" | "isSet" | "number">;
 
 /**
  * Decides it from a node's configuration. Loopback needs nothing. Any other address needs certificates, or somebody who has said that it
@@ -18,7 +18,7 @@ type Given = Pick<Config, "list" | "string" | "boolean" | "isSet" | "number">;
  * files and images do. Nodes from before this rule go on as they were, and processes without data follow the cluster that they
  * connect to, which refuses them if it has certificates. @throws ConfigError with the command that helps
  */
-export function decideProtection(config: Given, { hasEarlierData }: { hasEarlierData(): boolean }): Protection {
+export function decideProtection(config: ConfigReader, { hasEarlierData }: { hasEarlierData(): boolean }): Protection {
   const folder = config.string("moldau.cluster.certificates");
   const isInsecure = config.boolean("moldau.cluster.insecure");
   if (folder !== "") return { kind: "certificates", folder, acceptsPlaintext: isInsecure };
@@ -47,7 +47,7 @@ export function decideProtection(config: Given, { hasEarlierData }: { hasEarlier
 }
 
 /** The ports of this node that others than clients use, and that other machines can reach. */
-function exposedPorts(config: Given): string[] {
+function exposedPorts(config: ConfigReader): string[] {
   const rpc = parseListeners("listeners", config.list("listeners")).find(({ name }) => name === "RPC");
   const admin = adminAddress(config);
   return [
@@ -70,7 +70,7 @@ export function isLoopback(host: string): boolean {
  * The listeners of Kafka's files where the roles reach each other, with the protocols that the configuration itself gives them: those whose
  * port this node's roles share, and those of the controllers. A listener that is called PLAINTEXT needs no entry in the map.
  */
-function protocolsOfRoles(config: Given): { name: string; protocol: string }[] {
+function protocolsOfRoles(config: ConfigReader): { name: string; protocol: string }[] {
   const listeners = parseListeners("listeners", config.list("listeners"));
   const rpc = listeners.find(({ name }) => name === "RPC");
   const shared = listeners.filter(({ host, port }) => host === rpc?.host && port === rpc.port).map(({ name }) => name);
@@ -87,12 +87,12 @@ function isProtocol(name: string): boolean {
   return ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"].includes(name);
 }
 
-function remedy(config: Given, roles: readonly string[]): string {
+function remedy(config: ConfigReader, roles: readonly string[]): string {
   const id = config.isSet("node.id") ? config.number("node.id") : "ID";
   return `Run: moldau cert node ${id} --roles ${roles.join(",")} and set moldau.cluster.certificates to the folder that it makes. In a network where you trust everybody, set moldau.cluster.insecure=true instead`;
 }
 
-function refusal(config: Given, exposed: readonly string[], roles: readonly string[]): string {
+function refusal(config: ConfigReader, exposed: readonly string[], roles: readonly string[]): string {
   const them = exposed.length > 1 ? "them" : "it";
   return `${exposed.join(" and ")} can be reached from other machines, and whoever reaches ${them} could read and change everything. ${remedy(config, roles)}`;
 }

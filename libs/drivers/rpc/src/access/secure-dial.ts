@@ -19,8 +19,8 @@ export interface DialSecurity {
 }
 
 /** The peer accepts connections, and does not speak TLS. */
-export class NoTlsThere extends Error {
-  override name = "NoTlsThere";
+export class PlaintextPeer extends Error {
+  override name = "PlaintextPeer";
 }
 
 /** Starts TLS on a new connection. Resolves when both sides have accepted each other's certificate. */
@@ -53,7 +53,7 @@ function handshake(below: Socket, { tls, protocol }: DialSecurity): Promise<TLSS
     });
     const failed = (error: Error): void => {
       const isAnswered = socket.getPeerX509Certificate() !== undefined;
-      reject(isAnswered ? error : new NoTlsThere(`no TLS there: ${error.message}`));
+      reject(isAnswered ? error : new PlaintextPeer(`no TLS there: ${error.message}`));
     };
     socket.once("secureConnect", () => resolve(socket));
     // This listener stays: an error after connecting must not end the process.

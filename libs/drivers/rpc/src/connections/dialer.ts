@@ -2,7 +2,7 @@ import { formatAddress, timerMs } from "@moldau/base";
 import { connect, type LookupFunction, type Socket } from "node:net";
 import { type Received, ReceiveActivity } from "./receive-activity";
 import type { RpcAddress } from "../service";
-import { secureDialled, type DialSecurity, NoTlsThere } from "../access/secure-dial";
+import { secureDialled, type DialSecurity, PlaintextPeer } from "../access/secure-dial";
 
 export interface DialerOptions {
   lookup: LookupFunction;
@@ -50,7 +50,7 @@ export class Dialer {
     try {
       return await secureDialled(await this.connect(), security);
     } catch (error) {
-      if (!(error instanceof NoTlsThere) || !security.tls.acceptsPlaintext) throw error;
+      if (!(error instanceof PlaintextPeer) || !security.tls.acceptsPlaintext) throw error;
       return this.connect();
     }
   }

@@ -10,7 +10,7 @@ import {
 import fc from "fast-check";
 import { methodsOf, type Implementation, type Method } from "../method";
 import { controlFrame, headOf } from "./pipe";
-import { PipeAnswerer } from "./pipe-answerer";
+import { PipeResponder } from "./pipe-responder";
 import { MessageTooLong, type CallContext } from "../service";
 import { deferred } from "../testing/services";
 import { bytesOf, PipePair } from "../testing/pipe-pair";
@@ -474,7 +474,7 @@ it("a caller that gives unlimited credit and does not read gets only a few windo
   await pair.settle();
   const { answerer } = pair;
   const sent: number[] = [];
-  const unread = new PipeAnswerer({
+  const unread = new PipeResponder({
     methods,
     implementation,
     callerNodeId: 5,

@@ -1,6 +1,6 @@
 import { codecs, type Frame, type Outgoing } from "@moldau/contracts";
 import type { Implementation, Method } from "../method";
-import { PipeAnswerer } from "../pipe/pipe-answerer";
+import { PipeResponder } from "../pipe/pipe-responder";
 import { PipeCaller, type PipeCallerOptions } from "../pipe/pipe-caller";
 
 /** The encoded bytes of an outgoing frame. */
@@ -36,7 +36,7 @@ export class PipePair {
   readonly there = new Direction();
   readonly back = new Direction();
   readonly caller: PipeCaller;
-  answerer!: PipeAnswerer;
+  answerer!: PipeResponder;
   opened = 0;
   callerClosed = 0;
   answererClosed = 0;
@@ -59,7 +59,7 @@ export class PipePair {
         this.closed = events.closed;
         if (options.requestBytesMax !== undefined) events.frameLimit(options.requestBytesMax);
         this.back.deliver = events.receive;
-        this.answerer = new PipeAnswerer({
+        this.answerer = new PipeResponder({
           methods: this.methods,
           implementation: this.implementation,
           transport: {

@@ -1,7 +1,7 @@
 import { KafkaError, kafkaErrorName } from "@moldau/base";
 import type { IsrChangeResult } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
-import type { IsrAnswer, IsrProposal } from "@moldau/partition";
+import type { IsrResponse, IsrProposal } from "@moldau/partition";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { NodeRegistration } from "@moldau/host";
 
@@ -118,13 +118,13 @@ export class IsrChanges {
         telemetry.log.debug({ partition: hosted.name, error }, "the ISR was not changed");
         this.#retry(hosted);
       }
-      hosted.replica.onIsrAnswer(proposal, answer, clock.nowMs());
+      hosted.replica.onIsrResponse(proposal, answer, clock.nowMs());
       hosted.settle();
     }
   }
 }
 
-function answerOf(result: IsrChangeResult | undefined): IsrAnswer {
+function answerOf(result: IsrChangeResult | undefined): IsrResponse {
   if (result?.errorCode === KafkaError.NONE) {
     const { leaderEpoch, partitionEpoch, isr } = result;
     return { kind: "accepted", leaderEpoch, partitionEpoch, isr };

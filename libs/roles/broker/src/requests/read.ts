@@ -127,7 +127,7 @@ async function readAll(core: BrokerCore, request: ReadRequest, call: CallContext
   };
   // Followers and coordinators are few, and clients wait for them: they are not limited.
   if (request.replicaId === -1) {
-    pass.maxBytes = Math.min(pass.maxBytes, core.answerMemory.share());
+    pass.maxBytes = Math.min(pass.maxBytes, core.responseMemory.share());
     pass.minBytes = Math.min(pass.minBytes, pass.maxBytes);
   }
   const turn = new LoopTurn(core.clock);
@@ -289,7 +289,7 @@ async function readRecords(one: PartitionRead): Promise<LocalReadResult> {
     }
     result.records = read.chunks;
     if (read.inFile !== undefined) result.recordsInFile = read.inFile;
-    core.answerMemory.lend(pass.call, read);
+    core.responseMemory.lend(pass.call, read);
     pass.bytes += read.sizeBytes;
     if (request.replicaId >= 0) {
       core.throttles.noteSent(hosted, read.sizeBytes);

@@ -54,7 +54,7 @@ export class TransactionVerification {
   }
 
   /** Until when to ask again about a transaction that cannot begin yet. */
-  patienceEndsMs(): number {
+  retryDeadlineMs(): number {
     const { config, clock } = this.#context;
     return clock.monotonicMs() + Math.min(config.number(RETRY_MAX), config.number("request.timeout.ms"));
   }

@@ -41,10 +41,10 @@ export function appendVerified(
     const { leaderEpoch } = replica;
     const { topicId, partition } = hosted;
     const transaction = { transactionalId, producerId, producerEpoch, add: adds };
-    const patienceEndsMs = core.verification.patienceEndsMs();
+    const retryDeadlineMs = core.verification.retryDeadlineMs();
     let verification = first;
     let error = await core.verification.ask(transaction, { topicId, partition });
-    while (error === KafkaError.CONCURRENT_TRANSACTIONS && adds && (await core.verification.pause(patienceEndsMs))) {
+    while (error === KafkaError.CONCURRENT_TRANSACTIONS && adds && (await core.verification.pause(retryDeadlineMs))) {
       // The marker of the transaction before makes a verification void that began earlier.
       verification = begin() ?? 0;
       error = verification === 0 ? KafkaError.NONE : await core.verification.ask(transaction, { topicId, partition });

@@ -6,7 +6,7 @@ import {
   alterConfigsInSteps as decideAll,
   type AlteredResource,
   incrementalAlterConfigsInSteps as decideSome,
-  type RefusalOfResource,
+  type ResourceAuthorizer,
 } from "@moldau/control";
 import {
   readAlterConfigsRequest,
@@ -14,7 +14,7 @@ import {
   writeAlterConfigsResponse,
   writeIncrementalAlterConfigsResponse,
 } from "@moldau/protocol";
-import { type Access, AclOperation, AclResourceType, CLUSTER_NAME, refusalFor, type Requester } from "@moldau/security";
+import { type Access, AclOperation, AclResourceType, CLUSTER_NAME, denialFor, type Requester } from "@moldau/security";
 import { ConfigResourceType } from "@moldau/metadata";
 import { controllerApi } from "./controller-api";
 
@@ -25,12 +25,12 @@ const refuse = (errorCode: AlteredResource["errorCode"], errorMessage: string) =
 const { TOPIC, GROUP, CLUSTER } = AclResourceType;
 
 /** Needs AlterConfigs: on the topic or group itself, for all else on the cluster. */
-function rightsOn(access: Access, client: Requester): RefusalOfResource {
+function resourceAuthorizer(access: Access, client: Requester): ResourceAuthorizer {
   return ({ resourceType, resourceName }) => {
     const type =
       resourceType === ConfigResourceType.TOPIC ? TOPIC : resourceType === ConfigResourceType.GROUP ? GROUP : CLUSTER;
     const name = type === CLUSTER ? CLUSTER_NAME : resourceName;
-    return access.allows(client, AclOperation.ALTER_CONFIGS, type, name) ? undefined : refusalFor[type];
+    return access.allows(client, AclOperation.ALTER_CONFIGS, type, name) ? undefined : denialFor[type];
   };
 }
 
@@ -38,7 +38,7 @@ export const alterConfigs = controllerApi({
   read: readAlterConfigsRequest,
   write: writeAlterConfigsResponse,
   async answer(request, { queue, settings, access }, _version, client) {
-    const refusalOf = rightsOn(access, client);
+    const refusalOf = resourceAuthorizer(access, client);
     const { reply, offset } = await queue.decide((image) => decideAll(image, settings, request, refusalOf));
     return { response: { responses: reply }, offset };
   },
@@ -49,7 +49,7 @@ export const incrementalAlterConfigs = controllerApi({
   read: readIncrementalAlterConfigsRequest,
   write: writeIncrementalAlterConfigsResponse,
   async answer(request, { queue, settings, access }, _version, client) {
-    const refusalOf = rightsOn(access, client);
+    const refusalOf = resourceAuthorizer(access, client);
     const { reply, offset } = await queue.decide((image) => decideSome(image, settings, request, refusalOf));
     return { response: { responses: reply }, offset };
   },

@@ -10,7 +10,7 @@ import {
   type AclOperation,
   AclResourceType,
   CLUSTER_NAME,
-  refusalFor,
+  denialFor,
   type Requester,
 } from "@moldau/security";
 import { type Draft, ProtocolError, Reader, Writer } from "@moldau/protocol";
@@ -123,7 +123,7 @@ export function controllerApi<Q, S>(parts: ControllerApiParts<Q, S>): Controller
     if (isLarge) await nextTurn();
     const client = clientOf(call);
     if (parts.needs !== undefined && !mayUseCluster(context, client, parts.needs)) {
-      const { errorCode, errorMessage } = refusalFor[AclResourceType.CLUSTER];
+      const { errorCode, errorMessage } = denialFor[AclResourceType.CLUSTER];
       return answered(parts.refuse(errorCode, errorMessage, request));
     }
     const { response, offset, token } = await parts.answer(request, context, apiVersion, client);

@@ -1,7 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import type { KafkaAnswer, KafkaCall } from "@moldau/contracts";
 import { apis } from "@moldau/protocol";
-import { isForNow } from "../metadata/controller-queue";
+import { isTemporaryFailure } from "../metadata/controller-queue";
 import type { Quorum } from "../quorum";
 import type { ControllerContext } from "./controller-api";
 import { servedApis } from "./controller-apis";
@@ -29,7 +29,7 @@ export async function handleCall(
     const { body, offset } = await api(call, context);
     return { body, ...(offset !== undefined && { metadataOffset: offset }) };
   } catch (error) {
-    if (isForNow(error)) return notController(quorum);
+    if (isTemporaryFailure(error)) return notController(quorum);
     throw error;
   }
 }

@@ -18,7 +18,7 @@ export class NotActiveError extends Error {
 }
 
 /** Whether the caller should ask again, this controller or the next one: it is not active, or accepts no changes at the moment. */
-export function isForNow(error: unknown): boolean {
+export function isTemporaryFailure(error: unknown): boolean {
   return error instanceof NotActiveError || (error instanceof ProposalRefusedError && !error.isTooLarge);
 }
 

@@ -13,7 +13,7 @@ import {
 import type { MetadataImage } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
-import { type ControllerQueue, isForNow } from "../metadata/controller-queue";
+import { type ControllerQueue, isTemporaryFailure } from "../metadata/controller-queue";
 import type { MetadataLog } from "../metadata/metadata-log";
 import type { Quorum } from "../quorum";
 
@@ -40,7 +40,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     try {
       return await work();
     } catch (error) {
-      if (isForNow(error)) return refuse();
+      if (isTemporaryFailure(error)) return refuse();
       throw error;
     }
   };

@@ -18,7 +18,7 @@ import {
 import { AclOperation } from "@moldau/security";
 import { type Answer, answer, answerWithFiles, type Call, decode, nodeEndpoints } from "../requests/call";
 import { mayUse, mayUseCluster } from "../requests/rights";
-import { type HandedOut, linkProducers } from "../requests/record-traces";
+import { type FetchedPartition, linkProducers } from "../requests/record-traces";
 import { noteFailure } from "../requests/request-trace";
 import { givesTopicIds } from "../requests/visible-error";
 import type { AdvertisedEndpoints } from "../advertise";
@@ -36,7 +36,7 @@ const unknownOffsets = { highWatermark: -1, lastStableOffset: -1, logStartOffset
 export async function fetch(call: Call, gateway: Gateway): Promise<Answer> {
   const request = decode(call, readFetchRequest);
   const { image, quotas } = gateway;
-  call.patienceMs = request.maxWaitMs;
+  call.requestedWaitMs = request.maxWaitMs;
   const byId = givesTopicIds(call);
   const turn = new LoopTurn(gateway.clock);
   const wanted: WantedPartition[] = [];
@@ -53,7 +53,7 @@ export async function fetch(call: Call, gateway: Gateway): Promise<Answer> {
   const replicaId = call.version < replicaStateVersion ? request.replicaId : request.replicaState.replicaId;
   const consumer = consumerOf(call, gateway, { replicaId, rackId: request.rackId, usesTopicIds: byId });
   const reads: PartitionRead[] = [];
-  const mayRead = rightsOf(call, gateway, replicaId);
+  const mayRead = topicAuthorizer(call, gateway, replicaId);
   for (const wanted of session.partitions) {
     if (turn.isOver()) await turn.next();
     reads.push(routeRead(image, wanted, consumer, mayRead));
@@ -80,7 +80,7 @@ export async function fetch(call: Call, gateway: Gateway): Promise<Answer> {
  * Whether the client may read a topic. Whoever claims to be a replica needs ClusterAction instead. Of the partitions of a topic, the first
  * one asks.
  */
-function rightsOf(call: Call, gateway: Gateway, replicaId: NodeId): (topic: string) => boolean {
+function topicAuthorizer(call: Call, gateway: Gateway, replicaId: NodeId): (topic: string) => boolean {
   if (replicaId >= 0) {
     const mayReplicate = mayUseCluster(call, gateway, AclOperation.CLUSTER_ACTION);
     return () => mayReplicate;
@@ -94,7 +94,7 @@ function rightsOf(call: Call, gateway: Gateway, replicaId: NodeId): (topic: stri
   };
 }
 
-function* handedOut(reads: readonly PartitionRead[]): Generator<HandedOut, void, undefined> {
+function* handedOut(reads: readonly PartitionRead[]): Generator<FetchedPartition, void, undefined> {
   for (const { wanted, result } of reads) {
     yield { topic: wanted.topicName, partition: wanted.partition, records: result!.records };
   }

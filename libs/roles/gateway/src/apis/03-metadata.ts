@@ -12,7 +12,7 @@ import { AclOperation } from "@moldau/security";
 import { type Answer, answer, type Call, decode } from "../requests/call";
 import { mayUse, mayUseCluster, TOPIC, TOPIC_DENIED } from "../requests/rights";
 import type { Gateway } from "../gateway";
-import { answerInSlices } from "../slices";
+import { respondInSlices } from "../slices";
 import type { AdvertisedEndpoints } from "../advertise";
 import { createTopicOnce, ensureShardTopic } from "../internal-topics";
 import { offlineReplicas } from "../offline-replicas";
@@ -59,7 +59,7 @@ export async function metadata(call: Call, gateway: Gateway): Promise<Answer> {
     request.includeClusterAuthorizedOperations
       ? clusterOperations(call, gateway)
       : noOperations;
-  return answerInSlices(call, gateway.clock, writeMetadataResponse, {
+  return respondInSlices(call, gateway.clock, writeMetadataResponse, {
     items,
     describe: (topic) => {
       if ("partitions" in topic) return describe(topic);

@@ -8,7 +8,7 @@
 import { KafkaError, type NodeId } from "@moldau/base";
 import { GROUP_METADATA_TOPIC, type MetadataImage, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
 import { readFindCoordinatorRequest, writeFindCoordinatorResponse } from "@moldau/protocol";
-import { AclOperation, refusalFor } from "@moldau/security";
+import { AclOperation, denialFor } from "@moldau/security";
 import type { AdvertisedEndpoint } from "../advertise";
 import { type Answer, answer, type Call, decode } from "../requests/call";
 import { GROUP, TRANSACTIONAL_ID } from "../requests/rights";
@@ -16,7 +16,7 @@ import type { Gateway } from "../gateway";
 import { ensureShardTopic } from "../internal-topics";
 import { keepsAddresses } from "../handover/client-families";
 import { routeToOwner } from "../routing/routes";
-import { answerInSlices } from "../slices";
+import { respondInSlices } from "../slices";
 
 const batchVersion = 4;
 /** By key type: the topic whose partitions are the shards, and what the client must be allowed to describe. */
@@ -54,13 +54,13 @@ export async function findCoordinator(call: Call, gateway: Gateway): Promise<Ans
       ? find({ image, endpointOf, shardTopic, keyType: request.keyType }, key)
       : notFound(
           key,
-          refusalFor[resource].errorCode,
-          call.version < batchVersion ? refusalFor[resource].errorMessage : null,
+          denialFor[resource].errorCode,
+          call.version < batchVersion ? denialFor[resource].errorMessage : null,
         );
   if (call.version < batchVersion) {
     return answer(call, writeFindCoordinatorResponse, { throttleTimeMs: 0, ...describe(request.key) });
   }
-  return answerInSlices(call, gateway.clock, writeFindCoordinatorResponse, {
+  return respondInSlices(call, gateway.clock, writeFindCoordinatorResponse, {
     items: request.coordinatorKeys,
     describe,
     messageWith: (coordinators) => ({ throttleTimeMs: 0, coordinators }),

@@ -13,11 +13,11 @@ import {
   writeDeleteAclsResponse,
   writeDescribeAclsResponse,
 } from "@moldau/protocol";
-import { AclOperation, matchesFilter, refusalFor } from "@moldau/security";
+import { AclOperation, matchesFilter, denialFor } from "@moldau/security";
 import { type Answer, answer, type Call, CloseConnection, decode } from "../requests/call";
 import { CLUSTER, mayUseCluster } from "../requests/rights";
 import type { Gateway, Handler } from "../gateway";
-import { answerInSlices } from "../slices";
+import { respondInSlices } from "../slices";
 import { changeAccounts } from "./51-alter-user-scram-credentials";
 
 /** ACLs that are given together. A resource with more of them is listed again; clients make one flat list anyway. */
@@ -31,7 +31,7 @@ export async function describeAcls(call: Call, gateway: Gateway): Promise<Answer
   refuseUnknown("DescribeAcls", [resourceTypeFilter, patternTypeFilter, operation, permissionType]);
   const refuse = (error: { errorCode: KafkaErrorCode; errorMessage: string }) =>
     answer(call, writeDescribeAclsResponse, { ...error, resources: [] });
-  if (!mayUseCluster(call, gateway, AclOperation.DESCRIBE)) return refuse(refusalFor[CLUSTER]);
+  if (!mayUseCluster(call, gateway, AclOperation.DESCRIBE)) return refuse(denialFor[CLUSTER]);
   if (!gateway.access.isOn) return refuse(noAuthorizer("No Authorizer is configured on the broker"));
   const filter = {
     resourceType: resourceTypeFilter,
@@ -43,7 +43,7 @@ export async function describeAcls(call: Call, gateway: Gateway): Promise<Answer
     permissionType,
   };
   const found = [...gateway.image.acls.values()].filter((acl) => matchesFilter(filter, acl));
-  return answerInSlices(call, gateway.clock, writeDescribeAclsResponse, {
+  return respondInSlices(call, gateway.clock, writeDescribeAclsResponse, {
     items: byResource(found),
     describe: (acls) => {
       const { resourceType, resourceName, patternType } = acls[0]!;

@@ -23,13 +23,13 @@ import {
   readDescribeConfigsRequest,
   writeDescribeConfigsResponse,
 } from "@moldau/protocol";
-import { AclOperation, CLUSTER_NAME, refusalFor } from "@moldau/security";
+import { AclOperation, CLUSTER_NAME, denialFor } from "@moldau/security";
 import { type Answer, type Call, decode } from "../requests/call";
 import { CLUSTER, GROUP, TOPIC } from "../requests/rights";
 import { unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
 import { describeNode } from "../node-descriptions";
-import { answerInSlices } from "../slices";
+import { respondInSlices } from "../slices";
 
 type Wanted = DescribeConfigsRequest["resources"][number];
 type Described = { configs: ConfigEntry[] } | { errorCode: number; errorMessage: string | null };
@@ -50,7 +50,7 @@ export async function describeConfigs(call: Call, gateway: Gateway): Promise<Ans
         .map(async (resource) => [resource, await describeNodeResource(call, gateway, resource)] as const),
     ),
   );
-  return answerInSlices(call, gateway.clock, writeDescribeConfigsResponse, {
+  return respondInSlices(call, gateway.clock, writeDescribeConfigsResponse, {
     items: resources,
     describe: (resource) => {
       const { resourceType, resourceName, configurationKeys } = resource;
@@ -92,7 +92,7 @@ function refusalOf(
   if (!access.isOn) return undefined;
   const type = resourceType === Resource.TOPIC ? TOPIC : resourceType === Resource.GROUP ? GROUP : CLUSTER;
   const name = type === CLUSTER ? CLUSTER_NAME : resourceName;
-  return access.allows(call.requester, AclOperation.DESCRIBE_CONFIGS, type, name) ? undefined : refusalFor[type];
+  return access.allows(call.requester, AclOperation.DESCRIBE_CONFIGS, type, name) ? undefined : denialFor[type];
 }
 
 /** A resource's configuration takes thousands of bytes, so each one is answered once; clients put the answers into maps anyway. */

@@ -15,7 +15,7 @@ import { type Answer, type Call, decode, callContext } from "../requests/call";
 import { CLUSTER_DENIED, mayUseCluster } from "../requests/rights";
 import { unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
-import { answerInSlices } from "../slices";
+import { respondInSlices } from "../slices";
 
 const timeoutMs = 30_000;
 /** The most replicas in one call, so that gateway and broker can do other work in between. */
@@ -54,7 +54,7 @@ export async function alterReplicaLogDirs(call: Call, gateway: Gateway): Promise
       result.partitions.push({ partitionIndex: partition, errorCode: failure ?? errorCodes[i]! });
     });
   }
-  return answerInSlices(call, gateway.clock, writeAlterReplicaLogDirsResponse, {
+  return respondInSlices(call, gateway.clock, writeAlterReplicaLogDirsResponse, {
     items: [...results.values()],
     describe: (result) => result,
     messageWith: (all) => ({ results: all }),

@@ -20,7 +20,7 @@ import { tokenHmac } from "@moldau/sasl";
 import { AclOperation, AclResourceType } from "@moldau/security";
 import { type Answer, answer, type Call, decode } from "../requests/call";
 import type { Gateway, Handler } from "../gateway";
-import { answerInSlices } from "../slices";
+import { respondInSlices } from "../slices";
 import { changeAccounts } from "./51-alter-user-scram-credentials";
 
 /** A time in answers with an error. Source: DelegationTokenManager.ErrorTimestamp. */
@@ -73,7 +73,7 @@ export async function describeDelegationTokens(call: Call, gateway: Gateway): Pr
   const errorCode = allowed ? (secretKey === "" ? KafkaError.DELEGATION_TOKEN_AUTH_DISABLED : 0) : notAllowed.errorCode;
   const asked = owners && new Set(owners.map((each) => `${each.principalType}:${each.principalName}`));
   const tokens = errorCode === 0 ? [...gateway.image.delegationTokens.values()] : [];
-  return answerInSlices(call, gateway.clock, writeDescribeDelegationTokenResponse, {
+  return respondInSlices(call, gateway.clock, writeDescribeDelegationTokenResponse, {
     items: tokens.filter((token) => (asked === null || concerns(token, asked)) && mayDescribe(token, call, gateway)),
     describe: (token) => ({
       ...principalOf(token.owner),

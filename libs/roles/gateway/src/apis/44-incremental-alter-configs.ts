@@ -13,7 +13,7 @@ import {
   writeIncrementalAlterConfigsRequest,
   writeIncrementalAlterConfigsResponse,
 } from "@moldau/protocol";
-import { AclOperation, refusalFor } from "@moldau/security";
+import { AclOperation, denialFor } from "@moldau/security";
 import { type Answer, type Call, decode, callContext } from "../requests/call";
 import { CLUSTER, mayUseCluster } from "../requests/rights";
 import { ConfigOperation, type ConfigOutcome, rejectedBrokerConfigs } from "../routing/broker-config-checks";
@@ -61,7 +61,7 @@ async function alterLoggers(
 ): Promise<ConfigOutcome> {
   // At a listener of controllers, Kafka asks for another right than at a broker.
   const needed = gateway.controllerListener ? AclOperation.CLUSTER_ACTION : AclOperation.ALTER_CONFIGS;
-  if (!mayUseCluster(call, gateway, needed)) return refusalFor[CLUSTER];
+  if (!mayUseCluster(call, gateway, needed)) return denialFor[CLUSTER];
   const { resourceName, configs } = resource;
   if (!/^(?:0|[1-9]\d*)$/.test(resourceName)) return invalid(`Node id must be an integer, but it is: ${resourceName}`);
   const nodeId = Number(resourceName);

@@ -5,7 +5,7 @@
 import { readDescribeClientQuotasRequest, writeDescribeClientQuotasResponse } from "@moldau/protocol";
 import { quotaEntityParts } from "@moldau/metadata";
 import { filterQuotas } from "@moldau/quotas";
-import { AclOperation, refusalFor } from "@moldau/security";
+import { AclOperation, denialFor } from "@moldau/security";
 import { type Answer, answer, type Call, decode } from "../requests/call";
 import { CLUSTER, mayUseCluster } from "../requests/rights";
 import type { Gateway } from "../gateway";
@@ -13,7 +13,7 @@ import type { Gateway } from "../gateway";
 export function describeClientQuotas(call: Call, gateway: Gateway): Answer {
   const filter = decode(call, readDescribeClientQuotasRequest);
   if (!mayUseCluster(call, gateway, AclOperation.DESCRIBE_CONFIGS)) {
-    return answer(call, writeDescribeClientQuotasResponse, { ...refusalFor[CLUSTER], entries: null });
+    return answer(call, writeDescribeClientQuotasResponse, { ...denialFor[CLUSTER], entries: null });
   }
   const found = filterQuotas(gateway.image.clientQuotas.values(), filter);
   if (!("entries" in found)) {

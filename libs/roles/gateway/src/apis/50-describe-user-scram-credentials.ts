@@ -5,22 +5,22 @@
 import { KafkaError } from "@moldau/base";
 import type { MetadataImage } from "@moldau/metadata";
 import { readDescribeUserScramCredentialsRequest, writeDescribeUserScramCredentialsResponse } from "@moldau/protocol";
-import { AclOperation, refusalFor } from "@moldau/security";
+import { AclOperation, denialFor } from "@moldau/security";
 import { type Answer, answer, type Call, decode } from "../requests/call";
 import { CLUSTER, mayUseCluster } from "../requests/rights";
 import type { Gateway } from "../gateway";
-import { answerInSlices } from "../slices";
+import { respondInSlices } from "../slices";
 
 export async function describeUserScramCredentials(call: Call, gateway: Gateway): Promise<Answer> {
   const asked = decode(call, readDescribeUserScramCredentialsRequest).users ?? [];
   const { image, clock } = gateway;
   if (!mayUseCluster(call, gateway, AclOperation.DESCRIBE)) {
-    return answer(call, writeDescribeUserScramCredentialsResponse, { ...refusalFor[CLUSTER], results: [] });
+    return answer(call, writeDescribeUserScramCredentialsResponse, { ...denialFor[CLUSTER], results: [] });
   }
   const counts = new Map<string, number>();
   for (const { name } of asked) counts.set(name, (counts.get(name) ?? 0) + 1);
   if (asked.length === 0) for (const name of image.scramCredentials.keys()) counts.set(name, 1);
-  return answerInSlices(call, clock, writeDescribeUserScramCredentialsResponse, {
+  return respondInSlices(call, clock, writeDescribeUserScramCredentialsResponse, {
     items: [...counts],
     describe: ([user, count]) => ({ user, ...(count > 1 ? twice(user) : credentialsOf(image, user)) }),
     messageWith: (results) => ({ errorCode: 0, errorMessage: null, results }),

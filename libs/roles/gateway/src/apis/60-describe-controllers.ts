@@ -12,7 +12,7 @@ import {
   writeDescribeQuorumRequest,
   Writer,
 } from "@moldau/protocol";
-import { AclOperation, NODE_PRINCIPAL, refusalFor } from "@moldau/security";
+import { AclOperation, NODE_PRINCIPAL, denialFor } from "@moldau/security";
 import { clusterOperations, noOperations } from "../authorized-operations";
 import type { Gateway } from "../gateway";
 import { type Answer, answer, type Call, decode } from "../requests/call";
@@ -28,7 +28,7 @@ const QUORUM_VERSION = 2;
 export async function describeControllers(call: Call, gateway: Gateway): Promise<Answer> {
   const request = decode(call, readDescribeClusterRequest);
   if (!mayUseCluster(call, gateway, AclOperation.ALTER)) {
-    return answer(call, writeDescribeClusterResponse, { ...refusalFor[CLUSTER], endpointType: CONTROLLERS });
+    return answer(call, writeDescribeClusterResponse, { ...denialFor[CLUSTER], endpointType: CONTROLLERS });
   }
   if (call.version >= 1 && request.endpointType !== CONTROLLERS) {
     const isKnown = request.endpointType === BROKERS;

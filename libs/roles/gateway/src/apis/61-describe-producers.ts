@@ -5,7 +5,7 @@ import { AclOperation } from "@moldau/security";
 import { type Answer, type Call, decode } from "../requests/call";
 import type { Gateway } from "../gateway";
 import { perLeader } from "../routing/per-leader";
-import { answerInSlices } from "../slices";
+import { respondInSlices } from "../slices";
 
 const timeoutMs = 30_000;
 
@@ -24,7 +24,7 @@ export async function describeProducers(call: Call, gateway: Gateway): Promise<A
     },
   });
   let next = 0;
-  return answerInSlices(call, gateway.clock, writeDescribeProducersResponse, {
+  return respondInSlices(call, gateway.clock, writeDescribeProducersResponse, {
     items: request.topics.map((topic) => ({
       ...topic,
       results: results.slice(next, (next += topic.partitionIndexes.length)),

@@ -14,7 +14,7 @@ import { topicOperations } from "../authorized-operations";
 import { TOPIC, TOPIC_DENIED } from "../requests/rights";
 import type { Gateway } from "../gateway";
 import { offlineReplicas } from "../offline-replicas";
-import { answerInSlices } from "../slices";
+import { respondInSlices } from "../slices";
 
 /** A page of a topic's partitions, or the name of an unknown topic. */
 interface Shown {
@@ -43,7 +43,7 @@ export async function describeTopicPartitions(call: Call, gateway: Gateway): Pro
     access.allows(call.requester, AclOperation.DESCRIBE, TOPIC, name, { quiet: all });
   const start = request.cursor;
   if (start && (start.partitionIndex < 0 || (!all && !names.includes(start.topicName)))) {
-    return answerInSlices(call, clock, writeDescribeTopicPartitionsResponse, {
+    return respondInSlices(call, clock, writeDescribeTopicPartitionsResponse, {
       items: request.topics,
       describe: ({ name }) => ({ name, errorCode: KafkaError.INVALID_REQUEST }),
       messageWith: (topics) => ({ topics }),
@@ -80,7 +80,7 @@ export async function describeTopicPartitions(call: Call, gateway: Gateway): Pro
       break;
     }
   }
-  return answerInSlices(call, clock, writeDescribeTopicPartitionsResponse, {
+  return respondInSlices(call, clock, writeDescribeTopicPartitionsResponse, {
     items: [...items, ...denied],
     describe: (shown) =>
       typeof shown === "string"

@@ -29,7 +29,7 @@ import { askCoordinator, kafkaCall } from "../routing/forward";
 import type { Gateway } from "../gateway";
 import { perOwner } from "../routing/per-owner";
 import { routeToOwner } from "../routing/routes";
-import { answerInSlices } from "../slices";
+import { respondInSlices } from "../slices";
 
 const offsetFetchBatchVersion = 8;
 
@@ -44,7 +44,7 @@ export async function offsetFetch(call: Call, gateway: Gateway): Promise<Answer>
     refused: (group, error) => ({ groupId: group.groupId, topics: [], errorCode: offsetFetchErrorOf(error) }),
     keyOf: (result) => result.groupId,
   });
-  return answerInSlices(call, gateway.clock, writeOffsetFetchResponse, {
+  return respondInSlices(call, gateway.clock, writeOffsetFetchResponse, {
     items: groups,
     describe: (each) => each,
     messageWith: (groups) => ({ groups }),
@@ -97,7 +97,7 @@ export async function describeGroups(call: Call, gateway: Gateway): Promise<Answ
     }),
     keyOf: (result) => result.groupId,
   });
-  return answerInSlices(call, gateway.clock, writeDescribeGroupsResponse, {
+  return respondInSlices(call, gateway.clock, writeDescribeGroupsResponse, {
     items: groups,
     describe: (each) => each,
     messageWith: (groups) => ({ groups }),
@@ -122,7 +122,7 @@ export async function consumerGroupDescribe(call: Call, gateway: Gateway): Promi
     }),
     keyOf: (result) => result.groupId,
   });
-  return answerInSlices(call, gateway.clock, writeConsumerGroupDescribeResponse, {
+  return respondInSlices(call, gateway.clock, writeConsumerGroupDescribeResponse, {
     items: groups,
     describe: (each) => each,
     messageWith: (groups) => ({ groups }),
@@ -137,7 +137,7 @@ export async function deleteGroups(call: Call, gateway: Gateway): Promise<Answer
     refused: (groupId, errorCode) => ({ groupId, errorCode }),
     keyOf: (result) => result.groupId,
   });
-  return answerInSlices(call, gateway.clock, writeDeleteGroupsResponse, {
+  return respondInSlices(call, gateway.clock, writeDeleteGroupsResponse, {
     items: results,
     describe: (each) => each,
     messageWith: (results) => ({ results }),

@@ -38,7 +38,7 @@ function toOwner(
 
 export const joinGroup: Handler = (call, gateway) => {
   const { groupId } = decode(call, readJoinGroupRequest);
-  call.patienceMs = Infinity;
+  call.requestedWaitMs = Infinity;
   return toOwner(call, gateway, groupId, (errorCode) =>
     answer(call, writeJoinGroupResponse, { errorCode, generationId: -1 }),
   );
@@ -46,7 +46,7 @@ export const joinGroup: Handler = (call, gateway) => {
 
 export const syncGroup: Handler = (call, gateway) => {
   const { groupId } = decode(call, readSyncGroupRequest);
-  call.patienceMs = Infinity;
+  call.requestedWaitMs = Infinity;
   return toOwner(call, gateway, groupId, (errorCode) => answer(call, writeSyncGroupResponse, { errorCode }));
 };
 

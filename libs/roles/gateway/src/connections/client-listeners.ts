@@ -1,7 +1,7 @@
 import type { Config } from "@moldau/config";
 import { isForControllers, type Listener, ListenError, parseListeners, type RoleContext } from "@moldau/host";
 import type { KafkaServer } from "@moldau/net";
-import type { Door } from "./listener-doors";
+import type { ListenerTransport } from "./secured-listeners";
 
 /** How long connections may take to finish their requests when their listener is removed. */
 const GRACE_MS = 1_000;
@@ -55,7 +55,7 @@ export class ClientListeners {
     private readonly log: RoleContext["telemetry"]["log"],
     private readonly shared?: RoleContext["sharedPort"],
     /** Prepares a listener before it opens; rejects if nobody could use it. */
-    private readonly prepare: (name: string) => Promise<Door> = () => Promise.resolve({}),
+    private readonly prepare: (name: string) => Promise<ListenerTransport> = () => Promise.resolve({}),
   ) {}
 
   get size(): number {
@@ -64,10 +64,10 @@ export class ClientListeners {
 
   /** Opens a port for a listener of that name and returns its number. @throws ListenError, ConfigError, TlsError */
   async listen({ name, host, port }: Listener): Promise<number> {
-    const door = await this.prepare(name);
+    const transport = await this.prepare(name);
     const source = this.shared?.port === port && this.shared.host === host ? this.shared : undefined;
     try {
-      return await this.server.listen({ host, port, label: name, source, ...door });
+      return await this.server.listen({ host, port, label: name, source, ...transport });
     } catch (error) {
       throw new ListenError(
         (error as { cause?: NodeJS.ErrnoException }).cause?.code === "EADDRINUSE" ||

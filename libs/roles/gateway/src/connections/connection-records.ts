@@ -1,4 +1,4 @@
-import type { Connection, EndedBy, KafkaServer, RefusedFor } from "@moldau/net";
+import type { Connection, EndedBy, KafkaServer, RejectionReason } from "@moldau/net";
 import type { Metrics, Telemetry } from "@moldau/telemetry";
 import { CloseConnection } from "../requests/call";
 import { CountedLog } from "../counted-log";
@@ -41,7 +41,7 @@ export class ConnectionRecords {
     this.log.write(level, `closed: ${endedBy}`, { client, port, reason }, "connection closed");
   }
 
-  refused(client: string, port: number, reason: string, refusedFor: RefusedFor): void {
+  refused(client: string, port: number, reason: string, refusedFor: RejectionReason): void {
     this.refusedFor.cell(refusedFor).value++;
     // Handshakes fail for a few reasons, each with a remedy of its own.
     const kind = refusedFor === "tls_handshake" ? reason : refusedFor;

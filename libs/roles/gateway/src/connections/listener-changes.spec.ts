@@ -20,7 +20,7 @@ import fc from "fast-check";
 import { Logins, type LoginsOptions } from "../logins/logins";
 import { clientListeners } from "./client-listeners";
 import { checkListenerChange } from "./listener-changes";
-import { ListenerDoors } from "./listener-doors";
+import { SecuredListeners } from "./secured-listeners";
 
 type Values = Record<string, string>;
 
@@ -55,13 +55,13 @@ async function start(values: Values = {}) {
   const clock = { nowMs: () => 0, monotonicMs: () => 0 };
   const context = { config, clock, telemetry: createTestTelemetry() } as unknown as RoleContext;
   const logins = new Logins({ context } as LoginsOptions);
-  const doors = new ListenerDoors(context, logins);
+  const securedListeners = new SecuredListeners(context, logins);
   config.onProposal((next) => checkListenerChange(config, next));
-  for (const { name } of clientListeners(config)) await doors.open(name);
+  for (const { name } of clientListeners(config)) await securedListeners.open(name);
   return {
     config,
-    doors,
-    [Symbol.dispose]: () => (doors.stop(), logins.stop()),
+    securedListeners,
+    [Symbol.dispose]: () => (securedListeners.stop(), logins.stop()),
     /** Returns why the change is rejected, or else applies it. */
     async alter(change: Values): Promise<string | undefined> {
       const own = new Map(Object.entries(change));
@@ -75,8 +75,8 @@ async function start(values: Values = {}) {
     async state() {
       const states = [];
       for (const { name } of clientListeners(config)) {
-        const { maxLoginBytes } = await doors.open(name);
-        const certificates = doors.certificatesOf(name);
+        const { maxLoginBytes } = await securedListeners.open(name);
+        const certificates = securedListeners.certificatesOf(name);
         while (certificates?.watchHandshake(true) !== undefined) await delay(1);
         const mechanisms = listenerSecurity(config, name).read("sasl.enabled.mechanisms");
         states.push({ name, maxLoginBytes, mechanisms, tls: certificates?.settings });
@@ -121,7 +121,8 @@ async function isApplied(node: Awaited<ReturnType<typeof start>>, change: Values
 
 it("a stored ssl.client.auth=required admits no anonymous client while its trust store is missing", async () => {
   using node = await start();
-  const anonymous = () => node.doors.identify({ label: "SSL", remoteAddress: "127.0.0.1", peerCertificate: undefined });
+  const anonymous = () =>
+    node.securedListeners.identify({ label: "SSL", remoteAddress: "127.0.0.1", peerCertificate: undefined });
   expect(anonymous()).toMatchObject({ requester: { principal: "User:ANONYMOUS" } });
   const stored = {
     "listener.name.ssl.ssl.client.auth": "required",
@@ -133,7 +134,7 @@ it("a stored ssl.client.auth=required admits no anonymous client while its trust
   expect(anonymous()).toMatch("moldau.dynamic.config.ignore");
 
   copyFileSync(file("ca.pem"), file("late.pem"));
-  while (node.doors.certificatesOf("SSL")!.clientAuth !== "required") await delay(10);
+  while (node.securedListeners.certificatesOf("SSL")!.clientAuth !== "required") await delay(10);
 });
 
 it("each dynamic key is either rejected, or applied as a start would apply it", async () => {
@@ -195,7 +196,7 @@ it("a new listener needs a free port", async () => {
 
 it("a handshake from before the stored settings were known does not count if they differ", async () => {
   using node = await start();
-  const isOutdated = node.doors.certificatesOf("SSL")!.watchHandshake(false)!;
+  const isOutdated = node.securedListeners.certificatesOf("SSL")!.watchHandshake(false)!;
   await node.alter({ "message.max.bytes": "1000" });
   expect(isOutdated()).toBe(false);
   await node.alter({ "ssl.client.auth": "required" });

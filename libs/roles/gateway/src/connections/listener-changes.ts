@@ -18,7 +18,7 @@ import { Credentials } from "@moldau/tls";
 import { checkLogins } from "../logins/logins";
 import { clientListeners, isSame } from "./client-listeners";
 import { tlsSettingsOfListener } from "./listener-certificates";
-import { rulesOf } from "./listener-doors";
+import { rulesOf } from "./secured-listeners";
 import { sharedListeners } from "./listener-policies";
 
 const JAAS = "sasl.jaas.config";

@@ -44,7 +44,7 @@ export class Accounts {
   private readonly decoys = new WeakMap<MetadataImage["scramCredentials"], Map<ScramMechanism, Decoys>>();
   private readonly tokens = new BoundedMap<string, ScramCredential>(REMEMBERED_MAX);
   /** The last password of a user that was right, as a keyed hash, and the credential that it was right for. */
-  private readonly rightPasswords = new BoundedMap<string, { credential: ScramCredentialImage; proof: Uint8Array }>(
+  private readonly verifiedPasswords = new BoundedMap<string, { credential: ScramCredentialImage; proof: Uint8Array }>(
     REMEMBERED_MAX,
   );
 
@@ -91,12 +91,12 @@ export class Accounts {
     if (scramCredentials.size === 0) return wrong;
     const mechanism = this.latestMechanism(user) ?? "SCRAM-SHA-256";
     const credential = stored?.get(ScramMechanismCode[mechanism]);
-    const right = this.rightPasswords.get(user);
+    const right = this.verifiedPasswords.get(user);
     if (credential !== undefined && right?.credential === credential && isSame(right.proof, proof)) return undefined;
     const checked = { ...(credential ?? this.decoyOf(mechanism, user)), mechanism };
     const salted = await this.sources.hashing.salt(host, password, checked);
     if (!fits(checked, salted) || credential === undefined) return wrong;
-    this.rightPasswords.set(user, { credential, proof });
+    this.verifiedPasswords.set(user, { credential, proof });
     return undefined;
   }
 

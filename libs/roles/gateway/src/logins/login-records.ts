@@ -2,7 +2,7 @@ import type { Refused } from "@moldau/sasl";
 import type { AuditLog } from "@moldau/host";
 import type { Metrics, Telemetry } from "@moldau/telemetry";
 import { CountedLog } from "../counted-log";
-import type { Entered } from "./login";
+import type { Authenticated } from "./login";
 
 /** Addresses and users that are told apart in the log; both are up to clients. */
 const KINDS_MAX = 1_000;
@@ -55,7 +55,7 @@ export class LoginRecords {
     );
   }
 
-  entered({ label, remoteAddress }: Client, { account, mechanism, again, knowsSessions }: Entered): void {
+  entered({ label, remoteAddress }: Client, { account, mechanism, again, knowsSessions }: Authenticated): void {
     this.audit?.write({
       event: "login",
       outcome: "accepted",

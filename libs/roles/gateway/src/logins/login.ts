@@ -45,10 +45,10 @@ export interface Reply {
   /** For the operator. */
   readonly refused?: Refused;
   /** The connection is in since this answer. */
-  readonly entered?: Entered;
+  readonly entered?: Authenticated;
 }
 
-export interface Entered {
+export interface Authenticated {
   readonly account: Account;
   readonly mechanism: string;
   /** How long it took if the connection was in before; undefined otherwise. */

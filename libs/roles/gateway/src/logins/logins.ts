@@ -15,7 +15,7 @@ import { ListenerLogins } from "./listener-logins";
 import { Login, type LoginRules, SessionEnded, UnexpectedRequest } from "./login";
 import { LoginRecords } from "./login-records";
 import { LoginSettings } from "./login-settings";
-import { PasswordHashing, TryAgainLater } from "./password-hashing";
+import { PasswordHashing, HashingOverloaded } from "./password-hashing";
 import { keyUrl, TokenKeys } from "./token-keys";
 
 export interface LoginsOptions {
@@ -132,7 +132,7 @@ export class Logins {
   private recorded(error: unknown, connection: Connection<Session>): unknown {
     if (error instanceof SessionEnded) this.records.expired(connection);
     if (error instanceof UnexpectedRequest) this.records.refused(connection, refused(error.message));
-    return error instanceof TryAgainLater ? new CloseConnection(`a login has to wait: ${error.message}`) : error;
+    return error instanceof HashingOverloaded ? new CloseConnection(`a login has to wait: ${error.message}`) : error;
   }
 
   stop(): void {

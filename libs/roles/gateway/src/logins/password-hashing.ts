@@ -10,8 +10,8 @@ const WAITING_MAX = 200;
 const WAITING_MAX_OF_HOST = 50;
 
 /** A login cannot be decided now. Its client may try again, so this is not told as a wrong password. */
-export class TryAgainLater extends Error {
-  override name = "TryAgainLater";
+export class HashingOverloaded extends Error {
+  override name = "HashingOverloaded";
 }
 
 /**
@@ -23,7 +23,7 @@ export class PasswordHashing {
   private waiting = 0;
   private readonly waitingOf = new Map<string, number>();
 
-  /** @throws TryAgainLater if too many wait already */
+  /** @throws HashingOverloaded if too many wait already */
   async salt(
     host: string,
     password: string,
@@ -31,7 +31,7 @@ export class PasswordHashing {
   ): Promise<Uint8Array> {
     const ofHost = this.waitingOf.get(host) ?? 0;
     if (this.waiting >= WAITING_MAX || ofHost >= WAITING_MAX_OF_HOST) {
-      throw new TryAgainLater("too many clients log in with passwords at once; SCRAM would cost less than PLAIN");
+      throw new HashingOverloaded("too many clients log in with passwords at once; SCRAM would cost less than PLAIN");
     }
     this.waiting++;
     this.waitingOf.set(host, ofHost + 1);

@@ -3,7 +3,7 @@ import { type Clock, timerMs } from "@moldau/base";
 import { ConfigError } from "@moldau/config";
 import { checkSignature, readKeySet, type SignedToken, type VerificationKey } from "@moldau/sasl";
 import type { RateLimitedLog } from "@moldau/telemetry";
-import { TryAgainLater } from "./password-hashing";
+import { HashingOverloaded } from "./password-hashing";
 
 export interface TokenKeysOptions {
   readonly url: URL;
@@ -42,7 +42,7 @@ export class TokenKeys {
 
   /**
    * Whether one of the keys has signed the token.
-   * @throws TryAgainLater if no keys could be fetched yet, or the token names a key that a pending or failed fetch may
+   * @throws HashingOverloaded if no keys could be fetched yet, or the token names a key that a pending or failed fetch may
    * have
    */
   async hasSigned(token: SignedToken): Promise<boolean> {
@@ -55,7 +55,9 @@ export class TokenKeys {
       found = await this.check(token);
     }
     if (found === "unknown key" && (this.fetching !== undefined || this.failures > 0)) {
-      throw new TryAgainLater("its token names a new key, and the provider's current keys could not be fetched yet");
+      throw new HashingOverloaded(
+        "its token names a new key, and the provider's current keys could not be fetched yet",
+      );
     }
     return found === "valid";
   }
@@ -66,7 +68,7 @@ export class TokenKeys {
   }
 
   private check(token: SignedToken): ReturnType<typeof checkSignature> {
-    if (this.keys === undefined) throw new TryAgainLater("the keys that sign tokens could not be fetched yet");
+    if (this.keys === undefined) throw new HashingOverloaded("the keys that sign tokens could not be fetched yet");
     return checkSignature(token, this.keys);
   }
 

@@ -43,7 +43,7 @@ export interface Call {
   /** The calls to other roles of a request that is not sampled, in case it turns out to be slow or fails. */
   hops: HopMark[] | undefined;
   /** How long it may take because its client asked for that, before it counts as slow. Unit: ms. */
-  patienceMs: number;
+  requestedWaitMs: number;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
   /** The memory of the request and its answer; see `ExchangeMemory`. */

@@ -105,7 +105,7 @@ export async function dispatch(
     failure: undefined,
     isRouted: false,
     hops: undefined,
-    patienceMs: 0,
+    requestedWaitMs: 0,
     memory: origin.memory,
     channel: origin.channel,
     workMs: 0,
@@ -126,7 +126,7 @@ export async function dispatch(
     const tookMs = gateway.clock.monotonicMs() - startedMs;
     metrics.answered(header.apiKey, header.apiVersion, tookMs);
     if (call.span !== undefined) endWithAnswer(call, call.span);
-    else if (call.failure !== undefined || tookMs - call.patienceMs > tracing.slowMs)
+    else if (call.failure !== undefined || tookMs - call.requestedWaitMs > tracing.slowMs)
       recordLate(call, gateway.context, name);
     return answered;
   } catch (error) {

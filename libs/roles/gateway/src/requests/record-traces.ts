@@ -129,7 +129,7 @@ class ParentSearch {
 }
 
 /** What a fetch returns of one partition. */
-export interface HandedOut {
+export interface FetchedPartition {
   topic: string;
   partition: number;
   records: readonly Uint8Array[];
@@ -139,7 +139,11 @@ export interface HandedOut {
  * Links a fetch to the traces of the records that it returns, and adds a span to each of these traces, so that they reach from the
  * producer to the consumer. Returns these spans; they end when the response has left.
  */
-export function linkProducers(call: Call, { nodeId, telemetry }: Context, handedOut: Iterable<HandedOut>): Span[] {
+export function linkProducers(
+  call: Call,
+  { nodeId, telemetry }: Context,
+  handedOut: Iterable<FetchedPartition>,
+): Span[] {
   const { span } = call;
   const deliveries: Span[] = [];
   const seen = new Set<string>();

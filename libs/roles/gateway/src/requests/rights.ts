@@ -1,10 +1,10 @@
-import { AclOperation, AclResourceType, CLUSTER_NAME, refusalFor } from "@moldau/security";
+import { AclOperation, AclResourceType, CLUSTER_NAME, denialFor } from "@moldau/security";
 import type { Gateway } from "../gateway";
 import type { Call } from "./call";
 
 export const { TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID } = AclResourceType;
-export const TOPIC_DENIED = refusalFor[TOPIC].errorCode;
-export const CLUSTER_DENIED = refusalFor[CLUSTER].errorCode;
+export const TOPIC_DENIED = denialFor[TOPIC].errorCode;
+export const CLUSTER_DENIED = denialFor[CLUSTER].errorCode;
 
 /** Whether the client may do this with the topic, existing or not. */
 export function mayUse(call: Call, { access }: Gateway, operation: AclOperation, topic: string): boolean {

@@ -9,7 +9,7 @@ import { unavailabilityOf } from "./forward";
 export type Broker = Service<typeof BrokerDefinition>;
 
 /** How to ask one leader about several partitions. */
-export interface LeaderQuestion<Item, Result> {
+export interface LeaderRequest<Item, Result> {
   /** The span of the call, if it has one. */
   hop?: Hop | undefined;
   /** Results in the order of the items. */
@@ -26,7 +26,7 @@ export async function askLeader<Result extends { errorCode: number }, Item exten
   gateway: Gateway,
   leaderId: NodeId,
   items: readonly Item[],
-  question: LeaderQuestion<Item, Result>,
+  question: LeaderRequest<Item, Result>,
 ): Promise<void> {
   try {
     const results = await question.ask(gateway.context.peers.broker(leaderId));

@@ -11,7 +11,7 @@ import { timedOut, within } from "../retry";
 import type { TopicPartition } from "../topic-partition";
 import { ConsumerMember, type ConsumerMemberOptions, type GroupSubscription, type MemberStep } from "./consumer-member";
 import type { GroupMembership, MembershipEvents } from "./group-membership";
-import { HURRIED_BEAT_MS, HURRIED_FOR_MS } from "./topic-watch";
+import { FAST_HEARTBEAT_MS, FAST_HEARTBEAT_PERIOD_MS } from "./topic-watch";
 
 const LEAVE_MS = 3_000;
 /** Delay after a heartbeat that reached no coordinator. */
@@ -72,7 +72,7 @@ export class ConsumerMembership implements GroupMembership {
   }
 
   hurry(): void {
-    this.hurriedUntilMs = performance.now() + HURRIED_FOR_MS;
+    this.hurriedUntilMs = performance.now() + FAST_HEARTBEAT_PERIOD_MS;
     this.beat();
   }
 
@@ -112,7 +112,7 @@ export class ConsumerMembership implements GroupMembership {
     clearTimeout(this.timer);
     if (this.gone || !this.member.speaks) return;
     if (pauseMs === 0 && this.member.isUrgent) return this.beat();
-    const longestMs = performance.now() < this.hurriedUntilMs ? HURRIED_BEAT_MS : Infinity;
+    const longestMs = performance.now() < this.hurriedUntilMs ? FAST_HEARTBEAT_MS : Infinity;
     const intervalMs = Math.min(this.member.heartbeatIntervalMs, longestMs);
     this.timer = setTimeout(() => this.beat(), timerMs(pauseMs || intervalMs));
   }

@@ -70,7 +70,7 @@ class PollingConsumer implements Consumer {
   private consumed = 0;
   private closed: Promise<void> | undefined;
   private isClosed = false;
-  private lagToldMs = performance.now();
+  private lagReportedMs = performance.now();
   /** A loop is ending: `take` waits for no records. */
   private isHurried = false;
   private delivery: Delivery | undefined;
@@ -203,8 +203,8 @@ class PollingConsumer implements Consumer {
 
   private tellLag(): void {
     const nowMs = performance.now();
-    if (this.options.onEvent === undefined || nowMs - this.lagToldMs < LAG_EVERY_MS) return;
-    this.lagToldMs = nowMs;
+    if (this.options.onEvent === undefined || nowMs - this.lagReportedMs < LAG_EVERY_MS) return;
+    this.lagReportedMs = nowMs;
     const lags = this.partitions.map(({ highWatermark, position }) => Math.max(0, highWatermark - position));
     this.cluster.events.emit({ type: "lag", records: lags.reduce((sum, lag) => sum + lag, 0) });
   }
@@ -353,7 +353,7 @@ class PollingConsumer implements Consumer {
     looping.add(this);
     return (this.delivery = new Delivery(
       {
-        poll: (timeoutMs, demand) => this.takePatiently(timeoutMs, demand),
+        poll: (timeoutMs, demand) => this.takeThroughOutages(timeoutMs, demand),
         demandChanged: () => this.wake(),
         endPoll: () => {
           this.isHurried = true;
@@ -368,7 +368,7 @@ class PollingConsumer implements Consumer {
   }
 
   /** A loop outlasts an outage, however long it is: the errors that `poll` would tell are events. */
-  private async takePatiently(timeoutMs: number, demand: () => Demand): Promise<IncomingRecord[]> {
+  private async takeThroughOutages(timeoutMs: number, demand: () => Demand): Promise<IncomingRecord[]> {
     try {
       return await this.take(timeoutMs, demand);
     } catch (error) {

@@ -37,7 +37,7 @@ const NEAR_MS = 5 * 60_000;
 const NO_SESSION_EPOCH = -1;
 
 /** A partition as it was when a request was sent. */
-interface Asked {
+interface RequestedPartition {
   partition: AssignedPartition;
   offset: number;
   leaderEpoch: number;
@@ -160,7 +160,7 @@ export class Fetcher {
     const waitMs = some ? Math.min(SHORT_WAIT_MS, maxWaitMs) : maxWaitMs;
     // A broker fills its response in this order, and only the first partition may exceed the limits (KIP-74).
     const inTurn = partitions.toSorted((a, b) => a.servedAt - b.servedAt);
-    const asked = partitions.map((partition): Asked => {
+    const asked = partitions.map((partition): RequestedPartition => {
       return { partition, offset: partition.fetchOffset, leaderEpoch: this.leaderEpochOf(partition) };
     });
     try {
@@ -209,7 +209,10 @@ export class Fetcher {
     return this.cluster.topic(topic)?.partitions[partition]?.leaderEpoch ?? -1;
   }
 
-  private settle({ partition, offset, leaderEpoch }: Asked, { responses, nodeEndpoints }: FetchResponse): void {
+  private settle(
+    { partition, offset, leaderEpoch }: RequestedPartition,
+    { responses, nodeEndpoints }: FetchResponse,
+  ): void {
     // The partition was revoked or repositioned since the request was sent: records from elsewhere would hide those in between.
     if (!this.partitions.includes(partition) || partition.start !== undefined) return;
     if (partition.fetchOffset !== offset) return;

@@ -23,7 +23,7 @@ import type { GroupMembership, MembershipEvents } from "./group-membership";
 import { assignRanges, RANGE } from "./range-assignor";
 import { assignCooperatively, COOPERATIVE_STICKY } from "./sticky-assignor";
 import { TopicPattern } from "./topic-pattern";
-import { HURRIED_BEAT_MS, HURRIED_FOR_MS } from "./topic-watch";
+import { FAST_HEARTBEAT_MS, FAST_HEARTBEAT_PERIOD_MS } from "./topic-watch";
 
 export interface MembershipOptions {
   groupId: string;
@@ -123,7 +123,7 @@ export class Membership implements GroupMembership {
   }
 
   hurry(): void {
-    this.hurriedUntilMs = performance.now() + HURRIED_FOR_MS;
+    this.hurriedUntilMs = performance.now() + FAST_HEARTBEAT_PERIOD_MS;
     this.topicsCheckedMs = -Infinity;
     if (this.active && !this.left && !this.isAsking) this.beatLater(0);
   }
@@ -327,7 +327,7 @@ export class Membership implements GroupMembership {
 
   private beatLater(ms: number): void {
     clearTimeout(this.timer);
-    const pauseMs = performance.now() < this.hurriedUntilMs ? Math.min(ms, HURRIED_BEAT_MS) : ms;
+    const pauseMs = performance.now() < this.hurriedUntilMs ? Math.min(ms, FAST_HEARTBEAT_MS) : ms;
     this.timer = setTimeout(() => void this.beat(), timerMs(pauseMs));
   }
 

@@ -3,8 +3,8 @@ import type { Cluster } from "../cluster";
 
 const EVERY_MS = 1_500;
 /** After a change a member's heartbeats follow each other so closely, and for so long: by then the whole group has seen it. */
-export const HURRIED_BEAT_MS = 250;
-export const HURRIED_FOR_MS = 2 * EVERY_MS;
+export const FAST_HEARTBEAT_MS = 250;
+export const FAST_HEARTBEAT_PERIOD_MS = 2 * EVERY_MS;
 
 /**
  * Notices that a topic was created, made anew, or has more partitions. A member would otherwise hear of it with its next heartbeats, which are

@@ -20,7 +20,7 @@ import type { ProducerIdentity } from "./accumulator";
 import { adviceOnFatal, type Verdict, verdictOfAnswer, verdictOfRecord } from "./transaction-verdict";
 
 /** A request to a coordinator. */
-export type TransactionAsk =
+export type TransactionRequest =
   | { kind: "initProducerId"; producer: ProducerIdentity | undefined }
   | { kind: "addPartitions"; producer: ProducerIdentity; partitions: TopicPartition[] }
   | { kind: "addOffsets"; producer: ProducerIdentity; groupId: string }
@@ -187,7 +187,7 @@ export class TransactionCore {
   }
 
   /** The next request to send, if any. */
-  next(): TransactionAsk | undefined {
+  next(): TransactionRequest | undefined {
     const { state, producer } = this;
     if (this.paused) return undefined;
     if (state.name === "initializing") return { kind: "initProducerId", producer: undefined };
@@ -209,12 +209,12 @@ export class TransactionCore {
   }
 
   /** Whether a failed request should still be retried. */
-  wants(ask: TransactionAsk): boolean {
+  wants(ask: TransactionRequest): boolean {
     return this.state.name !== "aborting" || ask.kind === "endTxn" || ask.kind === "initProducerId";
   }
 
   /** The answers to InitProducerId and to EndTxn of transactions v2 carry the producer's next id and epoch. */
-  answered(ask: TransactionAsk, producer?: ProducerIdentity): void {
+  answered(ask: TransactionRequest, producer?: ProducerIdentity): void {
     switch (ask.kind) {
       case "initProducerId":
         this.producer = producer;
@@ -251,7 +251,7 @@ export class TransactionCore {
   }
 
   /** The coordinator refused the request, after all retries. */
-  refused(ask: TransactionAsk, error: KafkaClientError): void {
+  refused(ask: TransactionRequest, error: KafkaClientError): void {
     const { state } = this;
     const { code } = error;
     let verdict = verdictOfAnswer(ask.kind, code, ask.kind === "endTxn" && ask.commit);
@@ -268,7 +268,7 @@ export class TransactionCore {
   }
 
   /** No answer within the time limit. */
-  gaveUp(ask: TransactionAsk, error: KafkaClientError): void {
+  gaveUp(ask: TransactionRequest, error: KafkaClientError): void {
     const { state } = this;
     if (ask.kind !== "initProducerId" && ask.kind !== "endTxn") {
       if (state.name !== "aborting") this.failTransaction(error, error.code, "abort");

@@ -7,7 +7,7 @@ import { groupBy } from "../group-by";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import type { ProducerIdentity } from "./accumulator";
 import { CONCURRENT_MS, type SenderTransaction } from "./sender";
-import { type Operation, type TransactionAsk, TransactionCore } from "./transaction-core";
+import { type Operation, type TransactionRequest, TransactionCore } from "./transaction-core";
 import { verdictOfAnswer } from "./transaction-verdict";
 
 /** The InitProducerId version that takes the current epoch (KIP-360). */
@@ -100,7 +100,7 @@ export class TransactionDriver implements SenderTransaction {
     }
   }
 
-  private ask(ask: TransactionAsk): Promise<ProducerIdentity | undefined> {
+  private ask(ask: TransactionRequest): Promise<ProducerIdentity | undefined> {
     switch (ask.kind) {
       case "initProducerId":
         return this.initProducerId(ask);
@@ -115,7 +115,7 @@ export class TransactionDriver implements SenderTransaction {
     }
   }
 
-  private initProducerId(ask: TransactionAsk & { kind: "initProducerId" }): Promise<ProducerIdentity> {
+  private initProducerId(ask: TransactionRequest & { kind: "initProducerId" }): Promise<ProducerIdentity> {
     const { transactionalId, transactionTimeoutMs } = this.options;
     return this.withCoordinator(ask, transactionalId, async (request) => {
       const answer = await request(calls.initProducerId, (version) => {
@@ -127,7 +127,7 @@ export class TransactionDriver implements SenderTransaction {
     });
   }
 
-  private addPartitions(ask: TransactionAsk & { kind: "addPartitions" }): Promise<undefined> {
+  private addPartitions(ask: TransactionRequest & { kind: "addPartitions" }): Promise<undefined> {
     const { transactionalId } = this.options;
     return this.withCoordinator(ask, transactionalId, async (request) => {
       const answer = await request(calls.addPartitionsToTxn, {
@@ -151,7 +151,7 @@ export class TransactionDriver implements SenderTransaction {
     });
   }
 
-  private addOffsets(ask: TransactionAsk & { kind: "addOffsets" }): Promise<undefined> {
+  private addOffsets(ask: TransactionRequest & { kind: "addOffsets" }): Promise<undefined> {
     const { transactionalId } = this.options;
     return this.withCoordinator(ask, transactionalId, async (request) => {
       const answer = await request(calls.addOffsetsToTxn, { transactionalId, ...ask.producer, groupId: ask.groupId });
@@ -160,7 +160,7 @@ export class TransactionDriver implements SenderTransaction {
     });
   }
 
-  private commitOffsets(ask: TransactionAsk & { kind: "commitOffsets" }): Promise<undefined> {
+  private commitOffsets(ask: TransactionRequest & { kind: "commitOffsets" }): Promise<undefined> {
     const { transactionalId } = this.options;
     const { groupId, generationId = -1, memberId = "", groupInstanceId = null } = ask.group;
     const isMember = generationId >= 0 || memberId !== "" || groupInstanceId !== null;
@@ -206,7 +206,7 @@ export class TransactionDriver implements SenderTransaction {
     );
   }
 
-  private endTxn(ask: TransactionAsk & { kind: "endTxn" }): Promise<ProducerIdentity | undefined> {
+  private endTxn(ask: TransactionRequest & { kind: "endTxn" }): Promise<ProducerIdentity | undefined> {
     const { transactionalId } = this.options;
     const { endTxn } = calls;
     const call = ask.v2 ? { ...endTxn, min: END_V2_SINCE } : { ...endTxn, max: Math.min(endTxn.max, END_V2_SINCE - 1) };
@@ -219,7 +219,7 @@ export class TransactionDriver implements SenderTransaction {
   }
 
   private withCoordinator<T>(
-    ask: TransactionAsk,
+    ask: TransactionRequest,
     id: string,
     work: Parameters<typeof this.cluster.withCoordinator<T>>[1],
     of: "transaction" | "group" = "transaction",

@@ -1,7 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import { isClientError } from "../client-error";
 import { Connection } from "../connection";
-import { saslHandshake } from "./log-in";
+import { saslHandshake } from "./authenticate";
 import { TlsConnector } from "./tls-connector";
 
 /** What a port expects of its clients, as far as it tells without a login. */

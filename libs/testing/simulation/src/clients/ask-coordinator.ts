@@ -14,10 +14,10 @@ export interface CoordinatorApi<Q, R> {
 
 const TIMEOUT_MS = 4_000;
 /** Longer than any answer may take, including pauses, dead brokers and a shard that has to be loaded again. */
-const PATIENCE_MS = 25_000;
+const RETRY_FOR_MS = 25_000;
 
 /** A group or transactional id, and the topic with its shard. */
-interface Asked {
+interface CoordinatorKey {
   readonly shardTopic: string;
   readonly id: string;
 }
@@ -25,7 +25,7 @@ interface Asked {
 /** Sends a request to the owner of a group's or transactional id's shard. Undefined: there is no owner, or no answer. */
 export async function askCoordinator<Q, R>(
   client: Client,
-  asked: Asked,
+  asked: CoordinatorKey,
   api: CoordinatorApi<Q, R>,
   request: NoInfer<Q>,
 ): Promise<R | undefined> {
@@ -38,20 +38,20 @@ export async function askCoordinator<Q, R>(
  */
 export async function askCoordinatorTwice<Q, R>(
   client: Client,
-  asked: Asked,
+  asked: CoordinatorKey,
   api: CoordinatorApi<Q, R>,
   request: NoInfer<Q>,
 ): Promise<R | undefined> {
   const [first, second] = await Promise.all([
-    ask(client, asked, api, request, PATIENCE_MS),
-    ask(client, asked, api, request, PATIENCE_MS),
+    ask(client, asked, api, request, RETRY_FOR_MS),
+    ask(client, asked, api, request, RETRY_FOR_MS),
   ]);
   return second ?? first;
 }
 
 async function ask<Q, R>(
   client: Client,
-  { shardTopic, id }: Asked,
+  { shardTopic, id }: CoordinatorKey,
   api: CoordinatorApi<Q, R>,
   request: Q,
   timeoutMs: number,
@@ -66,7 +66,7 @@ async function ask<Q, R>(
   api.write(writer, request, api.version);
   const invokeMs = time.nowMs;
   const note = (kind: RequestEvent["outcome"]["kind"]): void => {
-    if (timeoutMs !== PATIENCE_MS) return;
+    if (timeoutMs !== RETRY_FOR_MS) return;
     const outcome = { kind, endMs: time.nowMs };
     const what = `${apis.get(api.key)?.name} of ${id}`;
     record({ type: "request", process: client.name, node: owner, request: what, invokeMs, outcome });

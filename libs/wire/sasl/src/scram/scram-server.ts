@@ -6,7 +6,14 @@
  */
 import { createHmac } from "node:crypto";
 import type { ScramMechanism } from "../mechanism";
-import { type Account, MESSAGE_BYTES_MAX, NOT_ITSELF, refused, type SaslServer, type ServerStep } from "../server";
+import {
+  type Account,
+  MESSAGE_BYTES_MAX,
+  IMPERSONATION_REJECTED,
+  refused,
+  type SaslServer,
+  type ServerStep,
+} from "../server";
 import { unescapeName } from "./sasl-name";
 import { keyLengthOf, provesClient, type ScramCredential, serverSignature } from "./scram-credential";
 
@@ -49,7 +56,7 @@ export function scramServer({ mechanism, nonce, find, isLatest }: ScramServerOpt
   async function begin(text: string): Promise<ServerStep> {
     const first = readFirst(text);
     if (first === undefined) return refused(malformed);
-    if (first === "acts as another") return refused(NOT_ITSELF);
+    if (first === "acts as another") return refused(IMPERSONATION_REJECTED);
     const found = await find(first.name, first.byDelegationToken);
     const { salt, iterations } = found.credential;
     const answer = `r=${first.nonce}${nonce},s=${Buffer.from(salt).toString("base64")},i=${iterations}`;

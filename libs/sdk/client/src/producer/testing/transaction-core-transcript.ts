@@ -1,7 +1,7 @@
 import { KafkaError, kafkaErrorName, type KafkaErrorName } from "@moldau/base";
 import { refused } from "../../client-error";
 import type { TopicPartition } from "../../topic-partition";
-import { type Operation, type TransactionAsk, TransactionCore } from "../transaction-core";
+import { type Operation, type TransactionRequest, TransactionCore } from "../transaction-core";
 
 /**
  * Runs a transcript against one core. `> init|begin|commit|abort` and `> offsets GROUP TOPIC-N=OFFSET` are calls of the
@@ -100,7 +100,7 @@ export class TransactionCoreTranscript {
   }
 }
 
-function showAsk(ask: TransactionAsk): string {
+function showAsk(ask: TransactionRequest): string {
   const as = ask.producer === undefined ? "" : ` as ${ask.producer.producerId}:${ask.producer.producerEpoch}`;
   switch (ask.kind) {
     case "initProducerId":

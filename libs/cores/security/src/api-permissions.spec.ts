@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { AclOperation, AclResourceType } from "./acl-codes";
-import { apiRights } from "./api-rights";
+import { apiPermissions } from "./api-permissions";
 import { wordOfCode } from "./code-names";
 
 const manual = readFileSync(join(__dirname, "../../../../docs/security/acls.md"), "utf8");
@@ -13,9 +13,9 @@ it("the manual names the rights that each request needs", () => {
     .split("\n")
     .map((line) => line.split("|").map((cell) => cell.trim()))
     .flatMap(([, requests = "", needs = ""]) => requests.split(", ").map((name) => [name, needs] as const))
-    .filter(([name]) => [...apiRights.values()].some((api) => api.name === name))
+    .filter(([name]) => [...apiPermissions.values()].some((api) => api.name === name))
     .map(([name, needs]) => [name, [...new Set(needs.match(right))].sort()]);
-  const served = [...apiRights.values()]
+  const served = [...apiPermissions.values()]
     .filter(({ needs }) => needs.length > 0)
     .map(({ name, needs }) => [
       name,

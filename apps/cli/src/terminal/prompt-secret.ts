@@ -5,7 +5,7 @@ const CTRL_D = "\u0004";
 const BACKSPACE = ["\b", "\u007f"];
 
 /** Asks for a password at the terminal, which shows nothing of it. */
-export function askSecret(
+export function promptSecret(
   question: string,
   { input, notes }: { input: NodeJS.ReadStream; notes: NodeJS.WritableStream },
 ): Promise<string> {

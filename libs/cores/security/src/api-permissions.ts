@@ -1,19 +1,19 @@
 import { AclOperation, AclResourceType } from "./acl-codes";
 
 /** The roles that ask, each for the names that it knows. */
-export type AskingRole = "gateway" | "coordinator" | "controller";
+export type AuthorizingRole = "gateway" | "coordinator" | "controller";
 
 /** An API, and the rights that its requests may need. Which of them, and what happens without, is in docs/security/acls.md. */
-export interface ApiRights {
+export interface ApiPermissions {
   readonly name: string;
   readonly needs: readonly {
-    readonly role: AskingRole;
+    readonly role: AuthorizingRole;
     readonly operation: AclOperation;
     readonly type: AclResourceType;
   }[];
 }
 
-const rows: readonly [key: number, name: string, needs: Partial<Record<AskingRole, string>>][] = [
+const rows: readonly [key: number, name: string, needs: Partial<Record<AuthorizingRole, string>>][] = [
   [0, "Produce", { gateway: "WRITE TOPIC, WRITE TRANSACTIONAL_ID" }],
   [1, "Fetch", { gateway: "READ TOPIC, CLUSTER_ACTION CLUSTER" }],
   [2, "ListOffsets", { gateway: "DESCRIBE TOPIC" }],
@@ -90,7 +90,7 @@ const rows: readonly [key: number, name: string, needs: Partial<Record<AskingRol
  * By API key: what each API asks for. Tests compare it with what the roles really ask, and with the manual. Source: KafkaApis,
  * ControllerApis, AclApis, ConfigHelper.
  */
-export const apiRights: ReadonlyMap<number, ApiRights> = new Map(
+export const apiPermissions: ReadonlyMap<number, ApiPermissions> = new Map(
   rows.map(([key, name, needs]) => [
     key,
     {
@@ -98,7 +98,7 @@ export const apiRights: ReadonlyMap<number, ApiRights> = new Map(
       needs: Object.entries(needs).flatMap(([role, text]) =>
         text.split(", ").map((right) => {
           const [operation, type] = right.split(" ") as [keyof typeof AclOperation, keyof typeof AclResourceType];
-          return { role: role as AskingRole, operation: AclOperation[operation], type: AclResourceType[type] };
+          return { role: role as AuthorizingRole, operation: AclOperation[operation], type: AclResourceType[type] };
         }),
       ),
     },

@@ -5,11 +5,11 @@ import { ToolError, ToolUsageError } from "../tool-error";
 import { javaName } from "./java-names";
 
 /** A resource of the command line, and the rights that are to be added there or removed. */
-export interface RightsOn {
+export interface ResourceAcls {
   resource: Required<Pick<AclFilter, "resourceType" | "resourceName" | "patternType">>;
   entries: Omit<Acl, "resourceType" | "resourceName" | "patternType">[];
 }
-type Resource = RightsOn["resource"];
+type Resource = ResourceAcls["resource"];
 
 const named: readonly (readonly [flag: string, type: AclResourceType])[] = [
   ["topic", "topic"],
@@ -46,7 +46,7 @@ export function principalsOf(options: Options, flag: string): string[] {
   });
 }
 
-export function rightsOf(options: Options): RightsOn[] {
+export function aclsOfOptions(options: Options): ResourceAcls[] {
   const resources = resourcesOf(options);
   if (resources.length === 0) {
     throw new ToolUsageError(
@@ -54,7 +54,7 @@ export function rightsOf(options: Options): RightsOn[] {
     );
   }
   const given = (["producer", "consumer"] as const).filter((role) => options.has(role));
-  const rights = resources.flatMap((resource): RightsOn[] => {
+  const rights = resources.flatMap((resource): ResourceAcls[] => {
     const { resourceType } = resource;
     if (given.length === 0) return [{ resource, entries: entriesOf(options, operationsOf(options)) }];
     const operations = given.flatMap(
@@ -74,7 +74,7 @@ function operationsOf(options: Options): Acl["operation"][] {
   return texts.map((text) => names.find((name) => name.replaceAll("-", "") === text.trim().toLowerCase()) ?? "unknown");
 }
 
-function entriesOf(options: Options, operations: readonly Acl["operation"][]): RightsOn["entries"] {
+function entriesOf(options: Options, operations: readonly Acl["operation"][]): ResourceAcls["entries"] {
   return (["allow", "deny"] as const).flatMap((permission) => {
     const hosts = options.has(`${permission}-host`) ? options.values(`${permission}-host`) : ["*"];
     return principalsOf(options, `${permission}-principal`).flatMap((principal) =>
@@ -83,7 +83,7 @@ function entriesOf(options: Options, operations: readonly Acl["operation"][]): R
   });
 }
 
-function checkOperations(type: AclResourceType, entries: RightsOn["entries"]): void {
+function checkOperations(type: AclResourceType, entries: ResourceAcls["entries"]): void {
   const valid: readonly Acl["operation"][] = [...operationsOn[type], "all"];
   if (entries.every(({ operation }) => valid.includes(operation))) return;
   const list = valid.map(javaName).join(", ");

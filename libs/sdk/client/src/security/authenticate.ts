@@ -18,7 +18,7 @@ const NONCE_BYTES = 24;
  * Logs in. Resolves to the time after which the node expects another login, in ms, 0 for never (KIP-368). A refusal rejects with an
  * error that is not retriable; no error contains a secret.
  */
-export async function logIn(sasl: SaslOptions, { address, encrypted, ask }: Exchange): Promise<number> {
+export async function authenticate(sasl: SaslOptions, { address, encrypted, ask }: Exchange): Promise<number> {
   const { mechanism } = sasl;
   const [{ randomBytes }, { saslClient, LoginError }] = await Promise.all([
     import("node:crypto"),

@@ -1,4 +1,4 @@
-import { type AclOperation, AclResourceType, refusalFor } from "@moldau/security";
+import { type AclOperation, AclResourceType, denialFor } from "@moldau/security";
 import type { ApiError } from "../decision";
 
 /** What the client that sent a request may do with a topic, existing or not. */
@@ -7,4 +7,4 @@ export type MayUseTopic = (operation: AclOperation, name: string) => boolean;
 /** For requests that nobody has to be allowed. */
 export const mayUseAnyTopic: MayUseTopic = () => true;
 
-export const topicDenied: ApiError = refusalFor[AclResourceType.TOPIC];
+export const topicDenied: ApiError = denialFor[AclResourceType.TOPIC];

@@ -12,20 +12,20 @@ const RENEWAL_MS_MIN = 1_100;
  *
  *     valid --request after 85-95% of the lifetime--> due --all answered--> renewing --logged in--> valid
  */
-export class LoginSession {
+export class SaslSession {
   private state: "valid" | "due" | "renewing" = "valid";
   private renewAtMs = Infinity;
   private held: HeldRequest[] = [];
 
   constructor(
     /** Logs in, and resolves to the session's lifetime in ms, 0 for no limit. */
-    private readonly logIn: () => Promise<number>,
+    private readonly authenticate: () => Promise<number>,
     /** The session could not be renewed: the connection is of no use any more. */
     private readonly onLost: (error: unknown) => void,
   ) {}
 
   async begin(): Promise<void> {
-    const lifetimeMs = await this.logIn();
+    const lifetimeMs = await this.authenticate();
     // Not all of a client's connections at the same time.
     const renewalMs = Math.max(RENEWAL_MS_MIN, lifetimeMs * (0.85 + 0.1 * Math.random()));
     this.renewAtMs = lifetimeMs > 0 ? performance.now() + renewalMs : Infinity;

@@ -11,7 +11,7 @@ interface Entry {
   expiresMs: number;
 }
 
-export interface Question<T> {
+export interface Lookup<T> {
   ask(): Promise<T>;
   sizeOf(answer: T): number;
   /** For ever by default. */
@@ -19,14 +19,14 @@ export interface Question<T> {
 }
 
 /** Remembers answers. Callers with the same question share one request, and an expired answer serves while the registry is away. */
-export class Answers {
+export class LookupCache {
   private readonly entries: SizedCache<string, Entry>;
 
   constructor(bytesMax: number) {
     this.entries = new SizedCache(bytesMax);
   }
 
-  get<T>(key: string, { ask, sizeOf, ttlMs = Infinity }: Question<T>): Promise<T> {
+  get<T>(key: string, { ask, sizeOf, ttlMs = Infinity }: Lookup<T>): Promise<T> {
     const known = this.entries.get(key);
     if (known && (known.expiresMs === Infinity || performance.now() < known.expiresMs))
       return known.answer as Promise<T>;

@@ -8,7 +8,7 @@ import { anonymousAt, type Identity, identityOf } from "./identity";
 import { ListenerCertificates } from "./listener-certificates";
 
 /** What the connections of a listener have in common. */
-export type Door = Pick<ListenOptions, "tls" | "maxLoginBytes">;
+export type ListenerTransport = Pick<ListenOptions, "tls" | "maxLoginBytes">;
 
 type Context = Pick<RoleContext, "config" | "telemetry" | "clock">;
 type Peer = Pick<Connection, "label" | "remoteAddress" | "peerCertificate">;
@@ -16,13 +16,13 @@ type Peer = Pick<Connection, "label" | "remoteAddress" | "peerCertificate">;
 const RULES = "ssl.principal.mapping.rules";
 interface Prepared {
   readonly security: ListenerSecurity;
-  readonly door: Door;
+  readonly transport: ListenerTransport;
   readonly certificates: ListenerCertificates | undefined;
   readonly rules: readonly PrincipalRule[];
 }
 
-/** How connections are encrypted at each listener, and who their clients are by their certificates. */
-export class ListenerDoors {
+/** The TLS settings of each listener, and the mapping of client certificates to principals. */
+export class SecuredListeners {
   private readonly listeners = new Map<string, Prepared>();
 
   constructor(
@@ -41,24 +41,24 @@ export class ListenerDoors {
 
   /**
    * Prepares a listener before one of its ports opens.
-   * @throws ConfigError, TlsError if it could not serve anybody
+   * @throws ConfigError, TlsError if the listener could not serve any client
    */
-  async open(listener: string): Promise<Door> {
+  async open(listener: string): Promise<ListenerTransport> {
     const security = listenerSecurity(this.context.config, listener);
     const known = this.listeners.get(listener);
-    if (known?.security.protocol === security.protocol) return known.door;
+    if (known?.security.protocol === security.protocol) return known.transport;
     const maxLoginBytes = this.logins.prepare(listener);
     const certificates = security.isEncrypted
       ? await ListenerCertificates.open(this.context, listener, security)
       : undefined;
     const rules = security.isEncrypted ? rulesOf(security, listener) : [];
     known?.certificates?.close();
-    const door: Door = { maxLoginBytes, tls: certificates };
-    this.listeners.set(listener, { security, door, certificates, rules });
-    return door;
+    const transport: ListenerTransport = { maxLoginBytes, tls: certificates };
+    this.listeners.set(listener, { security, transport, certificates, rules });
+    return transport;
   }
 
-  /** Who a new connection's client is, before any login. A text says why it is nobody. */
+  /** The identity of a new connection's client before SASL authentication, or the reason for rejecting it. */
   identify({ label, remoteAddress, peerCertificate }: Peer): Identity | string {
     const { security, certificates, rules = [] } = this.listeners.get(label) ?? {};
     if (peerCertificate === undefined && certificates !== undefined) {

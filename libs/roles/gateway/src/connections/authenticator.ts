@@ -4,13 +4,13 @@ import type { Login } from "../logins/login";
 import { Logins, type LoginsOptions } from "../logins/logins";
 import { type Answer, type ClientInformation, CloseConnection } from "../requests/call";
 import { anonymousAt, type Identity } from "./identity";
-import { type Door, ListenerDoors } from "./listener-doors";
+import { type ListenerTransport, SecuredListeners } from "./secured-listeners";
 
 /** What is known of a connection's client. */
-export interface Guest {
+export interface ClientSession {
   identity: Identity;
   readonly client: ClientInformation;
-  /** Undefined at a listener without logins. */
+  /** Undefined on a listener without SASL. */
   readonly login: Login | undefined;
   /** Why its requests are not served; undefined if they are. */
   readonly refusal: string | undefined;
@@ -18,32 +18,32 @@ export interface Guest {
   readonly isOutdated: (() => boolean) | undefined;
 }
 
-/** Where clients come in: by certificate, by login, or freely, as their listener's configuration says. */
-export class Entrance {
+/** Authenticates clients by certificate or by SASL, or accepts them as anonymous, as configured for their listener. */
+export class Authenticator {
   private readonly logins: Logins;
-  private readonly doors: ListenerDoors;
+  private readonly securedListeners: SecuredListeners;
   private readonly audit: AuditLog | undefined;
   private readonly observer: RoleContext["observer"];
 
   /** @throws ConfigError if a file with accounts cannot be used */
   constructor(options: LoginsOptions) {
     this.logins = new Logins(options);
-    this.doors = new ListenerDoors(options.context, this.logins);
+    this.securedListeners = new SecuredListeners(options.context, this.logins);
     this.audit = options.context.audit;
     this.observer = options.context.observer;
   }
 
   /**
    * Prepares a listener before one of its ports opens.
-   * @throws ConfigError, TlsError if it could not serve anybody
+   * @throws ConfigError, TlsError if the listener could not serve any client
    */
-  open(listener: string): Promise<Door> {
-    return this.doors.open(listener);
+  open(listener: string): Promise<ListenerTransport> {
+    return this.securedListeners.open(listener);
   }
 
-  greet(connection: Connection): Guest {
+  openSession(connection: Connection): ClientSession {
     const client = { port: connection.remotePort, address: connection.remoteAddress };
-    const found = this.doors.identify(connection);
+    const found = this.securedListeners.identify(connection);
     const isKnown = typeof found !== "string";
     const { label: listener, remoteAddress: host } = connection;
     const login = this.logins.begin(connection, client);
@@ -56,31 +56,33 @@ export class Entrance {
       client,
       login,
       refusal: isKnown ? undefined : found,
-      isOutdated: this.doors.certificatesOf(listener)?.watchHandshake(this.observer.caughtUp),
+      isOutdated: this.securedListeners.certificatesOf(listener)?.watchHandshake(this.observer.caughtUp),
     };
   }
 
   /** Where clients authenticate with certificates, a handshake that fails over one is a failed authentication. */
   handshakeFailed(listener: string, host: string, reason: string): void {
-    if (this.doors.certificatesOf(listener)?.clientAuth === "none" || !reason.includes("certificate")) return;
+    if (this.securedListeners.certificatesOf(listener)?.clientAuth === "none" || !reason.includes("certificate"))
+      return;
     this.auditCertificate({ outcome: "refused", principal: undefined, host, listener, reason });
   }
 
   /** Whether a request may be served. All others go to `receive`. */
-  admits({ login, refusal, isOutdated }: Guest, frame: Uint8Array): boolean {
+  admits({ login, refusal, isOutdated }: ClientSession, frame: Uint8Array): boolean {
     return (login === undefined || login.admits(frame)) && refusal === undefined && isOutdated?.() !== true;
   }
 
   /** @throws CloseConnection */
-  receive(frame: Uint8Array, connection: Connection<Guest>): Promise<Answer> {
+  receive(frame: Uint8Array, connection: Connection<ClientSession>): Promise<Answer> {
     const { login, refusal, isOutdated } = connection.data;
     if (isOutdated?.()) throw new CloseConnection("its handshake preceded the listener's stored TLS settings");
-    if (login === undefined || refusal !== undefined) throw new CloseConnection(refusal ?? "its client is nobody");
+    if (login === undefined || refusal !== undefined)
+      throw new CloseConnection(refusal ?? "the client is not authenticated");
     return this.logins.receive(login, frame, connection);
   }
 
   stop(): void {
-    this.doors.stop();
+    this.securedListeners.stop();
     this.logins.stop();
   }
 

@@ -20,7 +20,7 @@ import {
 import { TurnAllowance } from "./turn-allowance";
 import type { CallContext } from "../service";
 
-export interface PipeAnswererOptions {
+export interface PipeResponderOptions {
   methods: readonly Method[];
   implementation: Implementation;
   transport: PipeTransport;
@@ -94,7 +94,7 @@ interface Reply {
 }
 
 /** The answering end of a pipe. Calls the implementation in the order of arrival and answers in any order. */
-export class PipeAnswerer {
+export class PipeResponder {
   private readonly methods: ReadonlyMap<string, Method>;
   private readonly flows = new Map<string, Flow>();
   private readonly answering = new InFlightMap<number, Answering>();
@@ -112,7 +112,7 @@ export class PipeAnswerer {
   private quietTicks = 0;
   private readonly windowBytes: number;
 
-  constructor(private readonly options: PipeAnswererOptions) {
+  constructor(private readonly options: PipeResponderOptions) {
     this.methods = new Map(
       options.methods.filter((method) => !method.serverStream).map((method) => [method.key, method]),
     );

@@ -15,7 +15,7 @@ const ANSWERS_SHARING = 4;
  * Counts the bytes of answers that have not been sent yet. Consumers choose how much they fetch at once (50 MB by default) and how fast
  * they read it. The more their answers hold together, the shorter the next ones are.
  */
-export class AnswerMemory {
+export class ResponseMemory {
   #lentBytes = 0;
 
   get lentBytes(): number {

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import { createTestTelemetry } from "@moldau/telemetry";
 import { createAuthority, issueCertificate } from "@moldau/tls";
-import { ListenerDoors } from "./listener-doors";
+import { SecuredListeners } from "./secured-listeners";
 
 let authority: Awaited<ReturnType<typeof createAuthority>>;
 let server: Awaited<ReturnType<typeof issueCertificate>>;
@@ -26,7 +26,10 @@ function open(more: Record<string, string> = {}) {
   const config = new DynamicConfig(loadConfig({ overrides }));
   const clock = { nowMs: () => Date.now(), monotonicMs: () => performance.now() };
   const prepare = (listener: string) => (listener.startsWith("SASL") ? 1000 : undefined);
-  return { config, doors: new ListenerDoors({ config, clock, telemetry: createTestTelemetry() }, { prepare }) };
+  return {
+    config,
+    securedListeners: new SecuredListeners({ config, clock, telemetry: createTestTelemetry() }, { prepare }),
+  };
 }
 
 const from = (label: string, certificate?: string) => ({
@@ -36,34 +39,34 @@ const from = (label: string, certificate?: string) => ({
 });
 
 it("a listener is encrypted, has logins, both or neither", async () => {
-  const { doors } = open();
-  expect(await doors.open("PLAINTEXT")).toEqual({ maxLoginBytes: undefined, tls: undefined });
-  expect((await doors.open("SSL")).tls!.context).toBeDefined();
-  expect(await doors.open("SASL_SSL")).toMatchObject({ maxLoginBytes: 1000, tls: { clientAuth: "none" } });
-  doors.stop();
+  const { securedListeners } = open();
+  expect(await securedListeners.open("PLAINTEXT")).toEqual({ maxLoginBytes: undefined, tls: undefined });
+  expect((await securedListeners.open("SSL")).tls!.context).toBeDefined();
+  expect(await securedListeners.open("SASL_SSL")).toMatchObject({ maxLoginBytes: 1000, tls: { clientAuth: "none" } });
+  securedListeners.stop();
 });
 
 it("a certificate names the user, unless there are logins", async () => {
   const { certificate } = await issueCertificate(authority, { subject: "carol" });
-  const { doors } = open({ "ssl.principal.mapping.rules": "RULE:^CN=(car.*)$/$1/U" });
-  for (const listener of ["SSL", "SASL_SSL", "PLAINTEXT"]) await doors.open(listener);
-  expect(doors.identify(from("SSL", certificate))).toEqual({
+  const { securedListeners } = open({ "ssl.principal.mapping.rules": "RULE:^CN=(car.*)$/$1/U" });
+  for (const listener of ["SSL", "SASL_SSL", "PLAINTEXT"]) await securedListeners.open(listener);
+  expect(securedListeners.identify(from("SSL", certificate))).toEqual({
     requester: { principal: "User:CAROL", host: "0:0:0:0:0:0:0:1" },
     user: "CAROL",
     byDelegationToken: false,
   });
   for (const client of [from("SSL"), from("SASL_SSL", certificate), from("PLAINTEXT")]) {
-    expect(doors.identify(client)).toMatchObject({ user: "ANONYMOUS" });
+    expect(securedListeners.identify(client)).toMatchObject({ user: "ANONYMOUS" });
   }
-  expect(doors.identify(from("SSL", server.certificate))).toBe(
+  expect(securedListeners.identify(from("SSL", server.certificate))).toBe(
     "no rule of ssl.principal.mapping.rules matches its certificate's name, CN=server; DEFAULT as the last rule takes all",
   );
-  doors.stop();
+  securedListeners.stop();
 });
 
 it("changed settings hold for new connections; those that cannot be used do not", async () => {
-  const { config, doors } = open();
-  const { tls } = await doors.open("SSL");
+  const { config, securedListeners } = open();
+  const { tls } = await securedListeners.open("SSL");
   const before = tls!.context;
   const set = (key: string, chain: string) => {
     const own = new Map([
@@ -78,10 +81,10 @@ it("changed settings hold for new connections; those that cannot be used do not"
   expect(tls!.context).toBe(before);
   set(other.key, other.certificate);
   while (tls!.context === before) await new Promise((resolve) => setTimeout(resolve, 5));
-  doors.stop();
+  securedListeners.stop();
 });
 
 it("rules that cannot be read stop the start", async () => {
-  const { doors } = open({ "ssl.principal.mapping.rules": "RULE:(/" });
-  await expect(doors.open("SSL")).rejects.toThrow("listener SSL: ssl.principal.mapping.rules: ");
+  const { securedListeners } = open({ "ssl.principal.mapping.rules": "RULE:(/" });
+  await expect(securedListeners.open("SSL")).rejects.toThrow("listener SSL: ssl.principal.mapping.rules: ");
 });

@@ -1,8 +1,8 @@
 import { KafkaError } from "@moldau/base";
 import { isClientError, type KafkaClientError } from "../client-error";
 
-/** Whether a certificate, a login or the settings for them were refused: that will not change by itself. */
-export function isRefusal(error: unknown): error is KafkaClientError {
+/** Whether a certificate, SASL credentials or the settings for them were rejected. A retry does not help. */
+export function isAuthenticationError(error: unknown): error is KafkaClientError {
   return isClientError(
     error,
     KafkaError.SASL_AUTHENTICATION_FAILED,

@@ -1,12 +1,12 @@
 import { FileRange } from "@moldau/base";
 import { buildBatch } from "@moldau/record-batch";
-import { AnswerMemory } from "./answer-memory";
+import { ResponseMemory } from "./response-memory";
 import { appendOf, noContext, readOf, TestCluster } from "../testing/test-cluster";
 
 const MB = 1024 * 1024;
 
 it("gives smaller shares the more is in use, frees them, and does not count reads that the caller keeps", () => {
-  const memory = new AnswerMemory();
+  const memory = new ResponseMemory();
   let released = 0;
   const read = (sizeBytes: number) => ({
     chunks: [],

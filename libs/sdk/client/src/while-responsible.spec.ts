@@ -1,0 +1,26 @@
+import { whileResponsible } from "./while-responsible";
+
+it("gives up a silent node as soon as another one is responsible", async () => {
+  let checks = 0;
+  let giveUp = (): void => undefined;
+  const response = new Promise<string>((_resolve, reject) => (giveUp = () => reject(new Error("moved"))));
+  const isResponsible = () => Promise.resolve(++checks < 3);
+  await expect(
+    whileResponsible(response, { checkIntervalMs: 1, isResponsible, giveUp: () => giveUp() }),
+  ).rejects.toThrow("moved");
+  expect(checks).toBe(3);
+});
+
+it("keeps waiting while nobody can say who is responsible, and asks nobody about a quick answer", async () => {
+  const isResponsible = jest.fn(() => Promise.reject(new Error("not now")));
+  const giveUp = jest.fn();
+  const late = new Promise<string>((resolve) => setTimeout(() => resolve("late"), 20));
+  expect(await whileResponsible(late, { checkIntervalMs: 1, isResponsible, giveUp })).toBe("late");
+  expect(isResponsible).toHaveBeenCalled();
+  isResponsible.mockClear();
+  expect(await whileResponsible(Promise.resolve("quick"), { checkIntervalMs: 1_000, isResponsible, giveUp })).toBe(
+    "quick",
+  );
+  expect(isResponsible).not.toHaveBeenCalled();
+  expect(giveUp).not.toHaveBeenCalled();
+});
