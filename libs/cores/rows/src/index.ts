@@ -1,2 +1,5 @@
-export { Decimal } from "./decimal";
-export type * from "./types";
+export * from "./decimal";
+export * from "./int64";
+export * from "./times";
+export * from "./types";
+export * from "./value-error";

@@ -34,3 +34,47 @@ export type Value =
 
 /** One value for each column, in order. */
 export type Row = readonly Value[];
+
+export const Types = {
+  BOOLEAN: { kind: "BOOLEAN" },
+  INTEGER: { kind: "INTEGER" },
+  BIGINT: { kind: "BIGINT" },
+  DOUBLE: { kind: "DOUBLE" },
+  STRING: { kind: "STRING" },
+  BYTES: { kind: "BYTES" },
+  DATE: { kind: "DATE" },
+  TIME: { kind: "TIME" },
+  TIMESTAMP: { kind: "TIMESTAMP" },
+  decimal: (precision: number, scale: number) => ({ kind: "DECIMAL", precision, scale }) as const,
+  array: (element: DataType) => ({ kind: "ARRAY", element }) as const,
+  map: (key: DataType, value: DataType) => ({ kind: "MAP", key, value }) as const,
+  struct: (fields: readonly Field[]) => ({ kind: "STRUCT", fields }) as const,
+} as const;
+
+export function typesEqual(a: DataType, b: DataType): boolean {
+  return a === b || formatType(a, JSON.stringify) === formatType(b, JSON.stringify);
+}
+
+/** As SQL writes it, for example `ARRAY<DECIMAL(4, 2)>`. `quote` formats the names of fields. */
+export function formatType(type: DataType, quote: (name: string) => string = (name) => name): string {
+  switch (type.kind) {
+    case "DECIMAL":
+      return `DECIMAL(${type.precision}, ${type.scale})`;
+    case "ARRAY":
+      return `ARRAY<${formatType(type.element, quote)}>`;
+    case "MAP":
+      return `MAP<${formatType(type.key, quote)}, ${formatType(type.value, quote)}>`;
+    case "STRUCT":
+      return `STRUCT<${type.fields.map((field) => `${quote(field.name)} ${formatType(field.type, quote)}`).join(", ")}>`;
+    default:
+      return type.kind;
+  }
+}
+
+/** Whether the type, or a type nested in it, satisfies `test`. */
+export function containsType(type: DataType, test: (type: DataType) => boolean): boolean {
+  if (test(type)) return true;
+  if (type.kind === "ARRAY") return containsType(type.element, test);
+  if (type.kind === "MAP") return containsType(type.key, test) || containsType(type.value, test);
+  return type.kind === "STRUCT" && type.fields.some((field) => containsType(field.type, test));
+}

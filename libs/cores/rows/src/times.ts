@@ -1,0 +1,93 @@
+// DATE, TIME and TIMESTAMP as ISO 8601 text, in UTC and the proleptic Gregorian calendar.
+import { excerpt, ValueError } from "./value-error";
+
+export const DAY_MS = 86_400_000;
+
+export interface CivilDate {
+  readonly year: number;
+  /** 1 to 12. */
+  readonly month: number;
+  readonly day: number;
+}
+
+/** Days in 400 years, after which the calendar repeats. */
+const ERA_DAYS = 146_097;
+/** From 0000-03-01 to 1970-01-01. Years that begin in March have their leap day last. */
+const EPOCH_DAY = 719_468;
+
+/** Days since the epoch. */
+export function daysOf({ year, month, day }: CivilDate): number {
+  const marchYear = month > 2 ? year : year - 1;
+  const era = Math.floor(marchYear / 400);
+  return (
+    era * ERA_DAYS + daysBeforeYear(marchYear - era * 400) + daysBeforeMonth((month + 9) % 12) + day - 1 - EPOCH_DAY
+  );
+}
+
+export function civilDateOf(days: number): CivilDate {
+  const era = Math.floor((days + EPOCH_DAY) / ERA_DAYS);
+  const dayOfEra = days + EPOCH_DAY - era * ERA_DAYS;
+  let year = Math.min(Math.floor(dayOfEra / 365), 399);
+  if (daysBeforeYear(year) > dayOfEra) year--;
+  const dayOfYear = dayOfEra - daysBeforeYear(year);
+  const marchMonth = Math.floor((5 * dayOfYear + 2) / 153);
+  const month = ((marchMonth + 2) % 12) + 1;
+  return { year: era * 400 + year + Number(month <= 2), month, day: dayOfYear - daysBeforeMonth(marchMonth) + 1 };
+}
+
+function daysBeforeYear(yearOfEra: number): number {
+  return yearOfEra * 365 + Math.floor(yearOfEra / 4) - Math.floor(yearOfEra / 100);
+}
+
+function daysBeforeMonth(marchMonth: number): number {
+  return Math.floor((153 * marchMonth + 2) / 5);
+}
+
+const padded = (value: number, digits = 2) => String(value).padStart(digits, "0");
+
+/** `2024-01-31` */
+export function formatDate(days: number): string {
+  const { year, month, day } = civilDateOf(days);
+  return `${year < 0 ? "-" : year > 9999 ? "+" : ""}${padded(Math.abs(year), 4)}-${padded(month)}-${padded(day)}`;
+}
+
+/** `23:59:01.500`, always with seconds and milliseconds. */
+export function formatTime(ms: number): string {
+  const part = (unitMs: number, count: number) => padded(Math.floor(ms / unitMs) % count);
+  return `${part(3_600_000, 24)}:${part(60_000, 60)}:${part(1000, 60)}.${padded(ms % 1000, 3)}`;
+}
+
+/** `2024-01-31T23:59:01.500` */
+export function formatTimestamp(ms: number): string {
+  const days = Math.floor(ms / DAY_MS);
+  return `${formatDate(days)}T${formatTime(ms - days * DAY_MS)}`;
+}
+
+/** The day, or the month and the day, may be left out. @throws ValueError */
+export function parseDate(text: string): number {
+  const parts = /^(\d{4}|[+-]\d{4,6})(?:-(\d\d)(?:-(\d\d))?)?$/.exec(text);
+  if (parts !== null) {
+    const date = { year: Number(parts[1]), month: Number(parts[2] ?? 1), day: Number(parts[3] ?? 1) };
+    const days = daysOf(date);
+    const { month, day } = civilDateOf(days);
+    if (month === date.month && day === date.day) return days;
+  }
+  throw new ValueError(`${excerpt(text)} is not a date of the form yyyy-MM-dd`);
+}
+
+/** Parts may be left out from the end. Digits beyond milliseconds are dropped. @throws ValueError */
+export function parseTime(text: string): number {
+  const parts = /^([01]\d|2[0-3])(?::([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,9}))?)?)?$/.exec(text);
+  if (parts === null) throw new ValueError(`${excerpt(text)} is not a time of the form HH:mm:ss.SSS`);
+  const [, hours, minutes = "0", seconds = "0", fraction = ""] = parts;
+  return ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000 + Number(`${fraction}000`.slice(0, 3));
+}
+
+/** A date, optionally followed by `T` or a space, a time, and `Z` or an offset; UTC without one. @throws ValueError */
+export function parseTimestamp(text: string): number {
+  const parts = /^([+-]?[\d-]{4,12})(?:[T ]([\d:.]{0,18})(?:Z|([+-])(\d\d)(?::?([0-5]\d))?)?)?$/.exec(text);
+  if (parts === null) throw new ValueError(`${excerpt(text)} is not a timestamp of the form yyyy-MM-ddTHH:mm:ss.SSS`);
+  const [, date, time, sign, hours = "0", minutes = "0"] = parts;
+  const offsetMs = (sign === "-" ? -60_000 : 60_000) * (Number(hours) * 60 + Number(minutes));
+  return parseDate(date!) * DAY_MS + (time ? parseTime(time) : 0) - offsetMs;
+}
