@@ -1,0 +1,179 @@
+import type * as Ast from "./ast";
+import {
+  formatExpression,
+  formatExpressions,
+  formatOperand,
+  formatTypeNode,
+  quoteName,
+  quoteString,
+} from "./format-expression";
+import { Precedence } from "./precedence";
+
+/** The statement on one line, with its semicolon. Parsing the text gives the same tree. */
+export function formatStatement(statement: Ast.Statement): string {
+  return `${body(statement)};`;
+}
+
+/** Joins the parts that are present. */
+function words(...parts: (string | false | undefined)[]): string {
+  return parts.filter(Boolean).join(" ");
+}
+
+const name = ({ text }: Ast.Name) => quoteName(text);
+const duration = (prefix: string, value?: Ast.Duration) => value && words(prefix, `${value.amount} ${value.unit}`);
+const number = (prefix: string, value?: number) => value !== undefined && `${prefix} ${value}`;
+const list = <T>(items: readonly T[], format: (item: T) => string) =>
+  items.length > 0 && `(${items.map(format).join(", ")})`;
+
+function body(node: Ast.Statement): string {
+  switch (node.kind) {
+    case "query":
+      return query(node);
+    case "createSource":
+      return words("CREATE", node.orReplace && "OR REPLACE", node.readOnly && "SOURCE", definition(node));
+    case "createAsSelect":
+      return words("CREATE", node.orReplace && "OR REPLACE", definition(node), "AS", query(node.query));
+    case "insertSelect":
+      return words("INSERT INTO", name(node.target), properties(node.properties), query(node.query));
+    case "insertValues":
+      return words("INSERT INTO", row(node, "VALUES"));
+    case "alterSource": {
+      const additions = node.addColumns.map((added) => `ADD COLUMN ${column(added)}`).join(", ");
+      return words("ALTER", node.sourceKind, name(node.name), additions);
+    }
+    case "dropSource": {
+      const { sourceKind, ifExists, deleteTopic } = node;
+      return words("DROP", sourceKind, ifExists && "IF EXISTS", name(node.name), deleteTopic && "DELETE TOPIC");
+    }
+    case "createType":
+      return words("CREATE TYPE", node.ifNotExists && "IF NOT EXISTS", name(node.name), "AS", formatTypeNode(node.type));
+    case "dropType":
+      return words("DROP TYPE", node.ifExists && "IF EXISTS", name(node.name));
+    case "show":
+      return words("SHOW", node.all && "ALL", node.listing, node.extended && "EXTENDED");
+    case "describeSource":
+      return words("DESCRIBE", name(node.name), node.extended && "EXTENDED");
+    case "describeSources":
+      return words("DESCRIBE", `${node.sourceKind}S`, node.extended && "EXTENDED");
+    case "describeFunction":
+      return `DESCRIBE FUNCTION ${name(node.name)}`;
+    case "explain":
+      return `EXPLAIN ${body(node.statement)}`;
+    case "explainQuery":
+      return `EXPLAIN ${name(node.queryId)}`;
+    case "print":
+      return words(
+        `PRINT ${quoteString(node.topic.text)}`,
+        node.fromBeginning && "FROM BEGINNING",
+        number("INTERVAL", node.interval),
+        number("LIMIT", node.limit),
+      );
+    case "controlQuery":
+      return words(node.action, node.queryId ? name(node.queryId) : "ALL");
+    case "set":
+    case "alterSystem":
+      return `${node.kind === "set" ? "SET" : "ALTER SYSTEM"} ${quoteString(node.name.text)} = ${quoteString(node.value)}`;
+    case "unset":
+      return `UNSET ${quoteString(node.name.text)}`;
+    case "define":
+      return `DEFINE ${name(node.name)} = ${quoteString(node.value)}`;
+    case "undefine":
+      return `UNDEFINE ${name(node.name)}`;
+    case "runScript":
+      return `RUN SCRIPT ${quoteString(node.path)}`;
+    case "assertTopic":
+      return words(
+        node.exists ? "ASSERT" : "ASSERT NOT EXISTS",
+        `TOPIC ${quoteString(node.topic.text)}`,
+        properties(node.properties),
+        duration("TIMEOUT", node.timeout),
+      );
+    case "assertSchema":
+      return words(
+        node.exists ? "ASSERT SCHEMA" : "ASSERT NOT EXISTS SCHEMA",
+        node.subject && `SUBJECT ${quoteString(node.subject.text)}`,
+        number("ID", node.id),
+        duration("TIMEOUT", node.timeout),
+      );
+    case "assertValues":
+      return node.tombstone ? `ASSERT NULL VALUES ${row(node, "KEY")}` : `ASSERT VALUES ${row(node, "VALUES")}`;
+    case "assertSource":
+      return `ASSERT ${definition(node.source)}`;
+    case "connector":
+      return node.text;
+  }
+}
+
+function definition(node: Ast.CreateSource | Ast.CreateAsSelect): string {
+  const columns = node.kind === "createSource" && list(node.columns, column);
+  const ifNotExists = node.ifNotExists && "IF NOT EXISTS";
+  return words(node.sourceKind, ifNotExists, name(node.name), columns, properties(node.properties));
+}
+
+function column(node: Ast.ColumnDefinition): string {
+  const constraint = node.headerKey === undefined ? node.constraint : `HEADER(${quoteString(node.headerKey)})`;
+  return words(name(node.name), formatTypeNode(node.type), constraint);
+}
+
+function properties(nodes: readonly Ast.Property[]): string | false {
+  const key = ({ text }: Ast.Name) => (quoteName(text) === text ? text : quoteString(text));
+  const entries = list(nodes, (property) => `${key(property.name)}=${property.value.text}`);
+  return entries && `WITH ${entries}`;
+}
+
+function row(node: Ast.StatementOf<"insertValues" | "assertValues">, keyword: string): string {
+  return words(name(node.target), list(node.columns, name), keyword, `(${formatExpressions(node.values)})`);
+}
+
+function query(node: Ast.Query): string {
+  return words(
+    `SELECT ${node.select.map(selectItem).join(", ")} FROM ${relation(node.from)}`,
+    node.joins.map(join).join(" "),
+    node.window && window(node.window),
+    node.where && `WHERE ${formatExpression(node.where)}`,
+    node.groupBy.length > 0 && `GROUP BY ${formatExpressions(node.groupBy)}`,
+    node.partitionBy.length > 0 && `PARTITION BY ${formatExpressions(node.partitionBy)}`,
+    node.having && `HAVING ${formatExpression(node.having)}`,
+    node.orderBy.length > 0 && `ORDER BY ${node.orderBy.map(sortKey).join(", ")}`,
+    node.emit && `EMIT ${node.emit}`,
+    number("LIMIT", node.limit),
+  );
+}
+
+function selectItem(node: Ast.SelectItem): string {
+  switch (node.kind) {
+    case "all":
+      return node.source ? `${name(node.source)}.*` : "*";
+    case "allFields":
+      return `${formatOperand(node.base, Precedence.primary)}->*`;
+    case "expression":
+      return words(formatExpression(node.expression), node.alias && `AS ${name(node.alias)}`);
+  }
+}
+
+function relation(node: Ast.Relation): string {
+  return words(name(node.name), node.alias && `AS ${name(node.alias)}`);
+}
+
+function join({ kind, right, within, on }: Ast.Join): string {
+  return words(kind, "JOIN", relation(right), within && withinClause(within), "ON", formatExpression(on));
+}
+
+function withinClause({ before, after, grace }: Ast.Within): string {
+  const [from, to] = [duration("", before), duration("", after)];
+  return words("WITHIN", from === to ? from : `(${from}, ${to})`, duration("GRACE PERIOD", grace));
+}
+
+function window(node: Ast.Window): string {
+  const parts = [
+    node.kind === "SESSION" ? duration("", node.gap) : duration("SIZE", node.size),
+    node.kind === "HOPPING" && duration("ADVANCE BY", node.advance),
+    duration("RETENTION", node.retention),
+    duration("GRACE PERIOD", node.grace),
+  ];
+  return `WINDOW ${node.kind} (${parts.filter(Boolean).join(", ")})`;
+}
+
+function sortKey({ expression, descending, nulls }: Ast.SortKey): string {
+  return words(formatExpression(expression), descending && "DESC", nulls && `NULLS ${nulls}`);
+}

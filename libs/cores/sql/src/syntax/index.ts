@@ -1,0 +1,12 @@
+export type * from "./ast";
+export { NESTING_MAX, STATEMENT_LENGTH_MAX } from "./cursor";
+export { formatExpression, formatTypeNode, quoteName, quoteString } from "./format-expression";
+export { formatStatement } from "./format-statement";
+export { RESERVED_WORDS, type Token, type TokenKind, tokensOf } from "./lexer";
+export { nearest } from "./nearest";
+export { UNIT_MS } from "./parse-literal";
+export { parseColumns, parseExpression, parseStatement, parseType } from "./parse-statement";
+export { DECIMAL_PRECISION_MAX, resolveType } from "./parse-type";
+export { isComplete, type ScriptStatement, splitScript, substituteVariables } from "./script";
+export { abbreviate, type ErrorPosition, NO_SPAN, type Span, SqlError } from "./sql-error";
+export { childrenOf, descendantsOf, mapChildren, rewrite } from "./traverse";

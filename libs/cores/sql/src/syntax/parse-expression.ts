@@ -1,0 +1,239 @@
+// A Pratt parser: `operand` reads what can start an expression, and `extend` applies one operator to its left side.
+import type { ArithmeticOperator, CaseBranch, ComparisonOperator, Expression, Name } from "./ast";
+import { type Cursor, isToken, NESTING_MAX, requireDistinct } from "./cursor";
+import { acceptLiteral, parseTimeUnit } from "./parse-literal";
+import { parseTypeNode } from "./parse-type";
+import { Precedence } from "./precedence";
+import { SqlError } from "./sql-error";
+import { childrenOf } from "./traverse";
+
+const OPERATORS: ReadonlyMap<string, number> = new Map([
+  ["OR", Precedence.or],
+  ["AND", Precedence.and],
+  ...["=", "<>", "!=", "<", "<=", ">", ">=", "IS", "NOT", "BETWEEN", "IN", "LIKE"].map(
+    (text) => [text, Precedence.predicate] as const,
+  ),
+  ["||", Precedence.concatenation],
+  ["+", Precedence.sum],
+  ["-", Precedence.sum],
+  ["*", Precedence.product],
+  ["/", Precedence.product],
+  ["%", Precedence.product],
+  ["AT", Precedence.timeZone],
+  ["[", Precedence.primary],
+  ["->", Precedence.primary],
+]);
+
+const TAKES_TIME_UNIT = /^(DATE|TIME|TIMESTAMP)(ADD|SUB)$/;
+
+export function parseExpressionAt(cursor: Cursor): Expression {
+  return new ExpressionParser(cursor).expression();
+}
+
+class ExpressionParser {
+  /** A chain such as `a + b + c` makes a deep tree without any recursion of the parser. */
+  private readonly heights = new Map<Expression, number>();
+  private parameters: readonly string[] = [];
+
+  constructor(private readonly cursor: Cursor) {}
+
+  /** Reads an expression whose operators bind more tightly than `floor`. */
+  expression(floor = 0): Expression {
+    const { cursor } = this;
+    return cursor.nested(() => {
+      const first = cursor.token;
+      let left = this.measured(this.operand());
+      for (;;) {
+        const { kind, value } = cursor.token;
+        const precedence = kind === "word" || kind === "symbol" ? OPERATORS.get(value) : undefined;
+        if (precedence === undefined || precedence <= floor || cursor.sees("->", "*")) return left;
+        const node = this.extend(left, precedence);
+        left = this.measured({ ...node, at: cursor.since(first) });
+      }
+    });
+  }
+
+  private measured(node: Expression): Expression {
+    const height = 1 + childrenOf(node).reduce((max, child) => Math.max(max, this.heights.get(child) ?? 1), 0);
+    if (height > NESTING_MAX) throw this.cursor.tooDeep();
+    this.heights.set(node, height);
+    return node;
+  }
+
+  private extend(left: Expression, precedence: number): Expression {
+    const { cursor } = this;
+    if (precedence === Precedence.predicate) return this.predicate(left);
+    const { value: operator } = cursor.token;
+    const at = cursor.spanOf(cursor.advance());
+    switch (operator) {
+      case "AND":
+      case "OR": {
+        const operands = [left];
+        do operands.push(this.expression(precedence));
+        while (cursor.acceptPhrase(operator));
+        return { kind: "logical", operator, operands, at };
+      }
+      case "||":
+        return { kind: "call", name: { text: "CONCAT", at }, args: [left, this.expression(precedence)], at };
+      case "AT":
+        cursor.expect("TIME", "ZONE");
+        return { kind: "atTimeZone", operand: left, zone: cursor.string("a time zone in single quotes").text, at };
+      case "[": {
+        const index = this.expression();
+        cursor.expect("]");
+        return { kind: "subscript", base: left, index, at };
+      }
+      case "->":
+        return { kind: "field", base: left, name: cursor.name("a field name"), at };
+      default: {
+        const right = this.expression(precedence);
+        return { kind: "arithmetic", operator: operator as ArithmeticOperator, left, right, at };
+      }
+    }
+  }
+
+  private predicate(operand: Expression): Expression {
+    const { cursor } = this;
+    const { at } = operand;
+    const side = () => this.expression(Precedence.predicate);
+    if (cursor.token.kind === "symbol") {
+      const operator = cursor.advance().value.replace("!=", "<>") as ComparisonOperator;
+      return { kind: "comparison", operator, left: operand, right: side(), at };
+    }
+    if (cursor.acceptPhrase("IS")) {
+      const negated = cursor.accept("NOT");
+      if (cursor.accept("NULL")) return { kind: "isNull", negated, operand, at };
+      cursor.expect("DISTINCT", "FROM");
+      const operator = negated ? "IS NOT DISTINCT FROM" : "IS DISTINCT FROM";
+      return { kind: "comparison", operator, left: operand, right: side(), at };
+    }
+    const negated = cursor.acceptPhrase("NOT");
+    switch (cursor.expectOneOf("BETWEEN", "IN", "LIKE")) {
+      case "BETWEEN": {
+        const low = side();
+        cursor.expect("AND");
+        return { kind: "between", negated, operand, low, high: side(), at };
+      }
+      case "IN": {
+        const list = cursor.parenthesized(() => cursor.list(() => this.expression()));
+        return { kind: "in", negated, operand, list, at };
+      }
+      case "LIKE": {
+        const pattern = side();
+        const escape = cursor.accept("ESCAPE") ? cursor.string() : undefined;
+        if (escape && escape.text.length !== 1) throw new SqlError("ESCAPE takes exactly one character.", escape.at);
+        return { kind: "like", negated, operand, pattern, escape: escape?.text, at };
+      }
+    }
+  }
+
+  private operand(): Expression {
+    const { cursor } = this;
+    const literal = acceptLiteral(cursor);
+    if (literal) return literal;
+    const first = cursor.token;
+    const at = () => cursor.since(first);
+    if (cursor.sees("(")) return cursor.parenthesized(() => this.expression());
+    if (cursor.acceptPhrase("NOT")) return { kind: "not", operand: this.expression(Precedence.not), at: at() };
+    if (cursor.sees("-") || cursor.sees("+")) {
+      const operator = cursor.advance().value as "+" | "-";
+      return { kind: "sign", operator, operand: this.expression(Precedence.sign), at: at() };
+    }
+    if (cursor.sees("CASE")) return this.case();
+    if (cursor.acceptPhrase("CAST")) {
+      cursor.expect("(");
+      const operand = this.expression();
+      cursor.expect("AS");
+      const type = parseTypeNode(cursor);
+      cursor.expect(")");
+      return { kind: "cast", operand, type, at: at() };
+    }
+    if (cursor.acceptPhrase("ARRAY", "[")) {
+      return { kind: "array", elements: cursor.listUntil("]", () => this.expression()), at: at() };
+    }
+    if (cursor.acceptPhrase("MAP", "(")) {
+      const entries = cursor.listUntil(")", () => ({ key: this.expression(), value: this.assigned() }));
+      return { kind: "map", entries, at: at() };
+    }
+    if (cursor.acceptPhrase("STRUCT", "(")) {
+      const fields = cursor.listUntil(")", () => ({ name: cursor.name("a field name"), value: this.assigned() }));
+      requireDistinct(
+        fields.map(({ name }) => name),
+        "field",
+      );
+      return { kind: "struct", fields, at: at() };
+    }
+    if (["DATE", "TIME", "TIMESTAMP"].some((word) => cursor.sees(word)) && cursor.peek().kind === "string") {
+      const type = parseTypeNode(cursor);
+      return { kind: "cast", type, operand: acceptLiteral(cursor)!, at: at() };
+    }
+    if (!cursor.seesName()) cursor.fail("an expression");
+    return this.named(cursor.name());
+  }
+
+  private assigned(): Expression {
+    this.cursor.expect(":=");
+    return this.expression();
+  }
+
+  private named(name: Name): Expression {
+    const { cursor } = this;
+    if (cursor.acceptPhrase("(")) {
+      let index = 0;
+      const args = cursor.acceptPhrase("*", ")") ? [] : cursor.listUntil(")", () => this.argument(name, index++));
+      return { kind: "call", name: { text: name.text.toUpperCase(), at: name.at }, args, at: cursor.since(name.at) };
+    }
+    if (cursor.acceptPhrase(".")) {
+      return { kind: "column", source: name.text, name: cursor.name("a column name").text, at: cursor.since(name.at) };
+    }
+    return { kind: this.parameters.includes(name.text) ? "parameter" : "column", name: name.text, at: name.at };
+  }
+
+  private argument(callee: Name, index: number): Expression {
+    const { cursor } = this;
+    const first = cursor.token;
+    if (index === 0 && TAKES_TIME_UNIT.test(callee.text.toUpperCase())) {
+      return { kind: "timeUnit", unit: parseTimeUnit(cursor), at: cursor.since(first) };
+    }
+    if (!this.seesLambda()) return this.expression();
+    const names = cursor.sees("(") ? cursor.parenthesized(() => cursor.list(() => cursor.name())) : [cursor.name()];
+    requireDistinct(names, "lambda parameter");
+    cursor.expect("=>");
+    const outer = this.parameters;
+    const parameters = names.map(({ text }) => text);
+    const reused = names.find(({ text }) => outer.includes(text));
+    if (reused) throw new SqlError(`An enclosing lambda already has a parameter ${reused.text}.`, reused.at);
+    if (names.length > 3) throw new SqlError("A lambda has at most three parameters.", names[3]!.at);
+    this.parameters = [...outer, ...parameters];
+    const body = this.expression();
+    this.parameters = outer;
+    return this.measured({ kind: "lambda", parameters, body, at: cursor.since(first) });
+  }
+
+  private seesLambda(): boolean {
+    const { cursor } = this;
+    let token = cursor.token;
+    if (isToken(token, "(")) {
+      do token = cursor.peek(cursor.peek(token));
+      while (isToken(token, ","));
+      if (!isToken(token, ")")) return false;
+    }
+    return isToken(cursor.peek(token), "=>");
+  }
+
+  private case(): Expression {
+    const { cursor } = this;
+    const first = cursor.advance();
+    const operand = cursor.sees("WHEN") ? undefined : this.expression();
+    const branches: CaseBranch[] = [];
+    cursor.expect("WHEN");
+    do {
+      const when = this.expression();
+      cursor.expect("THEN");
+      branches.push({ when, result: this.expression() });
+    } while (cursor.accept("WHEN"));
+    const otherwise = cursor.accept("ELSE") ? this.expression() : undefined;
+    cursor.expect("END");
+    return { kind: "case", operand, branches, otherwise, at: cursor.since(first) };
+  }
+}

@@ -1,0 +1,93 @@
+import type { DataType, PrimitiveKind } from "@moldau/rows";
+import type { TypeNode } from "./ast";
+import { type Cursor, requireDistinct } from "./cursor";
+import { nearest } from "./nearest";
+import { abbreviate, SqlError } from "./sql-error";
+
+/** ksqlDB has no limit. This one bounds the cost of arithmetic. */
+export const DECIMAL_PRECISION_MAX = 1000;
+
+const PRIMITIVES: ReadonlyMap<string, PrimitiveKind> = new Map([
+  ["BOOLEAN", "BOOLEAN"],
+  ["INT", "INTEGER"],
+  ["INTEGER", "INTEGER"],
+  ["BIGINT", "BIGINT"],
+  ["DOUBLE", "DOUBLE"],
+  ["STRING", "STRING"],
+  ["VARCHAR", "STRING"],
+  ["BYTES", "BYTES"],
+  ["DATE", "DATE"],
+  ["TIME", "TIME"],
+  ["TIMESTAMP", "TIMESTAMP"],
+]);
+
+export function parseTypeNode(cursor: Cursor): TypeNode {
+  return cursor.nested(() => {
+    const first = cursor.token;
+    if (cursor.acceptPhrase("ARRAY", "<")) {
+      const element = parseTypeNode(cursor);
+      cursor.expect(">");
+      return { kind: "ARRAY", element, at: cursor.since(first) };
+    }
+    if (cursor.acceptPhrase("MAP", "<")) {
+      const key = parseTypeNode(cursor);
+      cursor.expect(",");
+      const value = parseTypeNode(cursor);
+      cursor.expect(">");
+      return { kind: "MAP", key, value, at: cursor.since(first) };
+    }
+    if (cursor.acceptPhrase("STRUCT", "<>")) return { kind: "STRUCT", fields: [], at: cursor.since(first) };
+    if (cursor.acceptPhrase("STRUCT", "<")) {
+      const fields = cursor.listUntil(">", () => ({ name: cursor.name("a field name"), type: parseTypeNode(cursor) }));
+      requireDistinct(
+        fields.map(({ name }) => name),
+        "field",
+      );
+      return { kind: "STRUCT", fields, at: cursor.since(first) };
+    }
+    if (cursor.sees("DECIMAL")) return parseDecimal(cursor);
+    if (!cursor.seesName()) cursor.fail("a type");
+    const { text, at } = cursor.name();
+    const kind = PRIMITIVES.get(text);
+    if (kind === "STRING") cursor.acceptPhrase("(", "STRING", ")");
+    return kind ? { kind, at } : { kind: "CUSTOM", name: text, at };
+  });
+}
+
+function parseDecimal(cursor: Cursor): TypeNode {
+  const first = cursor.advance();
+  cursor.expect("(");
+  const precision = cursor.integer();
+  cursor.expect(",");
+  const scale = cursor.integer();
+  cursor.expect(")");
+  const at = cursor.since(first);
+  if (precision < 1 || precision > DECIMAL_PRECISION_MAX) {
+    throw new SqlError(`The precision of a DECIMAL must be between 1 and ${DECIMAL_PRECISION_MAX}.`, at);
+  }
+  if (scale > precision) throw new SqlError("The scale of a DECIMAL cannot exceed its precision.", at);
+  return { kind: "DECIMAL", precision, scale, at };
+}
+
+/** The type that a node names. `customTypes` are those of CREATE TYPE. */
+export function resolveType(node: TypeNode, customTypes?: ReadonlyMap<string, DataType>): DataType {
+  const resolve = (child: TypeNode) => resolveType(child, customTypes);
+  switch (node.kind) {
+    case "DECIMAL":
+      return { kind: "DECIMAL", precision: node.precision, scale: node.scale };
+    case "ARRAY":
+      return { kind: "ARRAY", element: resolve(node.element) };
+    case "MAP":
+      return { kind: "MAP", key: resolve(node.key), value: resolve(node.value) };
+    case "STRUCT":
+      return { kind: "STRUCT", fields: node.fields.map(({ name, type }) => ({ name: name.text, type: resolve(type) })) };
+    case "CUSTOM": {
+      const type = customTypes?.get(node.name);
+      if (type) return type;
+      const suggestion = nearest(node.name, [...PRIMITIVES.keys(), ...(customTypes?.keys() ?? [])]);
+      throw new SqlError(`Unknown type ${abbreviate(node.name)}.`, node.at, suggestion);
+    }
+    default:
+      return { kind: node.kind };
+  }
+}
