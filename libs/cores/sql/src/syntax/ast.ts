@@ -167,7 +167,13 @@ export type Statement =
       | { kind: "assertTopic"; exists: boolean; topic: Name; properties: readonly Property[]; timeout?: Duration }
       | { kind: "assertSchema"; exists: boolean; subject?: Name; id?: number; timeout?: Duration }
       /** This and the next statement belong to test scripts. `tombstone` is ASSERT NULL VALUES. */
-      | { kind: "assertValues"; tombstone: boolean; target: Name; columns: readonly Name[]; values: readonly Expression[] }
+      | {
+          kind: "assertValues";
+          tombstone: boolean;
+          target: Name;
+          columns: readonly Name[];
+          values: readonly Expression[];
+        }
       | { kind: "assertSource"; source: CreateSource }
       /** Any statement about Kafka Connect, so that the caller can reject it with a reason. */
       | { kind: "connector"; text: string }

@@ -85,7 +85,6 @@ export class Cursor {
       throw this.error(`Expected ${what}, but ${value} is a reserved word. To use it as a name, write \`${value}\`.`);
     }
     if (value === "") throw this.error("A name cannot be empty.");
-    if (kind === "word" && /^\d/.test(value)) throw this.error("A name that starts with a digit must be quoted.");
     return { text: value, at: this.spanOf(this.advance()) };
   }
 

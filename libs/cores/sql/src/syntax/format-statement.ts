@@ -46,7 +46,13 @@ function body(node: Ast.Statement): string {
       return words("DROP", sourceKind, ifExists && "IF EXISTS", name(node.name), deleteTopic && "DELETE TOPIC");
     }
     case "createType":
-      return words("CREATE TYPE", node.ifNotExists && "IF NOT EXISTS", name(node.name), "AS", formatTypeNode(node.type));
+      return words(
+        "CREATE TYPE",
+        node.ifNotExists && "IF NOT EXISTS",
+        name(node.name),
+        "AS",
+        formatTypeNode(node.type),
+      );
     case "dropType":
       return words("DROP TYPE", node.ifExists && "IF EXISTS", name(node.name));
     case "show":

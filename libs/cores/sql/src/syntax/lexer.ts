@@ -28,7 +28,7 @@ const PATTERNS: readonly (readonly [TokenKind, RegExp])[] = [
   ["double", /(?:\d+(?:\.\d*)?|\.\d+)[eE][+-]?\d+(?![\w@])/y],
   ["decimal", /\d+\.\d*|\.\d+/y],
   ["integer", /\d+(?![\w@])/y],
-  // A name may start with a digit, which the parser rejects with a better message than the lexer could.
+  // A name may start with a digit.
   ["word", /\d[\w@]*/y],
   ["symbol", /<>|!=|<=|>=|:=|=>|->|\|\||[-+*/%=<>()[\],.;:]/y],
   ["variable", /\$\{[\w@]+\}/y],

@@ -225,7 +225,13 @@ function print(cursor: Cursor): Body {
   const intervalAt = cursor.spanOf(cursor.token);
   const interval = cursor.acceptOneOf("INTERVAL", "SAMPLE") && cursor.integer();
   if (interval === 0) throw new SqlError("The interval must be at least 1.", intervalAt);
-  return { kind: "print", topic, fromBeginning, interval, limit: cursor.accept("LIMIT") ? cursor.integer() : undefined };
+  return {
+    kind: "print",
+    topic,
+    fromBeginning,
+    interval,
+    limit: cursor.accept("LIMIT") ? cursor.integer() : undefined,
+  };
 }
 
 function runScript(cursor: Cursor): Body {

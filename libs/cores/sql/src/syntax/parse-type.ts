@@ -80,7 +80,10 @@ export function resolveType(node: TypeNode, customTypes?: ReadonlyMap<string, Da
     case "MAP":
       return { kind: "MAP", key: resolve(node.key), value: resolve(node.value) };
     case "STRUCT":
-      return { kind: "STRUCT", fields: node.fields.map(({ name, type }) => ({ name: name.text, type: resolve(type) })) };
+      return {
+        kind: "STRUCT",
+        fields: node.fields.map(({ name, type }) => ({ name: name.text, type: resolve(type) })),
+      };
     case "CUSTOM": {
       const type = customTypes?.get(node.name);
       if (type) return type;
