@@ -17,7 +17,7 @@ export function registry(program: Command, session: Session): void {
     .description("serve schemas over HTTP, for clients of Confluent's registry; stores them in the cluster")
     .option("--listen <host:port>", "where; 127.0.0.1:8081 by default")
     .option("--advertise <url>", "where the registry's other nodes reach this one")
-    .option("--name <host>", "name by which a reverse proxy on this machine calls it; repeat it", collect)
+    .option("--name <host>", "name by which a reverse proxy or a browser calls it; repeat it", collect)
     .option("--tls-keystore <path>", "key and certificate for HTTPS")
     .option("--tls-truststore <file>", "CA of the other nodes' certificates")
     .option("--config <file>", "schema-registry.properties; SCHEMA_REGISTRY_* variables and flags take precedence")

@@ -18,7 +18,7 @@ export function rest(program: Command, session: Session): void {
     .description("produce, consume and administer over HTTP, for clients of Confluent's REST proxy")
     .option("--listen <host:port>", "where; 127.0.0.1:8082 by default")
     .option("--advertise <url>", "where other proxies of this cluster reach this one")
-    .option("--name <host>", "name by which a reverse proxy on this machine calls it; repeat it", collect)
+    .option("--name <host>", "name by which a reverse proxy or a browser calls it; repeat it", collect)
     .option("--registry <url>", "schema registry, for Avro, JSON Schema and Protobuf")
     .option("--tls-keystore <path>", "key and certificate for HTTPS")
     .option("--tls-truststore <file>", "CA of the other proxies' certificates")

@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
-import type { ServerResponse } from "node:http";
-import { createServer } from "node:https";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { createServer, get } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -74,6 +74,19 @@ describe("a token", () => {
     expect(readCertificate(folder).checkIssued(readCertificate(folder))).toBe(false);
     expect(show([folder], Date.now())[0]!.purpose).toBe("node 4: broker");
     await expect(joinCluster(token, join(directory, "second"))).rejects.toThrow("cannot be reached");
+  });
+
+  it("is served only under the name that it contains", async () => {
+    const named = { ...where, advertised: "ca.example" };
+    const { token } = await invite(await createAuthority("cluster"), nodeRequest(broker, []), named);
+    const parsed = { ...parseToken(token), host: "127.0.0.1" };
+    const statusOf = async (host: string) => {
+      const to = { host: parsed.host, port: parsed.port, headers: { host }, rejectUnauthorized: false, agent: false };
+      const [response] = (await once(get(to), "response")) as [IncomingMessage];
+      return response.resume().statusCode;
+    };
+    expect([await statusOf("rebound.example"), await statusOf("ca.example")]).toEqual([403, 400]);
+    await joinCluster(formatToken(parsed), join(directory, "new"));
   });
 
   it("keeps its secret from others who have a certificate of the same authority", async () => {

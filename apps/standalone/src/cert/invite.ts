@@ -3,6 +3,7 @@ import type { IncomingMessage } from "node:http";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { timerMs } from "@moldau/base";
+import { isForeignHost } from "@moldau/net";
 import { type CertificateAndKey, type CertificateRequest, certifyKey, issueCertificate } from "@moldau/tls";
 import { formatToken } from "./token";
 
@@ -50,6 +51,9 @@ export async function invite(
 
   const server = createServer({ key: own.key, cert: own.certificate + signer! }, (incoming, response) => {
     const answer = (status: number, body: string): void => void response.writeHead(status).end(body);
+    if (isForeignHost(incoming, { names: [advertised], isComplete: true })) {
+      return answer(403, `this invitation is for ${advertised}, not for ${incoming.headers.host}`);
+    }
     void bodyOf(incoming)
       .then((text) => {
         const asked = JSON.parse(text) as Partial<JoinRequest>;

@@ -1,9 +1,9 @@
-import { createServer, type IncomingMessage } from "node:http";
+import { createServer } from "node:http";
 import type { Server as Listener, Socket } from "node:net";
 import { performance } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
 import { formatAddress, timerMs } from "@moldau/base";
-import { isOwnHost } from "@moldau/net";
+import { isForeignHost } from "@moldau/net";
 import type { ClusterTls } from "@moldau/rpc";
 import type { FinishedSpan, SpanQuery } from "@moldau/telemetry";
 import { type ConsoleMount, isForConsole } from "./console/mount-console";
@@ -55,7 +55,7 @@ export async function startAdminServer(options: {
   /** Served below `/console/`, by its own rules of access. */
   console?: ConsoleMount | undefined;
 }): Promise<AdminServer> {
-  const { isGuarded = !isLoopback(options.host) } = options;
+  const { isGuarded = !isLoopback(options.host), names = [] } = options;
   const access = adminAccess(isGuarded, options.tls);
   const metrics = oneAtATime(async () => Buffer.from(await options.source.metrics()));
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
@@ -71,7 +71,7 @@ export async function startAdminServer(options: {
         const refusal = options.console.refusal(isGuarded);
         return refusal === undefined ? options.console.handle(request, response) : answer(403, `${refusal}\n`);
       }
-      if (isForeign(request, options.names ?? [])) {
+      if (isForeignHost(request, { names, isComplete: names.length > 0 })) {
         return answer(403, `this port is not called ${request.headers.host}; add the name to moldau.admin.hosts\n`);
       }
       if (request.method !== "GET" && request.method !== "HEAD") return answer(405, "only GET\n");
@@ -124,12 +124,6 @@ export async function startAdminServer(options: {
       await closed;
     },
   };
-}
-
-/** On other addresses than loopback, probes and scrapes may use any name until the operator lists the names. */
-function isForeign({ headers, socket }: IncomingMessage, names: readonly string[]): boolean {
-  const isChecked = names.length > 0 || isLoopback((socket.localAddress ?? "").replace(/^::ffff:/, ""));
-  return isChecked && !isOwnHost(headers.host ?? "", names);
 }
 
 /** `ms` samples what runs now for so long; `trace` selects one trace. */

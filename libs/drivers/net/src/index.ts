@@ -13,4 +13,4 @@ export { connectLocally, listenLocally } from "./parcels/local-socket";
 export type { OutgoingParcel, ReceivedParcel } from "./parcels/parcel";
 export { ParcelSocket } from "./parcels/parcel-socket";
 export { workAtEndOfTurn, writeAtEndOfTurn } from "./end-of-turn";
-export { isOwnHost } from "./own-host";
+export { isForeignHost } from "./own-host";

@@ -1,5 +1,5 @@
 import { hostname } from "node:os";
-import { isOwnHost, namesInHostsFile } from "./own-host";
+import { isForeignHost, isOwnHost, namesInHostsFile } from "./own-host";
 
 it.each([
   ["localhost:9644", true],
@@ -28,4 +28,27 @@ it("the machine's name is its own, but not every name that begins with it", () =
 it("reads the names of a hosts file", () => {
   const text = "# 10.0.0.1 old.example\r\n127.0.1.1\tBuild-7.example.com build-7 # this machine\r\n\r\n";
   expect(namesInHostsFile(text)).toEqual(["build-7.example.com", "build-7"]);
+});
+
+describe("a request for an unknown name", () => {
+  const host = "registry.example:8081";
+  const isRejected = (localAddress: string, headers: object, rule = { names: [] as string[], isComplete: false }) =>
+    isForeignHost({ headers: { host, ...headers }, socket: { localAddress } }, rule);
+
+  it.each(["127.0.0.1", "::ffff:127.0.0.1", "::1"])("is rejected at %s", (address) => {
+    expect(isRejected(address, {})).toBe(true);
+  });
+
+  it.each([
+    ["a program", {}, false],
+    ["Node's fetch", { "sec-fetch-mode": "cors" }, false],
+    ["a link on another site", { referer: "http://wiki.example/" }, false],
+    ["a page behind an HTTPS proxy", { origin: `https://${host}`, referer: `https://${host}/ui` }, false],
+    ["a write of a page with that name", { origin: `http://${host}` }, true],
+    ["a read of a page with that name", { referer: `http://${host}/page` }, true],
+  ])("beyond loopback, from %s", (_, headers, expected) => {
+    expect(isRejected("10.0.0.5", headers)).toBe(expected);
+    expect(isRejected("10.0.0.5", headers, { names: ["other.example"], isComplete: true })).toBe(true);
+    expect(isRejected("10.0.0.5", headers, { names: ["registry.example"], isComplete: true })).toBe(false);
+  });
 });

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import type { IncomingHttpHeaders } from "node:http";
 import { hostname } from "node:os";
 import { join } from "node:path";
 
@@ -6,6 +7,37 @@ import { join } from "node:path";
 const own = /^(?:[^.:]*|[\d.]+|\[[^\]]+\]|.+\.(?:localhost|internal|local|lan|test|svc|home\.arpa))$/;
 
 let machineNames: readonly string[] | undefined;
+
+/** The parts of an HTTP request that the check of `Host` needs. */
+export interface HostedRequest {
+  readonly headers: IncomingHttpHeaders;
+  readonly socket: { readonly localAddress?: string | undefined };
+}
+
+export interface HostRule {
+  /** Further names of the server. */
+  readonly names: readonly string[];
+  /** Whether `names` is complete, so that every request can be checked. */
+  readonly isComplete: boolean;
+}
+
+/**
+ * Whether an HTTP request must be rejected because of its `Host`. Beyond loopback a server may have DNS names that it does not know.
+ * Unless they are listed, only requests from web pages are checked there.
+ */
+export function isForeignHost({ headers, socket }: HostedRequest, { names, isComplete }: HostRule): boolean {
+  const isOnLoopback = /^(?:(?:::ffff:)?127\.|::1$)/.test(socket.localAddress ?? "");
+  return (isComplete || isOnLoopback || mayBeRebound(headers)) && !isOwnHost(headers.host ?? "", names);
+}
+
+/**
+ * A page that rebinds its name calls its own origin, and over plain HTTP, because the server has no certificate for that name.
+ * Browsers send no Sec-Fetch headers to such an origin. A page can suppress `Referer`, but not the `Origin` of a write.
+ */
+function mayBeRebound({ host = "", origin, referer }: IncomingHttpHeaders): boolean {
+  const site = `http://${host}`.toLowerCase();
+  return origin?.toLowerCase() === site || referer?.toLowerCase().startsWith(`${site}/`) === true;
+}
 
 /**
  * Whether the `Host` of an HTTP request can mean this machine, or is one of `names`. A web page can point a name of its

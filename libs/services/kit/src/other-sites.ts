@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { isOwnHost } from "@moldau/net";
+import { isForeignHost } from "@moldau/net";
 import { HttpError } from "./http-error";
 
 export function isLoopback(host: string): boolean {
@@ -8,11 +8,16 @@ export function isLoopback(host: string): boolean {
 
 /**
  * Throws 403 for requests that a web page of another site makes in its visitor's browser: directly, or by pointing its own name at this
- * machine. `names` are further host names of the service, such as that of a reverse proxy on this machine.
+ * machine. `names` are further host names of the service, such as that of a reverse proxy. With `checksAllHosts`
+ * it has no others (moldau.host.check=all).
  */
-export function refuseOtherSites({ headers, socket }: IncomingMessage, names: readonly string[] = []): void {
+export function refuseOtherSites(
+  { headers, socket }: IncomingMessage,
+  names: readonly string[] = [],
+  checksAllHosts = false,
+): void {
   const { host = "", origin } = headers;
-  if (isLoopback(socket.localAddress ?? "") && !isOwnHost(host, names)) {
+  if (isForeignHost({ headers, socket }, { names, isComplete: checksAllHosts })) {
     throw new HttpError(403, `this service is not called ${host}; if a proxy calls it so, start it with --name`);
   }
   if (origin !== undefined && origin.replace(/^https?:\/\//, "") !== host) {

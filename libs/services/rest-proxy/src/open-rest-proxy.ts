@@ -84,7 +84,7 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
   return {
     handle: createHandler({
       routes,
-      before: (request) => refuseOtherSites(request, names),
+      before: (request) => refuseOtherSites(request, names, options.checksAllHosts),
       onAnswered: metrics.onAnswered,
     }),
     async stop() {

@@ -39,6 +39,8 @@ export interface RestProxyOptions {
   readonly peers?: PeerOptions | undefined;
   /** Names by which a reverse proxy on this machine calls this one. */
   readonly names?: readonly string[] | undefined;
+  /** Whether requests of programs for other names are rejected beyond loopback too; false. */
+  readonly checksAllHosts?: boolean | undefined;
   readonly producer?: Pick<ProducerOptions, "compression" | "lingerMs">;
   readonly consumer?: Pick<ConsumerOptions, "isolation" | "offsetReset" | "sessionTimeoutMs">;
   /** For instances without `auto.commit.enable`; true. */

@@ -59,7 +59,7 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
       routes: [...probes, ...served],
       contentType: CONTENT_TYPE,
       before(request) {
-        refuseOtherSites(request, settings.names);
+        refuseOtherSites(request, settings.names, settings.checksAllHosts);
         if (failure !== undefined) throw new HttpError(503, `this node has stopped: ${failure.message}`);
       },
       errorOf: (error) => httpErrorOf(error, settings.log),

@@ -26,6 +26,8 @@ export interface NodeOptions extends Partial<typeof defaultSettings> {
   nodeName?: string | undefined;
   /** Names by which a proxy on this machine calls the registry. */
   names?: readonly string[] | undefined;
+  /** Whether requests of programs for other names are rejected beyond loopback too; false. */
+  checksAllHosts?: boolean | undefined;
   /** For HTTPS: the node's certificate, and whom it trusts. */
   tls?: TlsSettings | undefined;
   /** Whether callers log in as users of the cluster; by default, if `client` logs in. */

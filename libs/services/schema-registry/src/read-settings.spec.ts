@@ -8,6 +8,7 @@ it("reads Confluent's file, then its variables, then flags, and names what it ig
       "kafkastore.topic=file",
       "resource.extension.class=io.confluent.dekregistry.DekRegistryResourceExtension",
       "debug=false",
+      "moldau.host.check=all",
     ].join("\r\n"),
     env: {
       SCHEMA_REGISTRY_KAFKASTORE_TOPIC: "variable",
@@ -27,6 +28,7 @@ it("reads Confluent's file, then its variables, then flags, and names what it ig
     topic: "variable",
     groupId: "group",
     isEligible: false,
+    checksAllHosts: true,
     defaults: { compatibilityLevel: "FULL" },
   });
   expect(warnings).toEqual(["debug has no effect here"]);

@@ -79,7 +79,7 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "list",
     "moldau.admin.hosts",
     "",
-    "DNS names by which probes and scrapes reach the admin port, besides addresses and local names. If empty, other names are rejected only on loopback.",
+    "DNS names by which probes and scrapes reach the admin port, besides addresses and local names. If empty, other names are rejected only on loopback and in requests from web pages.",
   ),
   define(
     "string",

@@ -4,6 +4,7 @@ it("reads a file, then variables, then flags, and names what it ignores", async 
   const { options, warnings } = await readSettings({
     text: "bootstrap.servers=PLAINTEXT://a:1, b:2\r\nhost.name=file\r\nid=x\r\nconsumer.instance.timeout.ms=5\r\n",
     env: {
+      KAFKA_REST_MOLDAU_HOST_CHECK: "all",
       KAFKA_REST_HOST_NAME: "variable",
       KAFKA_REST_LISTENERS: "http://:1",
       KAFKA_REST_PORT: "tcp://service:8082",
@@ -17,6 +18,7 @@ it("reads a file, then variables, then flags, and names what it ignores", async 
     peers: { host: "variable" },
     limits: { instanceIdleMs: 5 },
     logins: { required: false },
+    checksAllHosts: true,
   });
   expect(warnings).toEqual(["id has no effect here"]);
 });
