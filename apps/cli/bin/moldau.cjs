@@ -6,7 +6,7 @@
 const { spawnSync } = require("node:child_process");
 const { existsSync } = require("node:fs");
 const { enableCompileCache } = require("node:module");
-const { basename, join } = require("node:path");
+const { basename, dirname, join } = require("node:path");
 
 const root = join(__dirname, "..", "..", "..");
 // Started through a link with the name of a Kafka tool, it is that tool: ln -s "$(which moldau)" kafka-topics
@@ -15,11 +15,18 @@ if (called.startsWith("kafka-")) process.argv.splice(2, 0, called);
 const command = process.argv[2];
 const server = ["up", "server", "cert", "import", "log", "kafka-dump-log", "kafka-storage"];
 const program = server.includes(command) ? "standalone" : "cli";
-// A checkout has its own bundles, and builds them if necessary. An installed package has no tools, and all its bundles in one folder.
+// A checkout has its own bundles, and builds them if necessary. An installed package has all its bundles in one folder.
 const bootstrap = join(root, "tools", "build", "workspace", "bootstrap.mjs");
-const isCheckout = existsSync(bootstrap);
+const isCheckout = existsSync(bootstrap) && basename(dirname(root)) !== "node_modules";
 const bundle = join(root, ...(isCheckout ? ["apps", program, "dist"] : ["dist"]), `${program}.cjs`);
-if (isCheckout && !existsSync(bundle)) {
+if (!existsSync(bundle)) {
+  if (!isCheckout) {
+    console.error(
+      'moldau: the package is not built, because the package manager did not run its "prepare" script.\n' +
+        'With Bun, run "bun pm trust moldau". Otherwise, install it again with scripts allowed, or from a tarball.',
+    );
+    process.exit(1);
+  }
   const build = spawnSync(process.execPath, [bootstrap, "bundle"], {
     stdio: ["ignore", 2, 2],
   });

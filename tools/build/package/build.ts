@@ -47,19 +47,23 @@ function keptApart(filter: RegExp, path: string): Plugin {
   return { name: path, setup: (build) => build.onResolve({ filter }, () => ({ path, external: true })) };
 }
 
-const late = Object.keys(lateFolders);
+const late = Object.keys(lateFolders) as (keyof typeof lateFolders)[];
 
-/** Bundles sources of this repository; third-party modules and the rooms in `apart` stay outside. */
-async function bundleSource(
-  source: string,
-  outfile: string,
+/**
+ * Bundles sources of this repository, by the name of the bundle; third-party modules and the packages in `apart` stay
+ * outside. The bundles of one call share the parsing of their sources.
+ */
+async function bundleSources(
+  sources: Readonly<Record<string, string>>,
+  extension: ".js" | ".cjs",
   { apart = late, inject = [], plugins = [] }: { apart?: string[] } & Partial<Embedding> = {},
 ): Promise<Metafile> {
   const external = [...dependencies, ...bundled.flatMap(({ modules }) => modules)];
   const { metafile } = await build({
     ...common,
-    entryPoints: [source],
-    outfile: join(draft, outfile),
+    entryPoints: sources,
+    outdir: draft,
+    outExtension: { ".js": extension },
     conditions: ["@moldau/source"],
     // A native import() sees no named exports in the bundled modules, and Jest refuses it.
     supported: { "dynamic-import": false },
@@ -144,14 +148,20 @@ async function main(): Promise<void> {
   const folders = workspaceFolders();
   refuseUnknown(folders.values());
   const metafiles = await Promise.all([
-    ...programs.map((name) => bundleSource(`apps/${name}/src/main.ts`, `${name}.cjs`)),
-    ...Object.entries(libraries).map(([name, source]) => bundleSource(source, `${name}.js`, embeddedSources)),
-    ...Object.entries(lateFolders).map(([name, folder]) =>
-      bundleSource(`${folder}/src/index.ts`, `${name}.cjs`, { apart: [], ...embeddedSources }),
+    bundleSources(
+      {
+        ...Object.fromEntries(programs.map((name) => [name, `apps/${name}/src/main.ts`])),
+        "zstd-binary": "libs/drivers/compression/src/zstd-binary.mjs",
+        "schema-validator": "libs/drivers/schema-validation/src/thread/main.ts",
+      },
+      ".cjs",
     ),
-    bundleSource("libs/drivers/compression/src/zstd-binary.mjs", "zstd-binary.cjs"),
+    bundleSources(libraries, ".js", embeddedSources),
+    bundleSources(Object.fromEntries(late.map((name) => [name, `${lateFolders[name]}/src/index.ts`])), ".cjs", {
+      apart: [],
+      ...embeddedSources,
+    }),
     bundleForBrowsers(),
-    bundleSource("libs/drivers/schema-validation/src/thread/main.ts", "schema-validator.cjs"),
     ...bundled.map(bundleModules),
   ]);
   for (const name of new Set(bundled.flatMap(({ modules }) => modules.map(packageOf)))) describe(name);

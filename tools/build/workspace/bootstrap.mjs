@@ -23,8 +23,11 @@ function run(command, args, options = {}) {
   if (result.status !== 0) process.exit(result.status ?? 1);
 }
 
-/** Runs `npm ci` if the lock file has changed since the last installation. */
-export function ensureInstalled() {
+/**
+ * Installs all packages, the toolchain included, if the lock file has changed since the last such installation.
+ * `keepInstalled` adds to `node_modules` instead of replacing it.
+ */
+export function ensureInstalled({ keepInstalled = false } = {}) {
   const wanted = createHash("sha256")
     .update(readFileSync(join(root, "package-lock.json")))
     .digest("hex");
@@ -39,7 +42,9 @@ export function ensureInstalled() {
   try {
     if (isInstalled()) return;
     process.stderr.write("Installing packages (once; about half a minute) …\n");
-    run("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"], {
+    const command = keepInstalled ? ["install", "--no-save"] : ["ci"];
+    const everything = ["--workspaces", "--include-workspace-root"];
+    run("npm", [...command, ...everything, "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"], {
       shell: process.platform === "win32",
     });
     writeFileSync(installStamp, wanted);

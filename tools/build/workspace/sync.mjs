@@ -74,6 +74,17 @@ put(
   join(root, "tsconfig.json"),
   json({ files: [], references: rooms.filter(([, room]) => !room.specsOnly).map(([path]) => ({ path })) }),
 );
+// npm links only the workspaces that the root depends on: see tools/build/toolchain/README.md.
+put(
+  join(root, "tools/build/package/package.json"),
+  json({
+    name: "@moldau/package-build",
+    version: "0.1.0",
+    private: true,
+    license: "Apache-2.0",
+    dependencies: Object.fromEntries([...pathOf.keys()].sort().map((name) => [`@moldau/${name}`, "*"])),
+  }),
+);
 if (check && stale.length > 0) {
   console.error(`out of step with tools/build/workspace/rooms.json: ${stale.join(", ")}\nrun: npm run sync`);
   process.exit(1);
