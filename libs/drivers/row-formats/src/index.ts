@@ -1,1 +1,8 @@
-export {};
+export { DEFAULT_NAMESPACE as AVRO_NAMESPACE } from "./avro/avro-schema";
+export { conversion, indexOfField } from "./conversion";
+export * from "./format";
+export { typeOfSamples } from "./json/infer-type";
+export { jsonReader, parsedJsonReader, parseExactly } from "./json/read-json";
+export { jsonWriter } from "./json/write-json";
+export { rowCodec } from "./row-codec";
+export { type RowSchema, rowSchema, schemaOfColumns } from "./row-schema";

@@ -5,6 +5,7 @@ export { parseJson, printJson } from "./exact-json";
 export { namesSchema, readFrame, type RecordPart, schemaHeaderName, type SchemaId, writeSchemaId } from "./framing";
 export { ExactNumber } from "./numbers";
 export { descriptorSchemaOf, type GeneratedMessage } from "./protobuf/generated";
+export { descriptorOf } from "./protobuf/protobuf-codec";
 export { SizedCache } from "./sized-cache";
 export { subjectName, type SubjectStrategy } from "./subject-names";
 export { typeScriptOf } from "./typescript/typescript-of";

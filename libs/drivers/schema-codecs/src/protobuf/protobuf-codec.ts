@@ -49,12 +49,17 @@ export class ProtobufSchema implements CompiledSchema {
   }
 }
 
+/** The descriptor of a Protobuf codec's message; undefined for other codecs. */
+export function descriptorOf(codec: Codec): DescMessage | undefined {
+  return codec instanceof MessageCodec ? codec.message : undefined;
+}
+
 class MessageCodec implements Codec {
   readonly name: string;
   readonly path: readonly number[];
 
   constructor(
-    private readonly message: DescMessage,
+    readonly message: DescMessage,
     /** Knows the types inside `Any`, and extensions. */
     private readonly registry: Registry,
   ) {

@@ -1,0 +1,142 @@
+// Binds to the codec's form `avro-json`, in which logical types are their base values and unions name their branch.
+import { type AvroSchema, fullName, isNamed, type RecordSchema, type UnionSchema } from "@moldau/avro";
+import { Decimal, DECIMAL_DIGITS_MAX, type Row, Types, type Value } from "@moldau/rows";
+import { parseJson, printJson } from "@moldau/schema-codecs";
+import { JsonNumber } from "@moldau/schema-language";
+import { arrayOf, type Binding, binding, entriesOf, Expansion, mapFields, plain, required } from "../binding";
+import { bufferOf, bytesOfInteger, integerOf } from "../bytes";
+import { checkedInteger } from "../scalars";
+
+type Fields = Record<string, unknown>;
+
+export function avroBinding(schema: AvroSchema, expansion = new Expansion()): Binding {
+  const inner = (of: AvroSchema) => avroBinding(of, expansion);
+  const expand = (): Binding => {
+    switch (schema.type) {
+      case "union":
+        return unionBinding(schema, inner);
+      case "record":
+      case "error":
+        return recordBinding(schema, inner);
+      case "array":
+        return (isMapEntry(schema.items) ? entriesOf : arrayOf)(inner(schema.items));
+      case "map": {
+        const entry = inner(schema.values);
+        return binding(
+          Types.map(Types.STRING, entry.type),
+          (datum: Fields) =>
+            new Map<Value, Value>(Object.entries(datum).map(([key, value]) => [key, entry.read(value)])),
+          (map) => new Map(Array.from(map, ([key, value]) => [required(key, "the key of a map"), entry.write(value)])),
+        );
+      }
+      default:
+        return scalarBinding(schema);
+    }
+  };
+  return expansion.enter(schema, expand, () => binding(Types.STRING, (datum) => printJson(datum), parseJson));
+}
+
+function recordBinding(schema: RecordSchema, inner: (schema: AvroSchema) => Binding): Binding {
+  const fields = schema.fields.map((field) => ({
+    name: field.name,
+    // Leaving out a null lets the codec write the field's default.
+    usesDefault: field.default !== undefined && !acceptsNull(field.schema),
+    ...inner(field.schema),
+  }));
+  return binding(
+    Types.struct(fields.map(({ name, type }) => ({ name, type }))),
+    (datum: Fields): Row => mapFields(fields, (field) => field.read(datum[field.name])),
+    (row) => {
+      const members = mapFields(fields, (field, index) => [field.name, field.write(row[index]!)] as const);
+      return Object.fromEntries(members.filter(([, datum], index) => datum !== null || !fields[index]!.usesDefault));
+    },
+  );
+}
+
+/** As in Kafka Connect, a union of several types is a struct with one field for each. */
+function unionBinding({ branches }: UnionSchema, inner: (schema: AvroSchema) => Binding): Binding {
+  const choices = branches
+    .filter(({ type }) => type !== "null")
+    .map((branch) => ({
+      key: isNamed(branch) ? fullName(branch) : branch.type,
+      name: isNamed(branch) ? branch.name : branch.type,
+      ...inner(branch),
+    }));
+  if (choices.length === 1) {
+    const { key, type, read, write } = choices[0]!;
+    return binding(
+      type,
+      (datum: Fields) => read(datum[key]),
+      (value) => ({ [key]: write(value) }),
+    );
+  }
+  return binding(
+    Types.struct(choices.map(({ name, type }) => ({ name, type }))),
+    (datum: Fields): Row => choices.map(({ key, read }) => (Object.hasOwn(datum, key) ? read(datum[key]) : null)),
+    (row) => {
+      const members = choices.flatMap(({ key, write }, index) =>
+        row[index] === null ? [] : [[key, write(row[index]!)]],
+      );
+      return members.length === 0 ? null : Object.fromEntries(members);
+    },
+  );
+}
+
+function scalarBinding(schema: Exclude<AvroSchema, UnionSchema>): Binding {
+  const logicalType = schema.extra.get("logicalType");
+  const latin1 = (bytes: Uint8Array) => bufferOf(bytes).toString("latin1");
+  switch (schema.type) {
+    case "boolean":
+      return plain(Types.BOOLEAN);
+    case "int":
+      return plain(logicalType === "date" ? Types.DATE : logicalType === "time-millis" ? Types.TIME : Types.INTEGER);
+    case "long":
+      // Finer units stay BIGINT, because a TIMESTAMP would lose digits.
+      if (logicalType !== "timestamp-millis") return plain(Types.BIGINT);
+      return binding(Types.TIMESTAMP, (datum: number) => checkedInteger(Types.TIMESTAMP, datum), Number);
+    case "float":
+      return binding(Types.DOUBLE, (datum) => Math.fround(Number(datum)), finiteOrText);
+    case "double":
+      return binding(Types.DOUBLE, Number, finiteOrText);
+    case "bytes":
+    case "fixed": {
+      const [precision = 0, scale = 0] = ["precision", "scale"].map((key) => {
+        const json = schema.extra.get(key);
+        return json instanceof JsonNumber && json.isInteger ? Number(json.text) : undefined;
+      });
+      if (
+        logicalType !== "decimal" ||
+        precision < 1 ||
+        precision > DECIMAL_DIGITS_MAX ||
+        scale < 0 ||
+        scale > precision
+      ) {
+        return binding(Types.BYTES, (datum: string): Uint8Array => Buffer.from(datum, "latin1"), latin1);
+      }
+      const size = schema.type === "fixed" ? Number(schema.size.text) : undefined;
+      return binding(
+        Types.decimal(precision, scale),
+        (datum: string) => new Decimal(integerOf(Buffer.from(datum, "latin1")), scale),
+        (value) => latin1(bytesOfInteger(value.withScale(scale).unscaled, size)),
+      );
+    }
+    default:
+      return plain(Types.STRING);
+  }
+}
+
+function finiteOrText(value: number): number | string {
+  return Number.isFinite(value) ? value : String(value);
+}
+
+function acceptsNull(schema: AvroSchema): boolean {
+  return schema.type === "null" || (schema.type === "union" && schema.branches.some(acceptsNull));
+}
+
+function isMapEntry(schema: AvroSchema): boolean {
+  if (schema.type !== "record" || schema.fields.length !== 2) return false;
+  return (
+    schema.extra.get("connect.internal.type") === "MapEntry" ||
+    fullName(schema) === "io.confluent.connect.avro.MapEntry"
+  );
+}

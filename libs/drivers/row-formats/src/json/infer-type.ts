@@ -1,0 +1,26 @@
+import { type DataType, Types } from "@moldau/rows";
+import { isArray, isObject, type Json, JsonNumber } from "@moldau/schema-language";
+
+/** An object with more keys than this uses them as data. */
+const FIELDS_MAX = 500;
+
+/** The narrowest type that reads all samples. Where they disagree, or are all null, it is STRING, which reads any JSON. */
+export function typeOfSamples(samples: readonly Json[]): DataType {
+  const present = samples.filter((sample) => sample !== null);
+  if (present.length === 0) return Types.STRING;
+  if (present.every((sample) => typeof sample === "boolean")) return Types.BOOLEAN;
+  if (present.every((sample) => sample instanceof JsonNumber)) {
+    if (!present.every(({ isInteger }) => isInteger)) return Types.DOUBLE;
+    return present.every(({ text }) => BigInt.asIntN(64, BigInt(text)) === BigInt(text)) ? Types.BIGINT : Types.STRING;
+  }
+  if (present.every(isArray)) return Types.array(typeOfSamples(present.flatMap((sample) => sample)));
+  if (!present.every(isObject)) return Types.STRING;
+  const members = new Map<string, Json[]>();
+  for (const [name, value] of present.flatMap((sample) => [...sample])) {
+    const values = members.get(name);
+    if (values) values.push(value);
+    else members.set(name, [value]);
+  }
+  if (members.size > FIELDS_MAX) return Types.map(Types.STRING, typeOfSamples([...members.values()].flat()));
+  return Types.struct(Array.from(members, ([name, values]) => ({ name, type: typeOfSamples(values) })));
+}

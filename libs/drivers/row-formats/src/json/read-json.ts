@@ -1,0 +1,150 @@
+// JSON.parse is several times faster than an exact parser, but rounds numbers. So a text is parsed a second time, exactly, only if a
+// column needs digits that a double may have lost.
+import { checkedInt64, containsType, type DataType, Decimal, type Field, type Value, ValueError } from "@moldau/rows";
+import { type Json, JsonNumber, parseJson, printJson } from "@moldau/schema-language";
+import { inField } from "../conversion";
+import { checkedInteger, parseScalar } from "../scalars";
+
+/** Takes a result of either parser. */
+type Reader = (json: unknown) => Value;
+
+const NEEDS_DIGITS = new Error("the value must be parsed exactly");
+
+/** Fields are matched by name, first exactly and then in upper case. The result throws `ValueError`. */
+export function jsonReader(type: DataType): (text: string) => Value {
+  const read = readerOf(type);
+  const isAlwaysExact = containsType(type, ({ kind }) => kind === "DECIMAL");
+  return (text) => {
+    if (!isAlwaysExact) {
+      try {
+        return read(JSON.parse(text));
+      } catch (error) {
+        if (error !== NEEDS_DIGITS && !(error instanceof SyntaxError)) throw error;
+      }
+    }
+    return read(parseExactly(text));
+  };
+}
+
+/** For JSON that has been parsed with `exactDecimals`. The result throws `ValueError`. */
+export function parsedJsonReader(type: DataType): (json: Json) => Value {
+  return readerOf(type);
+}
+
+export function parseExactly(text: string): Json {
+  try {
+    return parseJson(text, { exactDecimals: true });
+  } catch (error) {
+    throw new ValueError((error as Error).message);
+  }
+}
+
+function readerOf(type: DataType): Reader {
+  switch (type.kind) {
+    case "STRING":
+      return (json) => (json === null || typeof json === "string" ? json : textOfOther(json));
+    case "BOOLEAN":
+      return (json) => (json === null || typeof json === "boolean" ? json : fromText(type, json));
+    case "DOUBLE":
+      return (json) => (json === null || Number.isFinite(json) ? (json as Value) : fromText(type, json));
+    case "BYTES":
+    case "DECIMAL":
+      return (json) => (json === null ? null : fromText(type, json));
+    case "ARRAY": {
+      const element = readerOf(type.element);
+      return (json) => (json === null ? null : Array.isArray(json) ? json.map(element) : mismatch(type, json));
+    }
+    case "MAP": {
+      const entry = readerOf(type.value);
+      return (json) =>
+        json === null
+          ? null
+          : new Map(Array.from(membersOf(type, json), ([key, value]) => [parseScalar(type.key, key), entry(value)]));
+    }
+    case "STRUCT":
+      return structReader(type, type.fields);
+    default:
+      return (json) => {
+        if (json === null) return null;
+        if (Number.isSafeInteger(json)) return checkedInteger(type, (json as number) + 0);
+        // As in ksqlDB, the fraction of a number is dropped for an integer column.
+        if (json instanceof JsonNumber) return checkedInteger(type, checkedInt64(Decimal.parse(json.text).toBigInt()));
+        return fromText(type, json);
+      };
+  }
+}
+
+function structReader(type: DataType, fields: readonly Field[]): Reader {
+  const readers = fields.map((field) => readerOf(field.type));
+  const indexes = new Map(fields.map(({ name }, index) => [name, index]));
+  // Records of a topic nearly always have the same keys in the same order, so the last record's matches are kept by position.
+  let keys: readonly string[] = [];
+  let sources = fields.map(() => -1);
+  const match = (found: readonly string[]) => {
+    keys = found;
+    sources = fields.map(() => -1);
+    found.forEach((key, position) => {
+      const exact = indexes.get(key);
+      const index = exact ?? indexes.get(key.toUpperCase());
+      if (index !== undefined && (exact !== undefined || sources[index] === -1)) sources[index] = position;
+    });
+  };
+  return (json) => {
+    if (json === null) return null;
+    if (!isObject(json)) return mismatch(type, json);
+    const found = json instanceof Map ? [...(json.keys() as Iterable<string>)] : Object.keys(json);
+    const values: unknown[] = json instanceof Map ? [...json.values()] : Object.values(json);
+    if (!sameKeys(found, keys)) match(found);
+    const row = new Array<Value>(readers.length);
+    let index = 0;
+    try {
+      for (; index < readers.length; index++) {
+        const source = sources[index]!;
+        row[index] = source < 0 ? null : readers[index]!(values[source]);
+      }
+    } catch (error) {
+      throw inField(fields[index]!.name, error);
+    }
+    return row;
+  };
+}
+
+function sameKeys(a: readonly string[], b: readonly string[]): boolean {
+  if (a.length !== b.length) return false;
+  for (let index = 0; index < a.length; index++) if (a[index] !== b[index]) return false;
+  return true;
+}
+
+function isObject(json: unknown): json is object {
+  return typeof json === "object" && !Array.isArray(json) && !(json instanceof JsonNumber);
+}
+
+function membersOf(type: DataType, json: unknown): Iterable<[string, unknown]> {
+  if (json instanceof Map) return json;
+  return isObject(json) ? Object.entries(json) : mismatch(type, json);
+}
+
+/** A string column holds the JSON text of any other value. */
+function textOfOther(json: unknown): string {
+  if (!isExact(json)) throw NEEDS_DIGITS;
+  return printJson(json);
+}
+
+function isExact(json: unknown, depth = 0): json is Json {
+  // Only the exact parser limits the depth.
+  if (Array.isArray(json)) return depth <= 200 && json.every((element) => isExact(element, depth + 1));
+  if (typeof json === "object") return json === null || json instanceof Map || json instanceof JsonNumber;
+  return typeof json !== "number";
+}
+
+function fromText(type: DataType, json: unknown): Value {
+  if (typeof json === "string") return parseScalar(type, json);
+  if (type.kind === "BYTES" || type.kind === "BOOLEAN") return mismatch(type, json);
+  if (typeof json === "number") throw NEEDS_DIGITS;
+  return json instanceof JsonNumber ? parseScalar(type, json.text) : mismatch(type, json);
+}
+
+function mismatch(type: DataType, json: unknown): never {
+  const kind = Array.isArray(json) ? "array" : json instanceof JsonNumber ? "number" : typeof json;
+  throw new ValueError(`a JSON ${kind} cannot be read as ${type.kind}`);
+}

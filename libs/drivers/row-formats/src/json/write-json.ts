@@ -1,0 +1,44 @@
+import type { DataType, Row, Value } from "@moldau/rows";
+import { printScalar } from "../scalars";
+
+export type JsonWriter = (value: Value) => string;
+
+/** Numbers keep all their digits. Dates and times are numbers, and bytes are Base64. */
+export function jsonWriter(type: DataType, options: { omitsNulls?: boolean } = {}): JsonWriter {
+  switch (type.kind) {
+    case "STRING":
+      return (value) => JSON.stringify(value);
+    case "BYTES":
+      return (value) => (value === null ? "null" : `"${printScalar(type, value)}"`);
+    case "DOUBLE":
+      return (value) => (value === null ? "null" : Number.isFinite(value) ? printScalar(type, value) : `"${value}"`);
+    case "ARRAY": {
+      const element = jsonWriter(type.element, options);
+      return (value) => (value === null ? "null" : `[${(value as Row).map(element).join(",")}]`);
+    }
+    case "MAP": {
+      const entry = jsonWriter(type.value, options);
+      const member = ([key, value]: [Value, Value]) =>
+        `${JSON.stringify(key === null ? "null" : printScalar(type.key, key))}:${entry(value)}`;
+      return (value) =>
+        value === null ? "null" : `{${Array.from(value as ReadonlyMap<Value, Value>, member).join(",")}}`;
+    }
+    case "STRUCT": {
+      const first = type.fields.map(({ name }) => `{${JSON.stringify(name)}:`);
+      const later = first.map((label) => `,${label.slice(1)}`);
+      const writers = type.fields.map((field) => jsonWriter(field.type, options));
+      return (value) => {
+        if (value === null) return "null";
+        let text = "";
+        for (let index = 0; index < writers.length; index++) {
+          const field = (value as Row)[index]!;
+          if (field !== null || !options.omitsNulls)
+            text += (text === "" ? first : later)[index]! + writers[index]!(field);
+        }
+        return text === "" ? "{}" : `${text}}`;
+      };
+    }
+    default:
+      return String;
+  }
+}

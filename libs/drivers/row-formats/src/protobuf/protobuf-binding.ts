@@ -1,0 +1,128 @@
+// Binds to the messages of @bufbuild/protobuf through its reflection API.
+import {
+  type DescEnum,
+  type DescField,
+  type DescMessage,
+  fromBinary,
+  fromJsonString,
+  toJsonString,
+} from "@bufbuild/protobuf";
+import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
+import { BinaryReader } from "@bufbuild/protobuf/wire";
+import { excerpt, type Row, Types, ValueError } from "@moldau/rows";
+import { arrayOf, type Binding, binding, entriesOf, Expansion, mapFields, required } from "../binding";
+import { scalarBinding, wellKnownBinding } from "./scalar-bindings";
+
+/** The number of the extension `confluent.field_meta`. */
+const FIELD_META = 1088;
+
+/** Reads and writes a `ReflectMessage`. A message inside itself is a STRING that holds its JSON text. */
+export function messageBinding(message: DescMessage, expansion = new Expansion()): Binding {
+  const asJson = () =>
+    binding(
+      Types.STRING,
+      (datum: ReflectMessage) => toJsonString(message, datum.message),
+      (text) => reflect(message, fromJsonString(message, text)),
+    );
+  if (/^google\.protobuf\.(?:Struct|Value|ListValue)$/.test(message.typeName)) return asJson();
+  return expansion.enter(message, () => structBinding(message, expansion), asJson);
+}
+
+export function parseMessage(message: DescMessage, payload: Uint8Array): ReflectMessage {
+  // Fields of bytes are views, and the row may outlive the payload.
+  return reflect(message, fromBinary(message, Uint8Array.from(payload)), false);
+}
+
+function structBinding(message: DescMessage, expansion: Expansion): Binding {
+  const fields = message.fields.map((field) => ({
+    name: field.name,
+    field,
+    // Presence is implicit (2) for a proto3 scalar, whose zero value cannot be told from an absent one.
+    isNullable:
+      field.fieldKind === "message" ||
+      (field.fieldKind !== "list" && field.fieldKind !== "map" && field.presence !== 2),
+    ...fieldBinding(field, expansion),
+  }));
+  return binding(
+    Types.struct(fields.map(({ name, type }) => ({ name, type }))),
+    (datum: ReflectMessage): Row =>
+      mapFields(fields, ({ field, isNullable, read }) =>
+        isNullable && !datum.isSet(field) ? null : read(datum.get(field)),
+      ),
+    (row) => {
+      const result = reflect(message);
+      mapFields(
+        fields,
+        ({ field, write }, index) => row[index] !== null && setField(result, field, write(row[index]!)),
+      );
+      return result;
+    },
+  );
+}
+
+function setField(message: ReflectMessage, field: DescField, datum: unknown): void {
+  if (field.fieldKind === "list") {
+    for (const element of datum as unknown[]) message.get(field).add(required(element, "an element of an array"));
+  } else if (field.fieldKind === "map") {
+    for (const [key, value] of datum as [unknown, unknown][])
+      message.get(field).set(key, required(value, "a value of a map"));
+  } else {
+    if (field.oneof && message.oneofCase(field.oneof))
+      throw new ValueError(`another field of ${field.oneof.name} is set too`);
+    message.set(field, datum);
+  }
+}
+
+function fieldBinding(field: DescField, expansion: Expansion): Binding {
+  const single = field.message
+    ? (wellKnownBinding(field.message, () => parametersOf(field)) ?? messageBinding(field.message, expansion))
+    : field.enum
+      ? enumBinding(field.enum)
+      : scalarBinding(field.scalar!);
+  if (field.fieldKind === "list") return (field.message && isEntry(field.message) ? entriesOf : arrayOf)(single);
+  if (field.fieldKind !== "map") return single;
+  const key = scalarBinding(field.mapKey);
+  return binding(
+    Types.map(key.type, single.type),
+    (datum: Iterable<[unknown, unknown]>) => new Map(Array.from(datum, ([k, v]) => [key.read(k), single.read(v)])),
+    (map) => Array.from(map, ([k, v]) => [key.write(required(k, "the key of a map")), single.write(v)]),
+  );
+}
+
+function isEntry({ name, fields }: DescMessage): boolean {
+  return name.endsWith("Entry") && fields.map((field) => field.name).join() === "key,value";
+}
+
+/** A number that the schema does not name is kept as its digits. */
+function enumBinding({ name, value, values }: DescEnum): Binding {
+  return binding(
+    Types.STRING,
+    (datum: number) => value[datum]?.name ?? String(datum),
+    (text) => {
+      const number = /^-?\d+$/.test(text) ? Number(text) : values.find((each) => each.name === text)?.number;
+      if (number === undefined) throw new ValueError(`${excerpt(text)} is not a value of the enum ${name}`);
+      return number;
+    },
+  );
+}
+
+/** The `params` of `confluent.field_meta`, which descriptors keep as an unknown field of the options. */
+function parametersOf(field: DescField): Map<string, string> {
+  const parameters = new Map<string, string>();
+  const meta = field.proto.options?.$unknown?.find(({ no }) => no === FIELD_META);
+  const text = (bytes: Uint8Array[]) => new TextDecoder().decode(bytes[0]);
+  for (const entry of meta ? fieldsNumbered(2, new BinaryReader(meta.data).bytes()) : []) {
+    parameters.set(text(fieldsNumbered(1, entry)), text(fieldsNumbered(2, entry)));
+  }
+  return parameters;
+}
+
+function fieldsNumbered(wanted: number, message: Uint8Array): Uint8Array[] {
+  const found = [];
+  for (const reader = new BinaryReader(message); reader.pos < reader.len;) {
+    const [number, wireType] = reader.tag();
+    if (number === wanted) found.push(reader.bytes());
+    else reader.skip(wireType, number);
+  }
+  return found;
+}

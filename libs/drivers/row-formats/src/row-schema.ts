@@ -1,0 +1,104 @@
+import { toBinary } from "@bufbuild/protobuf";
+import type { ReflectMessage } from "@bufbuild/protobuf/reflect";
+import { parseSchema } from "@moldau/avro";
+import { type DataType, type Field, type Value, ValueError } from "@moldau/rows";
+import { type Codec, descriptorOf, type SchemaSource } from "@moldau/schema-codecs";
+import { avroBinding } from "./avro/avro-binding";
+import { avroSchemaOf, DEFAULT_NAMESPACE } from "./avro/avro-schema";
+import { textOf } from "./bytes";
+import { payloadType, type RowFormat } from "./format";
+import { jsonSchemaOf, typeOfJsonSchema } from "./json/json-schema";
+import { jsonReader } from "./json/read-json";
+import { jsonWriter } from "./json/write-json";
+import { messageBinding, parseMessage } from "./protobuf/protobuf-binding";
+import { protobufSchemaOf } from "./protobuf/protobuf-schema";
+
+/** A schema as a column type, with the names that the schema uses. `read` and `write` throw `ValueError`. */
+export interface RowSchema {
+  readonly type: DataType;
+  read(payload: Uint8Array): Value;
+  write(value: Value): Uint8Array;
+}
+
+/** `codec` is that of `source`; for Protobuf it selects the message. @throws FormatError */
+export function rowSchema(source: SchemaSource, codec: Codec): RowSchema {
+  const { type, read, write } = bind(source, codec);
+  return { type, read: asValueErrors(read), write: asValueErrors(write) };
+}
+
+/** The schema to register for these columns; undefined for a format without schemas. @throws FormatError */
+export function schemaOfColumns(format: RowFormat, columns: readonly Field[]): SchemaSource | undefined {
+  const type = payloadType(format, columns);
+  switch (format.name) {
+    case "AVRO": {
+      const schema = avroSchemaOf(type, format.fullName ?? `${DEFAULT_NAMESPACE}.KsqlDataSourceSchema`);
+      return { schemaType: "AVRO", schema: JSON.stringify(schema) };
+    }
+    case "JSON_SR":
+      return {
+        schemaType: "JSON",
+        schema: JSON.stringify(jsonSchemaOf(type, { isOptional: format.unwrapped === true })),
+      };
+    case "PROTOBUF":
+    case "PROTOBUF_NOSR":
+      return { schemaType: "PROTOBUF", schema: protobufSchemaOf(columns, format) };
+    default:
+      return undefined;
+  }
+}
+
+function bind(source: SchemaSource, codec: Codec): RowSchema {
+  const message = descriptorOf(codec);
+  if (message) {
+    const { type, read, write } = messageBinding(message);
+    return {
+      type,
+      read(payload) {
+        // The check bounds the work, and rejects what the library would coerce.
+        codec.check(payload);
+        return read(parseMessage(message, payload));
+      },
+      write: (value) => toBinary(message, (write(value) as ReflectMessage).message),
+    };
+  }
+  if (source.schemaType === "JSON") {
+    const type = typeOfJsonSchema(source);
+    const [read, write] = [jsonReader(type), jsonWriter(type, { omitsNulls: true })];
+    const withNulls = jsonWriter(type);
+    return {
+      type,
+      read: (payload) => read(textOf(payload)),
+      write(value) {
+        // A schema may require a nullable field, or allow a field to be absent but not null.
+        try {
+          return checked(codec, withNulls(value));
+        } catch {
+          return checked(codec, write(value));
+        }
+      },
+    };
+  }
+  const references = source.references?.map(({ schema }) => schema) ?? [];
+  const { type, read, write } = avroBinding(parseSchema(source.schema, { references }));
+  return {
+    type,
+    read: (payload) => read(codec.decode(payload, "avro-json")),
+    write: (value) => codec.encode(write(value), "avro-json"),
+  };
+}
+
+function checked(codec: Codec, text: string): Uint8Array {
+  const payload = Buffer.from(text);
+  codec.check(payload);
+  return payload;
+}
+
+function asValueErrors<A, R>(work: (argument: A) => R): (argument: A) => R {
+  return (argument) => {
+    try {
+      return work(argument);
+    } catch (error) {
+      throw error instanceof ValueError ? error : new ValueError((error as Error).message, { cause: error });
+    }
+  };
+}

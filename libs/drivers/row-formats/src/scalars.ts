@@ -1,0 +1,63 @@
+// Scalars as text. Delimited records hold nothing else, and JSON producers often write numbers as strings.
+import {
+  type DataType,
+  DAY_MS,
+  Decimal,
+  excerpt,
+  parseDate,
+  parseInt64,
+  parseTime,
+  parseTimestamp,
+  type Value,
+  ValueError,
+} from "@moldau/rows";
+import { printDouble } from "@moldau/schema-language";
+import { bufferOf, fromBase64 } from "./bytes";
+
+const integer = /^[+-]?\d+$/;
+const double = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?)$/;
+
+/** Dates and times may be numbers or ISO 8601 text. @throws ValueError */
+export function parseScalar(type: DataType, text: string): Value {
+  switch (type.kind) {
+    case "STRING":
+      return text;
+    case "BYTES":
+      return fromBase64(text);
+    case "BOOLEAN":
+      if (/^(?:true|false)$/i.test(text)) return text.length === 4;
+      break;
+    case "DOUBLE":
+      if (double.test(text)) return Number(text);
+      break;
+    case "DECIMAL":
+      return Decimal.parse(text).fit(type);
+    case "INTEGER":
+    case "BIGINT":
+      return checkedInteger(type, parseInt64(text));
+    case "DATE":
+      return integer.test(text) ? checkedInteger(type, parseInt64(text)) : parseDate(text);
+    case "TIME":
+      return integer.test(text) ? checkedInteger(type, parseInt64(text)) : parseTime(text);
+    case "TIMESTAMP":
+      return integer.test(text) ? checkedInteger(type, parseInt64(text)) : parseTimestamp(text);
+    default:
+  }
+  throw new ValueError(`${excerpt(text)} is not a value of type ${type.kind}`);
+}
+
+/** For the types that an integer represents. @throws ValueError */
+export function checkedInteger({ kind }: DataType, value: number | bigint): Value {
+  if (kind === "BIGINT") return value;
+  if (typeof value === "number") {
+    if (kind === "TIMESTAMP") return value;
+    if (kind === "TIME" ? value >= 0 && value < DAY_MS : (value | 0) === value) return value;
+  }
+  throw new ValueError(`${value} does not fit ${kind}`);
+}
+
+/** Dates and times are numbers. */
+export function printScalar({ kind }: DataType, value: NonNullable<Value>): string {
+  if (kind === "BYTES") return bufferOf(value as Uint8Array).toString("base64");
+  return kind === "DOUBLE" && Number.isFinite(value) ? printDouble(value as number) : String(value);
+}
