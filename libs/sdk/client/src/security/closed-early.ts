@@ -11,10 +11,13 @@ export async function settingsThatDoNotFit(
   node: { host: string; port: number },
   stage: EarlyStage,
 ): Promise<KafkaClientError | undefined> {
-  const { encrypted, mechanisms } = await examineListener(node);
+  const { encrypted, mechanisms, isOtherProtocol } = await examineListener(node);
   const address = formatAddress(node.host, node.port);
   const final = (text: string): KafkaClientError =>
     new KafkaClientError(`${address} ${text}`, KafkaError.SASL_AUTHENTICATION_FAILED);
+  if (isOtherProtocol) {
+    return final("is not a Kafka listener, and may be an HTTP port; use the port of a Kafka listener (usually 9092)");
+  }
   if (stage === "TLS handshake" && encrypted === false) {
     const protocol = mechanisms === undefined ? "PLAINTEXT" : "SASL_PLAINTEXT";
     return final(`does not use TLS; leave \`tls\` out (security.protocol=${protocol}), or connect to another port`);

@@ -3,6 +3,7 @@ import { isClientError } from "../client-error";
 import { Connection } from "../connection";
 import { saslHandshake } from "./authenticate";
 import { TlsConnector } from "./tls-connector";
+import { isResponseNotTls } from "./tls-failure";
 
 /** What a port expects of its clients, as far as it tells without a login. */
 export interface ListenerFacts {
@@ -10,6 +11,8 @@ export interface ListenerFacts {
   encrypted: boolean | undefined;
   /** The ways to log in; undefined if it knows no logins, or did not say. */
   mechanisms: readonly string[] | undefined;
+  /** The port responds, but neither with Kafka's protocol nor with TLS. */
+  isOtherProtocol?: true;
 }
 
 const EXAMINE_MS = 3_000;
@@ -24,6 +27,9 @@ export async function examineListener(address: { host: string; port: number }): 
       await ready;
       return { encrypted, mechanisms: await mechanismsOf(connection) };
     } catch (error) {
+      if (isClientError(error) && isResponseNotTls(error)) {
+        return { encrypted: undefined, mechanisms: undefined, isOtherProtocol: true };
+      }
       // It talks TLS, and refuses clients without a certificate.
       if (encrypted && isClientError(error) && !error.retriable) return { encrypted, mechanisms: undefined };
     } finally {

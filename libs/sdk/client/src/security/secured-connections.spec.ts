@@ -1,3 +1,6 @@
+import { once } from "node:events";
+import { createServer as createHttpServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { createServer as createTlsServer, type TlsOptions as ServerOptions, type TLSSocket } from "node:tls";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -146,6 +149,15 @@ describe("settings that do not fit the port", () => {
     const { port } = await node([metadata]);
     await expect(clusterIdOf(port, { tls: true })).rejects.toMatchObject(
       refusal(/does not use TLS; leave `tls` out \(security.protocol=PLAINTEXT\)/),
+    );
+  });
+
+  it("plaintext to an HTTP port", async () => {
+    const http = createHttpServer().listen(0, "127.0.0.1");
+    await once(http, "listening");
+    open.push({ close: async () => void (await once(http.close(), "close")) });
+    await expect(clusterIdOf((http.address() as AddressInfo).port, {})).rejects.toMatchObject(
+      refusal(/is not a Kafka listener, and may be an HTTP port/),
     );
   });
 

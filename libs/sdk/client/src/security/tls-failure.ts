@@ -50,6 +50,7 @@ function isoOf(date: string): string {
   return Number.isNaN(ms) ? date : new Date(ms).toISOString();
 }
 
+const notTls = /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|BAD_RECORD_TYPE/;
 const wantsOne = `it wants a client certificate; ${showOne}`;
 /** What the other side's refusals mean. Source: RFC 8446, section 6.2. */
 const alerts: readonly (readonly [code: RegExp, meaning: string])[] = [
@@ -65,7 +66,7 @@ const alerts: readonly (readonly [code: RegExp, meaning: string])[] = [
   [/ALERT_HANDSHAKE_FAILURE/, `no common cipher suite, or it wants a client certificate; ${showOne}`],
   [/ALERT_PROTOCOL_VERSION|UNSUPPORTED_PROTOCOL/, "no common TLS version; see `tls.protocols` (ssl.enabled.protocols)"],
   [/UNRECOGNIZED_NAME/, "it has no certificate for this host name"],
-  [/WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|BAD_RECORD_TYPE/, "its answer is not TLS; leave `tls` out"],
+  [notTls, "its answer is not TLS; leave `tls` out"],
 ];
 
 /** The error for a refused handshake; undefined for any other failure of the connection. */
@@ -79,6 +80,11 @@ export function refusedHandshake(
   const isMissing = !hasCertificate && /CERTIFICATE/.test(code) && /ALERT/.test(code);
   const meaning = isMissing ? wantsOne : alerts.find(([pattern]) => pattern.test(code))?.[1];
   return meaning === undefined ? undefined : final(`${address} refused the TLS handshake: ${meaning}`, error);
+}
+
+/** Whether a handshake failed because the other side responded in another protocol. */
+export function isResponseNotTls(error: Error): boolean {
+  return notTls.test((error.cause as NodeJS.ErrnoException | undefined)?.code ?? "");
 }
 
 /** Java's client treats refused certificates as failed authentication, too. */
