@@ -55,6 +55,7 @@ export interface TestCluster {
 export async function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
   const problem = fakeTimersProblem(setTimeout);
   if (problem !== undefined) throw new Error(problem);
+  checkOwnClients(options);
   const dataDir = options.dataDir ?? mkdtempSync(join(tmpdir(), "moldau-test-"));
   const shape = await chooseFreePorts<ClusterShape>({
     split: false,
@@ -63,6 +64,8 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
     coordinators: options.coordinators ?? 1,
     gateways: options.gateways ?? 1,
     advertise: options.advertise ?? "self",
+    racks: options.racks,
+    clientListener: options.clientListener,
     dataDir,
     port: 0,
     overrides: new Map(
@@ -130,6 +133,17 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
       await stopHost();
     },
   };
+}
+
+/** The testkit's own clients have no credentials and no truststore. */
+function checkOwnClients(options: TestClusterOptions): void {
+  const needsClient = (["offsetsTopic", "registry", "rest"] as const).find((name) => options[name]);
+  if (needsClient !== undefined && /^(SSL|SASL_)/i.test(options.clientListener ?? "")) {
+    throw new Error(
+      `the option ${needsClient} needs a plaintext listener, but clientListener is ${options.clientListener}; ` +
+        "omit one of the two options",
+    );
+  }
 }
 
 async function startServices(client: ClientOptions, wanted: TestClusterOptions) {
