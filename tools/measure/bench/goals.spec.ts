@@ -18,16 +18,16 @@ test("throughput is compared as a ratio per round", () => {
     ...of(workloads.produce, points.base, "one", "mbPerSecond", ours),
     ...of(workloads.produce, points.base, "kafka", "mbPerSecond", [100, 10, 100]),
   ];
-  expect(result(produce([150, 9, 140]), "One process", "produce, MB/s")).toMatchObject({ measured: 1.4, met: true });
-  expect(result(produce([90, 20, 95]), "One process", "produce, MB/s")).toMatchObject({ measured: 0.95, met: false });
+  expect(result(produce([150, 9, 140]), "One process", "Produce, MB/s")).toMatchObject({ measured: 1.4, met: true });
+  expect(result(produce([90, 20, 95]), "One process", "Produce, MB/s")).toMatchObject({ measured: 0.95, met: false });
 });
 
 test("the gateway's p50 is the difference to one process in milliseconds", () => {
   const low = (system: string, values: number[]) => of(workloads.small, points.lowLoad, system, "ackP50Ms", values);
   const goal = result(
     [...low("ports", [0.65, 2.5, 0.5]), ...low("one", [0.5, 0.5, 0.4])],
-    "Gateway apart",
-    "p50 at low load, more than one process",
+    "Standalone gateway",
+    "P50 latency at low load, ms (difference instead of ratio)",
   );
   expect(goal.measured).toBeCloseTo(0.15);
   expect(goal.met).toBe(true);
@@ -45,7 +45,7 @@ test("memory is judged by the largest measured value", () => {
     ...of(workloads.idle, partitionsPoint(1_000), "one", "kbPerPartition", [12]),
     ...of(workloads.idle, partitionsPoint(5_000), "one", "kbPerPartition", [21]),
   ];
-  expect(result(idle, "Growth", "memory of an idle partition")).toMatchObject({ measured: 21, met: false });
+  expect(result(idle, "Growth", "Memory of an idle partition")).toMatchObject({ measured: 21, met: false });
 });
 
 test("the table names each group once", () => {

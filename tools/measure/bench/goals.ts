@@ -17,8 +17,8 @@ export interface GoalResult {
   met: boolean | undefined;
   /** For a comparison: the medians of both sides, the result with its range, and the number of rounds. */
   pairs?: { ours: number; theirs: number; shown: string; count: number };
-  /** What a system that does less achieves in Moldau's place; see `STAND_INS`. */
-  bound?: { shown: string; met: boolean };
+  /** The result of a minimal system in Moldau's place; see `STAND_INS`. */
+  baseline?: string;
 }
 
 interface Found {
@@ -105,11 +105,11 @@ const wherever = (workload: string, system: string, name: string) => (all: reado
 function threeBrokers(system: string, group: string): Goal[] {
   const kafka = { system: "kafka-3" };
   return [
-    ratio(group, "produce, MB/s", "≥", 2, at(workloads.produce, points.base, system, "mbPerSecond"), kafka),
-    ratio(group, "consume, MB/s", "≥", 1.5, at(workloads.consume, points.pageCache, system, "mbPerSecond"), kafka),
+    ratio(group, "Produce, MB/s", "≥", 2, at(workloads.produce, points.base, system, "mbPerSecond"), kafka),
+    ratio(group, "Consume, MB/s", "≥", 1.5, at(workloads.consume, points.pageCache, system, "mbPerSecond"), kafka),
     ratio(
       group,
-      "end-to-end p99 at the same half load, ms",
+      "End-to-end p99 latency at half load, ms",
       "≤",
       0.5,
       at(workloads.endToEnd, points.half, system, "p99Ms"),
@@ -120,22 +120,27 @@ function threeBrokers(system: string, group: string): Goal[] {
 
 function overTls(system: string, group: string): Goal[] {
   const kafka = { system: "kafka-tls" };
-  return [workloads.produce, workloads.consume].flatMap((workload) => [
-    ratio(group, `${workload}, MB/s`, "≥", 1.2, at(workload, points.tls, system, "mbPerSecond"), kafka),
-    ratio(group, `${workload}, CPU-s/GB`, "≤", 0.7, cpuAt(workload, points.tls, system), kafka),
+  return Object.entries({ Produce: workloads.produce, Consume: workloads.consume }).flatMap(([name, workload]) => [
+    ratio(group, `${name}, MB/s`, "≥", 1.2, at(workload, points.tls, system, "mbPerSecond"), kafka),
+    ratio(group, `${name}, CPU-s/GB`, "≤", 0.7, cpuAt(workload, points.tls, system), kafka),
   ]);
 }
 
-const one = "One process, to Apache Kafka";
-const three = "Three brokers in three processes, replication 3, acks=all, to Apache Kafka";
-const apart = "Gateway apart, to one process";
-const bare = "One process, to a bare socket and file in Node";
-const growth = "Growth, one process";
+export const groups = {
+  one: "One process, to Apache Kafka",
+  oneTls: "One process, to Apache Kafka, both with TLS",
+  coresTls: "A broker for each core, to Apache Kafka, both with TLS",
+  three: "Three brokers in three processes, replication 3, acks=all, to Apache Kafka",
+  gateway: "Standalone gateway, to one process",
+  bare: "One process, to a bare socket and file in Node",
+  growth: "Growth, one process",
+};
+const { one, three, gateway, bare, growth } = groups;
 const kafka = { system: "kafka" };
 const toOne = { system: "one" };
 
 function producing(point: string): Goal[] {
-  const name = point === points.base ? "produce" : `produce, ${point}`;
+  const name = point === points.base ? "Produce" : `Produce, ${point}`;
   return [
     ratio(one, `${name}, MB/s`, "≥", 1.3, at(workloads.produce, point, "one", "mbPerSecond"), kafka),
     ratio(one, `${name}, CPU-s/GB`, "≤", 0.6, cpuAt(workloads.produce, point), kafka),
@@ -144,17 +149,17 @@ function producing(point: string): Goal[] {
 
 function smallRequests(client: string): Goal {
   const place = at(workloads.small, client, "one", "requestsPerSecond");
-  return ratio(one, `${client}, requests of one 100 B record a second`, "≥", 1.2, place, kafka);
+  return ratio(one, `${client}, requests per second, one 100 B record each`, "≥", 1.2, place, kafka);
 }
 
 export const goals: readonly Goal[] = [
   ...[points.base, points.largeBatches, ...Object.keys(variations)].flatMap(producing),
-  ratio(one, "consume, MB/s", "≥", 1.5, at(workloads.consume, points.pageCache, "one", "mbPerSecond"), kafka),
-  ratio(one, "consume, CPU-s/GB", "≤", 0.6, cpuAt(workloads.consume, points.pageCache), kafka),
+  ratio(one, "Consume, MB/s", "≥", 1.5, at(workloads.consume, points.pageCache, "one", "mbPerSecond"), kafka),
+  ratio(one, "Consume, CPU-s/GB", "≤", 0.6, cpuAt(workloads.consume, points.pageCache), kafka),
   ...realClients.map(smallRequests),
   ratio(
     one,
-    "end-to-end p99 at the same half load, ms",
+    "End-to-end p99 latency at half load, ms",
     "≤",
     0.5,
     at(workloads.endToEnd, points.half, "one", "p99Ms"),
@@ -162,7 +167,7 @@ export const goals: readonly Goal[] = [
   ),
   ratio(
     one,
-    "start to first acknowledged record, ms",
+    "Startup to first acknowledged record, ms",
     "≤",
     0.2,
     at(workloads.start, points.emptyFolder, "one", "toFirstAckMs"),
@@ -170,53 +175,53 @@ export const goals: readonly Goal[] = [
   ),
   ratio(
     one,
-    "start again to first acknowledged record, ms",
+    "Restart to first acknowledged record, ms",
     "≤",
     0.2,
     at(workloads.start, points.restart, "one", "toFirstAckMs"),
     kafka,
   ),
   ratio(one, "RSS after the run, MB", "≤", 0.3, at(workloads.memory, points.afterAll, "one", "rssMb"), kafka),
-  ...overTls("one-tls", "One process, to Apache Kafka, both with TLS"),
-  ...overTls("cores-tls", "A broker for each core, to Apache Kafka, both with TLS"),
+  ...overTls("one-tls", groups.oneTls),
+  ...overTls("cores-tls", groups.coresTls),
   ...threeBrokers("self-3", three),
   ratio(
-    apart,
-    "produce, 64 KB batches, MB/s",
+    gateway,
+    "Produce, 64 KB batches, MB/s",
     "≥",
     0.75,
     at(workloads.produce, points.base, "ports", "mbPerSecond"),
     toOne,
   ),
   ratio(
-    apart,
-    "produce, 1 MB batches, MB/s",
+    gateway,
+    "Produce, 1 MB batches, MB/s",
     "≥",
     0.75,
     at(workloads.produce, points.largeBatches, "ports", "mbPerSecond"),
     toOne,
   ),
   ratio(
-    apart,
-    "consume, 1 MB of a partition at a time, MB/s",
+    gateway,
+    "Consume, 1 MB per partition and fetch, MB/s",
     "≥",
     0.75,
     at(workloads.consume, points.pageCache, "ports", "mbPerSecond"),
     toOne,
   ),
-  ratio(apart, "produce, 64 KB batches, CPU-s/GB", "≤", 1.5, cpuAt(workloads.produce, points.base, "ports"), toOne),
+  ratio(gateway, "Produce, 64 KB batches, CPU-s/GB", "≤", 1.5, cpuAt(workloads.produce, points.base, "ports"), toOne),
   ratio(
-    apart,
-    "produce, 1 MB batches, CPU-s/GB",
+    gateway,
+    "Produce, 1 MB batches, CPU-s/GB",
     "≤",
     1.5,
     cpuAt(workloads.produce, points.largeBatches, "ports"),
     toOne,
   ),
-  ratio(apart, "consume, CPU-s/GB", "≤", 1.5, cpuAt(workloads.consume, points.pageCache, "ports"), toOne),
+  ratio(gateway, "Consume, CPU-s/GB", "≤", 1.5, cpuAt(workloads.consume, points.pageCache, "ports"), toOne),
   {
-    group: apart,
-    goal: "p50 at low load, more than one process",
+    group: gateway,
+    goal: "P50 latency at low load, ms (difference instead of ratio)",
     compare: "≤",
     limit: 0.2,
     unit: " ms",
@@ -231,8 +236,8 @@ export const goals: readonly Goal[] = [
       return { value: median(more), pairs: { ...sidesAt(measurements, place, toOne), ...range } };
     },
   },
-  ratio(bare, "produce, CPU-s/GB", "≤", 1.4, cpuAt(workloads.produce, points.base), floorAt(points.bareWrites)),
-  ratio(bare, "consume, CPU-s/GB", "≤", 1.4, cpuAt(workloads.consume, points.pageCache), floorAt(points.bareFetches)),
+  ratio(bare, "Produce, CPU-s/GB", "≤", 1.4, cpuAt(workloads.produce, points.base), floorAt(points.bareWrites)),
+  ratio(bare, "Consume, CPU-s/GB", "≤", 1.4, cpuAt(workloads.consume, points.pageCache), floorAt(points.bareFetches)),
   ratio(
     growth,
     "CPU per record, 1,000 partitions to 10",
@@ -241,8 +246,8 @@ export const goals: readonly Goal[] = [
     at(workloads.partitions, partitionsPoint(1_000), "one", "cpuUsPerRecord"),
     { point: partitionsPoint(10) },
   ),
-  figure(growth, "memory of an idle partition", "≤", 20, " KB", wherever(workloads.idle, "one", "kbPerPartition")),
-  figure(growth, "memory of an idle connection", "≤", 30, " KB", wherever(workloads.idle, "one", "kbPerConnection")),
+  figure(growth, "Memory of an idle partition", "≤", 20, " KB", wherever(workloads.idle, "one", "kbPerPartition")),
+  figure(growth, "Memory of an idle connection", "≤", 30, " KB", wherever(workloads.idle, "one", "kbPerConnection")),
   figure(growth, "CPU of an idle cluster", "<", 1, " % of a core", [
     at(workloads.idle, points.empty, "one", "idleCorePercent"),
   ]),
@@ -252,7 +257,7 @@ export const goals: readonly Goal[] = [
 const STAND_INS: Readonly<Record<string, { judged: string; standIn: string }>> = {
   [one]: { judged: "one", standIn: "bare" },
   [three]: { judged: "self-3", standIn: "bare-3" },
-  [apart]: { judged: "ports", standIn: "proxy" },
+  [gateway]: { judged: "ports", standIn: "proxy" },
 };
 
 /** All goals with their measured values. */
@@ -262,8 +267,8 @@ export function goalResults(measurements: readonly Measurement[]): GoalResult[] 
     const replaced = measurements
       .filter(({ system }) => system !== judged)
       .map((each) => (each.system === standIn ? { ...each, system: judged } : each));
-    judge(replaced).forEach(({ group: own, pairs, met }, i) => {
-      if (own === group && pairs !== undefined) results[i]!.bound = { shown: pairs.shown, met: met! };
+    judge(replaced).forEach(({ group: own, pairs }, i) => {
+      if (own === group && pairs !== undefined) results[i]!.baseline = pairs.shown;
     });
   }
   return results;

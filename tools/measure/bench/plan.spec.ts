@@ -15,7 +15,7 @@ function missingIn(scale: Scale): string[] {
     kinds.map((kind) => ({ workload, point, system: systemName(kind, brokers), round: 1, figures })),
   );
   // These workloads determine their points while running, and the floor is no step.
-  const named = /start|CPU per record|memory of an idle|CPU of an idle|bare socket/;
+  const named = /Startup|Restart|CPU per record|Memory of an idle|CPU of an idle|bare socket/;
   return goalResults(measured)
     .filter(({ measured }) => measured === undefined)
     .map(({ group, goal }) => `${group}: ${goal}`)
@@ -26,7 +26,7 @@ test("the full plan measures all goals, and the shorter ones leave out only what
   const main = (scale: Scale) => missingIn(scale).filter((name) => !/10 KB|\d partition|acks=\d|lz4|zstd/.test(name));
   expect(missingIn("full")).toEqual([]);
   expect(main("table").filter((name) => !name.includes("TLS"))).toEqual([]);
-  expect(main("quick").filter((name) => !/100 B|Kafka: produce, 1 MB|for each core/.test(name))).toEqual([]);
+  expect(main("quick").filter((name) => !/100 B|Kafka: Produce, 1 MB|for each core/.test(name))).toEqual([]);
 });
 
 test("the table warms before every throughput, a quick run before none", () => {

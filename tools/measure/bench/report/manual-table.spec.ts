@@ -1,4 +1,7 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Results } from "../measurement";
+import { points, realClients, workloads } from "../points";
 import { manualTable } from "./manual-table";
 
 const at = { workload: "produce", point: "base" };
@@ -16,23 +19,40 @@ const results: Results = {
   skipped: [],
 };
 
-test("a row has both sides, the range of the ratio, and a goal that is missed", () => {
-  expect(manualTable(results).at(-1)).toBe(
-    "| produce, MB/s | 1,200 | 1,000 | 1.20 (1.10 to 1.50) | 3 | ≥ 1.3, not met |  |",
+test("a row has both sides and the range of the ratio, and a baseline if one was measured", () => {
+  const row = "| Produce, MB/s | 1,200 | 1,000 | 1.20 (1.10 to 1.50) | 3 |";
+  expect(manualTable(results).at(-1)).toBe(row);
+  const measurements = [...results.measurements, ...of("bare", [2_000, 2_000, 2_000])];
+  expect(manualTable({ ...results, measurements }).at(-1)).toBe(`${row} 2.00 (2.00 to 2.00) |`);
+});
+
+test("the headings, columns and rows are those of the performance page", () => {
+  const names = "mbPerSecond cpuSecondsPerGb requestsPerSecond p99Ms ackP50Ms toFirstAckMs rssMb".split(" ");
+  const figures = Object.fromEntries(names.map((name) => [name, 1]));
+  const measurements = Object.values(workloads).flatMap((workload) =>
+    [...Object.values(points), ...realClients].flatMap((point) =>
+      "one kafka bare self-3 kafka-3 bare-3 ports proxy floor"
+        .split(" ")
+        .map((system) => ({ workload, point, system, round: 1, figures })),
+    ),
   );
+  const layoutOf = (lines: string[]) =>
+    lines.filter((line) => /^[#|]/.test(line)).map((line) => line.replace(/ \| \d.*/, ""));
+  const printed = layoutOf(manualTable({ ...results, measurements }));
+  const page = readFileSync(join(__dirname, "../../../../docs/reference/performance.md"), "utf8");
+  // The page has further sections between these.
+  let rest = layoutOf(page.split(/\r?\n/));
+  for (const line of printed) {
+    expect(rest).toContain(line);
+    rest = rest.slice(rest.indexOf(line) + 1);
+  }
+  expect(printed.length).toBeGreaterThan(30);
 });
 
-test("a row shows what the bare broker achieves in Moldau's place, and says if that misses the goal too", () => {
-  const rowWith = (rates: number[]) =>
-    manualTable({ ...results, measurements: [...results.measurements, ...of("bare", rates)] }).at(-1);
-  expect(rowWith([1_250, 1_250, 1_250])).toMatch("| ≥ 1.3, not met, nor by the bound | 1.25 (1.25 to 1.25) |");
-  expect(rowWith([2_000, 2_000, 2_000])).toMatch("| 1.20 (1.10 to 1.50) | 3 | ≥ 1.3, not met | 2.00 (2.00 to 2.00) |");
-});
-
-test("the bound for three brokers is the ratio of three bare brokers to Kafka's three", () => {
+test("the baseline for three brokers is the ratio of three bare brokers to Kafka's three", () => {
   const measurements = [...of("self-3", [130]), ...of("kafka-3", [100]), ...of("bare-3", [300]), ...of("bare", [900])];
   expect(manualTable({ ...results, measurements }).at(-1)).toBe(
-    "| produce, MB/s | 130 | 100 | 1.30 (1.30 to 1.30) | 1 | ≥ 2, not met | 3.00 (3.00 to 3.00) |",
+    "| Produce, MB/s | 130 | 100 | 1.30 (1.30 to 1.30) | 1 | 3.00 (3.00 to 3.00) |",
   );
 });
 
