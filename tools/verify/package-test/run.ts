@@ -21,6 +21,7 @@ import {
 } from "./checks";
 import { endAll, type Place, run } from "./command";
 import { nestExample, nestPackages, serviceExamples } from "./examples";
+import { toolchain, withBun, withNpm, withPnpm } from "./installers";
 
 const help = `Packs this repository, installs it into empty projects, and uses it there: the command, the client from programs of both module
 systems, the declarations, and a cluster in a test.
@@ -29,6 +30,7 @@ systems, the declarations, and a cluster in a test.
 
   --brief        the tarball only, with this Node only
   --node LIST    versions of Node (default: 20,22,24,26)
+  --git LIST     only these installations from git: npm, pnpm, bun, and clone for npm ci in a clone
   --keep         keep the projects, and print where they are
 `;
 
@@ -36,6 +38,7 @@ const { values } = parseArgs({
   options: {
     brief: { type: "boolean", default: false },
     node: { type: "string", default: "20,22,24,26" },
+    git: { type: "string" },
     keep: { type: "boolean", default: false },
     help: { type: "boolean", short: "h", default: false },
   },
@@ -69,16 +72,11 @@ async function report(where: string, what: string, attempt: () => Promise<string
 }
 
 /** Installs a package as the only one of a project, then runs the checks there. */
-async function inProject(where: string, name: string, node: string, source: string, checks: Check[]): Promise<void> {
+async function inProject(where: string, name: string, node: string, install: Check, checks: Check[]): Promise<void> {
   const place: Place = { folder: join(work, name), node };
   mkdirSync(place.folder);
   writeFileSync(join(place.folder, "package.json"), "{}\n");
-  const isInstalled = await report(
-    where,
-    "npm install",
-    async () => void (await run(place, "npm", ["install", source])),
-  );
-  if (!isInstalled) return;
+  if (!(await report(where, install.what, () => install.run(place)))) return;
   cpSync(join(__dirname, "project"), place.folder, { recursive: true });
   cpSync(join(root, "docs/examples"), join(place.folder, "examples"), { recursive: true });
   for (const kind of ["cts", "mts"]) cpSync(join(place.folder, "typed.ts"), join(place.folder, `typed.${kind}`));
@@ -105,7 +103,7 @@ async function nodeOf(version: string): Promise<string | undefined> {
   }
 }
 
-async function main(): Promise<void> {
+async function fromTarball(): Promise<void> {
   const isPacked = await report("repository", "npm pack", async () => {
     await run({ ...here, folder: root }, "npm", ["pack", "--pack-destination", work]);
   });
@@ -120,12 +118,31 @@ async function main(): Promise<void> {
     const node = await nodeOf(version);
     if (node === undefined) continue;
     const checks = version === ownVersion ? [...all, ...once, openTelemetry] : all;
-    await inProject(`tarball, Node ${version}`, `tarball-${version}`, node, join(work, tarball), checks);
+    await inProject(`tarball, Node ${version}`, `tarball-${version}`, node, withNpm(join(work, tarball)), checks);
   }
-  if (values.brief) return;
+}
+
+async function fromGit(): Promise<void> {
   const clone = join(work, "clone");
   await run(here, "git", ["clone", "--quiet", root, clone]);
-  await inProject("git URL", "git", process.execPath, `git+${pathToFileURL(clone).href}`, [size, commands, programs]);
+  const url = `git+${pathToFileURL(clone).href}`;
+  const uses = [commands, programs];
+  const attempts: Record<string, (name: string) => Promise<unknown>> = {
+    npm: (name) => inProject("git URL, npm", name, here.node, withNpm(url), [size, ...uses]),
+    pnpm: (name) => inProject("git URL, pnpm", name, here.node, withPnpm(url), uses),
+    bun: (name) => inProject("git URL, Bun", name, here.node, withBun(url), uses),
+    clone: () => report("clone", toolchain.what, () => toolchain.run({ ...here, folder: clone })),
+  };
+  for (const name of values.git?.split(",") ?? Object.keys(attempts)) {
+    if (!Object.hasOwn(attempts, name))
+      throw new Error(`--git ${name}: choose from ${Object.keys(attempts).join(", ")}`);
+    await attempts[name]!(`git-${name}`);
+  }
+}
+
+async function main(): Promise<void> {
+  if (values.git === undefined) await fromTarball();
+  if (values.git !== undefined || !values.brief) await fromGit();
 }
 
 function cleanUp(): void {
