@@ -1,0 +1,94 @@
+import { readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { foldCase, isReservedOnWindows } from "@moldau/disk";
+import { loadLmdb } from "../lmdb/load-lmdb";
+import { entriesOf, offsetOf, storePlan, temporaryDirectories } from "../testing/fixtures";
+import { fileNameOf } from "./file-name";
+import { openStateDirectory } from "./state-directory";
+import { isComplete } from "./task-status";
+
+const newDirectory = temporaryDirectories();
+const open = (path: string) => openStateDirectory({ path, applicationId: "app" });
+
+it("keeps the process id and the tasks on disk across a restart", async () => {
+  const path = newDirectory();
+  const first = await open(path);
+  await expect(open(path)).rejects.toMatchObject({ code: "IN_USE" });
+  (await first.openTask("0_1", [storePlan("disk")])).commit(offsetOf("disk", 7));
+  (await first.openTask("1_1", [storePlan("memory", { storage: "memory" })])).commit(offsetOf("memory", 9));
+  expect([...(await first.tasks())]).toEqual([
+    ["0_1", offsetOf("disk", 7)],
+    ["1_1", offsetOf("memory", 9)],
+  ]);
+  await expect(first.removeTask("0_1")).rejects.toThrow("is open");
+  await first.close();
+
+  const second = await open(path);
+  expect(second.processId).toBe(first.processId);
+  expect([...(await second.tasks())]).toEqual([["0_1", offsetOf("disk", 7)]]);
+  await second.removeTask("0_1");
+  expect(readdirSync(second.path).sort()).toEqual([".lock", "process.json"]);
+  await second.close();
+});
+
+it("rejects a store with another layout, and keeps its state", async () => {
+  const directory = await open(newDirectory());
+  const state = await directory.openTask("0_0", [storePlan("s", { layout: "window(size=10)" })]);
+  state.store("s").put("k", Buffer.from("v"));
+  state.commit(offsetOf("s", 1));
+  await state.close();
+  await expect(directory.openTask("0_0", [storePlan("s", { layout: "window(size=20)" })])).rejects.toMatchObject({
+    code: "LAYOUT",
+    message: expect.stringMatching(/"s" of task 0_0 was written as window\(size=10\).*window\(size=20\)/),
+  });
+  const again = await directory.openTask("0_0", [storePlan("new"), storePlan("s", { layout: "window(size=10)" })]);
+  expect([entriesOf(again.store("s")), entriesOf(again.store("new"))]).toEqual([[["k", "v"]], []]);
+  await directory.close();
+});
+
+it("rejects a later format, and a path that is a file", async () => {
+  const path = newDirectory();
+  await (await open(path)).close();
+  writeFileSync(join(path, "app/process.json"), '{"version":2}');
+  await expect(open(path)).rejects.toMatchObject({ code: "FORMAT" });
+  await expect(open(join(path, "app/process.json"))).rejects.toMatchObject({ code: "IO" });
+});
+
+it("names the remedy if LMDB cannot be loaded", () => {
+  const load = (): never => {
+    throw new Error("No native build was found");
+  };
+  expect(() => loadLmdb(load)).toThrow(/No native build was found.*set storage to "memory"/);
+});
+
+it("gives ids distinct file names that every system accepts", () => {
+  const ids = [
+    "app",
+    "App",
+    "APP",
+    "app.",
+    "con",
+    "nul.x",
+    ".",
+    "..",
+    "",
+    "a/b",
+    "a:b",
+    "é",
+    "e\u0301",
+    "x".repeat(300),
+  ];
+  const names = ids.map(fileNameOf);
+  expect(new Set(names.map(foldCase)).size).toBe(ids.length);
+  expect(names.filter((name) => isReservedOnWindows(name) || !/^[\w+-][\w.+-]{0,120}(?<!\.)$/.test(name))).toEqual([]);
+  expect(fileNameOf("word-count.v2")).toBe("word-count.v2");
+});
+
+it("recognizes a boot by its time on systems without boot ids", () => {
+  const status = { taskId: "0_0", openIn: 1_000_000, offsets: new Map() };
+  expect([isComplete(status, 1_001_000), isComplete(status, 1_060_000), isComplete(status, "id")]).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});

@@ -1,0 +1,163 @@
+import { randomUUID } from "node:crypto";
+import { mkdir, readdir } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { DirectoryInUseError, type HeldLock, isMissing, nodeDisk, readText, replaceFile } from "@moldau/disk";
+import type { StorePlan } from "@moldau/topology";
+import { mappedPages } from "../lmdb/mapped-pages";
+import type { ChangelogOffsets } from "../offsets";
+import { ioError, StateStoreError } from "../state-store-error";
+import { fileNameOf } from "./file-name";
+import { removeTaskFiles, TaskFiles, type TaskLocation } from "./task-files";
+import { OpenTaskState, type TaskState } from "./task-state";
+import { type Boot, currentBoot, isComplete, readStatus, STATUS_SUFFIX } from "./task-status";
+
+export interface StateDirectoryOptions {
+  readonly path: string;
+  readonly applicationId: string;
+  /** For stores whose plan does not choose. Default: "disk". */
+  readonly storage?: "memory" | "disk" | undefined;
+  /** How much of the LMDB files may be resident in the process. Default: 32 MiB. */
+  readonly mappedBytesMax?: number | undefined;
+}
+
+/** The local state of one instance of an application. */
+export interface StateDirectory {
+  /** The application's subdirectory. */
+  readonly path: string;
+  /** A UUID that is the same after a restart. */
+  readonly processId: string;
+  /** The changelog offsets of the open tasks and of the tasks on disk, by task id. */
+  tasks(): Promise<Map<string, ChangelogOffsets>>;
+  /** Verifies the task's file, and discards it if it is damaged. */
+  openTask(taskId: string, stores: readonly StorePlan[]): Promise<TaskState>;
+  /** The task must be closed. */
+  removeTask(taskId: string): Promise<void>;
+  /** Closes the open tasks, and releases the lock. */
+  close(): Promise<void>;
+}
+
+const FORMAT_VERSION = 1;
+const METADATA_FILE = "process.json";
+const MAPPED_BYTES_DEFAULT = 32 * 2 ** 20;
+
+/** Creates and locks the application's subdirectory. The lock ends with the process at the latest. */
+export async function openStateDirectory(options: StateDirectoryOptions): Promise<StateDirectory> {
+  const path = resolve(options.path, fileNameOf(options.applicationId));
+  let lock: HeldLock | undefined;
+  try {
+    await mkdir(path, { recursive: true, mode: 0o700 });
+    lock = await nodeDisk.lock(path, "streams");
+    return new LockedDirectory(path, await readProcessId(path), await currentBoot(), lock, options);
+  } catch (error) {
+    await lock?.release();
+    throw error instanceof DirectoryInUseError ? inUseError(error) : ioError(path, error);
+  }
+}
+
+class LockedDirectory implements StateDirectory {
+  readonly #open = new Map<string, TaskState>();
+  /** The last operation on each task's files. Operations on one task run in order. */
+  readonly #operations = new Map<string, Promise<unknown>>();
+  readonly #mappedBytesMax: number;
+  #closing: Promise<void> | undefined;
+
+  constructor(
+    readonly path: string,
+    readonly processId: string,
+    private readonly boot: Boot,
+    private readonly lock: HeldLock,
+    private readonly options: StateDirectoryOptions,
+  ) {
+    this.#mappedBytesMax = Math.min(options.mappedBytesMax ?? MAPPED_BYTES_DEFAULT, 2 ** 40);
+    mappedPages.allow(this.#mappedBytesMax);
+  }
+
+  async tasks(): Promise<Map<string, ChangelogOffsets>> {
+    const tasks = new Map<string, ChangelogOffsets>();
+    try {
+      for (const name of await readdir(this.path)) {
+        const status = name.endsWith(STATUS_SUFFIX) ? await readStatus(join(this.path, name)) : undefined;
+        if (status) tasks.set(status.taskId, isComplete(status, this.boot) ? status.offsets : new Map());
+      }
+    } catch (error) {
+      if (!isMissing(error)) throw ioError(this.path, error);
+    }
+    for (const [taskId, state] of this.#open) tasks.set(taskId, state.offsets());
+    return tasks;
+  }
+
+  openTask(taskId: string, stores: readonly StorePlan[]): Promise<TaskState> {
+    return this.#withClosedTask(taskId, async (location) => {
+      const inMemory = stores.filter((store) => (store.storage ?? this.options.storage) === "memory");
+      const onDisk = stores.filter((store) => !inMemory.includes(store));
+      if (onDisk.length > 0) await mkdir(this.path, { recursive: true, mode: 0o700 });
+      const files = onDisk.length > 0 ? await TaskFiles.open(location, onDisk) : undefined;
+      const state = new OpenTaskState({ inMemory, onDisk }, files, () => this.#open.delete(taskId));
+      this.#open.set(taskId, state);
+      return state;
+    });
+  }
+
+  removeTask(taskId: string): Promise<void> {
+    return this.#withClosedTask(taskId, removeTaskFiles);
+  }
+
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close());
+  }
+
+  async #close(): Promise<void> {
+    await Promise.allSettled(this.#operations.values());
+    const results = await Promise.allSettled([...this.#open.values()].map((state) => state.close()));
+    mappedPages.allow(-this.#mappedBytesMax);
+    await this.lock.release();
+    for (const result of results) if (result.status === "rejected") throw result.reason;
+  }
+
+  async #withClosedTask<T>(taskId: string, operation: (location: TaskLocation) => Promise<T>): Promise<T> {
+    if (this.#closing) throw new TypeError(`The state directory ${this.path} is closed.`);
+    const run = (): Promise<T> => {
+      if (this.#open.has(taskId)) throw new TypeError(`The state of task ${taskId} is open.`);
+      return operation({ directory: this.path, taskId, boot: this.boot }).catch((error: unknown) => {
+        throw ioError(this.path, error);
+      });
+    };
+    const result = (this.#operations.get(taskId) ?? Promise.resolve()).then(run, run);
+    this.#operations.set(taskId, result);
+    try {
+      return await result;
+    } finally {
+      if (this.#operations.get(taskId) === result) this.#operations.delete(taskId);
+    }
+  }
+}
+
+/** A missing or damaged file is replaced. The group then sees a new process, which still reports its tasks. */
+async function readProcessId(directory: string): Promise<string> {
+  const path = join(directory, METADATA_FILE);
+  const stored = await readText(nodeDisk, path)
+    .then((text) => JSON.parse(text) as { version?: unknown; processId?: unknown } | null)
+    .catch((error: unknown) => {
+      if (isMissing(error) || error instanceof SyntaxError) return null;
+      throw error;
+    });
+  if (typeof stored?.version === "number" && stored.version > FORMAT_VERSION) {
+    throw new StateStoreError(
+      "FORMAT",
+      `The state directory ${directory} has format version ${stored.version}, but this release reads version ${FORMAT_VERSION}. ` +
+        "Upgrade, or delete the directory to restore the state from the changelogs.",
+    );
+  }
+  if (typeof stored?.processId === "string" && /^[0-9a-f-]{36}$/.test(stored.processId)) return stored.processId;
+  const processId = randomUUID();
+  await replaceFile(nodeDisk, path, `${JSON.stringify({ version: FORMAT_VERSION, processId })}\n`);
+  return processId;
+}
+
+function inUseError({ directory, holder, unsureOf }: DirectoryInUseError): StateStoreError {
+  const message =
+    unsureOf === undefined
+      ? `The state directory ${directory} is in use by ${holder}. Stop that instance, or give each instance its own stateDir.`
+      : `The state directory ${directory} may be in use by ${holder}. If no other instance uses it, delete ${unsureOf}.`;
+  return new StateStoreError("IN_USE", message);
+}

@@ -1,0 +1,144 @@
+import type { ByteStore, StorePlan } from "@moldau/topology";
+import { type ChangelogOffsets, filterOffsets, mergeOffsets } from "../offsets";
+import { OverlayStore } from "../stores/overlay-store";
+import type { TaskFiles } from "./task-files";
+
+/** The stores of one task, with the changelog offsets that match them. */
+export interface TaskState {
+  /** Why earlier state was discarded when the task was opened. */
+  readonly discarded: string | undefined;
+  /** Writes are visible in this store at once, and can be rolled back until the next commit. */
+  store(name: string): ByteStore;
+  /** A read-only view of the store as of the last commit. */
+  committed(name: string): ByteStore;
+  /** As of the last commit. */
+  offsets(): ChangelogOffsets;
+  /** An estimate of the heap that uncommitted writes occupy. */
+  readonly uncommittedBytes: number;
+  /**
+   * Commits the writes, and merges `offsets` into the earlier ones. After a crash, the stores and offsets on disk are those of one
+   * commit, which can be up to a second older than the last.
+   */
+  commit(offsets: ChangelogOffsets): void;
+  rollback(): void;
+  /** Empties a store and forgets its offsets. This cannot be rolled back. */
+  clear(name: string): void;
+  /** Rolls back, and makes the last commit durable. */
+  close(): Promise<void>;
+}
+
+/**
+ * LMDB copies a page of 4 KiB for each changed key. Committed changes therefore collect in memory, where later writes replace
+ * earlier ones. The changelog has them in the meantime.
+ */
+const WRITE_INTERVAL_MS = 1000;
+const UNWRITTEN_BYTES_MAX = 4 * 2 ** 20;
+
+export class OpenTaskState implements TaskState {
+  readonly #stores = new Map<string, OverlayStore>();
+  readonly #onDisk = new Map<string, OverlayStore>();
+  /** Without a changelog, a commit that is not written would be lost. */
+  readonly #unlogged: OverlayStore[] = [];
+  readonly #files: TaskFiles | undefined;
+  readonly #onClosed: () => void;
+  #offsets: ChangelogOffsets;
+  #writtenAtMs = -Infinity;
+  #closing: Promise<void> | undefined;
+
+  constructor(
+    plans: { readonly inMemory: readonly StorePlan[]; readonly onDisk: readonly StorePlan[] },
+    files: TaskFiles | undefined,
+    onClosed: () => void,
+  ) {
+    this.#files = files;
+    this.#onClosed = onClosed;
+    for (const { name } of plans.inMemory) this.#stores.set(name, new OverlayStore());
+    for (const { name, changelog } of plans.onDisk) {
+      const store = new OverlayStore(files!.store(name));
+      this.#stores.set(name, store);
+      this.#onDisk.set(name, store);
+      if (!changelog) this.#unlogged.push(store);
+    }
+    this.#offsets = filterOffsets(files?.offsets ?? new Map(), (name) => this.#onDisk.has(name));
+  }
+
+  get discarded(): string | undefined {
+    return this.#files?.discarded;
+  }
+
+  store(name: string): OverlayStore {
+    const store = this.#stores.get(name);
+    if (!store) throw new TypeError(`The task has no store named "${name}".`);
+    return store;
+  }
+
+  committed(name: string): ByteStore {
+    return this.store(name).committed;
+  }
+
+  offsets(): ChangelogOffsets {
+    return this.#offsets;
+  }
+
+  get uncommittedBytes(): number {
+    let bytes = 0;
+    for (const store of this.#stores.values()) bytes += store.uncommittedBytes;
+    return bytes;
+  }
+
+  commit(offsets: ChangelogOffsets): void {
+    if (this.#closing) throw new TypeError("The task's state is closed.");
+    if (this.#files?.failure) throw this.#files.failure;
+    this.#offsets = mergeOffsets(this.#offsets, offsets);
+    let unwrittenBytes = 0;
+    for (const store of this.#stores.values()) {
+      store.commit();
+      unwrittenBytes += store.unwrittenBytes;
+    }
+    const isDue =
+      unwrittenBytes >= UNWRITTEN_BYTES_MAX ||
+      performance.now() - this.#writtenAtMs >= WRITE_INTERVAL_MS ||
+      this.#unlogged.some((store) => store.unwrittenBytes > 0);
+    if (isDue) this.#write();
+  }
+
+  rollback(): void {
+    for (const store of this.#stores.values()) store.rollback();
+  }
+
+  clear(name: string): void {
+    if (this.#onDisk.has(name)) this.#files!.clear(name);
+    this.store(name).dropOverlay();
+    this.#offsets = filterOffsets(this.#offsets, (store) => store !== name);
+  }
+
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close().finally(this.#onClosed));
+  }
+
+  async #close(): Promise<void> {
+    try {
+      this.rollback();
+      if (!this.#files?.failure) this.#write();
+    } catch (error) {
+      // Damaged state is rebuilt when the task is opened again.
+      if (this.#files?.failure?.code !== "DAMAGED") throw error;
+    } finally {
+      await this.#files?.close();
+    }
+  }
+
+  #write(): void {
+    const files = this.#files;
+    if (!files) return;
+    const offsets = mergeOffsets(
+      files.offsets,
+      filterOffsets(this.#offsets, (name) => this.#onDisk.has(name)),
+    );
+    const changed = [...this.#onDisk].filter(([, store]) => store.unwrittenBytes > 0);
+    if (changed.length === 0 && offsets === files.offsets) return;
+    files.write(new Map(changed.map(([name, store]) => [name, store.changes()])), offsets);
+    for (const [, store] of changed) store.dropOverlay();
+    this.#writtenAtMs = performance.now();
+  }
+}

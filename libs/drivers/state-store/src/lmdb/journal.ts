@@ -1,0 +1,35 @@
+// A batch of changes as one value. An entry is three 32-bit integers (table, key length, value length or -1), the key and the value.
+import type { StoreKey } from "@moldau/topology";
+
+export type Write = readonly [table: number, key: StoreKey, value: Uint8Array | null];
+
+const HEADER_BYTES = 12;
+
+export function encodeJournal(writes: readonly Write[]): Buffer {
+  const size = writes.reduce((sum, [, key, value]) => sum + HEADER_BYTES + key.length + (value?.length ?? 0), 0);
+  const journal = Buffer.allocUnsafe(size);
+  let position = 0;
+  for (const [table, key, value] of writes) {
+    position = journal.writeInt32LE(table, position);
+    position = journal.writeInt32LE(key.length, position);
+    position = journal.writeInt32LE(value?.length ?? -1, position);
+    position += journal.write(key, position, "latin1");
+    if (value) journal.set(value, position);
+    position += value?.length ?? 0;
+  }
+  return journal;
+}
+
+export function decodeJournal(bytes: Uint8Array): Write[] {
+  const journal = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  const writes: Write[] = [];
+  for (let position = 0; position < journal.length;) {
+    const keyEnd = position + HEADER_BYTES + journal.readInt32LE(position + 4);
+    const valueBytes = journal.readInt32LE(position + 8);
+    const key = journal.toString("latin1", position + HEADER_BYTES, keyEnd);
+    const end = keyEnd + Math.max(0, valueBytes);
+    writes.push([journal.readInt32LE(position), key, valueBytes < 0 ? null : journal.subarray(keyEnd, end)]);
+    position = end;
+  }
+  return writes;
+}

@@ -1,0 +1,251 @@
+import { statSync, writeFileSync } from "node:fs";
+import type { KeyRange, StoreKey } from "@moldau/topology";
+import { ioError, messageOf, StateStoreError } from "../state-store-error";
+import type { Entry, ReadableStore } from "../stores/overlay-store";
+import { decodeEntry, encodeValue, keyEncoder, SHORT_KEY_BYTES_MAX, storedKeyOf } from "./entry-format";
+import { decodeJournal, encodeJournal, type Write } from "./journal";
+import type { Environment, LmdbModule, Table } from "./load-lmdb";
+import { mappedPages } from "./mapped-pages";
+import { PAGE_BYTES } from "./verify-file";
+
+/** Holds the caller's metadata and the journal. The tables of stores are numbered from 1. */
+const SYSTEM_TABLE = 0;
+const METADATA_KEY = "metadata";
+const JOURNAL_KEY = "journal";
+/** A transaction holds a copy of each page that it changes, and nothing can be unmapped while it runs. */
+const TRANSACTION_WRITES_MAX = 256;
+const SCAN_ENTRIES_FIRST = 16;
+const SCAN_ENTRIES_MAX = 256;
+/** Sorts after the hashes of all long keys. */
+const AFTER_HASHES = "\xff".repeat(33);
+/** MDB_PAGE_NOTFOUND, MDB_CORRUPTED, MDB_VERSION_MISMATCH and MDB_INVALID of lmdb.h. */
+const DAMAGE_CODES: readonly unknown[] = [-30797, -30796, -30794, -30793];
+
+/** lmdb-js passes a buffer that it reuses, with an overridden `length`. */
+const valueEncoder = {
+  encode: (value: Buffer): Buffer => value,
+  decode(bytes: Uint8Array): Buffer {
+    const copy = Buffer.allocUnsafe(bytes.length);
+    copy.set(new Uint8Array(bytes.buffer, bytes.byteOffset, copy.length));
+    return copy;
+  },
+};
+
+/**
+ * The LMDB file of one task: numbered tables, and a metadata text that is written atomically with them. Nothing is synced; see
+ * task-status.ts. An existing file must have passed `verifyFile`. No cursor or transaction outlives a call, so the file can be
+ * unmapped between any two calls.
+ */
+export class LmdbFile {
+  readonly #lmdb: LmdbModule;
+  readonly #path: string;
+  readonly #tablesMax: number;
+  #environment: Environment | undefined;
+  #tables: (Table | undefined)[] = [];
+  /** Undefined until the first write creates the file. */
+  #known: { ino: number; size: number } | undefined;
+  #isClosed = false;
+  /** After a failure, every call throws it. */
+  failure: StateStoreError | undefined;
+
+  constructor(lmdb: LmdbModule, path: string, storeCount: number) {
+    this.#lmdb = lmdb;
+    this.#path = path;
+    // A journal can also name the tables of an earlier topology.
+    this.#tablesMax = storeCount + 64;
+    this.#known = statSync(path, { throwIfNoEntry: false });
+    // LMDB would create a sparse lock file and write to its mapping, which raises SIGBUS on a full disk.
+    writeFileSync(`${path}-lock`, Buffer.alloc(PAGE_BYTES), { mode: 0o600 });
+  }
+
+  get exists(): boolean {
+    return this.#known !== undefined;
+  }
+
+  /** Completes a batch that a crash has interrupted, and returns the metadata. */
+  recover(): string | undefined {
+    const journal = this.#get(SYSTEM_TABLE, JOURNAL_KEY);
+    if (journal) this.#applyJournal(decodeJournal(journal));
+    const metadata = this.#get(SYSTEM_TABLE, METADATA_KEY);
+    return metadata && Buffer.from(metadata).toString();
+  }
+
+  table(table: number): ReadableStore {
+    return {
+      get: (key) => this.#get(table, key),
+      range: (range) => this.#range(table, range),
+      approximateCount: () =>
+        this.#read(table, (entries) => (entries.getStats() as { entryCount: number }).entryCount) ?? 0,
+    };
+  }
+
+  /** Atomic. A large batch is first stored as one value, the journal, and then applied in several transactions. */
+  write(writes: readonly Write[], metadata: string): void {
+    const metadataWrite: Write = [SYSTEM_TABLE, METADATA_KEY, Buffer.from(metadata)];
+    if (writes.length <= TRANSACTION_WRITES_MAX) return this.#transact([...writes, metadataWrite]);
+    this.#transact([[SYSTEM_TABLE, JOURNAL_KEY, encodeJournal(writes)], metadataWrite]);
+    this.#applyJournal(writes);
+  }
+
+  /** Atomic. */
+  clear(table: number, metadata: string): void {
+    this.#transact([[SYSTEM_TABLE, METADATA_KEY, Buffer.from(metadata)]], table);
+  }
+
+  unmap(): void {
+    // Without asynchronous reads and writes, lmdb-js closes at once.
+    void this.#environment?.close();
+    this.#environment = undefined;
+    this.#tables = [];
+    mappedPages.remove(this);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.unmap();
+  }
+
+  damaged(reason: string): StateStoreError {
+    return (this.failure ??= new StateStoreError("DAMAGED", `The state file ${this.#path} is damaged: ${reason}.`));
+  }
+
+  #applyJournal(writes: readonly Write[]): void {
+    for (let start = 0; start < writes.length; start += TRANSACTION_WRITES_MAX) {
+      this.#transact(writes.slice(start, start + TRANSACTION_WRITES_MAX));
+    }
+    this.#transact([[SYSTEM_TABLE, JOURNAL_KEY, null]]);
+  }
+
+  #transact(writes: readonly Write[], tableToClear?: number): void {
+    this.#assertUsable();
+    try {
+      mappedPages.willAccess(writes.length);
+      // Opening a table is a transaction of its own.
+      const tables = writes.map(([table]) => this.#open(table));
+      const cleared = tableToClear === undefined ? undefined : this.#open(tableToClear);
+      this.#assertSameFile();
+      this.#environment!.transactionSync(() => {
+        cleared?.clearSync();
+        writes.forEach(([, key, value], index) => {
+          const storedKey = storedKeyOf(key);
+          if (value) tables[index]!.putSync(storedKey, encodeValue(key, storedKey, value));
+          else tables[index]!.removeSync(storedKey);
+        });
+      });
+    } catch (error) {
+      throw this.#fail(error);
+    }
+  }
+
+  #get(table: number, key: StoreKey): Uint8Array | undefined {
+    const storedKey = storedKeyOf(key);
+    const stored = this.#read(table, (entries) => entries.get(storedKey));
+    return stored && this.#decode(storedKey, stored)[1];
+  }
+
+  *#range(table: number, { from = "", to, reverse = false }: KeyRange): Iterable<Entry> {
+    // The bounds in LMDB include all long keys that start like a bound.
+    let low = from.slice(0, SHORT_KEY_BYTES_MAX);
+    let high = to !== undefined && to.length > SHORT_KEY_BYTES_MAX ? afterGroupOf(to) : to;
+    for (
+      let limit = SCAN_ENTRIES_FIRST;
+      high === undefined || low < high;
+      limit = Math.min(limit * 4, SCAN_ENTRIES_MAX)
+    ) {
+      let entries = this.#scan(table, low, high, reverse, limit);
+      const last = entries.length === limit ? entries[limit - 1]![0] : undefined;
+      if (last !== undefined && last.length > SHORT_KEY_BYTES_MAX) {
+        // Long keys with the same start can only be sorted when all of them are read.
+        const start = last.slice(0, SHORT_KEY_BYTES_MAX);
+        if (reverse) entries = this.#scan(table, `${start}\0`, high, reverse, undefined);
+        else entries = this.#scan(table, low, afterGroupOf(start), reverse, undefined);
+        if (reverse) high = `${start}\0`;
+        else low = afterGroupOf(start);
+      } else if (last !== undefined) {
+        if (reverse) high = last;
+        else low = `${last}\0`;
+      }
+      if (entries.some(([key]) => key.length > SHORT_KEY_BYTES_MAX)) {
+        entries.sort(([a], [b]) => (a < b !== reverse ? -1 : 1));
+      }
+      for (const entry of entries) if (entry[0] >= from && (to === undefined || entry[0] < to)) yield entry;
+      if (last === undefined) return;
+    }
+  }
+
+  #scan(table: number, low: string, high: string | undefined, reverse: boolean, limit: number | undefined): Entry[] {
+    const options = reverse
+      ? { start: high, end: low, exclusiveStart: high !== undefined, inclusiveEnd: true, reverse, limit }
+      : { start: low, end: high, limit };
+    const stored = this.#read(table, (entries) => [...entries.getRange(options)]) ?? [];
+    mappedPages.willAccess(stored.length >>> 3);
+    return stored.map(({ key, value }) => this.#decode(key, value));
+  }
+
+  #read<T>(table: number, read: (entries: Table) => T): T | undefined {
+    this.#assertUsable();
+    if (!this.#known) return undefined;
+    try {
+      mappedPages.willAccess(1);
+      return read(this.#open(table));
+    } catch (error) {
+      throw this.#fail(error);
+    }
+  }
+
+  #decode(storedKey: string, stored: Buffer): Entry {
+    const entry = decodeEntry(storedKey, stored);
+    if (!entry) throw this.damaged("an entry does not match its checksum");
+    return entry;
+  }
+
+  #open(table: number): Table {
+    const open = this.#tables[table];
+    if (open) return open;
+    if (!this.#environment) {
+      this.#assertSameFile();
+      mappedPages.add(this);
+      this.#environment = this.#lmdb.open({
+        path: this.#path,
+        noSubdir: true,
+        noSync: true,
+        pageSize: PAGE_BYTES,
+        // lmdb-js doubles the mapping when the file outgrows it.
+        mapSize: 2 * (this.#known?.size ?? 0) + 2 ** 20,
+        maxDbs: this.#tablesMax,
+        maxReaders: 8,
+        encoding: "binary",
+        // The type declarations lack these options.
+        ...{ noReadAhead: true, permissionsMode: 0o600 },
+      });
+      this.#known ??= statSync(this.#path);
+    }
+    // The type declarations lack `encoder` and `keyEncoder` for a table.
+    const options = { name: String(table), keyEncoder, encoder: valueEncoder, encoding: undefined };
+    return (this.#tables[table] = this.#environment.openDB(options as { name: string }));
+  }
+
+  /** LMDB would silently replace a deleted file with an empty one, and raise SIGBUS for a truncated one. */
+  #assertSameFile(): void {
+    if (!this.#known) return;
+    const found = statSync(this.#path, { throwIfNoEntry: false });
+    if (found?.ino !== this.#known.ino || found.size < this.#known.size) {
+      throw this.damaged("it was deleted, replaced or truncated while it was in use");
+    }
+    this.#known = found;
+  }
+
+  #assertUsable(): void {
+    if (this.failure) throw this.failure;
+    if (this.#isClosed) throw new TypeError(`The state in ${this.#path} is closed.`);
+  }
+
+  #fail(error: unknown): StateStoreError {
+    if (DAMAGE_CODES.includes((error as { code?: unknown }).code)) return this.damaged(messageOf(error));
+    return (this.failure ??= ioError(this.#path, error));
+  }
+}
+
+function afterGroupOf(key: StoreKey): string {
+  return key.slice(0, SHORT_KEY_BYTES_MAX) + AFTER_HASHES;
+}

@@ -1,0 +1,176 @@
+import type { ByteStore, KeyRange, StoreKey } from "@moldau/topology";
+import { OrderedMap } from "./ordered-map";
+
+export type Entry = readonly [key: StoreKey, value: Uint8Array];
+export type ReadableStore = Pick<ByteStore, "get" | "range" | "approximateCount">;
+/** Null deletes the key. */
+export type Change = readonly [key: StoreKey, value: Uint8Array | null];
+
+/** The heap that an entry needs in addition to its bytes: the string, the array and their slots in two maps. */
+const ENTRY_OVERHEAD_BYTES = 160;
+
+/**
+ * A store with commit and rollback. Writes go to an overlay in memory, and an undo log remembers what they replaced there, so that a
+ * commit only has to drop the log. The overlay lies over a file, to which its owner moves it from time to time. Without a file, the
+ * overlay is the whole store.
+ */
+export class OverlayStore implements ByteStore {
+  readonly #file: ReadableStore | undefined;
+  /** Null hides a key of the file. */
+  readonly #overlay = new OrderedMap<Uint8Array | null>();
+  /** The overlay's entries at the last commit; undefined if it had none. */
+  readonly #undo = new OrderedMap<Uint8Array | null | undefined>();
+  /** Changes when entries leave the overlay or the undo log in bulk. Scans then find their position again. */
+  #generation = 0;
+  /** A range without entries. A store that serves as a queue would otherwise pass all its deleted keys in every scan. */
+  #gap: { from: StoreKey; to: StoreKey } | undefined;
+  uncommittedBytes = 0;
+  /** The size of the committed entries that are not in the file yet. */
+  unwrittenBytes = 0;
+
+  constructor(file?: ReadableStore) {
+    this.#file = file;
+  }
+
+  get(key: StoreKey): Uint8Array | undefined {
+    const value = this.#overlay.get(key);
+    return value === undefined ? this.#file?.get(key) : (value ?? undefined);
+  }
+
+  put(key: StoreKey, value: Uint8Array): void {
+    this.#remember(key, value);
+    this.#overlay.set(key, value);
+    if (this.#gap && key < this.#gap.to && key >= this.#gap.from) this.#gap.to = key;
+  }
+
+  delete(key: StoreKey): void {
+    this.#remember(key, null);
+    if (this.#file) this.#overlay.set(key, null);
+    else this.#overlay.delete(key);
+  }
+
+  *range(range: KeyRange): Iterable<Entry> {
+    if (!this.#file) {
+      const next = this.#overlay.cursor(range);
+      for (let key = next(); key !== undefined; key = next()) yield [key, this.#overlay.get(key)!];
+      return;
+    }
+    const from = range.from ?? "";
+    const gap = this.#gap;
+    const rest =
+      gap && from >= gap.from && from < gap.to ? { from: gap.to, to: range.to, reverse: range.reverse } : range;
+    let isFirst = !range.reverse;
+    const onDeleted = (key: StoreKey): void => {
+      if (isFirst) this.#gap = { from, to: `${key}\0` };
+    };
+    for (const entry of this.#merge(rest, this.#overlay, this.#file, (key) => this.get(key), onDeleted)) {
+      isFirst = false;
+      yield entry;
+    }
+  }
+
+  /** With a file, overwritten and deleted keys count twice until they are written. */
+  approximateCount(): number {
+    return this.#overlay.size + (this.#file?.approximateCount() ?? 0);
+  }
+
+  /** The store as of the last commit. */
+  readonly committed: ByteStore = {
+    get: (key) => {
+      if (!this.#undo.has(key)) return this.get(key);
+      const value = this.#undo.get(key);
+      return value === undefined ? this.#file?.get(key) : (value ?? undefined);
+    },
+    range: (range) => this.#merge(range, this.#undo, this, this.committed.get),
+    approximateCount: () => this.approximateCount(),
+    put: rejectWrite,
+    delete: rejectWrite,
+  };
+
+  commit(): void {
+    if (this.#undo.size === 0) return;
+    if (this.#file) {
+      for (const [key, replaced] of this.#undo.unorderedEntries()) {
+        this.unwrittenBytes += sizeOf(key, this.#overlay.get(key)) - sizeOf(key, replaced);
+      }
+    }
+    this.#dropUndoLog();
+  }
+
+  rollback(): void {
+    for (const [key, value] of this.#undo.unorderedEntries()) {
+      if (value === undefined) this.#overlay.delete(key);
+      else this.#overlay.set(key, value);
+    }
+    this.#gap = undefined;
+    this.#dropUndoLog();
+  }
+
+  /** The overlay in key order. Call it directly after a commit or a rollback. */
+  changes(): Change[] {
+    return this.#overlay.sortedKeys().map((key) => [key, this.#overlay.get(key)!]);
+  }
+
+  /** Empties the overlay, after its changes were written to the file or to clear the store. */
+  dropOverlay(): void {
+    this.#overlay.clear();
+    this.unwrittenBytes = 0;
+    this.#dropUndoLog();
+  }
+
+  #dropUndoLog(): void {
+    this.#undo.clear();
+    this.uncommittedBytes = 0;
+    this.#generation++;
+  }
+
+  #remember(key: StoreKey, value: Uint8Array | null): void {
+    const replaced = this.#overlay.get(key);
+    if (this.#undo.has(key)) {
+      this.uncommittedBytes += (value?.length ?? 0) - (replaced?.length ?? 0);
+    } else {
+      this.#undo.set(key, replaced);
+      this.uncommittedBytes += sizeOf(key, value);
+    }
+  }
+
+  /** Scans the keys of both layers. `read` returns the value of a key that the upper layer has. */
+  *#merge(
+    range: KeyRange,
+    upper: OrderedMap<unknown>,
+    lower: ReadableStore,
+    read: (key: StoreKey) => Uint8Array | undefined,
+    onDeleted?: (key: StoreKey) => void,
+  ): Iterable<Entry> {
+    const { reverse } = range;
+    restart: for (;;) {
+      const generation = this.#generation;
+      const nextUpper = upper.cursor(range);
+      const entries = lower.range(range)[Symbol.iterator]();
+      let upperKey = nextUpper();
+      let entry = entries.next().value as Entry | undefined;
+      while (entry || upperKey !== undefined) {
+        const isLower = entry && (upperKey === undefined || (reverse ? entry[0] >= upperKey : entry[0] <= upperKey));
+        const key = isLower ? entry![0] : upperKey!;
+        const value = isLower && !upper.has(key) ? entry![1] : read(key);
+        if (value) yield [key, value];
+        else onDeleted?.(key);
+        if (generation !== this.#generation) {
+          range = reverse ? { from: range.from, to: key, reverse } : { from: `${key}\0`, to: range.to };
+          continue restart;
+        }
+        if (key === upperKey) upperKey = nextUpper();
+        if (isLower) entry = entries.next().value as Entry | undefined;
+      }
+      return;
+    }
+  }
+}
+
+function sizeOf(key: StoreKey, value: Uint8Array | null | undefined): number {
+  return value === undefined ? 0 : ENTRY_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
+}
+
+function rejectWrite(): never {
+  throw new TypeError("The committed view of a store is read-only.");
+}
