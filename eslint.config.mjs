@@ -5,7 +5,7 @@ import { nameOf, rooms } from "./tools/build/workspace/rooms.mjs";
 import { spreadLast } from "./tools/build/workspace/spread-last.mjs";
 import { timerLength } from "./tools/build/workspace/timer-length.mjs";
 
-// Who may import whom comes from one table, tools/build/workspace/rooms.json.
+// Further rules are in .oxlintrc.json. The allowed imports come from one table, tools/build/workspace/rooms.json.
 const pure = rooms.filter(([, room]) => room.pure).map(([path]) => path);
 const forBrowsers = rooms.filter(([, room]) => room.browser).map(([path]) => path);
 
@@ -51,9 +51,6 @@ export default tseslint.config(
     rules: {
       eqeqeq: "error",
       "@typescript-eslint/no-explicit-any": "error",
-      "@typescript-eslint/no-floating-promises": "error",
-      "@typescript-eslint/no-misused-promises": "error",
-      "@typescript-eslint/switch-exhaustiveness-check": ["error", { considerDefaultExhaustiveForUnions: true }],
       "@typescript-eslint/no-unused-vars": ["error", { argsIgnorePattern: "^_", varsIgnorePattern: "^_" }],
       "@nx/enforce-module-boundaries": [
         "error",

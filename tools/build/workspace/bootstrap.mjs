@@ -132,7 +132,6 @@ export function ensureBuilt() {
 /** Type-checks everything and writes the declarations. */
 export function typeCheck() {
   run(process.execPath, [join(root, "tools/build/workspace/tsc.mjs")]);
-  run(process.execPath, [join(root, "tools/build/workspace/tsc.mjs"), "-p", "tsconfig.spec.json"]);
 }
 
 async function main([command, ...args]) {

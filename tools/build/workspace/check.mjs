@@ -48,6 +48,8 @@ step("types", "tools/build/workspace/tsc.mjs", ["-p", "tsconfig.spec.json"]);
 step("types of the browser's code", "tools/build/workspace/tsc.mjs", ["libs/services/console-ui"]);
 if (sources.length > 0) {
   step("lint", "node_modules/eslint/bin/eslint.js", ["--no-warn-ignored", ...sources]);
+  const typed = sources.filter((file) => !file.endsWith(".mjs"));
+  if (typed.length > 0) step("promises and switches", "node_modules/oxlint/bin/oxlint", ["--type-aware", ...typed]);
   step("format", "node_modules/prettier/bin/prettier.cjs", ["--check", "--log-level", "warn", ...sources]);
 }
 const affected = ["affected", "--target", "test", "--base", values.base, "--output-style", "static"];

@@ -22,6 +22,7 @@ const steps = [
   // The module boundary rule reads nx's project graph from its cache; without a daemon, this command writes it.
   ["project graph", bin("nx"), ["show", "projects", "--json"], { stdio: ["ignore", "ignore", "inherit"] }],
   ["eslint and module boundaries", bin("eslint"), ["--max-warnings", "0", "libs", "apps", "tools"]],
+  ["promises and exhaustive switches", bin("oxlint"), ["--type-aware", "libs", "apps", "tools"]],
   ["no file imports itself through others", process.execPath, ["tools/build/workspace/import-circles.mjs"]],
   [
     "format",

@@ -70,10 +70,9 @@ for (const [path, room] of rooms) {
     }),
   );
 }
-put(
-  join(root, "tsconfig.json"),
-  json({ files: [], references: rooms.filter(([, room]) => !room.specsOnly).map(([path]) => ({ path })) }),
-);
+// Editors and the linter find the project of a spec or a tool through the last reference.
+const projects = [...rooms.filter(([, room]) => !room.specsOnly).map(([path]) => path), "tsconfig.spec.json"];
+put(join(root, "tsconfig.json"), json({ files: [], references: projects.map((path) => ({ path })) }));
 // npm links only the workspaces that the root depends on: see tools/build/toolchain/README.md.
 put(
   join(root, "tools/build/package/package.json"),
