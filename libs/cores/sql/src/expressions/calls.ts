@@ -1,0 +1,160 @@
+// Calls of functions: chooses the variant, compiles the arguments and lambdas, and binds the implementation.
+import { containsType, type DataType, type Row, Types, typesEqual, type Value, ValueError } from "@moldau/rows";
+import type { FunctionDefinition, Implementation, Variant } from "../functions/definition";
+import { type Argument, bindPattern, type Bindings, chooseVariant, instantiate } from "../functions/overloads";
+import { parseTypePattern, type TypePattern } from "../functions/signature";
+import { type Call, type Expression, type Lambda, SqlError, UNIT_MS } from "../syntax";
+import { commonType, typeName } from "../values/common-type";
+import { StepCounter } from "../values/limits";
+import { atCompileTime, coerce, compileGuarded, constant, type Context, mismatch, type Operand } from "./operand";
+import type { Evaluate } from "./scope";
+
+/** Nested lambdas can double the size of a type at each level. */
+const TYPE_NODES_MAX = 10_000;
+
+export interface BoundCall<Bound> {
+  readonly type: DataType;
+  readonly bound: Bound;
+  readonly args: readonly Evaluate[];
+  readonly acceptsNull: boolean;
+}
+
+export function bindCall<Bound>(node: Call, variants: readonly Variant<Bound>[], context: Context): BoundCall<Bound> {
+  const given = node.args.map((arg) => {
+    if (arg.kind === "timeUnit") return constant(Types.INTEGER, UNIT_MS.get(arg.unit)!, arg.at);
+    return arg.kind === "lambda" ? undefined : compileGuarded(arg, context);
+  });
+  const shapes = node.args.map((arg, index) => shapeOf(arg, given[index]));
+  const { variant, parameters, bindings } = chooseVariant(node.name, variants, shapes);
+  const operands = parameters.map(({ pattern }, index) => {
+    if (pattern.kind === "lambda") return compileLambda(node.args[index] as Lambda, pattern, bindings, context);
+    const operand = coerce(given[index]!, instantiate(pattern, bindings, given[index]!.type));
+    return { ...operand, evaluate: counted(operand.evaluate, context) };
+  });
+  const types = operands.map(({ type }) => type!);
+  const type = variant.resultType?.(types) ?? instantiate(parseTypePattern(variant.returns), bindings);
+  const constants = operands.map((operand) => operand.constant);
+  const { environment } = context.scope;
+  const bound = atCompileTime(node.at, () => variant.bind({ types, constants, resultType: type, environment }));
+  return { type, bound, args: operands.map(({ evaluate }) => evaluate), acceptsNull: variant.acceptsNull ?? false };
+}
+
+function shapeOf(node: Expression, operand: Operand | undefined): Argument {
+  if (node.kind === "lambda") return { kind: "lambda", arity: node.parameters.length };
+  if (node.kind === "timeUnit") return { kind: "timeUnit" };
+  return { kind: "value", type: operand!.type, isConstant: operand!.constant !== undefined };
+}
+
+function counted(evaluate: Evaluate, { lambda }: Context): Evaluate {
+  return lambda ? (row) => lambda.steps.count(evaluate(row)) : evaluate;
+}
+
+/** The operand evaluates to a function, which only an implementation with a lambda parameter ever sees. */
+function compileLambda(
+  node: Lambda,
+  pattern: Extract<TypePattern, { kind: "lambda" }>,
+  bindings: Bindings,
+  context: Context,
+): Operand {
+  // Evaluation is synchronous and never recursive, so one slot for each parameter is enough.
+  const slots: Value[] = [null, null, null];
+  const parameters = new Map(context.lambda?.parameters);
+  for (const [index, name] of node.parameters.entries()) {
+    parameters.set(name, { type: instantiate(pattern.parameters[index]!, bindings), evaluate: () => slots[index]! });
+  }
+  const steps = context.lambda?.steps ?? new StepCounter();
+  const body = context.compile(node.body, { ...context, lambda: { parameters, steps } });
+  const type = resultOfLambda(body, pattern.result, bindings);
+  const { evaluate } = coerce(body, type);
+  const isOutermost = context.lambda === undefined;
+  const close = (row: Row) => {
+    if (isOutermost) steps.reset();
+    return (a: Value, b: Value, c: Value) => {
+      slots[0] = a;
+      slots[1] = b;
+      slots[2] = c;
+      return steps.count(evaluate(row));
+    };
+  };
+  return { type, evaluate: close as unknown as Evaluate, at: node.at };
+}
+
+function resultOfLambda(body: Operand, result: TypePattern, bindings: Bindings): DataType {
+  let nodes = 0;
+  if (body.type && containsType(body.type, () => ++nodes > TYPE_NODES_MAX)) {
+    throw new SqlError(`The type of the lambda's result has more than ${TYPE_NODES_MAX} parts.`, body.at);
+  }
+  if (result.kind === "variable" && !bindings.has(result.name)) {
+    if (body.type === null) throw mismatch(body, "a result with a type");
+    bindPattern(result, body.type, bindings);
+  }
+  const type = instantiate(result, bindings);
+  const common = commonType(type, body.type ?? type);
+  if (common === undefined || !(typesEqual(common, type) || (common.kind === "DECIMAL" && type.kind === "DECIMAL"))) {
+    throw mismatch(body, typeName(type));
+  }
+  return type;
+}
+
+/** Calls an implementation with the values of the arguments. Errors get the name of the function. */
+export function invocation<Result>(name: string, call: BoundCall<Implementation<Result>>): (row: Row) => Result | null {
+  const invoke = specialize(call.bound as (...args: Value[]) => Result, call.args, !call.acceptsNull);
+  return (row) => {
+    try {
+      return invoke(row);
+    } catch (error) {
+      throw error instanceof ValueError ? new ValueError(`${name}: ${error.message}`, { cause: error }) : error;
+    }
+  };
+}
+
+/** Avoids an array of arguments for the usual counts. */
+function specialize<Result>(run: (...args: Value[]) => Result, args: readonly Evaluate[], isStrict: boolean) {
+  const [first, second, third] = args as [Evaluate, Evaluate, Evaluate];
+  switch (args.length) {
+    case 1:
+      return (row: Row) => {
+        const a = first(row);
+        return isStrict && a === null ? null : run(a);
+      };
+    case 2:
+      return (row: Row) => {
+        const a = first(row);
+        const b = second(row);
+        return isStrict && (a === null || b === null) ? null : run(a, b);
+      };
+    case 3:
+      return (row: Row) => {
+        const a = first(row);
+        const b = second(row);
+        const c = third(row);
+        return isStrict && (a === null || b === null || c === null) ? null : run(a, b, c);
+      };
+    default:
+      return (row: Row) => {
+        const values = args.map((arg) => arg(row));
+        return isStrict && values.includes(null) ? null : run(...values);
+      };
+  }
+}
+
+/** JavaScript limits the number of arguments of a call. */
+const ARGUMENTS_MAX = 1000;
+
+const KIND_NAMES = { SCALAR: "a scalar", TABLE: "a table", AGGREGATE: "an aggregate" } as const;
+
+export function functionOf<Kind extends FunctionDefinition["kind"]>(node: Call, kind: Kind, { scope }: Context) {
+  const definition = scope.functions.get(node.name);
+  if (definition.kind !== kind) {
+    const reason = `${definition.name} is ${KIND_NAMES[definition.kind]} function, which cannot be used here.`;
+    throw new SqlError(reason, node.name.at);
+  }
+  if (node.args.length > ARGUMENTS_MAX) throw new SqlError(`A call has at most ${ARGUMENTS_MAX} arguments.`, node.at);
+  return definition as Extract<FunctionDefinition, { kind: Kind }>;
+}
+
+export function compileScalarCall(node: Call, context: Context): Operand {
+  const { name, variants } = functionOf(node, "SCALAR", context);
+  const call = bindCall(node, variants, context);
+  return { type: call.type, evaluate: counted(invocation(name, call), context), at: node.at };
+}

@@ -1,0 +1,141 @@
+// Comparisons. As in ksqlDB, a comparison with a NULL value is false, not NULL.
+import { type DataType, parseTimestamp, Types, type Value } from "@moldau/rows";
+import { rememberLast } from "../functions/definition";
+import { type ComparisonOperator, type Expression, type ExpressionOf, type Span, SqlError } from "../syntax";
+import { commonType, isTemporal, typeName } from "../values/common-type";
+import { compareValues, identityOf, isContainer, isPrimitive, valuesEqual } from "../values/compare";
+import { likeMatcher } from "./like";
+import { atCompileTime, coerce, compileKind, constant, type Context, type Operand } from "./operand";
+import type { Evaluate } from "./scope";
+import { unify } from "./unify";
+
+type Test = (a: Value, b: Value) => boolean;
+
+/** JavaScript's operators compare numbers, bigints and strings as Java does. */
+const PRIMITIVE_TESTS = {
+  "=": (a, b) => a === b,
+  "<>": (a, b) => a !== b,
+  "<": (a, b) => a! < b!,
+  "<=": (a, b) => a! <= b!,
+  ">": (a, b) => a! > b!,
+  ">=": (a, b) => a! >= b!,
+} satisfies Record<string, Test>;
+
+type Operator = keyof typeof PRIMITIVE_TESTS;
+
+function testOf(operator: Operator, type: DataType): Test {
+  const test: Test = PRIMITIVE_TESTS[operator];
+  if (isPrimitive(type)) return test;
+  return isContainer(type) ? (a, b) => test(valuesEqual(a, b), true) : (a, b) => test(compareValues(a, b), 0);
+}
+
+const TIME_COLUMNS = new Set(["ROWTIME", "WINDOWSTART", "WINDOWEND"]);
+
+/** Compiles what `other` is compared with. The BIGINT time columns can be compared with an ISO 8601 string. */
+function compileBeside(node: Expression, other: Expression, context: Context): Operand {
+  const operand = context.compile(node, context);
+  const text = operand.constant;
+  if (typeof text !== "string" || other.kind !== "column" || !TIME_COLUMNS.has(other.name)) return operand;
+  return atCompileTime(node.at, () => constant(Types.BIGINT, parseTimestamp(text), node.at));
+}
+
+function comparisonType(operator: ComparisonOperator, operands: readonly Operand[], at: Span): DataType {
+  const types = operands.map(({ type }) => type).filter((type) => type !== null);
+  if (types.length === 0 || (types.length < operands.length && !operator.startsWith("IS"))) {
+    throw new SqlError("Comparison with NULL is not supported. Use IS NULL or IS NOT NULL.", at);
+  }
+  const type = types.slice(1).reduce<DataType | undefined>((a, b) => a && comparable(a, b), types[0]);
+  const needsOrder = /^[<>]=?$/.test(operator);
+  if (type && !(needsOrder && (isContainer(type) || type.kind === "BOOLEAN"))) return type;
+  throw new SqlError(`Cannot compare ${types.map(typeName).join(" to ")} with ${operator}.`, at);
+}
+
+function comparable(a: DataType, b: DataType): DataType | undefined {
+  if (isTemporal(a) && b.kind === "STRING") return a;
+  if (isTemporal(b) && a.kind === "STRING") return b;
+  const kinds = [a.kind, b.kind];
+  return kinds.includes("DATE") && kinds.includes("TIMESTAMP") ? Types.TIMESTAMP : commonType(a, b);
+}
+
+export function compileComparison(node: ExpressionOf<"comparison">, context: Context): Evaluate {
+  const { operator } = node;
+  const operands = [compileBeside(node.left, node.right, context), compileBeside(node.right, node.left, context)];
+  const type = comparisonType(operator, operands, node.at);
+  const { evaluate: left } = coerce(operands[0]!, type);
+  const { evaluate: right, constant: known } = coerce(operands[1]!, type);
+  if (operator === "IS DISTINCT FROM") return (row) => !valuesEqual(left(row), right(row));
+  if (operator === "IS NOT DISTINCT FROM") return (row) => valuesEqual(left(row), right(row));
+  const test = testOf(operator, type);
+  if (known !== undefined && known !== null) {
+    if (operator === "=" && isPrimitive(type)) return (row) => left(row) === known;
+    return (row) => {
+      const a = left(row);
+      return a !== null && test(a, known);
+    };
+  }
+  return (row) => {
+    const a = left(row);
+    const b = right(row);
+    return a !== null && b !== null && test(a, b);
+  };
+}
+
+export function compileBetween(node: ExpressionOf<"between">, context: Context): Evaluate {
+  const bounds = [node.low, node.high].map((bound) => compileBeside(bound, node.operand, context));
+  const operands = [context.compile(node.operand, context), ...bounds];
+  const type = comparisonType("<=", operands, node.at);
+  const [operand, low, high] = operands.map((each) => coerce(each, type).evaluate) as [Evaluate, Evaluate, Evaluate];
+  const test = testOf("<=", type);
+  const isOrdered = (a: Value, b: Value) => a !== null && b !== null && test(a, b);
+  const { negated } = node;
+  return (row) => {
+    const value = operand(row);
+    return (isOrdered(low(row), value) && isOrdered(value, high(row))) !== negated;
+  };
+}
+
+export function compileIn(node: ExpressionOf<"in">, context: Context): Evaluate {
+  const list = node.list.map((item) => compileBeside(item, node.operand, context));
+  const subject = context.compile(node.operand, context);
+  const type = unify([subject, ...list]) ?? Types.STRING;
+  const { evaluate } = coerce(subject, type);
+  const constants = new Set<Value>();
+  const others: Evaluate[] = [];
+  for (const item of list.map((each) => coerce(each, type))) {
+    if (item.constant === undefined) others.push(item.evaluate);
+    else constants.add(identityOf(item.constant));
+  }
+  const { negated } = node;
+  return (row) => {
+    const value = evaluate(row);
+    if (value === null) return negated;
+    return (constants.has(identityOf(value)) || others.some((other) => valuesEqual(value, other(row)))) !== negated;
+  };
+}
+
+export function compileLike(node: ExpressionOf<"like">, context: Context): Evaluate {
+  const operand = compileKind(node.operand, "STRING", context);
+  const pattern = compileKind(node.pattern, "STRING", context);
+  const matcherOf = rememberLast((text) => likeMatcher(text, node.escape));
+  const { negated } = node;
+  return (row) => {
+    const text = operand(row) as string | null;
+    const like = pattern(row) as string | null;
+    return text === null || like === null ? null : matcherOf(like)(text) !== negated;
+  };
+}
+
+/** Three-valued logic, from left to right. */
+export function compileLogical(node: ExpressionOf<"logical">, context: Context): Evaluate {
+  const operands = node.operands.map((operand) => compileKind(operand, "BOOLEAN", context));
+  const decisive = node.operator === "OR";
+  return (row) => {
+    let result: boolean | null = !decisive;
+    for (const operand of operands) {
+      const value = operand(row);
+      if (value === decisive) return decisive;
+      if (value === null) result = null;
+    }
+    return result;
+  };
+}

@@ -1,0 +1,47 @@
+import type { DataType, Field, Row, Value, ValueError } from "@moldau/rows";
+import type { Environment } from "../functions/definition";
+import type { FunctionRegistry } from "../functions/registry";
+import { abbreviate, type ColumnReference, type Expression, nearest, quoteName, SqlError } from "../syntax";
+
+/** @throws ValueError if the expression has no value for this row */
+export type Evaluate = (row: Row) => Value;
+
+export interface CompiledExpression {
+  readonly type: DataType;
+  readonly evaluate: Evaluate;
+}
+
+/** What the names in an expression mean. */
+export interface Scope {
+  readonly functions: FunctionRegistry;
+  readonly environment: Environment;
+  /** The types of CREATE TYPE. */
+  readonly customTypes?: ReadonlyMap<string, DataType>;
+  /** @throws SqlError, usually `unknownColumn` */
+  column(reference: ColumnReference): CompiledExpression;
+  /** Asked first for every node, so that aggregates, table functions and GROUP BY expressions can be read from the row. */
+  substitute?(node: Expression): CompiledExpression | undefined;
+  /** An argument of a function or an element of a constructor failed, and counts as NULL. */
+  onError?(error: ValueError, row: Row): void;
+}
+
+/** Reads the value at an index of the row. */
+export function columnAt(index: number, type: DataType): CompiledExpression {
+  return { type, evaluate: (row) => row[index]! };
+}
+
+export function unknownColumn({ source, name, at }: ColumnReference, known: Iterable<string>): SqlError {
+  const suggestion = nearest(name, known);
+  const written = source === undefined ? quoteName(name) : `${quoteName(source)}.${quoteName(name)}`;
+  return new SqlError(`Column ${abbreviate(written)} cannot be resolved.`, at, suggestion && quoteName(suggestion));
+}
+
+/** Resolves unqualified names in a row that has these columns. */
+export function resolverOf(columns: readonly Field[]): Scope["column"] {
+  const byName = new Map(columns.map(({ name, type }, index) => [name, columnAt(index, type)]));
+  return (reference) => {
+    const column = reference.source === undefined ? byName.get(reference.name) : undefined;
+    if (column === undefined) throw unknownColumn(reference, byName.keys());
+    return column;
+  };
+}

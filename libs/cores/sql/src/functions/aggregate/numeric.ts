@@ -1,0 +1,177 @@
+import { addInt64, type DataType, Decimal, type Int64, subtractInt64, Types, type Value } from "@moldau/rows";
+import { compareValues, type List } from "../../values/compare";
+import { aggregate, type Aggregator, bound, type Variant } from "../definition";
+
+function summing<T extends Value>(
+  stateType: DataType,
+  initial: T,
+  plus: (a: T, b: T) => T,
+  minus: (a: T, b: T) => T,
+): Aggregator<T> {
+  return {
+    stateType,
+    initial,
+    add: (sum, value: T | null) => (value === null ? sum : plus(sum, value)),
+    undo: (sum, value: T | null) => (value === null ? sum : minus(sum, value)),
+    merge: plus,
+    result: (sum) => sum,
+  };
+}
+
+function sumOf(type: DataType): Aggregator {
+  switch (type.kind) {
+    case "INTEGER":
+      return summing<number>(
+        type,
+        0,
+        (a, b) => (a + b) | 0,
+        (a, b) => (a - b) | 0,
+      );
+    case "BIGINT":
+      return summing<Int64>(type, 0, addInt64, subtractInt64);
+    case "DECIMAL":
+      return summing(
+        type,
+        new Decimal(0n, type.scale),
+        (a, b) => a.add(b).fit(type),
+        (a, b) => a.subtract(b).fit(type),
+      );
+    default:
+      return summing<number>(
+        type,
+        0,
+        (a, b) => a + b,
+        (a, b) => a - b,
+      );
+  }
+}
+
+function sumOfLists(type: DataType): Aggregator {
+  const sum = sumOf(type);
+  const overList = (step: Aggregator["add"]) => (state: Value, list: List | null) =>
+    (list ?? []).reduce<Value>((total, value) => step(total, value as never), state);
+  return { ...sum, add: overList(sum.add), undo: overList(sum.undo!) };
+}
+
+const count: Aggregator<number> = {
+  stateType: Types.BIGINT,
+  initial: 0,
+  add: (total, value?: Value) => (value === null ? total : total + 1),
+  undo: (total, value?: Value) => (value === null ? total : total - 1),
+  merge: (a, b) => a + b,
+  result: (total) => total,
+};
+
+function extreme(sign: number): Variant<Aggregator> {
+  const pick = (best: Value, value: Value) =>
+    value !== null && (best === null || sign * compareValues(value, best) > 0) ? value : best;
+  return bound("value ORDERED", "ORDERED", ({ resultType }) => ({
+    stateType: resultType,
+    initial: null,
+    add: pick,
+    merge: pick,
+    result: (best) => best,
+  }));
+}
+
+/** A count followed by sums. */
+function totalsType(...sums: string[]): DataType {
+  return Types.struct([{ name: "COUNT", type: Types.BIGINT }, ...sums.map((name) => ({ name, type: Types.DOUBLE }))]);
+}
+
+type Mean = readonly [count: number, sum: number];
+
+const average: Aggregator<Mean> = {
+  stateType: totalsType("SUM"),
+  initial: [0, 0],
+  add: (state, x: number | null) => (x === null ? state : [state[0] + 1, state[1] + x]),
+  undo: (state, x: number | null) => (x === null ? state : [state[0] - 1, state[0] > 1 ? state[1] - x : 0]),
+  merge: (a, b) => [a[0] + b[0], a[1] + b[1]],
+  result: ([n, sum]) => (n === 0 ? 0 : sum / n),
+};
+
+/** `squares` is the sum of squared deviations from the mean. */
+type Spread = readonly [count: number, sum: number, squares: number];
+
+/** The updating formulas of Youngs and Cramer, which do not subtract large sums of squares. */
+function spread(finish: (variance: number) => number): Aggregator<Spread> {
+  const increase = (n: number, sum: number, x: number) =>
+    n === 0 ? 0 : (x * (n + 1) - (sum + x)) ** 2 / (n * (n + 1));
+  return {
+    stateType: totalsType("SUM", "M2"),
+    initial: [0, 0, 0],
+    add: ([n, sum, squares], x: number | null) =>
+      x === null ? [n, sum, squares] : [n + 1, sum + x, squares + increase(n, sum, x)],
+    undo([n, sum, squares], x: number | null) {
+      if (x === null) return [n, sum, squares];
+      return n <= 1 ? [0, 0, 0] : [n - 1, sum - x, Math.max(0, squares - increase(n - 1, sum - x, x))];
+    },
+    merge(a, b) {
+      if (a[0] === 0 || b[0] === 0) return a[0] === 0 ? b : a;
+      const n = a[0] + b[0];
+      return [n, a[1] + b[1], a[2] + b[2] + ((a[1] / a[0] - b[1] / b[0]) ** 2 * a[0] * b[0]) / n];
+    },
+    result: ([n, , squares]) => (n < 2 ? 0 : finish(squares / (n - 1))),
+  };
+}
+
+type Moments = readonly [count: number, x: number, y: number, xx: number, yy: number, xy: number];
+
+function plus(a: Moments, b: Moments, sign: number): Moments {
+  return a.map((total, index) => total + sign * b[index]!) as unknown as Moments;
+}
+
+const withPair = (sign: number) => (state: Moments, x: number | null, y: number | null) =>
+  x === null || y === null ? state : plus(state, [1, x, y, x * x, y * y, x * y], sign);
+
+const correlation: Aggregator<Moments> = {
+  stateType: totalsType("X_SUM", "Y_SUM", "X_SQUARED_SUM", "Y_SQUARED_SUM", "XY_SUM"),
+  initial: [0, 0, 0, 0, 0, 0],
+  add: withPair(1),
+  undo: withPair(-1),
+  merge: (a, b) => plus(a, b, 1),
+  result: ([n, x, y, xx, yy, xy]) => (n * xy - x * y) / Math.sqrt((n * xx - x * x) * (n * yy - y * y)),
+};
+
+const SUMMED = ["INT", "BIGINT", "DOUBLE"];
+
+export const numericFunctions = [
+  aggregate(
+    "COUNT",
+    "The number of rows, or of values that are not NULL.",
+    bound("[value ANY]", "BIGINT", () => count),
+  ),
+  aggregate(
+    "SUM",
+    "The sum, in the type of the values.",
+    ...SUMMED.map((type) => bound(`value ${type}`, type, ({ resultType }) => sumOf(resultType))),
+    { ...bound("value DECIMAL", "DECIMAL", ({ resultType }) => sumOf(resultType)), resultType: ([type]) => type! },
+  ),
+  aggregate(
+    "SUM_LIST",
+    "The sum of the elements of all arrays.",
+    ...SUMMED.map((type) => bound(`array ARRAY<${type}>`, type, ({ resultType }) => sumOfLists(resultType))),
+  ),
+  aggregate("MAX", "The greatest value.", extreme(1)),
+  aggregate("MIN", "The least value.", extreme(-1)),
+  aggregate(
+    "AVG",
+    "The mean.",
+    bound("value DOUBLE", "DOUBLE", () => average),
+  ),
+  aggregate(
+    "STDDEV_SAMPLE",
+    "The sample standard deviation.",
+    bound("value DOUBLE", "DOUBLE", () => spread(Math.sqrt)),
+  ),
+  aggregate(
+    "STDDEV_SAMP",
+    "The sample variance, as in ksqlDB. For the standard deviation, use STDDEV_SAMPLE.",
+    bound("value DOUBLE", "DOUBLE", () => spread((variance) => variance)),
+  ),
+  aggregate(
+    "CORRELATION",
+    "Pearson's correlation coefficient.",
+    bound("x DOUBLE, y DOUBLE", "DOUBLE", () => correlation),
+  ),
+];

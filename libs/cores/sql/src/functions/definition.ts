@@ -1,0 +1,113 @@
+// What a function consists of. A function has variants; a call binds the variant that fits its argument types.
+import type { DataType, Value } from "@moldau/rows";
+
+/** What functions need from outside the core. */
+export interface Environment {
+  /** Milliseconds since the epoch. */
+  now(): number;
+  /** At least 0 and below 1. */
+  random(): number;
+  /** A random (version 4) UUID. */
+  uuid(): string;
+  digest(algorithm: "md5" | "sha1" | "sha256" | "sha512", bytes: Uint8Array): Uint8Array;
+  /** As `Buffer.from(text, encoding)`. */
+  toBytes(text: string, encoding: "utf8" | "latin1" | "hex" | "base64"): Uint8Array;
+  /** As `Buffer.toString(encoding)`. */
+  toText(bytes: Uint8Array, encoding: "utf8" | "latin1" | "hex" | "base64"): string;
+  /** The zone of date functions that are called without one. The default is UTC. */
+  readonly timeZone?: string;
+  /** The properties of the query, for `ksql.functions.*`. */
+  readonly properties?: ReadonlyMap<string, unknown>;
+}
+
+/** One call in a statement, after implicit casts. */
+export interface CallSite {
+  /** For a lambda, the type of its result. */
+  readonly types: readonly DataType[];
+  /** The value of each argument that is constant. */
+  readonly constants: readonly (Value | undefined)[];
+  readonly resultType: DataType;
+  readonly environment: Environment;
+}
+
+/**
+ * Computes a result from the arguments, whose JavaScript types follow from the signature. A lambda arrives as a
+ * function, and a time unit as its milliseconds. It must not modify an argument.
+ * @throws ValueError
+ */
+export type Implementation<Result = Value> = (...args: never[]) => Result;
+
+/** The steps of an aggregation. None of them modifies a state: each returns a new one, or the one it was given. */
+export interface Aggregator<State extends Value = Value> {
+  readonly stateType: DataType;
+  readonly initial: State;
+  add(state: State, ...args: never[]): State;
+  /** Takes back an `add`. Only a function that has it can aggregate a table. */
+  undo?(state: State, ...args: never[]): State;
+  /** Combines two sessions. */
+  merge(first: State, second: State): State;
+  result(state: State): Value;
+}
+
+export interface Variant<Bound> {
+  /** For example `text STRING, [start INT]`. The syntax is in signature.ts. */
+  readonly parameters: string;
+  /** A type in the syntax of the parameters. With `resultType`, it serves only as documentation. */
+  readonly returns: string;
+  readonly resultType?: (types: readonly DataType[]) => DataType;
+  /** Without it, a scalar function returns NULL if an argument is NULL, and a table function returns no rows. */
+  readonly acceptsNull?: boolean;
+  /** Called once for each call in a statement. @throws ValueError to reject the statement */
+  readonly bind: (site: CallSite) => Bound;
+}
+
+interface Definition<Kind, Bound> {
+  readonly kind: Kind;
+  /** In upper case. */
+  readonly name: string;
+  readonly category: string;
+  readonly description: string;
+  readonly variants: readonly Variant<Bound>[];
+}
+
+export type ScalarFunction = Definition<"SCALAR", Implementation>;
+/** Returns one value for each output row. */
+export type TableFunction = Definition<"TABLE", Implementation<readonly Value[]>>;
+export type AggregateFunction = Definition<"AGGREGATE", Aggregator>;
+export type FunctionDefinition = ScalarFunction | TableFunction | AggregateFunction;
+
+/** Returns a constructor for the scalar functions of a category. */
+export function scalarsOf(category: string) {
+  return (name: string, description: string, ...variants: Variant<Implementation>[]): ScalarFunction => ({
+    kind: "SCALAR",
+    name,
+    category,
+    description,
+    variants,
+  });
+}
+
+/** A variant whose implementation is the same for every call, and never sees NULL. */
+export function strict(parameters: string, returns: string, implementation: Implementation): Variant<Implementation> {
+  return { parameters, returns, bind: () => implementation };
+}
+
+/** A variant whose implementation is the same for every call, and handles NULL itself. */
+export function nullable(parameters: string, returns: string, implementation: Implementation): Variant<Implementation> {
+  return { parameters, returns, acceptsNull: true, bind: () => implementation };
+}
+
+/** A variant whose implementation depends on the call, and never sees NULL. */
+export function bound<Bound>(parameters: string, returns: string, bind: (site: CallSite) => Bound): Variant<Bound> {
+  return { parameters, returns, bind };
+}
+
+/** Remembers the last result. Patterns and zones are nearly always the same for every row. */
+export function rememberLast<T>(compute: (text: string) => T): (text: string) => T {
+  let last: { text: string; result: T } | undefined;
+  return (text) => (last?.text === text ? last : (last = { text, result: compute(text) })).result;
+}
+
+export function aggregate(name: string, description: string, ...variants: Variant<Aggregator>[]): AggregateFunction {
+  return { kind: "AGGREGATE", name, category: "AGGREGATE", description, variants };
+}

@@ -1,0 +1,178 @@
+// Regular expressions in Java's syntax, run by RE2, which does not backtrack. It has no lookaround or backreferences.
+import { excerpt, type Value, ValueError } from "@moldau/rows";
+import { RE2JS, RE2JSException } from "re2js";
+import { checkElements, checkLength } from "../../values/limits";
+import { type CallSite, type Implementation, rememberLast, scalarsOf, type Variant } from "../definition";
+import { split } from "./strings";
+
+const scalar = scalarsOf("REGULAR EXPRESSION");
+
+const PATTERN_LENGTH_MAX = 2000;
+const PROGRAM_SIZE_MAX = 10_000;
+/** One search costs at most the size of the program times the length of the text. */
+const SEARCH_STEPS_MAX = 20_000_000;
+/** Each search is linear, but all searches in a text together can be quadratic. */
+const SEARCHES_MS_MAX = 1000;
+
+type Matcher = ReturnType<RE2JS["matcher"]>;
+
+function compile(pattern: string): RE2JS {
+  // The compiler copies a counted repetition, and visits every character of a range to ignore case.
+  const copies = [...pattern.matchAll(/[{,](\d+),?\}/g)].reduce((product, [, n]) => product * (Number(n) || 1), 1);
+  const wideRanges = /\(\?[a-zA-Z]*i/.test(pattern) ? (pattern.match(/-(\\[ux]|\P{ASCII})/gu)?.length ?? 0) : 0;
+  const tooLarge = () => new ValueError(`the regular expression ${excerpt(pattern)} is too large`);
+  if (pattern.length > PATTERN_LENGTH_MAX || pattern.length * Math.min(copies, 1000) > 300_000 || wideRanges > 8) {
+    throw tooLarge();
+  }
+  try {
+    const program = RE2JS.compile(pattern.replace(/\\(?:u([\da-fA-F]{4})|p\{(\w+)\}|.)/g, toRe2Escape));
+    if (program.programSize() > PROGRAM_SIZE_MAX) throw tooLarge();
+    return program;
+  } catch (error) {
+    if (!(error instanceof RE2JSException)) throw error;
+    throw new ValueError(`${excerpt(pattern)} is not a supported regular expression (${error.message.slice(0, 200)})`);
+  }
+}
+
+/** Java's POSIX classes, as the nearest Unicode categories. */
+const CLASSES: ReadonlyMap<string, string> = new Map([
+  ["Alpha", "\\p{L}"],
+  ["Lower", "\\p{Ll}"],
+  ["Upper", "\\p{Lu}"],
+  ["Digit", "\\d"],
+  ["Space", "\\s"],
+]);
+
+function toRe2Escape(escape: string, code?: string, className?: string): string {
+  if (code !== undefined) return `\\x{${code}}`;
+  return className === undefined ? escape : (CLASSES.get(className) ?? escape.replace("{Is", "{"));
+}
+
+/** Yields the same matcher once for each match. */
+type Matches = (pattern: string, text: string) => Generator<Matcher>;
+
+/** A variant whose argument at `patternIndex` is a pattern. A constant pattern is checked with the statement. */
+function withPattern(
+  parameters: string,
+  returns: string,
+  patternIndex: number,
+  bind: (matches: Matches) => Implementation,
+) {
+  const bindSite = ({ constants, environment }: CallSite) => {
+    const programOf = rememberLast(compile);
+    const known = constants[patternIndex];
+    if (typeof known === "string") programOf(known);
+    return bind(function* (pattern, text) {
+      const program = programOf(pattern);
+      if (program.programSize() * text.length > SEARCH_STEPS_MAX) {
+        throw new ValueError("the text is too long for this regular expression");
+      }
+      const deadline = environment.now() + SEARCHES_MS_MAX;
+      const matcher = program.matcher(text);
+      for (let count = 1; matcher.find(); count++) {
+        yield matcher;
+        const isLong = count * text.length * program.programSize() > SEARCH_STEPS_MAX;
+        if (isLong && environment.now() > deadline)
+          throw new ValueError(`matching took more than ${SEARCHES_MS_MAX} ms`);
+      }
+    });
+  };
+  return { parameters, returns, bind: bindSite } satisfies Variant<Implementation>;
+}
+
+function groupOf(matcher: Matcher, group: number): string | null {
+  return group < 0 || group > matcher.groupCount() ? null : (matcher.group(group) ?? null);
+}
+
+/** Expands `$1`, `${name}` and `\x`, as Java's Matcher does. */
+function expand(replacement: string, matcher: Matcher): string {
+  let length = replacement.length;
+  return replacement.replace(
+    /\\([^])|\$(?:(\d+)|\{(\w+)\})?/g,
+    (all, escaped?: string, digits?: string, name?: string) => {
+      if (escaped !== undefined) return escaped;
+      // A group number has as many digits as still name a group.
+      let number = digits ?? "";
+      while (number.length > 1 && Number(number) > matcher.groupCount())
+        number = number.slice(0, Math.min(4, number.length - 1));
+      const exists =
+        name === undefined
+          ? number !== "" && Number(number) <= matcher.groupCount()
+          : Object.hasOwn(matcher.pattern().namedGroups(), name);
+      if (!exists)
+        throw new ValueError(`${excerpt(all)} in the replacement is not a group; write \\$ for a dollar sign`);
+      const text = matcher.group(name ?? Number(number)) ?? "";
+      checkLength((length += text.length));
+      return text + (digits?.slice(number.length) ?? "");
+    },
+  );
+}
+
+export const regexpFunctions = [
+  scalar(
+    "REGEXP_EXTRACT",
+    "The first match, or one of its groups.",
+    withPattern(
+      "pattern STRING, text STRING, [group INT]",
+      "STRING",
+      0,
+      (matches) =>
+        (pattern: string, text: string, group = 0) => {
+          const [first] = matches(pattern, text);
+          return first ? groupOf(first, group) : null;
+        },
+    ),
+  ),
+  scalar(
+    "REGEXP_EXTRACT_ALL",
+    "All matches, or one group of each.",
+    withPattern(
+      "pattern STRING, text STRING, [group INT]",
+      "ARRAY<STRING>",
+      0,
+      (matches) =>
+        (pattern: string, text: string, group = 0) => {
+          const found: Value[] = [];
+          for (const match of matches(pattern, text)) {
+            if (group < 0 || group > match.groupCount()) return null;
+            checkElements(found.push(groupOf(match, group)));
+          }
+          return found;
+        },
+    ),
+  ),
+  scalar(
+    "REGEXP_REPLACE",
+    "Replaces every match. In the replacement, `$1` and `${name}` stand for groups.",
+    withPattern(
+      "text STRING, pattern STRING, replacement STRING",
+      "STRING",
+      1,
+      (matches) => (text: string, pattern: string, replacement: string) => {
+        let result = "";
+        let copied = 0;
+        for (const match of matches(pattern, text)) {
+          result += text.slice(copied, match.start()) + expand(replacement, match);
+          checkLength(result.length);
+          copied = match.end();
+        }
+        return result + text.slice(copied);
+      },
+    ),
+  ),
+  scalar(
+    "REGEXP_SPLIT_TO_ARRAY",
+    "Splits at every match. An empty pattern splits into characters.",
+    withPattern("text STRING, pattern STRING", "ARRAY<STRING>", 1, (matches) => (text: string, pattern: string) => {
+      if (pattern === "") return split(text, "");
+      const parts: string[] = [];
+      let copied = 0;
+      for (const match of matches(pattern, text)) {
+        if (match.end() === 0) continue;
+        checkElements(parts.push(text.slice(copied, match.start())));
+        copied = match.end();
+      }
+      return [...parts, text.slice(copied)];
+    }),
+  ),
+];

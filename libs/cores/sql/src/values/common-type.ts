@@ -1,0 +1,68 @@
+// Which types convert to each other without a CAST.
+import { type DataType, type Field, formatType, Types } from "@moldau/rows";
+
+export type DecimalType = Extract<DataType, { kind: "DECIMAL" }>;
+
+/** Each numeric type widens to those after it. */
+const NUMERIC: readonly DataType["kind"][] = ["INTEGER", "BIGINT", "DECIMAL", "DOUBLE"];
+
+/** -1 for a type that is not numeric. */
+export function numericRank(kind: DataType["kind"]): number {
+  return NUMERIC.indexOf(kind);
+}
+
+export function isNumeric(type: DataType): boolean {
+  return numericRank(type.kind) >= 0;
+}
+
+export function isTemporal({ kind }: Pick<DataType, "kind">): boolean {
+  return kind === "DATE" || kind === "TIME" || kind === "TIMESTAMP";
+}
+
+/** The DECIMAL that holds every value of an INTEGER, BIGINT or DECIMAL. */
+export function asDecimal(type: DataType): DecimalType {
+  return type.kind === "DECIMAL" ? type : Types.decimal(type.kind === "INTEGER" ? 10 : 19, 0);
+}
+
+/** For messages. Null is the type of the literal NULL. */
+export function typeName(type: DataType | null): string {
+  return type === null ? "NULL" : formatType(type);
+}
+
+/** The narrowest type to which both widen. Structs widen to the union of their fields. */
+export function commonType(a: DataType, b: DataType): DataType | undefined {
+  if (isNumeric(a) && isNumeric(b)) {
+    const wider = numericRank(a.kind) >= numericRank(b.kind) ? a : b;
+    if (wider.kind !== "DECIMAL") return wider;
+    const [x, y] = [asDecimal(a), asDecimal(b)];
+    const scale = Math.max(x.scale, y.scale);
+    return Types.decimal(Math.max(x.precision - x.scale, y.precision - y.scale) + scale, scale);
+  }
+  if (a.kind === "ARRAY" && b.kind === "ARRAY") {
+    const element = commonType(a.element, b.element);
+    return element && Types.array(element);
+  }
+  if (a.kind === "MAP" && b.kind === "MAP") {
+    const [key, value] = [commonType(a.key, b.key), commonType(a.value, b.value)];
+    return key && value && Types.map(key, value);
+  }
+  if (a.kind === "STRUCT" && b.kind === "STRUCT") {
+    return mergeFields(a.fields, b.fields, (type, index) => commonType(type, b.fields[index]!.type));
+  }
+  return a.kind === b.kind ? a : undefined;
+}
+
+/** The union of the fields. `merge` combines a type of `a` with the field of `b` at an index. */
+export function mergeFields(
+  a: readonly Field[],
+  b: readonly Field[],
+  merge: (type: DataType, index: number) => DataType | undefined,
+): DataType | undefined {
+  const types = new Map(a.map(({ name, type }) => [name, type]));
+  for (const [index, { name, type }] of b.entries()) {
+    const merged = types.has(name) ? merge(types.get(name)!, index) : type;
+    if (merged === undefined) return undefined;
+    types.set(name, merged);
+  }
+  return Types.struct([...types].map(([name, type]) => ({ name, type })));
+}

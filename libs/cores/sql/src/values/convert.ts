@@ -1,0 +1,142 @@
+// The conversions of CAST. Narrowing follows Java: integers wrap, and doubles saturate.
+import {
+  containsType,
+  type DataType,
+  DAY_MS,
+  Decimal,
+  excerpt,
+  type Int64,
+  int64,
+  parseDate,
+  parseInt64,
+  parseTime,
+  parseTimestamp,
+  typesEqual,
+  type Value,
+  ValueError,
+} from "@moldau/rows";
+import { isNumeric } from "./common-type";
+import { type Dictionary, type List, mapOf } from "./compare";
+import { textOf } from "./text";
+
+/** Keeps null. @throws ValueError */
+export type Converter = (value: Value) => Value;
+
+export const unchanged: Converter = (value) => value;
+
+/**
+ * Undefined if there is no such CAST. An `implicit` conversion of a string to BOOLEAN also accepts the words of
+ * `parseBoolean`.
+ */
+export function converterOf(from: DataType, to: DataType, implicit = false): Converter | undefined {
+  if (typesEqual(from, to) || (from.kind === "INTEGER" && (to.kind === "BIGINT" || to.kind === "DOUBLE"))) {
+    return unchanged;
+  }
+  const convert = conversion(from, to, implicit) as Converter | undefined;
+  return convert && ((value) => (value === null ? null : convert(value)));
+}
+
+type Conversion = ((value: never) => Value) | undefined;
+
+function conversion(from: DataType, to: DataType, implicit: boolean): Conversion {
+  if (to.kind === "STRING") {
+    return containsType(from, ({ kind }) => kind === "BYTES") ? undefined : (value: Value) => textOf(value, from);
+  }
+  if (from.kind === "STRING") return fromString(to, implicit);
+  if (isNumeric(from)) return fromNumber(from, to);
+  if (from.kind === "DATE" && to.kind === "TIMESTAMP") return (days: number) => days * DAY_MS;
+  if (from.kind === "TIMESTAMP" && to.kind === "DATE") return (ms: number) => Math.floor(ms / DAY_MS);
+  if (from.kind === "TIMESTAMP" && to.kind === "TIME") return timeOfDay;
+  if (from.kind === "ARRAY" && to.kind === "ARRAY") {
+    const element = converterOf(from.element, to.element, implicit);
+    return element && ((list: List) => list.map(element));
+  }
+  if (from.kind === "MAP" && to.kind === "MAP") {
+    const [key, value] = [converterOf(from.key, to.key, implicit), converterOf(from.value, to.value, implicit)];
+    return key && value && ((map: Dictionary) => mapOf([...map].map(([k, v]) => [key(k), value(v)])));
+  }
+  if (from.kind !== "STRUCT" || to.kind !== "STRUCT") return undefined;
+  const indexes = new Map(from.fields.map(({ name }, index) => [name, index]));
+  const fields = to.fields.map(({ name, type }) => {
+    const index = indexes.get(name);
+    if (index === undefined) return () => null;
+    const convert = converterOf(from.fields[index]!.type, type, implicit);
+    return convert && ((struct: List) => convert(struct[index]!));
+  });
+  return fields.includes(undefined) ? undefined : (struct: List) => fields.map((field) => field!(struct));
+}
+
+function fromString(to: DataType, implicit: boolean): Conversion {
+  switch (to.kind) {
+    case "BOOLEAN":
+      return (text: string) => (implicit ? parseBoolean(text) === true : text.trim().toLowerCase() === "true");
+    case "INTEGER":
+      return (text: string) => checkedInt32(parseInt64(text.trim()));
+    case "BIGINT":
+      return (text: string) => parseInt64(text.trim());
+    case "DOUBLE":
+      return parseDouble;
+    case "DECIMAL":
+      return (text: string) => Decimal.parse(text.trim()).fit(to, "half-up");
+    case "DATE":
+      return parseDate;
+    case "TIME":
+      return parseTime;
+    case "TIMESTAMP":
+      return parseTimestamp;
+    default:
+      return undefined;
+  }
+}
+
+function fromNumber(from: DataType, to: DataType): Conversion {
+  const isDecimal = from.kind === "DECIMAL";
+  switch (to.kind) {
+    case "INTEGER":
+      if (isDecimal) return (value: Decimal) => wrapInt32(value.toBigInt());
+      if (from.kind === "BIGINT") return wrapInt32;
+      return (value: number) => Math.max(-(2 ** 31), Math.min(2 ** 31 - 1, value)) | 0;
+    case "BIGINT":
+      return isDecimal ? (value: Decimal) => int64(value.toBigInt()) : doubleToInt64;
+    case "DOUBLE":
+      return isDecimal ? (value: Decimal) => value.toNumber() : Number;
+    case "DECIMAL":
+      if (isDecimal) return (value: Decimal) => value.fit(to, "half-up");
+      return (value: Int64) => Decimal.of(value).fit(to, "half-up");
+    default:
+      return undefined;
+  }
+}
+
+/** TRUE, YES, FALSE, NO, or the start of one, in any case. */
+export function parseBoolean(text: string): boolean | undefined {
+  const start = text.trim().toLowerCase();
+  if (start === "") return undefined;
+  if ("true".startsWith(start) || "yes".startsWith(start)) return true;
+  return "false".startsWith(start) || "no".startsWith(start) ? false : undefined;
+}
+
+function parseDouble(text: string): number {
+  const number = /^[+-]?(?:NaN$|Infinity$|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?(?=[dDfF]?$))/.exec(text.trim());
+  if (number === null) throw new ValueError(`${excerpt(text)} is not a number`);
+  return Number(number[0]);
+}
+
+export function checkedInt32(value: Int64): number {
+  if (wrapInt32(value) !== value) throw new ValueError(`${value} does not fit INTEGER`);
+  return value;
+}
+
+function wrapInt32(value: Int64): number {
+  return typeof value === "number" ? value | 0 : Number(BigInt.asIntN(32, value));
+}
+
+export function doubleToInt64(value: number): Int64 {
+  const whole = Math.trunc(value) || 0;
+  if (Number.isSafeInteger(whole)) return whole;
+  return whole >= 2 ** 63 ? 2n ** 63n - 1n : BigInt(Math.max(whole, -(2 ** 63)));
+}
+
+export function timeOfDay(ms: number): number {
+  return ((ms % DAY_MS) + DAY_MS) % DAY_MS;
+}
