@@ -33,7 +33,7 @@ beforeAll(async () => {
   const { bootstrap } = cluster;
   admin = createAdmin({ bootstrap, sasl: { mechanism: "PLAIN", username: "admin", password: "secret" } });
   const listeners = [{ host: "127.0.0.1", port: 0 }];
-  proxy = await startRestProxy({ client: { bootstrap }, listeners, logins: { required: true, validMs: 0 } });
+  proxy = await startRestProxy({ client: { bootstrap }, listeners, authentication: { required: true, validMs: 0 } });
 });
 afterAll(async () => {
   await Promise.all([admin.close(), proxy.close()]);

@@ -62,6 +62,7 @@ export const bundled: readonly Bundled[] = [
       "@opentelemetry/sdk-trace-node",
     ],
   },
+  { modules: ["@sinclair/typebox", "@sinclair/typebox/value"] },
   { modules: ["ajv"] },
   { modules: ["ajv-formats/dist/formats"] },
   { modules: ["aws4fetch"] },

@@ -29,14 +29,14 @@ let topic: TopicRecord[];
 function replay(records: TopicRecord[] = []): void {
   schemas = new RegisteredSchemas();
   topic = [];
-  commit({ answer: undefined, writes: records });
+  commit({ result: undefined, writes: records });
 }
 beforeEach(() => replay());
 
-function commit<Answer>({ answer, writes }: Decision<Answer>): Answer {
+function commit<Result>({ result, writes }: Decision<Result>): Result {
   expect(writes.filter((record) => !schemas.apply(changeOf(record)!))).toEqual([]);
   topic.push(...writes);
-  return answer;
+  return result;
 }
 
 const request = (subject: string, body: object) => ({ subject, ...readSchemaRequest(body, "") });

@@ -17,16 +17,16 @@ export function assetRoutes(): Route[] {
   // All addresses are relative, so that a proxy may add a prefix. That needs the final slash.
   const redirect = new Reply(302, undefined, { location: "console/" });
   return [
-    { method: "GET", path: "/", answer: () => redirect },
+    { method: "GET", path: "/", handle: () => redirect },
     {
       method: "GET",
       path: "/console",
-      answer: ({ request }) => (request.url === "/console" ? redirect : file("index.html")),
+      handle: ({ request }) => (request.url === "/console" ? redirect : file("index.html")),
     },
     ...Object.keys(types).map((name): Route => ({
       method: "GET",
       path: `/console/${name}`,
-      answer: () => file(name as Name),
+      handle: () => file(name as Name),
     })),
   ];
 }

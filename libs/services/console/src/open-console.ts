@@ -82,6 +82,6 @@ export function openConsole(options: Options): {
   };
 }
 
-function api(method: Route["method"], name: string, answer: Route["answer"]): Route {
-  return { method, path: `/console/api/${name}`, answer };
+function api(method: Route["method"], name: string, handle: Route["handle"]): Route {
+  return { method, path: `/console/api/${name}`, handle };
 }

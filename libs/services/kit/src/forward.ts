@@ -5,7 +5,7 @@ import { timerMs } from "@moldau/base";
 import { Credentials, type TlsSettings } from "@moldau/tls";
 import { readBody } from "./body";
 import { HttpError } from "./http-error";
-import type { Call } from "./routes";
+import type { Exchange } from "./routes";
 
 export interface ForwardOptions {
   /** Scheme, host and port of a node that is known to belong to the service: it gets the caller's login. */
@@ -19,7 +19,7 @@ export interface ForwardOptions {
 
 export interface Forwarder {
   /** Has another node answer the request. Rejects with 502 if that gives no answer; `response` is untouched then. */
-  forward(call: Pick<Call, "request" | "response">, options: ForwardOptions): Promise<void>;
+  forward(call: Pick<Exchange, "request" | "response">, options: ForwardOptions): Promise<void>;
   /** Asks another node something in the name of this one. The answer has to be short. */
   get(url: string, timeoutMs: number): Promise<{ status: number; text: string }>;
   close(): void;
@@ -36,7 +36,7 @@ const responseHeaders = [
   "cache-control",
   "x-content-type-options",
 ];
-const ANSWER_BYTES_MAX = 64 * 1024;
+const RESPONSE_BYTES_MAX = 64 * 1024;
 /** Idle connections end before the other side ends them. */
 const pooled = { keepAlive: true, timeout: 20_000 };
 
@@ -63,8 +63,8 @@ export async function createForwarder({ tls }: { tls?: TlsSettings | undefined }
       const outgoing = open(url, { signal: AbortSignal.timeout(timerMs(timeoutMs)) });
       // An error within the body is reported by the answer, too.
       outgoing.on("error", () => undefined).end();
-      const [answer] = (await once(outgoing, "response")) as [IncomingMessage];
-      return { status: answer.statusCode!, text: (await readBody(answer, ANSWER_BYTES_MAX)).toString() };
+      const [incoming] = (await once(outgoing, "response")) as [IncomingMessage];
+      return { status: incoming.statusCode!, text: (await readBody(incoming, RESPONSE_BYTES_MAX)).toString() };
     },
     async forward({ request, response }, { to, body, headers, timeoutMs = 60_000 }) {
       const outgoing = open(to, {
@@ -81,12 +81,12 @@ export async function createForwarder({ tls }: { tls?: TlsSettings | undefined }
       const abandon = (): void => void outgoing.destroy();
       response.once("close", abandon);
       try {
-        const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+        const incoming = await new Promise<IncomingMessage>((resolve, reject) => {
           outgoing.once("timeout", () => outgoing.destroy(new Error(`no answer within ${timeoutMs} ms`)));
           outgoing.on("error", (error) => reject(new HttpError(502, `cannot forward to ${to}: ${error.message}`)));
           outgoing.once("response", resolve).end(body);
         });
-        await pipeline(answer, response.writeHead(answer.statusCode!, pick(answer.headers, responseHeaders)));
+        await pipeline(incoming, response.writeHead(incoming.statusCode!, pick(incoming.headers, responseHeaders)));
       } finally {
         response.off("close", abandon);
       }

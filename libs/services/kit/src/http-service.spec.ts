@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type IncomingMessage, type OutgoingHttpHeaders, request } from "node:http";
 import { Attempts } from "./attempts";
-import { claimOf } from "./authorization";
+import { claimOf } from "./authorization-header";
 import {
   createForwarder,
   createHandler,
@@ -12,7 +12,7 @@ import {
   type Listener,
   readBody,
   readJson,
-  refuseOtherSites,
+  rejectCrossSiteRequests,
   type Route,
 } from "./index";
 
@@ -20,14 +20,14 @@ let listener: Listener;
 let forwarder: Forwarder;
 
 const routes: Route[] = [
-  { method: "GET", path: "/names/:name", answer: ({ params, query }) => [params.name, query.get("q")] },
-  { method: "POST", path: "/json::echo", answer: (call) => readJson(call.request, 100) },
-  { method: "GET", path: "/refused", answer: () => Promise.reject(new HttpError(40403, "gone")) },
-  { method: "GET", path: "/broken", answer: () => Promise.reject(new Error("broken")) },
+  { method: "GET", path: "/names/:name", handle: ({ params, query }) => [params.name, query.get("q")] },
+  { method: "POST", path: "/json::echo", handle: (call) => readJson(call.request, 100) },
+  { method: "GET", path: "/refused", handle: () => Promise.reject(new HttpError(40403, "gone")) },
+  { method: "GET", path: "/broken", handle: () => Promise.reject(new Error("broken")) },
   {
     method: "POST",
     path: "/forwarded",
-    async answer(call) {
+    async handle(call) {
       const body = await readBody(call.request, 100);
       if (!isForwarded(call.request)) return forwarder.forward(call, { to: listener.url, body });
       if (body.length === 0) call.response.destroy();
@@ -37,7 +37,7 @@ const routes: Route[] = [
 ];
 
 beforeAll(async () => {
-  const handle = createHandler({ routes, before: (asked) => refuseOtherSites(asked, ["proxy.example"]) });
+  const handle = createHandler({ routes, before: (asked) => rejectCrossSiteRequests(asked, ["proxy.example"]) });
   listener = await listen({ host: "127.0.0.1", port: 0, handle });
   forwarder = await createForwarder();
 });
@@ -90,7 +90,7 @@ it("forwards body and login but no cookies, and says when the other node does no
 
 it("reads Basic and Bearer", () => {
   const basic = (text: string) => claimOf(`Basic ${Buffer.from(text).toString("base64")}`, "sub");
-  expect(basic("zoë:a:b")?.logins[0]).toMatchObject({ username: "zoë", password: "a:b" });
+  expect(basic("zoë:a:b")?.candidates[0]).toMatchObject({ username: "zoë", password: "a:b" });
   expect([basic("ann"), basic("ann\0bob:secret"), claimOf("Bearer opaque", "sub")].filter(Boolean)).toEqual([]);
   const token = `e30.${Buffer.from('{"sub":"1","name":"ann","exp":7}').toString("base64url")}.`;
   expect(claimOf(`bearer ${token}`, "name")).toMatchObject({ user: "ann", expiresAtMs: 7000 });

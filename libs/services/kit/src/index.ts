@@ -10,12 +10,18 @@ export {
   type ServerOptions,
   urlOf,
 } from "./listen";
-export { ANONYMOUS, type Caller, createLogins, type Logins, type LoginsOptions } from "./logins";
-export { createServiceMetrics, type ServiceMetrics } from "./metrics";
-export { isLoopback, refuseOtherSites } from "./other-sites";
 export {
-  type Answered,
-  type Call,
+  ANONYMOUS,
+  type Caller,
+  createAuthenticator,
+  type Authenticator,
+  type AuthenticatorOptions,
+} from "./authenticator";
+export { createServiceMetrics, type ServiceMetrics } from "./metrics";
+export { isLoopback, rejectCrossSiteRequests } from "./cross-site";
+export {
+  type CompletedRequest,
+  type Exchange,
   createHandler,
   type Handler,
   type HandlerOptions,
@@ -27,3 +33,11 @@ export {
 export { Properties, type SettingSources } from "./settings/properties";
 export * from "./settings/service-settings";
 export { type TlsSettings, tlsSettingsOf } from "@moldau/tls";
+export type { Log } from "./log";
+export { CompactedTopic, type CompactedTopicOptions, type StoredRecord, type Write } from "./store/compacted-topic";
+export { type Candidate, type ElectionProtocol, stickyElection } from "./store/election-protocol";
+export { type CreateError, NotLeader, type StoreFailure } from "./store/failures";
+export { type ElectionOptions, LeaderElection } from "./store/leader-election";
+export { LeaderForwarder, type LeaderForwarderOptions } from "./store/leader-forwarder";
+export { type StoreTopic, TopicStore, type TopicStoreOptions } from "./store/topic-store";
+export { validateBody, validateInput } from "./validate";

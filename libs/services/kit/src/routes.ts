@@ -6,7 +6,7 @@ const methods = ["GET", "POST", "PUT", "PATCH", "DELETE"] as const;
 export type Method = (typeof methods)[number];
 export type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
-export interface Call {
+export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   /** The parts of the path that the route leaves open, decoded. */
@@ -19,7 +19,7 @@ export interface Route {
   /** `/topics/:topic`; `::` is a colon, a final `*` the rest of the path. */
   readonly path: string;
   /** Returns or resolves to a value for 200 as JSON, a `Reply`, or undefined for 204. It may also write to `response` itself. */
-  answer(call: Call): unknown;
+  handle(call: Exchange): unknown;
 }
 
 /** An answer with a status or headers of its own. The body is sent as it is. */
@@ -35,7 +35,7 @@ export class Reply {
   }
 }
 
-export interface Answered {
+export interface CompletedRequest {
   /** Undefined if the request reached none. */
   readonly route: Route | undefined;
   readonly status: number;
@@ -50,7 +50,7 @@ export interface HandlerOptions {
   before?(request: IncomingMessage, response: ServerResponse): void;
   /** Translates errors other than `HttpError`. The rest is answered with 500. */
   errorOf?(error: unknown): HttpError | undefined;
-  onAnswered?(answered: Answered): void;
+  onCompleted?(answered: CompletedRequest): void;
 }
 
 const JSON_TYPE = "application/json";
@@ -69,12 +69,12 @@ export function createHandler(options: HandlerOptions): Handler {
       const found = find((request.method === "HEAD" ? "GET" : request.method) as Method, url.slice(0, end));
       route = found.route;
       const query = new URLSearchParams(url.slice(end));
-      const result = await route.answer({ request, response, params: found.params, query });
+      const result = await route.handle({ request, response, params: found.params, query });
       if (!response.headersSent) send(response, replyOf(result), contentType);
     } catch (error) {
       sendError(response, error instanceof HttpError ? error : (options.errorOf?.(error) ?? error), contentType);
     }
-    options.onAnswered?.({ route, status: response.statusCode, seconds: (performance.now() - startMs) / 1000 });
+    options.onCompleted?.({ route, status: response.statusCode, seconds: (performance.now() - startMs) / 1000 });
   };
   return (request, response) => void serve(request, response);
 }
@@ -87,13 +87,15 @@ export function sendError(response: ServerResponse, error: unknown, contentType 
   send(response, Reply.json(status, { error_code: code, message }, headers), contentType);
 }
 
-function finderOf(routes: readonly Route[]): (method: Method, path: string) => Pick<Call, "params"> & { route: Route } {
+function finderOf(
+  routes: readonly Route[],
+): (method: Method, path: string) => Pick<Exchange, "params"> & { route: Route } {
   // Node limits the length of the whole URL.
   const router = createRouter({ ignoreTrailingSlash: true, ignoreDuplicateSlashes: true, maxParamLength: Infinity });
   for (const route of routes) router.on(route.method, route.path, () => undefined, route);
   return (method, path) => {
     const found = router.find(method, path);
-    if (found !== null) return { route: found.store as Route, params: found.params as Call["params"] };
+    if (found !== null) return { route: found.store as Route, params: found.params as Exchange["params"] };
     try {
       decodeURIComponent(path);
     } catch {

@@ -2,11 +2,11 @@ import { type Admin, createAdmin } from "@moldau/client";
 import {
   createForwarder,
   createHandler,
-  createLogins,
+  createAuthenticator,
   createServiceMetrics,
   type Handler,
   HttpError,
-  refuseOtherSites,
+  rejectCrossSiteRequests,
   Reply,
   type Route,
   type ServiceMetrics,
@@ -54,19 +54,25 @@ const READY_MS = 2_000;
 export async function openRestProxy(options: RestProxyOptions): Promise<RestProxy> {
   const { client } = options;
   const limits = { ...defaultLimits, ...options.limits };
-  const logins = createLogins({ client, ...options.logins });
+  const authenticator = createAuthenticator({ client, ...options.authentication });
   const admin = createAdmin(client);
   // Without a login of its own, the proxy cannot ask a secured cluster anything.
-  const probe = logins.required && !client.sasl ? undefined : createAdmin({ ...client, timeoutMs: READY_MS });
-  const peers = await peersOf(options, { admin, hasLogins: logins.required });
+  const probe = authenticator.required && !client.sasl ? undefined : createAdmin({ ...client, timeoutMs: READY_MS });
+  const peers = await peersOf(options, { admin, hasLogins: authenticator.required });
   const instances = new Instances(options, limits, peers);
-  const parts = { logins, limits, instances, pool: new ClientPool(options), memory: new Memory(limits.bufferBytesMax) };
-  const metrics = await metricsOf(parts);
+  const parts = {
+    authenticator,
+    limits,
+    instances,
+    pool: new ClientPool(options),
+    memory: new Memory(limits.bufferBytesMax),
+  };
+  const metrics = metricsOf(parts);
   const names = [...(options.names ?? []), ...(options.peers ? [new URL(options.peers.url).hostname] : [])];
-  const get = (path: string, answer: Route["answer"]): Route => ({ method: "GET", path, answer });
+  const get = (path: string, handle: Route["handle"]): Route => ({ method: "GET", path, handle });
   const routes = [
     ...operations.map((operation) => routeOf(operation, parts)),
-    ...(["GET", "POST"] as const).map((method): Route => ({ method, path: "/", answer: () => ({}) })),
+    ...(["GET", "POST"] as const).map((method): Route => ({ method, path: "/", handle: () => ({}) })),
     get("/livez", () => ({ status: "alive" })),
     get("/readyz", async () => {
       await probe?.describeCluster().catch((error: Error) => {
@@ -74,8 +80,8 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
       });
       return { status: "ready" };
     }),
-    get("/metrics", ({ request }) => logins.callerOf(request).then(() => metrics.reply())),
-    get("/openapi.json", () => describe(operations, { hasLogins: logins.required })),
+    get("/metrics", ({ request }) => authenticator.authenticate(request).then(() => metrics.reply())),
+    get("/openapi.json", () => describe(operations, { hasLogins: authenticator.required })),
     get(`${OWNER_PATH}/:key`, async ({ params, query }) => {
       if (peers === undefined || !instances.has(params.key!)) return undefined;
       return new Reply(200, await peers.proof(query.get("nonce") ?? ""), { "content-type": "text/plain" });
@@ -84,8 +90,8 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
   return {
     handle: createHandler({
       routes,
-      before: (request) => refuseOtherSites(request, names, options.checksAllHosts),
-      onAnswered: metrics.onAnswered,
+      before: (request) => rejectCrossSiteRequests(request, names, options.checksAllHosts),
+      onCompleted: metrics.onCompleted,
     }),
     async stop() {
       await instances.close();
@@ -108,8 +114,8 @@ async function peersOf(
   return new Peers({ ...peers, secret }, { client, admin, forwarder: await createForwarder({ tls: peers.tls }) });
 }
 
-async function metricsOf({ pool, instances, memory }: Parts): Promise<ServiceMetrics> {
-  const metrics = await createServiceMetrics("moldau_rest");
+function metricsOf({ pool, instances, memory }: Parts): ServiceMetrics {
+  const metrics = createServiceMetrics("moldau_rest");
   metrics.counter("records_produced_total", "Records that the cluster acknowledged.", () => pool.records.produced);
   metrics.counter("records_failed_total", "Records that were sent and not acknowledged.", () => pool.records.failed);
   metrics.counter("records_consumed_total", "Records delivered to callers.", () => instances.delivered);

@@ -1,5 +1,5 @@
 import type { ClientOptions, ConsumerOptions, ProducerOptions } from "@moldau/client";
-import type { LoginsOptions, TlsSettings } from "@moldau/services-kit";
+import type { AuthenticatorOptions, TlsSettings } from "@moldau/services-kit";
 import type { RegistryOptions } from "@moldau/serdes";
 
 const MB = 1024 * 1024;
@@ -32,7 +32,7 @@ export interface PeerOptions {
 export interface RestProxyOptions {
   /** How to reach the cluster. If it has a login, callers need one too, and act with their own. */
   readonly client: ClientOptions;
-  readonly logins?: Omit<LoginsOptions, "client">;
+  readonly authentication?: Omit<AuthenticatorOptions, "client">;
   /** For records in Avro, JSON Schema and Protobuf. Without `auth`, each caller's own login is passed on. */
   readonly registry?: Pick<RegistryOptions, "url" | "auth" | "tls"> | undefined;
   /** Absent for a proxy that works alone. */

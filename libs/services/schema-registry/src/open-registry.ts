@@ -6,15 +6,16 @@ import {
   createServiceMetrics,
   type Handler,
   HttpError,
-  refuseOtherSites,
+  type Log,
+  rejectCrossSiteRequests,
   type Route,
 } from "@moldau/services-kit";
 import { Code, RegistryError } from "@moldau/schemas";
 import { CONTENT_TYPE } from "./http/content-types";
 import { Dispatcher } from "./http/dispatcher";
-import { type Log, type NodeOptions, withDefaults } from "./options";
+import { type NodeOptions, withDefaults } from "./options";
 import { registryRoutes } from "./routes";
-import { Store } from "./store/store";
+import { RegistryStore } from "./store";
 
 export interface OpenRegistry {
   readonly handle: Handler;
@@ -26,44 +27,51 @@ export interface OpenRegistry {
 /** A node of the registry without a listener. Resolves when it has read all schemas. */
 export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> {
   const settings = withDefaults({ ...options, names: [new URL(options.url).hostname, ...(options.names ?? [])] });
-  const metrics = await createServiceMetrics("moldau_registry");
+  const metrics = createServiceMetrics("moldau_registry");
   const forwarder = await createForwarder(settings);
-  const store = await Store.open(settings).catch((error: unknown) => {
+  const store = await RegistryStore.open(settings).catch((error: unknown) => {
     forwarder.close();
     throw error;
   });
-  const { leadership, schemas } = store;
+  const { election, schemas } = store;
   const dispatcher = new Dispatcher(store, forwarder);
-  const hasLeader = (): boolean => leadership.leader !== undefined;
-  metrics.gauge("is_leader", "1 in the node that writes.", () => Number(leadership.isLeader));
+  const hasLeader = (): boolean => election.leader !== undefined;
+  metrics.gauge("is_leader", "1 in the node that writes.", () => Number(election.isLeader));
   metrics.gauge("has_leader", "1 while this node knows a leader.", () => Number(hasLeader()));
   metrics.gauge("subjects", "Subjects, soft-deleted ones included.", () => schemas.counts.subjects);
   metrics.gauge("schemas", "Ids that stand for a schema.", () => schemas.counts.schemas);
-  metrics.counter("elections_total", "Elections in which this node took part.", () => leadership.term);
-  metrics.counter("forwarded_total", "Requests that this node forwarded to the leader.", () => dispatcher.forwarded);
+  metrics.counter("elections_total", "Elections in which this node took part.", () => election.term);
+  metrics.counter(
+    "forwarded_total",
+    "Requests that this node forwarded to the leader.",
+    () => dispatcher.leader.forwarded,
+  );
 
   let failure: Error | undefined;
   store.failed.catch((error: Error) => (failure = error));
   // A node without a leader, or without the cluster, stays ready: consumers need only the schemas that it has.
-  const health = () => ({ role: leadership.isLeader ? "leader" : "follower", hasLeader: hasLeader() });
+  const health = () => ({ role: election.isLeader ? "leader" : "follower", hasLeader: hasLeader() });
   const probes: Route[] = [
-    { method: "GET", path: "/livez", answer: health },
-    { method: "GET", path: "/readyz", answer: health },
-    { method: "GET", path: "/metrics", answer: () => metrics.reply() },
+    { method: "GET", path: "/livez", handle: health },
+    { method: "GET", path: "/readyz", handle: health },
+    { method: "GET", path: "/metrics", handle: () => metrics.reply() },
     // Karapace's followers ask their leader.
-    { method: "GET", path: "/master_available", answer: () => ({ master_available: hasLeader() }) },
+    { method: "GET", path: "/master_available", handle: () => ({ master_available: hasLeader() }) },
   ];
-  const served = registryRoutes.map((route): Route => ({ ...route, answer: (call) => dispatcher.serve(route, call) }));
+  const served = registryRoutes.map((route): Route => ({
+    ...route,
+    handle: (exchange) => dispatcher.serve(route, exchange),
+  }));
   return {
     handle: createHandler({
       routes: [...probes, ...served],
       contentType: CONTENT_TYPE,
       before(request) {
-        refuseOtherSites(request, settings.names, settings.checksAllHosts);
+        rejectCrossSiteRequests(request, settings.names, settings.checksAllHosts);
         if (failure !== undefined) throw new HttpError(503, `this node has stopped: ${failure.message}`);
       },
       errorOf: (error) => httpErrorOf(error, settings.log),
-      onAnswered: metrics.onAnswered,
+      onCompleted: metrics.onCompleted,
     }),
     failed: store.failed,
     stop: () => store.close().finally(() => forwarder.close()),

@@ -1,8 +1,6 @@
 import type { ClientOptions } from "@moldau/client";
-import type { TlsSettings } from "@moldau/services-kit";
+import type { Log, TlsSettings } from "@moldau/services-kit";
 import type { Config } from "@moldau/schemas";
-
-export type Log = (level: "info" | "warn", message: string) => void;
 
 /** What the topic and the group are called, and how a node behaves in them. */
 export const defaultSettings = {
@@ -31,7 +29,7 @@ export interface NodeOptions extends Partial<typeof defaultSettings> {
   /** For HTTPS: the node's certificate, and whom it trusts. */
   tls?: TlsSettings | undefined;
   /** Whether callers log in as users of the cluster; by default, if `client` logs in. */
-  requiresLogin?: boolean | undefined;
+  requiresAuthentication?: boolean | undefined;
   /** The claim of a token that names its user; `sub`. */
   subjectClaim?: string | undefined;
   /** URLs of Confluent's or Karapace's nodes to which logins may be forwarded. */
@@ -41,9 +39,14 @@ export interface NodeOptions extends Partial<typeof defaultSettings> {
   log?: Log | undefined;
 }
 
-export type NodeSettings = NodeOptions & typeof defaultSettings & { requiresLogin: boolean; log: Log };
+export type NodeSettings = NodeOptions & typeof defaultSettings & { requiresAuthentication: boolean; log: Log };
 
 export function withDefaults(options: NodeOptions): NodeSettings {
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as NodeOptions;
-  return { ...defaultSettings, requiresLogin: options.client.sasl !== undefined, log: () => undefined, ...given };
+  return {
+    ...defaultSettings,
+    requiresAuthentication: options.client.sasl !== undefined,
+    log: () => undefined,
+    ...given,
+  };
 }

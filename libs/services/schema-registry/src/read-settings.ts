@@ -3,7 +3,7 @@ import {
   clientOf,
   exposedPasswords,
   listenersOf,
-  needsLogins,
+  needsAuthentication,
   Properties,
   type SettingSources,
 } from "@moldau/services-kit";
@@ -38,7 +38,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     })),
     clientId: "moldau-registry",
   };
-  const requiresLogin = needsLogins(properties, client);
+  const requiresAuthentication = needsAuthentication(properties, client);
   const listeners = listenersOf(properties, 8081);
   const scheme = properties.word("inter.instance.protocol", ["http", "https"]);
   // HTTPS by default: forwarded requests carry passwords.
@@ -59,7 +59,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     names: properties.list("moldau.host.names"),
     checksAllHosts: properties.word("moldau.host.check", ["browsers", "all"]) === "all",
     client,
-    requiresLogin,
+    requiresAuthentication,
     subjectClaim: text("sasl.oauthbearer.sub.claim.name"),
     trustedLeaders: urlsOf(properties, "moldau.trusted.leaders"),
     topic: text("kafkastore.topic"),
@@ -82,7 +82,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   // Clients read SCHEMA_REGISTRY_URL, often from the same environment.
   const unread = properties.unread().filter((key) => key !== "url");
   const warnings = unread.map((key) => `${key} has no effect here`);
-  return { options, warnings: requiresLogin ? [...warnings, ...exposedPasswords(listeners)] : warnings };
+  return { options, warnings: requiresAuthentication ? [...warnings, ...exposedPasswords(listeners)] : warnings };
 }
 
 function urlsOf(properties: Properties, key: string): string[] {

@@ -94,8 +94,8 @@ export class HttpServices {
     const client = await this.client("moldau-rest");
     const { registry: url } = this.urls;
     const registry = url === undefined ? undefined : { url, tls: client.tls };
-    const logins = { required: this.around.secure !== undefined, subjectClaim: this.around.subjectClaim };
-    return openRestProxy({ client, logins, registry, onProblem });
+    const authentication = { required: this.around.secure !== undefined, subjectClaim: this.around.subjectClaim };
+    return openRestProxy({ client, authentication, registry, onProblem });
   }
 
   private async client(clientId: string) {

@@ -73,7 +73,7 @@ export function associate(schemas: RegisteredSchemas, order: AssociationOrder): 
     if (
       next.frozen &&
       !isImport &&
-      (!registered || schemas.versionsOf(subject).some((each) => each !== registered.answer))
+      (!registered || schemas.versionsOf(subject).some((each) => each !== registered.result))
     ) {
       throw invalid("a frozen one needs a schema, and a subject without other versions");
     }
@@ -89,7 +89,7 @@ export function associate(schemas: RegisteredSchemas, order: AssociationOrder): 
     throw new RegistryError(Code.noLiveVersion, `${subject} has no version; register one first`);
   for (const other of schemas.associations({ subject })) if (other !== existing) requireShareable(next, other);
   return {
-    answer: { association: next, schema: registered?.answer },
+    result: { association: next, schema: registered?.result },
     writes: isSame ? writes : [...writes, associationRecord(next, true)],
   };
 }
@@ -119,7 +119,7 @@ export function dissociate(
   }
   const takesSubject = cascade && lifecycle === "STRONG" && schemas.settings.modeFor(subject) !== "IMPORT";
   return {
-    answer: undefined,
+    result: undefined,
     writes: [associationRecord(association, false), ...(takesSubject ? eraseSubject(schemas, subject) : [])],
   };
 }

@@ -30,9 +30,9 @@ export function deleteVersion(
   const isLast = schemas.versionsOf(subject, { deleted: permanent }).length === 1;
   if (permanent || isLast) requireUnassociated(schemas, subject);
   requireUnused(schemas, [found], permanent);
-  if (!permanent) return { answer: found.version, writes: [schemaRecord(found, { ...found, deleted: true })] };
+  if (!permanent) return { result: found.version, writes: [schemaRecord(found, { ...found, deleted: true })] };
   if (!found.deleted) throw new RegistryError(Code.versionNotSoftDeleted, `${name} ${SOFT_FIRST}`);
-  return { answer: found.version, writes: isLast ? eraseSubject(schemas, subject) : erase(schemas, [found]) };
+  return { result: found.version, writes: isLast ? eraseSubject(schemas, subject) : erase(schemas, [found]) };
 }
 
 export function deleteSubject(schemas: RegisteredSchemas, subject: string, permanent: boolean): Decision<number[]> {
@@ -44,14 +44,14 @@ export function deleteSubject(schemas: RegisteredSchemas, subject: string, perma
   schemas.settings.requireWritable(subject);
   requireUnassociated(schemas, subject);
   requireUnused(schemas, going, permanent);
-  const answer = going.map(({ version }) => version);
+  const result = going.map(({ version }) => version);
   if (!permanent) {
     // Compaction keeps only the subject's last deletion, which must therefore cover the earlier ones.
     const { version } = schemas.versionsOf(subject, { deleted: true }).at(-1)!;
-    return { answer, writes: [scopeRecord("DELETE_SUBJECT", subject, { version })] };
+    return { result, writes: [scopeRecord("DELETE_SUBJECT", subject, { version })] };
   }
   if (schemas.has(subject)) throw new RegistryError(Code.subjectNotSoftDeleted, `Subject '${subject}' ${SOFT_FIRST}`);
-  return { answer, writes: eraseSubject(schemas, subject) };
+  return { result, writes: eraseSubject(schemas, subject) };
 }
 
 export function deleteContext(schemas: RegisteredSchemas, context: string): Decision<undefined> {
@@ -61,7 +61,7 @@ export function deleteContext(schemas: RegisteredSchemas, context: string): Deci
       `the context ${context} is not empty; delete its subjects permanently first`,
     );
   }
-  return { answer: undefined, writes: [contextRecord(context, false)] };
+  return { result: undefined, writes: [contextRecord(context, false)] };
 }
 
 /** Removes all versions and settings. */

@@ -29,7 +29,7 @@ export function register(schemas: RegisteredSchemas, request: SchemaRequest): De
   checkSubject(subject);
   checkRuleSet(request.ruleSet);
   const known = alreadyRegistered(schemas, request);
-  if (known !== undefined) return { answer: known, writes: [] };
+  if (known !== undefined) return { result: known, writes: [] };
   schemas.settings.requireWritable(subject);
   const mode = schemas.settings.modeFor(subject);
   if (mode === "READWRITE") {
@@ -67,7 +67,7 @@ function evolve(schemas: RegisteredSchemas, request: SchemaRequest): Decision<Re
   let next = withInherited(schemas, candidateOf(schemas, completed(schemas, request), true));
   // Before the version property is renewed: a repeated request must not add a version each time.
   const known = wanted > 0 ? undefined : matchAmong(schemas, next, wanted === 0 ? live : live.slice(-1));
-  if (known !== undefined) return { answer: known, writes: [] };
+  if (known !== undefined) return { result: known, writes: [] };
   if (wanted !== 0 || next.metadata?.properties?.[VERSION_PROPERTY] !== undefined) {
     next = { ...next, metadata: withVersion(next.metadata, version) };
   }
@@ -112,7 +112,7 @@ function store(
   const { subject, schemaType, references, metadata, ruleSet, schema } = next;
   if (Math.max(id, version) > INT_MAX) throw notPermitted(`ids and versions end at ${INT_MAX}; use another context`);
   const guid = guidOf(next);
-  const answer = { subject, version, id, guid, schemaType, references, metadata, ruleSet, schema, deleted: false };
+  const result = { subject, version, id, guid, schemaType, references, metadata, ruleSet, schema, deleted: false };
   const context = contextOf(subject);
   // A soft-deleted version that returns gets a new number. The old one is removed, unless others refer to it.
   const superseded = schemas
@@ -120,10 +120,10 @@ function store(
     .filter((old) => old.subject === subject && old.deleted && old.version < version)
     .filter((old) => schemas.usersOf(old, { deleted: true }).length === 0);
   return {
-    answer,
+    result,
     writes: [
       ...(schemas.contextNames().includes(context) ? [] : [contextRecord(context, true)]),
-      schemaRecord(answer, answer),
+      schemaRecord(result, result),
       ...superseded.map((old) => schemaRecord(old, null)),
     ],
   };

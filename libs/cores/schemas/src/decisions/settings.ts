@@ -33,14 +33,14 @@ export function updateConfig(
   checkRuleSet(config.defaultRuleSet);
   checkRuleSet(config.overrideRuleSet);
   settings.requireWritable(scope);
-  return { answer: config, writes: [scopeRecord("CONFIG", scope, config)] };
+  return { result: config, writes: [scopeRecord("CONFIG", scope, config)] };
 }
 
 export function deleteConfig(schemas: RegisteredSchemas, scope: string): Decision<Config> {
-  const answer = ownConfig(schemas, scope);
-  if (answer === undefined) throw subjectNotFound(scope);
+  const result = ownConfig(schemas, scope);
+  if (result === undefined) throw subjectNotFound(scope);
   schemas.settings.requireWritable(scope);
-  return { answer, writes: schemas.settings.configs.has(scope) ? [scopeRecord("CONFIG", scope, null)] : [] };
+  return { result, writes: schemas.settings.configs.has(scope) ? [scopeRecord("CONFIG", scope, null)] : [] };
 }
 
 /** Without `force`, an import begins only where no live version is, and removes the soft-deleted ones. */
@@ -54,9 +54,9 @@ export function setMode(
   if (mode === "FORWARD" && scope !== GLOBAL_SCOPE) {
     throw new RegistryError(Code.invalidMode, `only ${GLOBAL_SCOPE} can have the mode FORWARD`);
   }
-  const answer = { mode };
-  const record = scopeRecord("MODE", scope, mode === undefined ? null : answer);
-  if (mode !== "IMPORT" || force || schemas.settings.modeFor(scope) === mode) return { answer, writes: [record] };
+  const result = { mode };
+  const record = scopeRecord("MODE", scope, mode === undefined ? null : result);
+  if (mode !== "IMPORT" || force || schemas.settings.modeFor(scope) === mode) return { result, writes: [record] };
   const existing = schemas.inScope(scope);
   if (existing.some(({ deleted }) => !deleted)) {
     throw new RegistryError(
@@ -66,7 +66,7 @@ export function setMode(
   }
   // Without a subject, this record would make Confluent's registry forget soft-deleted versions of other contexts.
   const cleared = scope === "" ? [] : [scopeRecord("CLEAR_SUBJECT", scope, {})];
-  return { answer, writes: [...erase(schemas, existing), ...cleared, record] };
+  return { result, writes: [...erase(schemas, existing), ...cleared, record] };
 }
 
 /** `recursive`: the modes of a context's subjects, too. */
@@ -76,5 +76,5 @@ export function deleteMode(schemas: RegisteredSchemas, scope: string, recursive:
   const going = [...schemas.settings.modes.keys()].filter((each) =>
     recursive ? isInScope(each, scope) : each === scope,
   );
-  return { answer: { mode }, writes: going.map((each) => scopeRecord("MODE", each, null)) };
+  return { result: { mode }, writes: going.map((each) => scopeRecord("MODE", each, null)) };
 }

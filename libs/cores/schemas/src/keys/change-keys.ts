@@ -71,7 +71,7 @@ function create<Key extends Kek | Dek>(key: Key, old: Key | undefined): Decision
 function remove(going: readonly (Kek | Dek)[], permanent: boolean): Decision<undefined> {
   if (!permanent) return mark(going, true);
   if (going.every(({ deleted }) => deleted))
-    return { answer: undefined, writes: going.map((key) => keyRecord(key, false)) };
+    return { result: undefined, writes: going.map((key) => keyRecord(key, false)) };
   throw new RegistryError(Code.keyNotSoftDeleted, "the key must be deleted without permanent=true first");
 }
 
@@ -80,5 +80,5 @@ function mark(keys: readonly (Kek | Dek)[], deleted: boolean): Decision<undefine
 }
 
 function put(keys: readonly (Kek | Dek)[]): Decision<undefined> {
-  return { answer: undefined, writes: keys.map((key) => keyRecord(key)) };
+  return { result: undefined, writes: keys.map((key) => keyRecord(key)) };
 }

@@ -14,8 +14,8 @@ export interface TopicRecord {
 }
 
 /** An answer, and the records that must be written before it holds. */
-export interface Decision<Answer> {
-  readonly answer: Answer;
+export interface Decision<Result> {
+  readonly result: Result;
   readonly writes: readonly TopicRecord[];
 }
 

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { isIP } from "node:net";
 import { TLSSocket } from "node:tls";
 import type { ConsoleSettings } from "@moldau/console-api";
-import { HttpError, isLoopback, refuseOtherSites } from "@moldau/services-kit";
+import { HttpError, isLoopback, rejectCrossSiteRequests } from "@moldau/services-kit";
 
 /** No inline code, no other origin, no frames; and with Trusted Types no string can become markup. */
 const policy = [
@@ -45,7 +45,7 @@ export function guard(
       403,
       `the console is not called ${name}: use its address, or set moldau.console.access=network and add the name to moldau.console.hosts`,
     );
-  refuseOtherSites(request, hosts);
+  rejectCrossSiteRequests(request, hosts);
   if (requiresLogin && !(socket instanceof TLSSocket) && !isLoopback(socket.remoteAddress ?? "")) {
     throw new HttpError(
       403,

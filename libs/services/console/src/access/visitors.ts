@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { ConsoleSettings, Session } from "@moldau/console-api";
-import { type Caller, createLogins, HttpError, type Logins } from "@moldau/services-kit";
+import { type Caller, createAuthenticator, HttpError, type Authenticator } from "@moldau/services-kit";
 import type { Given } from "../given";
 import type { Inside } from "../inside";
 import { Recent } from "../recent";
@@ -19,7 +19,7 @@ export class Visitors {
   /** Least recently used first. */
   private readonly present = new Map<string, { visitor: Visitor; usedMs: number }>();
   private readonly sweeping = setInterval(() => this.sweep(), IDLE_MS).unref();
-  private current: { entrance: string; logins: Logins } | undefined;
+  private current: { entrance: string; authenticator: Authenticator } | undefined;
   private isClosed = false;
 
   constructor(
@@ -47,7 +47,7 @@ export class Visitors {
       if (!isUnauthorized(error)) throw error;
     });
     return {
-      hasLogins: (await this.logins()).required,
+      hasLogins: (await this.authenticator()).required,
       user: visitor?.principal.replace(/^User:/, "") ?? null,
       allowsWrites: this.settings.allowsWrites,
     };
@@ -57,7 +57,7 @@ export class Visitors {
     request: IncomingMessage,
     given: Given<Record<"user" | "password" | "token", string>>,
   ): Promise<{ session: string }> {
-    if (!(await this.logins()).required) throw new HttpError(400, "this cluster has no logins");
+    if (!(await this.authenticator()).required) throw new HttpError(400, "this cluster has no logins");
     const authorization = given.has("token")
       ? `Bearer ${given.text("token").trim()}`
       : `Basic ${Buffer.from(`${given.text("user")}:${given.text("password")}`).toString("base64")}`;
@@ -78,7 +78,9 @@ export class Visitors {
   /** The cluster is asked again every minute, so a removed user or a changed password ends the session. */
   private async verify(request: IncomingMessage, authorization: string | undefined): Promise<Caller> {
     try {
-      return await (await this.logins()).logIn({ authorization, from: request.socket.remoteAddress ?? "" });
+      return await (
+        await this.authenticator()
+      ).authenticateHeader({ authorization, from: request.socket.remoteAddress ?? "" });
     } catch (error) {
       if (!isUnauthorized(error)) throw error;
       this.logOut(request);
@@ -88,13 +90,13 @@ export class Visitors {
   }
 
   /** Follows the gateways as they come and go. */
-  private logins(): Promise<Logins> {
+  private authenticator(): Promise<Authenticator> {
     return this.recent.get("logins", async () => {
       const { client, hasLogins, subjectClaim } = await findEntrance(this.settings, await this.inside.nodes());
       const entrance = JSON.stringify([client, hasLogins, subjectClaim]);
       if (this.current?.entrance !== entrance)
-        this.current = { entrance, logins: createLogins({ client, required: hasLogins, subjectClaim }) };
-      return this.current.logins;
+        this.current = { entrance, authenticator: createAuthenticator({ client, required: hasLogins, subjectClaim }) };
+      return this.current.authenticator;
     });
   }
 

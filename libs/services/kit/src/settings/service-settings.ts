@@ -3,7 +3,7 @@ import { networkInterfaces } from "node:os";
 import { type ClientOptions, optionsFromProperties } from "@moldau/client";
 import { type TlsSettings, tlsSettingsOf } from "@moldau/tls";
 import type { ListenOptions } from "../listen";
-import { isLoopback } from "../other-sites";
+import { isLoopback } from "../cross-site";
 import type { Properties } from "./properties";
 
 export type Endpoint = Pick<ListenOptions, "host" | "port" | "tls">;
@@ -31,7 +31,7 @@ export async function clientOf(
   };
 }
 
-export function needsLogins(properties: Properties, { sasl, tls }: ClientOptions): boolean {
+export function needsAuthentication(properties: Properties, { sasl, tls }: ClientOptions): boolean {
   const method = properties.word("authentication.method", ["none", "basic", "bearer"]);
   if (method !== undefined) return method !== "none";
   if (sasl === undefined && typeof tls === "object" && (tls.cert ?? tls.key) !== undefined) {

@@ -1,4 +1,4 @@
-import type { Call, Caller, Method, Reply } from "@moldau/services-kit";
+import type { Exchange, Caller, Method, Reply } from "@moldau/services-kit";
 import type { Clients } from "../clients";
 import type { Instances } from "../consumers/instances";
 import type { Limits } from "../options";
@@ -6,7 +6,7 @@ import type { Lease } from "./memory";
 import type { Shape } from "./shape";
 
 /** A request whose caller is known and whose body is checked. */
-export interface Asked<Body = unknown> extends Call {
+export interface Asked<Body = unknown> extends Exchange {
   readonly caller: Caller;
   /** They act with the caller's login. */
   readonly clients: Clients;
@@ -36,7 +36,7 @@ export interface Operation<Body = unknown, Answer = unknown> {
   readonly answers?: Shape<Answer>;
   /** Of success, the usual one first. Default: 200, or 204 without `answers`. */
   readonly statuses?: readonly number[];
-  answer(asked: Asked<Body>): Promise<NoInfer<Answer> | Reply | void>;
+  handle(asked: Asked<Body>): Promise<NoInfer<Answer> | Reply | void>;
 }
 
 /** Holds the handler to the types of `body` and `answers`. */

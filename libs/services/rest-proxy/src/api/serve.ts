@@ -1,6 +1,6 @@
 // What happens around every operation: login, media type, body, errors.
 import type { IncomingMessage } from "node:http";
-import { type Call, type Logins, parseJson, readBody, Reply, type Route } from "@moldau/services-kit";
+import { type Exchange, type Authenticator, parseJson, readBody, Reply, type Route } from "@moldau/services-kit";
 import type { ClientPool } from "../clients";
 import type { Instances } from "../consumers/instances";
 import type { Limits } from "../options";
@@ -11,7 +11,7 @@ import { type Asked, type Operation, statusesOf, versionOf } from "./operation";
 import { checked } from "./shape";
 
 export interface Parts {
-  readonly logins: Logins;
+  readonly authenticator: Authenticator;
   readonly pool: ClientPool;
   readonly instances: Instances;
   readonly memory: Memory;
@@ -22,10 +22,10 @@ export function routeOf(operation: Operation, parts: Parts): Route {
   return {
     method: operation.method,
     path: operation.path.replaceAll(":", "::").replace(/\{(\w+)\}/g, ":$1"),
-    async answer(call) {
+    async handle(exchange) {
       const memory = parts.memory.lease();
       try {
-        const result = await serve(operation, call, memory, parts);
+        const result = await serve(operation, exchange, memory, parts);
         return result instanceof Reply ? result : Reply.json(statusesOf(operation)[0]!, result);
       } catch (error) {
         throw httpErrorOf(error, versionOf(operation));
@@ -36,10 +36,10 @@ export function routeOf(operation: Operation, parts: Parts): Route {
   };
 }
 
-async function serve(operation: Operation, call: Call, memory: Lease, parts: Parts): Promise<unknown> {
-  const { request, response, params } = call;
+async function serve(operation: Operation, exchange: Exchange, memory: Lease, parts: Parts): Promise<unknown> {
+  const { request, response, params } = exchange;
   const { instances, limits } = parts;
-  const caller = await parts.logins.callerOf(request);
+  const caller = await parts.authenticator.authenticate(request);
   if (versionOf(operation) === "v2") response.setHeader("content-type", answerTypeFor(request.headers.accept));
   const { body, raw } = await bodyOf(operation, () => readBody(request, limits.requestBytesMax, memory.take));
   // The body may have taken any time to arrive.
@@ -48,7 +48,7 @@ async function serve(operation: Operation, call: Call, memory: Lease, parts: Par
     const { cluster_id: id } = params;
     if (id !== undefined) found(id === (await clients.clusterId()) || undefined, `Cluster ${id}`);
     const origin = originOf(request);
-    return operation.answer({ caller, clients, instances, limits, memory, body, raw, origin, ...call });
+    return operation.handle({ caller, clients, instances, limits, memory, body, raw, origin, ...exchange });
   });
 }
 

@@ -1,4 +1,4 @@
-import { type Call, type Caller, HttpError, isForwarded } from "@moldau/services-kit";
+import { type Exchange, type Caller, HttpError, isForwarded } from "@moldau/services-kit";
 import { Code } from "../api/errors";
 import type { Limits, RestProxyOptions } from "../options";
 import { Instance, type InstanceSettings } from "./instance";
@@ -47,7 +47,7 @@ export class Instances {
 
   /** Does the work if the instance is here; otherwise its owner answers the request. */
   async atOwner<T>(
-    asked: Call & { caller: Caller; raw: { bytes: Buffer } },
+    asked: Exchange & { caller: Caller; raw: { bytes: Buffer } },
     work: (instance: Instance) => Promise<T>,
   ): Promise<T | undefined> {
     const { caller, params, request } = asked;

@@ -8,7 +8,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { KafkaError } from "@moldau/base";
 import { type Admin, type ClientOptions, type Consumer, createConsumer, KafkaClientError } from "@moldau/client";
-import { type Call, type Forwarder, HttpError } from "@moldau/services-kit";
+import { type Exchange, type Forwarder, HttpError } from "@moldau/services-kit";
 import type { PeerOptions } from "../options";
 import { READ_WAIT_MS_MAX } from "./instance";
 
@@ -84,7 +84,7 @@ export class Peers {
   }
 
   /** False if no proxy has the instance. */
-  async forward(key: string, call: Call, body: Buffer): Promise<boolean> {
+  async forward(key: string, call: Exchange, body: Buffer): Promise<boolean> {
     const last = this.owners.get(key);
     const isStillThere = last !== undefined && (await this.has(last, key).catch(() => false));
     const { owner, failure } = isStillThere ? { owner: last, failure: undefined } : await this.search(key);

@@ -17,8 +17,8 @@ it("reads a file, then variables, then flags, and names what it ignores", async 
     listeners: [{ host: "::1", port: 2 }],
     peers: { host: "variable" },
     limits: { instanceIdleMs: 5 },
-    logins: { required: false },
     checksAllHosts: true,
+    authentication: { required: false },
   });
   expect(warnings).toEqual(["id has no effect here"]);
 });
@@ -26,7 +26,7 @@ it("reads a file, then variables, then flags, and names what it ignores", async 
 it("sends logins neither to another cluster nor to a registry that was not named", async () => {
   const client = { bootstrap: ["a:1"], sasl: { mechanism: "PLAIN", username: "u", password: "p" } } as const;
   const read = async (text: string) => (await readSettings({ text, env: {}, client })).options;
-  expect(await read("")).toMatchObject({ client, logins: { required: true }, registry: undefined });
+  expect(await read("")).toMatchObject({ client, authentication: { required: true }, registry: undefined });
   expect((await read("bootstrap.servers=b:2")).client.sasl).toBeUndefined();
 });
 

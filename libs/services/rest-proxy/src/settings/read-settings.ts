@@ -4,7 +4,7 @@ import {
   clientOf,
   exposedPasswords,
   listenersOf,
-  needsLogins,
+  needsAuthentication,
   Properties,
   type SettingSources,
 } from "@moldau/services-kit";
@@ -37,13 +37,13 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     })),
     clientId: properties.text("client.id") || "moldau-rest",
   };
-  const required = needsLogins(properties, client);
+  const required = needsAuthentication(properties, client);
   const listeners = listenersOf(properties, 8082);
   const limits = Object.entries(limitKeys).map(([name, key]) => [name, properties.number(key)]);
   const options: StartOptions = {
     client,
     listeners,
-    logins: { required, subjectClaim: properties.text("sasl.oauthbearer.sub.claim.name") },
+    authentication: { required, subjectClaim: properties.text("sasl.oauthbearer.sub.claim.name") },
     registry: await registryOf(properties, client, required),
     peers: peersOf(properties),
     names: properties.list("moldau.host.names"),

@@ -22,13 +22,13 @@ const timestamps = list(object({ ...place, timestamp: text }, { isOpen: true }))
 
 /** An operation that runs at the proxy which has the instance, after the instance's earlier requests. */
 function onInstance<Body = undefined, Answer = void>(
-  definition: Omit<Operation<Body, Answer>, "answer">,
+  definition: Omit<Operation<Body, Answer>, "handle">,
   work: (instance: Instance, asked: Asked<Body>) => Promise<NoInfer<Answer> | Reply | void> | NoInfer<Answer>,
 ): Operation {
   return operation<Body, Answer>({
     ...definition,
     path: `/consumers/{group}/instances/{instance}/${definition.path}`,
-    answer: (asked) => asked.instances.atOwner(asked, (instance) => instance.inTurn(async () => work(instance, asked))),
+    handle: (asked) => asked.instances.atOwner(asked, (instance) => instance.inTurn(async () => work(instance, asked))),
   });
 }
 
@@ -39,7 +39,7 @@ export const consumerOperations = [
     summary: "Create a consumer instance",
     body: optional(instanceRequest),
     answers: object({ instance_id: text, base_uri: text }),
-    async answer({ instances, caller, params, body, origin }) {
+    async handle({ instances, caller, params, body, origin }) {
       const group = params.group!;
       const id = body?.id ?? body?.name ?? `rest-consumer-${randomUUID()}`;
       const path = ["consumers", group, "instances", id].map(encodeURIComponent).join("/");
@@ -51,7 +51,7 @@ export const consumerOperations = [
     method: "DELETE",
     path: "/consumers/{group}/instances/{instance}",
     summary: "Delete a consumer instance",
-    answer: (asked) => asked.instances.atOwner(asked, (instance) => instance.close()),
+    handle: (asked) => asked.instances.atOwner(asked, (instance) => instance.close()),
   }),
   onInstance(
     {

@@ -23,7 +23,7 @@ export const metadataOperations = [
     path: "/brokers",
     summary: "List brokers",
     answers: object({ brokers: list(integer) }),
-    async answer({ clients }) {
+    async handle({ clients }) {
       const { nodes } = await clients.admin.describeCluster();
       return { brokers: nodes.map(({ nodeId }) => nodeId) };
     },
@@ -33,7 +33,7 @@ export const metadataOperations = [
     path: "/topics",
     summary: "List topics",
     answers: list(text),
-    async answer({ clients }) {
+    async handle({ clients }) {
       const topics = await clients.admin.listTopics();
       return topics.filter(({ internal }) => !internal).map(({ name }) => name);
     },
@@ -43,7 +43,7 @@ export const metadataOperations = [
     path: "/topics/{topic_name}",
     summary: "Get a topic",
     answers: object({ name: text, configs: map(optional(text)), partitions: list(partitionShape) }),
-    async answer(asked) {
+    async handle(asked) {
       const topic = await topicOf(asked);
       const entries = await asked.clients.admin.describeConfigs({ type: "topic", name: topic.name });
       const configs = Object.fromEntries(entries.map(({ name, value }) => [name, value]));
@@ -55,21 +55,21 @@ export const metadataOperations = [
     path: "/topics/{topic_name}/partitions",
     summary: "List partitions",
     answers: list(partitionShape),
-    answer: async (asked) => partitionsOf(await topicOf(asked)).map(shown),
+    handle: async (asked) => partitionsOf(await topicOf(asked)).map(shown),
   }),
   operation({
     method: "GET",
     path: "/topics/{topic_name}/partitions/{partition_id}",
     summary: "Get a partition",
     answers: partitionShape,
-    answer: async (asked) => shown(await partitionOf(asked)),
+    handle: async (asked) => shown(await partitionOf(asked)),
   }),
   operation({
     method: "GET",
     path: "/topics/{topic_name}/partitions/{partition_id}/offsets",
     summary: "Get the offsets of a partition",
     answers: object({ beginning_offset: integer, end_offset: integer }),
-    async answer(asked) {
+    async handle(asked) {
       const [start, end] = await offsetRangeOf(asked, await partitionOf(asked));
       return { beginning_offset: start, end_offset: end };
     },

@@ -43,7 +43,7 @@ export const produceOperations = [
     formatIn: "request",
     body,
     answers,
-    answer: (asked) => produce(asked),
+    handle: (asked) => produce(asked),
   }),
   operation({
     method: "POST",
@@ -52,7 +52,7 @@ export const produceOperations = [
     formatIn: "request",
     body,
     answers,
-    answer: (asked) => produce(asked, numberIn(asked, "partition_id")),
+    handle: (asked) => produce(asked, numberIn(asked, "partition_id")),
   }),
 ];
 

@@ -71,7 +71,7 @@ export const aclOperations = [
     summary: "Create an ACL",
     body: newAcl,
     statuses: [201],
-    answer: (asked) => create(asked, [asked.body]),
+    handle: (asked) => create(asked, [asked.body]),
   }),
   operation({
     method: "POST",
@@ -79,7 +79,7 @@ export const aclOperations = [
     summary: "Create several ACLs",
     body: object({ data: list(newAcl, { minItems: 1 }) }, { isOpen: true }),
     statuses: [201],
-    answer: (asked) => create(asked, asked.body.data),
+    handle: (asked) => create(asked, asked.body.data),
   }),
   operation({
     method: "DELETE",
@@ -87,7 +87,7 @@ export const aclOperations = [
     summary: "Delete ACLs",
     query,
     answers: object({ data: list(acls.shape) }),
-    async answer(asked) {
+    async handle(asked) {
       const missing = constants.filter((key) => !asked.query.has(key));
       if (missing.length > 0) throw new HttpError(400, `deleting needs ${missing.join(", ")}; ANY matches all`);
       const result = (await asked.clients.admin.deleteAcls([filterOf(asked)]))[0]!;

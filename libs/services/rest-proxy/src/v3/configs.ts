@@ -74,7 +74,7 @@ export const configOperations = [
     body: changesOfTopics,
     answers: object({ failures: list(object({ topic_name: text, error_code: integer, message: text })) }),
     statuses: [204, 207],
-    answer: alterTopics,
+    handle: alterTopics,
   }),
   ...operationsOf(ofTopic, { path: `${TOPIC}/configs`, title: "topic" }, async ({ params }) => ({
     type: "topic",
@@ -115,20 +115,20 @@ function operationsOf(
       path: `${path}/{name}`,
       summary: `Set a ${title} config`,
       body: object({ value: setting }),
-      answer: (asked) => alter(asked, { [asked.params.name!]: String(asked.body.value) }),
+      handle: (asked) => alter(asked, { [asked.params.name!]: String(asked.body.value) }),
     }),
     operation({
       method: "DELETE",
       path: `${path}/{name}`,
       summary: `Reset a ${title} config`,
-      answer: (asked) => alter(asked, { [asked.params.name!]: null }),
+      handle: (asked) => alter(asked, { [asked.params.name!]: null }),
     }),
     operation({
       method: "POST",
       path: `${path}:alter`,
       summary: `Change several ${title} configs`,
       body: object({ data: list(change), validate_only: optional(flag) }),
-      answer: (asked) => alter(asked, changesOf(asked.body.data), asked.body.validate_only ?? false),
+      handle: (asked) => alter(asked, changesOf(asked.body.data), asked.body.validate_only ?? false),
     }),
   ];
 }

@@ -9,8 +9,8 @@ import type { Outcome } from "./record";
 
 it("stops reading while the cluster is silent, and while the caller does not read; a caller that goes away frees all", async () => {
   const memory = new Memory(limits.bufferBytesMax);
-  let answer!: (outcome: Outcome) => void;
-  const outcome = new Promise<Outcome>((resolve) => (answer = resolve));
+  let settle!: (outcome: Outcome) => void;
+  const outcome = new Promise<Outcome>((resolve) => (settle = resolve));
   let submitted = 0;
   let served: Promise<void> | undefined;
   const submit = async () => (submitted++, { outcome });
@@ -30,7 +30,7 @@ it("stops reading while the cluster is silent, and while the caller does not rea
     sent.write("{}".repeat(5_000));
     expect(await settled()).toBe(2_000);
     // Long lines fill the connection soon.
-    answer(new HttpError(400, "x".repeat(20_000)));
+    settle(new HttpError(400, "x".repeat(20_000)));
     const [response] = (await once(sent, "response")) as [IncomingMessage];
     expect(response.on("error", () => undefined).statusCode).toBe(400);
     expect(await settled()).toBeLessThan(5_000);

@@ -31,14 +31,14 @@ export async function produceStream(
       memory.take(length);
       bytes += length;
       const { outcome } = await submit(json);
-      const answer = async (before: Promise<void> | undefined): Promise<void> => {
+      const respond = async (before: Promise<void> | undefined): Promise<void> => {
         await before;
         await lines.add(await outcome);
         void window.shift();
         bytes -= length;
         memory.release(length);
       };
-      window.push(answer(window.at(-1)));
+      window.push(respond(window.at(-1)));
       while (window.length >= WINDOW_RECORDS || bytes >= WINDOW_BYTES) await window[0];
     }
   } catch (error) {

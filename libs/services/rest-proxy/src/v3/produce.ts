@@ -21,7 +21,7 @@ export const recordOperations = [
     body: record,
     isStream: true,
     answers: object({ error_code: integer, ...receiptFields }),
-    answer: (asked) => produceStream(asked, (json) => submit(asked, json, record)),
+    handle: (asked) => produceStream(asked, (json) => submit(asked, json, record)),
   }),
   operation({
     method: "POST",
@@ -33,7 +33,7 @@ export const recordOperations = [
       failures: list(object({ id: text, error_code: integer, message: text })),
     }),
     statuses: [207],
-    async answer(asked) {
+    async handle(asked) {
       const ids = asked.body.entries.map(({ id }) => id);
       if (ids.length === 0 || ids.length > ENTRIES_MAX || new Set(ids).size < ids.length) {
         throw new HttpError(Code.INVALID_BATCH, `a batch has 1 to ${ENTRIES_MAX} entries, each with an id of its own`);

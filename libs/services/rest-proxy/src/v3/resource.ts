@@ -77,7 +77,7 @@ export function resource<F extends Fields, T>(
     shape,
     show,
     get: (where, find) =>
-      operation({ method: "GET", ...where, answers: shape, answer: async (asked) => show(asked, await find(asked)) }),
+      operation({ method: "GET", ...where, answers: shape, handle: async (asked) => show(asked, await find(asked)) }),
     list: (where, find) =>
       operation({
         method: "GET",
@@ -87,7 +87,7 @@ export function resource<F extends Fields, T>(
           metadata: object({ self: text, next: optional(text) }),
           data: list(shape),
         }),
-        answer: async (asked) => ({
+        handle: async (asked) => ({
           kind: listKind,
           metadata: { self: `${asked.origin}${asked.request.url}`, next: null },
           data: (await find(asked)).map((item) => show(asked, item)),

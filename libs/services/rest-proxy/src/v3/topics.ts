@@ -78,7 +78,7 @@ export const topicOperations = [
     body: newTopic,
     answers: topics.shape,
     statuses: [201, 200],
-    answer: create,
+    handle: create,
   }),
   operation({
     method: "PATCH",
@@ -86,7 +86,7 @@ export const topicOperations = [
     summary: "Add partitions",
     body: object({ partitions_count: index }),
     answers: topics.shape,
-    async answer(asked) {
+    async handle(asked) {
       const expected = { ...summaryOf(await topicOf(asked)), partitions: asked.body.partitions_count };
       await asked.clients.admin.createPartitions(expected.name, expected.partitions);
       return topics.show(asked, await onceKnown(asked, expected));
@@ -96,7 +96,7 @@ export const topicOperations = [
     method: "DELETE",
     path: TOPIC,
     summary: "Delete a topic",
-    answer: ({ clients, params }) => clients.admin.deleteTopic(params.topic_name!),
+    handle: ({ clients, params }) => clients.admin.deleteTopic(params.topic_name!),
   }),
 ];
 

@@ -1,7 +1,7 @@
 import type { AclOperation } from "@moldau/client";
-import { type Call, HttpError, type Method, parseJson } from "@moldau/services-kit";
+import { type Exchange, HttpError, type Method, parseJson } from "@moldau/services-kit";
 import { ANY_CONTEXT, Code, LATEST, qualify, type RegisteredSchemas, scopeOf, shapes } from "@moldau/schemas";
-import type { Store } from "../store/store";
+import type { RegistryStore } from "../store";
 import type { Rights } from "./rights";
 
 export interface RegistryRoute {
@@ -13,23 +13,23 @@ export interface RegistryRoute {
   readonly isImmutable?: true;
   /** `own`: the path's subject does not stand for its alias. `deks`: `aliasForDeks` comes first. */
   readonly alias?: "own" | "deks";
-  answer(asked: Asked): unknown;
+  handle(asked: Asked): unknown;
 }
 
 export const route = (
   methodAndPath: `${Method} /${string}`,
   right: RegistryRoute["right"],
-  answer: RegistryRoute["answer"],
+  handle: RegistryRoute["handle"],
   more: Pick<RegistryRoute, "isImmutable" | "alias"> = {},
 ): RegistryRoute => {
   const [method, path] = methodAndPath.split(" ") as [Method, string];
-  return { method, path, right, answer, ...more };
+  return { method, path, right, handle, ...more };
 };
 
 /** A request, in the registry's terms. */
 export class Asked {
   readonly schemas: RegisteredSchemas;
-  readonly params: Call["params"];
+  readonly params: Exchange["params"];
   readonly query: URLSearchParams;
   /** The context of a path that begins with /contexts/NAME, as the prefix of its subjects. */
   readonly scope: string;
@@ -37,9 +37,9 @@ export class Asked {
   readonly subject: string;
 
   constructor(
-    readonly store: Store,
+    readonly store: RegistryStore,
     readonly rights: Rights,
-    { params, query }: Call,
+    { params, query }: Exchange,
     private readonly bytes: Buffer | undefined,
     private readonly alias: RegistryRoute["alias"],
   ) {

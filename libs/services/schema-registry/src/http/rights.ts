@@ -94,12 +94,12 @@ class CallerRights implements Rights {
     if (topics.length === 0) return;
     const admin = createAdmin(this.caller.client);
     try {
-      const answer = await admin.authorizedOperations(topics.filter((topic) => topic !== WHOLE_REGISTRY));
+      const reported = await admin.authorizedOperations(topics.filter((topic) => topic !== WHOLE_REGISTRY));
       for (const topic of topics) {
-        this.known.set(topic, answer.topics.get(topic) ?? []);
+        this.known.set(topic, reported.topics.get(topic) ?? []);
         this.onRemembered(topic);
       }
-      this.known.set(WHOLE_REGISTRY, answer.cluster);
+      this.known.set(WHOLE_REGISTRY, reported.cluster);
     } catch (error) {
       const isRefused = error instanceof KafkaClientError && error.code === KafkaError.SASL_AUTHENTICATION_FAILED;
       throw new HttpError(

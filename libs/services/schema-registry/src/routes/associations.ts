@@ -19,7 +19,7 @@ import {
   shapes,
 } from "@moldau/schemas";
 import { type Asked, route, scopeNamed } from "../http/asked";
-import type { Commit } from "../store/store";
+import type { Commit } from "../store";
 import { plainEntityOf, requireReferences, unlessEmpty } from "./entities";
 
 const RESOURCE = "/associations/resources/:resource";
@@ -156,13 +156,13 @@ async function mutate(asked: Asked, commit: Commit, request: unknown) {
 }
 
 /** Each request succeeds or fails on its own. */
-async function batch(asked: Asked, answer: (request: unknown) => Promise<unknown>): Promise<Reply> {
+async function batch(asked: Asked, handle: (request: unknown) => Promise<unknown>): Promise<Reply> {
   const { requests } = readBatch(asked.body(), "");
   if (requests.length > BATCH_MAX) throw invalid(`a batch has at most ${BATCH_MAX} requests`);
   const results: unknown[] = [];
   for (const request of requests) {
     try {
-      results.push({ result: await answer(request) });
+      results.push({ result: await handle(request) });
     } catch (error) {
       if (!(error instanceof RegistryError || error instanceof HttpError)) throw error;
       results.push({ error: { error_code: error.code, message: error.message } });

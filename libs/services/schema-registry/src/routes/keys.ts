@@ -72,9 +72,9 @@ const routes = [
 export const keyRoutes = routes.map((each): RegistryRoute => ({
   ...each,
   alias: "deks",
-  async answer(asked) {
+  async handle(asked) {
     await asked.store.refresh("keys");
-    return each.answer(asked);
+    return each.handle(asked);
   },
 }));
 

@@ -51,7 +51,7 @@ async function describeId(asked: Asked) {
   const hint = hintOf(asked);
   const own = holders.findLast(({ subject }) => subject === hint);
   // The subject may have this id in a context that this node does not know yet.
-  if (own === undefined && hint !== "" && !asked.store.leadership.isLeader) await asked.store.refresh();
+  if (own === undefined && hint !== "" && !asked.store.election.isLeader) await asked.store.refresh();
   const known = own ?? (await withId(asked))[0]!;
   const maxId = asked.flag("fetchMaxId") ? asked.schemas.highestId(contextOf(known.subject)) : undefined;
   // Karapace's parameter, on which its REST proxy relies.

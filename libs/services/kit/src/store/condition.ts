@@ -1,11 +1,11 @@
 import { timerMs } from "@moldau/base";
 
-/** Lets callers wait for a state, with a time limit. */
+/** A condition variable with a timeout. */
 export class Condition {
   private readonly checks = new Set<() => void>();
 
-  /** Resolves when `holds` does, now or at a `notify`, and at the latest after `ms`. */
-  until(holds: () => boolean, ms: number): Promise<void> {
+  /** Resolves when `holds` returns true, immediately or at a `notify`, or else after `timeoutMs`. */
+  until(holds: () => boolean, timeoutMs: number): Promise<void> {
     if (holds()) return Promise.resolve();
     return new Promise((resolve) => {
       const end = (): void => {
@@ -14,7 +14,7 @@ export class Condition {
         resolve();
       };
       const check = (): void => void (holds() && end());
-      const timer = setTimeout(end, timerMs(ms)).unref();
+      const timer = setTimeout(end, timerMs(timeoutMs)).unref();
       this.checks.add(check);
     });
   }

@@ -11,7 +11,7 @@ export function isLoopback(host: string): boolean {
  * machine. `names` are further host names of the service, such as that of a reverse proxy. With `checksAllHosts`
  * it has no others (moldau.host.check=all).
  */
-export function refuseOtherSites(
+export function rejectCrossSiteRequests(
   { headers, socket }: IncomingMessage,
   names: readonly string[] = [],
   checksAllHosts = false,

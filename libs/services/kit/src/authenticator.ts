@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import { KafkaError } from "@moldau/base";
 import { type ClientOptions, examineConnections, type SaslOptions } from "@moldau/client";
 import { Attempts } from "./attempts";
-import { type Claim, claimOf } from "./authorization";
+import { type Claim, claimOf } from "./authorization-header";
 import { HttpError } from "./http-error";
 
 export interface Caller {
@@ -20,7 +20,7 @@ export interface Caller {
   confirm(): Promise<void>;
 }
 
-export interface LoginsOptions {
+export interface AuthenticatorOptions {
   /** How to reach the cluster. A caller's login takes the place of its `sasl`. */
   readonly client: ClientOptions;
   /** Whether callers log in; by default, if `client` does. Otherwise all are `User:ANONYMOUS` and use `client` as it is. */
@@ -32,11 +32,11 @@ export interface LoginsOptions {
 }
 
 /** Both calls reject with 40101, with 42901 after too many failures, or with 503 if the cluster cannot be asked. */
-export interface Logins {
+export interface Authenticator {
   readonly required: boolean;
-  callerOf(request: IncomingMessage): Promise<Caller>;
+  authenticate(request: IncomingMessage): Promise<Caller>;
   /** The same for the value of an `Authorization` header; `from` is the caller's address. */
-  logIn(login: { authorization: string | undefined; from: string }): Promise<Caller>;
+  authenticateHeader(header: { authorization: string | undefined; from: string }): Promise<Caller>;
 }
 
 export const ANONYMOUS = "User:ANONYMOUS";
@@ -47,7 +47,7 @@ const USER_FAILURES_MAX = 10;
 const ADDRESS_FAILURES_MAX = 100;
 
 /** Checks callers by logging in at the cluster with their credentials, so that a service keeps no accounts of its own. */
-export function createLogins(options: LoginsOptions): Logins {
+export function createAuthenticator(options: AuthenticatorOptions): Authenticator {
   const { client, required = client.sasl !== undefined, subjectClaim = "sub", validMs = 60_000 } = options;
   const anonymous: Caller = { principal: ANONYMOUS, client, key: "", confirm: () => Promise.resolve() };
   const secret = randomBytes(32);
@@ -99,7 +99,7 @@ export function createLogins(options: LoginsOptions): Logins {
     return verified;
   }
 
-  const logIn: Logins["logIn"] = async ({ authorization = "", from }) => {
+  const authenticateHeader: Authenticator["authenticateHeader"] = async ({ authorization = "", from }) => {
     if (!required) return anonymous;
     const key = digest(authorization);
     const known = recent(key);
@@ -113,9 +113,9 @@ export function createLogins(options: LoginsOptions): Logins {
 
   return {
     required,
-    logIn,
-    callerOf: ({ headers, socket }) =>
-      logIn({ authorization: headers.authorization, from: socket.remoteAddress ?? "" }),
+    authenticateHeader,
+    authenticate: ({ headers, socket }) =>
+      authenticateHeader({ authorization: headers.authorization, from: socket.remoteAddress ?? "" }),
   };
 }
 
@@ -125,11 +125,11 @@ export function createLogins(options: LoginsOptions): Logins {
  */
 async function firstAccepted(
   client: ClientOptions,
-  { logins }: Claim,
+  { candidates }: Claim,
   likely: SaslOptions["mechanism"] | undefined,
 ): Promise<SaslOptions | undefined> {
   const rank = ({ mechanism }: SaslOptions): number => (mechanism === likely ? 0 : 1);
-  for (const sasl of logins.toSorted((a, b) => rank(a) - rank(b))) {
+  for (const sasl of candidates.toSorted((a, b) => rank(a) - rank(b))) {
     const strict = "password" in sasl ? { ...sasl, latestPasswordOnly: true } : sasl;
     if (await isAccepted({ ...client, sasl: strict })) return sasl;
   }

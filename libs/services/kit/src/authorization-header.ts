@@ -3,7 +3,7 @@ import type { SaslOptions } from "@moldau/client";
 /** What an `Authorization` header claims. It is true only when the cluster has accepted one of the logins. */
 export interface Claim {
   readonly user: string;
-  readonly logins: readonly SaslOptions[];
+  readonly candidates: readonly SaslOptions[];
   readonly expiresAtMs: number;
 }
 
@@ -20,8 +20,8 @@ function basicClaim(encoded: string): Claim | undefined {
   // PLAIN separates its fields with NUL: with one in a field, the cluster would read another name than this service.
   const [, username, password] = /^([^:\0]+):([^\0]+)$/.exec(Buffer.from(encoded, "base64").toString()) ?? [];
   if (username === undefined || password === undefined) return undefined;
-  const logins = passwordMechanisms.map((mechanism) => ({ mechanism, username, password }));
-  return { user: username, logins, expiresAtMs: Infinity };
+  const candidates = passwordMechanisms.map((mechanism) => ({ mechanism, username, password }));
+  return { user: username, candidates, expiresAtMs: Infinity };
 }
 
 function bearerClaim(token: string, subjectClaim: string): Claim | undefined {
@@ -30,7 +30,7 @@ function bearerClaim(token: string, subjectClaim: string): Claim | undefined {
     const { [subjectClaim]: user, exp } = JSON.parse(payload) as Record<string, unknown>;
     if (typeof user !== "string") return undefined;
     const expiresAtMs = typeof exp === "number" ? exp * 1000 : Infinity;
-    return { user, logins: [{ mechanism: "OAUTHBEARER", token: () => token }], expiresAtMs };
+    return { user, candidates: [{ mechanism: "OAUTHBEARER", token: () => token }], expiresAtMs };
   } catch {
     return undefined;
   }

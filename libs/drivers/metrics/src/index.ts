@@ -1,0 +1,3 @@
+export { createMetrics } from "./create-metrics";
+export { METRICS_CONTENT_TYPE } from "./exposition";
+export type { Cell, GaugeReading, Metrics, MetricsRegistry } from "./metrics";

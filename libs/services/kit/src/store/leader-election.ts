@@ -1,0 +1,118 @@
+import { KafkaError } from "@moldau/base";
+import { type ClientOptions, type GroupMember, joinGroup, KafkaClientError } from "@moldau/client";
+import type { Log } from "../log";
+import { Condition } from "./condition";
+import { type ElectionProtocol, stickyElection } from "./election-protocol";
+
+export interface ElectionOptions {
+  readonly client: ClientOptions;
+  /** The classic group that all nodes of the service join. */
+  readonly groupId: string;
+  /** Where the other nodes reach this node. It must be unique. */
+  readonly url: string;
+  /** Identifies the node across restarts (KIP-345). Default: its URL. */
+  readonly nodeName?: string | undefined;
+  /** Whether this node can become the leader. Default: true. */
+  readonly isEligible?: boolean;
+  readonly sessionTimeoutMs: number;
+  readonly heartbeatIntervalMs: number;
+  /** Default: `stickyElection`. */
+  readonly protocol?: ElectionProtocol;
+  readonly log: Log;
+  /** Called after each election that this node wins. */
+  onElected?(): void;
+  /** Called on every node before each election. No leader is elected until it resolves or the session times out. */
+  onRevoked?(): Promise<void>;
+}
+
+const ELECTING = "an election is in progress";
+
+/** This node's membership in a group that elects one leader. The group coordinator detects failed nodes. */
+export class LeaderElection {
+  /** The leader's URL; undefined while there is no leader. */
+  leader: string | undefined;
+  /** Why there is no leader. */
+  problem = ELECTING;
+  /** The number of elections in which this node has taken part. It is not comparable between nodes. */
+  term = 0;
+  readonly url: string;
+  readonly sessionTimeoutMs: number;
+  /** Notified after each election. */
+  readonly changed = new Condition();
+  /** Rejects when the group rejects this node. */
+  readonly ended: Promise<void>;
+  private readonly protocol: ElectionProtocol;
+  private readonly member: GroupMember;
+  private wasLeader = false;
+
+  constructor(private readonly options: ElectionOptions) {
+    const {
+      url,
+      groupId,
+      sessionTimeoutMs,
+      heartbeatIntervalMs,
+      isEligible = true,
+      protocol = stickyElection,
+    } = options;
+    this.url = url;
+    this.sessionTimeoutMs = sessionTimeoutMs;
+    this.protocol = protocol;
+    const name = (options.nodeName ?? url).replace(/[^\w.]+/g, "-");
+    this.member = joinGroup(options.client, {
+      groupId,
+      // A static member rejoins without a rebalance, so a node whose eligibility has changed needs another name.
+      groupInstanceId: isEligible ? name : `${name}-follower`,
+      type: protocol.type,
+      name: protocol.name,
+      sessionTimeoutMs,
+      heartbeatIntervalMs,
+      metadata: () => Buffer.from(protocol.metadataOf({ url, isEligible, wasLeader: this.wasLeader })),
+      assign(members) {
+        const assignment = Buffer.from(
+          protocol.elect(members.map(({ memberId, metadata }) => ({ memberId, metadata: textOf(metadata) }))),
+        );
+        return members.map(({ memberId }) => ({ memberId, assignment }));
+      },
+      onAssigned: (assignment) => this.accept(textOf(assignment)),
+      onRevoked: async () => {
+        this.leader = undefined;
+        this.problem = ELECTING;
+        await options.onRevoked?.();
+      },
+      onError: (error) => this.reportNoLeader(error),
+    });
+    this.ended = this.member.ended.catch((error: unknown) => {
+      if (!(error instanceof KafkaClientError) || error.code !== KafkaError.FENCED_INSTANCE_ID) throw error;
+      throw new Error(`another node advertises ${url}, too; give each node its own URL (--advertise, host.name)`);
+    });
+  }
+
+  /** Also false on a leader that was disconnected or paused for so long that another node may have been elected. */
+  get isLeader(): boolean {
+    return this.leader === this.url && this.member.isConfirmed;
+  }
+
+  leave(): Promise<void> {
+    return this.member.leave();
+  }
+
+  private accept(assignment: string): void {
+    this.term++;
+    try {
+      this.leader = this.protocol.leaderIn(assignment);
+      this.options.log("info", `the leader is ${this.leader === this.url ? "this node" : this.leader}`);
+    } catch (error) {
+      this.reportNoLeader(error as Error);
+    }
+    this.wasLeader = this.leader === this.url;
+    if (this.wasLeader) this.options.onElected?.();
+    this.changed.notify();
+  }
+
+  private reportNoLeader({ message }: Error): void {
+    this.problem = message;
+    this.options.log("warn", `there is no leader: ${message}`);
+  }
+}
+
+const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
