@@ -14,3 +14,6 @@ export { json, text, typed, typedProducer } from "./serialization";
 export { type EventLog, logEvents } from "./log-events";
 export { inTraceOf } from "./spans";
 export { joinGroup } from "./join-group";
+export { consumerProtocol } from "./consumer/consumer-protocol";
+export { createPartitionReaders } from "./consumer/partition-readers";
+export { activeTraceparent, isTracingEnabled } from "./opentelemetry";

@@ -1,10 +1,13 @@
 // A member of a classic group with a protocol of its own: join → sync → heartbeats → join …. Needs Kafka 2.4 or later.
 import { KafkaError } from "@moldau/base";
-import type { GroupMember, GroupProtocol, JoinGroup } from "./api";
+import type { ConsumerGroupMetadata, GroupMember, GroupProtocol, JoinGroup, OffsetToCommit } from "./api";
 import { type Call, calls } from "./calls";
 import { check, isClientError } from "./client-error";
 import { ANSWER_SLACK_MS, Cluster } from "./cluster";
+import { commitOffsets } from "./consumer/commit-offsets";
+import { Waker } from "./consumer/waker";
 import { readOptions } from "./options";
+import { readOffsets } from "./read-offsets";
 import { pause, timedOut, within } from "./retry";
 
 const LEAVE_MS = 3_000;
@@ -18,6 +21,11 @@ class Member implements GroupMember {
   private readonly leaving = new AbortController();
   private memberId = "";
   private confirmedMs = -Infinity;
+  /** The identity with which the last assignment was received. */
+  private assigned = { memberId: "", generationId: -1 };
+  private isLost = false;
+  private wantsRejoin = false;
+  private readonly heartbeat = new Waker();
 
   constructor(
     private readonly cluster: Cluster,
@@ -30,8 +38,26 @@ class Member implements GroupMember {
     return performance.now() - this.confirmedMs < this.protocol.sessionTimeoutMs;
   }
 
+  rejoin(): void {
+    this.wantsRejoin = true;
+    this.heartbeat.wake();
+  }
+
+  groupMetadata(): ConsumerGroupMetadata {
+    const { groupId, groupInstanceId = null } = this.protocol;
+    return { groupId, groupInstanceId, ...this.assigned };
+  }
+
+  async commit(offsets: readonly OffsetToCommit[]): Promise<void> {
+    const { groupId, groupInstanceId } = this.protocol;
+    // The next heartbeat gets the same error as a rejected commit.
+    const membership = { ...this.assigned, active: true, notice: () => undefined };
+    await commitOffsets(this.cluster, { groupId, groupInstanceId, membership }, readOffsets("commit", offsets));
+  }
+
   async leave(): Promise<void> {
     this.leaving.abort();
+    this.heartbeat.wake();
     await this.revoke();
     const { groupId, ...member } = this.identity();
     const deadlineMs = performance.now() + LEAVE_MS;
@@ -65,6 +91,7 @@ class Member implements GroupMember {
     // Longer than a session: dead members are gone before a generation is formed without their answer.
     const rebalanceTimeoutMs = 6 * sessionTimeoutMs;
     const timeoutMs = rebalanceTimeoutMs + ANSWER_SLACK_MS;
+    this.wantsRejoin = false;
     const protocols = [{ name, metadata: protocol.metadata() }];
     const join = { sessionTimeoutMs, rebalanceTimeoutMs, protocolType, protocols, ...this.identity() };
     const joined = await this.ask(calls.joinGroup, join, timeoutMs);
@@ -78,9 +105,11 @@ class Member implements GroupMember {
     const synced = await this.ask({ ...calls.syncGroup, max: 4 }, { assignments, ...member }, timeoutMs);
     if (synced.errorCode !== 0 || this.leaving.signal.aborted) return;
     this.confirmedMs = sentMs;
+    this.assigned = { memberId: member.memberId, generationId: member.generationId };
     protocol.onAssigned(synced.assignment);
-    for (;;) {
-      await pause(heartbeatIntervalMs, this.leaving.signal);
+    while (!this.wantsRejoin) {
+      await this.heartbeat.sleep(heartbeatIntervalMs);
+      if (this.wantsRejoin) return;
       sentMs = performance.now();
       if ((await this.ask(calls.heartbeat, member, sessionTimeoutMs)).errorCode !== 0) return;
       this.confirmedMs = sentMs;
@@ -98,6 +127,7 @@ class Member implements GroupMember {
       this.leaving.signal.throwIfAborted();
       const response = await ask(call, () => request, { timeoutMs });
       if (response.errorCode === UNKNOWN_MEMBER_ID) this.memberId = "";
+      if (response.errorCode === UNKNOWN_MEMBER_ID || response.errorCode === ILLEGAL_GENERATION) this.isLost = true;
       if (!joinAgain.includes(response.errorCode)) check(`${call.name} of group ${groupId}`, response.errorCode);
       return response;
     });
@@ -105,7 +135,9 @@ class Member implements GroupMember {
 
   private revoke(): Promise<void> {
     this.confirmedMs = -Infinity;
-    return this.protocol.onRevoked();
+    const { isLost } = this;
+    this.isLost = false;
+    return this.protocol.onRevoked({ isLost });
   }
 
   private identity() {

@@ -20,6 +20,11 @@ export function registeredOpenTelemetry(): OpenTelemetry | null {
   return api === null || api.trace.getTracer(TRACER_NAME) instanceof api.ProxyTracer ? null : api;
 }
 
+/** Whether the application has registered an OpenTelemetry tracer provider. */
+export function isTracingEnabled(): boolean {
+  return registeredOpenTelemetry() !== null;
+}
+
 const SAMPLED = 1;
 
 /** A span's W3C traceparent; undefined if its trace is not sampled. */

@@ -74,6 +74,11 @@ const addresses: Rule = {
   expected: "a list of host:port",
 };
 
+function isAssignor(given: unknown): boolean {
+  const { name, assign } = (given ?? {}) as { name?: unknown; assign?: unknown };
+  return typeof name === "string" && name !== "" && typeof assign === "function";
+}
+
 const rules: Readonly<Record<string, Rule>> = {
   bootstrap: addresses,
   clientId: text,
@@ -105,8 +110,8 @@ const rules: Readonly<Record<string, Rule>> = {
   groupProtocol: word("classic", "consumer"),
   groupInstanceId: text,
   assignor: {
-    read: (given) => (given === "range" || given === "cooperative-sticky" ? given : undefined),
-    expected: '"range", "cooperative-sticky"',
+    read: (given) => (given === "range" || given === "cooperative-sticky" || isAssignor(given) ? given : undefined),
+    expected: '"range", "cooperative-sticky", or an object with name and assign',
   },
   rack: text,
   serverAssignor: text,
@@ -121,6 +126,7 @@ const rules: Readonly<Record<string, Rule>> = {
   onAssigned: callback,
   onRevoked: callback,
   onLost: callback,
+  onReadable: callback,
 };
 
 /** What other clients, and Kafka's own configuration, call an option. */

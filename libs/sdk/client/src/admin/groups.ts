@@ -182,10 +182,12 @@ export async function committedOffsets(
   cluster: Cluster,
   groupId: string,
   // Not `requireStable`: a hanging transaction must not hide the group's position.
-  { requireStable = false }: { requireStable?: boolean } = {},
+  { requireStable = false, partitions }: NonNullable<Parameters<Admin["committedOffsets"]>[1]> = {},
 ): Promise<CommittedOffset[]> {
+  const byTopic = [...groupBy(partitions ?? [], ({ topic }) => topic)];
+  const wanted = new Map(byTopic.map(([topic, list]) => [topic, list.map(({ partition }) => partition)]));
   try {
-    return await fetchCommitted(cluster, groupId, null, requireStable);
+    return await fetchCommitted(cluster, groupId, partitions === undefined ? null : wanted, requireStable);
   } catch (error) {
     if (isClientError(error, KafkaError.GROUP_ID_NOT_FOUND)) return [];
     throw error;

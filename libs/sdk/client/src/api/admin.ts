@@ -258,9 +258,13 @@ export interface Admin extends SecurityAdmin {
   deleteOffsets(groupId: string, partitions: readonly TopicPartitionName[]): Promise<PartitionOutcome[]>;
   /**
    * Offsets committed so far, without those of transactions that are still open or whose end has not reached the group yet. With
-   * `requireStable` (KIP-447) it fails with UNSTABLE_OFFSET_COMMIT while there are such transactions.
+   * `requireStable` (KIP-447) it fails with UNSTABLE_OFFSET_COMMIT while there are such transactions. `partitions` limits the
+   * request to these partitions; the offset is -1 for those without a commit.
    */
-  committedOffsets(groupId: string, options?: { requireStable?: boolean }): Promise<CommittedOffset[]>;
+  committedOffsets(
+    groupId: string,
+    options?: { requireStable?: boolean; partitions?: readonly TopicPartitionName[] },
+  ): Promise<CommittedOffset[]>;
   commitOffsets(
     groupId: string,
     offsets: readonly (TopicPartitionName & { offset: number; metadata?: string })[],

@@ -1,4 +1,5 @@
 // Public types for reading records.
+import type { PartitionAssignor } from "./assignor";
 import type { IncomingRecord } from "./records";
 import type { ClientMetric, ClientOptions, ConsumerGroupMetadata, OffsetToCommit } from "./common";
 import type { TopicPartitionName } from "./outcomes";
@@ -18,9 +19,9 @@ export interface ConsumerOptions extends ClientOptions {
   groupInstanceId?: string | undefined;
   /**
    * For classic groups: "range" (the default) takes all partitions away for each rebalance; "cooperative-sticky" only those that move
-   * (KIP-429). All members of a group need the same one.
+   * (KIP-429). An object is an assignor of the application. All members of a group need the same one.
    */
-  assignor?: "range" | "cooperative-sticky" | undefined;
+  assignor?: "range" | "cooperative-sticky" | PartitionAssignor | undefined;
   /** For groupProtocol "consumer": an assignor of the coordinator, "uniform" or "range"; the coordinator's first one if absent. */
   serverAssignor?: string | undefined;
   /** Where to start without a committed offset; "latest" by default, as in Kafka's clients. */

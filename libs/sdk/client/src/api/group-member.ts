@@ -1,10 +1,10 @@
 // Public types for members of classic groups that are not consumers, such as the nodes of a schema registry.
-import type { ClientOptions } from "./common";
+import type { ClientOptions, ConsumerGroupMetadata, OffsetToCommit } from "./common";
 
 export interface GroupProtocol {
   groupId: string;
   /** A process that starts again under this name replaces its predecessor without waiting for its session to end (KIP-345). */
-  groupInstanceId: string;
+  groupInstanceId?: string | undefined;
   type: string;
   name: string;
   sessionTimeoutMs: number;
@@ -16,8 +16,11 @@ export interface GroupProtocol {
     members: readonly { memberId: string; metadata: Uint8Array }[],
   ): { memberId: string; assignment: Uint8Array }[];
   onAssigned(assignment: Uint8Array): void;
-  /** The member joins again, or leaves, when this resolves. */
-  onRevoked(): Promise<void>;
+  /**
+   * The member joins again, or leaves, when this resolves. `isLost`: the group has continued without this member, so its assignment
+   * may belong to another one.
+   */
+  onRevoked(reason: { isLost: boolean }): Promise<void>;
   /** An error after which the member tries again. */
   onError(error: Error): void;
 }
@@ -27,6 +30,12 @@ export interface GroupMember {
   readonly isConfirmed: boolean;
   /** Rejects when the group refuses this member; resolves after `leave`. */
   readonly ended: Promise<void>;
+  /** Starts a rebalance, for example because `metadata` has changed. During a rebalance it requests another one. */
+  rejoin(): void;
+  /** For `sendOffsetsToTransaction`: the member's identity in the generation of its last assignment (KIP-447). */
+  groupMetadata(): ConsumerGroupMetadata;
+  /** Commits offsets of the group with that identity. */
+  commit(offsets: readonly OffsetToCommit[]): Promise<void>;
   leave(): Promise<void>;
 }
 

@@ -6,12 +6,14 @@ import type { Consumer, ConsumerOptions } from "./consuming";
 import type { Producer, ProducerOptions, TransactionalProducer, TransactionalProducerOptions } from "./producing";
 
 export type * from "./admin";
+export type * from "./assignor";
 export type * from "./common";
 export type * from "./consuming";
 export type * from "./events";
 export type * from "./group-member";
 export type * from "./handling";
 export type * from "./outcomes";
+export type * from "./partition-readers";
 export type * from "./producing";
 export type * from "./records";
 export type * from "./security";

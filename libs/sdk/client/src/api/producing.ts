@@ -20,6 +20,25 @@ export interface ProducerOptions extends ClientOptions {
   bufferBytesMax?: number | undefined;
 }
 
+/** Receives the outcome of records from `enqueue`. One listener can serve any number of records. It must not throw. */
+export interface DeliveryListener {
+  onAcknowledged(at: RecordPlace, topic: string): void;
+  onFailed(error: Error, topic: string): void;
+}
+
+/** What `createProducer` and `createTransactionalProducer` offer in addition, for programs that send at a high rate. */
+export interface ProducerQueue {
+  /**
+   * Like `send`, but without a promise or a span for the record. It never waits, so stop calling it while `pendingBytes` is high.
+   * @throws KafkaClientError if the record is invalid, or the producer accepts no records
+   */
+  enqueue(record: RecordToSend, listener: DeliveryListener): void;
+  /** The size of the records that have neither been acknowledged nor failed. */
+  readonly pendingBytes: number;
+  /** The number of partitions of a topic. Like `send`, it creates the topic if the cluster creates topics automatically. */
+  partitionCount(topic: string): Promise<number>;
+}
+
 export interface Producer {
   /** Several records, as with `sendAll`. */
   send(records: readonly RecordToSend[]): Promise<RecordPlace[]>;

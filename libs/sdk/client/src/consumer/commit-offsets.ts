@@ -14,7 +14,7 @@ export interface Committer {
   groupId: string;
   groupInstanceId: string | undefined;
   /** Undefined for partitions that were assigned without the group. */
-  membership: GroupMembership | undefined;
+  membership: Pick<GroupMembership, "generationId" | "memberId" | "active" | "notice"> | undefined;
 }
 
 /** Commits offsets of a group in the name of its member. Rejects with the first error of a partition. */

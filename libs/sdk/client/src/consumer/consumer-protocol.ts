@@ -8,6 +8,7 @@ import {
   writeConsumerProtocolSubscription,
   Writer,
 } from "@moldau/protocol";
+import type { MemberAssignment, MemberSubscription } from "../api";
 import { groupBy } from "../group-by";
 import type { TopicPartition } from "../topic-partition";
 
@@ -26,41 +27,52 @@ export interface TopicPartitions {
   partitions: number[];
 }
 
-/** What a member keeps while the group rebalances, for cooperative assignors. */
-export interface Owned {
-  partitions: readonly TopicPartition[];
-  generationId: number;
-}
+/**
+ * The metadata and assignments of groups with the protocol type "consumer". A program that uses `joinGroup` with them appears to tools
+ * as a consumer group. The `read` functions throw for malformed bytes.
+ */
+export const consumerProtocol = {
+  /** A member of a cooperative group passes `ownedPartitions` and `generationId`. */
+  writeSubscription(subscription: Pick<MemberSubscription, "topics"> & Partial<MemberSubscription>): Uint8Array {
+    const { topics, ownedPartitions, generationId, userData = null } = subscription;
+    const writer = new Writer();
+    const version = ownedPartitions === undefined ? WRITTEN : WITH_OWNED;
+    writer.int16(version);
+    writeConsumerProtocolSubscription(
+      writer,
+      { topics: [...topics].sort(), userData, ownedPartitions: byTopic(ownedPartitions ?? []), generationId },
+      version,
+    );
+    return writer.toBytes();
+  },
 
-export function writeSubscription(topics: readonly string[], owned?: Owned): Uint8Array {
-  const writer = new Writer();
-  const version = owned === undefined ? WRITTEN : WITH_OWNED;
-  const ownedPartitions = [...groupBy(owned?.partitions ?? [], ({ topic }) => topic)].map(([topic, list]) => {
-    return { topic, partitions: list.map(({ partition }) => partition) };
-  });
-  writer.int16(version);
-  const { generationId } = owned ?? {};
-  writeConsumerProtocolSubscription(writer, { topics: [...topics].sort(), ownedPartitions, generationId }, version);
-  return writer.toBytes();
-}
+  readSubscription(bytes: Uint8Array): MemberSubscription {
+    const reader = new Reader(bytes, 0, EMBEDDED_BUDGET);
+    const { topics, userData, ownedPartitions, generationId } = readConsumerProtocolSubscription(
+      reader,
+      Math.min(NEWEST, reader.int16()),
+    );
+    return {
+      topics,
+      ownedPartitions: partitionsOf(ownedPartitions),
+      generationId: generationId >= 0 ? generationId : inUserData(userData),
+      userData,
+    };
+  },
 
-/** A member's topics and what it owns. Throws ProtocolError for malformed bytes. */
-export function readSubscription(bytes: Uint8Array): {
-  topics: string[];
-  owned: TopicPartition[];
-  generationId: number;
-} {
-  const reader = new Reader(bytes, 0, EMBEDDED_BUDGET);
-  const { topics, userData, ownedPartitions, generationId } = readConsumerProtocolSubscription(
-    reader,
-    Math.min(NEWEST, reader.int16()),
-  );
-  return {
-    topics,
-    owned: partitionsOf(ownedPartitions),
-    generationId: generationId >= 0 ? generationId : inUserData(userData),
-  };
-}
+  writeAssignment({ partitions, userData = null }: MemberAssignment): Uint8Array {
+    const writer = new Writer();
+    writer.int16(WRITTEN);
+    writeConsumerProtocolAssignment(writer, { assignedPartitions: byTopic(partitions), userData }, WRITTEN);
+    return writer.toBytes();
+  },
+
+  /** Empty bytes are an assignment without partitions. */
+  readAssignment(bytes: Uint8Array): MemberAssignment {
+    const { assignedPartitions, userData } = decodeAssignment(bytes);
+    return { partitions: partitionsOf(assignedPartitions), userData };
+  },
+};
 
 /** Where Java's cooperative assignor had the generation before the subscription did. */
 function inUserData(userData: Uint8Array | null): number {
@@ -71,16 +83,19 @@ export function partitionsOf(topics: readonly TopicPartitions[]): TopicPartition
   return topics.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })));
 }
 
-export function writeAssignment(assignedPartitions: readonly TopicPartitions[]): Uint8Array {
-  const writer = new Writer();
-  writer.int16(WRITTEN);
-  writeConsumerProtocolAssignment(writer, { assignedPartitions }, WRITTEN);
-  return writer.toBytes();
+function byTopic(partitions: readonly TopicPartition[]): TopicPartitions[] {
+  return [...groupBy(partitions, ({ topic }) => topic)].map(([topic, list]) => {
+    return { topic, partitions: list.map(({ partition }) => partition) };
+  });
 }
 
 /** The partitions assigned to a member; none for empty bytes. Throws ProtocolError. */
 export function readAssignment(bytes: Uint8Array): TopicPartitions[] {
-  if (bytes.length === 0) return [];
+  return decodeAssignment(bytes).assignedPartitions;
+}
+
+function decodeAssignment(bytes: Uint8Array): { assignedPartitions: TopicPartitions[]; userData: Uint8Array | null } {
+  if (bytes.length === 0) return { assignedPartitions: [], userData: null };
   const reader = new Reader(bytes, 0, EMBEDDED_BUDGET);
-  return readConsumerProtocolAssignment(reader, Math.min(NEWEST, reader.int16())).assignedPartitions;
+  return readConsumerProtocolAssignment(reader, Math.min(NEWEST, reader.int16()));
 }

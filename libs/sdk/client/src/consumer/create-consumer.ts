@@ -26,7 +26,7 @@ import { Delivery, type DeliveryOptions } from "../handling/delivery";
 import { handleEach } from "../handling/handle-each";
 import { looping } from "../handling/looping";
 import type { Demand } from "./fair-share";
-import { Fetcher } from "./fetcher";
+import { Fetcher, fetcherOptionsOf } from "./fetcher";
 import type { GroupSubscription } from "./consumer-member";
 import { KnownPartitions } from "./known-partitions";
 import {
@@ -47,8 +47,6 @@ import { TopicWatch } from "./topic-watch";
 import { Waker } from "./waker";
 import type { OffsetAt, Work } from "../handling/work-order";
 
-const MAX_WAIT_MS = 500;
-const FETCH_BYTES_MAX = 16 * 1024 * 1024;
 const LAG_EVERY_MS = 10_000;
 
 /** Creates a consumer. Only one `poll` may run at a time. */
@@ -88,6 +86,9 @@ class PollingConsumer implements Consumer {
     if (groupProtocol !== "consumer" && serverAssignor !== undefined) {
       throw new KafkaClientError('serverAssignor needs groupProtocol "consumer"', KafkaError.INVALID_REQUEST);
     }
+    if (groupProtocol === "consumer" && typeof options.assignor === "object") {
+      throw new KafkaClientError('a custom assignor needs groupProtocol "classic"', KafkaError.INVALID_REQUEST);
+    }
     const readCommitted = options.isolation === "read_committed";
     this.cluster = new Cluster(options);
     this.known = new KnownPartitions(this.cluster, (error) => this.report(error));
@@ -96,29 +97,19 @@ class PollingConsumer implements Consumer {
       offsetReset: options.offsetReset ?? "latest",
       isolationLevel: readCommitted ? 1 : 0,
     };
-    this.fetcher = new Fetcher(
-      this.cluster,
-      {
-        maxWaitMs: options.maxWaitMs ?? MAX_WAIT_MS,
-        fetchBytesMax: options.fetchBytesMax ?? FETCH_BYTES_MAX,
-        readCommitted,
-        decompressedBytesMax: options.decompressedBytesMax,
-        rack: options.rack,
+    this.fetcher = new Fetcher(this.cluster, fetcherOptionsOf(options), {
+      onNews: () => this.wake(),
+      onError: (error) => this.report(error),
+      onOutOfRange: (partition) => {
+        partition.start = "reset";
+        this.wake();
       },
-      {
-        onNews: () => this.wake(),
-        onError: (error) => this.report(error),
-        onOutOfRange: (partition) => {
-          partition.start = "reset";
-          this.wake();
-        },
-        onOtherTopic: (partition) => {
-          partition.start = "earliest";
-          partition.committed = -1;
-          this.wake();
-        },
+      onOtherTopic: (partition) => {
+        partition.start = "earliest";
+        partition.committed = -1;
+        this.wake();
       },
-    );
+    });
   }
 
   subscribe(topics: Parameters<Consumer["subscribe"]>[0]): Promise<void> {

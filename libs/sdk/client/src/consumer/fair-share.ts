@@ -67,7 +67,8 @@ export class RoundRobin {
   }
 }
 
-function takeFrom(partition: AssignedPartition, max: number, records: IncomingRecord[]): void {
+/** Appends fetched records of one partition until `records` has `max`. */
+export function takeFrom(partition: AssignedPartition, max: number, records: IncomingRecord[]): void {
   while (records.length < max) {
     const fetched = partition.buffered[0];
     if (fetched === undefined) return;

@@ -3,7 +3,7 @@
 import { KafkaError, timerMs, ZERO_UUID } from "@moldau/base";
 import { CompressionError } from "@moldau/compression";
 import type { FetchResponse, FetchResponsePartitionData } from "@moldau/protocol";
-import type { IncomingRecord } from "../api";
+import type { ConsumerOptions, IncomingRecord } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
@@ -27,6 +27,20 @@ export interface FetcherOptions {
   decompressedBytesMax?: number;
   /** Empty: the leaders are read. */
   rack?: string;
+}
+
+const MAX_WAIT_MS = 500;
+const FETCH_BYTES_MAX = 16 * 1024 * 1024;
+
+export function fetcherOptionsOf(options: ConsumerOptions): FetcherOptions {
+  const { maxWaitMs = MAX_WAIT_MS, fetchBytesMax = FETCH_BYTES_MAX, decompressedBytesMax, rack } = options;
+  return {
+    maxWaitMs,
+    fetchBytesMax,
+    readCommitted: options.isolation === "read_committed",
+    decompressedBytesMax,
+    rack,
+  };
 }
 
 /** Shorter wait at the broker while partitions are left out because their buffer is full. */
@@ -59,8 +73,8 @@ export class Fetcher {
     private readonly events: {
       /** There are new records, or an error. */
       onNews(): void;
-      /** An error to throw from `poll`. */
-      onError(error: Error): void;
+      /** An error to throw from `poll`, and the partitions that it concerns. */
+      onError(error: Error, partitions: readonly AssignedPartition[]): void;
       /** The offset is out of range. */
       onOutOfRange(partition: AssignedPartition): void;
       /** The offset belongs to a deleted topic whose name another one has. */
@@ -195,7 +209,7 @@ export class Fetcher {
         const code = isClientError(failure) ? failure.code : undefined;
         for (const partition of partitions) this.pauseAfter(partition, code);
         if (isClientError(failure) && failure.retriable) this.retry(partitions, failure);
-        else this.events.onError(failure);
+        else this.events.onError(failure, partitions);
       }
     } finally {
       this.busy.delete(nodeId);
@@ -230,7 +244,7 @@ export class Fetcher {
       this.keep(partition, data);
     } catch (error) {
       this.pauseAfter(partition);
-      this.events.onError(unreadable(partition, partition.fetchOffset, error));
+      this.events.onError(unreadable(partition, partition.fetchOffset, error), [partition]);
     }
   }
 
@@ -280,7 +294,7 @@ export class Fetcher {
     } else if (error.retriable || wasNear) {
       this.retry([partition], error);
     } else {
-      this.events.onError(error);
+      this.events.onError(error, [partition]);
     }
   }
 
@@ -300,7 +314,7 @@ export class Fetcher {
   }
 }
 
-function unreadable(partition: AssignedPartition, offset: number, error: unknown): KafkaClientError {
+export function unreadable(partition: AssignedPartition, offset: number, error: unknown): KafkaClientError {
   const why = error instanceof Error ? error.message : String(error);
   const what = `${partitionName(partition)} at offset ${offset}: ${why}`;
   if (error instanceof CompressionError && error.code === KafkaError.MESSAGE_TOO_LARGE) {

@@ -1,5 +1,6 @@
 import type { ConsumerOptions } from "../api";
 import type { Cluster } from "../cluster";
+import { builtInAssignors } from "./built-in-assignors";
 import { ConsumerMembership } from "./consumer-membership";
 import type { GroupMembership, MembershipEvents } from "./group-membership";
 import { Membership } from "./membership";
@@ -14,7 +15,7 @@ export function membershipOf(
   options: ConsumerOptions & { groupId: string },
   events: MembershipEvents,
 ): GroupMembership {
-  const { groupId, groupProtocol, groupInstanceId, serverAssignor, assignor = "range" } = options;
+  const { groupId, groupProtocol, groupInstanceId, serverAssignor, assignor: chosen = "range" } = options;
   const rebalanceTimeoutMs = REBALANCE_TIMEOUT_MS;
   if (groupProtocol === "consumer") {
     return new ConsumerMembership(
@@ -24,6 +25,7 @@ export function membershipOf(
     );
   }
   const { sessionTimeoutMs = SESSION_TIMEOUT_MS, heartbeatIntervalMs = HEARTBEAT_INTERVAL_MS } = options;
+  const assignor = typeof chosen === "string" ? builtInAssignors[chosen] : chosen;
   return new Membership(
     cluster,
     { groupId, groupInstanceId, assignor, sessionTimeoutMs, heartbeatIntervalMs, rebalanceTimeoutMs },

@@ -5,23 +5,16 @@
 // records; heartbeats go on meanwhile, since that may take long.
 import { KafkaError, timerMs } from "@moldau/base";
 import type { JoinGroupResponse } from "@moldau/protocol";
+import type { MemberAssignment, PartitionAssignor } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
 import { timedOut, within } from "../retry";
 import type { TopicPartition } from "../topic-partition";
 import { partitionName } from "../topic-partition";
-import {
-  partitionsOf,
-  readAssignment,
-  readSubscription,
-  writeAssignment,
-  writeSubscription,
-} from "./consumer-protocol";
+import { consumerProtocol } from "./consumer-protocol";
 import type { GroupSubscription } from "./consumer-member";
 import type { GroupMembership, MembershipEvents } from "./group-membership";
-import { assignRanges, RANGE } from "./range-assignor";
-import { assignCooperatively, COOPERATIVE_STICKY } from "./sticky-assignor";
 import { TopicPattern } from "./topic-pattern";
 import { FAST_HEARTBEAT_MS, FAST_HEARTBEAT_PERIOD_MS } from "./topic-watch";
 
@@ -29,7 +22,7 @@ export interface MembershipOptions {
   groupId: string;
   /** A static member (KIP-345): it does not leave the group on close, and returns under this name. */
   groupInstanceId?: string;
-  assignor: "range" | "cooperative-sticky";
+  assignor: PartitionAssignor;
   sessionTimeoutMs: number;
   heartbeatIntervalMs: number;
   /** How long the group waits for a member that does not call `poll`. */
@@ -163,7 +156,7 @@ export class Membership implements GroupMembership {
   }
 
   private get isCooperative(): boolean {
-    return this.options.assignor === COOPERATIVE_STICKY;
+    return this.options.assignor.isCooperative === true;
   }
 
   private forgetIf(errorCode: number): void {
@@ -216,7 +209,8 @@ export class Membership implements GroupMembership {
       this.holding = true;
       this.isAsking = false;
       this.beatLater(this.options.heartbeatIntervalMs);
-      await this.take(assignment);
+      this.options.assignor.onAssignment?.(assignment, this.generationId);
+      await this.take(assignment.partitions);
       return;
     }
   }
@@ -246,8 +240,9 @@ export class Membership implements GroupMembership {
   }
 
   private subscription(): Uint8Array {
-    if (!this.isCooperative) return writeSubscription(this.topics);
-    return writeSubscription(this.topics, { partitions: this.owned, generationId: this.generationId });
+    const owned = this.isCooperative ? { ownedPartitions: this.owned, generationId: this.generationId } : {};
+    const userData = this.options.assignor.userData?.();
+    return consumerProtocol.writeSubscription({ topics: this.topics, userData, ...owned });
   }
 
   /** Undefined: start over. */
@@ -263,7 +258,7 @@ export class Membership implements GroupMembership {
           memberId: this.memberId,
           ...this.instanceIn(version >= STATIC_JOIN_VERSION),
           protocolType: PROTOCOL_TYPE,
-          protocols: [{ name: this.options.assignor, metadata: this.subscription() }],
+          protocols: [{ name: this.options.assignor.name, metadata: this.subscription() }],
         }),
         { timeoutMs: rebalanceTimeoutMs + ANSWER_SLACK_MS },
       );
@@ -281,7 +276,7 @@ export class Membership implements GroupMembership {
   }
 
   /** Undefined: join again. */
-  private async syncGroup(joined: JoinGroupResponse): Promise<TopicPartition[] | undefined> {
+  private async syncGroup(joined: JoinGroupResponse): Promise<MemberAssignment | undefined> {
     const { groupId, rebalanceTimeoutMs } = this.options;
     const { memberId, generationId } = this;
     const leads = joined.leader === memberId && !joined.skipAssignment;
@@ -304,20 +299,25 @@ export class Membership implements GroupMembership {
       this.forgetIf(errorCode);
       if (forgotten.includes(errorCode) || moved.includes(errorCode)) return undefined;
       check(`sync group ${groupId}`, errorCode);
-      return partitionsOf(readAssignment(response.assignment));
+      return consumerProtocol.readAssignment(response.assignment);
     });
   }
 
   /** Computes the assignment, as the group's leader. */
   private async spreadPartitions(joined: JoinGroupResponse): Promise<{ memberId: string; assignment: Uint8Array }[]> {
-    const members = joined.members.map(({ memberId, metadata }) => ({ memberId, ...readSubscription(metadata) }));
+    const members = joined.members.map(({ memberId, metadata }) => ({
+      memberId,
+      ...consumerProtocol.readSubscription(metadata),
+    }));
     const topics = [...new Set(members.flatMap((member) => member.topics))];
     const counts = await this.countPartitions(topics);
     this.spread = counts;
     this.topicsCheckedMs = performance.now();
-    const assignments =
-      joined.protocolName === RANGE ? assignRanges(members, counts) : assignCooperatively(members, counts);
-    return [...assignments].map(([memberId, assigned]) => ({ memberId, assignment: writeAssignment(assigned) }));
+    const assignments = await this.options.assignor.assign(members, counts);
+    return members.map(({ memberId }) => ({
+      memberId,
+      assignment: consumerProtocol.writeAssignment(assignments.get(memberId) ?? { partitions: [] }),
+    }));
   }
 
   private async countPartitions(topics: readonly string[]): Promise<Map<string, number>> {

@@ -1,17 +1,25 @@
 import { KafkaError, timerMs } from "@moldau/base";
 import { compressionId } from "@moldau/compression";
-import { estimateRecordBytes } from "@moldau/record-batch";
-import type { ClientMetric, Producer, ProducerOptions, RecordPlace, RecordToSend } from "../api";
+import type {
+  ClientMetric,
+  DeliveryListener,
+  Producer,
+  ProducerOptions,
+  ProducerQueue,
+  RecordPlace,
+  RecordToSend,
+} from "../api";
 import { activeTraceparent } from "../opentelemetry";
 import { KafkaClientError, refused } from "../client-error";
 import { closedError, type Cluster } from "../cluster";
 import { timedOut, within } from "../retry";
 import { SendSpan, withTrace } from "../spans";
 import type { TopicInfo } from "../topic-info";
-import { Accumulator, type PendingRecord } from "./accumulator";
+import { Accumulator } from "./accumulator";
 import { partitionOfKey } from "./murmur2";
 import { Outstanding } from "./outstanding";
-import { readRecord, severalOf } from "./read-record";
+import { ProducerRecord, type RecordLedger } from "./producer-record";
+import { type ReadRecord, readRecord, severalOf } from "./read-record";
 import { Sender, type SenderTransaction } from "./sender";
 import { StickyPartition } from "./sticky-partition";
 
@@ -25,20 +33,14 @@ const METADATA_AGE_MS = 2_000;
 /** Attempts for a topic that a node does not know: it may just have been created. */
 const UNKNOWN_TOPIC_ATTEMPTS = 6;
 
-interface Waiting extends PendingRecord {
-  topic: string;
-  partition: number | undefined;
-  /** The topic was looked up while this record waited. */
-  isLookedUp?: true;
-}
-
 interface TopicState {
   sticky: StickyPartition;
   /** Records that wait for the topic's metadata; undefined once it is there. */
-  waiting: Waiting[] | undefined;
+  waiting: ProducerRecord[] | undefined;
 }
 
-export class BufferedProducer implements Producer {
+export class BufferedProducer implements Producer, ProducerQueue {
+  pendingBytes = 0;
   private readonly accumulator: Accumulator;
   private readonly sender: Sender;
   private readonly outstanding = new Outstanding();
@@ -47,7 +49,7 @@ export class BufferedProducer implements Producer {
   private readonly used = new Set<string>();
   private refreshedMs = performance.now();
   /** Records that wait for room in the buffer, in order. */
-  private readonly queued: Waiting[] = [];
+  private readonly queued: ProducerRecord[] = [];
   /** Ends the first of them when its time is over. */
   private queueTimer: NodeJS.Timeout | undefined;
   private readonly traceparent: () => string | undefined;
@@ -58,6 +60,19 @@ export class BufferedProducer implements Producer {
   private closed: Promise<void> | undefined;
   private acknowledged = 0;
   private failed = 0;
+  private readonly ledger: RecordLedger = {
+    acknowledged: ({ bytes, epoch }) => {
+      this.acknowledged++;
+      this.pendingBytes -= bytes;
+      this.outstanding.end(epoch);
+    },
+    failed: ({ bytes, epoch }, error) => {
+      this.failed++;
+      this.pendingBytes -= bytes;
+      this.transaction?.recordFailed(error);
+      this.outstanding.end(epoch, error);
+    },
+  };
 
   constructor(
     private readonly cluster: Cluster,
@@ -104,41 +119,32 @@ export class BufferedProducer implements Producer {
   private sendOne(record: RecordToSend): Promise<RecordPlace> {
     if (this.closed !== undefined) return Promise.reject(closedError());
     return new Promise((resolve, reject) => {
-      const { topic, partition, draft } = readRecord(record);
-      const span = SendSpan.open(topic, draft.headers);
-      const traceparent = span?.traceparent ?? this.traceparent();
-      if (span?.traceparent !== undefined) draft.headers = withTrace(draft.headers, span.traceparent);
-      const epoch = this.outstanding.begin();
-      let isOpen = true;
-      const end = (error?: Error): void => {
-        isOpen = false;
-        this.outstanding.end(epoch, error);
-      };
-      this.accept({
-        topic,
-        partition,
-        draft,
-        bytes: estimateRecordBytes(draft),
-        deadlineMs: performance.now() + this.cluster.timeoutMs,
-        traceparent,
-        resolve: (at) => {
-          if (!isOpen) return;
-          this.acknowledged++;
+      const read = readRecord(record);
+      const span = SendSpan.open(read.topic, read.draft.headers);
+      if (span?.traceparent !== undefined) read.draft.headers = withTrace(read.draft.headers, span.traceparent);
+      const listener: DeliveryListener = {
+        onAcknowledged: (at) => {
           span?.sent(at);
           resolve(at);
-          end();
         },
-        reject: (error) => {
-          if (!isOpen) return;
-          this.failed++;
+        onFailed: (error) => {
           span?.failed(error);
           this.transaction?.recordFailed(error);
           // The transaction's own error says what to do.
           reject(this.transaction?.over ?? error);
-          end(error);
         },
-      });
+      };
+      this.accept(read, listener, span?.traceparent ?? this.traceparent());
     });
+  }
+
+  enqueue(record: RecordToSend, listener: DeliveryListener): void {
+    if (this.closed !== undefined) throw closedError();
+    this.accept(readRecord(record), listener, undefined);
+  }
+
+  async partitionCount(topic: string): Promise<number> {
+    return (await this.findTopic(topic, performance.now() + this.cluster.timeoutMs)).partitions.length;
   }
 
   flush(): Promise<void> {
@@ -165,8 +171,9 @@ export class BufferedProducer implements Producer {
   wake(): void {
     const over = this.transaction?.over;
     if (over !== undefined) {
-      for (const state of this.topics.values()) for (const { reject } of state.waiting?.splice(0) ?? []) reject(over);
-      for (const { reject } of this.queued.splice(0)) reject(over);
+      for (const state of this.topics.values())
+        for (const record of state.waiting?.splice(0) ?? []) record.reject(over);
+      for (const record of this.queued.splice(0)) record.reject(over);
     }
     this.sender.wake();
   }
@@ -183,14 +190,19 @@ export class BufferedProducer implements Producer {
     return this.closed;
   }
 
-  private accept(record: Waiting): void {
+  private accept(read: ReadRecord, listener: DeliveryListener, traceparent: string | undefined): void {
+    const nowMs = performance.now();
+    const deadlineMs = nowMs + this.cluster.timeoutMs;
+    const record = new ProducerRecord(read, deadlineMs, this.outstanding.begin(), listener, this.ledger);
+    record.traceparent = traceparent;
+    this.pendingBytes += record.bytes;
     const state = this.topicState(record.topic);
     if (state.waiting !== undefined) state.waiting.push(record);
-    else this.admit(record);
+    else this.admit(record, nowMs);
   }
 
-  private admit(record: Waiting): void {
-    if (this.queued.length === 0 && this.hasRoom(record)) return this.place(record);
+  private admit(record: ProducerRecord, nowMs = performance.now()): void {
+    if (this.queued.length === 0 && this.hasRoom(record)) return this.place(record, nowMs);
     this.queued.push(record);
     if (this.queued.length === 1) this.expireQueued();
   }
@@ -201,9 +213,9 @@ export class BufferedProducer implements Producer {
     const nowMs = performance.now();
     let expired = 0;
     while (expired < this.queued.length && this.queued[expired]!.deadlineMs <= nowMs) expired++;
-    for (const { topic, reject } of this.queued.splice(0, expired)) {
-      const what = `produce to ${topic}: no room in the buffer (bufferBytesMax) within ${this.cluster.timeoutMs} ms`;
-      reject(new KafkaClientError(what, KafkaError.REQUEST_TIMED_OUT));
+    for (const record of this.queued.splice(0, expired)) {
+      const what = `produce to ${record.topic}: no room in the buffer (bufferBytesMax) within ${this.cluster.timeoutMs} ms`;
+      record.reject(new KafkaClientError(what, KafkaError.REQUEST_TIMED_OUT));
     }
     const next = this.queued[0];
     if (next === undefined) return;
@@ -218,11 +230,11 @@ export class BufferedProducer implements Producer {
   }
 
   /** A record larger than the whole buffer is sent alone. */
-  private hasRoom({ bytes }: Waiting): boolean {
+  private hasRoom({ bytes }: ProducerRecord): boolean {
     return this.accumulator.bytes === 0 || this.accumulator.bytes + bytes <= this.bufferBytesMax;
   }
 
-  private place(record: Waiting): void {
+  private place(record: ProducerRecord, nowMs = performance.now()): void {
     const topic = this.cluster.topic(record.topic);
     // A topic that was deleted meanwhile, or may have got more partitions, is looked up again.
     if (topic === undefined || topic.partitions.length <= (record.isLookedUp ? 0 : (record.partition ?? 0))) {
@@ -237,7 +249,6 @@ export class BufferedProducer implements Producer {
       record.reject(refused(what, KafkaError.UNKNOWN_TOPIC_OR_PARTITION));
       return;
     }
-    const nowMs = performance.now();
     this.used.add(record.topic);
     if (nowMs - this.refreshedMs > METADATA_AGE_MS) this.refresh(nowMs);
     if (this.accumulator.append(record.topic, partition, record, nowMs)) this.sender.wake();
@@ -255,7 +266,7 @@ export class BufferedProducer implements Producer {
     this.used.clear();
   }
 
-  private partitionOf({ partition, draft, topic, bytes }: Waiting, info: TopicInfo): number {
+  private partitionOf({ partition, draft, topic, bytes }: ProducerRecord, info: TopicInfo): number {
     if (partition !== undefined) return partition;
     if (draft.key) return partitionOfKey(draft.key, info.partitions.length);
     return this.topicState(topic).sticky.next(info, bytes, this.accumulator.batchBytesMaxFor(bytes));
@@ -274,26 +285,33 @@ export class BufferedProducer implements Producer {
   /** Fetches the topic's metadata, then places the waiting records in order. */
   private lookUp(topic: string, state: TopicState, deadlineMs: number): void {
     state.waiting = [];
-    const take = (): Waiting[] => {
+    const take = (): ProducerRecord[] => {
       const waiting = state.waiting ?? [];
       state.waiting = undefined;
       return waiting;
     };
-    const found = this.cluster.retry(() => this.cluster.topicMetadata(topic, { autoCreate: true }), {
-      deadlineMs,
-      again: (error, number) =>
-        error.retriable && (error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION || number < UNKNOWN_TOPIC_ATTEMPTS),
-    });
-    within(deadlineMs, found, () => timedOut(`produce to ${topic}: the cluster did not say who leads it`)).then(
+    this.findTopic(topic, deadlineMs).then(
       () => {
-        for (const record of take()) this.admit({ isLookedUp: true, ...record });
+        for (const record of take()) {
+          record.isLookedUp = true;
+          this.admit(record);
+        }
       },
       (error: Error) => {
         const waiting = take();
         // The next record tries again.
         this.topics.delete(topic);
-        for (const { reject } of waiting) reject(error);
+        for (const record of waiting) record.reject(error);
       },
     );
+  }
+
+  private findTopic(topic: string, deadlineMs: number): Promise<TopicInfo> {
+    const found = this.cluster.retry(() => this.cluster.topicMetadata(topic, { autoCreate: true }), {
+      deadlineMs,
+      again: (error, number) =>
+        error.retriable && (error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION || number < UNKNOWN_TOPIC_ATTEMPTS),
+    });
+    return within(deadlineMs, found, () => timedOut(`produce to ${topic}: the cluster did not say who leads it`));
   }
 }

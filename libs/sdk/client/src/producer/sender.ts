@@ -297,8 +297,8 @@ export class Sender {
     // No socket reads it any more: each attempt was answered, or has lost its connection. Not so for one that fails (CVE-2026-35554).
     if (this.options.codec === Codec.none) this.memory.giveBack(batch.encoded!.bytes);
     queue.nextSequence = sequenceAfter(queue.nextSequence, batch.records.length);
-    batch.records.forEach(({ resolve }, index) =>
-      resolve({ partition: queue.partition, offset: baseOffset < 0 ? -1 : baseOffset + index }),
+    batch.records.forEach((record, index) =>
+      record.resolve({ partition: queue.partition, offset: baseOffset < 0 ? -1 : baseOffset + index }),
     );
   }
 
@@ -312,7 +312,7 @@ export class Sender {
     const { transaction } = this.options;
     if (transaction !== undefined) transaction.recordFailed(error, batch.inDoubt);
     else if (batch.inDoubt) this.forgetIdentity(batch);
-    for (const { reject } of batch.records) reject(error);
+    for (const record of batch.records) record.reject(error);
   }
 
   /** In-flight batches are left to their answers. */
@@ -339,7 +339,7 @@ export class Sender {
       if (queue.inFlight && !first.isExpired && nowMs >= first.deadlineMs) {
         first.isExpired = true;
         this.options.transaction?.recordFailed(error(queue), true);
-        for (const { reject } of first.records) reject(error(queue));
+        for (const record of first.records) record.reject(error(queue));
       }
       for (const batch of this.accumulator.removeWaiting(queue, nowMs)) {
         any = true;

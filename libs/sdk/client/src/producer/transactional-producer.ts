@@ -3,7 +3,9 @@ import type {
   ClientMetric,
   Consumer,
   ConsumerGroupMetadata,
+  DeliveryListener,
   OffsetToCommit,
+  ProducerQueue,
   RecordPlace,
   RecordToSend,
   Transaction,
@@ -23,7 +25,7 @@ import { TransactionDriver } from "./transaction-driver";
 const TRANSACTION_TIMEOUT_MS = 60_000;
 
 /** A buffered producer together with the driver of its transaction. */
-export class TransactionalBufferedProducer implements TransactionalProducer {
+export class TransactionalBufferedProducer implements TransactionalProducer, ProducerQueue {
   private readonly records: BufferedProducer;
   private readonly driver: TransactionDriver;
   private readonly core: TransactionCore;
@@ -67,6 +69,20 @@ export class TransactionalBufferedProducer implements TransactionalProducer {
   sendAll(records: readonly RecordToSend[]): Promise<RecordPlace[]> {
     const { refusal } = this.core;
     return refusal === undefined ? this.records.sendAll(records) : Promise.reject(refusal);
+  }
+
+  enqueue(record: RecordToSend, listener: DeliveryListener): void {
+    const { refusal } = this.core;
+    if (refusal !== undefined) throw refusal;
+    this.records.enqueue(record, listener);
+  }
+
+  get pendingBytes(): number {
+    return this.records.pendingBytes;
+  }
+
+  partitionCount(topic: string): Promise<number> {
+    return this.records.partitionCount(topic);
   }
 
   transaction<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {

@@ -1,0 +1,39 @@
+// Public types for programs that decide for each partition when to read it, such as stream processors.
+import type { ConsumerOptions } from "./consuming";
+import type { ClientOptions } from "./common";
+import type { TopicPartitionName } from "./outcomes";
+import type { IncomingRecord } from "./records";
+
+export interface PartitionReadersOptions
+  extends
+    ClientOptions,
+    Pick<ConsumerOptions, "rack" | "isolation" | "maxWaitMs" | "fetchBytesMax" | "decompressedBytesMax"> {
+  /** Called when a reader may have new records, a new end offset or an error. */
+  onReadable(): void;
+}
+
+/** Readers that share their connections, fetch requests and buffer. They belong to no group. */
+export interface PartitionReaders {
+  /** Starts to fetch a partition. A partition has one reader at a time. */
+  open(from: TopicPartitionName & { offset: number }): PartitionReader;
+  close(): Promise<void>;
+  /** For `await using`: closes. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+export interface PartitionReader {
+  /** The offset after the records and transaction markers that `read` has passed. */
+  readonly position: number;
+  /** The high watermark, or with read_committed the last stable offset; -1 before the first response. */
+  readonly endOffset: number;
+  /** A paused reader fetches nothing, and its buffer may be given to the others. */
+  isPaused: boolean;
+  /**
+   * Returns records that have been fetched, without waiting.
+   * @throws KafkaClientError with OFFSET_OUT_OF_RANGE, with INCONSISTENT_TOPIC_ID if the topic was recreated, or with another error
+   * that retries cannot fix. The reader then fetches nothing until `seek`.
+   */
+  read(recordsMax: number): IncomingRecord[];
+  seek(offset: number): void;
+  close(): void;
+}

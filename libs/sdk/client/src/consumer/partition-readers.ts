@@ -1,0 +1,131 @@
+// Synchronous access to the fetcher's buffers, partition by partition.
+import { KafkaError } from "@moldau/base";
+import type { IncomingRecord, PartitionReader, PartitionReaders, PartitionReadersOptions } from "../api";
+import { KafkaClientError, refused } from "../client-error";
+import { Cluster } from "../cluster";
+import { readOptions } from "../options";
+import { partitionName } from "../topic-partition";
+import { type AssignedPartition, assignedPartition, seek } from "./assigned-partition";
+import { takeFrom } from "./fair-share";
+import { Fetcher, fetcherOptionsOf, unreadable } from "./fetcher";
+
+/** Creates readers of single partitions. They connect when the first one is opened. */
+export function createPartitionReaders(options: PartitionReadersOptions): PartitionReaders {
+  return new SharedFetcher(readOptions(options));
+}
+
+class SharedFetcher implements PartitionReaders {
+  private readonly cluster: Cluster;
+  private readonly fetcher: Fetcher;
+  private readonly partitions = new Map<string, AssignedPartition>();
+  private readonly errors = new WeakMap<AssignedPartition, Error>();
+  private isScheduled = false;
+
+  constructor(private readonly options: PartitionReadersOptions) {
+    this.cluster = new Cluster(options);
+    const fail = (partition: AssignedPartition, code: number): void =>
+      this.fail(partition, refused(`fetch ${partitionName(partition)} at ${partition.position}`, code));
+    this.fetcher = new Fetcher(this.cluster, fetcherOptionsOf(options), {
+      onNews: () => options.onReadable(),
+      onError: (error, partitions) => partitions.forEach((partition) => this.fail(partition, error)),
+      onOutOfRange: (partition) => fail(partition, KafkaError.OFFSET_OUT_OF_RANGE),
+      onOtherTopic: (partition) => fail(partition, KafkaError.INCONSISTENT_TOPIC_ID),
+    });
+  }
+
+  open(from: Parameters<PartitionReaders["open"]>[0]): PartitionReader {
+    const name = partitionName(from);
+    if (this.partitions.has(name)) {
+      throw new KafkaClientError(`${name} already has a reader; close it first`, KafkaError.INVALID_REQUEST);
+    }
+    const partition = assignedPartition(from.topic, from.partition, from.offset);
+    this.partitions.set(name, partition);
+    this.fetchSoon();
+    return new Reader(partition, this);
+  }
+
+  read(partition: AssignedPartition, recordsMax: number): IncomingRecord[] {
+    const records: IncomingRecord[] = [];
+    if (partition.start !== undefined) throw this.errors.get(partition)!;
+    if (partition.buffered.length === 0) return records;
+    const { bufferedBytes } = partition;
+    try {
+      takeFrom(partition, recordsMax, records);
+    } catch (error) {
+      if (records.length === 0) throw unreadable(partition, partition.position, error);
+    }
+    if (partition.bufferedBytes < bufferedBytes) this.fetchSoon();
+    return records;
+  }
+
+  remove(partition: AssignedPartition): void {
+    const name = partitionName(partition);
+    if (this.partitions.get(name) === partition) this.partitions.delete(name);
+    this.fetchSoon();
+  }
+
+  /** Changes of several readers in one event-loop iteration share a request. */
+  fetchSoon(): void {
+    if (this.isScheduled) return;
+    this.isScheduled = true;
+    queueMicrotask(() => {
+      this.isScheduled = false;
+      this.fetcher.assign([...this.partitions.values()]);
+    });
+  }
+
+  close(): Promise<void> {
+    this.partitions.clear();
+    this.fetcher.stop();
+    return this.cluster.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  private fail(partition: AssignedPartition, error: Error): void {
+    // The fetcher skips a partition whose position is unknown.
+    partition.start = "reset";
+    this.errors.set(partition, error);
+    this.options.onReadable();
+  }
+}
+
+class Reader implements PartitionReader {
+  constructor(
+    private readonly partition: AssignedPartition,
+    private readonly shared: SharedFetcher,
+  ) {}
+
+  get position(): number {
+    return this.partition.position;
+  }
+
+  get endOffset(): number {
+    return this.partition.highWatermark;
+  }
+
+  get isPaused(): boolean {
+    return this.partition.isPaused;
+  }
+
+  set isPaused(isPaused: boolean) {
+    if (isPaused === this.partition.isPaused) return;
+    this.partition.isPaused = isPaused;
+    this.shared.fetchSoon();
+  }
+
+  read(recordsMax: number): IncomingRecord[] {
+    return this.shared.read(this.partition, recordsMax);
+  }
+
+  seek(offset: number): void {
+    seek(this.partition, offset);
+    this.shared.fetchSoon();
+  }
+
+  close(): void {
+    this.shared.remove(this.partition);
+  }
+}
