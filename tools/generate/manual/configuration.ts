@@ -154,14 +154,17 @@ Moldau also supports the following variables of the images' start scripts. A key
 | apache/kafka, cp-kafka | \`KAFKA_SSL_KEYSTORE_CREDENTIALS\`, \`KAFKA_SSL_KEY_CREDENTIALS\`, \`KAFKA_SSL_TRUSTSTORE_CREDENTIALS\` | Password files in \`/etc/kafka/secrets\`. |
 | apache/kafka, cp-kafka | \`KAFKA_ADVERTISED_LISTENERS\` without \`KAFKA_LISTENERS\` | The broker listens at the advertised ports on all interfaces. |
 | all | \`KAFKA_OPTS=-Djava.security.auth.login.config=FILE\` | A JAAS file with PLAIN users. |
+| apache/kafka, bitnami/kafka | \`server.properties\` in \`/mnt/shared/config\` or \`/bitnami/kafka/config\` | The file of \`moldau server\` without \`--config\`. Variables take precedence over it. |
+| apache/kafka, bitnami/kafka | \`STORAGE_FORMAT_ARGS=--initial-controllers …\`, \`KAFKA_INITIAL_CONTROLLERS\` | The controllers of a new cluster. Directory IDs are ignored. A Bitnami controller that names no controllers is the only one. |
+| bitnami/kafka | \`kafka_jaas.conf\` in \`/bitnami/kafka/config\` or \`/opt/bitnami/kafka/config\` | A JAAS file with PLAIN users, instead of the variables below. |
 | bitnami/kafka | \`KAFKA_CLIENT_USERS\`, \`KAFKA_CLIENT_PASSWORDS\` | PLAIN users, and the SCRAM users of a new cluster. The image's default password is never accepted. |
 | bitnami/kafka | \`KAFKA_INTER_BROKER_USER\`, \`KAFKA_CONTROLLER_USER\`, each with \`…_PASSWORD\` | The users of the inter-broker and controller listeners. |
 | bitnami/kafka | \`KAFKA_TLS_TYPE\`, \`KAFKA_CERTIFICATE_PASSWORD\`, \`KAFKA_TLS_TRUSTSTORE_FILE\` | \`kafka.keystore.*\` and \`kafka.truststore.*\` in \`/bitnami/kafka/config/certs\` or \`/opt/bitnami/kafka/config/certs\`. |
 | bitnami/kafka | \`KAFKA_TLS_CLIENT_AUTH\`, \`KAFKA_TLS_<LISTENER>_CLIENT_AUTH\` | \`ssl.client.auth\`, which defaults to \`required\` with these stores. |
-| bitnami/kafka | Any of its variables above with the suffix \`_FILE\` | A file that contains the value. |
+| bitnami/kafka | Any of its TLS and SASL variables with the suffix \`_FILE\` | A file that contains the value. |
 
-Nodes authenticate each other with [node certificates](../security/between-nodes.md), not with these stores and users. If other nodes connect to a TLS or SASL listener,
-the node also needs \`moldau.cluster.certificates\`, or \`moldau.cluster.insecure=true\` in a trusted network.
+The stores of an \`SSL\` listener can authenticate nodes to each other, but SASL users cannot. A cluster of several nodes with SASL between them needs node certificates; see
+[Security between nodes](../security/between-nodes.md#secured-listeners-of-an-apache-kafka-configuration).
 
 \`moldau up\` often runs in a shell where \`KAFKA_…\` variables configure an application. It therefore ignores invalid values and keys that are also client settings, such as
 \`KAFKA_COMPRESSION_TYPE\` and, unless you set \`listeners\`, \`KAFKA_SSL_KEYSTORE_LOCATION\`. It prints which settings it applies and which it ignores.

@@ -146,7 +146,7 @@ function configOf(args: string[]) {
   const overrides = new Map(given);
   if (typeof values.roles === "string") overrides.set("process.roles", values.roles);
   const file = typeof values.config === "string" ? values.config : positionals[0];
-  return loadConfig({ file, env: process.env, overrides });
+  return loadConfig({ file, readsMountedFile: true, env: process.env, overrides });
 }
 
 const optionsOf = (settings: ReadonlyMap<string, string>): string[] =>

@@ -33,6 +33,7 @@ export { declaredListeners, type ListenerSecurity, listenerSecurity, type Securi
 export { nearestName } from "./checks/nearest-name";
 export { joinDirectories } from "./directory-lists";
 export { withoutSettings } from "./sources/environment";
+export { mountedJaasFile } from "./sources/mounted-files";
 export { textOf } from "./sources/read-config-file";
 export { inHomeDirectory } from "./sources/home-directory";
 export { definitionsOf, resourceProblem, type ResourceProblem } from "./checks/resource-problem";

@@ -22,14 +22,18 @@ import { applyBitnamiVariables } from "./sources/bitnami-image";
 import { replaceReferences } from "./sources/config-providers";
 import { type Environment, settingsOfEnvironment } from "./sources/environment";
 import { inHomeDirectory } from "./sources/home-directory";
+import { applyImageQuorum } from "./sources/image-quorum";
 import { applyImageSecrets, deriveListeners } from "./sources/image-secrets";
 import { ImageSetup } from "./sources/image-setup";
+import { mountedConfigFile } from "./sources/mounted-files";
 import { readConfigFile } from "./sources/read-config-file";
 import { settingsOfShell } from "./sources/shell-variables";
 
 export interface ConfigSources {
   /** A .properties, .yaml or .json file. */
   file?: string;
+  /** Without `file`, reads the server.properties that is mounted where an image of Kafka expects it. */
+  readsMountedFile?: boolean;
   /** Usually process.env; see `settingsOfEnvironment`. */
   env?: Environment;
   /** Given if `env` is a developer's shell and not a container's environment; see `settingsOfShell`. */
@@ -76,10 +80,13 @@ interface Findings {
 export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
   const found: Findings = { problems: [], mistakes: [], notes: [] };
   const given = new Map<string, ExplicitValue>();
-  if (sources.file !== undefined) readFile(sources.file, given, found);
   const { env = {}, shell } = sources;
+  const mounted = sources.file === undefined && sources.readsMountedFile ? mountedConfigFile(env) : undefined;
+  if (mounted !== undefined) found.notes.push(`no configuration file was given, so the mounted ${mounted} is read`);
+  const file = sources.file ?? mounted;
+  if (file !== undefined) readFile(file, given, found);
   const hasListeners = given.has("listeners") || sources.overrides?.has("listeners") === true;
-  const variables = settingsOfEnvironment(env);
+  const variables = settingsOfEnvironment(env, mounted !== undefined);
   const { settings, notes, newClusterId } = shell ? settingsOfShell(variables, { ...shell, hasListeners }) : variables;
   found.notes.push(...notes);
   for (const { key, value, where } of settings) given.set(key, { value, where });
@@ -99,7 +106,7 @@ export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
     if (brokerDefinitionOf(key) === undefined) given.delete(key);
     examine(key, value, where, sources.overrides?.has(key) ? { ...found, mistakes: found.problems } : found);
   }
-  if (newClusterId !== undefined && !given.has(CLUSTER_ID) && !hasCluster(given, sources.directories)) {
+  if (newClusterId !== undefined && takesClusterId(newClusterId, given) && !hasCluster(given, sources.directories)) {
     given.set(CLUSTER_ID, { value: newClusterId, where: "environment" });
   }
   if (found.problems.length === 0) deriveNodeId(given, found, sources.hostName);
@@ -114,8 +121,10 @@ export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
 
 /** Does what the start scripts of the images of Kafka do. In a shell, their variables count only together with `KAFKA_…LISTENERS`. */
 function applyImageVariables(setup: ImageSetup, shell: ConfigSources["shell"]): void {
-  if (shell === undefined) deriveListeners(setup);
-  else if (!setup.env["KAFKA_LISTENERS"] && !setup.env["KAFKA_CFG_LISTENERS"]) return;
+  if (shell === undefined) {
+    deriveListeners(setup);
+    applyImageQuorum(setup);
+  } else if (!setup.env["KAFKA_LISTENERS"] && !setup.env["KAFKA_CFG_LISTENERS"]) return;
   applyImageSecrets(setup);
   applyBitnamiVariables(setup);
 }
@@ -158,6 +167,15 @@ function deriveNodeId(given: Map<string, ExplicitValue>, found: Findings, hostNa
 }
 
 const CLUSTER_ID = "moldau.cluster.id";
+
+/**
+ * Earlier releases ignored an id that is no UUID, and their clusters have a random one. A node without a controller therefore takes the id of
+ * the cluster that it joins.
+ */
+function takesClusterId(id: string, given: ReadonlyMap<string, ExplicitValue>): boolean {
+  if (given.has(CLUSTER_ID)) return false;
+  return /^[\w-]{22}$/.test(id) || splitList(given.get("process.roles")?.value ?? "controller").includes("controller");
+}
 
 function hasCluster(given: ReadonlyMap<string, ExplicitValue>, directories?: readonly string[]): boolean {
   const config = configOf(new Map([...given].map(([key, { value }]) => [key, withHome(key, value.trim())] as const)));

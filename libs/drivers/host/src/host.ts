@@ -241,7 +241,10 @@ class Host implements RunningHost {
       nodeId,
       localNode: (id) => this.services.get(id),
       addressOf: (id) => this.view.image?.brokers.get(id)?.endpoints.get("RPC"),
-      controllers: controllersOf(config),
+      // A bootstrap server has no id, so a single node would call itself through the port that it has closed.
+      controllers: controllersOf(config).map((each) =>
+        security.protection.kind === "single-node" ? { ...each, id: nodeId } : each,
+      ),
       maxMessageBytes: messageBytesMax(config),
       bulkLanes: config.boolean("moldau.bulk.lane.enable"),
       onLaneFailure: (failure) =>

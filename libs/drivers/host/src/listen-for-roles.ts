@@ -28,7 +28,7 @@ export async function listenForRoles(
     config: Config;
     metrics: Metrics;
     others?: SharedPort | undefined;
-    security: Pick<ClusterSecurity, "tls" | "onRefused">;
+    security: Pick<ClusterSecurity, "protection" | "tls" | "onRefused">;
   },
 ): Promise<RpcServer> {
   try {
@@ -40,6 +40,7 @@ export async function listenForRoles(
       maxMessageBytes: messageBytesMax(config),
       bulkLanes: config.boolean("moldau.bulk.lane.enable"),
       tls: security.tls,
+      isClosed: security.protection.kind === "single-node",
       onRefused: security.onRefused,
       ...(others && { others: (socket) => others.arrived(socket) }),
     });

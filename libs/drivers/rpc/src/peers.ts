@@ -67,7 +67,8 @@ export function createPeers(options: PeersOptions): OwnedPeers {
     if (address === undefined) {
       throw new PeerUnavailable(`${definition.name} of node ${nodeId}: its address is not known`, false);
     }
-    const opened = new Link(address, options, {
+    const isPlaintext = options.tls?.hasPlaintextControllers && (learned.has(nodeId) || configured.has(nodeId));
+    const opened = new Link(address, isPlaintext ? { ...options, tls: undefined } : options, {
       nodeId: nodeId >= 0 ? nodeId : undefined,
       onState: (pipe, state) => states.set(nodeId, pipe, state),
     });

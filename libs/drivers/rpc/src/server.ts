@@ -50,6 +50,8 @@ export interface RpcServerOptions extends WireOptions {
   others?: ((socket: Socket) => void) | undefined;
   /** Certificates; without them, everybody may call every method. */
   tls?: ClusterTls | undefined;
+  /** Whether processes without certificates are rejected even though there is no `tls`. */
+  isClosed?: boolean | undefined;
   /** A connection or call was refused. Called for each. */
   onRefused?: ((refusal: Refusal) => void) | undefined;
 }
@@ -117,8 +119,11 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   const inPlaintext =
     (take: (socket: Socket) => void) =>
     (socket: Socket): void => {
-      if (tls === undefined || tls.acceptsPlaintext) return take(socket);
-      onRefused({ by: "us", peer: peerOf(socket), reason: "it speaks plaintext, and has to show a certificate" });
+      if (tls?.acceptsPlaintext ?? !options.isClosed) return take(socket);
+      const reason = tls
+        ? "it speaks plaintext, and has to show a certificate"
+        : "this node accepts no other nodes until it has moldau.cluster.certificates";
+      onRefused({ by: "us", peer: peerOf(socket), reason });
       socket.destroy();
     };
   const securePeer =

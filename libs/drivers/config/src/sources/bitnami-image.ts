@@ -4,15 +4,18 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { splitList } from "../definitions/definition";
 import type { ImageSetup } from "./image-setup";
+import { bitnamiDirectories, mountedJaasFile } from "./mounted-files";
 
 type Account = readonly [name: string, password: string];
 
 const saslVariable = /^KAFKA_(CLIENT_(USERS|PASSWORDS)|(INTER_BROKER|CONTROLLER)_(USER|PASSWORD))(_FILE)?$/;
 const tlsVariable = /^KAFKA_(CERTIFICATE_PASSWORD|TLS_(TYPE|TRUSTSTORE_FILE|(\w+_)?CLIENT_AUTH))(_FILE)?$/;
+/** These configure only the producer.properties and consumer.properties inside the image. */
+const toolsVariable = /^KAFKA_CLIENT_(LISTENER_NAME|SASL_MECHANISM)$/;
 const MECHANISMS = "sasl.enabled.mechanisms";
 
 export function isBitnamiVariable(variable: string): boolean {
-  return saslVariable.test(variable) || tlsVariable.test(variable);
+  return [saslVariable, tlsVariable, toolsVariable].some((pattern) => pattern.test(variable));
 }
 
 export function applyBitnamiVariables(setup: ImageSetup): void {
@@ -22,6 +25,7 @@ export function applyBitnamiVariables(setup: ImageSetup): void {
     const found = names.filter((variable) => pattern.test(variable));
     if (found.length > 0) setup.findings.notes.push(`${found.join(", ")}: no effect, ${why}`);
   };
+  unused(toolsVariable, "it configures only the console producer and consumer of bitnami/kafka");
   const protocols = setup.listeners().map(({ protocol }) => protocol);
   if (protocols.some((protocol) => protocol.endsWith("SSL"))) configureTls(setup);
   else unused(tlsVariable, "no listener uses TLS");
@@ -52,9 +56,9 @@ function configureStores(setup: ImageSetup): boolean {
   const { problems } = setup.findings;
   const type = valueOf(setup, "KAFKA_TLS_TYPE")?.toUpperCase() ?? "JKS";
   if (type !== "JKS" && type !== "PEM") problems.push(`KAFKA_TLS_TYPE: "${type}" is not one of JKS, PEM`);
-  const mounted = join(setup.env["KAFKA_MOUNTED_CONF_DIR"] || "/bitnami/kafka/config", "certs");
-  const find = (name: string) =>
-    [mounted, "/opt/bitnami/kafka/config/certs"].map((each) => join(each, name)).find(existsSync);
+  const directories = bitnamiDirectories(setup.env).map((directory) => join(directory, "certs"));
+  const [mounted] = directories;
+  const find = (name: string) => directories.map((directory) => join(directory, name)).find(existsSync);
   const password = valueOf(setup, "KAFKA_CERTIFICATE_PASSWORD");
   const setPassword = (key: string) => password && setup.setDefault(key, password, "KAFKA_CERTIFICATE_PASSWORD");
 
@@ -105,7 +109,9 @@ function configureSasl(setup: ImageSetup): void {
   );
   const brokers = accountsOf(setup, "KAFKA_INTER_BROKER_USER", "KAFKA_INTER_BROKER_PASSWORD");
   const controllers = accountsOf(setup, "KAFKA_CONTROLLER_USER", "KAFKA_CONTROLLER_PASSWORD");
-  if (clients.length === 0) {
+  const jaasFile = mountedJaasFile(setup.env);
+  if (jaasFile !== undefined) setup.findings.notes.push(`PLAIN users come from ${jaasFile}, not from variables`);
+  else if (clients.length === 0) {
     setup.findings.notes.push("KAFKA_CLIENT_USERS is not set: the default user of bitnami/kafka is not created");
   }
   const upper = (key: string, otherwise: string) => (setup.value(key) ?? otherwise).toUpperCase();
@@ -119,7 +125,7 @@ function configureSasl(setup: ImageSetup): void {
     }
     const isOfBrokers = name === upper("inter.broker.listener.name", "INTERNAL");
     const accounts = isOfControllers ? controllers : isOfBrokers ? [...clients, ...brokers] : clients;
-    if (accounts.length > 0)
+    if (accounts.length > 0 && jaasFile === undefined)
       setup.setDefault(`${prefix}plain.sasl.jaas.config`, plainModule(accounts), "KAFKA_CLIENT_USERS");
   }
   const scramAccounts = [

@@ -3,6 +3,7 @@ import { brokerConfigDefinitions, brokerDefinitionOf } from "../definitions/defi
 import { nearestName } from "../checks/nearest-name";
 import { judgementOf } from "../definitions/refused-keys";
 import { isBitnamiVariable } from "./bitnami-image";
+import { INITIAL_CONTROLLERS } from "./image-quorum";
 import { isSecretsVariable } from "./image-secrets";
 import type { Environment, Setting } from "./setting";
 
@@ -40,9 +41,10 @@ const clusterIds = ["CLUSTER_ID", "KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID", 
 
 /**
  * Reads the settings in the environment: `MOLDAU_…`, and the variables of the usual images of Kafka. `MOLDAU_…` takes precedence
- * over `KAFKA_CFG_…` (bitnami), and that over `KAFKA_…` (apache/kafka, confluentinc/cp-kafka).
+ * over `KAFKA_CFG_…` (bitnami), and that over `KAFKA_…` (apache/kafka, confluentinc/cp-kafka). `CLUSTER_ID` is a common name, so it
+ * counts only with other variables of an image, or with a file that is mounted for one.
  */
-export function settingsOfEnvironment(env: Environment): EnvironmentSettings {
+export function settingsOfEnvironment(env: Environment, hasMountedFile = false): EnvironmentSettings {
   const variables = Object.entries(env).filter(
     (entry): entry is [string, string] => entry[1] !== undefined && !isOfKubernetes(entry[0], entry[1]),
   );
@@ -52,7 +54,7 @@ export function settingsOfEnvironment(env: Environment): EnvironmentSettings {
   const strangers: string[] = [];
   for (const [variable, value] of variables) {
     if (!variable.startsWith(KAFKA) || aboutImages.test(variable) || clusterIds.includes(variable)) continue;
-    if (isSecretsVariable(variable) || isBitnamiVariable(variable)) continue;
+    if (isSecretsVariable(variable) || isBitnamiVariable(variable) || variable === INITIAL_CONTROLLERS) continue;
     if (variable === "KAFKA_OPTS") {
       const options = javaOptions(value);
       const others = options.filter((option) => !readProperties.some((name) => option.startsWith(`-D${name}=`)));
@@ -76,11 +78,9 @@ export function settingsOfEnvironment(env: Environment): EnvironmentSettings {
     notes.push(`${forJava.join(", ")}: no effect, there is no Java here; moldau.log.level is for logs`);
   if (strangers.length > 0) notes.push(`${strangers.join(", ")}: no effect, Kafka has no such keys`);
 
-  let newClusterId: string | undefined;
-  const id = settings.length > 0 ? variables.find(([variable]) => clusterIds.includes(variable)) : undefined;
-  if (id && /^[A-Za-z0-9_-]{22}(==)?$/.test(id[1])) {
-    newClusterId = id[1].slice(0, 22);
-  } else if (id) notes.push(`${id[0]}: no effect, "${id[1]}" is not 22 characters of base64url`);
+  const isImage = settings.length > 0 || hasMountedFile;
+  const id = variables.find(([variable, value]) => isImage && clusterIds.includes(variable) && value.trim() !== "");
+  const newClusterId = id?.[1].trim().replace(/(?<=^[\w-]{22})==$/, "");
 
   for (const [variable, value] of variables) {
     if (!variable.startsWith(OWN) || COMMAND_VARIABLES.has(variable)) continue;

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { loadConfig } from "../index";
+import { loadConfig, mountedJaasFile } from "../index";
 import { applyImageSecrets } from "./image-secrets";
 import { ImageSetup } from "./image-setup";
 
@@ -54,6 +54,25 @@ describe("apache/kafka and cp-kafka", () => {
   it("a broker listens at the ports that it advertises", () => {
     const env = { KAFKA_PROCESS_ROLES: "broker", KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://[::1]:19092" };
     expect(given(env)["listeners"]).toBe("PLAINTEXT://0.0.0.0:19092");
+  });
+
+  it("a separate controller without a protocol map uses PLAINTEXT", () => {
+    const env = {
+      KAFKA_PROCESS_ROLES: "controller",
+      KAFKA_LISTENERS: "CONTROLLER://:9093",
+      KAFKA_CONTROLLER_LISTENER_NAMES: "CONTROLLER",
+    };
+    expect(given(env)["listener.security.protocol.map"]).toContain("CONTROLLER:PLAINTEXT");
+  });
+
+  it("a new cluster takes any id, which a new broker does not insist on", () => {
+    const idOf = (KAFKA_PROCESS_ROLES: string, CLUSTER_ID: string) =>
+      given({ KAFKA_PROCESS_ROLES, CLUSTER_ID, KAFKA_LOG_DIRS: certs })["moldau.cluster.id"];
+    expect([idOf("controller", "shop"), idOf("broker", "shop"), idOf("controller", "")]).toEqual([
+      "shop",
+      undefined,
+      undefined,
+    ]);
   });
 
   it("only the unused options in KAFKA_OPTS are reported, without their values", () => {
@@ -135,6 +154,43 @@ describe("bitnami/kafka", () => {
       "ssl.truststore.location": join(certs, "kafka.truststore.pem"),
       "listener.name.ssl.ssl.client.auth": "none",
     });
+  });
+
+  describe("controllers", () => {
+    const node = {
+      KAFKA_CFG_PROCESS_ROLES: "controller,broker",
+      KAFKA_CFG_LISTENERS: "PLAINTEXT://:9092,CONTROLLER://:9094",
+      KAFKA_CFG_CONTROLLER_LISTENER_NAMES: "CONTROLLER",
+    };
+    const initial = `1@a:9094:${"A".repeat(22)},2@[::1]:9094:${"-".repeat(22)}`;
+
+    it.each([{ KAFKA_INITIAL_CONTROLLERS: initial }, { STORAGE_FORMAT_ARGS: `--initial-controllers ${initial}` }])(
+      "%j begin a cluster",
+      (variables) => {
+        const config = loadConfig({ env: { ...node, ...variables } });
+        expect(config.string("moldau.controller.initial.voters")).toBe("1@a:9094,2@[::1]:9094");
+        expect(config.string("controller.quorum.bootstrap.servers")).toBe("a:9094,[::1]:9094");
+        expect(config.warnings()).toEqual([]);
+      },
+    );
+
+    it("one that names no others is alone", () => {
+      expect(given(node)["controller.quorum.bootstrap.servers"]).toBe("localhost:9094");
+    });
+  });
+
+  it("a mounted server.properties is read unless a file is given, and a mounted JAAS file replaces the variables", () => {
+    const mounted = join(folder, "mounted");
+    mkdirSync(mounted);
+    writeFileSync(join(mounted, "server.properties"), `num.partitions=7\nlog.dirs=${certs.replaceAll("\\", "/")}`);
+    writeFileSync(join(mounted, "kafka_jaas.conf"), "");
+    const env = { KAFKA_MOUNTED_CONF_DIR: mounted, CLUSTER_ID: "shop" };
+    const config = loadConfig({ env, readsMountedFile: true });
+    expect([config.number("num.partitions"), config.string("moldau.cluster.id")]).toEqual([7, "shop"]);
+    const file = join(mounted, "kafka_jaas.conf");
+    expect(loadConfig({ env, file, readsMountedFile: true }).isSet("num.partitions")).toBe(false);
+    expect(mountedJaasFile(env)).toBe(file);
+    expect(Object.keys(given({ ...env, ...sasl, KAFKA_CLIENT_PASSWORDS: "tea" })).join()).not.toContain("jaas");
   });
 
   it("missing stores are named", () => {

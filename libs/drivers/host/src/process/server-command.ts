@@ -74,7 +74,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
   }
   const overrides = new Map([...(values.override ?? []), ...(values.option ?? [])].map((item) => splitOption(item)));
   if (values.roles) overrides.set("process.roles", values.roles);
-  const loaded = loadConfig({ file, env: process.env, overrides, strict: values.strict });
+  const loaded = loadConfig({ file, readsMountedFile: true, env: process.env, overrides, strict: values.strict });
   // A program with some of the roles runs just what it is named after.
   const config = options.roles.length === 4 && isOfKafka(loaded) ? nodeOfKafka(loaded) : loaded;
   const names = config.isSet("process.roles") ? config.list("process.roles") : [...options.defaultRoles];

@@ -23,7 +23,7 @@ export function adminAccess(isGuarded: boolean, tls: ClusterTls | undefined): Ad
       if (!isGuarded || tls.acceptsPlaintext) return undefined;
       const remedy = "moldau cert monitor makes one for Prometheus and for moldau trace";
       if (!(socket instanceof TLSSocket)) return `use https, with a certificate of this cluster; ${remedy}`;
-      const verdict = judge(socket, tls.identity);
+      const verdict = judge(socket, tls);
       return "refusal" in verdict ? `not with this certificate: ${verdict.refusal}; ${remedy}` : undefined;
     },
   };

@@ -4,6 +4,7 @@ import type { ClusterTls, Refusal, RoleName } from "@moldau/rpc";
 import type { Logger, Metrics } from "@moldau/telemetry";
 import { decideProtection, type Protection } from "./decide";
 import { hasEarlierData, markProtected } from "./earlier-data";
+import { openListenerStores } from "./listener-stores";
 import { type NodeCertificate, readNodeCertificate, stampOf } from "./node-certificate";
 import { storedClusterId } from "./own-cluster";
 import { refusalLog } from "./refusal-log";
@@ -53,6 +54,14 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
   }
   let clusterId: string | undefined;
   const joined = (id: string): void => void (clusterId = id);
+  if (protection.kind === "single-node") {
+    log.info(
+      `this node accepts no other nodes at listener ${protection.listener}; they need moldau.cluster.certificates`,
+    );
+  }
+  if (protection.kind === "stores") {
+    return { protection, ...(await openListenerStores(config, protection, log)), started, joined, onRefused };
+  }
   if (protection.kind !== "certificates")
     return { protection, tls: undefined, started, joined, onRefused, close: () => undefined };
   const certificate = await followedCertificate(protection.folder, options);

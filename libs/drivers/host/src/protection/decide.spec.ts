@@ -75,6 +75,37 @@ describe("with a file of Apache Kafka", () => {
     ["saying nothing is none", kafka, "refused: the port of the roles"],
   ])("%s", (_, settings, expected) => expect(decide(settings)).toContain(expected));
 
+  const stores = { "ssl.keystore.location": "/keys.jks", "ssl.truststore.location": "/trust.jks" };
+  const sasl = { "sasl.enabled.mechanisms": "PLAIN" };
+  const saslNode = { ...kafka, ...sasl, ...map("CONTROLLER:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT") };
+  const sslBroker = { ...broker, ...stores, ...map("CONTROLLER:SSL,INTERNAL:SSL") };
+  const dynamic = (servers: string) => ({
+    "controller.quorum.voters": "",
+    "controller.quorum.bootstrap.servers": servers,
+  });
+
+  it.each([
+    ["a single node accepts no other nodes", saslNode, /^single-node/],
+    ["also with a dynamic quorum", { ...saslNode, ...dynamic("localhost:9093") }, /^single-node/],
+    ["a controller that joins another is not single", { ...saslNode, ...dynamic("b.example:9093") }, /^refused/],
+    ["nor is one of two voters", { ...saslNode, "controller.quorum.voters": "1@a:9093,2@b:9093" }, /^refused.*SASL\)/],
+    ["its admin port stays protected", { ...saslNode, "moldau.admin.listener": ":9644" }, /^refused/],
+    ["the stores of SSL listeners identify nodes", sslBroker, /^stores/],
+    ["also beside plaintext controllers", { ...sslBroker, ...map("CONTROLLER:PLAINTEXT,INTERNAL:SSL") }, /^stores/],
+    [
+      "but not with an authorizer",
+      { ...sslBroker, "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer" },
+      /^refused.*with an authorizer.*moldau cert node 1/,
+    ],
+    ["nor with SASL", { ...sslBroker, ...sasl, ...map("CONTROLLER:SSL,INTERNAL:SASL_SSL") }, /^refused.*SASL\)/],
+    ["nor without a truststore", { ...sslBroker, "ssl.truststore.location": "" }, /^refused.*and a truststore/],
+    [
+      "nor if the listeners trust different CAs",
+      { ...sslBroker, "listener.name.controller.ssl.truststore.location": "/other.jks" },
+      /^refused.*different stores/,
+    ],
+  ])("%s", (_, settings, expected) => expect(decide(settings)).toMatch(expected));
+
   it("a broker whose controllers want TLS needs a certificate, also if it ran before", () => {
     const settings = { ...broker, ...map("CONTROLLER:SSL,INTERNAL:PLAINTEXT") };
     expect(decide(settings, true)).toContain(

@@ -1,14 +1,25 @@
+import { hostname } from "node:os";
 import { formatAddress, splitAddress } from "@moldau/base";
-import { type Config, ConfigError, protocolsOf } from "@moldau/config";
-import { controllersOf, parseListeners } from "../parse-listeners";
+import { type Config, ConfigError, listenerSecurity, protocolsOf } from "@moldau/config";
+import { controllersOf, isForControllers, parseListeners } from "../parse-listeners";
+import { storesProblem } from "./listener-stores";
 
 /** How the connections between this node and other processes are protected. */
 export type Protection =
   /** Everything is on this machine. */
   | { readonly kind: "loopback" }
   | { readonly kind: "certificates"; readonly folder: string; readonly acceptsPlaintext: boolean }
+  /** The keystore and truststore of an SSL listener stand in for node certificates. */
+  | { readonly kind: "stores"; readonly listener: string; readonly hasPlaintextControllers: boolean }
+  /** The node is a whole cluster. Its secured listener serves administrators, and no other nodes. */
+  | { readonly kind: "single-node"; readonly listener: string }
   /** Everybody who reaches the ports may do everything; `because` says who decided that. */
   | { readonly kind: "open"; readonly because: string; readonly where: string };
+
+interface NamedProtocol {
+  readonly name: string;
+  readonly protocol: string;
+}
 
 type ConfigReader = Pick<Config, "list" | "string" | "boolean" | "isSet" | "number">;
 
@@ -31,11 +42,7 @@ export function decideProtection(config: ConfigReader, { hasEarlierData }: { has
   const listeners = protocolsOfRoles(config);
   const roles = config.list("process.roles");
   const secure = listeners.find(({ protocol }) => protocol !== "PLAINTEXT");
-  if (secure !== undefined) {
-    throw new ConfigError(
-      `listener ${secure.name}, where the roles reach each other, is to use ${secure.protocol}, and this node has no certificate for them. ${remedy(config, roles)}`,
-    );
-  }
+  if (secure !== undefined) return protectSecuredListener(config, secure, listeners);
   const [plaintext] = listeners;
   if (plaintext !== undefined)
     return open(`listener ${plaintext.name} uses PLAINTEXT by this node's own configuration`);
@@ -44,6 +51,50 @@ export function decideProtection(config: ConfigReader, { hasEarlierData }: { has
   }
   if (hasEarlierData()) return open("this node ran so before Moldau had certificates between the roles");
   throw new ConfigError(refusal(config, exposed, roles));
+}
+
+/** For a node without certificates whose configuration asks for TLS or SASL between nodes. It is never open. @throws ConfigError */
+function protectSecuredListener(
+  config: ConfigReader,
+  secure: NamedProtocol,
+  listeners: readonly NamedProtocol[],
+): Protection {
+  const roles = config.list("process.roles");
+  const isController = roles.includes("controller");
+  // Controllers on loopback need no certificates, whatever their protocol.
+  const hasPlaintextControllers =
+    !isController &&
+    (controllersOf(config).every(({ host }) => isLoopback(host)) ||
+      listeners.some(({ name, protocol }) => isForControllers(config, name) && protocol === "PLAINTEXT"));
+  const names = listeners
+    .map(({ name }) => name)
+    .filter((name) => !(hasPlaintextControllers && isForControllers(config, name)));
+  // A combined node also serves the calls between brokers at its controller listener.
+  const interBroker = roles.includes("broker") ? config.string("inter.broker.listener.name").toUpperCase() : "";
+  const isSecured = listenerSecurity(config, interBroker).protocol !== "PLAINTEXT";
+  const used = [...new Set([...names, ...(isSecured ? [interBroker] : [])])];
+  const problem = names.length === 0 ? "the node has no such listener" : storesProblem(config, used);
+  if (problem === undefined) return { kind: "stores", listener: used[0]!, hasPlaintextControllers };
+  const admin = adminAddress(config);
+  if (isSingleNode(config) && (admin === undefined || isLoopback(admin.host))) {
+    return { kind: "single-node", listener: secure.name };
+  }
+  throw new ConfigError(
+    `listener ${secure.name}, where the roles reach each other, is to use ${secure.protocol}, and this node has no certificate for them (${problem}). ${remedy(config, roles)}`,
+  );
+}
+
+/** Whether the node is a broker, and the only controller that its configuration names. */
+function isSingleNode(config: ConfigReader): boolean {
+  const roles = config.list("process.roles");
+  const [only, ...others] = controllersOf(config);
+  if (!roles.includes("controller") || !roles.includes("broker") || only === undefined) return false;
+  if (others.length > 0 || config.list("moldau.controller.initial.voters").length > 1) return false;
+  if (only.id >= 0) return config.isSet("node.id") && only.id === config.number("node.id");
+  const own = ["listeners", "advertised.listeners"]
+    .flatMap((key) => parseListeners(key, config.list(key)))
+    .filter(({ name, port }) => name === "RPC" && port === only.port);
+  return own.some(({ host }) => isLoopback(only.host) || only.host === host || only.host === hostname());
 }
 
 /** The ports of this node that others than clients use, and that other machines can reach. */
@@ -70,7 +121,7 @@ export function isLoopback(host: string): boolean {
  * The listeners of Kafka's files where the roles reach each other, with the protocols that the configuration itself gives them: those whose
  * port this node's roles share, and those of the controllers. A listener that is called PLAINTEXT needs no entry in the map.
  */
-function protocolsOfRoles(config: ConfigReader): { name: string; protocol: string }[] {
+function protocolsOfRoles(config: ConfigReader): NamedProtocol[] {
   const listeners = parseListeners("listeners", config.list("listeners"));
   const rpc = listeners.find(({ name }) => name === "RPC");
   const shared = listeners.filter(({ host, port }) => host === rpc?.host && port === rpc.port).map(({ name }) => name);

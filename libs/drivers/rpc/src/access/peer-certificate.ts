@@ -1,6 +1,7 @@
 import type { NodeId } from "@moldau/base";
 import type { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
+import type { ClusterTls } from "./cluster-tls";
 import { clusterRefusal } from "./may-call";
 import { identityOf, type NodeIdentity, type RoleName } from "./node-identity";
 
@@ -20,7 +21,7 @@ export interface Expected {
  * Judges a peer after the handshake, in which OpenSSL has checked the certificate's chain and dates. The host name does not matter: it is
  * the identity that tells one process from another.
  */
-export function judge(socket: TLSSocket, own: NodeIdentity, expected?: Expected): PeerVerdict {
+export function judge(socket: TLSSocket, tls: ClusterTls, expected?: Expected): PeerVerdict {
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) {
     return {
@@ -30,11 +31,11 @@ export function judge(socket: TLSSocket, own: NodeIdentity, expected?: Expected)
   }
   const refuse = (refusal: string): PeerVerdict => ({ refusal, certificate });
   if (!socket.authorized) return refuse(chainRefusal(String(socket.authorizationError), certificate));
-  const identity = identityOf(certificate.subjectAltName);
+  const identity = identityOf(certificate.subjectAltName) ?? tls.defaultIdentity;
   if (identity === undefined) {
     return refuse("its certificate names no role of a cluster, so it is a client's or another server's");
   }
-  const foreign = clusterRefusal(identity, own);
+  const foreign = clusterRefusal(identity, tls.identity);
   if (foreign !== undefined) return refuse(foreign);
   if (expected === undefined) return { identity, certificate };
   const { nodeId, roles } = expected;

@@ -33,7 +33,7 @@ export async function secureDialled(below: Socket, security: DialSecurity): Prom
     socket.destroy();
     return new Error(by === "us" ? `not trusted: ${reason}` : `refused this node: ${reason}`);
   };
-  const verdict = judge(socket, tls.identity, security.expected());
+  const verdict = judge(socket, tls, security.expected());
   if ("refusal" in verdict) throw refuse("us", verdict.refusal);
   const reason = await readGreeting(socket);
   if (reason !== "") throw refuse("peer", reason);

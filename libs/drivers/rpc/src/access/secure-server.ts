@@ -46,7 +46,7 @@ export function secureConnections(
     const below = done(peer);
     // Something else than a process of a cluster or a tool for gRPC, or one that has gone already.
     if (!socket.alpnProtocol || below === undefined) return void socket.destroy();
-    const verdict = judge(socket, tls.identity);
+    const verdict = judge(socket, tls);
     if ("identity" in verdict) {
       const caller = { identity: verdict.identity, certificate: factsOf(verdict.certificate) };
       return greet(socket, undefined, () => accept({ socket, below, caller }));

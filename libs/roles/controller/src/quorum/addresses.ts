@@ -20,6 +20,8 @@ export class ControllerAddresses {
   constructor(configured: readonly ControllerAddress[], changed: (controllers: readonly ControllerAddress[]) => void) {
     this.#configured = configured;
     this.#changed = changed;
+    // The initial voters of a new cluster need each other's addresses before there is a log.
+    if (configured.length > 0) changed(configured);
   }
 
   /** The voters with their endpoints in the log, or with their addresses in the configuration if the log has only their ids. */

@@ -179,3 +179,9 @@ it("converts static voters, all at once, on request", async () => {
   const disks = [...cluster.nodes.values()].map(({ quorum }) => quorum.directoryId);
   expect(leader.quorum.describe().voters.map((voter) => voter.directoryId)).toEqual(disks);
 });
+
+it("elects a leader among several initial voters", async () => {
+  cluster = new FakeCluster([1, 2, 3], (id) => join(directory, `initial-${id}`), { initialVoters: [1, 2, 3] });
+  for (const id of [1, 2, 3]) await cluster.start(id);
+  expect(idsOf((await active()).quorum)).toEqual([1, 2, 3]);
+});

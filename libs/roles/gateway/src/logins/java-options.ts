@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { JAAS_FILE_PROPERTY, systemProperty } from "@moldau/base";
-import { ConfigError, textOf } from "@moldau/config";
+import { ConfigError, mountedJaasFile, textOf } from "@moldau/config";
 import { type JaasModule, readJaasFile } from "@moldau/sasl";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -17,12 +17,14 @@ export function javaProperty({ KAFKA_OPTS = "" }: Variables, name: string): stri
  * @throws ConfigError
  */
 export function readLoginFile(variables: Variables): ReadonlyMap<string, readonly JaasModule[]> {
-  const named = javaProperty(variables, JAAS_FILE_PROPERTY);
+  const property = javaProperty(variables, JAAS_FILE_PROPERTY);
+  const named = property || mountedJaasFile(variables);
   if (!named) return new Map();
   try {
     return readJaasFile(textOf(readFileSync(named.startsWith("file:") ? fileURLToPath(named) : named)));
   } catch (error) {
-    throw new ConfigError(`KAFKA_OPTS: ${named} (${JAAS_FILE_PROPERTY}) cannot be used: ${(error as Error).message}`);
+    const where = property ? `KAFKA_OPTS: ${named} (${JAAS_FILE_PROPERTY})` : named;
+    throw new ConfigError(`${where} cannot be used: ${(error as Error).message}`);
   }
 }
 

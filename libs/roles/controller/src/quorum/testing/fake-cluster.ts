@@ -54,7 +54,7 @@ export class FakeCluster {
     };
     const { initialVoters } = this.settings;
     const dynamic = initialVoters !== undefined;
-    let known: readonly ControllerAddress[] = (initialVoters ?? this.ids).map(addressOf);
+    let known: readonly ControllerAddress[] = dynamic ? [] : this.ids.map(addressOf);
     const peers: QuorumPeers = {
       quorum: (to) => {
         if (to === BOOTSTRAP) return this.#stub(id, this.bootstrap);
