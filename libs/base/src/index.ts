@@ -14,6 +14,7 @@ export * from "./java-hash";
 export * from "./java-options";
 export * from "./kafka-error";
 export * from "./md5";
+export * from "./murmur2";
 export * from "./on-abort";
 export * from "./seeded-random";
 export * from "./steps";

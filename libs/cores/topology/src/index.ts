@@ -1,1 +1,26 @@
+export { toBytes } from "./bytes/text";
+export { deadLetterRecord } from "./dead-letter";
+export type * from "./dsl/api";
+export type * from "./dsl/options";
+export { StreamsBuilder } from "./dsl/streams-builder";
+export { Topology } from "./dsl/topology";
+export { isPromise, StreamsError, TopologyError } from "./errors";
+export type { SourceRecord, TimestampExtractor } from "./graph/graph";
+export type { Cancellable, PunctuationType } from "./graph/step";
+export type { AsyncCall, AsyncOptions, CallSignal } from "./operators/async";
+export type {
+  FixedKeyProcessorContext,
+  ProcessingContext,
+  Processor,
+  ProcessorContext,
+  ProcessorRecord,
+  ProcessorSupplier,
+} from "./operators/processor";
+export type { StreamPartitioner, TopicNameExtractor } from "./operators/sink";
+export { type Grace, JoinWindows, SessionWindows, SlidingWindows, TimeWindows } from "./operators/windows";
+export type { PrepareContext, Serde, SerdeContext } from "./serdes/serde";
+export { Serdes } from "./serdes/serdes";
+export type { Window, Windowed } from "./serdes/windowed";
+export type * from "./stores/api";
+export { type StoreBuilder, type StoreBuilderOptions, Stores } from "./stores/stores";
 export type * from "./ports";

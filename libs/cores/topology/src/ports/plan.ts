@@ -2,6 +2,7 @@
 import type { ByteStore } from "./byte-store";
 import type { InputRecord } from "./records";
 import type { Task, TaskHost, TaskOptions } from "./task";
+import type { StoreView } from "./views";
 
 export interface TopologyPlan {
   readonly applicationId: string;
@@ -37,6 +38,8 @@ export interface RepartitionTopic extends InternalTopic {
 
 export interface StorePlan {
   readonly name: string;
+  /** An internal store belongs to a join or to `suppress`, and cannot be queried. */
+  readonly kind: StoreView["kind"] | "internal";
   /** The layout and the parameters that stored data depends on, such as `window(size=60000)`. State of another layout does not fit. */
   readonly layout: string;
   /** Absent: the application's default. */
@@ -45,6 +48,11 @@ export interface StorePlan {
   readonly changelog?: (InternalTopic & { readonly isSource: boolean }) | undefined;
   /** Applies changelog records in order, for restoration and standby replicas. It also removes what has expired. */
   restore(store: ByteStore, records: readonly InputRecord[]): void;
+  /** Typed read access, for one query; undefined for an internal store. */
+  view(store: ByteStore): StoreView | undefined;
+  /** The bytes that choose a key's partition. The key of a window or session store is the key without its window. */
+  encodeKey(key: unknown): Uint8Array | null;
+  decodeKey(bytes: Uint8Array): unknown;
 }
 
 /** Every instance holds all partitions of the topic in one store. */

@@ -1,6 +1,7 @@
 // The boundary between a task, which decides, and the runtime or test driver, which performs its I/O.
 import type { ByteStore } from "./byte-store";
 import type { InputRecord, OutputRecord } from "./records";
+import type { StoreView } from "./views";
 
 export interface TaskHost {
   /** A store of the task's subtopology, or a global store. */
@@ -64,7 +65,7 @@ export interface Task {
   queuedBytes(topic: string): number;
   /** Forwards finished asynchronous results, processes queued records in timestamp order, and runs punctuators. Returns the count. */
   process(recordsMax: number, nowMs: number): number;
-  /** When `process` must next be called without new records, for wall-clock punctuators and idling; Infinity if never. */
+  /** When `process` or `drain` must next be called, for wall-clock punctuators, idling and timeouts of calls; Infinity if never. */
   nextDeadlineMs(): number;
   /** Forwards finished asynchronous results, and takes no new input. Returns whether nothing is in flight. */
   drain(nowMs: number): boolean;
@@ -72,6 +73,8 @@ export interface Task {
   flush(nowMs: number): void;
   positions(): readonly TaskPosition[];
   resizeCache(bytesMax: number): void;
+  /** Typed read access to a store, with its cached and uncommitted updates; undefined if the task has no such store to query. */
+  view(storeName: string): StoreView | undefined;
   readonly counters: TaskCounters;
   /** Closes the processors. Results that are in flight are discarded. */
   close(): void;

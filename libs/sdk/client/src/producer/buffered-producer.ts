@@ -1,4 +1,4 @@
-import { KafkaError, timerMs } from "@moldau/base";
+import { KafkaError, partitionOfKey, timerMs } from "@moldau/base";
 import { compressionId } from "@moldau/compression";
 import type {
   ClientMetric,
@@ -16,7 +16,6 @@ import { timedOut, within } from "../retry";
 import { SendSpan, withTrace } from "../spans";
 import type { TopicInfo } from "../topic-info";
 import { Accumulator } from "./accumulator";
-import { partitionOfKey } from "./murmur2";
 import { Outstanding } from "./outstanding";
 import { ProducerRecord, type RecordLedger } from "./producer-record";
 import { type ReadRecord, readRecord, severalOf } from "./read-record";

@@ -1,0 +1,59 @@
+// Conversions between text, bytes and store keys. Short ASCII text, which most keys are, takes no call into the runtime.
+import type { StoreKey } from "../ports";
+
+declare const TextEncoder: new () => { encode(text: string): Uint8Array };
+declare const TextDecoder: new (
+  label: string,
+  options: { ignoreBOM: boolean },
+) => { decode(bytes: Uint8Array): string };
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
+/** Up to this length, a loop is faster than TextDecoder, and concatenation gives a flat string. */
+const SHORT_TEXT_MAX = 12;
+/** Above this length, TextEncoder is faster than a loop. */
+const COPIED_TEXT_MAX = 256;
+const ARGUMENTS_MAX = 4096;
+
+function isAscii(text: string): boolean {
+  for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) > 0x7f) return false;
+  return true;
+}
+
+export function encodeUtf8(text: string): Uint8Array {
+  return text.length <= COPIED_TEXT_MAX && isAscii(text) ? bytesOfKey(text) : encoder.encode(text);
+}
+
+export function decodeUtf8(bytes: Uint8Array): string {
+  if (bytes.length > SHORT_TEXT_MAX) return decoder.decode(bytes);
+  let text = "";
+  for (let i = 0; i < bytes.length; i++) {
+    if (bytes[i]! > 0x7f) return decoder.decode(bytes);
+    text += String.fromCharCode(bytes[i]!);
+  }
+  return text;
+}
+
+export function toBytes(data: Uint8Array | string): Uint8Array {
+  return typeof data === "string" ? encodeUtf8(data) : data;
+}
+
+export function toStoreKey(data: Uint8Array | string): StoreKey {
+  if (typeof data === "string") return isAscii(data) ? data : toStoreKey(encoder.encode(data));
+  if (data.length <= ARGUMENTS_MAX) return String.fromCharCode.apply(null, data as unknown as number[]);
+  let key = "";
+  for (let at = 0; at < data.length; at += ARGUMENTS_MAX) key += toStoreKey(data.subarray(at, at + ARGUMENTS_MAX));
+  return key;
+}
+
+export function bytesOfKey(key: StoreKey): Uint8Array {
+  const bytes = new Uint8Array(key.length);
+  for (let i = 0; i < key.length; i++) bytes[i] = key.charCodeAt(i);
+  return bytes;
+}
+
+/** A store key as the key of a changelog record. */
+export function recordKeyOf(key: StoreKey): Uint8Array | string {
+  return isAscii(key) ? key : bytesOfKey(key);
+}

@@ -1,0 +1,180 @@
+// The steps of aggregations. Source: GroupedStreamAggregateBuilder, CogroupedStreamAggregateBuilder, KGroupedTableImpl.
+import { TopologyError } from "../errors";
+import type { Operator } from "../graph/step";
+import { type Aggregator, streamAggregate, tableAggregate } from "../operators/aggregate";
+import { sessionAggregate } from "../operators/session-aggregate";
+import { slidingAggregate } from "../operators/sliding-aggregate";
+import { passThrough } from "../operators/stateless";
+import type { OldValues, TableStore } from "../operators/table-store";
+import { timeAggregate } from "../operators/time-aggregate";
+import type { SessionWindows, SlidingWindows, TimeWindows } from "../operators/windows";
+import { changeSerde } from "../serdes/change";
+import type { AnySerde } from "../serdes/serde";
+import { sessionWindowedSerde, timeWindowedSerde } from "../serdes/windowed";
+import type { StoreDefinition } from "../stores/definition";
+import { checkedName, sessionStore, windowStore } from "../stores/definitions";
+import { addStep, type BothSerdes, copartition, type Flow, repartition, requireSerdes, through } from "./flow";
+import { type AnyMaterialized, stored, type TableFlow, tableStore } from "./table-flow";
+
+/** Records on their way to an aggregation. */
+export class Grouping {
+  private shared: Flow | undefined;
+
+  constructor(
+    readonly flow: Flow,
+    private readonly name: string | undefined,
+  ) {}
+
+  /** The aggregations of a named grouping share one repartition topic. */
+  partitioned(storeName: string, add: (topicName: string) => Flow): Flow {
+    return this.name === undefined ? add(storeName) : (this.shared ??= add(this.name));
+  }
+}
+
+export interface Windowing {
+  readonly windows: TimeWindows | SlidingWindows | SessionWindows;
+  readonly emitsOnClose: boolean;
+}
+
+export interface StreamAggregation {
+  /** The kind in the step's generated name. */
+  readonly kind: "KSTREAM-AGGREGATE" | "KSTREAM-REDUCE" | "COGROUPKSTREAM-AGGREGATE";
+  readonly inputs: readonly { readonly grouping: Grouping; readonly aggregator: Aggregator }[];
+  readonly initializer: () => unknown;
+  readonly merger?: Aggregator | undefined;
+  readonly windowing: Windowing | undefined;
+  /** The serde of the results, unless the store has one. */
+  readonly value: AnySerde | undefined;
+}
+
+/** The part of an aggregation that depends on its windows. */
+interface Shape {
+  readonly store: StoreDefinition<TableStore>;
+  readonly key: AnySerde;
+  readonly graceMs: number | undefined;
+  operator(aggregator: Aggregator, input: number): Operator;
+}
+
+function retentionOf({ name, retentionMs, historyRetentionMs }: AnyMaterialized, minMs: number): number {
+  if (historyRetentionMs !== undefined)
+    throw new TopologyError(`Store ${name} has windows, so it cannot be versioned.`);
+  if (retentionMs === undefined || retentionMs >= minMs) return retentionMs ?? minMs;
+  throw new TopologyError(
+    `Store ${name} needs a retentionMs of at least ${minMs} for its windows, but has ${retentionMs}.`,
+  );
+}
+
+function shapeOf(
+  aggregation: StreamAggregation,
+  options: AnyMaterialized,
+  serdes: BothSerdes,
+  oldValues: OldValues,
+): Shape {
+  const { initializer, windowing } = aggregation;
+  if (!windowing) {
+    const store = tableStore(options, serdes);
+    const operator = (aggregator: Aggregator) => streamAggregate({ initializer, aggregator, store, oldValues });
+    return { store, key: serdes.key, graceMs: undefined, operator };
+  }
+  const { windows, emitsOnClose } = windowing;
+  const shared = { initializer, oldValues, emitsOnClose };
+  const typed = { ...options, ...serdes, caching: !emitsOnClose && (options.caching ?? true) };
+  if (windows.kind === "session") {
+    const graceMs = windows.inactivityGapMs + windows.graceMs;
+    const store = sessionStore(typed, { retentionMs: retentionOf(options, graceMs), isIndexed: emitsOnClose });
+    return {
+      store,
+      key: sessionWindowedSerde(serdes.key),
+      graceMs,
+      operator: (aggregator, input) =>
+        sessionAggregate({ aggregator, input, store, ...shared }, windows, aggregation.merger!),
+    };
+  }
+  const sizeMs = windows.kind === "time" ? windows.sizeMs : windows.timeDifferenceMs;
+  const retentionMs = retentionOf(options, (windows.kind === "time" ? sizeMs : 2 * sizeMs) + windows.graceMs);
+  const store = windowStore(typed, { sizeMs, retentionMs, retainsDuplicates: false, isIndexed: emitsOnClose });
+  return {
+    store,
+    key: timeWindowedSerde(serdes.key, sizeMs),
+    graceMs: windows.graceMs,
+    operator: (aggregator, input) =>
+      windows.kind === "time"
+        ? timeAggregate({ aggregator, input, store, ...shared }, windows)
+        : slidingAggregate({ aggregator, input, store, ...shared }, windows),
+  };
+}
+
+export function aggregateStreams(aggregation: StreamAggregation, options: AnyMaterialized): TableFlow {
+  const { kind, inputs } = aggregation;
+  const first = inputs[0]!.grouping.flow;
+  const { graph } = first;
+  const storeName = checkedName(options?.name, "An aggregation");
+  const { stepName } = options;
+  const serdes = requireSerdes(storeName, options, { key: first.key, value: aggregation.value });
+  const oldValues = { areSent: false };
+  const { store, key, graceMs, operator } = shapeOf(aggregation, options, serdes, oldValues);
+  const isCogroup = kind === "COGROUPKSTREAM-AGGREGATE";
+  const singleName = isCogroup ? undefined : graph.name(kind, stepName);
+  const flows = inputs.map(({ grouping: { flow }, grouping }) =>
+    flow.needsRepartition
+      ? grouping.partitioned(storeName, (name) => repartition(flow, name, { key: flow.key ?? serdes.key }))
+      : flow,
+  );
+  const nodes = flows.map((flow, i) =>
+    graph.add({
+      name: singleName ?? graph.name(kind, stepName && `${stepName}-cogroup-agg-${i}`),
+      label: stepName ?? storeName,
+      parents: [flow.node],
+      operator: operator(inputs[i]!.aggregator, i),
+      stores: [store],
+    }),
+  );
+  const mergeName = isCogroup && graph.name("COGROUPKSTREAM-MERGE", stepName && `${stepName}-cogroup-merge`);
+  const node = mergeName ? graph.add({ name: mergeName, parents: nodes, operator: passThrough }) : nodes[0]!;
+  const topics = isCogroup ? copartition(graph, ...flows) : flows[0]!.topics;
+  return {
+    graph,
+    node,
+    key,
+    value: serdes.value,
+    topics,
+    needsRepartition: false,
+    graceMs,
+    ...stored(store, oldValues),
+  };
+}
+
+export interface TableAggregation {
+  readonly kind: "KTABLE-AGGREGATE" | "KTABLE-REDUCE";
+  readonly initializer: () => unknown;
+  readonly adder: Aggregator;
+  readonly subtractor: Aggregator;
+  readonly value: AnySerde | undefined;
+}
+
+export function aggregateTable(grouping: Grouping, aggregation: TableAggregation, options: AnyMaterialized): TableFlow {
+  const { flow } = grouping;
+  const { graph } = flow;
+  const storeName = checkedName(options?.name, "An aggregation");
+  const { stepName } = options;
+  const sinkName = graph.name("KSTREAM-SINK", stepName && `${stepName}-sink`);
+  const sourceName = graph.name("KSTREAM-SOURCE", stepName && `${stepName}-source`);
+  const name = graph.name(aggregation.kind, stepName);
+  const { key, value } = requireSerdes(flow.node.label, {}, flow);
+  const input = grouping.partitioned(storeName, (prefix) =>
+    through(graph, [flow.node], {
+      topic: `${prefix}-repartition`,
+      sinkName,
+      sourceName,
+      key,
+      value: changeSerde(value),
+    }),
+  );
+  const serdes = requireSerdes(storeName, options, { key, value: aggregation.value });
+  const store = tableStore(options, serdes);
+  const oldValues = { areSent: false };
+  const { initializer, adder: aggregator, subtractor } = aggregation;
+  const operator = tableAggregate({ initializer, aggregator, store, oldValues }, subtractor);
+  const node = addStep(input, name, operator, { label: stepName ?? storeName, stores: [store] });
+  return { ...input, ...serdes, node, graceMs: undefined, ...stored(store, oldValues) };
+}

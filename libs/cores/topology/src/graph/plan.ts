@@ -1,0 +1,138 @@
+import { topicNameProblem } from "@moldau/base";
+import { TopologyError, UsageError } from "../errors";
+import type { ByteStore, StorePlan, SubtopologyPlan, TopologyPlan } from "../ports";
+import { Codec, type Format, type TopicRef } from "../serdes/codec";
+import { NO_HEADERS, type RecordScope, type StoreDefinition } from "../stores/definition";
+import { changelogOf } from "../stores/definitions";
+import { HostStore } from "../stores/host-store";
+import { stagesOf } from "../task/stages";
+import { StreamTask } from "../task/stream-task";
+import type { Application } from "../task/task-scope";
+import type { Graph, Node } from "./graph";
+import { connectedGroups, subtopologiesOf, usersOfStores } from "./subtopologies";
+
+/** The application deletes the records of a repartition topic when it has committed them. Source: RepartitionTopicConfig. */
+const REPARTITION_CONFIGS = {
+  "cleanup.policy": "delete",
+  "message.timestamp.type": "CreateTime",
+  "retention.ms": "-1",
+  "segment.bytes": "52428800",
+};
+
+class PlannedApplication implements Application {
+  readonly globalStores: ReadonlyMap<string, StoreDefinition>;
+  private readonly codecs = new Map<Format, Codec>();
+
+  constructor(
+    private readonly graph: Graph,
+    readonly applicationId: string,
+  ) {
+    this.globalStores = new Map(graph.globalStores.map(({ definition }) => [definition.name, definition]));
+  }
+
+  topicName({ name, isInternal }: TopicRef): string {
+    return isInternal ? `${this.applicationId}-${name}` : name;
+  }
+
+  codec(format: Format): Codec {
+    if (!this.codecs.has(format)) {
+      this.codecs.set(format, new Codec(format.serde, { topic: this.topicName(format.topic), isKey: format.isKey }));
+    }
+    return this.codecs.get(format)!;
+  }
+
+  prepareSerdes(): PromiseLike<unknown>[] {
+    const nodes = [...this.graph.nodes.values()];
+    const pairs = [
+      ...nodes.flatMap((node) => node.source?.formats ?? []),
+      ...[...this.graph.stores.values()].map((store) => store.formats),
+    ];
+    const formats = [
+      ...pairs.flatMap(({ key, value }) => [key, value]),
+      ...nodes.flatMap((node) => node.formats ?? []),
+    ];
+    return formats.flatMap((format) => {
+      const { serde, isKey, use } = format;
+      if (!serde.prepare) return [];
+      const source = formats.find((other) => other.serde === serde && other.use !== "sink" && !other.topic.isInternal);
+      const context = { topic: this.topicName(format.topic), isKey, use, sourceTopic: source?.topic.name };
+      return [serde.prepare(context).then((prepared) => (this.codec(format).serde = prepared))];
+    });
+  }
+}
+
+function checkedTopic(name: string): string {
+  const problem = topicNameProblem(name);
+  if (problem) throw new TopologyError(`The topology cannot use topic ${name}. ${problem}.`);
+  return name;
+}
+
+function viewOf(application: Application, store: StoreDefinition, bytes: ByteStore) {
+  const readOnly = (): never => {
+    throw new UsageError(`store ${store.name} is read-only here`);
+  };
+  const scope: RecordScope = {
+    record: undefined,
+    timestampMs: 0,
+    headers: NO_HEADERS,
+    cache: { bytes: 0, bytesMax: 0 },
+    codec: (format) => application.codec(format),
+    mark: (_name, value) => ({ value }),
+  };
+  return store.open({ scope, bytes: new HostStore(store.name, bytes, true), log: readOnly }).api;
+}
+
+function storePlan(application: Application, store: StoreDefinition): StorePlan {
+  const { name, kind, layout, storage, changelogConfigs: configs, restore } = store;
+  const keys = application.codec(store.formats.key);
+  return {
+    name,
+    kind,
+    layout,
+    storage,
+    changelog: configs && { name: checkedTopic(application.topicName(changelogOf(name))), configs, isSource: false },
+    restore,
+    view: (bytes) => viewOf(application, store, bytes),
+    encodeKey: (key) => keys.bytes(key),
+    decodeKey: (bytes) => keys.decode(bytes),
+  };
+}
+
+function subtopologyPlan(application: Application, id: number, nodes: readonly Node[]): SubtopologyPlan {
+  const stores = [...usersOfStores(nodes).keys()];
+  const template = { id, application, nodes, stores, stages: stagesOf(nodes) };
+  const namesOf = (topics: TopicRef[]) => [
+    ...new Set(topics.map((topic) => checkedTopic(application.topicName(topic)))),
+  ];
+  return {
+    id,
+    sourceTopics: namesOf(nodes.flatMap((node) => node.source?.topics ?? [])),
+    sinkTopics: namesOf(nodes.flatMap((node) => node.sink?.topic ?? [])),
+    stores: stores.map((store) => storePlan(application, store)),
+    createTask: (partition, host, options) => new StreamTask(template, partition, host, options),
+  };
+}
+
+export function planOf(graph: Graph, applicationId: string, singleTask: boolean): TopologyPlan {
+  if (graph.nodes.size === 0 && graph.globalStores.length === 0) {
+    throw new TopologyError("The topology is empty. Add a stream, a table or a source.");
+  }
+  const application = new PlannedApplication(graph, applicationId);
+  const parts = singleTask ? [{ id: 0, nodes: [...graph.nodes.values()] }] : subtopologiesOf(graph);
+  const groups = graph.copartitioned.map((topics) => topics.map((topic) => application.topicName(topic)));
+  return {
+    applicationId,
+    subtopologies: parts.flatMap(({ id, nodes }) => (nodes ? subtopologyPlan(application, id, nodes) : [])),
+    globalStores: graph.globalStores.map(({ definition, topic }) => ({
+      topic: checkedTopic(topic),
+      ...storePlan(application, definition),
+    })),
+    repartitionTopics: [...graph.repartitionTopics].map(([name, partitions]) => ({
+      name: application.topicName({ name, isInternal: true }),
+      configs: REPARTITION_CONFIGS,
+      partitions,
+    })),
+    copartitionGroups: connectedGroups(groups).filter((topics) => topics.length > 1),
+    prepareSerdes: () => application.prepareSerdes(),
+  };
+}

@@ -1,0 +1,73 @@
+// What an operator sees of its task.
+import type { Header, OutputRecord, RecordFailure } from "../ports";
+import type { TopicRef } from "../serdes/codec";
+import type { OpenStore, RecordScope, StoreDefinition } from "../stores/definition";
+
+/** Takes one record. Its parts are separate arguments, so that a step allocates nothing to forward it. */
+export type Receiver = (key: unknown, value: unknown, timestampMs: number, headers: readonly Header[]) => void;
+
+/** Which clock drives a punctuator. Stream time is the highest timestamp that the task has seen, and only records advance it. */
+export type PunctuationType = "streamTime" | "wallClockTime";
+
+/** Stops a punctuator. */
+export interface Cancellable {
+  cancel(): void;
+}
+
+export interface TaskContext extends RecordScope {
+  readonly applicationId: string;
+  readonly taskId: string;
+  readonly partition: number;
+  readonly nowMs: number;
+  streamTimeMs: number;
+  readonly counters: { droppedLate: number; droppedInvalid: number };
+  store<S extends OpenStore>(definition: StoreDefinition<S>): S;
+  globalStore(name: string): OpenStore | undefined;
+  /** State that several steps share, created once for each task. */
+  shared<T>(create: (task: TaskContext) => T): T;
+  topicName(topic: TopicRef): string;
+  partitionCount(topic: string): number;
+  send(record: OutputRecord): void;
+  wake(): void;
+  /** Throws unless the application has chosen to skip the record. */
+  fail(stage: RecordFailure["stage"], step: string, error: unknown): void;
+}
+
+/** Work that finishes later, and that a commit waits for. */
+export interface Pending {
+  readonly isIdle: boolean;
+  /** Whether the task should take no more input. */
+  readonly isFull: boolean;
+  readonly deadlineMs: number;
+  /** Continues with what has finished. */
+  poll(): void;
+  close(): void;
+}
+
+/** Keeps records in order while some of them wait for a promise. */
+export interface OrderedQueue {
+  readonly isIdle: boolean;
+  /** Keeps a place. The returned function supplies what runs there. */
+  reserve(): (action: () => void) => void;
+  /** Runs the actions that nothing unfinished precedes. */
+  poll(): void;
+}
+
+export interface Step {
+  readonly task: TaskContext;
+  /** The name in errors. */
+  readonly label: string;
+  /** Passes a record to all children. */
+  readonly forward: Receiver;
+  readonly children: ReadonlyMap<string, Receiver>;
+  /** For an asynchronous step, the queue that it shares with the records that bypass it. Other steps get a queue of their own. */
+  queue(): OrderedQueue;
+  schedule(intervalMs: number, type: PunctuationType, punctuate: (timestampMs: number) => void): Cancellable;
+  /** Runs when all steps exist, parents first. */
+  onStart(start: () => void): void;
+  onClose(close: () => void): void;
+  track(pending: Pending): void;
+}
+
+/** Creates the instance of a step for one task. */
+export type Operator = (step: Step) => Receiver;

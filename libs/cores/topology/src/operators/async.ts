@@ -1,0 +1,171 @@
+import { integerAtLeast } from "../errors";
+import type { Operator, OrderedQueue, Pending, Receiver, Step } from "../graph/step";
+import type { Header } from "../ports";
+import { Fifo } from "../task/collections";
+import { identityOf } from "./key-identity";
+
+/** The platform's `AbortSignal`, which the types of this package cannot name. */
+export type CallSignal = typeof globalThis extends { AbortSignal: { prototype: infer Signal } }
+  ? Signal
+  : { readonly aborted: boolean };
+
+declare const AbortController: new () => { readonly signal: CallSignal; abort(reason: unknown): void };
+
+/** The last argument of an asynchronous step's function. */
+export interface AsyncCall {
+  /** Aborted when the call times out or the task closes. Pass it to `fetch` and similar functions. */
+  readonly signal: CallSignal;
+  readonly timestampMs: number;
+  /** The record's headers, such as `traceparent`. */
+  readonly headers: readonly Header[];
+}
+
+/** Options of an asynchronous step. */
+export interface AsyncOptions {
+  /** The step's name in descriptions and errors. */
+  readonly name?: string;
+  /** The most calls in flight for each task; 16 by default. Calls for the same key run one after another. */
+  readonly concurrency?: number;
+  /** A call that takes longer is aborted, and counts as a failure of its record; 30 seconds by default. */
+  readonly timeoutMs?: number;
+}
+
+export interface AsyncStep {
+  call(key: unknown, value: unknown, call: AsyncCall): unknown;
+  /** Turns a result into records. */
+  emit(result: unknown, key: unknown, value: unknown, forward: (key: unknown, value: unknown) => void): void;
+}
+
+class Call implements AsyncCall {
+  deadlineMs = Infinity;
+  /** The next call for the same key. */
+  successor: Call | undefined;
+  private controller: InstanceType<typeof AbortController> | undefined;
+
+  constructor(
+    readonly key: unknown,
+    readonly value: unknown,
+    readonly timestampMs: number,
+    readonly headers: readonly Header[],
+    readonly identity: unknown,
+    readonly complete: (action: () => void) => void,
+  ) {}
+
+  /** Created on demand, because a controller costs more than the rest of a call. */
+  get signal(): CallSignal {
+    return (this.controller ??= new AbortController()).signal;
+  }
+
+  abort(reason: Error): void {
+    (this.controller ??= new AbortController()).abort(reason);
+  }
+}
+
+/** The calls of one step. They finish in any order, and their results leave in the order of the input. */
+class Calls implements Pending {
+  private readonly queue: OrderedQueue;
+  private readonly startable = new Fifo<Call>();
+  /** In the order of their deadlines. */
+  private readonly running = new Set<Call>();
+  private readonly lastByKey = new Map<unknown, Call>();
+  private waiting = 0;
+
+  constructor(
+    private readonly step: Step,
+    private readonly definition: AsyncStep,
+    private readonly limits: { readonly concurrency: number; readonly timeoutMs: number },
+  ) {
+    this.queue = step.queue();
+  }
+
+  get isIdle(): boolean {
+    return this.waiting === 0 && this.running.size === 0;
+  }
+
+  /** A commit waits for all calls, so few may wait for their turn. */
+  get isFull(): boolean {
+    return this.waiting >= this.limits.concurrency;
+  }
+
+  get deadlineMs(): number {
+    for (const call of this.running) return call.deadlineMs;
+    return Infinity;
+  }
+
+  readonly add: Receiver = (key, value, timestampMs, headers) => {
+    const identity = identityOf(key);
+    const call = new Call(key, value, timestampMs, headers, identity, this.queue.reserve());
+    const previous = this.lastByKey.get(identity);
+    if (key !== null) this.lastByKey.set(identity, call);
+    if (previous) previous.successor = call;
+    else this.startable.push(call);
+    this.waiting++;
+    this.startCalls();
+  };
+
+  poll(): void {
+    for (const call of this.running) {
+      if (call.deadlineMs > this.step.task.nowMs) break;
+      const error = new Error(`the call did not finish within its timeoutMs of ${this.limits.timeoutMs}`);
+      error.name = "TimeoutError";
+      this.fail(call, error);
+      call.abort(error);
+    }
+    this.queue.poll();
+    this.startCalls();
+  }
+
+  close(): void {
+    const calls = [...this.running];
+    this.running.clear();
+    for (const call of calls) call.abort(new Error("The task was closed."));
+  }
+
+  private startCalls(): void {
+    while (this.running.size < this.limits.concurrency && this.startable.length > 0) {
+      const call = this.startable.shift()!;
+      this.waiting--;
+      call.deadlineMs = this.step.task.nowMs + this.limits.timeoutMs;
+      this.running.add(call);
+      new Promise((resolve) => resolve(this.definition.call(call.key, call.value, call))).then(
+        (result) => this.finish(call, () => this.emit(call, result)),
+        (error: unknown) => this.fail(call, error),
+      );
+    }
+  }
+
+  private fail(call: Call, error: unknown): void {
+    this.finish(call, () => this.step.task.fail("processing", this.step.label, error));
+  }
+
+  private finish(call: Call, action: () => void): void {
+    if (!this.running.delete(call)) return;
+    if (call.successor) this.startable.push(call.successor);
+    else this.lastByKey.delete(call.identity);
+    call.complete(action);
+    this.step.task.wake();
+  }
+
+  private emit(call: Call, result: unknown): void {
+    const { forward, task, label } = this.step;
+    try {
+      this.definition.emit(result, call.key, call.value, (key, value) =>
+        forward(key, value, call.timestampMs, call.headers),
+      );
+    } catch (error) {
+      task.fail("processing", label, error);
+    }
+  }
+}
+
+export function asyncOperator(definition: AsyncStep, options: AsyncOptions): Operator {
+  const limits = {
+    concurrency: integerAtLeast(1, "concurrency", options.concurrency ?? 16),
+    timeoutMs: integerAtLeast(1, "timeoutMs", options.timeoutMs ?? 30_000),
+  };
+  return (step) => {
+    const calls = new Calls(step, definition, limits);
+    step.track(calls);
+    return calls.add;
+  };
+}

@@ -1,0 +1,43 @@
+import type { Step } from "../graph/step";
+import type { Header } from "../ports";
+import { change } from "../serdes/change";
+import type { Mark } from "../stores/definition";
+import type { SegmentedRecords } from "../stores/window-store";
+
+/** Emits each window once, when it closes (KIP-825). Unlike Java, it does not wait for an interval of wall-clock time. */
+export class FinalResults {
+  /** The close time up to which windows were emitted. Java commits it under the store's name too. */
+  private readonly emitted: Mark;
+  /** No window closes before this time has been passed. */
+  private dueMs = -Infinity;
+
+  /** A window with the time T in the store is closed when the close time has reached T + `closesAfterMs`. */
+  constructor(
+    private readonly step: Step,
+    private readonly store: SegmentedRecords,
+    storeName: string,
+    private readonly closesAfterMs: number,
+  ) {
+    this.emitted = step.task.mark(storeName, -1);
+  }
+
+  /** Notes a window that was written. */
+  add(timeMs: number): void {
+    this.dueMs = Math.min(this.dueMs, timeMs + this.closesAfterMs);
+  }
+
+  emit(closeMs: number, headers: readonly Header[]): void {
+    const { store, emitted, closesAfterMs } = this;
+    if (closeMs <= emitted.value) return;
+    const fromMs = emitted.value < 0 ? 0 : emitted.value - closesAfterMs + 1;
+    emitted.value = closeMs;
+    if (closeMs < this.dueMs) return;
+    this.dueMs = Infinity;
+    for (const [id, stored] of store.layout.scanByTime(fromMs)) {
+      const timeMs = store.layout.timeOf(id);
+      if (timeMs + closesAfterMs > closeMs) return this.add(timeMs);
+      const { value, timestampMs } = store.decode(stored);
+      this.step.forward(store.keyOf(id), change(value, null), store.forwardedTime(id, timestampMs), headers);
+    }
+  }
+}

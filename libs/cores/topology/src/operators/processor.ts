@@ -1,0 +1,153 @@
+import { integerAtLeast, synchronous, UsageError } from "../errors";
+import type { Node } from "../graph/graph";
+import type { Cancellable, Operator, PunctuationType, Step } from "../graph/step";
+import type { Header } from "../ports";
+import { NO_HEADERS } from "../stores/definition";
+import type { StoreBuilder } from "../stores/stores";
+
+/** A record in a processor. */
+export interface ProcessorRecord<K, V> {
+  readonly key: K;
+  readonly value: V;
+  readonly timestampMs: number;
+  readonly headers: readonly Header[];
+}
+
+/** What every processor can do. */
+export interface ProcessingContext {
+  readonly applicationId: string;
+  /** Such as `1_4`: the subtopology and the partition. */
+  readonly taskId: string;
+  /** The position of the input record; undefined in a punctuator. */
+  readonly recordMetadata: { readonly topic: string; readonly partition: number; readonly offset: number } | undefined;
+  /** The highest timestamp that the task has seen, or -1. */
+  readonly streamTimeMs: number;
+  /** The time at which the task took its current batch. A test driver controls it. */
+  readonly wallClockMs: number;
+  /** A store that is connected to this step, or a global store, which is read-only. */
+  getStore<S>(store: StoreBuilder<S> | string): S;
+  /** Calls `punctuate` at intervals, and skips missed ones. On stream time, the first call follows the first record. */
+  schedule(
+    schedule: { readonly intervalMs: number; readonly type: PunctuationType },
+    punctuate: (timestampMs: number) => void,
+  ): Cancellable;
+}
+
+/** The context of a processor that may change keys. */
+export interface ProcessorContext<K, V> extends ProcessingContext {
+  /** Sends a record to all children, or to one. The timestamp and the headers are those of the current record by default. */
+  forward(
+    record: { readonly key: K; readonly value: V; readonly timestampMs?: number; readonly headers?: readonly Header[] },
+    childName?: string,
+  ): void;
+}
+
+/** The context of a processor that keeps keys. It can forward only while it processes a record. */
+export interface FixedKeyProcessorContext<V> extends ProcessingContext {
+  forward(record: { readonly value: V; readonly timestampMs?: number; readonly headers?: readonly Header[] }): void;
+}
+
+/** A step of the application's own. Its methods are synchronous. */
+export interface Processor<K, V> {
+  process(record: ProcessorRecord<K, V>): void;
+  close?(): void;
+}
+
+/** Creates and initializes the processor of one task, after the task's stores have been restored. */
+export type ProcessorSupplier<KIn, VIn, KOut, VOut> = (context: ProcessorContext<KOut, VOut>) => Processor<KIn, VIn>;
+
+const NO_RECORD = Symbol("no record");
+
+class Context implements ProcessorContext<unknown, unknown> {
+  readonly applicationId: string;
+  readonly taskId: string;
+  private key: unknown = NO_RECORD;
+
+  constructor(
+    private readonly step: Step,
+    private readonly node: Node,
+    private readonly keepsKey: boolean,
+  ) {
+    this.applicationId = step.task.applicationId;
+    this.taskId = step.task.taskId;
+  }
+
+  get recordMetadata() {
+    const { record } = this.step.task;
+    return record && { topic: record.topic, partition: record.partition, offset: record.offset };
+  }
+
+  get streamTimeMs(): number {
+    return this.step.task.streamTimeMs;
+  }
+
+  get wallClockMs(): number {
+    return this.step.task.nowMs;
+  }
+
+  getStore<S>(store: StoreBuilder<S> | string): S {
+    const name = typeof store === "string" ? store : store.name;
+    const definition = this.node.stores.find((each) => each.name === name);
+    const api = (definition ? this.step.task.store(definition) : this.step.task.globalStore(name))?.api;
+    if (!api) throw new UsageError(`store ${name} is not connected to this step; list it in the step's stores`);
+    return api as S;
+  }
+
+  schedule(
+    { intervalMs, type }: { intervalMs: number; type: PunctuationType },
+    punctuate: (timestampMs: number) => void,
+  ): Cancellable {
+    if (type !== "streamTime" && type !== "wallClockTime") {
+      throw new UsageError(`the type of a schedule is "streamTime" or "wallClockTime", not ${type}`);
+    }
+    return this.step.schedule(integerAtLeast(1, "intervalMs", intervalMs), type, (timestampMs) => {
+      this.enter(NO_RECORD, timestampMs, NO_HEADERS);
+      synchronous(punctuate(timestampMs));
+    });
+  }
+
+  forward(record: Parameters<ProcessorContext<unknown, unknown>["forward"]>[0], childName?: string): void {
+    const { task, children, forward } = this.step;
+    const { timestampMs, headers } = task;
+    const receiver = childName === undefined ? forward : children.get(childName);
+    if (!receiver) throw new UsageError(`it has no child named ${childName}`);
+    if (this.keepsKey && this.key === NO_RECORD)
+      throw new UsageError("processValues cannot forward without a record; use process");
+    const forwardedMs = record.timestampMs ?? timestampMs;
+    if (!Number.isSafeInteger(forwardedMs) || forwardedMs < 0)
+      throw new RangeError(`${forwardedMs} is not a timestamp`);
+    receiver(this.keepsKey ? this.key : record.key, record.value, forwardedMs, record.headers ?? headers);
+    // A later processor may have changed them.
+    task.timestampMs = timestampMs;
+    task.headers = headers;
+  }
+
+  enter(key: unknown, timestampMs: number, headers: readonly Header[]): void {
+    this.key = key;
+    this.step.task.timestampMs = timestampMs;
+    this.step.task.headers = headers;
+  }
+}
+
+export function processor(
+  supplier: ProcessorSupplier<unknown, unknown, unknown, unknown>,
+  node: () => Node,
+  keepsKey: boolean,
+): Operator {
+  return (step) => {
+    const context = new Context(step, node(), keepsKey);
+    let instance: Processor<unknown, unknown> | undefined;
+    step.onStart(() => {
+      context.enter(NO_RECORD, 0, NO_HEADERS);
+      instance = synchronous(supplier(context));
+      if (typeof instance?.process !== "function")
+        throw new TypeError("its supplier must return an object with a process method");
+    });
+    step.onClose(() => synchronous(instance?.close?.()));
+    return (key, value, timestampMs, headers) => {
+      if (!instance) throw new UsageError("it received a record before it had started; a supplier cannot forward");
+      context.enter(key, timestampMs, headers);
+      synchronous(instance.process({ key, value, timestampMs, headers }));
+    };
+  };
+}

@@ -1,0 +1,54 @@
+// Aggregation in session windows. A record merges all sessions within the gap into one. Source: KStreamSessionWindowAggregate.
+import { synchronous } from "../errors";
+import type { Operator } from "../graph/step";
+import type { SessionRecords } from "../stores/window-store";
+import type { Aggregator } from "./aggregate";
+import { openWindows, type WindowedAggregation } from "./time-aggregate";
+import type { SessionWindows } from "./windows";
+
+export function sessionAggregate(
+  aggregation: WindowedAggregation<SessionRecords>,
+  { inactivityGapMs, graceMs }: SessionWindows,
+  merger: Aggregator,
+): Operator {
+  const { initializer, aggregator } = aggregation;
+  return (step) => {
+    const { writer, streamTime, finals } = openWindows(step, aggregation, 1);
+    const { store } = writer;
+    const { counters } = step.task;
+    return (key, input, recordMs, headers) => {
+      if (key === null) return void counters.droppedInvalid++;
+      const storeKey = store.keys.storeKey(key);
+      streamTime.value = Math.max(streamTime.value, recordMs);
+      const closeMs = streamTime.value - graceMs - inactivityGapMs;
+      try {
+        const sessions = store.overlapping(storeKey, recordMs - inactivityGapMs, recordMs + inactivityGapMs);
+        const window = { startMs: recordMs, endMs: recordMs };
+        let value = synchronous(initializer());
+        for (const [id, stored] of sessions) {
+          const { startMs, endMs } = store.windowOf(id);
+          value = synchronous(merger(key, value, store.decode(stored).value));
+          window.startMs = Math.min(window.startMs, startMs);
+          window.endMs = Math.max(window.endMs, endMs);
+        }
+        if (window.endMs < closeMs) return void counters.droppedLate++;
+        // The result is computed and checked first, so that a record that fails leaves the sessions as they were.
+        value = synchronous(aggregator(key, input, value));
+        if (window.startMs < window.endMs && sessions.length > 0) {
+          if (!store.values.isExact(value)) store.values.bytes(value);
+          for (const [id, stored] of sessions) {
+            const old = store.windowOf(id);
+            const oldValue = writer.needsOldValue ? store.decode(stored).value : null;
+            const removal = { id, value: null, timestampMs: recordMs, recordMs, headers };
+            writer.write({ key, window: old }, removal, oldValue, old.endMs);
+          }
+        }
+        finals?.add(window.endMs);
+        const update = { id: store.windowId(storeKey, window), value, timestampMs: recordMs, recordMs, headers };
+        writer.write({ key, window }, update, null, window.endMs);
+      } finally {
+        finals?.emit(closeMs, headers);
+      }
+    };
+  };
+}

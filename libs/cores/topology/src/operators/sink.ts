@@ -1,0 +1,138 @@
+import { partitionOfKey } from "@moldau/base";
+import { toBytes } from "../bytes/text";
+import { abandon, isPromise, synchronous } from "../errors";
+import type { Operator, OrderedQueue, Step } from "../graph/step";
+import type { Header } from "../ports";
+import type { Formats } from "../serdes/codec";
+import { type BuiltInSerde, defined, type SerdeContext } from "../serdes/serde";
+
+/** Chooses the topic of each record. The topic must exist. */
+export type TopicNameExtractor<K, V> = (
+  key: K,
+  value: V,
+  record: { readonly timestampMs: number; readonly headers: readonly Header[] },
+) => string;
+
+/** Chooses one partition, several (the record is sent to each), or none. Undefined leaves the choice to the key's hash. */
+export type StreamPartitioner<K, V> = (
+  key: K,
+  value: V,
+  destination: { readonly topic: string; readonly partitionCount: number },
+) => number | readonly number[] | undefined;
+
+export interface SinkOptions {
+  readonly formats: Formats;
+  readonly topicOf?: TopicNameExtractor<unknown, unknown> | undefined;
+  readonly partitioner?: StreamPartitioner<unknown, unknown> | undefined;
+}
+
+type Data = Uint8Array | string | null;
+
+function serialize(serde: BuiltInSerde<unknown>, value: unknown, context: SerdeContext): Data | Promise<Data> {
+  return value === null ? null : serde.serialize(defined(value, context), context);
+}
+
+function checkedData(data: Data): Data {
+  if (typeof data === "string" || data === null || ArrayBuffer.isView(data)) return data;
+  throw new TypeError(`its serde returned ${typeof data} instead of bytes, a string or null`);
+}
+
+class Sink {
+  private readonly topic: string;
+  private readonly keys: BuiltInSerde<unknown>;
+  private readonly values: BuiltInSerde<unknown>;
+  /** Created when a serializer first returns a promise. */
+  private queue: OrderedQueue | undefined;
+
+  constructor(
+    private readonly step: Step,
+    private readonly options: SinkOptions,
+  ) {
+    this.topic = step.task.topicName(options.formats.key.topic);
+    this.keys = step.task.codec(options.formats.key).serde;
+    this.values = step.task.codec(options.formats.value).serde;
+  }
+
+  write(key: unknown, value: unknown, timestampMs: number, shared: readonly Header[]): void {
+    const { topicOf, partitioner } = this.options;
+    const topic = topicOf ? synchronous(topicOf(key, value, { timestampMs, headers: shared })) : this.topic;
+    if (typeof topic !== "string") throw new TypeError(`its function returned ${topic} instead of a topic name`);
+    const partitions = partitioner && this.partitionsOf(key, value, topic);
+    // A serializer may change the headers, which other branches share.
+    const headers = shared.length === 0 ? [] : shared.slice();
+    const keyData = serialize(this.keys, key, { topic, isKey: true, headers });
+    const isKeyPending = isPromise(keyData);
+    if (isKeyPending) abandon(keyData);
+    const valueData = serialize(this.values, value, { topic, isKey: false, headers });
+    if (isKeyPending || isPromise(valueData) || (this.queue && !this.queue.isIdle)) {
+      this.sendLater(topic, partitions, Promise.all([keyData, valueData]), timestampMs, headers);
+    } else {
+      this.send(topic, partitions, keyData as Data, valueData as Data, timestampMs, headers);
+    }
+  }
+
+  private partitionsOf(key: unknown, value: unknown, topic: string): readonly number[] | undefined {
+    const partitionCount = this.step.task.partitionCount(topic);
+    const chosen = synchronous(this.options.partitioner!(key, value, { topic, partitionCount }));
+    const partitions = typeof chosen === "number" ? [chosen] : chosen;
+    if (partitions?.some((each) => !Number.isInteger(each) || each < 0 || each >= partitionCount)) {
+      throw new RangeError(
+        `its partitioner chose ${partitions.join(", ")}, but ${topic} has ${partitionCount} partitions`,
+      );
+    }
+    if (partitions?.length === 0) this.step.task.counters.droppedInvalid++;
+    return partitions;
+  }
+
+  private sendLater(
+    topic: string,
+    partitions: readonly number[] | undefined,
+    data: Promise<[Data, Data]>,
+    timestampMs: number,
+    headers: Header[],
+  ): void {
+    const { task, label } = this.step;
+    const complete = (this.queue ??= this.step.queue()).reserve();
+    void Promise.allSettled([data]).then(([result]) => {
+      complete(() => {
+        try {
+          if (result.status === "rejected") throw result.reason;
+          this.send(topic, partitions, result.value[0], result.value[1], timestampMs, headers);
+        } catch (error) {
+          task.fail("serialization", label, error);
+        }
+      });
+      task.wake();
+    });
+  }
+
+  private send(
+    topic: string,
+    partitions: readonly number[] | undefined,
+    key: Data,
+    value: Data,
+    timestampMs: number,
+    headers: Header[],
+  ): void {
+    const { task } = this.step;
+    checkedData(key);
+    checkedData(value);
+    if (partitions) {
+      for (const partition of partitions) task.send({ topic, partition, timestampMs, key, value, headers });
+      return;
+    }
+    // As in Java, a repartition topic is partitioned by the whole key, even a windowed one.
+    const partition =
+      this.keys.partitionKey && key !== null && !this.options.formats.key.topic.isInternal
+        ? partitionOfKey(this.keys.partitionKey(toBytes(key)), task.partitionCount(topic))
+        : undefined;
+    task.send({ topic, partition, timestampMs, key, value, headers });
+  }
+}
+
+export function sink(options: SinkOptions): Operator {
+  return (step) => {
+    const instance = new Sink(step, options);
+    return (key, value, timestampMs, headers) => instance.write(key, value, timestampMs, headers);
+  };
+}

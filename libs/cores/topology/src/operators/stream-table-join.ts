@@ -1,0 +1,87 @@
+// The join of a stream with a table or a global table. Source: KStreamKTableJoinProcessor, RocksDBTimeOrderedKeyValueBuffer.
+import { int32Key, int64Key, int64OfKey } from "../bytes/binary";
+import { bytesOfKey } from "../bytes/text";
+import { synchronous } from "../errors";
+import type { Operator, Receiver, Step } from "../graph/step";
+import { NO_HEADERS, type StoreDefinition } from "../stores/definition";
+import type { InternalRecords } from "../stores/key-value-store";
+import { valueOf } from "../stores/layout";
+import { decodeBuffered, encodeBuffered, inputRecordOf, originOf } from "./buffered-record";
+import type { Joiner, KeyValueFunction } from "./stateless";
+import type { TableView } from "./table-store";
+
+export interface GraceBuffer {
+  readonly store: StoreDefinition<InternalRecords>;
+  readonly graceMs: number;
+}
+
+export interface StreamTableJoin {
+  readonly table: TableView;
+  readonly joiner: Joiner;
+  readonly isLeft: boolean;
+  /** For a global table. */
+  readonly keyOf?: KeyValueFunction | undefined;
+  readonly buffer?: GraceBuffer | undefined;
+}
+
+/** Delays records by the grace period, in timestamp order (KIP-923). An id is a zero, the timestamp, the key and a sequence number. */
+function delayed({ task, label }: Step, { store: definition, graceMs }: GraceBuffer, join: Receiver): Receiver {
+  const store = task.store(definition);
+  const streamTime = task.mark(`${definition.name}#time`, -1);
+  const sequence = task.mark(`${definition.name}#sequence`, 0);
+  /** No buffered record is older. */
+  let firstMs = 0;
+
+  const release = (untilMs: number) => {
+    const { record } = task;
+    const from = "\0" + int64Key(firstMs);
+    firstMs = Infinity;
+    for (const [id, stored] of store.layout.bytes.range({ from })) {
+      const timestampMs = int64OfKey(id, 1);
+      if (timestampMs > untilMs) {
+        firstMs = timestampMs;
+        break;
+      }
+      const buffered = decodeBuffered(valueOf(stored));
+      const key = bytesOfKey(id.slice(9, -4));
+      task.record = inputRecordOf(buffered, key);
+      try {
+        join(store.keys.decode(key), store.values.decode(buffered.newValue), timestampMs, buffered.origin.headers);
+      } catch (error) {
+        task.fail("processing", label, error);
+      }
+      store.putBytes(id, null, task.nowMs, NO_HEADERS);
+    }
+    task.record = record;
+  };
+
+  return (key, value, timestampMs, headers) => {
+    if (key === null || timestampMs < streamTime.value - graceMs) return join(key, value, timestampMs, headers);
+    const origin = originOf(task, timestampMs, headers);
+    const buffered = { origin, priorValue: null, oldValue: null, newValue: store.values.bytes(value), bufferMs: 0 };
+    sequence.value = (sequence.value + 1) & 0x7fff_ffff;
+    const id = "\0" + int64Key(timestampMs) + store.keys.storeKey(key) + int32Key(sequence.value);
+    store.putBytes(id, encodeBuffered(buffered), task.nowMs, NO_HEADERS);
+    streamTime.value = Math.max(streamTime.value, timestampMs);
+    firstMs = Math.min(firstMs, timestampMs);
+    if (firstMs <= streamTime.value - graceMs) release(streamTime.value - graceMs);
+  };
+}
+
+export function streamTableJoin({ table, joiner, isLeft, keyOf, buffer }: StreamTableJoin): Operator {
+  return (step) => {
+    const { task, forward } = step;
+    const lookup = table.open(task);
+    const join: Receiver = (key, value, timestampMs, headers) => {
+      const tableKey = keyOf ? synchronous(keyOf(key, value)) : key;
+      if (tableKey === null && !isLeft) return void task.counters.droppedInvalid++;
+      const found = tableKey === null ? null : lookup(tableKey, timestampMs);
+      if (found || isLeft) forward(key, synchronous(joiner(value, found && found.value, key)), timestampMs, headers);
+    };
+    const receiver = buffer ? delayed(step, buffer, join) : join;
+    return (key, value, timestampMs, headers) => {
+      if (value === null) task.counters.droppedInvalid++;
+      else receiver(key, value, timestampMs, headers);
+    };
+  };
+}

@@ -1,0 +1,173 @@
+// Holds the updates of a table back, and keeps only the latest of each key (KIP-328).
+// Source: KTableSuppressProcessorSupplier, InMemoryTimeOrderedKeyValueChangeBuffer.
+import { bytesOfKey } from "../bytes/text";
+import { StreamsError } from "../errors";
+import type { Operator, Step } from "../graph/step";
+import type { Header, StoreKey } from "../ports";
+import { type Change, change } from "../serdes/change";
+import type { Windowed } from "../serdes/windowed";
+import { type Mark, NO_HEADERS, type StoreDefinition } from "../stores/definition";
+import type { InternalRecords } from "../stores/key-value-store";
+import { stamp, valueOf } from "../stores/layout";
+import { Heap } from "../task/collections";
+import { type BufferedRecord, decodeBuffered, encodeBuffered, inputRecordOf, originOf } from "./buffered-record";
+import type { TableView } from "./table-store";
+
+export interface Suppression {
+  readonly store: StoreDefinition<InternalRecords>;
+  /** How long an update waits: from the end of its window if `isFinal`, and otherwise from the key's first buffered update. */
+  readonly waitMs: number;
+  readonly isFinal: boolean;
+  readonly recordsMax: number;
+  readonly bytesMax: number;
+  readonly emitsWhenFull: boolean;
+}
+
+const VERSION_3: readonly Header[] = [{ name: "v", value: Uint8Array.of(3) }];
+
+/** Java's estimate, so that a limit has the same effect. `sharesPrior`: the old value is the prior value, and is counted once. */
+function sizeOf(
+  id: StoreKey,
+  { origin, priorValue, oldValue, newValue }: BufferedRecord,
+  sharesPrior: boolean,
+): number {
+  const headers = origin.headers.reduce((sum, { name, value }) => sum + name.length + (value?.length ?? 0), 0);
+  const values = (priorValue?.length ?? 0) + (sharesPrior ? 0 : (oldValue?.length ?? 0)) + (newValue?.length ?? 0);
+  return 28 + id.length + origin.topic.length + headers + values;
+}
+
+interface Slot {
+  readonly id: StoreKey;
+  readonly bufferMs: number;
+  bytes: number;
+}
+
+/** The records are in the store. Their order is in memory. */
+class SuppressionBuffer {
+  private readonly store: InternalRecords;
+  private readonly streamTime: Mark;
+  private readonly slots = new Map<StoreKey, Slot>();
+  private readonly order = new Heap<Slot>(
+    (a, b) => a.bufferMs < b.bufferMs || (a.bufferMs === b.bufferMs && a.id < b.id),
+  );
+  private readonly unlogged = new Set<StoreKey>();
+  private bytes = 0;
+
+  constructor(
+    private readonly step: Step,
+    private readonly options: Suppression,
+  ) {
+    this.store = step.task.store(options.store);
+    this.store.onCommit = () => this.logChanges();
+    this.streamTime = step.task.mark(`${options.store.name}#time`, -1);
+    for (const [id, stored] of this.store.layout.bytes.range({})) {
+      const buffered = decodeBuffered(valueOf(stored));
+      this.account(id, buffered.bufferMs, sizeOf(id, buffered, buffered.oldValue === buffered.priorValue));
+    }
+  }
+
+  process(key: unknown, changed: Change, timestampMs: number, headers: readonly Header[]): void {
+    const { waitMs, recordsMax, bytesMax, emitsWhenFull } = this.options;
+    this.streamTime.value = Math.max(this.streamTime.value, timestampMs);
+    this.put(key, changed, timestampMs, headers);
+    while ((this.order.peek()?.bufferMs ?? Infinity) <= this.streamTime.value - waitMs) this.emitFirst();
+    while (this.slots.size > recordsMax || this.bytes > bytesMax) {
+      if (!emitsWhenFull) throw this.fullError();
+      this.emitFirst();
+    }
+    if (this.unlogged.size > 2 * this.slots.size + 10_000) this.logChanges();
+  }
+
+  private put(key: unknown, changed: Change, timestampMs: number, headers: readonly Header[]): void {
+    const { store } = this;
+    const id = store.idOf(key);
+    const earlier = this.slots.has(id) ? this.read(id) : undefined;
+    const oldValue = store.values.bytes(changed.oldValue);
+    const buffered: BufferedRecord = {
+      origin: originOf(this.step.task, timestampMs, headers),
+      priorValue: earlier ? earlier.priorValue : oldValue,
+      oldValue,
+      newValue: store.values.bytes(changed.newValue),
+      bufferMs: earlier?.bufferMs ?? (this.options.isFinal ? (key as Windowed<unknown>).window.endMs : timestampMs),
+    };
+    store.layout.write(id, stamp(timestampMs, encodeBuffered(buffered)));
+    this.account(id, buffered.bufferMs, sizeOf(id, buffered, !earlier));
+    this.unlogged.add(id);
+  }
+
+  private account(id: StoreKey, bufferMs: number, bytes: number): void {
+    let slot = this.slots.get(id);
+    if (!slot) {
+      this.slots.set(id, (slot = { id, bufferMs, bytes: 0 }));
+      this.order.push(slot);
+    }
+    this.bytes += bytes - slot.bytes;
+    slot.bytes = bytes;
+  }
+
+  private read(id: StoreKey): BufferedRecord {
+    return decodeBuffered(valueOf(this.store.layout.get(id)!));
+  }
+
+  private emitFirst(): void {
+    const { store } = this;
+    const { task, forward } = this.step;
+    const { id, bytes } = this.order.peek()!;
+    const buffered = this.read(id);
+    const { origin, newValue, oldValue } = buffered;
+    if (newValue !== null || !this.options.isFinal) {
+      const { record } = task;
+      const changed = change(store.values.decode(newValue), store.values.decode(oldValue));
+      task.record = inputRecordOf(buffered, bytesOfKey(id));
+      forward(store.keyOf(id), changed, origin.timestampMs, origin.headers);
+      task.record = record;
+    }
+    this.order.pop();
+    this.slots.delete(id);
+    this.bytes -= bytes;
+    store.layout.write(id, undefined);
+    this.unlogged.add(id);
+  }
+
+  private logChanges(): void {
+    for (const id of this.unlogged) {
+      const stored = this.store.layout.get(id);
+      this.store.changelog(id, stored ? valueOf(stored) : null, this.step.task.nowMs, stored ? VERSION_3 : NO_HEADERS);
+    }
+    this.unlogged.clear();
+  }
+
+  private fullError(): StreamsError {
+    const { label: step, task } = this.step;
+    const { recordsMax, bytesMax } = this.options;
+    return new StreamsError(
+      `The buffer of step ${step} is full: it holds ${this.slots.size} records (recordsMax is ${recordsMax}) and ` +
+        `${this.bytes} bytes (bytesMax is ${bytesMax}). Raise the limit, or shorten the wait.`,
+      { step, record: task.record },
+    );
+  }
+}
+
+export function suppress(options: Suppression): Operator {
+  return (step) => {
+    const buffer = new SuppressionBuffer(step, options);
+    return (key, changed, timestampMs, headers) => buffer.process(key, changed as Change, timestampMs, headers);
+  };
+}
+
+/** A buffered key still has the value that was last emitted. */
+export function suppressedView(parent: TableView, definition: StoreDefinition<InternalRecords>): TableView {
+  return {
+    stores: [definition, ...parent.stores],
+    open(task) {
+      const store = task.store(definition);
+      const lookup = parent.open(task);
+      return (key) => {
+        const stored = store.layout.get(store.idOf(key));
+        if (!stored) return lookup(key);
+        const { priorValue } = decodeBuffered(valueOf(stored));
+        return priorValue && { value: store.values.decode(priorValue), timestampMs: -1 };
+      };
+    },
+  };
+}

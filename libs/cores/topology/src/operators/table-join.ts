@@ -1,0 +1,77 @@
+// The join of two tables by their primary key. Source: KTableKTableInnerJoin, LeftJoin, RightJoin, OuterJoin and JoinMerger.
+import { synchronous } from "../errors";
+import type { Operator } from "../graph/step";
+import { type Change, change } from "../serdes/change";
+import type { StoreDefinition } from "../stores/definition";
+import type { Joiner } from "./stateless";
+import { type OldValues, type TableStore, type TableView, TableWriter } from "./table-store";
+
+export type JoinType = "inner" | "left" | "outer";
+
+/** The joined value, which is null where the join has no row. */
+export function rowOf(type: JoinType, joiner: Joiner): Joiner {
+  return (left, right, key) => {
+    const hasRow = left !== null ? right !== null || type !== "inner" : right !== null && type === "outer";
+    return hasRow ? synchronous(joiner(left, right, key)) : null;
+  };
+}
+
+export interface TableJoinSide {
+  /** Takes the value of this side first. */
+  readonly row: Joiner;
+  readonly other: TableView;
+  /** Whether this side has rows without the other side. */
+  readonly isOuter: boolean;
+  readonly isVersioned: boolean;
+  readonly oldValues: OldValues;
+}
+
+export function tableJoinSide({ row, other, isOuter, isVersioned, oldValues }: TableJoinSide): Operator {
+  return ({ task, forward }) => {
+    const lookup = other.open(task);
+    return (key, changed, timestampMs, headers) => {
+      const { newValue, oldValue, isLatest } = changed as Change;
+      if (isVersioned && !isLatest) return void task.counters.droppedLate++;
+      const found = lookup(key);
+      if (!found && (!isOuter || (newValue === null && oldValue === null))) return;
+      const partner = found && found.value;
+      const joined = change(
+        row(newValue, partner, key),
+        oldValues.areSent ? row(oldValue, partner, key) : null,
+        isLatest,
+      );
+      forward(key, joined, Math.max(timestampMs, found?.timestampMs ?? 0), headers);
+    };
+  };
+}
+
+export function tableJoinMerge(store: StoreDefinition<TableStore> | undefined, oldValues: OldValues): Operator {
+  return (step) => {
+    if (!store) return step.forward;
+    const writer = new TableWriter(step, store, oldValues);
+    return (key, changed, timestampMs, headers) => {
+      const { newValue, oldValue } = changed as Change;
+      writer.write(
+        key,
+        { id: writer.store.idOf(key), value: newValue, timestampMs, recordMs: timestampMs, headers },
+        oldValue,
+      );
+    };
+  };
+}
+
+export function joinedView(left: TableView, right: TableView, row: Joiner): TableView {
+  return {
+    stores: [...left.stores, ...right.stores],
+    open(task) {
+      const leftOf = left.open(task);
+      const rightOf = right.open(task);
+      return (key) => {
+        const a = leftOf(key);
+        const b = rightOf(key);
+        const value = row(a && a.value, b && b.value, key);
+        return value === null ? null : { value, timestampMs: Math.max(a?.timestampMs ?? -1, b?.timestampMs ?? -1) };
+      };
+    },
+  };
+}

@@ -1,0 +1,68 @@
+// Aggregation in tumbling and hopping windows. Source: KStreamWindowAggregate.
+import { synchronous } from "../errors";
+import type { Operator, Step } from "../graph/step";
+import { windowed } from "../serdes/windowed";
+import type { Mark } from "../stores/definition";
+import type { SegmentedRecords, WindowRecords } from "../stores/window-store";
+import type { Aggregation } from "./aggregate";
+import { FinalResults } from "./final-results";
+import { TableWriter } from "./table-store";
+import type { TimeWindows } from "./windows";
+
+export interface WindowedAggregation<S extends SegmentedRecords> extends Aggregation<S> {
+  readonly emitsOnClose: boolean;
+  /** The position among the streams of a cogroup, each of which has its own stream time. */
+  readonly input: number;
+}
+
+/** What every windowed aggregation needs in a task. Its stream time is committed, so closed windows stay closed after a restart. */
+export function openWindows<S extends SegmentedRecords>(
+  step: Step,
+  { store, oldValues, emitsOnClose, input }: WindowedAggregation<S>,
+  closesAfterMs: number,
+): { writer: TableWriter<S>; streamTime: Mark; finals: FinalResults | undefined } {
+  const writer = new TableWriter(step, store, oldValues, emitsOnClose);
+  return {
+    writer,
+    streamTime: step.task.mark(`${store.name}#time${input}`, -1),
+    finals: emitsOnClose ? new FinalResults(step, writer.store, store.name, closesAfterMs) : undefined,
+  };
+}
+
+export function timeAggregate(aggregation: WindowedAggregation<WindowRecords>, windows: TimeWindows): Operator {
+  const { initializer, aggregator } = aggregation;
+  const { sizeMs, advanceMs, graceMs } = windows;
+  return (step) => {
+    const { writer, streamTime, finals } = openWindows(step, aggregation, sizeMs);
+    const { counters } = step.task;
+    return (key, input, recordMs, headers) => {
+      if (key === null) return void counters.droppedInvalid++;
+      const storeKey = writer.store.keys.storeKey(key);
+      if (recordMs > streamTime.value) streamTime.value = recordMs;
+      const closeMs = streamTime.value - graceMs;
+      try {
+        const firstMs = Math.floor(Math.max(0, recordMs - sizeMs + advanceMs) / advanceMs) * advanceMs;
+        for (let startMs = firstMs; startMs <= recordMs; startMs += advanceMs) {
+          if (startMs + sizeMs <= closeMs) {
+            counters.droppedLate++;
+            continue;
+          }
+          const id = writer.store.startId(storeKey, startMs);
+          const old = writer.get(id);
+          const forwardedOld = writer.needsOldValue ? (writer.get(id)?.value ?? initializer()) : null;
+          const value = synchronous(aggregator(key, input, old ? old.value : synchronous(initializer())));
+          const timestampMs = old && old.timestampMs > recordMs ? old.timestampMs : recordMs;
+          finals?.add(startMs);
+          writer.write(
+            windowed(key, startMs, startMs + sizeMs),
+            { id, value, timestampMs, recordMs, headers },
+            forwardedOld,
+          );
+        }
+      } finally {
+        // A record that is skipped has still closed windows, which may expire at the next commit.
+        finals?.emit(closeMs, headers);
+      }
+    };
+  };
+}

@@ -1,0 +1,94 @@
+// The records of a left or outer join that wait for a partner. They are emitted alone when their window has closed.
+// An id is the timestamp, the side and the key. A value is a list in the format of Java's ListSerializer, whose items are the side
+// and a record's value. Source: KStreamKStreamJoin, ListValueStore.
+import { ByteReader, ByteWriter, int64Key, int64OfKey } from "../bytes/binary";
+import type { StoreKey } from "../ports";
+import { NO_HEADERS } from "../stores/definition";
+import type { InternalRecords } from "../stores/key-value-store";
+import { valueOf } from "../stores/layout";
+import type { JoinWindows } from "./windows";
+
+const VARIABLE_SIZE = 1;
+
+function idOf(key: StoreKey, isLeft: boolean, timestampMs: number): StoreKey {
+  return int64Key(timestampMs) + (isLeft ? "\x01" : "\0") + key;
+}
+
+function itemsOf(stored: Uint8Array): Uint8Array[] {
+  const reader = new ByteReader(valueOf(stored));
+  reader.int8();
+  return Array.from({ length: reader.int32() }, () => reader.sized()!);
+}
+
+export interface Unmatched {
+  readonly key: StoreKey;
+  readonly isLeft: boolean;
+  readonly timestampMs: number;
+  readonly data: Uint8Array;
+}
+
+export class UnmatchedRecords {
+  /**
+   * The store is not searched until the window of this timestamp has closed. As in Java, it is that of the last record that a search
+   * has seen, so searches are rare and results may come up to a window later than they could.
+   */
+  private nextMs = Infinity;
+
+  constructor(
+    private readonly store: InternalRecords,
+    private readonly windows: JoinWindows,
+  ) {
+    for (const [id] of store.layout.bytes.range({})) {
+      this.nextMs = int64OfKey(id, 0);
+      break;
+    }
+  }
+
+  add({ key, isLeft, timestampMs, data }: Unmatched): void {
+    const id = idOf(key, isLeft, timestampMs);
+    const stored = this.store.layout.get(id);
+    const earlier = stored ? itemsOf(stored) : [];
+    const list = new ByteWriter().int8(VARIABLE_SIZE).int32(earlier.length + 1);
+    for (const item of earlier) list.sized(item);
+    list
+      .int32(1 + data.length)
+      .int8(Number(isLeft))
+      .raw(data);
+    this.store.putBytes(id, list.finish(), timestampMs, NO_HEADERS);
+    this.nextMs = Math.min(this.nextMs, timestampMs);
+  }
+
+  /** Forgets records that have found a partner. */
+  remove(key: StoreKey, isLeft: boolean, timestampMs: number, recordMs: number): void {
+    const id = idOf(key, isLeft, timestampMs);
+    if (this.store.layout.get(id)) this.store.putBytes(id, null, recordMs, NO_HEADERS);
+  }
+
+  isDue(isLeft: boolean, streamTimeMs: number): boolean {
+    return this.isClosed(this.nextMs, isLeft, streamTimeMs);
+  }
+
+  emitClosed(streamTimeMs: number, emit: (record: Unmatched) => void): void {
+    let isLeftOpen = false;
+    let isRightOpen = false;
+    this.nextMs = Infinity;
+    for (const [id, stored] of this.store.layout.bytes.range({})) {
+      const timestampMs = (this.nextMs = int64OfKey(id, 0));
+      if (isLeftOpen && isRightOpen) return;
+      const isLeft = id[8] === "\x01";
+      if (this.isClosed(timestampMs, isLeft, streamTimeMs)) {
+        for (const item of itemsOf(stored)) emit({ key: id.slice(9), isLeft, timestampMs, data: item.slice(1) });
+        this.store.putBytes(id, null, streamTimeMs, NO_HEADERS);
+        continue;
+      }
+      if (isLeft) isLeftOpen = true;
+      else isRightOpen = true;
+      if (isLeftOpen && isRightOpen && itemsOf(stored).length > 1) return;
+    }
+  }
+
+  private isClosed(timestampMs: number, isLeft: boolean, streamTimeMs: number): boolean {
+    const { afterMs, beforeMs, graceMs } = this.windows;
+    return timestampMs + (isLeft ? afterMs : beforeMs) + graceMs < streamTimeMs;
+  }
+}

@@ -1,0 +1,76 @@
+import { toBytes } from "../bytes/text";
+import { abandon, isPromise, UsageError } from "../errors";
+import type { Header } from "../ports";
+
+/** Where a key or value is written or read. */
+export interface SerdeContext {
+  readonly topic: string;
+  readonly isKey: boolean;
+  /** The record's headers, which `serialize` may change. A store has none. */
+  readonly headers?: Header[];
+}
+
+/** How a topology uses a serde. */
+export interface PrepareContext {
+  readonly topic: string;
+  readonly isKey: boolean;
+  /** A store reads and writes, and cannot wait for either. */
+  readonly use: "source" | "sink" | "store";
+  /** The first input topic that the topology reads with this serde. */
+  readonly sourceTopic?: string | undefined;
+}
+
+/**
+ * Converts keys or values to and from bytes; the serdes of `moldau/client` and `moldau/serdes` fit. A topology never passes null to a
+ * serde: null is written as null and read as null. Strings are written as UTF-8. Only sources and sinks wait for promises.
+ */
+export interface Serde<T> {
+  serialize(value: T, context: SerdeContext): Uint8Array | string | null | Promise<Uint8Array | string | null>;
+  deserialize(bytes: Uint8Array | null, context: SerdeContext): T | Promise<T>;
+  /** Called once for each use before processing starts. The result, which should be synchronous, replaces this serde. */
+  prepare?(context: PrepareContext): PromiseLike<Serde<T>>;
+}
+
+export type AnySerde = Serde<unknown>;
+
+/** What the library knows about its own serdes. */
+export interface BuiltInSerde<T> extends Serde<T> {
+  /** Whether the value is immutable and is read back as it was written, so that a cache can keep it without serializing it. */
+  isExact?(value: unknown): boolean;
+  /** The part of a serialized key that chooses its partition. */
+  partitionKey?(key: Uint8Array): Uint8Array;
+}
+
+/** A serde around another one, which is prepared with it. */
+export function wrapping<T, R>(inner: Serde<T>, wrap: (inner: Serde<T>) => BuiltInSerde<R>): Serde<R> {
+  if (!inner.prepare) return wrap(inner);
+  return { prepare: (context) => inner.prepare!(context).then(wrap), ...wrap(inner) };
+}
+
+function now<T>(result: T | Promise<T>, { topic, isKey }: SerdeContext): T {
+  if (!isPromise(result)) return result;
+  abandon(result);
+  throw new UsageError(
+    `the ${isKey ? "key" : "value"} serde for ${topic} returned a promise, but stores and windowed keys need a synchronous serde. ` +
+      "Give it a prepare method. If it has one, restart the application so that it loads new schemas.",
+  );
+}
+
+/** Writing undefined as null would delete keys by accident. */
+export function defined<T>(value: T, { isKey }: SerdeContext): T {
+  if (value !== undefined) return value;
+  throw new TypeError(`the ${isKey ? "key" : "value"} is undefined; use null for none`);
+}
+
+export function serializeNow<T>(serde: Serde<T>, value: T | null, context: SerdeContext): Uint8Array | string | null {
+  return value === null ? null : now(serde.serialize(defined(value, context), context), context);
+}
+
+export function bytesNow<T>(serde: Serde<T>, value: T | null, context: SerdeContext): Uint8Array | null {
+  const data = serializeNow(serde, value, context);
+  return data === null ? null : toBytes(data);
+}
+
+export function deserializeNow<T>(serde: Serde<T>, bytes: Uint8Array | null, context: SerdeContext): T | null {
+  return bytes === null ? null : now(serde.deserialize(bytes, context), context);
+}

@@ -1,0 +1,66 @@
+import type { ByteStore, Header, InputRecord, StorePlan, StoreView } from "../ports";
+import type { Codec, Format } from "../serdes/codec";
+
+export const NO_HEADERS: readonly Header[] = Object.freeze([]);
+
+/** A number that is committed with the task's offsets, such as the stream time of an operator. */
+export interface Mark {
+  value: number;
+}
+
+/** The sum of a task's caches. */
+export interface CacheBudget {
+  bytes: number;
+  bytesMax: number;
+}
+
+/** What stores and operators share within a task. */
+export interface RecordScope {
+  /** The input record that caused the current work; undefined in a punctuator. */
+  record: InputRecord | undefined;
+  /** The timestamp and headers of the record in the current processor. */
+  timestampMs: number;
+  headers: readonly Header[];
+  readonly cache: CacheBudget;
+  codec(format: Format): Codec;
+  mark(name: string, initial: number): Mark;
+}
+
+/** Sends a record to the task's partition of a changelog. */
+export type Changelog = (
+  key: string,
+  value: Uint8Array | null,
+  timestampMs: number,
+  headers: readonly Header[],
+) => void;
+
+export interface StoreContext {
+  readonly scope: RecordScope;
+  readonly bytes: ByteStore;
+  readonly log: Changelog;
+}
+
+/** A store within a task. */
+export interface OpenStore {
+  /** What processors and queries use; undefined for a store that only its operator understands. */
+  readonly api: StoreView | undefined;
+  /** Writes and forwards the cached updates. Returns whether there were any. */
+  flushCache(): boolean;
+  /** Drops clean cache entries until this fraction of the cache's size is left. */
+  shrinkCache(fraction: number): void;
+  /** Called before each commit, after the caches are flushed. */
+  checkpoint(): void;
+}
+
+/** A store of a topology. */
+export interface StoreDefinition<S extends OpenStore = OpenStore> {
+  readonly name: string;
+  readonly kind: StorePlan["kind"];
+  readonly layout: string;
+  readonly storage: StorePlan["storage"];
+  /** Undefined if logging is disabled. */
+  readonly changelogConfigs: Readonly<Record<string, string>> | undefined;
+  readonly formats: { readonly key: Format; readonly value: Format };
+  open(context: StoreContext): S;
+  restore(bytes: ByteStore, records: readonly InputRecord[]): void;
+}

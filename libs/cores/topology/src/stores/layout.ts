@@ -1,0 +1,66 @@
+// How the records of a changelog are arranged in a ByteStore. An id is the key of a changelog record.
+import { readInt64, writeInt64 } from "../bytes/binary";
+import { toStoreKey } from "../bytes/text";
+import type { ByteStore, InputRecord, StoreKey } from "../ports";
+
+export type StoredEntry = readonly [id: StoreKey, stored: Uint8Array];
+
+export interface Layout {
+  get(id: StoreKey): Uint8Array | undefined;
+  write(id: StoreKey, stored: Uint8Array | undefined): void;
+  /** Advances the time by which entries expire. */
+  observe(id: StoreKey): void;
+  isLive(id: StoreKey): boolean;
+  /** Saves that time, and deletes expired entries. */
+  checkpoint(): void;
+}
+
+/** A stored value is the record's timestamp followed by its value. */
+export function stamp(timestampMs: number, value: Uint8Array | null): Uint8Array | undefined {
+  if (value === null) return undefined;
+  const stored = new Uint8Array(8 + value.length);
+  writeInt64(stored, 0, timestampMs);
+  stored.set(value, 8);
+  return stored;
+}
+
+export function timestampOf(stored: Uint8Array): number {
+  return readInt64(stored, 0);
+}
+
+export function valueOf(stored: Uint8Array): Uint8Array {
+  // V8 keeps up to 64 bytes inside the array object. A view would move them out, which costs more than a copy.
+  return stored.length <= 64 ? stored.slice(8) : stored.subarray(8);
+}
+
+/** Entries are stored under their ids, and never expire. */
+export class PlainLayout implements Layout {
+  constructor(readonly bytes: ByteStore) {}
+
+  get(id: StoreKey): Uint8Array | undefined {
+    return this.bytes.get(id);
+  }
+
+  write(id: StoreKey, stored: Uint8Array | undefined): void {
+    if (stored) this.bytes.put(id, stored);
+    else this.bytes.delete(id);
+  }
+
+  observe(): void {}
+
+  isLive(): boolean {
+    return true;
+  }
+
+  checkpoint(): void {}
+}
+
+export function restoreInto(layout: Layout, records: readonly InputRecord[]): void {
+  for (const { key, value, timestampMs } of records) {
+    if (key === null) continue;
+    const id = toStoreKey(key);
+    layout.observe(id);
+    layout.write(id, stamp(timestampMs, value));
+  }
+  layout.checkpoint();
+}

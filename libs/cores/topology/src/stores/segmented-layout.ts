@@ -1,0 +1,169 @@
+// Windows and sessions. An id is the key, a time (the start of a window, the end of a session) and a suffix (a sequence number, the
+// start of a session). Entries are grouped into segments of time, so that the expired ones are the first of the store:
+//
+//   0                                    -> observed time, segment length
+//   1, segment, delimited key, time, suffix -> stored value
+//   2, time, suffix, key                 -> nothing; only in stores that emit final results, which need the order of time
+import { ByteReader, ByteWriter, delimited, int64Key, int64OfKey, undelimited } from "../bytes/binary";
+import type { ByteStore, KeyRange, StoreKey } from "../ports";
+import type { Layout, StoredEntry } from "./layout";
+
+const META = "\0";
+const DATA = "\x01";
+const INDEX = "\x02";
+const NOTHING = new Uint8Array(0);
+/** The tag and the segment. */
+const PREFIX_LENGTH = 9;
+const SEGMENT_MS_MIN = 60_000;
+/** With more segments than this in a range, it is cheaper to look for those that exist. */
+const SEGMENTS_TRIED_MAX = 4;
+/** A checkpoint deletes this many entries, and two for each write, so that expiry keeps up but never delays a commit for long. */
+const DELETES_MIN = 1000;
+
+export interface SegmentedOptions {
+  readonly retentionMs: number;
+  readonly suffixLength: number;
+  readonly isIndexed: boolean;
+}
+
+export class SegmentedLayout implements Layout {
+  private readonly segmentMs: number;
+  private readonly tailLength: number;
+  private observedMs = -1;
+  private savedMs = -1;
+  /** Ahead of `observedMs` while a cache has written entries that it has not flushed. */
+  private latestMs = -1;
+  /** All earlier segments have been deleted. */
+  private firstSegment = 0;
+  private writes = 0;
+
+  constructor(
+    private readonly bytes: ByteStore,
+    private readonly options: SegmentedOptions,
+  ) {
+    this.tailLength = 8 + options.suffixLength;
+    // A store keeps its segment length, so the application may change the retention.
+    const meta = bytes.get(META);
+    const reader = meta && new ByteReader(meta);
+    if (reader) this.observedMs = this.savedMs = this.latestMs = reader.int64();
+    this.segmentMs = reader?.int64() ?? Math.max(Math.ceil(options.retentionMs / 2), SEGMENT_MS_MIN);
+  }
+
+  /** Reads do not return entries with an earlier time. */
+  get firstLiveMs(): number {
+    return Math.max(0, this.observedMs - this.options.retentionMs + 1);
+  }
+
+  keyOf(id: StoreKey): StoreKey {
+    return id.slice(0, -this.tailLength);
+  }
+
+  timeOf(id: StoreKey): number {
+    return int64OfKey(id, id.length - this.tailLength);
+  }
+
+  isLive(id: StoreKey): boolean {
+    return this.timeOf(id) >= this.firstLiveMs;
+  }
+
+  get(id: StoreKey): Uint8Array | undefined {
+    const timeMs = this.timeOf(id);
+    return timeMs < this.firstLiveMs ? undefined : this.bytes.get(this.locate(id, timeMs));
+  }
+
+  write(id: StoreKey, stored: Uint8Array | undefined): void {
+    const timeMs = this.timeOf(id);
+    if (stored && this.segmentOf(timeMs) < this.firstSegment) return;
+    if (timeMs > this.latestMs) this.latestMs = timeMs;
+    this.writes++;
+    if (stored) this.bytes.put(this.locate(id, timeMs), stored);
+    else this.bytes.delete(this.locate(id, timeMs));
+    if (!this.options.isIndexed) return;
+    const indexKey = INDEX + id.slice(-this.tailLength) + this.keyOf(id);
+    if (stored) this.bytes.put(indexKey, NOTHING);
+    else this.bytes.delete(indexKey);
+  }
+
+  observe(id: StoreKey): void {
+    const timeMs = this.timeOf(id);
+    if (timeMs > this.observedMs) this.observedMs = timeMs;
+  }
+
+  /** The entries of a key in the order of time, including expired ones that have not been deleted. */
+  fetch(key: StoreKey, fromMs: number, toMs: number): StoredEntry[] {
+    const found: StoredEntry[] = [];
+    const firstMs = Math.max(fromMs, 0);
+    const lastMs = Math.min(toMs, this.latestMs);
+    if (firstMs > lastMs) return found;
+    const keyPart = delimited(key);
+    const last = this.segmentOf(lastMs);
+    for (let segment = this.segmentOf(firstMs); segment <= last; segment++) {
+      if (last - segment >= SEGMENTS_TRIED_MAX) segment = this.existingSegment(segment);
+      if (segment > last) break;
+      const prefix = DATA + int64Key(segment) + keyPart;
+      const range = { from: prefix + int64Key(firstMs), to: prefix + int64Key(lastMs + 1) };
+      for (const [location, stored] of this.bytes.range(range))
+        found.push([key + location.slice(prefix.length), stored]);
+    }
+    return found;
+  }
+
+  /** The live entries of all keys, ordered by segment, key and time. */
+  *scan(fromMs: number, toMs: number): Iterable<StoredEntry> {
+    const firstMs = Math.max(fromMs, this.firstLiveMs);
+    const lastMs = Math.min(toMs, this.latestMs);
+    if (firstMs > lastMs) return;
+    const range = { from: DATA + int64Key(this.segmentOf(firstMs)), to: DATA + int64Key(this.segmentOf(lastMs) + 1) };
+    for (const [location, stored] of this.bytes.range(range)) {
+      const id = undelimited(location.slice(PREFIX_LENGTH, -this.tailLength)) + location.slice(-this.tailLength);
+      const timeMs = this.timeOf(id);
+      if (timeMs >= firstMs && timeMs <= lastMs) yield [id, stored];
+    }
+  }
+
+  /** The entries of an indexed store from a time on, including those that have expired since the last checkpoint. */
+  *scanByTime(fromMs: number): Iterable<StoredEntry> {
+    for (const [indexKey] of this.bytes.range({ from: INDEX + int64Key(Math.max(fromMs, 0)) })) {
+      const id = indexKey.slice(1 + this.tailLength) + indexKey.slice(1, 1 + this.tailLength);
+      const stored = this.bytes.get(this.locate(id, this.timeOf(id)));
+      if (stored) yield [id, stored];
+    }
+  }
+
+  checkpoint(): void {
+    if (this.observedMs !== this.savedMs) {
+      this.savedMs = this.observedMs;
+      this.bytes.put(META, new ByteWriter().int64(this.observedMs).int64(this.segmentMs).finish());
+    }
+    const count = DELETES_MIN + 2 * this.writes;
+    this.writes = 0;
+    const firstLive = this.segmentOf(this.observedMs - this.options.retentionMs);
+    if (firstLive <= this.firstSegment) return;
+    const isDataGone = this.deleteSome({ from: DATA, to: DATA + int64Key(firstLive) }, count);
+    const isIndexGone = this.deleteSome({ from: INDEX, to: INDEX + int64Key(firstLive * this.segmentMs) }, count);
+    if (isDataGone && isIndexGone) this.firstSegment = firstLive;
+  }
+
+  /** Returns whether the range is empty afterwards. */
+  private deleteSome(range: KeyRange, count: number): boolean {
+    const locations: StoreKey[] = [];
+    for (const [location] of this.bytes.range(range)) if (locations.push(location) === count) break;
+    for (const location of locations) this.bytes.delete(location);
+    return locations.length < count;
+  }
+
+  private existingSegment(from: number): number {
+    for (const [location] of this.bytes.range({ from: DATA + int64Key(from), to: INDEX })) {
+      return int64OfKey(location, 1);
+    }
+    return Infinity;
+  }
+
+  private segmentOf(timeMs: number): number {
+    return Math.floor(timeMs / this.segmentMs);
+  }
+
+  private locate(id: StoreKey, timeMs: number): StoreKey {
+    return DATA + int64Key(this.segmentOf(timeMs)) + delimited(this.keyOf(id)) + id.slice(-this.tailLength);
+  }
+}

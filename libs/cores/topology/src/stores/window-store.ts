@@ -1,0 +1,158 @@
+import { int32Key, int64Key, int64OfKey } from "../bytes/binary";
+import type { Header, StoreKey, WindowEntry } from "../ports";
+import type { Formats } from "../serdes/codec";
+import type { Window, Windowed } from "../serdes/windowed";
+import type { SessionStore, WindowStore } from "./api";
+import { type Mark, NO_HEADERS, type StoreContext } from "./definition";
+import type { StoredEntry } from "./layout";
+import { RecordStore } from "./record-store";
+import { SegmentedLayout } from "./segmented-layout";
+
+type Entry = WindowEntry<unknown, unknown>;
+
+function checkedTime(timeMs: number): number {
+  if (Number.isSafeInteger(timeMs) && timeMs >= 0) return timeMs;
+  throw new RangeError(`the time of a window must be an integer that is not negative, but is ${timeMs}`);
+}
+
+/** What window and session stores share. The keys of their tables are `Windowed`. */
+export abstract class SegmentedRecords extends RecordStore<SegmentedLayout> {
+  abstract windowOf(id: StoreKey): Window;
+  abstract windowId(key: StoreKey, window: Window): StoreKey;
+
+  override idOf(key: unknown): StoreKey {
+    return this.windowId(this.keys.storeKey((key as Windowed<unknown>).key), (key as Windowed<unknown>).window);
+  }
+
+  override keyOf(id: StoreKey): Windowed<unknown> {
+    return { key: this.keys.decodeKey(this.layout.keyOf(id)), window: this.windowOf(id) };
+  }
+
+  /** The entries of a key in the order of time. As in Java, an expired entry is found for as long as it is cached. */
+  fetch(key: StoreKey, fromMs: number, toMs: number): StoredEntry[] {
+    const layout = this.current();
+    if (!this.isCached) return layout.fetch(key, Math.max(fromMs, layout.firstLiveMs), toMs);
+    return layout.fetch(key, fromMs, toMs).filter(([id]) => layout.isLive(id) || this.isInCache(id));
+  }
+
+  protected *entriesOf(stored: Iterable<StoredEntry>): Iterable<Entry> {
+    for (const [id, value] of stored) yield { ...this.keyOf(id), ...this.decode(value) };
+  }
+
+  protected putByProcessor(id: StoreKey, value: unknown): void {
+    const { timestampMs, headers } = this.scope;
+    this.put({ id, value, timestampMs, recordMs: timestampMs, headers });
+  }
+}
+
+export interface WindowStoreShape {
+  readonly name: string;
+  readonly sizeMs: number;
+  readonly retentionMs: number;
+  readonly retainsDuplicates: boolean;
+  readonly isIndexed: boolean;
+}
+
+export function windowLayout(bytes: StoreContext["bytes"], { retentionMs, isIndexed }: WindowStoreShape) {
+  // Java's time-ordered window store keeps entries one millisecond longer than its other stores.
+  return new SegmentedLayout(bytes, { retentionMs: retentionMs + Number(isIndexed), suffixLength: 4, isIndexed });
+}
+
+const NO_SEQUENCE = int32Key(0);
+
+/** An id is the key, the window's start and a sequence number. Source: WindowKeySchema. */
+export class WindowRecords extends SegmentedRecords {
+  readonly api: WindowStore<unknown, unknown> = {
+    kind: "window",
+    get: (key, startMs) => this.peek(this.startId(this.keys.storeKey(key), startMs))?.value ?? null,
+    fetch: (key, { fromMs = 0, toMs = Infinity } = {}) =>
+      this.entriesOf(this.fetch(this.keys.storeKey(key), fromMs, toMs)),
+    backwardFetch: (key, { fromMs = 0, toMs = Infinity } = {}) =>
+      this.entriesOf(this.fetch(this.keys.storeKey(key), fromMs, toMs).reverse()),
+    fetchAll: ({ fromMs = 0, toMs = Infinity } = {}) => this.entriesOf(this.current().scan(fromMs, toMs)),
+    all: () => this.api.fetchAll(),
+    put: (key, value, startMs) => {
+      const storeKey = this.keys.storeKey(key);
+      if (this.sequence) this.append(storeKey, value, checkedTime(startMs), this.scope.timestampMs, NO_HEADERS);
+      else this.putByProcessor(this.startId(storeKey, checkedTime(startMs)), value);
+    },
+  };
+  private readonly sizeMs: number;
+  private readonly sequence: Mark | undefined;
+
+  constructor(context: StoreContext, formats: Formats, shape: WindowStoreShape, isCached: boolean) {
+    super(context, formats, windowLayout(context.bytes, shape), isCached && !shape.retainsDuplicates);
+    this.sizeMs = shape.sizeMs;
+    this.sequence = shape.retainsDuplicates ? context.scope.mark(`${shape.name}#sequence`, 0) : undefined;
+  }
+
+  startId(key: StoreKey, startMs: number): StoreKey {
+    return key + int64Key(startMs) + NO_SEQUENCE;
+  }
+
+  windowId(key: StoreKey, window: Window): StoreKey {
+    return this.startId(key, window.startMs);
+  }
+
+  windowOf(id: StoreKey): Window {
+    const startMs = this.layout.timeOf(id);
+    return { startMs, endMs: startMs + this.sizeMs };
+  }
+
+  /** Adds a value to a store that retains duplicates. */
+  append(key: StoreKey, value: unknown, startMs: number, timestampMs: number, headers: readonly Header[]): void {
+    const data = this.values.bytes(value);
+    const sequence = this.sequence!;
+    sequence.value = (sequence.value + 1) & 0x7fff_ffff;
+    const id = key + int64Key(startMs) + int32Key(sequence.value);
+    if (data) this.putBytes(id, data, timestampMs, headers);
+    else this.log(id, null, timestampMs, headers);
+  }
+}
+
+export interface SessionStoreShape {
+  readonly retentionMs: number;
+  readonly isIndexed: boolean;
+}
+
+export function sessionLayout(bytes: StoreContext["bytes"], { retentionMs, isIndexed }: SessionStoreShape) {
+  return new SegmentedLayout(bytes, { retentionMs, suffixLength: 8, isIndexed });
+}
+
+/** An id is the key, the session's end and its start. Source: SessionKeySchema. */
+export class SessionRecords extends SegmentedRecords {
+  readonly api: SessionStore<unknown, unknown> = {
+    kind: "session",
+    get: (key, window) => this.peek(this.idOf({ key, window }))?.value ?? null,
+    fetch: (key) => this.api.findSessions(key, {}),
+    findSessions: (key, { fromMs = 0, toMs = Infinity }) =>
+      this.entriesOf(this.overlapping(this.keys.storeKey(key), fromMs, toMs)),
+    all: () => this.entriesOf(this.current().scan(0, Infinity)),
+    put: (key, value, window) => {
+      if (checkedTime(window.startMs) > checkedTime(window.endMs))
+        throw new RangeError("the session ends before it starts");
+      this.putByProcessor(this.idOf({ key, window }), value);
+    },
+    remove: (key, window) => this.api.put(key, null, window),
+  };
+
+  constructor(context: StoreContext, formats: Formats, shape: SessionStoreShape, isCached: boolean) {
+    super(context, formats, sessionLayout(context.bytes, shape), isCached);
+  }
+
+  windowId(key: StoreKey, { startMs, endMs }: Window): StoreKey {
+    return key + int64Key(endMs) + int64Key(startMs);
+  }
+
+  windowOf(id: StoreKey): Window {
+    return { startMs: int64OfKey(id, id.length - 8), endMs: this.layout.timeOf(id) };
+  }
+
+  override forwardedTime(id: StoreKey): number {
+    return this.layout.timeOf(id);
+  }
+
+  overlapping(key: StoreKey, fromMs: number, toMs: number): StoredEntry[] {
+    return this.fetch(key, fromMs, Infinity).filter(([id]) => this.windowOf(id).startMs <= toMs);
+  }
+}

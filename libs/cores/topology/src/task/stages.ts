@@ -1,0 +1,101 @@
+// Asynchronous steps cut a task into stages. Everything that passes from one stage to the next waits in one queue, in the order in
+// which a synchronous task would have done it. A slow call therefore changes no result, and makes no record late.
+import type { Node } from "../graph/graph";
+import type { OrderedQueue, Pending, Receiver, TaskContext } from "../graph/step";
+import { usersOfStores } from "../graph/subtopologies";
+import type { InputRecord } from "../ports";
+import { Fifo } from "./collections";
+import { bytesOfRecord } from "./input-queue";
+
+/** The task takes no input while a queue holds this much behind an unfinished call. */
+const QUEUED_BYTES_MAX = 4 * 1024 * 1024;
+const SLOT_BYTES = 256;
+
+interface Slot {
+  action: (() => void) | undefined;
+  readonly record: InputRecord | undefined;
+  readonly streamTimeMs: number;
+  readonly bytes: number;
+}
+
+export class StageQueue implements OrderedQueue, Pending {
+  readonly deadlineMs = Infinity;
+  private slots = new Fifo<Slot>();
+  private bytes = 0;
+
+  constructor(private readonly task: TaskContext) {}
+
+  get isIdle(): boolean {
+    return this.slots.length === 0;
+  }
+
+  get isFull(): boolean {
+    return this.bytes >= QUEUED_BYTES_MAX;
+  }
+
+  reserve(): (action: () => void) => void {
+    const { record, streamTimeMs } = this.task;
+    const slot: Slot = {
+      action: undefined,
+      record,
+      streamTimeMs,
+      bytes: SLOT_BYTES + (record ? bytesOfRecord(record) : 0),
+    };
+    this.slots.push(slot);
+    this.bytes += slot.bytes;
+    return (action) => (slot.action = action);
+  }
+
+  /** A receiver whose records do not overtake those in the queue. */
+  behind(receiver: Receiver): Receiver {
+    return (key, value, timestampMs, headers) => {
+      if (this.isIdle) receiver(key, value, timestampMs, headers);
+      else this.reserve()(() => receiver(key, value, timestampMs, headers));
+    };
+  }
+
+  poll(): void {
+    const { task } = this;
+    const { streamTimeMs } = task;
+    for (let slot = this.slots.at(0); slot?.action; slot = this.slots.at(0)) {
+      this.slots.shift();
+      this.bytes -= slot.bytes;
+      task.record = slot.record;
+      task.streamTimeMs = slot.streamTimeMs;
+      slot.action();
+    }
+    task.streamTimeMs = streamTimeMs;
+  }
+
+  close(): void {
+    this.slots = new Fifo();
+  }
+}
+
+/**
+ * The stage of each step: the number of asynchronous steps before it. Steps that share a store get the same stage, so that a lookup
+ * does not see later updates. That is impossible if a store is used before and after one asynchronous step; stores are then ignored.
+ */
+export function stagesOf(nodes: readonly Node[]): ReadonlyMap<Node, number> {
+  const asyncSteps = nodes.filter((node) => node.isAsync).length;
+  const assign = (groups: readonly (readonly Node[])[]) => {
+    const stages = new Map(nodes.map((node) => [node, 0]));
+    for (let hasChanged = asyncSteps > 0; hasChanged;) {
+      hasChanged = false;
+      const raise = (node: Node, stage: number) => {
+        if (stage <= stages.get(node)!) return;
+        stages.set(node, stage);
+        hasChanged = true;
+      };
+      for (const node of nodes)
+        for (const child of node.children) raise(child, stages.get(node)! + (node.isAsync ? 1 : 0));
+      for (const group of groups) {
+        const highest = Math.max(...group.map((node) => stages.get(node)!));
+        if (highest > asyncSteps) return undefined;
+        for (const node of group) raise(node, highest);
+      }
+    }
+    return stages;
+  };
+  return assign([...usersOfStores(nodes).values()]) ?? assign([])!;
+}

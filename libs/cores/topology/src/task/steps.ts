@@ -1,0 +1,145 @@
+import { messageOf, StreamsError } from "../errors";
+import type { Node } from "../graph/graph";
+import type { Cancellable, Pending, PunctuationType, Receiver, Step } from "../graph/step";
+import { NO_HEADERS } from "../stores/definition";
+import { Punctuators } from "./punctuators";
+import { StageQueue } from "./stages";
+import type { TaskScope } from "./task-scope";
+
+function toAll(receivers: readonly Receiver[]): Receiver {
+  if (receivers.length === 1) return receivers[0]!;
+  return (key, value, timestampMs, headers) => {
+    for (let i = 0; i < receivers.length; i++) receivers[i]!(key, value, timestampMs, headers);
+  };
+}
+
+/** The operators of one task, connected to each other. */
+export class Steps {
+  readonly streamTime = new Punctuators();
+  readonly wallClock = new Punctuators();
+  readonly pending: Pending[] = [];
+  private readonly receivers = new Map<Node, Receiver>();
+  private readonly queues: StageQueue[] = [];
+  private readonly starts: (() => void)[] = [];
+  private readonly closes: (() => void)[] = [];
+
+  constructor(
+    private readonly task: TaskScope,
+    private readonly stages: ReadonlyMap<Node, number>,
+  ) {}
+
+  start(nodes: readonly Node[]): void {
+    for (const node of nodes.toReversed()) this.receivers.set(node, this.create(node));
+    for (const start of this.starts) start();
+  }
+
+  /** Where the records of a source go. */
+  receiverOf(source: Node): Receiver {
+    return this.receivers.get(source)!;
+  }
+
+  /** Closes every step, and then throws the first error. */
+  close(): void {
+    for (const pending of this.pending) pending.close();
+    const errors: unknown[] = [];
+    for (const close of this.closes.splice(0)) {
+      try {
+        close();
+      } catch (error) {
+        errors.push(error);
+      }
+    }
+    if (errors.length > 0) throw errors[0];
+  }
+
+  private create(node: Node): Receiver {
+    const { task } = this;
+    const { label } = node;
+    const stage = this.stages.get(node)!;
+    const outputStage = node.isAsync ? stage + 1 : stage;
+    const children = new Map(
+      node.children.map((child) => [
+        child.name,
+        this.across(outputStage, this.stages.get(child)!, this.receivers.get(child)!),
+      ]),
+    );
+    const step: Step = {
+      task,
+      label,
+      children,
+      forward: toAll([...children.values()]),
+      queue: () => (node.isAsync ? this.queueAfter(stage) : this.newQueue()),
+      schedule: (intervalMs, type, punctuate) => this.schedule(node, intervalMs, type, punctuate),
+      onStart: (start) => this.starts.unshift(() => this.runStart(label, start)),
+      onClose: (close) => this.closes.push(close),
+      track: (pending) => this.pending.push(pending),
+    };
+    const receiver = node.operator(step);
+    // A step that only forwards cannot fail.
+    if (receiver === step.forward) return receiver;
+    const failureStage = node.sink ? "serialization" : "processing";
+    return (key, value, timestampMs, headers) => {
+      try {
+        receiver(key, value, timestampMs, headers);
+      } catch (error) {
+        task.fail(failureStage, label, error);
+      }
+    };
+  }
+
+  private runStart(step: string, start: () => void): void {
+    try {
+      start();
+    } catch (cause) {
+      throw new StreamsError(`Step ${step} failed to start: ${messageOf(cause)}`, { step, cause });
+    }
+  }
+
+  private schedule(
+    node: Node,
+    intervalMs: number,
+    type: PunctuationType,
+    punctuate: (ms: number) => void,
+  ): Cancellable {
+    const { task } = this;
+    let isCancelled = false;
+    const receiver = this.across(0, this.stages.get(node)!, (_key, _value, timestampMs) => {
+      try {
+        if (!isCancelled) punctuate(timestampMs);
+      } catch (error) {
+        task.fail("processing", node.label, error);
+      }
+    });
+    const run = (timestampMs: number) => {
+      task.record = undefined;
+      receiver(null, null, timestampMs, NO_HEADERS);
+    };
+    const schedule =
+      type === "streamTime"
+        ? this.streamTime.add(0, intervalMs, run)
+        : this.wallClock.add(task.nowMs + intervalMs, intervalMs, run);
+    return {
+      cancel() {
+        isCancelled = true;
+        schedule.cancel();
+      },
+    };
+  }
+
+  private across(fromStage: number, toStage: number, receiver: Receiver): Receiver {
+    return fromStage >= toStage
+      ? receiver
+      : this.queueAfter(fromStage).behind(this.across(fromStage + 1, toStage, receiver));
+  }
+
+  private queueAfter(stage: number): StageQueue {
+    while (this.queues.length <= stage) this.queues.push(this.newQueue());
+    return this.queues[stage]!;
+  }
+
+  private newQueue(): StageQueue {
+    const queue = new StageQueue(this.task);
+    this.pending.push(queue);
+    return queue;
+  }
+}

@@ -1,0 +1,129 @@
+import { recordKeyOf } from "../bytes/text";
+import { errorOf, messageOf, StreamsError, UsageError } from "../errors";
+import type { TaskContext } from "../graph/step";
+import type { InputRecord, OutputRecord, RecordFailure, TaskHost, TaskOptions } from "../ports";
+import type { Codec, Format, TopicRef } from "../serdes/codec";
+import {
+  type CacheBudget,
+  type Changelog,
+  type Mark,
+  NO_HEADERS,
+  type OpenStore,
+  type StoreDefinition,
+} from "../stores/definition";
+import { changelogOf } from "../stores/definitions";
+import { HostStore } from "../stores/host-store";
+
+/** What all tasks of a planned topology share. */
+export interface Application {
+  readonly applicationId: string;
+  readonly globalStores: ReadonlyMap<string, StoreDefinition>;
+  codec(format: Format): Codec;
+  topicName(topic: TopicRef): string;
+}
+
+/** The stores, clocks and counters of a task, and its way to the host. */
+export class TaskScope implements TaskContext {
+  record: InputRecord | undefined = undefined;
+  timestampMs = 0;
+  headers = NO_HEADERS;
+  nowMs = 0;
+  streamTimeMs = -1;
+  readonly applicationId: string;
+  readonly cache: CacheBudget;
+  readonly counters = { processed: 0, droppedLate: 0, droppedInvalid: 0 };
+  readonly marks = new Map<string, Mark>();
+  /** The marks of the last commit. */
+  readonly committedMarks = new Map<string, number>();
+  private readonly stores = new Map<StoreDefinition, OpenStore>();
+  private readonly sharedState = new Map<unknown, unknown>();
+
+  constructor(
+    private readonly application: Application,
+    readonly taskId: string,
+    readonly partition: number,
+    private readonly host: TaskHost,
+    private readonly options: TaskOptions,
+  ) {
+    this.applicationId = application.applicationId;
+    this.cache = { bytes: 0, bytesMax: options.cacheBytesMax };
+  }
+
+  codec(format: Format): Codec {
+    return this.application.codec(format);
+  }
+
+  topicName(topic: TopicRef): string {
+    return this.application.topicName(topic);
+  }
+
+  mark(name: string, initial: number): Mark {
+    if (!this.marks.has(name)) this.marks.set(name, { value: this.committedMarks.get(name) ?? initial });
+    return this.marks.get(name)!;
+  }
+
+  shared<T>(create: (task: TaskContext) => T): T {
+    if (!this.sharedState.has(create)) this.sharedState.set(create, create(this));
+    return this.sharedState.get(create) as T;
+  }
+
+  store<S extends OpenStore>(definition: StoreDefinition<S>): S {
+    if (!this.stores.has(definition)) {
+      const { name } = definition;
+      const bytes = new HostStore(name, this.host.store(name), this.application.globalStores.has(name));
+      this.stores.set(definition, definition.open({ scope: this, bytes, log: this.changelog(definition) }));
+    }
+    return this.stores.get(definition) as S;
+  }
+
+  globalStore(name: string): OpenStore | undefined {
+    const definition = this.application.globalStores.get(name);
+    return definition && this.store(definition);
+  }
+
+  partitionCount(topic: string): number {
+    try {
+      return this.host.partitionCount(topic);
+    } catch (cause) {
+      throw new StreamsError(`The partitions of topic ${topic} are unknown: ${messageOf(cause)}`, { cause });
+    }
+  }
+
+  send(record: OutputRecord): void {
+    try {
+      this.host.send(record);
+    } catch (cause) {
+      const message = `A record could not be sent to topic ${record.topic}: ${messageOf(cause)}`;
+      throw new StreamsError(message, { record: this.record, cause });
+    }
+  }
+
+  wake(): void {
+    this.host.wake();
+  }
+
+  fail(stage: RecordFailure["stage"], step: string, error: unknown): void {
+    if (error instanceof StreamsError) throw error;
+    const failure = { stage, step, record: this.record, error };
+    if (error instanceof UsageError || this.decide(failure) === "fail") throw errorOf(failure);
+    this.counters.droppedInvalid++;
+  }
+
+  /** An error of the handler must not reach the handler again as the failure of an earlier step. */
+  private decide(failure: RecordFailure): "fail" | "continue" {
+    try {
+      return this.options.onFailure(failure);
+    } catch (cause) {
+      const message = `${errorOf(failure).message}. The failure handler then threw: ${messageOf(cause)}`;
+      throw new StreamsError(message, { step: failure.step, record: failure.record, cause });
+    }
+  }
+
+  private changelog({ name, changelogConfigs }: StoreDefinition): Changelog {
+    if (!changelogConfigs) return () => {};
+    const topic = this.topicName(changelogOf(name));
+    const { partition } = this;
+    return (key, value, timestampMs, headers) =>
+      this.send({ topic, partition, timestampMs, key: recordKeyOf(key), value, headers });
+  }
+}
