@@ -15,6 +15,7 @@ export const programs = ["standalone", "controller", "broker", "coordinator", "g
 export const libraries = {
   client: "libs/sdk/client/src/index.ts",
   serdes: "libs/sdk/serdes/src/index.ts",
+  streams: "libs/sdk/streams/src/index.ts",
   testkit: "libs/testing/testkit/src/index.ts",
 };
 
@@ -74,6 +75,8 @@ export const bundled: readonly Bundled[] = [
   { modules: ["jose/jws/compact/verify"] },
   // Its binaries are packages of their own, one for each system.
   { modules: ["koffi"], external: ["@koromix/*"] },
+  // Like koffi. The stores hold bytes, so the native accelerator of its MessagePack codec is left out.
+  { modules: ["lmdb"], external: ["msgpackr-extract"] },
   { modules: ["node-forge"] },
   { modules: ["pino"] },
   { modules: ["pino-pretty"] },

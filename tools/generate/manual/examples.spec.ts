@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { compileFunction } from "node:vm";
 import * as client from "@moldau/client";
 import * as serdes from "@moldau/serdes";
+import * as streams from "@moldau/streams";
 import * as testkit from "@moldau/testkit";
 import * as kafkajs from "kafkajs";
 import ts from "typescript";
@@ -12,6 +13,7 @@ import { entryFiles, sourceOptions } from "./typescript-api";
 const modules: Record<string, object> = {
   "moldau/client": client,
   "moldau/serdes": serdes,
+  "moldau/streams": streams,
   "moldau/testkit": testkit,
   kafkajs,
 };

@@ -7,6 +7,7 @@ import { byName, code, codeBlock, generatedFrom, root } from "./markdown";
 const modules = [
   { name: "client", guide: "[client guide](../guides/client.md)" },
   { name: "serdes", guide: "[serializers guide](../guides/serializers.md)" },
+  { name: "streams", guide: "[package overview](../package.md)" },
   { name: "testkit", guide: "[testing guide](../guides/testing.md)" },
 ];
 
@@ -43,11 +44,11 @@ export function typeScriptPage(): string {
         .map((entry) => `### ${entry.name}\n\n${codeBlock("ts", entry.text)}`),
     ].join("\n\n");
   });
-  return `${generatedFrom("the exports of the client, serdes and testkit libraries")}
+  return `${generatedFrom("the exports of the client, serdes, streams and testkit libraries")}
 
 # TypeScript API reference
 
-This page lists every export of [moldau/client](#moldauclient), [moldau/serdes](#moldauserdes) and [moldau/testkit](#moldautestkit).
+This page lists every export of [moldau/client](#moldauclient), [moldau/serdes](#moldauserdes), [moldau/streams](#moldaustreams) and [moldau/testkit](#moldautestkit).
 In each module, the functions, classes and constants come first, followed by the types. The admin client is the interface [Admin](#admin).
 
 ${sections.join("\n\n")}

@@ -24,3 +24,4 @@ export type { Window, Windowed } from "./serdes/windowed";
 export type * from "./stores/api";
 export { type StoreBuilder, type StoreBuilderOptions, Stores } from "./stores/stores";
 export type * from "./ports";
+export * from "./assignment";

@@ -92,3 +92,12 @@ export {
   type TestSerdes,
 } from "./test-driver/test-topics";
 export { type TestDriverOptions, TopologyTestDriver } from "./test-driver/topology-test-driver";
+export { StateStoreError } from "@moldau/state-store";
+export type * from "./api/options";
+export type * from "./api/status";
+export { StreamsRuntimeError } from "./errors";
+export { KafkaStreams } from "./kafka-streams";
+export type { KeyQueryMetadata, StoreQueryOptions } from "./queries/local-stores";
+export type { QueryHandler, QueryHandlerOptions } from "./queries/query-handler";
+export type { RunningTopology, StoreName } from "./running-topology";
+export { StreamsRuntime } from "./streams-runtime";

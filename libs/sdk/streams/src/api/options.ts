@@ -1,0 +1,69 @@
+// Public types for the options of KafkaStreams and StreamsRuntime.
+import type { ClientOptions, ProducerOptions } from "@moldau/client";
+import type { RecordFailure } from "@moldau/topology";
+import type { StreamsState, StreamsWarning } from "./status";
+
+/** Options that all topologies of a runtime share. */
+export interface SharedOptions extends ClientOptions {
+  /** Local state is kept in a subdirectory for each application id. Default: `moldau-streams` in the temporary directory. */
+  stateDir?: string | undefined;
+  /** Default: "at_least_once". With both guarantees, only committed input records are read. */
+  processingGuarantee?: "at_least_once" | "exactly_once_v2" | undefined;
+  /** Default: 100 with exactly-once, otherwise 1,000. A commit also forwards the updates in the record caches. */
+  commitIntervalMs?: number | undefined;
+  /** The record caches of all tasks together; 0 forwards every update. Default: 10 MiB. */
+  cacheBytesMax?: number | undefined;
+  /** The limit for fetched records, and also for unacknowledged ones. Default: 8 MiB. */
+  bufferBytesMax?: number | undefined;
+  /** A commit starts early when the uncommitted writes to all stores reach this size. Default: 16 MiB. */
+  uncommittedBytesMax?: number | undefined;
+  /** How many other instances keep a copy of each task's state. Default: 0. */
+  standbyReplicas?: number | undefined;
+  /** A task moves to an instance only if its state there lags by at most this many offsets. Default: 10,000. */
+  acceptableRecoveryLag?: number | undefined;
+  /** How many tasks of the group may be copied at a time to prepare a move. Default: 2. */
+  warmupReplicasMax?: number | undefined;
+  /** The URL at which other instances reach this instance's query handler, such as `https://host:8443/state`. */
+  applicationServer?: string | undefined;
+  /** The tasks of an instance that stops responding move after this time. Default: 6,000, the minimum that brokers accept by default. */
+  sessionTimeoutMs?: number | undefined;
+  /** Default: 500. */
+  heartbeatIntervalMs?: number | undefined;
+  /** It must exceed the duration of the slowest asynchronous step. Default: 30,000. */
+  transactionTimeoutMs?: number | undefined;
+  /** For all records that the application writes. Default: "none". */
+  compression?: ProducerOptions["compression"];
+  /** The rack or zone of this instance, to fetch from the closest replica (KIP-392). */
+  rack?: string | undefined;
+  /** Receives problems after which processing continues. Default: `process.emitWarning`. */
+  onWarning?: ((warning: StreamsWarning) => void) | undefined;
+}
+
+/** Options that each topology has for itself. */
+export interface TopologyOptions {
+  /** Where to start without a committed offset, or if that offset no longer exists; "none" fails instead. Default: "earliest". */
+  offsetReset?: "earliest" | "latest" | "none" | undefined;
+  /** For stores that do not name their storage. Default: "disk". */
+  storage?: "memory" | "disk" | undefined;
+  /** Of internal topics. Default: the broker's `default.replication.factor`. */
+  replicationFactor?: number | undefined;
+  /** How long a task with several inputs waits for an empty one (`max.task.idle.ms`); -1 never waits. Default: 0. */
+  taskIdleMsMax?: number | undefined;
+  /** Records that fail are written to this topic, in the same transaction, and processing continues (KIP-1034). */
+  deadLetterTopic?: string | undefined;
+  /** Decides for each record that fails. Default: "continue" if there is a `deadLetterTopic`, otherwise "fail". */
+  onFailure?: ((failure: RecordFailure) => "fail" | "continue") | undefined;
+  onStateChange?: ((state: StreamsState, previous: StreamsState) => void) | undefined;
+  /** Called when an error stops the topology. Without it, an error after the start is an unhandled rejection of `stopped`. */
+  onError?: ((error: Error) => void) | undefined;
+}
+
+export interface KafkaStreamsOptions extends SharedOptions, TopologyOptions {
+  /** The id of the consumer group, and the prefix of internal topics and transactional ids. */
+  applicationId: string;
+}
+
+export interface StreamsRuntimeOptions extends SharedOptions {
+  /** The group in which the instances share their tasks, and the prefix of transactional ids. */
+  groupId: string;
+}

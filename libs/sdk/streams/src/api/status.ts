@@ -1,0 +1,67 @@
+// Public types for what a running topology reports.
+import type { ClientMetric } from "@moldau/client";
+
+/**
+ * The states of Java's `KafkaStreams`. CREATED → REBALANCING ⇄ RUNNING; from each of them → PENDING_SHUTDOWN → NOT_RUNNING, or
+ * → PENDING_ERROR → ERROR. REBALANCING includes the restoration of state, during which other tasks continue.
+ */
+export type StreamsState =
+  "CREATED" | "REBALANCING" | "RUNNING" | "PENDING_SHUTDOWN" | "NOT_RUNNING" | "PENDING_ERROR" | "ERROR";
+
+export interface StreamsWarning {
+  /**
+   * - RETRY: a request has failed and is repeated.
+   * - ROLLED_BACK: uncommitted work was discarded, and its input is processed again.
+   * - OFFSET_RESET: a committed offset no longer exists, so `offsetReset` applies.
+   * - STATE_REBUILT: local state was discarded, and is restored from the changelog.
+   * - STATE_LOST: a changelog was deleted or truncated.
+   * - TOPICS: a topic has changed, or an internal topic is unused or cannot be purged.
+   * - VERSION: other instances run another version of the topology, so this one has no tasks.
+   * - LISTENER: a listener of the application has thrown.
+   */
+  readonly code:
+    "RETRY" | "ROLLED_BACK" | "OFFSET_RESET" | "STATE_REBUILT" | "STATE_LOST" | "TOPICS" | "VERSION" | "LISTENER";
+  /** The application id, or the runtime's group id if all topologies are affected. */
+  readonly applicationId: string;
+  readonly message: string;
+}
+
+/** Totals of this instance since the topology was started. Work that was rolled back and repeated counts twice. */
+export interface StreamsCounters {
+  processed: number;
+  droppedLate: number;
+  /** Records with a null key or value where a step needs one, and failed records after which processing continued. */
+  droppedInvalid: number;
+  failed: number;
+  restored: number;
+  commits: number;
+}
+
+export interface TaskStatus {
+  /** `SUBTOPOLOGY_PARTITION`, or "global". */
+  readonly id: string;
+  readonly role: "active" | "standby" | "global";
+  readonly phase: "starting" | "restoring" | "running";
+  /** The input offsets that remain to be read. */
+  readonly lag: number;
+  /** The changelog offsets that remain to be restored. */
+  readonly restoreLag: number;
+}
+
+export interface TopologyStatus extends Readonly<StreamsCounters> {
+  readonly applicationId: string;
+  readonly state: StreamsState;
+  readonly isPaused: boolean;
+  /** Set in the states PENDING_ERROR and ERROR. */
+  readonly error: Error | undefined;
+  /** Processed records per second, over the last ten seconds. */
+  readonly rate: number;
+  /** The sums over `tasks`. */
+  readonly lag: number;
+  readonly restoreLag: number;
+  readonly tasks: readonly TaskStatus[];
+}
+
+export interface StreamsMetric extends ClientMetric {
+  readonly tags: Readonly<Record<string, string>>;
+}

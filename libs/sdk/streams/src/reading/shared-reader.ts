@@ -1,0 +1,139 @@
+// Lets any number of cursors read the same partition. Cursors at the highest position share one fetch. Those that are behind take turns
+// on a second one until they have caught up, so a cursor that is slow, paused or new delays no other.
+import type { IncomingRecord, PartitionReader, PartitionReaders } from "@moldau/client";
+import { asError } from "../errors";
+
+export interface Cursor {
+  readonly topic: string;
+  readonly partition: number;
+  /** The next offset that the cursor needs. */
+  readonly position: number;
+  /** "more" causes a read. "enough" accepts what is read for other cursors. "none" falls behind instead. */
+  demand(): "more" | "enough" | "none";
+  /** `records` may be empty; `position` is the offset after them. It must not throw. */
+  receive(records: readonly IncomingRecord[], position: number, endOffset: number): void;
+  /** The cursor has been removed, because its position cannot be read. */
+  fail(error: Error): void;
+}
+
+const RECORDS_PER_READ = 500;
+/** How long the second fetch stays at one position while cursors at other positions wait. */
+const TURN_MS = 1000;
+
+type Lane = "head" | "catchUp";
+
+interface Partition {
+  /** In the order in which they get their turn. */
+  readonly cursors: Set<Cursor>;
+  head: PartitionReader | undefined;
+  catchUp: PartitionReader | undefined;
+  turnEndsMs: number;
+}
+
+export class SharedReader {
+  private readonly partitions = new Map<string, Partition>();
+  private readonly lanes: Partial<Record<Lane, PartitionReaders>> = {};
+
+  constructor(private readonly createReaders: () => PartitionReaders) {}
+
+  add(cursor: Cursor): void {
+    let partition = this.partitions.get(nameOf(cursor));
+    if (partition === undefined) {
+      partition = { cursors: new Set(), head: undefined, catchUp: undefined, turnEndsMs: 0 };
+      this.partitions.set(nameOf(cursor), partition);
+    }
+    partition.cursors.add(cursor);
+  }
+
+  remove(cursor: Cursor): void {
+    const partition = this.partitions.get(nameOf(cursor));
+    if (partition === undefined || !partition.cursors.delete(cursor) || partition.cursors.size > 0) return;
+    closeLane(partition, "head");
+    closeLane(partition, "catchUp");
+    this.partitions.delete(nameOf(cursor));
+  }
+
+  /** Passes fetched records to the cursors. Returns whether a position has advanced. */
+  deliver(nowMs: number): boolean {
+    let hasAdvanced = false;
+    for (const partition of this.partitions.values()) {
+      let first: Cursor | undefined;
+      for (const cursor of partition.cursors)
+        if (first === undefined || cursor.position > first.position) first = cursor;
+      if (this.serve(partition, "head", first!)) hasAdvanced = true;
+      const behind = this.nextBehind(partition, nowMs);
+      if (behind !== undefined && this.serve(partition, "catchUp", behind)) hasAdvanced = true;
+    }
+    return hasAdvanced;
+  }
+
+  async close(): Promise<void> {
+    this.partitions.clear();
+    await Promise.all(Object.values(this.lanes).map((readers) => readers.close()));
+  }
+
+  private nextBehind(partition: Partition, nowMs: number): Cursor | undefined {
+    const { cursors, head, catchUp } = partition;
+    if (head === undefined || (cursors.size === 1 && catchUp === undefined)) return undefined;
+    const behind = [...cursors].filter(({ position }) => position < head.position);
+    const current = behind.filter(({ position }) => position === catchUp?.position);
+    if (current.length > 0 && nowMs < partition.turnEndsMs) return current[0];
+    for (const cursor of current) {
+      cursors.delete(cursor);
+      cursors.add(cursor);
+    }
+    partition.turnEndsMs = nowMs + TURN_MS;
+    const next = behind.find((cursor) => !current.includes(cursor) && cursor.demand() === "more") ?? current[0];
+    if (next === undefined) closeLane(partition, "catchUp");
+    return next;
+  }
+
+  /** Reads once at the position of `leading`, for every cursor whose position the read covers. */
+  private serve(partition: Partition, lane: Lane, leading: Cursor): boolean {
+    const { topic, partition: index, position: from } = leading;
+    const readers = (this.lanes[lane] ??= this.createReaders());
+    const reader = (partition[lane] ??= readers.open({ topic, partition: index, offset: from }));
+    if (reader.position !== from) reader.seek(from);
+    let isWanted = false;
+    for (const cursor of partition.cursors) isWanted ||= cursor.position === from && cursor.demand() === "more";
+    reader.isPaused = !isWanted;
+    if (!isWanted) return false;
+    let records: IncomingRecord[];
+    try {
+      records = reader.read(RECORDS_PER_READ);
+    } catch (error) {
+      closeLane(partition, lane);
+      for (const cursor of [...partition.cursors].filter(({ position }) => position === from)) {
+        this.remove(cursor);
+        cursor.fail(asError(error));
+      }
+      return false;
+    }
+    const { position: to, endOffset } = reader;
+    if (endOffset < 0) return false;
+    const isShared = partition.cursors.size > 1;
+    for (const cursor of partition.cursors) {
+      const { position } = cursor;
+      if (position < from || position > to || cursor.demand() === "none") continue;
+      cursor.receive(isShared ? copiesFrom(records, position) : records, to, endOffset);
+    }
+    return to > from;
+  }
+}
+
+/** Processors may change the list of headers. Keys and values are not copied. */
+function copiesFrom(records: readonly IncomingRecord[], position: number): IncomingRecord[] {
+  const copies: IncomingRecord[] = [];
+  for (const record of records)
+    if (record.offset >= position) copies.push({ ...record, headers: record.headers.slice() });
+  return copies;
+}
+
+function closeLane(partition: Partition, lane: Lane): void {
+  partition[lane]?.close();
+  partition[lane] = undefined;
+}
+
+function nameOf({ topic, partition }: Cursor): string {
+  return `${topic}-${partition}`;
+}

@@ -1,0 +1,98 @@
+// One commit of all tasks that have done work: drain → flush the caches → flush the producer → offsets → transaction → local stores.
+import { KafkaError } from "@moldau/base";
+import { type Admin, type GroupMember, KafkaClientError } from "@moldau/client";
+import { asError, isTransient, StreamsRuntimeError } from "../errors";
+import type { ActiveTask } from "../tasks/active-task";
+import type { LocalTask } from "../tasks/local-task";
+import type { Output } from "../tasks/output";
+
+/** An error together with the task that has caused it. */
+export class TaskError extends Error {
+  constructor(
+    readonly task: LocalTask,
+    override readonly cause: Error,
+  ) {
+    super(cause.message);
+  }
+}
+
+type Offsets = ReturnType<ActiveTask["positions"]>;
+
+export interface CommitServices {
+  readonly output: Output;
+  readonly member: GroupMember;
+  readonly admin: Admin;
+  /** Resolves when a task may have news, at the latest at this wall-clock time. */
+  sleepUntil(timeMs: number): Promise<void>;
+  /** Whether the commit should stop waiting for asynchronous steps. */
+  isOverdue(): boolean;
+}
+
+/** `groups`: the tasks by application id, which is the group that holds their offsets. */
+export async function commit(
+  groups: ReadonlyMap<string, readonly ActiveTask[]>,
+  services: CommitServices,
+): Promise<void> {
+  const tasks = [...groups.values()].flat();
+  await drain(tasks, services);
+  for (const task of tasks) attributed(task, () => task.flush(Date.now()));
+  await drain(tasks, services);
+  await services.output.flush();
+  throwFailures(tasks);
+  const positions = new Map(tasks.map((task) => [task, task.positions()]));
+
+  // Only the member's own group can reject a zombie, so its offsets come last. If it accepts them, the next owner of a task has not yet
+  // looked up the offsets of any group, and will wait for those that are pending (KIP-447).
+  const { output, member, admin } = services;
+  const identity = member.groupMetadata();
+  let own: Offsets | undefined;
+  const others: [groupId: string, ActiveTask, Offsets][] = [];
+  for (const [groupId, members] of groups) {
+    const offsets = members.flatMap((task) => positions.get(task)!);
+    if (groupId === identity.groupId) own = offsets;
+    else others.push([groupId, members[0]!, offsets]);
+  }
+  // The offset -1 means that nothing is committed, so tools show no lag for the shared group.
+  own ??= [{ ...others[0]![2][0]!, offset: -1, metadata: "" }];
+  const { transactions } = output;
+  if (transactions === undefined) await member.commit(own);
+  for (const [groupId, task, offsets] of others) {
+    const sent = transactions?.sendOffsetsToTransaction(offsets, { groupId }) ?? admin.commitOffsets(groupId, offsets);
+    await sent.catch((error: unknown) => {
+      if (isTransient(error)) throw error;
+      const message = `The offsets of ${groupId} cannot be committed: ${asError(error).message}`;
+      throw new TaskError(task, new StreamsRuntimeError("NOT_WRITTEN", message, { cause: error }));
+    });
+  }
+  await transactions?.sendOffsetsToTransaction(own, identity);
+  await transactions?.commitTransaction();
+  await output.begin();
+  for (const task of tasks) attributed(task, () => task.onCommitted(positions.get(task)!));
+}
+
+export function attributed<T>(task: LocalTask, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    throw new TaskError(task, asError(error));
+  }
+}
+
+/** A failed record fails the records of all other tasks in its transaction. This throws the cause, if it is among them. */
+export function throwFailures(tasks: readonly LocalTask[]): void {
+  const failed = tasks.filter(({ failure }) => failure !== undefined);
+  const first = failed.find(({ failure }) => !(failure instanceof KafkaClientError)) ?? failed[0];
+  if (first !== undefined) throw new TaskError(first, first.failure!);
+}
+
+async function drain(tasks: readonly ActiveTask[], services: CommitServices): Promise<void> {
+  for (;;) {
+    const busy = tasks.filter((task) => !attributed(task, () => task.drain(Date.now())));
+    if (busy.length === 0) return;
+    if (services.isOverdue()) {
+      const message = `an asynchronous step of task ${busy[0]!.id} has not finished within transactionTimeoutMs`;
+      throw new KafkaClientError(message, KafkaError.REQUEST_TIMED_OUT);
+    }
+    await services.sleepUntil(Math.min(...busy.map(({ deadlineMs }) => deadlineMs)));
+  }
+}

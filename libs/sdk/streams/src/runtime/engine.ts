@@ -1,0 +1,406 @@
+// Hosts topologies on one producer, one group membership and shared readers.
+//
+// The steps of the processing loop, rebalances, and the removal of topologies all hold one mutex, so none of them sees a commit in
+// progress. Tasks look up their offsets outside it, and only report back.
+import { setImmediate as nextIteration, setTimeout as delay } from "node:timers/promises";
+import { type Admin, createAdmin, createPartitionReaders, type GroupMember } from "@moldau/client";
+import { openStateDirectory, type StateDirectory } from "@moldau/state-store";
+import { asError } from "../errors";
+import { transactionalIdOf } from "../group/fence-departed";
+import { type Assignment, type MemberData, taskIdsOf } from "../group/group-protocol";
+import { joinStreamsGroup } from "../group/streams-group";
+import { OffsetLookup } from "../reading/offset-lookup";
+import { SharedReader } from "../reading/shared-reader";
+import type { RuntimeSettings } from "../settings";
+import { Output } from "../tasks/output";
+import { outlastOutage, type TaskContext } from "../tasks/task-context";
+import { TopologyTasks } from "../tasks/topology-tasks";
+import { prepareTopics } from "../topics/prepare-topics";
+import { emitWarning, type HostedTopology } from "./hosted-topology";
+import { findChangedTopics, purgeRepartitionTopics, repeat } from "./housekeeping";
+import { Processor } from "./processor";
+import { Alarm, Mutex } from "./scheduling";
+
+/** A reader that is opened while a fetch waits at the broker is delayed by up to this time. */
+const FETCH_WAIT_MS = 100;
+const WATCH_TOPICS_MS = 5000;
+const PURGE_MS = 30_000;
+/** Offsets of a group without members expire, so those of idle tasks are committed again. */
+const RECOMMIT_MS = 3_600_000;
+
+export class Engine {
+  readonly topologies = new Map<string, HostedTopology>();
+  /** Resolves when everything is released, with the error that has stopped the engine, if any. */
+  readonly ended: Promise<Error | undefined>;
+  private readonly admin: Admin;
+  private readonly output: Output;
+  private readonly sources: SharedReader;
+  private readonly changelogs: SharedReader;
+  private readonly processor: Processor;
+  private readonly mutex = new Mutex();
+  private readonly alarm = new Alarm();
+  private readonly stopping = new AbortController();
+  private readonly preparing = new Map<HostedTopology, Promise<void>>();
+  private readonly removals = new Map<HostedTopology, Promise<void>>();
+  private member: GroupMember | undefined;
+  /** Undefined while this instance has an assignment. */
+  private rebalancingSinceMs: number | undefined = -Infinity;
+  private error: Error | undefined;
+  /** The loop starts with the first topology, so that one that cannot start has neither joined the group nor fenced a producer. */
+  private startLoop!: () => void;
+
+  /** Locks the group's state directory, whose process id makes the transactional id the same after a restart. */
+  static async open(settings: RuntimeSettings, storage?: "memory" | "disk"): Promise<Engine> {
+    const admin = createAdmin(settings.client);
+    return new Engine(
+      settings,
+      admin,
+      await openStateDirectory({ path: settings.stateDir, applicationId: settings.groupId, storage }),
+    );
+  }
+
+  private constructor(
+    readonly settings: RuntimeSettings,
+    admin: Admin,
+    private readonly directory: StateDirectory,
+  ) {
+    const { client, rack, bufferBytesMax: fetchBytesMax } = settings;
+    const onReadable = (): void => this.alarm.wake();
+    const readerOptions = { ...client, rack, fetchBytesMax, maxWaitMs: FETCH_WAIT_MS, onReadable };
+    const createReaders = () => createPartitionReaders({ ...readerOptions, isolation: "read_committed" });
+    this.admin = admin;
+    this.output = new Output(settings, transactionalIdOf(settings.groupId, directory.processId));
+    this.sources = new SharedReader(createReaders);
+    this.changelogs = new SharedReader(createReaders);
+    const { output, sources, changelogs, alarm, warn } = this;
+    this.processor = new Processor({
+      ...{ settings, admin, output, sources, changelogs, alarm, warn },
+      signal: this.stopping.signal,
+      member: () => this.member!,
+      onFailed: (topology, error) => void this.remove(topology, error),
+    });
+    this.ended = new Promise<void>((resolve) => (this.startLoop = resolve))
+      .then(() => this.run())
+      .catch((error: unknown) => this.stop(asError(error)))
+      .then(() => this.release());
+  }
+
+  get isStopping(): boolean {
+    return this.stopping.signal.aborted;
+  }
+
+  /** The outcome is reported through the topology. */
+  add(topology: HostedTopology): void {
+    this.topologies.set(topology.plan.applicationId, topology);
+    topology.setState("REBALANCING");
+    this.prepare(topology, (work) => work());
+  }
+
+  /** Commits the topology's work, unless it has failed, and releases its tasks and its state directory. Never rejects. */
+  remove(topology: HostedTopology, error?: Error): Promise<void> {
+    topology.beginToStop(error);
+    // An application stops with its only topology.
+    if (topology.plan.applicationId === this.settings.groupId) this.stop();
+    if (this.isStopping) return this.ended.then(() => undefined);
+    if (!this.removals.has(topology)) {
+      const removal = async (): Promise<void> => {
+        await this.preparing.get(topology);
+        await this.awaitAssignment();
+        await this.exclusively(async () => {
+          await this.settle();
+          await this.withdraw(topology);
+        });
+        if (this.isStopping) return void (await this.ended);
+        await this.finish(topology);
+        this.removals.delete(topology);
+      };
+      this.removals.set(topology, removal());
+    }
+    return this.removals.get(topology)!;
+  }
+
+  /** Begins to stop all topologies. Without an error, their work is committed. */
+  stop(error?: Error): void {
+    this.error ??= error;
+    this.stopping.abort();
+    for (const topology of this.topologies.values()) topology.beginToStop(this.error);
+    this.startLoop();
+    this.wake();
+  }
+
+  readonly wake = (): void => this.alarm.wake();
+
+  private readonly warn: TaskContext["warn"] = (code, message) =>
+    emitWarning(this.settings.onWarning, { code, applicationId: this.settings.groupId, message });
+
+  private prepare(topology: HostedTopology, attempt: <T>(work: () => Promise<T>) => Promise<T>): void {
+    const { plan, options, counters, warn } = topology;
+    const { admin, output, sources, changelogs, wake } = this;
+    const prepare = async (): Promise<void> => {
+      const directory = (topology.directory ??= await this.directoryFor(topology));
+      const resolveOutput = (topic: string): Promise<number> => output.partitionCount(topic);
+      const topics = await attempt(() => prepareTopics(plan, options, { admin, warn, resolveOutput }));
+      await Promise.all(plan.prepareSerdes());
+      const offsets = new OffsetLookup(admin, plan.applicationId);
+      const tasks = new TopologyTasks({
+        ...{ plan, options, counters, warn, directory, topics, offsets },
+        ...{ output, sources, changelogs, wake },
+      });
+      await tasks.refreshOffsetSums();
+      if (!topology.isLive) return;
+      topology.tasks = tasks;
+      tasks.global?.start();
+      this.startLoop();
+      this.member?.rejoin();
+    };
+    const prepared = prepare().catch((error: unknown) => {
+      if (topology.isLive) void this.remove(topology, asError(error));
+    });
+    this.preparing.set(topology, prepared);
+  }
+
+  private async directoryFor({ plan, options }: HostedTopology): Promise<StateDirectory | undefined> {
+    const { applicationId, globalStores, subtopologies } = plan;
+    if (applicationId === this.settings.groupId) return this.directory;
+    if (globalStores.length === 0 && subtopologies.every(({ stores }) => stores.length === 0)) return undefined;
+    // All directories of a process share one budget of mapped pages, and the group's directory has contributed it.
+    return openStateDirectory({
+      path: this.settings.stateDir,
+      applicationId,
+      storage: options.storage,
+      mappedBytesMax: 0,
+    });
+  }
+
+  private async run(): Promise<void> {
+    const { signal } = this.stopping;
+    if (signal.aborted) return;
+    const begun = outlastOutage(() => this.output.open(), signal, this.warn);
+    // The group is joined meanwhile. The mutex delays the first assignment until the producer is ready.
+    void this.exclusively(() =>
+      begun.catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(asError(error)))),
+    );
+    this.join();
+    this.keepHouse();
+    while (!signal.aborted) {
+      const { wakes } = this.alarm;
+      const sleepMs = await this.mutex.run(() =>
+        signal.aborted ? Promise.resolve(0) : this.processor.step(this.permissions()),
+      );
+      this.updateStates();
+      if (sleepMs > 0 && wakes === this.alarm.wakes) await this.alarm.sleep(sleepMs);
+      else await nextIteration();
+    }
+  }
+
+  /** Without recent contact with the coordinator, another instance may own the tasks. */
+  private permissions(): { mayProcess: boolean; mayCommit: boolean } {
+    const { rebalancingSinceMs } = this;
+    if (rebalancingSinceMs === undefined) return { mayProcess: this.member!.isConfirmed, mayCommit: true };
+    return { mayProcess: performance.now() - rebalancingSinceMs < this.settings.sessionTimeoutMs, mayCommit: false };
+  }
+
+  private updateStates(): void {
+    for (const topology of this.topologies.values()) {
+      if (!topology.isLive) continue;
+      const { tasks, assignment, plan, isPaused } = topology;
+      const isRunning =
+        this.rebalancingSinceMs === undefined &&
+        assignment !== undefined &&
+        taskIdsOf(plan.applicationId, assignment.inTransit).length === 0 &&
+        tasks!.hasGlobalState &&
+        tasks!.active().every(({ phase }) => phase === "running" || (isPaused && phase === "restoring"));
+      topology.setState(isRunning ? "RUNNING" : "REBALANCING");
+    }
+  }
+
+  private join(): void {
+    const { admin, warn } = this;
+    this.member = joinStreamsGroup(
+      this.settings,
+      { admin, signal: this.stopping.signal },
+      {
+        warn,
+        memberData: () => this.memberData(),
+        beforeJoin: (isLost) => this.exclusively(() => this.beforeJoin(isLost)),
+        onAssigned: (assignment) => void this.exclusively(() => this.apply(assignment)),
+      },
+    );
+    this.member.ended.catch((error: unknown) => this.stop(asError(error)));
+  }
+
+  private memberData(): MemberData {
+    const all = [...this.topologies.values()].flatMap(({ tasks }) => tasks ?? []);
+    const claims = all.map((tasks) => tasks.claims());
+    const main = this.topologies.get(this.settings.groupId)?.tasks?.context;
+    return {
+      transactionalId: this.output.transactionalId,
+      endpoint: this.settings.applicationServer,
+      topologies: all.map(({ outline }) => outline),
+      active: claims.flatMap(({ active }) => active),
+      standby: claims.flatMap(({ standby }) => standby),
+      offsetSums: Object.fromEntries(claims.flatMap(({ offsetSums }) => Object.entries(offsetSums))),
+      inputs: (main?.plan.subtopologies ?? []).flatMap(({ id, sourceTopics }) =>
+        sourceTopics.map((topic) => ({ topic, subtopology: id, partitions: main!.topics.get(topic)!.partitions })),
+      ),
+    };
+  }
+
+  private async beforeJoin(isLost: boolean): Promise<void> {
+    if (isLost) {
+      this.warn(
+        "ROLLED_BACK",
+        "The group has continued without this instance, which gives up its tasks and joins again.",
+      );
+      await this.processor.rollBack([], async () => {
+        await this.forEachTopology((tasks) => tasks.demote());
+        this.processor.setTopologies(this.topologies.values());
+      });
+    } else if (this.rebalancingSinceMs === undefined) await this.processor.settle();
+    this.rebalancingSinceMs ??= performance.now();
+    this.updateStates();
+    if (!this.isStopping) await this.forEachTopology((tasks) => tasks.refreshOffsetSums());
+  }
+
+  private async apply(assignment: Assignment): Promise<void> {
+    this.rebalancingSinceMs = undefined;
+    const kept = new Set(assignment.active);
+    const isRevoking = this.memberData().active.some((key) => !kept.has(key));
+    if (isRevoking) await this.processor.settle();
+    if (this.isStopping) return;
+    const versions = new Map(assignment.versions);
+    await this.forEachTopology(async (tasks, topology) => {
+      const { name, version } = tasks.outline;
+      if (!versions.has(name)) return;
+      const fits = versions.get(name) === version;
+      if (!fits)
+        topology.warn(
+          "VERSION",
+          "Other instances run another version of the topology. This one waits until they have left.",
+        );
+      topology.assignment = assignment;
+      await tasks.assign(
+        taskIdsOf(name, fits ? assignment.active : []),
+        taskIdsOf(name, fits ? assignment.standby : []),
+      );
+    });
+    this.processor.setTopologies(this.topologies.values());
+    if (isRevoking) this.member!.rejoin();
+    this.wake();
+  }
+
+  private keepHouse(): void {
+    const every = (ms: number, work: () => Promise<void> | void): void =>
+      void repeat(ms, this.stopping.signal, work, (error) => this.warn("RETRY", error.message));
+    const sampleRates = (): void => this.topologies.forEach((topology) => topology.sampleRate(performance.now()));
+    sampleRates();
+    every(1000, sampleRates);
+    every(2 * this.settings.heartbeatIntervalMs, () => {
+      if (this.rebalancingSinceMs === undefined && this.hosted().some((each) => this.hasWarmedUp(each)))
+        this.member!.rejoin();
+    });
+    every(WATCH_TOPICS_MS, async () => {
+      for (const { topology, topic } of await findChangedTopics(this.admin, this.hosted()))
+        await this.reload(topology, topic);
+    });
+    every(PURGE_MS, async () => {
+      for (const topology of this.hosted()) {
+        await topology.tasks?.removeUnusedState(performance.now());
+        await purgeRepartitionTopics(this.admin, topology);
+      }
+    });
+    every(RECOMMIT_MS, () =>
+      this.exclusively(() => this.forEachTopology((tasks) => tasks.active().forEach((task) => task.requestCommit()))),
+    );
+  }
+
+  private hasWarmedUp({ plan, tasks, assignment }: HostedTopology): boolean {
+    return taskIdsOf(plan.applicationId, assignment?.warmup ?? []).some((id) => {
+      const task = tasks!.get(id);
+      return task?.phase === "running" && task.stores.lag <= this.settings.acceptableRecoveryLag;
+    });
+  }
+
+  /** Repeats the startup checks. Uncommitted work is discarded, because its offsets may belong to a deleted topic. */
+  private async reload(topology: HostedTopology, topic: string): Promise<void> {
+    await this.exclusively(async () => {
+      if (!topology.isLive) return;
+      topology.warn("TOPICS", `The topic ${topic} was deleted, recreated or extended, so the tasks restart.`);
+      await this.processor.rollBack([], () => this.withdraw(topology));
+      this.prepare(topology, (work) => outlastOutage(work, this.stopping.signal, topology.warn));
+    });
+  }
+
+  /** Closes the topology's tasks, and lets the group assign them again. */
+  private async withdraw(topology: HostedTopology): Promise<void> {
+    const { tasks } = topology;
+    if (tasks === undefined) return;
+    topology.tasks = undefined;
+    topology.assignment = undefined;
+    this.processor.setTopologies(this.topologies.values());
+    await tasks
+      .close()
+      .catch((error: Error) => topology.warn("STATE_REBUILT", `Local state was not saved: ${error.message}`));
+    if (!this.isStopping) this.member?.rejoin();
+  }
+
+  private async finish(topology: HostedTopology): Promise<void> {
+    await topology.directory?.close().catch((error: unknown) => topology.beginToStop(asError(error)));
+    this.topologies.delete(topology.plan.applicationId);
+    this.preparing.delete(topology);
+    topology.finish();
+  }
+
+  private async release(): Promise<Error | undefined> {
+    if (this.error === undefined) {
+      await this.awaitAssignment();
+      await this.exclusively(() => this.settle());
+    }
+    await Promise.all([this.admin.close(), this.output.close()]);
+    await Promise.all(this.preparing.values());
+    await this.exclusively(async () => {
+      for (const topology of this.topologies.values()) await this.withdraw(topology);
+    });
+    await Promise.all([this.member?.leave(), this.sources.close(), this.changelogs.close()]);
+    for (const topology of this.topologies.values()) await this.finish(topology);
+    await this.directory.close().catch((error: unknown) => (this.error ??= asError(error)));
+    return this.error;
+  }
+
+  /** Work can be committed only with an assignment. */
+  private async awaitAssignment(): Promise<void> {
+    const untilMs = performance.now() + this.settings.sessionTimeoutMs;
+    while (this.rebalancingSinceMs !== undefined && this.processor.hasUncommittedWork && performance.now() < untilMs) {
+      await delay(10);
+    }
+  }
+
+  private settle(): Promise<void> {
+    return this.rebalancingSinceMs === undefined ? this.processor.settle() : this.processor.rollBack();
+  }
+
+  /** An error stops the engine. */
+  private exclusively(work: () => Promise<void>): Promise<void> {
+    return this.mutex.run(work).catch((error: unknown) => this.stop(asError(error)));
+  }
+
+  /** The topologies that have tasks, without those that have failed and are being removed. */
+  private hosted(): HostedTopology[] {
+    return [...this.topologies.values()].filter(({ tasks, error }) => tasks !== undefined && error === undefined);
+  }
+
+  /** An error stops only its topology. */
+  private async forEachTopology(
+    work: (tasks: TopologyTasks, topology: HostedTopology) => Promise<void> | void,
+  ): Promise<void> {
+    await Promise.all(
+      this.hosted().map(async (topology) => {
+        try {
+          await work(topology.tasks!, topology);
+        } catch (error) {
+          void this.remove(topology, asError(error));
+        }
+      }),
+    );
+  }
+}

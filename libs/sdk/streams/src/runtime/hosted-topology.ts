@@ -1,0 +1,141 @@
+// The life cycle of one topology in a runtime: its state, its listeners and its totals.
+import type { StateDirectory } from "@moldau/state-store";
+import type { Topology, TopologyPlan } from "@moldau/topology";
+import type { TopologyOptions } from "../api/options";
+import type { StreamsCounters, StreamsState, StreamsWarning, TopologyStatus } from "../api/status";
+import { StreamsRuntimeError } from "../errors";
+import type { Assignment } from "../group/group-protocol";
+import type { TopologyTasks } from "../tasks/topology-tasks";
+
+const RATE_SAMPLES = 10;
+
+export class HostedTopology {
+  state: StreamsState = "CREATED";
+  error: Error | undefined;
+  isPaused = false;
+  directory: StateDirectory | undefined;
+  /** Undefined while the topics are being checked, and after the end. */
+  tasks: TopologyTasks | undefined;
+  /** The last assignment that knew `tasks`. */
+  assignment: Assignment | undefined;
+  readonly counters: StreamsCounters = {
+    processed: 0,
+    droppedLate: 0,
+    droppedInvalid: 0,
+    failed: 0,
+    restored: 0,
+    commits: 0,
+  };
+  /** Resolves when the topology first runs, or has been stopped. */
+  readonly started: Promise<void>;
+  readonly stopped: Promise<void>;
+  private readonly starting = deferred();
+  private readonly stopping = deferred();
+  private hasRun = false;
+  private readonly samples: { atMs: number; processed: number }[] = [];
+
+  constructor(
+    readonly plan: TopologyPlan,
+    readonly options: TopologyOptions,
+    private readonly onWarning: ((warning: StreamsWarning) => void) | undefined,
+  ) {
+    this.started = this.starting.promise;
+    this.stopped = this.stopping.promise;
+  }
+
+  get isLive(): boolean {
+    return this.state === "CREATED" || this.state === "REBALANCING" || this.state === "RUNNING";
+  }
+
+  readonly warn = (code: StreamsWarning["code"], message: string): void => {
+    emitWarning(this.onWarning, { code, applicationId: this.plan.applicationId, message });
+  };
+
+  setState(state: StreamsState): void {
+    const previous = this.state;
+    if (state === previous) return;
+    this.state = state;
+    if (state === "RUNNING") {
+      this.hasRun = true;
+      this.starting.resolve();
+    }
+    this.notify("onStateChange", () => this.options.onStateChange?.(state, previous));
+  }
+
+  beginToStop(error: Error | undefined): void {
+    if (!this.isLive && (this.state !== "PENDING_SHUTDOWN" || error === undefined)) return;
+    this.error = error;
+    this.setState(error === undefined ? "PENDING_SHUTDOWN" : "PENDING_ERROR");
+  }
+
+  /** Without `onError`, exactly one of `started` and `stopped` is a rejection that the application must handle. */
+  finish(): void {
+    const { error, options } = this;
+    if (this.state === "NOT_RUNNING" || this.state === "ERROR") return;
+    this.setState(error === undefined ? "NOT_RUNNING" : "ERROR");
+    if (error === undefined) {
+      this.starting.resolve();
+      return this.stopping.resolve();
+    }
+    if (!this.hasRun || options.onError !== undefined) this.stopped.catch(() => undefined);
+    if (options.onError !== undefined) this.started.catch(() => undefined);
+    this.starting.reject(error);
+    this.stopping.reject(error);
+    this.notify("onError", () => options.onError?.(error));
+  }
+
+  /** Called once a second. */
+  sampleRate(atMs: number): void {
+    if (this.samples.push({ atMs, processed: this.counters.processed }) > RATE_SAMPLES) this.samples.shift();
+  }
+
+  status(): TopologyStatus {
+    const { state, isPaused, error, counters } = this;
+    const tasks = this.tasks?.all().map((task) => task.status()) ?? [];
+    const [oldest] = this.samples;
+    const seconds = oldest === undefined ? 0 : (performance.now() - oldest.atMs) / 1000;
+    return {
+      applicationId: this.plan.applicationId,
+      state,
+      isPaused,
+      error,
+      ...counters,
+      rate: seconds > 0 && this.isLive ? (counters.processed - oldest!.processed) / seconds : 0,
+      lag: tasks.reduce((sum, { lag }) => sum + lag, 0),
+      restoreLag: tasks.reduce((sum, { restoreLag }) => sum + restoreLag, 0),
+      tasks,
+    };
+  }
+
+  private notify(listener: string, call: () => void): void {
+    try {
+      call();
+    } catch (error) {
+      this.warn("LISTENER", `${listener} threw ${String(error)}`);
+    }
+  }
+}
+
+export function planOf(topology: Topology, applicationId: string): TopologyPlan {
+  if (typeof topology?.plan === "function") return topology.plan(applicationId);
+  throw new StreamsRuntimeError(
+    "INVALID_OPTION",
+    "The topology must be a Topology, such as the result of builder.build().",
+  );
+}
+
+export function emitWarning(listener: ((warning: StreamsWarning) => void) | undefined, warning: StreamsWarning): void {
+  const { code, applicationId, message } = warning;
+  try {
+    if (listener !== undefined) return listener(warning);
+  } catch (error) {
+    process.emitWarning(`onWarning threw ${String(error)}`, { type: "StreamsWarning", code: "LISTENER" });
+  }
+  process.emitWarning(`${applicationId}: ${message}`, { type: "StreamsWarning", code });
+}
+
+function deferred(): { promise: Promise<void>; resolve(): void; reject(error: Error): void } {
+  let settle!: { resolve(): void; reject(error: Error): void };
+  const promise = new Promise<void>((resolve, reject) => (settle = { resolve, reject }));
+  return { promise, ...settle };
+}

@@ -1,0 +1,207 @@
+// Processes, commits and rolls back the tasks of all topologies. The engine calls one method at a time.
+//
+// All tasks share one transaction. If it is lost for any reason, every task that has done work in it starts again from the cluster's
+// committed state. The same steps are correct if the commit has in fact succeeded: the task then restores the tail of its changelog.
+import { KafkaError } from "@moldau/base";
+import { type Admin, type GroupMember, KafkaClientError } from "@moldau/client";
+import { StateStoreError } from "@moldau/state-store";
+import { asError, hasCode, isTransient } from "../errors";
+import type { SharedReader } from "../reading/shared-reader";
+import type { RuntimeSettings } from "../settings";
+import { ActiveTask } from "../tasks/active-task";
+import type { LocalTask } from "../tasks/local-task";
+import type { Output } from "../tasks/output";
+import { outlastOutage, type TaskContext } from "../tasks/task-context";
+import { attributed, commit, TaskError, throwFailures } from "./commit";
+import type { HostedTopology } from "./hosted-topology";
+import type { Alarm } from "./scheduling";
+
+export interface ProcessorServices {
+  readonly settings: RuntimeSettings;
+  readonly admin: Admin;
+  readonly output: Output;
+  readonly sources: SharedReader;
+  readonly changelogs: SharedReader;
+  readonly alarm: Alarm;
+  /** Aborted when the runtime begins to stop. */
+  readonly signal: AbortSignal;
+  readonly warn: TaskContext["warn"];
+  member(): GroupMember;
+  /** The tasks of this topology have stopped. */
+  onFailed(topology: HostedTopology, error: Error): void;
+}
+
+/** After this time the loop yields, so that heartbeats, responses and the host application get their turn. */
+const SLICE_MS = 10;
+const IDLE_MS = 200;
+/** Responses free the producer's buffer without waking the loop. */
+const BUFFER_FULL_MS = 1;
+
+export class Processor {
+  private entries: { task: LocalTask; topology: HostedTopology }[] = [];
+  private next = 0;
+  private commitAtMs = 0;
+  /** False after a rollback during shutdown, which opens no further transaction. */
+  private isOpen = true;
+
+  constructor(private readonly services: ProcessorServices) {}
+
+  /** Called when topologies or their tasks have changed. */
+  setTopologies(topologies: Iterable<HostedTopology>): void {
+    this.entries = [...topologies].flatMap(
+      (topology) => topology.tasks?.all().map((task) => ({ task, topology })) ?? [],
+    );
+    const stateful = this.activeTasks().filter(({ stores }) => stores.plans.length > 0);
+    for (const task of stateful) task.resizeCache(Math.floor(this.services.settings.cacheBytesMax / stateful.length));
+  }
+
+  get hasUncommittedWork(): boolean {
+    return this.activeTasks().some(({ isDirty }) => isDirty);
+  }
+
+  /** Works for one time slice, and commits if that is due. Returns how long the loop may sleep. */
+  async step({ mayProcess, mayCommit }: { mayProcess: boolean; mayCommit: boolean }): Promise<number> {
+    try {
+      const { settings, output } = this.services;
+      const isOverfull = (): boolean =>
+        this.activeTasks().reduce((sum, { stores }) => sum + stores.uncommittedBytes, 0) >=
+        settings.uncommittedBytesMax;
+      const mayWork = mayProcess && this.isOpen && (mayCommit || !isOverfull());
+      const isBusy = this.work(mayWork);
+      let sleepMs = output.isFull ? BUFFER_FULL_MS : IDLE_MS;
+      if (mayCommit && this.hasUncommittedWork) {
+        const leftMs = this.commitAtMs - performance.now();
+        if (leftMs <= 0 || isOverfull()) return await this.commit().then(() => 0);
+        sleepMs = Math.min(sleepMs, leftMs);
+      }
+      if (isBusy) return 0;
+      const nowMs = Date.now();
+      for (const { task, topology } of mayWork ? this.entries : []) {
+        if (isRunnable(topology)) sleepMs = Math.min(sleepMs, task.deadlineMs - nowMs);
+      }
+      return Math.max(1, sleepMs);
+    } catch (error) {
+      await this.recover(error);
+      return 0;
+    }
+  }
+
+  /** Afterwards no task has uncommitted work: it was committed or rolled back. */
+  async settle(): Promise<void> {
+    try {
+      if (this.hasUncommittedWork) await this.commit();
+    } catch (error) {
+      await this.recover(error);
+    }
+  }
+
+  /** Discards all uncommitted work, and restarts the tasks that had any, and those in `also`. */
+  async rollBack(also: readonly LocalTask[] = [], whileStopped?: () => Promise<void>): Promise<void> {
+    const { output, signal, warn } = this.services;
+    const dirty = this.activeTasks().filter(({ isDirty }) => isDirty);
+    const stopped = new Set([...dirty, ...also]);
+    for (const task of stopped) task.stop();
+    await whileStopped?.();
+    if (dirty.length > 0) {
+      this.isOpen = false;
+      await output.replace();
+      if (signal.aborted) return;
+      await outlastOutage(() => output.open(), signal, warn).catch((error: unknown) => {
+        if (!signal.aborted) throw error;
+      });
+      if (signal.aborted) return;
+      this.isOpen = true;
+    }
+    for (const { task } of this.entries) if (stopped.has(task)) task.start();
+  }
+
+  /** Returns whether work may remain. */
+  private work(mayProcess: boolean): boolean {
+    const { sources, changelogs, output } = this.services;
+    const { entries } = this;
+    const endMs = performance.now() + SLICE_MS;
+    for (;;) {
+      let isBusy = changelogs.deliver(performance.now());
+      if (sources.deliver(performance.now())) isBusy = true;
+      const nowMs = Date.now();
+      for (let i = 0; i < entries.length; i++) {
+        this.next = (this.next + 1) % entries.length;
+        const { task, topology } = entries[this.next]!;
+        if (task.failure !== undefined) throwFailures(entries.map((entry) => entry.task));
+        const mayRun = mayProcess && isRunnable(topology) && !output.isFull;
+        if (!attributed(task, () => task.step(nowMs, mayRun))) continue;
+        isBusy = true;
+        if (performance.now() >= endMs) return true;
+      }
+      if (!isBusy) return false;
+      if (performance.now() >= endMs) return true;
+    }
+  }
+
+  private async commit(): Promise<void> {
+    const { settings, output, admin, alarm, signal } = this.services;
+    const groups = new Map<string, ActiveTask[]>();
+    const topologies = new Set<HostedTopology>();
+    for (const { task, topology } of this.entries) {
+      if (!(task instanceof ActiveTask) || !task.isDirty) continue;
+      const { applicationId } = topology.plan;
+      if (groups.get(applicationId)?.push(task) === undefined) groups.set(applicationId, [task]);
+      topologies.add(topology);
+    }
+    const overdueMs = performance.now() + settings.transactionTimeoutMs;
+    await commit(groups, {
+      output,
+      admin,
+      member: this.services.member(),
+      sleepUntil: (timeMs) => alarm.sleep(Math.min(IDLE_MS, timeMs - Date.now())),
+      isOverdue: () => (settings.isExactlyOnce || signal.aborted) && performance.now() > overdueMs,
+    });
+    for (const { counters } of topologies) counters.commits++;
+    this.commitAtMs = performance.now() + settings.commitIntervalMs;
+  }
+
+  /** Rejects with an error that concerns all topologies and that retrying cannot fix. */
+  private async recover(thrown: unknown): Promise<void> {
+    const error = thrown instanceof TaskError ? thrown.cause : asError(thrown);
+    const entry = this.entries.find(({ task }) => thrown instanceof TaskError && task === thrown.task);
+    if (entry === undefined || (error instanceof KafkaClientError && error.remedy !== undefined)) {
+      if (!isTransient(error)) throw error;
+      this.services.warn("ROLLED_BACK", `Uncommitted work is repeated: ${causeOf(error).message}`);
+      return this.rollBack(entry === undefined ? [] : [entry.task]);
+    }
+    const { task, topology } = entry;
+    // Active tasks hold the global stores.
+    const affected = task.role === "global" ? topology.tasks!.all() : [task];
+    if (isDamage(error)) return this.rollBack(affected, () => task.stores.close());
+    if (hasCode(error, KafkaError.OFFSET_OUT_OF_RANGE, KafkaError.INCONSISTENT_TOPIC_ID)) {
+      // The next start finds out what has happened, and reports it.
+      return this.rollBack(affected);
+    }
+    if (isTransient(error) && !hasCode(error, KafkaError.CORRUPT_MESSAGE)) {
+      topology.warn("ROLLED_BACK", `Uncommitted work is repeated: ${error.message}`);
+      return this.rollBack(affected);
+    }
+    await this.rollBack(topology.tasks!.all(), () => {
+      this.entries = this.entries.filter((other) => other.topology !== topology);
+      return Promise.resolve(this.services.onFailed(topology, error));
+    });
+  }
+
+  private activeTasks(): ActiveTask[] {
+    return this.entries.map(({ task }) => task).filter((task) => task instanceof ActiveTask);
+  }
+}
+
+function isRunnable({ isPaused, isLive, tasks }: HostedTopology): boolean {
+  return !isPaused && isLive && tasks?.hasGlobalState === true;
+}
+
+/** The errors of a transactional producer add advice for its caller, which is the runtime. */
+function causeOf(error: KafkaClientError): Error {
+  return error.remedy !== undefined && error.cause instanceof Error ? error.cause : error;
+}
+
+function isDamage(error: unknown): boolean {
+  if (error instanceof StateStoreError) return error.code === "DAMAGED";
+  return error instanceof Error && isDamage(error.cause);
+}

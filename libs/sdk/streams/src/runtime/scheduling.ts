@@ -1,0 +1,36 @@
+import { timerMs } from "@moldau/base";
+
+/** Runs asynchronous functions one at a time, in the order of the calls. */
+export class Mutex {
+  private last: Promise<unknown> = Promise.resolve();
+
+  run<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.last.then(work);
+    this.last = result.catch(() => undefined);
+    return result;
+  }
+}
+
+/** Lets functions sleep until there is news. */
+export class Alarm {
+  /** Counts the calls of `wake`, so that a caller can tell whether one came while it was busy. */
+  wakes = 0;
+  private readonly sleepers = new Set<() => void>();
+
+  wake(): void {
+    this.wakes++;
+    for (const sleeper of this.sleepers) sleeper();
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const done = (): void => {
+        clearTimeout(timer);
+        this.sleepers.delete(done);
+        resolve();
+      };
+      const timer = setTimeout(done, timerMs(Math.max(1, ms)));
+      this.sleepers.add(done);
+    });
+  }
+}

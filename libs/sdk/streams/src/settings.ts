@@ -1,0 +1,176 @@
+// Validates options, which may come from plain JavaScript, and fills in the defaults.
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { topicNameProblem } from "@moldau/base";
+import type { ClientOptions } from "@moldau/client";
+import type { KafkaStreamsOptions, SharedOptions, StreamsRuntimeOptions, TopologyOptions } from "./api/options";
+import { StreamsRuntimeError } from "./errors";
+
+interface Rule {
+  accepts(value: unknown): boolean;
+  readonly expected: string;
+}
+
+const MIB = 1024 * 1024;
+const text: Rule = { accepts: (value) => typeof value === "string" && value !== "", expected: "a non-empty string" };
+const callback: Rule = { accepts: (value) => typeof value === "function", expected: "a function" };
+const name: Rule = {
+  accepts: (value) => typeof value === "string" && topicNameProblem(value) === undefined,
+  expected: "a name of letters, digits, '.', '_' and '-'",
+};
+const url: Rule = {
+  accepts: (value) => typeof value === "string" && /^https?:\/\//.test(value) && URL.canParse(value),
+  expected: "a URL such as http://host:8080",
+};
+const checkedByClient: Rule = { accepts: () => true, expected: "" };
+const atLeast = (min: number): Rule => ({
+  accepts: (value) => Number.isSafeInteger(value) && (value as number) >= min,
+  expected: `an integer of at least ${min}`,
+});
+const oneOf = (...words: string[]): Rule => ({
+  accepts: (value) => words.includes(value as string),
+  expected: words.map((word) => `"${word}"`).join(" or "),
+});
+
+const clientRules = {
+  bootstrap: checkedByClient,
+  clientId: checkedByClient,
+  timeoutMs: checkedByClient,
+  tls: checkedByClient,
+  sasl: checkedByClient,
+  traceparent: checkedByClient,
+  onEvent: checkedByClient,
+} satisfies Record<keyof ClientOptions, Rule>;
+
+const sharedRules = {
+  ...clientRules,
+  stateDir: text,
+  processingGuarantee: oneOf("at_least_once", "exactly_once_v2"),
+  commitIntervalMs: atLeast(0),
+  cacheBytesMax: atLeast(0),
+  bufferBytesMax: atLeast(1),
+  uncommittedBytesMax: atLeast(1),
+  standbyReplicas: atLeast(0),
+  acceptableRecoveryLag: atLeast(0),
+  warmupReplicasMax: atLeast(1),
+  applicationServer: url,
+  sessionTimeoutMs: atLeast(1),
+  heartbeatIntervalMs: atLeast(1),
+  transactionTimeoutMs: atLeast(1),
+  compression: oneOf("none", "gzip", "snappy", "lz4", "zstd"),
+  rack: text,
+  onWarning: callback,
+} satisfies Record<keyof SharedOptions, Rule>;
+
+const topologyRules = {
+  offsetReset: oneOf("earliest", "latest", "none"),
+  storage: oneOf("memory", "disk"),
+  replicationFactor: atLeast(1),
+  taskIdleMsMax: atLeast(-1),
+  deadLetterTopic: name,
+  onFailure: callback,
+  onStateChange: callback,
+  onError: callback,
+} satisfies Record<keyof TopologyOptions, Rule>;
+
+/** Settings of Kafka Streams whose option is not simply the same name in camel case. */
+const javaNames: Readonly<Record<string, string>> = {
+  bootstrapservers: "bootstrap",
+  brokers: "bootstrap",
+  autooffsetreset: "offsetReset",
+  numstandbyreplicas: "standbyReplicas",
+  maxwarmupreplicas: "warmupReplicasMax",
+  maxtaskidlems: "taskIdleMsMax",
+  statestorecachemaxbytes: "cacheBytesMax",
+  errorsdeadletterqueuetopicname: "deadLetterTopic",
+};
+
+export type RuntimeSettings = ReturnType<typeof withDefaults>;
+
+export function readRuntimeOptions(given: StreamsRuntimeOptions): RuntimeSettings {
+  const options = read(given, { groupId: name, ...sharedRules });
+  return withDefaults(readName("groupId", options.groupId), options);
+}
+
+export function readTopologyOptions(given: TopologyOptions): TopologyOptions {
+  return read(given, topologyRules);
+}
+
+export function readStreamsOptions(given: KafkaStreamsOptions): {
+  runtime: RuntimeSettings;
+  topology: TopologyOptions;
+} {
+  const options = read(given, { applicationId: name, ...sharedRules, ...topologyRules });
+  return { runtime: withDefaults(readName("applicationId", options.applicationId), options), topology: options };
+}
+
+export function readName(option: string, value: unknown): string {
+  check(option, value, name);
+  return value as string;
+}
+
+function withDefaults(groupId: string, options: SharedOptions) {
+  const isExactlyOnce = options.processingGuarantee === "exactly_once_v2";
+  const { bootstrap, clientId = groupId, timeoutMs, tls, sasl, traceparent, onEvent } = options;
+  const client: ClientOptions = { bootstrap, clientId, timeoutMs, tls, sasl, traceparent, onEvent };
+  const settings = {
+    groupId,
+    client,
+    isExactlyOnce,
+    stateDir: options.stateDir ?? join(tmpdir(), "moldau-streams"),
+    commitIntervalMs: options.commitIntervalMs ?? (isExactlyOnce ? 100 : 1000),
+    cacheBytesMax: options.cacheBytesMax ?? 10 * MIB,
+    bufferBytesMax: options.bufferBytesMax ?? 8 * MIB,
+    uncommittedBytesMax: options.uncommittedBytesMax ?? 16 * MIB,
+    standbyReplicas: options.standbyReplicas ?? 0,
+    acceptableRecoveryLag: options.acceptableRecoveryLag ?? 10_000,
+    warmupReplicasMax: options.warmupReplicasMax ?? 2,
+    applicationServer: options.applicationServer,
+    sessionTimeoutMs: options.sessionTimeoutMs ?? 6000,
+    heartbeatIntervalMs: options.heartbeatIntervalMs ?? 500,
+    transactionTimeoutMs: options.transactionTimeoutMs ?? 30_000,
+    compression: options.compression,
+    rack: options.rack,
+    onWarning: options.onWarning,
+  };
+  if (settings.heartbeatIntervalMs >= settings.sessionTimeoutMs) {
+    throw invalid(`heartbeatIntervalMs must be less than sessionTimeoutMs (${settings.sessionTimeoutMs})`);
+  }
+  if (isExactlyOnce && settings.commitIntervalMs >= settings.transactionTimeoutMs) {
+    throw invalid(`commitIntervalMs must be less than transactionTimeoutMs (${settings.transactionTimeoutMs})`);
+  }
+  return Object.freeze(settings);
+}
+
+/** Returns a plain copy. Inherited properties and getters count like own properties, and undefined counts as absent. */
+function read<O extends object>(given: O, rules: Readonly<Record<string, Rule>>): O {
+  if (typeof given !== "object" || given === null) throw invalid("The options must be an object");
+  for (const option of Object.keys(given)) {
+    if (!Object.hasOwn(rules, option)) throw invalid(`${option} is not an option; ${adviceFor(option, rules)}`);
+  }
+  const options: Record<string, unknown> = {};
+  for (const [option, rule] of Object.entries(rules)) {
+    const value = (given as Record<string, unknown>)[option];
+    if (value === undefined) continue;
+    check(option, value, rule);
+    options[option] = value;
+  }
+  return options as O;
+}
+
+function adviceFor(option: string, rules: Readonly<Record<string, Rule>>): string {
+  const letters = option.replace(/[._-]/g, "").toLowerCase();
+  const known = Object.keys(rules);
+  const meant = known.find((each) => each.toLowerCase() === letters || each === javaNames[letters]);
+  return meant === undefined ? `the options are ${known.join(", ")}` : `use ${meant}`;
+}
+
+function check(option: string, value: unknown, rule: Rule): void {
+  if (rule.accepts(value)) return;
+  const shown = typeof value === "string" ? JSON.stringify(value.slice(0, 80)) : String(value).slice(0, 80);
+  throw invalid(`${option} must be ${rule.expected}, not ${shown}`);
+}
+
+function invalid(message: string): StreamsRuntimeError {
+  return new StreamsRuntimeError("INVALID_OPTION", `${message}.`);
+}

@@ -1,0 +1,29 @@
+// Decides where a task starts to read its changelogs and its inputs.
+import type { TopologyOptions } from "../api/options";
+import type { LogRange } from "../reading/offset-lookup";
+
+/** Why local state cannot be continued from its offset; undefined if it can. */
+export function whyStale(local: { offset: number; isSameTopic: boolean }, log: LogRange): string | undefined {
+  if (!local.isSameTopic) return "was recreated";
+  if (local.offset > log.end) return `ends at offset ${log.end}, before the local state's offset ${local.offset}`;
+  if (local.offset < log.start) return `starts at offset ${log.start}, after the local state's offset ${local.offset}`;
+  return undefined;
+}
+
+export interface InputStart {
+  readonly at: number | "latest" | "none";
+  /** Set if a committed offset cannot be used. */
+  readonly problem?: string;
+}
+
+export function inputStart(
+  committed: number | undefined,
+  log: LogRange,
+  reset: NonNullable<TopologyOptions["offsetReset"]>,
+): InputStart {
+  const at = reset === "earliest" ? log.start : reset;
+  if (committed === undefined) return { at };
+  if (committed > log.end) return { at, problem: `its committed offset ${committed} is after its end, ${log.end}` };
+  if (committed >= log.start) return { at: committed };
+  return { at, problem: `its offsets ${committed} to ${log.start - 1} were deleted before they were processed` };
+}

@@ -1,0 +1,172 @@
+// The startup checks of a topology against the cluster, and the creation of its internal topics. Every instance runs them.
+import { setTimeout as delay } from "node:timers/promises";
+import { KafkaError } from "@moldau/base";
+import type { Admin } from "@moldau/client";
+import type { TopologyPlan } from "@moldau/topology";
+import type { TopologyOptions } from "../api/options";
+import type { StreamsWarning } from "../api/status";
+import { hasCode, StreamsRuntimeError } from "../errors";
+import { taskCount, withRepartitionTopics } from "./partition-counts";
+import { checkStateFit, type ClusterState, type TopicFacts, type WantedTopic } from "./state-fit";
+import { readManifest } from "./store-manifest";
+
+export type Topics = ReadonlyMap<string, TopicFacts>;
+
+export interface TopicServices {
+  readonly admin: Admin;
+  /** Creates an output topic if the cluster creates topics automatically. */
+  resolveOutput(topic: string): Promise<unknown>;
+  warn(code: StreamsWarning["code"], message: string): void;
+}
+
+/** A broker may learn of a new topic later than the controller. */
+const VISIBLE_WITHIN_MS = 10_000;
+
+/** Returns all topics that the topology names. */
+export async function prepareTopics(
+  plan: TopologyPlan,
+  options: TopologyOptions,
+  services: TopicServices,
+): Promise<Topics> {
+  const { admin } = services;
+  const { applicationId, subtopologies } = plan;
+  const isExternal = (topic: string): boolean => !plan.repartitionTopics.some(({ name }) => name === topic);
+  const inputs = [
+    ...subtopologies.flatMap((each) => each.sourceTopics),
+    ...plan.globalStores.map(({ topic }) => topic),
+  ];
+  const outputs = [...subtopologies.flatMap((each) => each.sinkTopics), options.deadLetterTopic ?? []].flat();
+
+  const sources = await describeExisting(admin, inputs.filter(isExternal));
+  const missing = inputs.filter((topic) => isExternal(topic) && !sources.has(topic));
+  if (missing.length > 0) throw missingTopics(applicationId, "reads", missing);
+  const wanted = internalTopicsOf(plan, withRepartitionTopics(plan, partitionCountsOf(sources)));
+  const state = await readClusterState(admin, applicationId, wanted);
+  for (const { code, message } of checkStateFit(applicationId, wanted, state)) services.warn(code, message);
+
+  await Promise.all(
+    [...new Set(outputs.filter(isExternal))].map((topic) =>
+      services.resolveOutput(topic).catch((error: unknown) => {
+        throw isUnknownTopic(error) ? missingTopics(applicationId, "writes", [topic]) : error;
+      }),
+    ),
+  );
+  await Promise.all(
+    wanted.map((topic) =>
+      state.topics.has(topic.name) ? checkCleanupPolicy(topic, services) : create(admin, topic, options),
+    ),
+  );
+  const topics = await describeWhenVisible(admin, [...inputs, ...outputs, ...wanted.map(({ name }) => name)]);
+  // Another instance, with another topology, may have created a topic first.
+  checkStateFit(applicationId, wanted, { topics, manifest: [], committedTopics: new Set() });
+  return topics;
+}
+
+export function partitionCountsOf(topics: Topics): Map<string, number> {
+  return new Map([...topics].map(([name, { partitions }]) => [name, partitions]));
+}
+
+/** Topics that do not exist are absent from the result. */
+export async function describeExisting(admin: Admin, names: readonly string[]): Promise<Topics> {
+  const distinct = [...new Set(names)];
+  try {
+    return await describe(admin, distinct);
+  } catch (error) {
+    if (!isUnknownTopic(error)) throw error;
+    if (distinct.length === 1) return new Map();
+    const each = await Promise.all(distinct.map((name) => describeExisting(admin, [name])));
+    return new Map(each.flatMap((topics) => [...topics]));
+  }
+}
+
+async function describe(admin: Admin, names: readonly string[]): Promise<Topics> {
+  const topics = names.length === 0 ? [] : await admin.describeTopics(names);
+  return new Map(topics.map(({ name, topicId, partitions }) => [name, { topicId, partitions: partitions.length }]));
+}
+
+async function describeWhenVisible(admin: Admin, names: readonly string[]): Promise<Topics> {
+  const deadlineMs = performance.now() + VISIBLE_WITHIN_MS;
+  for (;;) {
+    try {
+      return await describe(admin, [...new Set(names)]);
+    } catch (error) {
+      if (!isUnknownTopic(error) || performance.now() > deadlineMs) throw error;
+      await delay(50);
+    }
+  }
+}
+
+function internalTopicsOf(plan: TopologyPlan, counts: ReadonlyMap<string, number>): WantedTopic[] {
+  const changelogs = plan.subtopologies.flatMap((subtopology) =>
+    subtopology.stores.flatMap((store) => {
+      if (store.changelog === undefined) return [];
+      const { name, configs } = store.changelog;
+      return [{ name, configs, store, partitions: taskCount(subtopology, counts) }];
+    }),
+  );
+  const repartitions = plan.repartitionTopics.map(({ name, configs }) => {
+    return { name, configs, partitions: counts.get(name)! };
+  });
+  return [...repartitions, ...changelogs];
+}
+
+async function readClusterState(
+  admin: Admin,
+  applicationId: string,
+  wanted: readonly WantedTopic[],
+): Promise<ClusterState> {
+  const prefix = `${applicationId}-`;
+  const [all, offsets] = await Promise.all([admin.listTopics(), admin.committedOffsets(applicationId)]);
+  const committed = offsets.filter(({ offset }) => offset >= 0);
+  const isWanted = (name: string): boolean => wanted.some((topic) => topic.name === name);
+  let names = all
+    .map(({ name }) => name)
+    .filter((name) => isWanted(name) || (name.startsWith(prefix) && /-(changelog|repartition)$/.test(name)));
+  const manifest = committed.flatMap(({ metadata }) => readManifest(metadata));
+  if (manifest.length === 0 && committed.length > 0 && !names.every(isWanted)) {
+    // The topics of the application "orders-v2" also begin with "orders-".
+    const others = (await admin.listGroups()).filter(({ groupId }) => groupId.startsWith(prefix));
+    names = names.filter((name) => isWanted(name) || !others.some(({ groupId }) => name.startsWith(`${groupId}-`)));
+  }
+  return {
+    topics: await describeExisting(admin, names),
+    manifest,
+    committedTopics: new Set(committed.map(({ topic }) => topic)),
+  };
+}
+
+async function create(admin: Admin, topic: WantedTopic, { replicationFactor }: TopologyOptions): Promise<void> {
+  const { name, partitions, configs } = topic;
+  await admin.createTopic({ name, partitions, configs, replicationFactor }).catch((error: unknown) => {
+    if (!hasCode(error, KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
+  });
+}
+
+/** A wrong policy loses records. A topic gets one, for example, when a producer creates it automatically. */
+async function checkCleanupPolicy({ name, configs }: WantedTopic, { admin, warn }: TopicServices): Promise<void> {
+  const expected = configs["cleanup.policy"];
+  // The value is absent if this user may not read it.
+  const found = (await admin.topicConfigValues([name], "cleanup.policy")).get(name);
+  const normalized = (policy: string): string =>
+    policy
+      .split(/\s*,\s*/)
+      .sort()
+      .join();
+  if (expected === undefined || found === undefined || normalized(found) === normalized(expected)) return;
+  warn(
+    "TOPICS",
+    `The internal topic ${name} has cleanup.policy=${found}, and may lose records. Set it to ${expected}.`,
+  );
+}
+
+function isUnknownTopic(error: unknown): boolean {
+  return hasCode(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
+}
+
+function missingTopics(applicationId: string, verb: string, topics: readonly string[]): StreamsRuntimeError {
+  const list = [...new Set(topics)].join(", ");
+  return new StreamsRuntimeError(
+    "MISSING_TOPIC",
+    `Application ${applicationId} ${verb} topics that do not exist: ${list}. Create them, for example with "moldau topic create ${topics[0]}".`,
+  );
+}
