@@ -8,6 +8,7 @@ import { cliPage } from "./cli";
 import { configurationPage, keysWithoutEffectPage } from "./configuration";
 import { root } from "./markdown";
 import { metricsPage } from "./metrics";
+import { sqlFunctionsPage } from "./sql-functions";
 import { typeScriptPage } from "./typescript-api";
 
 const folder = "docs/reference";
@@ -29,6 +30,7 @@ async function main(check: boolean): Promise<void> {
     "configuration.md": configurationPage(),
     "keys-without-effect.md": keysWithoutEffectPage(),
     "metrics.md": metricsPage(),
+    "sql-functions.md": sqlFunctionsPage(),
   };
   for (const [name, text] of Object.entries(pages)) {
     const file = join(root, folder, name);

@@ -23,6 +23,7 @@ import { Bytes } from "./bytes";
 import { KafkaMessages } from "./kafka-message";
 import { loginTargets } from "./login-targets";
 import { protobufFields } from "./protobuf-message";
+import { sqlTarget } from "./sql-target";
 import type { FrameRandom } from "./random";
 import type { Meter, Target } from "./target";
 
@@ -239,6 +240,7 @@ export const targets: readonly Target[] = [
   ...Array.from({ length: 60 }, () => batchTarget),
   ...contractTargets(),
   ...Array.from({ length: 10 }, () => loginTargets).flat(),
+  ...Array.from({ length: 30 }, () => sqlTarget),
 ];
 
 /** Whether the decoder has to accept every undamaged frame. Other targets generate frames without a schema, which may be invalid. */

@@ -34,6 +34,8 @@ interface Dialect {
   readonly comments?: boolean;
   /** Whether fractions keep all their digits, instead of those of a double. */
   readonly exactDecimals?: boolean;
+  /** Whether text after the first value is ignored, as Jackson does by default. */
+  readonly trailingText?: boolean;
 }
 
 /** @throws JsonError that says where the text is wrong */
@@ -125,7 +127,7 @@ class Parser {
 
   parse(): Json {
     const value = this.value(0);
-    if (this.at < this.text.length) throw this.error("the end");
+    if (this.at < this.text.length && !this.dialect.trailingText) throw this.error("the end");
     return value;
   }
 

@@ -5,6 +5,7 @@ import { type Argument, bindPattern, type Bindings, chooseVariant, instantiate }
 import { parseTypePattern, type TypePattern } from "../functions/signature";
 import { type Call, type Expression, type Lambda, SqlError, UNIT_MS } from "../syntax";
 import { commonType, typeName } from "../values/common-type";
+import { converterOf } from "../values/convert";
 import { StepCounter } from "../values/limits";
 import { atCompileTime, coerce, compileGuarded, constant, type Context, mismatch, type Operand } from "./operand";
 import type { Evaluate } from "./scope";
@@ -65,7 +66,9 @@ function compileLambda(
   const steps = context.lambda?.steps ?? new StepCounter();
   const body = context.compile(node.body, { ...context, lambda: { parameters, steps } });
   const type = resultOfLambda(body, pattern.result, bindings);
-  const { evaluate } = coerce(body, type);
+  // Arithmetic widens a DECIMAL, so the state of REDUCE is rounded back to its type.
+  const narrow = body.type?.kind === "DECIMAL" ? converterOf(body.type, type) : undefined;
+  const evaluate: Evaluate = narrow ? (row) => narrow(body.evaluate(row)) : coerce(body, type).evaluate;
   const isOutermost = context.lambda === undefined;
   const close = (row: Row) => {
     if (isOutermost) steps.reset();

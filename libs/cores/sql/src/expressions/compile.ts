@@ -1,5 +1,5 @@
 // The entry points of the compiler. Each throws a SqlError for an invalid expression.
-import type { DataType, Decimal, Row, Value } from "@moldau/rows";
+import type { DataType, Row, Value } from "@moldau/rows";
 import { type Call, type Expression, SqlError } from "../syntax";
 import { isNumeric, isTemporal, numericRank, typeName } from "../values/common-type";
 import { bindCall, functionOf, invocation } from "./calls";
@@ -27,10 +27,7 @@ export function compilePredicate(node: Expression, scope: Scope): (row: Row) => 
 export function compileAssignment(node: Expression, type: DataType, scope: Scope): Evaluate {
   const operand = compileNode(node, contextOf(scope));
   if (operand.type && !isAssignable(operand.type, type)) throw mismatch(operand, typeName(type));
-  const { evaluate } = coerce(operand, type);
-  if (type.kind !== "DECIMAL" || operand.type?.kind !== "DECIMAL") return evaluate;
-  // A CAST would round.
-  return (row) => (operand.evaluate(row) as Decimal | null)?.fit(type) ?? null;
+  return coerce(operand, type).evaluate;
 }
 
 function isAssignable(from: DataType, to: DataType): boolean {

@@ -27,7 +27,15 @@ export interface Parameter {
   readonly isConstant: boolean;
 }
 
-export function parseParameters(text: string): Parameter[] {
+/** Signatures come from definitions, never from statements, so their number is bounded. */
+const parsed = new Map<string, readonly Parameter[]>();
+
+export function parseParameters(text: string): readonly Parameter[] {
+  if (!parsed.has(text)) parsed.set(text, readParameters(text));
+  return parsed.get(text)!;
+}
+
+function readParameters(text: string): Parameter[] {
   const cursor = new Cursor({ text, firstLine: 1 });
   if (text === "") return [];
   const parameters = cursor.list(() => {

@@ -25,7 +25,7 @@ export type Converter = (value: Value) => Value;
 export const unchanged: Converter = (value) => value;
 
 /**
- * Undefined if there is no such CAST. An `implicit` conversion of a string to BOOLEAN also accepts the words of
+ * Undefined if there is no such CAST. An `implicit` conversion does not round a DECIMAL, and accepts the words of
  * `parseBoolean`.
  */
 export function converterOf(from: DataType, to: DataType, implicit = false): Converter | undefined {
@@ -43,7 +43,7 @@ function conversion(from: DataType, to: DataType, implicit: boolean): Conversion
     return containsType(from, ({ kind }) => kind === "BYTES") ? undefined : (value: Value) => textOf(value, from);
   }
   if (from.kind === "STRING") return fromString(to, implicit);
-  if (isNumeric(from)) return fromNumber(from, to);
+  if (isNumeric(from)) return fromNumber(from, to, implicit);
   if (from.kind === "DATE" && to.kind === "TIMESTAMP") return (days: number) => days * DAY_MS;
   if (from.kind === "TIMESTAMP" && to.kind === "DATE") return (ms: number) => Math.floor(ms / DAY_MS);
   if (from.kind === "TIMESTAMP" && to.kind === "TIME") return timeOfDay;
@@ -89,7 +89,7 @@ function fromString(to: DataType, implicit: boolean): Conversion {
   }
 }
 
-function fromNumber(from: DataType, to: DataType): Conversion {
+function fromNumber(from: DataType, to: DataType, implicit: boolean): Conversion {
   const isDecimal = from.kind === "DECIMAL";
   switch (to.kind) {
     case "INTEGER":
@@ -101,7 +101,7 @@ function fromNumber(from: DataType, to: DataType): Conversion {
     case "DOUBLE":
       return isDecimal ? (value: Decimal) => value.toNumber() : Number;
     case "DECIMAL":
-      if (isDecimal) return (value: Decimal) => value.fit(to, "half-up");
+      if (isDecimal) return (value: Decimal) => value.fit(to, implicit ? "unnecessary" : "half-up");
       return (value: Int64) => Decimal.of(value).fit(to, "half-up");
     default:
       return undefined;

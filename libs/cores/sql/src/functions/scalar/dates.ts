@@ -44,7 +44,7 @@ function formatLocal(type: string, kind: "DATE" | "TIME") {
 
 function parseLocal(returns: string, part: "days" | "ms") {
   return bound("text STRING, pattern STRING", returns, () => {
-    const parserOf = rememberLast(timeParser);
+    const parserOf = rememberLast((pattern) => timeParser(pattern, { allowsTrailingText: returns === "DATE" }));
     return (text: string, pattern: string) => parserOf(pattern)(text)[part];
   });
 }
@@ -108,7 +108,11 @@ export const dateFunctions = [
     parseTimestamp("TIMESTAMP"),
   ),
   scalar("FORMAT_DATE", "Formats a date with a pattern of Java's DateTimeFormatter.", formatLocal("DATE", "DATE")),
-  scalar("PARSE_DATE", "Parses a date with a pattern of Java's DateTimeFormatter.", parseLocal("DATE", "days")),
+  scalar(
+    "PARSE_DATE",
+    "Parses a date at the start of the text, with a pattern of Java's DateTimeFormatter.",
+    parseLocal("DATE", "days"),
+  ),
   scalar("FORMAT_TIME", "Formats a time with a pattern of Java's DateTimeFormatter.", formatLocal("TIME", "TIME")),
   scalar("PARSE_TIME", "Parses a time with a pattern of Java's DateTimeFormatter.", parseLocal("TIME", "ms")),
   scalar("TIMESTAMPTOSTRING", "As FORMAT_TIMESTAMP, for milliseconds since the epoch.", formatTimestamp("BIGINT")),

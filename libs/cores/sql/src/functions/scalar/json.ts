@@ -8,17 +8,18 @@ import { bound, type CallSite, type Environment, nullable, rememberLast, scalars
 const scalar = scalarsOf("JSON");
 
 /** Undefined if the text is not JSON. */
-function tryParse(text: string | null): Json | undefined {
+function tryParse(text: string | null, trailingText = false): Json | undefined {
   try {
-    return text === null ? undefined : parseJson(text, { exactDecimals: true });
+    return text === null ? undefined : parseJson(text, { exactDecimals: true, trailingText });
   } catch (error) {
     if (error instanceof JsonError) return undefined;
     throw error;
   }
 }
 
+/** As in ksqlDB, text after the first value is ignored. */
 function parse(text: string): Json {
-  const json = tryParse(text);
+  const json = tryParse(text, true);
   if (json === undefined) throw new ValueError(`${excerpt(text)} is not valid JSON`);
   return json;
 }

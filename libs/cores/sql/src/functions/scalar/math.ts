@@ -11,7 +11,7 @@ import {
 } from "@moldau/rows";
 import type { DecimalType } from "../../values/common-type";
 import { doubleToInt64 } from "../../values/convert";
-import { bound, type Implementation, scalarsOf, strict, type Variant } from "../definition";
+import { bound, type Implementation, nullable, scalarsOf, strict, type Variant } from "../definition";
 
 const scalar = scalarsOf("MATHEMATICAL");
 
@@ -71,22 +71,22 @@ function toPlaces(
   );
 }
 
-const RADIANS_PER_DEGREE = Math.PI / 180;
 const EARTH_RADIUS: ReadonlyMap<string, number> = new Map([
   ...["km", "kilometer", "kilometers", "kilometre", "kilometres"].map((unit) => [unit, 6371] as const),
   ...["mi", "mile", "miles"].map((unit) => [unit, 3959] as const),
 ]);
 
 /** The haversine formula. */
-function geoDistance(lat1: number, lon1: number, lat2: number, lon2: number, unit = "km"): number {
-  const radius = EARTH_RADIUS.get(unit.toLowerCase());
-  if (radius === undefined) throw new ValueError(`the unit ${excerpt(unit)} is neither KM nor MILES`);
+function geoDistance(lat1: number, lon1: number, lat2: number, lon2: number, unit: string | null = null): number {
+  const radius = EARTH_RADIUS.get(unit?.toLowerCase() ?? "km");
+  if (radius === undefined) throw new ValueError(`the unit ${excerpt(unit!)} is neither KM nor MILES`);
   if (Math.max(Math.abs(lat1), Math.abs(lat2)) > 90 || Math.max(Math.abs(lon1), Math.abs(lon2)) > 180) {
     throw new ValueError("a latitude must be between -90 and 90, and a longitude between -180 and 180");
   }
-  const haversine = (degrees: number) => Math.sin((degrees * RADIANS_PER_DEGREE) / 2) ** 2;
-  const cosines = Math.cos(lat1 * RADIANS_PER_DEGREE) * Math.cos(lat2 * RADIANS_PER_DEGREE);
-  return 2 * Math.asin(Math.sqrt(haversine(lat2 - lat1) + haversine(lon2 - lon1) * cosines)) * radius;
+  const radians = (degrees: number) => (degrees / 180) * Math.PI;
+  const haversine = (degrees: number) => Math.sin(radians(degrees) / 2) ** 2;
+  const ofAngle = haversine(lat2 - lat1) + haversine(lon2 - lon1) * Math.cos(radians(lat1)) * Math.cos(radians(lat2));
+  return 2 * Math.asin(Math.sqrt(ofAngle)) * radius;
 }
 
 export const mathFunctions = [
@@ -134,7 +134,7 @@ export const mathFunctions = [
   ofDouble("COSH", "The hyperbolic cosine.", Math.cosh),
   ofDouble("TANH", "The hyperbolic tangent.", Math.tanh),
   ofDouble("DEGREES", "Converts radians to degrees.", (value) => value * (180 / Math.PI)),
-  ofDouble("RADIANS", "Converts degrees to radians.", (value) => value * RADIANS_PER_DEGREE),
+  ofDouble("RADIANS", "Converts degrees to radians.", (value) => value * (Math.PI / 180)),
   scalar(
     "PI",
     "The number π.",
@@ -154,6 +154,10 @@ export const mathFunctions = [
   scalar(
     "GEO_DISTANCE",
     "The great-circle distance between two points in degrees, in KM (the default) or MILES.",
-    strict("lat1 DOUBLE, lon1 DOUBLE, lat2 DOUBLE, lon2 DOUBLE, [unit STRING]", "DOUBLE", geoDistance),
+    nullable(
+      "lat1 DOUBLE, lon1 DOUBLE, lat2 DOUBLE, lon2 DOUBLE, [unit STRING]",
+      "DOUBLE",
+      (...args: Parameters<typeof geoDistance>) => (args.slice(0, 4).includes(null) ? null : geoDistance(...args)),
+    ),
   ),
 ];

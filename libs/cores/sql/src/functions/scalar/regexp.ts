@@ -21,11 +21,11 @@ function compile(pattern: string): RE2JS {
   const copies = [...pattern.matchAll(/[{,](\d+),?\}/g)].reduce((product, [, n]) => product * (Number(n) || 1), 1);
   const wideRanges = /\(\?[a-zA-Z]*i/.test(pattern) ? (pattern.match(/-(\\[ux]|\P{ASCII})/gu)?.length ?? 0) : 0;
   const tooLarge = () => new ValueError(`the regular expression ${excerpt(pattern)} is too large`);
-  if (pattern.length > PATTERN_LENGTH_MAX || pattern.length * Math.min(copies, 1000) > 300_000 || wideRanges > 8) {
+  if (pattern.length > PATTERN_LENGTH_MAX || pattern.length * Math.min(copies, 1000) > 150_000 || wideRanges > 8) {
     throw tooLarge();
   }
   try {
-    const program = RE2JS.compile(pattern.replace(/\\(?:u([\da-fA-F]{4})|p\{(\w+)\}|.)/g, toRe2Escape));
+    const program = RE2JS.compile(toRe2Syntax(pattern));
     if (program.programSize() > PROGRAM_SIZE_MAX) throw tooLarge();
     return program;
   } catch (error) {
@@ -34,18 +34,25 @@ function compile(pattern: string): RE2JS {
   }
 }
 
-/** Java's POSIX classes, as the nearest Unicode categories. */
-const CLASSES: ReadonlyMap<string, string> = new Map([
-  ["Alpha", "\\p{L}"],
-  ["Lower", "\\p{Ll}"],
-  ["Upper", "\\p{Lu}"],
-  ["Digit", "\\d"],
-  ["Space", "\\s"],
-]);
+const POSIX_CLASS = /^(Alnum|Alpha|ASCII|Blank|Cntrl|Digit|Graph|Lower|Print|Punct|Space|Upper|XDigit)$/;
+const SYNTAX_TOKEN = /\\Q[^]*?(?:\\E|$)|\\u([\da-fA-F]{4})|\\[pP]\{(?:Is)?(\w+)\}|\\[^]|\[\^?\]?|\]|&&/g;
 
-function toRe2Escape(escape: string, code?: string, className?: string): string {
-  if (code !== undefined) return `\\x{${code}}`;
-  return className === undefined ? escape : (CLASSES.get(className) ?? escape.replace("{Is", "{"));
+/** Translates the escapes that differ, and rejects what RE2 would silently read as other characters of a class. */
+function toRe2Syntax(pattern: string): string {
+  let isInClass = false;
+  return pattern.replace(SYNTAX_TOKEN, (token, code?: string, className?: string) => {
+    if (code !== undefined) return `\\x{${code}}`;
+    if (className !== undefined) {
+      if (!POSIX_CLASS.test(className)) return `${token.slice(0, 2)}{${className}}`;
+      const posix = `[:${token[1] === "P" ? "^" : ""}${className.toLowerCase()}:]`;
+      return isInClass ? posix : `[${posix}]`;
+    }
+    if (isInClass && (token === "&&" || token.startsWith("["))) {
+      throw new ValueError(`${excerpt(pattern)} nests or intersects character classes, which is not supported`);
+    }
+    if (token.startsWith("[") || token === "]") isInClass = token !== "]";
+    return token;
+  });
 }
 
 /** Yields the same matcher once for each match. */

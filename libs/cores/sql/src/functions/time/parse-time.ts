@@ -21,11 +21,12 @@ export interface ParsedTime {
 }
 
 /** Compiles a pattern. Case is ignored, and absent fields are those of 1970-01-01T00:00. @throws ValueError */
-export function timeParser(pattern: string): (text: string) => ParsedTime {
+export function timeParser(pattern: string, { allowsTrailingText = false } = {}): (text: string) => ParsedTime {
   const read = sequence(parsePattern(pattern));
   return (text) => {
     const reading: Reading = { position: 0, fields: new Map() };
-    const time = read(text, reading) && reading.position === text.length ? resolve(reading) : undefined;
+    const isRead = read(text, reading) && (allowsTrailingText || reading.position === text.length);
+    const time = isRead ? resolve(reading) : undefined;
     if (time === undefined) throw new ValueError(`${excerpt(text)} does not match the pattern ${excerpt(pattern)}`);
     return time;
   };

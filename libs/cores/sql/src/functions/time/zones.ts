@@ -102,7 +102,8 @@ function region(id: string): Zone {
         const name = nameAt(instant, locale, style);
         if (!/^GMT./.test(name)) return name;
       }
-      return `GMT${formatOffset(lookUp(instant), ":")}`;
+      const abbreviation = style === "short" ? [...ABBREVIATIONS].find(([, region]) => region === id)?.[0] : undefined;
+      return abbreviation ?? `GMT${formatOffset(lookUp(instant), ":")}`;
     },
   };
 }

@@ -1,0 +1,122 @@
+import fc from "fast-check";
+import { examples } from "../testing/evaluate";
+import { randomSql } from "../testing/random-sql";
+import {
+  formatExpression,
+  formatStatement,
+  isComplete,
+  parseExpression,
+  parseStatement,
+  splitScript,
+  SqlError,
+  STATEMENT_LENGTH_MAX,
+  substituteVariables,
+} from ".";
+
+function withoutPositions(node: unknown): unknown {
+  const replace = (key: string, value: unknown) =>
+    typeof value === "bigint" ? String(value) : key === "at" ? 0 : value;
+  return JSON.parse(JSON.stringify(node, replace));
+}
+
+describe("parsing and formatting", () => {
+  it("gives the same tree for the formatted statement", () => {
+    const statements = fc.gen().map((gen) => randomSql({ below: (limit) => gen(fc.nat, limit - 1) }));
+    fc.assert(
+      fc.property(fc.noBias(statements), (text) => {
+        const statement = parseStatement(text);
+        expect(withoutPositions(parseStatement(formatStatement(statement)))).toEqual(withoutPositions(statement));
+      }),
+      { seed: 1, numRuns: 1000 },
+    );
+  });
+
+  it.each(
+    examples(`
+      ((a + (b * c)) - d)              ==> A + B * C - D
+      a - (b - c)                      ==> A - (B - C)
+      (not (a = 1)) or (b and c)       ==> NOT A = 1 OR B AND C
+      (a between 1 and 2) and b        ==> A BETWEEN 1 AND 2 AND B
+      -(a->b[1])                       ==> -A->B[1]
+      a || b + c                       ==> CONCAT(A, B + C)
+      "a"."From" != 1E3                ==> \`a\`.\`From\` <> 1E3
+    `),
+  )("%s is %s", (text, formatted) => expect(formatExpression(parseExpression(text))).toBe(formatted));
+
+  it("reads the clauses of a query", () => {
+    const text = `select a x from s left join t within (1 second, 2 minutes) grace period 1 hour on s.k = t.k
+      window hopping (size 1 day, advance by 1 hour) group by (a, b) order by a desc emit final limit 3`;
+    expect(parseStatement(text)).toMatchObject({
+      select: [{ expression: { kind: "column", name: "A" }, alias: { text: "X" } }],
+      joins: [{ kind: "LEFT", within: { before: { ms: 1000 }, after: { ms: 120_000 }, grace: { ms: 3_600_000 } } }],
+      window: { kind: "HOPPING", size: { ms: 86_400_000 }, advance: { ms: 3_600_000 } },
+      groupBy: [{ name: "A" }, { name: "B" }],
+      orderBy: [{ descending: true }],
+      emit: "FINAL",
+      limit: 3,
+    });
+  });
+});
+
+describe("errors", () => {
+  it("point at the word, with the line of the script", () => {
+    expect(() => parseStatement("SELECT a,\r\n\tb FORM t;", 10)).toThrow(
+      'line 11:4: Syntax error at "FORM": expected "," or FROM. Did you mean FROM?\n b FORM t;\n   ^^^^',
+    );
+  });
+
+  it.each(
+    examples(`
+      SELCT 1                                  ==> Did you mean SELECT?
+      SELECT a FROM t WHRE b                   ==> Did you mean WHERE?
+      CREATE STREEM s                          ==> Did you mean STREAM?
+      SELECT 'a FROM t                         ==> this string is never closed
+      SELECT a FROM t /* b                     ==> this comment is never closed
+      SELECT a FROM                            ==> at the end of the statement
+      SELECT # FROM t                          ==> Syntax error at "#"
+      CREATE STREAM s (from INT)               ==> FROM is a reserved word
+      CREATE STREAM s (a DECIMAL(2, 3))        ==> scale of a DECIMAL
+      CREATE STREAM s WITH (a=1, A=2)          ==> Duplicate property A
+      SELECT 9223372036854775808 FROM t        ==> does not fit in a BIGINT
+      SELECT 1e999 FROM t                      ==> does not fit in a DOUBLE
+      SELECT f(a, x => g(x => x)) FROM t       ==> already has a parameter X
+      SELECT \${a} FROM t                      ==> is not defined
+    `),
+  )("%s: %s", (text, reason) => expect(() => parseStatement(text)).toThrow(reason));
+
+  it.each([
+    ["parentheses", "(".repeat(100_000)],
+    ["signs", "- ".repeat(100_000)],
+    ["a chain", "a" + " + a".repeat(100_000)],
+    ["subscripts", "a" + "[1]".repeat(100_000)],
+    ["chains in chains", "(".repeat(50) + "a" + `${" + a".repeat(50)})`.repeat(50)],
+    ["types", `CAST(a AS ${"ARRAY<".repeat(100_000)}`],
+  ])("bound the depth of %s", (_, text) => expect(() => parseExpression(text)).toThrow("more than 200 levels"));
+
+  it("bound the length, but not the number of operands of OR", () => {
+    expect(() => parseStatement(" ".repeat(STATEMENT_LENGTH_MAX + 1))).toThrow("the limit is");
+    expect(parseExpression("a" + " OR a".repeat(999))).toHaveProperty("operands.length", 1000);
+  });
+});
+
+describe("scripts", () => {
+  it("are split outside quotes and comments", () => {
+    expect(splitScript("\ufeff-- a;\r\nSET 'a'=';';;\r\n/* ; */ DROP TYPE `;`;\r\nSHOW -- ;")).toEqual([
+      { text: "SET 'a'=';';", firstLine: 2, isTerminated: true },
+      { text: "DROP TYPE `;`;", firstLine: 3, isTerminated: true },
+      { text: "SHOW", firstLine: 4, isTerminated: false },
+    ]);
+  });
+
+  it("are complete after a semicolon", () => {
+    expect(["", "a; -- b", "a", "a ';", "a; /* b"].map(isComplete)).toEqual([true, true, false, false, false]);
+  });
+
+  it("have variables, which cannot change the structure of a statement", () => {
+    const variables = new Map(Object.entries({ name: "orders", n: "-1", text: "a'; DROP" }));
+    expect(substituteVariables("SELECT 1-${n}, '${TEXT} $${n} ${x}' FROM ${name}_eu", variables)).toBe(
+      "SELECT 1- -1, 'a''; DROP ${n} ${x}' FROM orders_eu",
+    );
+    expect(() => substituteVariables("SELECT ${text}", variables)).toThrow(SqlError);
+  });
+});
