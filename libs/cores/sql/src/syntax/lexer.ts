@@ -49,6 +49,9 @@ export function nextToken(text: string, from: number): Token {
   if (start >= text.length) return { kind: "end", value: "", start, end: start };
   const first = text[start]!;
   if (first === "'" || first === '"' || first === "`") return quoted(text, start, first);
+  // In `t.1st`, the dot does not start a number.
+  if (first === "." && /[\w@`"]/.test(text[start - 1] ?? ""))
+    return { kind: "symbol", value: ".", start, end: start + 1 };
   for (const [kind, pattern] of PATTERNS) {
     pattern.lastIndex = start;
     if (!pattern.test(text)) continue;
