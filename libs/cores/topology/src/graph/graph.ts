@@ -56,11 +56,11 @@ export interface GlobalStore {
 
 /** The steps of a topology, in the order in which they were added. That order puts parents before their children. */
 export class Graph {
-  readonly nodes = new Map<string, Node>();
-  readonly stores = new Map<string, StoreDefinition>();
+  readonly nodes: Map<string, Node> = new Map();
+  readonly stores: Map<string, StoreDefinition> = new Map();
   readonly globalStores: GlobalStore[] = [];
   /** The number of partitions by name, if the application has fixed it. */
-  readonly repartitionTopics = new Map<string, number | undefined>();
+  readonly repartitionTopics: Map<string, number | undefined> = new Map();
   readonly copartitioned: (readonly TopicRef[])[] = [];
   private readonly readers = new Map<string, string>();
   private generatedNames = 0;

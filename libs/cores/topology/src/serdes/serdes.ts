@@ -77,7 +77,7 @@ const bytes: Serde<Uint8Array> = {
 export const Serdes = {
   /** UTF-8. */
   string: string as Serde<string>,
-  bytes,
+  bytes: bytes as Serde<Uint8Array>,
   /** 16 bits. */
   short: fixedSize<number>({
     name: "short",
@@ -88,7 +88,7 @@ export const Serdes = {
       () => view.getInt16(0),
       (value) => view.setInt16(0, value),
     ),
-  }),
+  }) as Serde<number>,
   /** Java's `Integer`. */
   int: fixedSize<number>({
     name: "int",
@@ -97,7 +97,7 @@ export const Serdes = {
     accepts: (value) => typeof value === "number" && (value | 0) === value,
     write: (bytes, value) => writeInt32(bytes, 0, value),
     read: (bytes) => readInt32(bytes, 0),
-  }),
+  }) as Serde<number>,
   /** Java's `Long` as a number. Values beyond 2^53 are rejected. */
   long: fixedSize<number>({
     name: "long",
@@ -110,7 +110,7 @@ export const Serdes = {
       if (Number.isSafeInteger(value)) return value;
       throw new RangeError("the value is too large for a number; use Serdes.bigint");
     },
-  }),
+  }) as Serde<number>,
   /** Java's `Long` with all 64 bits. */
   bigint: fixedSize<bigint>({
     name: "bigint",
@@ -121,7 +121,7 @@ export const Serdes = {
       () => view.getBigInt64(0),
       (value) => view.setBigInt64(0, value),
     ),
-  }),
+  }) as Serde<bigint>,
   /** Rounds to 32 bits. */
   float: fixedSize<number>({
     name: "float",
@@ -133,7 +133,7 @@ export const Serdes = {
       () => view.getFloat32(0),
       (value) => view.setFloat32(0, value),
     ),
-  }),
+  }) as Serde<number>,
   double: fixedSize<number>({
     name: "double",
     size: 8,
@@ -143,7 +143,7 @@ export const Serdes = {
       () => view.getFloat64(0),
       (value) => view.setFloat64(0, value),
     ),
-  }),
+  }) as Serde<number>,
   boolean: fixedSize<boolean>({
     name: "boolean",
     size: 1,
@@ -154,7 +154,7 @@ export const Serdes = {
       if (byte! > 1) throw new RangeError(`Serdes.boolean reads 0 or 1, but got ${byte}`);
       return byte === 1;
     },
-  }),
+  }) as Serde<boolean>,
   /** The same serde with null in its type. */
   nullable: <T>(serde: Serde<T>): Serde<T | null> => serde,
   /** Keys of tumbling, hopping and sliding windows: the key and the window's start. The reader must know the size. */
