@@ -55,7 +55,7 @@ tests:
               job: moldau
               instance: a:9644
             exp_annotations:
-              summary: "a:9644 does not answer"
+              summary: "a:9644 does not respond"
   - name: MoldauNoActiveController
     interval: 1m
     input_series:

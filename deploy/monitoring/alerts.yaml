@@ -37,7 +37,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} does not respond"
       - alert: MoldauNoActiveController
         expr: sum by (job, namespace, strimzi_io_cluster) (kafka_controller_kafkacontroller_activecontrollercount) == 0
         for: 1m

@@ -29,7 +29,7 @@ it("shows the certificate in MOLDAU_ADMIN_CERTIFICATES, and trusts only its auth
       writeFileSync(join(folder, name!), text!);
     }
     expect(await readSpans([servers[0].address], {})).toEqual([]);
-    await expect(readSpans([servers[1].address], {})).rejects.toThrow("no answer at the admin port");
+    await expect(readSpans([servers[1].address], {})).rejects.toThrow("no response from the admin port");
   } finally {
     delete process.env.MOLDAU_ADMIN_CERTIFICATES;
     for (const server of servers) server.close();

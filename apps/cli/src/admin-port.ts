@@ -22,7 +22,7 @@ export async function askAdminPort(url: URL, signal: AbortSignal): Promise<Respo
     try {
       return readFileSync(join(folder, name));
     } catch (error) {
-      throw usageError(`${CERTIFICATES}: ${(error as Error).message}; moldau cert monitor makes such a folder`);
+      throw usageError(`${CERTIFICATES}: ${(error as Error).message}; moldau cert monitor creates this directory`);
     }
   };
   const credentials = { ca: read("ca.crt"), cert: read("tls.crt"), key: read("tls.key") };

@@ -78,7 +78,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   for (const add of [groupList, groupDescribe, groupWatch, groupResetOffsets, groupDelete]) add(group, session);
   const txn = program.command("txn").description("list, describe and abort transactions, find hanging ones");
   for (const add of [txnList, txnDescribe, txnAbort, txnFindHanging]) add(txn, session);
-  const cluster = program.command("cluster").description("show nodes, health and quorum of a cluster");
+  const cluster = program.command("cluster").description("show the nodes, health and quorum of a cluster");
   for (const add of [clusterInfo, clusterHealth, clusterQuorum, clusterFinalize]) add(cluster, session);
   const partition = program
     .command("partition")
@@ -86,7 +86,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   partitionCommands(partition, session);
   const config = program.command("config").description("show and change configurations of topics, brokers, groups, …");
   configCommands(config, session);
-  const quota = program.command("quota").description("limit what clients may use");
+  const quota = program.command("quota").description("set and list client quotas");
   quotaCommands(quota, session);
   const user = program.command("user").description("create, list and delete SCRAM users");
   userCommands(user, session);
@@ -127,7 +127,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
     "after",
     examples([["moldau quota set --client-id batch producer_byte_rate=10000000", "10 MB/s to each broker"]]),
   );
-  user.addHelpText("after", examples([["moldau user create alice", "asks for the password"]]));
+  user.addHelpText("after", examples([["moldau user create alice", "prompts for the password"]]));
   acl.addHelpText("after", examples([["moldau acl list --topic orders", "the ACLs that apply to the topic"]]));
   profile.addHelpText(
     "after",
@@ -135,7 +135,10 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
       ["moldau profile save prod --bootstrap kafka:9093 --user alice --ca ca.pem", "more: moldau profile save --help"],
     ]),
   );
-  schema.addHelpText("after", examples([["moldau schema check orders-value order.avsc", "before it is registered"]]));
+  schema.addHelpText(
+    "after",
+    examples([["moldau schema check orders-value order.avsc", "check a schema before registering it"]]),
+  );
   rebalance.addHelpText("after", examples([["moldau rebalance plan --remove 3", "show what would move"]]));
   cluster.addHelpText("after", examples([["moldau cluster health", "exit status 1 unless healthy"]]));
   return { program, session };

@@ -104,9 +104,9 @@ it("a value is validated by the node that it is for", async () => {
       detail: expect.stringContaining(reason) as string,
     });
   await rejects("301", { [own("ssl.keystore.key")]: "no key" }, "Node 301 cannot use this configuration");
-  await rejects("301", { listeners: "PLAINTEXT://127.0.0.1:0" }, "only with a restart");
+  await rejects("301", { listeners: "PLAINTEXT://127.0.0.1:0" }, "only by a restart");
   await rejects("1", { [own("ssl.client.auth")]: "required" }, "name the node of a gateway");
-  await rejects("", { "max.connections.per.ip": "0" }, "lets some address connect");
+  await rejects("", { "max.connections.per.ip": "0" }, "allows at least one address to connect");
 });
 
 it("a stricter listener stays so after a restart, until the stored value is ignored and deleted", async () => {

@@ -64,7 +64,7 @@ describe.each(["self", "ports"] as const)("advertised addresses: %s", (advertise
     expect(await roundTrip({ mechanism, ...login }, mechanism)).toContain(mechanism);
     await expect(roundTrip({ mechanism, ...login, password: "wrong" }, "never")).rejects.toMatchObject({
       retriable: false,
-      message: expect.stringMatching(/refused the login of .*; check user name and password$/) as string,
+      message: expect.stringMatching(/rejected the credentials of .*; check the username and password$/) as string,
     });
   });
 

@@ -47,7 +47,7 @@ it.each([
   ["${file:/secrets/a.properties:none}", "no such key"],
   ["${dir:/secrets-old:password}", "allowed.paths"],
   ["${dir:/secrets:../secrets-old/password}", "allowed.paths"],
-  ["${vault:a:b}", "config.providers.vault.class: give one of"],
+  ["${vault:a:b}", "config.providers.vault.class: expected one of"],
 ])("%s is reported", (value, cause) => {
   expect(provide(value, limits).problems.get("key")).toContain(cause);
 });

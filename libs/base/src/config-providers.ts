@@ -50,7 +50,7 @@ export function provideSettings(settings: ReadonlyMap<string, string>, sources: 
       const parameter: Parameter = (key) => settings.get(`${PROVIDERS}.${name}.param.${key}`)?.trim();
       providers.set(name, providerClasses[className]!(sources, parameter));
     } else {
-      const remedy = `give one of ${Object.keys(providerClasses).join(", ")}`;
+      const remedy = `expected one of ${Object.keys(providerClasses).join(", ")}`;
       result.unusable.set(classKey, remedy);
       providers.set(name, () => fail(`${classKey}: ${remedy}`));
     }
@@ -62,7 +62,7 @@ export function provideSettings(settings: ReadonlyMap<string, string>, sources: 
       try {
         return provide === undefined ? reference : lookUp(provide, rest);
       } catch (error) {
-        result.problems.set(key, `nothing is there for ${reference}: ${(error as Error).message}`);
+        result.problems.set(key, `cannot resolve ${reference}: ${(error as Error).message}`);
         return reference;
       }
     });

@@ -1,7 +1,7 @@
 import type { Outcome } from "./oracle";
 
 /** The messages with which Moldau may reject what Java accepts. */
-const trueCauses = /is not supported|no cipher is known|no enabled cipher suite can use|OpenSSL rejects/;
+const trueCauses = /is not supported|unknown cipher suites|no enabled cipher suite can use|OpenSSL rejects/;
 const SHOWN_MAX = 15;
 
 /** Counts the results of one part of the comparison. */

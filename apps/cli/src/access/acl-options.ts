@@ -19,20 +19,20 @@ const operationNames = [...new Set(["all", ...Object.values(operationsOn).flat()
 
 export function declareResources(command: Command): Command {
   return command
-    .option("--user <name>", "a user, '*' for everybody; may be repeated, like all names", collect)
-    .option("--topic <topic>", "a topic; 'orders-*' for all that begin so, '*' for all", collect)
-    .option("--group <group>", "a consumer group, with * as above", collect)
-    .option("--transactional-id <id>", "a transactional id, with * as above", collect)
+    .option("--user <name>", "a user, or '*' for all users; this and the resource options may be repeated", collect)
+    .option("--topic <topic>", "a topic; 'orders-*' matches a prefix, '*' matches all topics", collect)
+    .option("--group <group>", "a consumer group; * works as for topics", collect)
+    .option("--transactional-id <id>", "a transactional id; * works as for topics", collect)
     .option("--cluster", "the cluster itself");
 }
 
 export function declareRights(command: Command): Command {
   return declareResources(command)
-    .option("--producer", "what a producer needs: write, describe and create topics, write transactional ids")
-    .option("--consumer", "what a consumer needs: read topics and groups")
+    .option("--producer", "producer permissions: write, describe and create on topics, and write on transactional ids")
+    .option("--consumer", "consumer permissions: read on topics and groups")
     .option("--allow <operation>", operationNames.join(", "), collect)
-    .option("--deny <operation>", "the same; counts more than whatever is allowed", collect)
-    .option("--host <address>", "only from this address", collect);
+    .option("--deny <operation>", "operations to deny; a denial takes precedence over any allow", collect)
+    .option("--host <address>", "apply only to clients at this address", collect);
 }
 
 /** `alice` is `User:alice`; other types are written out. */
@@ -85,7 +85,7 @@ function operationsIn(texts: readonly string[] = [], type: AclResourceType): Acl
     .map((text) => {
       const operation = text.trim().toLowerCase() as AclOperation;
       if (operation === "all" || operationsOn[type].includes(operation)) return operation;
-      throw usageError(`${text} is no right on a ${type}; choose from all, ${operationsOn[type].join(", ")}`);
+      throw usageError(`${text} is not an operation on a ${type}; choose from all, ${operationsOn[type].join(", ")}`);
     });
 }
 

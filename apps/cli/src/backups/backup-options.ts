@@ -28,10 +28,14 @@ const STOP_MS = 5000;
 export function withStore(command: Command): Command {
   return command
     .argument("<location>", "a directory, or s3://BUCKET/FOLDER")
-    .option("--s3-endpoint <url>", "an S3 store other than AWS's; env AWS_ENDPOINT_URL")
+    .option("--s3-endpoint <url>", "URL of an S3 store other than AWS; env AWS_ENDPOINT_URL")
     .option("--s3-region <region>", "the bucket's region; env AWS_REGION")
-    .option("--s3-addressing <style>", "auto, path, or virtual for the bucket in the host name", parseAddressing)
-    .option("--s3-credentials <file>", "in AWS's format; default: AWS's variables, profiles and roles");
+    .option(
+      "--s3-addressing <style>",
+      "auto, path, or virtual (the bucket name is part of the host name)",
+      parseAddressing,
+    )
+    .option("--s3-credentials <file>", "credentials file in AWS format; default: AWS variables, profiles and roles");
 }
 
 function parseAddressing(text: string): Addressing {
@@ -42,9 +46,9 @@ function parseAddressing(text: string): Addressing {
 
 export function withSelection(command: Command): Command {
   return command
-    .option("--topic <name>", "only this topic; * stands for any text; repeat it", collect)
-    .option("--exclude <name>", "not this topic; * stands for any text; repeat it", collect)
-    .option("--without <parts>", `leave out some of ${PARTS.join(",")}`, parseParts);
+    .option("--topic <name>", "include only this topic; * is a wildcard; may be repeated", collect)
+    .option("--exclude <name>", "exclude this topic; * is a wildcard; may be repeated", collect)
+    .option("--without <parts>", `omit any of ${PARTS.join(",")}`, parseParts);
 }
 
 function parseParts(text: string, before: readonly Part[] = []): Part[] {

@@ -8,7 +8,7 @@ const find = (report: Partial<Parameters<typeof connectionFindings>[0][number]>,
 
 it("warns before a certificate expires", () => {
   expect(find({ tls }, "alice")).toEqual([
-    { check: "connection", level: "ok", message: "a:1: TLSv1.3, certificate of kafka, logged in as alice" },
+    { check: "connection", level: "ok", message: "a:1: TLSv1.3, certificate of kafka, authenticated as alice" },
   ]);
   expect(find({ tls: { ...tls, expiresAtMs: nowMs + 86_400_000 } })).toMatchObject([
     { level: "ok" },
@@ -24,12 +24,12 @@ it.each([
   [
     "a:1 expects TLS; set `tls` (security.protocol=SSL)",
     "a:1 expects TLS",
-    "set security.protocol=SSL, in the file for --command-config or in a profile",
+    "set security.protocol=SSL, in the --command-config file or in a profile",
   ],
   [
-    "a:1 has no TLS; leave `tls` out (security.protocol=PLAINTEXT), or go",
+    "a:1 has no TLS; omit `tls` (security.protocol=PLAINTEXT), or go",
     "a:1 has no TLS",
-    "set security.protocol=PLAINTEXT, or go, in the file for --command-config or in a profile",
+    "set security.protocol=PLAINTEXT, or go, in the --command-config file or in a profile",
   ],
   ["a:1 refused it; check the password", "a:1 refused it", "check the password"],
 ])("%s: cause and remedy, in the words of properties files", (said, message, fix) => {

@@ -17,7 +17,7 @@ export function connectionFindings(
       const [message, ...remedy] = inProperties(error.message).split("; ");
       return [{ check: "connection", level: "error", message: message!, ...(remedy[0] && { fix: remedy.join("; ") }) }];
     }
-    const login = user === undefined ? "no login" : `logged in as ${user}`;
+    const login = user === undefined ? "not authenticated" : `authenticated as ${user}`;
     if (tls === undefined) {
       return [{ check: "connection", level: "ok", message: `${address}: not encrypted, ${login}` }];
     }
@@ -31,7 +31,12 @@ export function connectionFindings(
     ];
     if (days < EXPIRES_WARNING_DAYS) {
       const message = `the certificate of ${tls.subject} at ${address} expires in ${plural(days, "day")}`;
-      findings.push({ check: "connection", level: "warning", message, fix: `have a new one issued by ${tls.issuer}` });
+      findings.push({
+        check: "connection",
+        level: "warning",
+        message,
+        fix: `request a new certificate from ${tls.issuer}`,
+      });
     }
     return findings;
   });

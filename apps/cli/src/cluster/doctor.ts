@@ -74,7 +74,7 @@ function reachability({ bootstrap, nodes }: DoctorFacts): Finding[] {
           check,
           level: "warning" as const,
           message: `bootstrap ${address}: ${problem}`,
-          fix: "start it, or remove the address from --bootstrap",
+          fix: "start that node, or remove its address from --bootstrap",
         },
   );
   for (const { nodeId, address, problem } of nodes) {
@@ -116,14 +116,14 @@ function clocks({ controllerAheadMs, processes }: DoctorFacts): Finding[] {
     check,
     level: Math.abs(aheadMs) > CLOCK_ERROR_MS ? "error" : "warning",
     message: `the clock of ${who} is ${(Math.abs(aheadMs) / 1000).toFixed(1)} s ${aheadMs > 0 ? "ahead of" : "behind"} this machine's`,
-    fix: "let chrony or systemd-timesyncd set the clocks of all machines",
+    fix: "synchronize the clocks of all machines with chrony or systemd-timesyncd",
   }));
 }
 
 function disks({ logDirs }: DoctorFacts): Finding[] {
   const check = "disks";
   if (logDirs === undefined) {
-    return [{ check, level: "skipped", message: "this user may not describe the cluster" }];
+    return [{ check, level: "skipped", message: "this user is not authorized to describe the cluster" }];
   }
   const findings: Finding[] = [];
   let unknown = 0;
@@ -149,7 +149,7 @@ function disks({ logDirs }: DoctorFacts): Finding[] {
     }
   }
   if (unknown > 0)
-    findings.push({ check, level: "skipped", message: `${unknown} volumes do not report how full they are` });
+    findings.push({ check, level: "skipped", message: `${unknown} volumes do not report their free space` });
   const count = logDirs.reduce((sum, { dirs }) => sum + dirs.length, 0);
   return findings.length > 0
     ? findings
@@ -169,7 +169,7 @@ function replication({ topics, minInSync, brokers }: DoctorFacts): Finding[] {
       check,
       level: "error",
       message: `no leader for ${listed(offline)}`,
-      fix: "start the brokers with their replicas; moldau topic describe NAME lists them",
+      fix: "start the brokers that hold their replicas; moldau topic describe NAME lists those brokers",
     });
   }
   if (lacking.length > 0) {
@@ -177,7 +177,7 @@ function replication({ topics, minInSync, brokers }: DoctorFacts): Finding[] {
       check,
       level: "warning",
       message: `not all replicas are in sync: ${listed(lacking)}`,
-      fix: "start the missing brokers, or check the brokers' logs for why they do not catch up",
+      fix: "start the missing brokers, or check their logs to see why the replicas are not catching up",
     });
   }
   const factorOf = (topic: TopicDescription) => Math.max(0, ...topic.partitions.map(({ replicas }) => replicas.length));
@@ -196,7 +196,7 @@ function replication({ topics, minInSync, brokers }: DoctorFacts): Finding[] {
       check,
       level: "warning",
       message: `min.insync.replicas equals the number of replicas, so that acks=all fails while one broker restarts: ${listed(brittle)}`,
-      fix: "set it to one less than the number of replicas",
+      fix: "set min.insync.replicas to one less than the replication factor",
     });
   }
   return findings.length > 0
@@ -216,7 +216,7 @@ function quorum({ voters }: DoctorFacts): Finding[] {
         check: "quorum",
         level: "warning",
         message: `voters ${ids.join(" and ")} are on one machine, ${host}, and fail together`,
-        fix: "put each controller that votes on a machine of its own; moldau cluster quorum add and remove change the voters",
+        fix: "run each voting controller on a separate machine; change the voters with moldau cluster quorum add and remove",
       },
     ];
   });
@@ -238,7 +238,7 @@ function openFiles(processes: readonly ProcessFacts[]): Finding[] {
       return [{ check, level: "error", message: `${address} has ${open} of ${max} files open`, fix }];
     }
     if (max < OPEN_FILES_MIN)
-      return [{ check, level: "warning", message: `${address} may only open ${max} files`, fix }];
+      return [{ check, level: "warning", message: `${address} can open only ${max} files`, fix }];
     return [];
   });
   return findings.length > 0

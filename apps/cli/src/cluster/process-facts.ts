@@ -23,7 +23,7 @@ export async function readProcessFacts(address: string, nowMs: () => number): Pr
       openFilesMax: value("process_max_fds"),
     } as ProcessFacts;
   } catch (error) {
-    return { address, problem: `no answer at its admin port: ${(error as Error).message}` };
+    return { address, problem: `no response from its admin port: ${(error as Error).message}` };
   }
 }
 

@@ -8,7 +8,7 @@ import { rulesOf } from "../access/describe-acl";
 /** Access rights (KIP-11, KIP-290). */
 export function aclCommands(parent: Command, session: Session): void {
   declareRights(parent.command("add"))
-    .description("allow or deny users something")
+    .description("add ACLs that allow or deny operations")
     .option("--dry-run", "show the ACLs, change nothing")
     .addHelpText(
       "after",
@@ -16,7 +16,7 @@ export function aclCommands(parent: Command, session: Session): void {
         ["moldau acl add --user alice --producer --topic orders", "alice may write to orders"],
         ["moldau acl add --user bob --consumer --topic 'orders-*' --group billing", "bob may read"],
         ["moldau acl add --user ops --cluster --allow describe,alter", "ACLs on the cluster"],
-        ["moldau acl add --user '*' --topic salaries --deny read", "nobody, whatever else is allowed"],
+        ["moldau acl add --user '*' --topic salaries --deny read", "no user may read, whatever other ACLs allow"],
       ]),
     )
     .action((options: AclOptions & { dryRun?: boolean }) => add(session, options));
@@ -25,7 +25,7 @@ export function aclCommands(parent: Command, session: Session): void {
     .addHelpText(
       "after",
       examples([
-        ["moldau acl list", "all ACLs; super.users need none"],
+        ["moldau acl list", "all ACLs; super.users do not need any"],
         ["moldau acl list --topic orders", "the ACLs for orders, including those on 'ord*' or '*'"],
         ["moldau acl list --user alice", "what alice may do"],
       ]),
@@ -37,7 +37,7 @@ export function aclCommands(parent: Command, session: Session): void {
     .addHelpText(
       "after",
       examples([
-        ["moldau acl remove --user alice --producer --topic orders", "what add has added"],
+        ["moldau acl remove --user alice --producer --topic orders", "undo the corresponding add"],
         ["moldau acl remove --user alice", "all of her ACLs"],
       ]),
     )
@@ -45,7 +45,7 @@ export function aclCommands(parent: Command, session: Session): void {
 }
 
 async function add(session: Session, { dryRun = false, ...options }: AclOptions & { dryRun?: boolean }): Promise<void> {
-  if (options.user === undefined) throw usageError("--user is missing: who is it for?");
+  if (options.user === undefined) throw usageError("--user is missing; name the user that the ACL applies to");
   const acls = aclsOf(options);
   if (acls.length === 0) {
     throw usageError(
@@ -66,7 +66,7 @@ async function add(session: Session, { dryRun = false, ...options }: AclOptions 
 
 async function list(session: Session, options: AclOptions): Promise<void> {
   const acls = await withAclAdmin(session, (admin) => find(admin, options, true));
-  if (acls.length === 0) await session.note("no rights; only super.users may do anything here");
+  if (acls.length === 0) await session.note("no ACLs found; only super.users have access");
   await show(session, acls);
 }
 
@@ -78,9 +78,7 @@ async function remove(
   const isAll = !(options.producer || options.consumer || options.allow || options.deny);
   const filters = isAll ? filtersOf(options, false) : named;
   if (filters.some((filter) => Object.keys(filter).length === 0) || filters.length === 0) {
-    throw usageError(
-      "name whose rights, or the rights on what: --user, --topic, --group, --transactional-id, --cluster",
-    );
+    throw usageError("name a user or a resource: --user, --topic, --group, --transactional-id or --cluster");
   }
   const removed = await withAclAdmin(session, async (admin) => {
     if (dryRun) return (await Promise.all(filters.map((filter) => admin.describeAcls(filter as object)))).flat();
@@ -90,8 +88,8 @@ async function remove(
     if (failed) throw failed.error as Error;
     return matches.map(({ acl }) => acl);
   });
-  if (removed.length === 0) throw new CliError("there is no such right; see moldau acl list");
-  await session.note(`${plural(removed.length, "right")} ${dryRun ? "would be removed" : "removed"}`);
+  if (removed.length === 0) throw new CliError("no ACL matches; see moldau acl list");
+  await session.note(`${plural(removed.length, "ACL")} ${dryRun ? "would be removed" : "removed"}`);
   await show(session, removed);
 }
 
@@ -117,7 +115,8 @@ async function withAclAdmin<T>(session: Session, work: (admin: Admin) => Promise
   } catch (error) {
     if (!hasCode(error, KafkaError.SECURITY_DISABLED)) throw error;
     throw new CliError(
-      "this cluster has no access rights, everybody may do everything; to change that, set authorizer.class.name on its nodes",
+      "this cluster has no authorizer, so all operations are allowed; to " +
+        "enable ACLs, set authorizer.class.name on its nodes",
     );
   }
 }

@@ -67,8 +67,8 @@ function list(parent: Command, session: Session): void {
 
 function verify(parent: Command, session: Session): void {
   withStore(parent.command("verify"))
-    .description("read every record of a snapshot, and compare the checksums")
-    .option("--snapshot <number>", "instead of the newest", wholeNumber("--snapshot", 1))
+    .description("read every record of a snapshot and verify the checksums")
+    .option("--snapshot <number>", "the snapshot to use; default: the newest", wholeNumber("--snapshot", 1))
     .addHelpText("after", examples([["moldau backup verify /mnt/backup", "exit status 1 if anything is damaged"]]))
     .action(async (location: string, { snapshot, ...flags }: StoreFlags & { snapshot?: number }) => {
       const { verifySnapshot } = await import("@moldau/backup");
@@ -76,7 +76,7 @@ function verify(parent: Command, session: Session): void {
       const data = await watched(session, "verification", (watcher) => verifySnapshot(store, { snapshot, ...watcher }));
       const problems = data.damaged.map(({ path, problem }) => `\n  ${path} ${problem}`).join("");
       const verdict = problems
-        ? `damaged; moldau backup --full makes one without these files:${problems}`
+        ? `damaged; moldau backup --full creates one that does not need these files:${problems}`
         : `whole: ${describeSnapshot(data)}`;
       await session.print({ data, text: () => `snapshot ${data.snapshot} of ${data.time} is ${verdict}` });
       if (problems) session.exitCode = 1;
@@ -85,9 +85,9 @@ function verify(parent: Command, session: Session): void {
 
 function prune(parent: Command, session: Session): void {
   withStore(parent.command("prune"))
-    .description("delete old snapshots, and the files that only they need")
-    .requiredOption("--keep <count>", "how many of the newest stay", wholeNumber("--keep", 1))
-    .option("--dry-run", "only show how much")
+    .description("delete old snapshots, and the files that no other snapshot needs")
+    .requiredOption("--keep <count>", "number of newest snapshots to keep", wholeNumber("--keep", 1))
+    .option("--dry-run", "only show how much would be deleted")
     .addHelpText("after", examples([["moldau backup prune /mnt/backup --keep 14", "two weeks of nightly backups"]]))
     .action(async (location: string, { keep, dryRun, ...flags }: StoreFlags & { keep: number; dryRun?: boolean }) => {
       const { pruneSnapshots } = await import("@moldau/backup");

@@ -15,15 +15,13 @@ interface Change {
 export function clusterFinalize(parent: Command, session: Session): void {
   parent
     .command("finalize")
-    .description(
-      "finish an upgrade: raise the feature levels to what all nodes support; afterwards there is no way back",
-    )
+    .description("finish an upgrade: raise the feature levels to what all nodes support; this cannot be undone")
     .option("--dry-run", "check every node and show what would change")
     .addHelpText(
       "after",
       examples([
         ["moldau cluster finalize --dry-run", "once every node runs the new release"],
-        ["moldau cluster finalize", "older releases cannot join any more"],
+        ["moldau cluster finalize", "older releases can no longer join"],
       ]),
     )
     .action((options: { dryRun?: boolean }) => run(session, options.dryRun ?? false));
@@ -48,7 +46,7 @@ async function run(session: Session, dryRun: boolean): Promise<void> {
         ["FEATURE", "FROM", "TO"],
         changes.map(({ name, from, to }) => [name, from, to]),
       );
-      return `${rows}\n\n${dryRun ? "all nodes support this; nothing was changed" : "finalized"}`;
+      return `${rows}\n\n${dryRun ? "all nodes support these levels; nothing was changed" : "finalized"}`;
     },
   });
 }

@@ -11,11 +11,11 @@ it("waits for a cluster that starts, and for a node that joins", async () => {
   const steps = [() => delete options.unreachable, () => cluster.nodes.push(4)];
   const terminal = { ...fakeTerminal(cluster, options), sleep: () => Promise.resolve(void steps.shift()!()) };
   expect(await run(WAIT, terminal)).toBe(0);
-  expect(terminal.err()).toMatch(/^waiting: cannot reach.*\nwaiting: expected, but not among the nodes: 4\n$/);
+  expect(terminal.err()).toMatch(/^waiting: cannot reach.*\nwaiting: expected nodes are missing: 4\n$/);
 });
 
 it("fails with the last problem when the time is over", async () => {
   const terminal = fakeTerminal(new FakeCluster());
   expect(await run(WAIT, terminal)).toBe(1);
-  expect(terminal.out().toString()).toMatch(/degraded.*not among the nodes: 4/s);
+  expect(terminal.out().toString()).toMatch(/degraded.*nodes are missing: 4/s);
 });

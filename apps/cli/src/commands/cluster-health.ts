@@ -23,13 +23,13 @@ export function clusterHealth(parent: Command, session: Session): void {
   parent
     .command("health")
     .description("check nodes, controller, offline and under-replicated partitions; exit status 1 unless healthy")
-    .option("--wait <seconds>", "ask again until it is healthy, for at most so long", wholeNumber("--wait", 1))
-    .option("--node <ids>", "these nodes must run, also if they have no replicas", parseBrokers)
+    .option("--wait <seconds>", "wait up to this long for the cluster to become healthy", wholeNumber("--wait", 1))
+    .option("--node <ids>", "nodes that must be running, even if they hold no replicas", parseBrokers)
     .addHelpText(
       "after",
       examples([
         ["moldau cluster health", "status and problems"],
-        ["moldau cluster health --wait 600 --node 2", "after a restart of node 2, before the next"],
+        ["moldau cluster health --wait 600 --node 2", "after restarting node 2, before restarting the next node"],
         ["moldau cluster health --output json | jq -r .status", "healthy, degraded or unhealthy"],
       ]),
     )
@@ -46,7 +46,7 @@ async function run(session: Session, { wait, node = [] }: Options): Promise<void
 function withNodes(health: Health, expected: readonly number[]): Health {
   const absent = expected.filter((id) => !health.nodes.includes(id));
   if (absent.length === 0) return health;
-  const problems = [...health.problems, `expected, but not among the nodes: ${absent.join(", ")}`];
+  const problems = [...health.problems, `expected nodes are missing: ${absent.join(", ")}`];
   return { ...health, problems, status: health.status === "healthy" ? "degraded" : health.status };
 }
 

@@ -6,7 +6,10 @@ export function clusterInfo(parent: Command, session: Session): void {
   parent
     .command("info")
     .description("show all nodes with their roles, the controller, the quorum and features")
-    .addHelpText("after", examples([["moldau cluster info --bootstrap kafka.example:9092", "of any Kafka cluster"]]))
+    .addHelpText(
+      "after",
+      examples([["moldau cluster info --bootstrap kafka.example:9092", "works with any Kafka cluster"]]),
+    )
     .action(() => run(session));
 }
 

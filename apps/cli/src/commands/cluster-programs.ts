@@ -12,7 +12,7 @@ export function clusterPrograms(program: Command): void {
     .argument("[options...]")
     .allowUnknownOption()
     .helpOption(false)
-    .addHelpText("after", examples([["moldau up --brokers 3 --split", "each role in a process of its own"]]))
+    .addHelpText("after", examples([["moldau up --brokers 3 --split", "run each role in a separate process"]]))
     .action(() => rejectLeadingOptions("up"));
   program
     .command("server")
@@ -24,7 +24,7 @@ export function clusterPrograms(program: Command): void {
     .action(() => rejectLeadingOptions("server"));
   program
     .command("cert")
-    .description("make, show and renew the certificates of a cluster: moldau cert --help")
+    .description("create, show and renew the certificates of a cluster: moldau cert --help")
     .argument("[options...]")
     .allowUnknownOption()
     .helpOption(false)

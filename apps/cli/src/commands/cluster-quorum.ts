@@ -10,24 +10,24 @@ export function clusterQuorum(parent: Command, session: Session): void {
   const quorum = parent.command("quorum").description("show and change the voters among the controllers");
   quorum.addHelpText(
     "after",
-    examples([["moldau cluster quorum describe", "the leader, and how far behind the others are"]]),
+    examples([["moldau cluster quorum describe", "the leader, and the lag of the other members"]]),
   );
   quorum
     .command("describe")
-    .description("show voters and observers of the metadata log, and how far behind they are")
+    .description("show the voters and observers of the metadata log, and their lag")
     .addHelpText(
       "after",
-      examples([["moldau cluster quorum describe", "the leader, and how far behind the others are"]]),
+      examples([["moldau cluster quorum describe", "the leader, and the lag of the other members"]]),
     )
     .action(() => describe(session));
   quorum
     .command("add")
     .description("make an observer of the metadata log a voter")
     .argument("<id>", "node id of the controller", nodeId)
-    .requiredOption("--endpoint <name://host:port>", "its address for the other controllers")
+    .requiredOption("--endpoint <name://host:port>", "the address at which the other controllers reach it")
     .option(
       "--directory-id <id>",
-      "directory.id in its meta.properties; default: that of the observer with this node id",
+      "directory.id from its meta.properties; default: the directory id of the observer with this node id",
     )
     .addHelpText(
       "after",
@@ -44,7 +44,7 @@ export function clusterQuorum(parent: Command, session: Session): void {
     .command("remove")
     .description("make a voter an observer; it continues to follow while it runs")
     .argument("<id>", "node id of the controller", nodeId)
-    .option("--directory-id <id>", "its directory.id; default: that of the voter with this node id")
+    .option("--directory-id <id>", "its directory.id; default: the directory id of the voter with this node id")
     .addHelpText(
       "after",
       examples([["moldau cluster quorum remove 203", "before removing it, or after it has lost its disk"]]),
@@ -62,7 +62,9 @@ async function requireDynamicVoters(admin: Admin): Promise<void> {
   const level = (await admin.features()).find(({ name }) => name === "kraft.version")?.level ?? 0;
   if (level > 0) return;
   throw usageError(
-    "the voters of this cluster are those of controller.quorum.voters, which cannot change (kraft.version 0); to allow changes, for good: moldau kafka-features --bootstrap-server HOST:PORT upgrade --feature kraft.version=1, then set controller.quorum.bootstrap.servers on every node instead",
+    "the voters of this cluster are fixed by controller.quorum.voters (kraft.version 0); to enable " +
+      "changes permanently, run moldau kafka-features --bootstrap-server HOST:PORT upgrade --feature " +
+      "kraft.version=1, then set controller.quorum.bootstrap.servers on every node instead",
   );
 }
 
@@ -77,7 +79,7 @@ export function parseEndpoint(value: string): QuorumEndpoint {
 
 async function quorumOf(admin: Admin): Promise<NonNullable<Awaited<ReturnType<Admin["describeQuorum"]>>>> {
   const quorum = await admin.describeQuorum();
-  if (quorum === undefined) throw usageError("this cluster has no metadata quorum: it is older than KRaft");
+  if (quorum === undefined) throw usageError("this cluster has no metadata quorum: it does not use KRaft");
   return quorum;
 }
 

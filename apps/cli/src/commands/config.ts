@@ -29,8 +29,8 @@ export function configCommands(parent: Command, session: Session): void {
 function listCommand(parent: Command, session: Session): void {
   parent
     .command("list")
-    .description("list topics, brokers, groups and others that can be configured")
-    .addOption(new Option("--type <type>", "only of this type").choices(types))
+    .description("list topics, brokers, groups and other resources that can be configured")
+    .addOption(new Option("--type <type>", "only resources of this type").choices(types))
     .addHelpText(
       "after",
       examples([["moldau config list --type client-metrics", "the metrics requested from clients"]]),
@@ -54,7 +54,7 @@ function describeCommand(parent: Command, session: Session): void {
     .command("describe")
     .description("show effective values and their sources")
     .argument("<type>", types.join(", "))
-    .argument("<name>", `its name; for a broker its id, or ${ALL_BROKERS} for the defaults of all brokers`)
+    .argument("<name>", `name of the resource; for a broker its id, or ${ALL_BROKERS} for the defaults of all brokers`)
     .option("--all", "include defaults")
     .option("--key <key>", "only this key, with its description")
     .addHelpText(
@@ -76,15 +76,18 @@ function changeCommands(parent: Command, session: Session): void {
       .command(name)
       .description(description)
       .argument("<type>", types.join(", "))
-      .argument("<name>", `its name; for a broker its id, or ${ALL_BROKERS} for the defaults of all brokers`)
+      .argument(
+        "<name>",
+        `name of the resource; for a broker its id, or ${ALL_BROKERS} for the defaults of all brokers`,
+      )
       .argument(what, meaning)
       .option("--dry-run", "validate only, change nothing");
-  changing("set", "set configuration keys", "<key=value...>", "new values; other keys keep theirs")
+  changing("set", "set configuration keys", "<key=value...>", "new values; other keys are unchanged")
     .addHelpText(
       "after",
       examples([
         ["moldau config set topic orders retention.ms=86400000", "keep a day"],
-        ["moldau config set broker all log.retention.ms=172800000", "for topics without a value of their own"],
+        ["moldau config set broker all log.retention.ms=172800000", "the default for topics that do not override it"],
         ["moldau config set broker-logger 1 moldau.broker=debug", "more verbose logs on broker 1"],
       ]),
     )
@@ -92,7 +95,10 @@ function changeCommands(parent: Command, session: Session): void {
       change(session, resourceOf(type, name), parseConfigs(pairs), options),
     );
   changing("unset", "remove keys, so that the defaults apply again", "<key...>", "keys")
-    .addHelpText("after", examples([["moldau config unset topic orders retention.ms", "the cluster's default again"]]))
+    .addHelpText(
+      "after",
+      examples([["moldau config unset topic orders retention.ms", "revert to the cluster's default"]]),
+    )
     .action((type: string, name: string, keys: string[], options: { dryRun?: boolean }) =>
       change(session, resourceOf(type, name), Object.fromEntries(keys.map((key) => [key, null])), options),
     );
@@ -153,7 +159,7 @@ async function describeKey(
       [
         `${key}=${entry.value ?? (entry.sensitive ? "(hidden)" : "")}`,
         ...(entry.documentation ? [entry.documentation] : []),
-        ...(entry.readOnly ? ["Can only be changed in the configuration file, with a restart."] : []),
+        ...(entry.readOnly ? ["This key can be changed only in the configuration file, and needs a restart."] : []),
         ...(synonyms.length === 0
           ? []
           : [

@@ -40,20 +40,20 @@ export function consume(parent: Command, session: Session): void {
     .argument("<topic>", "name")
     .option("-g, --group <group>", "join this group: continue from its offsets, and commit what was printed")
     .addOption(
-      new Option("--group-protocol <protocol>", "with -g: the group protocol; consumer is that of KIP-848")
+      new Option("--group-protocol <protocol>", "with -g: the group protocol; consumer selects KIP-848")
         .choices(["classic", "consumer"])
         .default("classic"),
     )
     .option(
       "-o, --offset <offset>",
-      "beginning, end, N, -N (N before the end), s@MS (from a time); with -g: used without a committed offset",
+      "beginning, end, N, -N (N before the end), s@MS (from a time); with -g: used if there is no committed offset",
       "beginning",
     )
     .option("-p, --partition <n,...>", "only these partitions; may be repeated", collect)
-    .option("-e, --exit", "end after the records that exist now")
-    .option("-c, --count <n>", "end after this many records", wholeNumber("-c", 1))
+    .option("-e, --exit", "exit after the last record that currently exists")
+    .option("-c, --count <n>", "exit after this many records", wholeNumber("-c", 1))
     .option("-f, --format <format>", "format of a record, in kcat's syntax (below)")
-    .option("-J, --json", "one JSON object per record, like kcat's; the same as --output json")
+    .option("-J, --json", "one JSON object per record, as kcat prints; equivalent to --output json")
     .option("-K, --key-delimiter <text>", "print key and delimiter before the value")
     .option("-Z, --print-null", "print NULL for null keys and values")
     .addOption(
@@ -61,16 +61,16 @@ export function consume(parent: Command, session: Session): void {
         .choices(["read_uncommitted", "read_committed"])
         .default("read_uncommitted"),
     )
-    .option("--schema", "print values as JSON, each read with the schema that it names")
-    .option("--key-schema", "the same for keys")
+    .option("--schema", "print values as JSON, each decoded with the schema that it references")
+    .option("--key-schema", "like --schema, for keys")
     .addOption(registryOption())
     .addHelpText("after", verbsText())
     .addHelpText(
       "after",
       examples([
         ["moldau consume orders -e", "all records"],
-        ["moldau consume orders -o end", "new records; Ctrl-C ends"],
-        ["moldau consume orders -o -10 -e", "the last ten of each partition"],
+        ["moldau consume orders -o end", "print new records until Ctrl-C"],
+        ["moldau consume orders -o -10 -e", "the last ten records of each partition"],
         ["moldau consume orders -g billing -c 100", "the group's next hundred records"],
         ["moldau consume orders -g billing --group-protocol consumer", "with the group protocol of KIP-848"],
         ["moldau consume orders -f '%t [%p] at %o: %k = %s\\n'", "with topic, partition, offset and key"],
@@ -153,7 +153,8 @@ function checkGroupOptions(start: Start, partitions: readonly number[] | undefin
   if (partitions) throw usageError("with -g the group assigns the partitions; omit -p or -g");
   if (start.kind !== "beginning" && start.kind !== "end" && start.kind !== "stored") {
     throw usageError(
-      "with -g reading continues from the committed offset; --offset can only be beginning or end, for partitions without one",
+      "with -g, the consumer resumes from the committed offsets; --offset must be " +
+        "beginning or end, and applies to partitions without a committed offset",
     );
   }
 }

@@ -20,9 +20,12 @@ export function doctor(program: Command, session: Session): void {
     .addHelpText(
       "after",
       examples([
-        ["moldau doctor --bootstrap kafka.example.org:9092", "run it where the clients are"],
-        ["moldau doctor --command-config client.properties", "why a client's credentials or certificate are rejected"],
-        ["moldau doctor --admin 127.0.0.1:9644", "with the clock and open files of a process"],
+        ["moldau doctor --bootstrap kafka.example.org:9092", "run it on the clients' machine"],
+        [
+          "moldau doctor --command-config client.properties",
+          "find out why a client's credentials or certificate are rejected",
+        ],
+        ["moldau doctor --admin 127.0.0.1:9644", "also check the clock and open files of a process"],
       ]),
     )
     .action((options: { admin?: string[] }) => run(session, options.admin ?? []));

@@ -45,10 +45,13 @@ export function groupResetOffsets(parent: Command, session: Session): void {
     .option("--all-topics", "all topics with committed offsets")
     .option("--to-earliest", "to the first record")
     .option("--to-latest", "to the end, so that only new records are read")
-    .option("--to-current", "to the committed offsets; with --export, to save them")
+    .option("--to-current", "to the current committed offsets; use with --export to save them")
     .option("--to-offset <n>", "to this offset", wholeNumber("--to-offset", 0))
     .option("--shift-by <n>", "forward by n records, or back with -n", integer)
-    .option("--to-datetime <time>", "to the first record at or after it: 2026-11-21T09:30:00 (UTC), or with a zone")
+    .option(
+      "--to-datetime <time>",
+      "to the first record at or after this time: 2026-11-21T09:30:00 (UTC), or with a time zone",
+    )
     .option("--by-duration <span>", "to the first record of the last 90s, 15m, 2h, 7d, P1DT2H")
     .option("--from-file <path>", "to the offsets in a file with topic,partition,offset lines; - is standard input")
     .option("--dry-run", "only show the changes (the default)")
@@ -78,7 +81,7 @@ function integer(text: string): number {
 
 async function run(session: Session, groupId: string, options: Options): Promise<void> {
   if (options.execute && (options.dryRun || options.export)) {
-    throw usageError("--execute excludes --dry-run and --export");
+    throw usageError("--execute cannot be combined with --dry-run or --export");
   }
   const target = await targetOf(session, groupId, options);
   checkScope(options, target);
@@ -110,7 +113,7 @@ async function run(session: Session, groupId: string, options: Options): Promise
       ]);
       const head = ["TOPIC", "PARTITION", "BEFORE", "AFTER", "CHANGE", ""];
       const what = `${plural(resets.length, "offset")} of group ${groupId}`;
-      return `${await table(head, rows)}\n\n${execute ? `reset ${what}` : `would reset ${what}; add --execute to do it`}`;
+      return `${await table(head, rows)}\n\n${execute ? `reset ${what}` : `would reset ${what}; add --execute to apply the change`}`;
     },
   });
 }
@@ -154,7 +157,7 @@ async function read({ terminal }: Session, path: string): Promise<string> {
 
 function checkScope({ topic, allTopics }: Options, target: ResetTarget): void {
   const named = topic !== undefined;
-  if (named && allTopics) throw usageError("--topic and --all-topics exclude each other");
+  if (named && allTopics) throw usageError("--topic cannot be combined with --all-topics");
   if (target.kind !== "file" && !named && !allTopics) throw usageError("name topics with --topic, or use --all-topics");
 }
 
@@ -189,7 +192,8 @@ async function scopeOf(
     const [described] = await withTopic(admin, topic, () => admin.describeTopics([topic]));
     const count = described?.partitions.length ?? 0;
     const missing = partitions?.find((partition) => partition >= count);
-    if (missing !== undefined) throw new CliError(`topic ${topic} has ${plural(count, "partition")} and no ${missing}`);
+    if (missing !== undefined)
+      throw new CliError(`topic ${topic} has ${plural(count, "partition")} and no partition ${missing}`);
     for (const partition of partitions ?? Array.from({ length: count }, (_, i) => i)) scope.push({ topic, partition });
   }
   return scope

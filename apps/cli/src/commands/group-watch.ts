@@ -14,7 +14,7 @@ export function groupWatch(parent: Command, session: Session): void {
     .description("watch a group: print its state, members and lag at intervals, and every rebalance with its reason")
     .argument("<group>", "id")
     .option("--interval <seconds>", "seconds between lines", wholeNumber("--interval", 1), 2)
-    .option("--count <n>", "end after this many lines; default: when interrupted", wholeNumber("--count", 1))
+    .option("--count <n>", "exit after this many lines; default: run until interrupted", wholeNumber("--count", 1))
     .addHelpText(
       "after",
       examples([

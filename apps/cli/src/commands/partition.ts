@@ -116,14 +116,15 @@ function listCommand(parent: Command, session: Session): void {
 function electCommand(parent: Command, session: Session): void {
   parent
     .command("elect")
-    .description("elect leaders: the preferred replica, or with --unclean any live one, which may lose records")
+    .description("elect leaders: the preferred replica, or with --unclean any live replica, which may lose records")
     .argument("[topic...]", "topics (default: all)")
-    .option("-p, --partitions <list>", "only these partitions of one topic, like 0,3")
+    .option("-p, --partitions <list>", "only these partitions of one topic, such as 0,3")
     .option("--unclean", "also elect replicas that are not in sync")
     .addHelpText("after", examples([["moldau partition elect", "move leadership back to the preferred replicas"]]))
     .action(async (topics: string[], options: { partitions?: string; unclean?: boolean }) => {
       if (options.unclean && topics.length === 0) throw usageError("--unclean may lose records: name the topics");
-      if (options.partitions !== undefined && topics.length !== 1) throw usageError("--partitions is for one topic");
+      if (options.partitions !== undefined && topics.length !== 1)
+        throw usageError("--partitions requires exactly one topic");
       const outcomes = await session.withAdmin(async (admin) => {
         const only = options.partitions === undefined ? undefined : parsePartitions([options.partitions]);
         const wanted =

@@ -45,7 +45,7 @@ export function produce(parent: Command, session: Session): void {
     .option("-K, --key-delimiter <text>", "separates the key from the value; \\t and \\xHH are allowed")
     .option("-k, --key <text>", "key for records without one")
     .option("-D, --delimiter <text>", "separates records", "\\n")
-    .option("-H, --header <name=value>", "header for all records; may be repeated", collect)
+    .option("-H, --header <name=value>", "header to add to every record; may be repeated", collect)
     .addOption(new Option("-z, --compression <codec>", "compress batches").choices(codecs).default("none"))
     .option("-p, --partition <n>", "send to this partition; default: by key, or any", wholeNumber("-p", 0))
     .option("-Z, --empty-is-null", "send empty values and keys as null (a tombstone in compacted topics)")
@@ -55,7 +55,7 @@ export function produce(parent: Command, session: Session): void {
     .option("--batch <n>", "with --transactional-id: one transaction per n records", wholeNumber("--batch", 1))
     .option(
       "--transaction-timeout <s>",
-      "the cluster aborts transactions that are open for longer",
+      "the cluster aborts a transaction that stays open longer than this",
       wholeNumber("--transaction-timeout", 1),
       60,
     )
@@ -63,8 +63,8 @@ export function produce(parent: Command, session: Session): void {
       "--schema [version|file]",
       "values are JSON; write them with the latest schema of TOPIC-value, or register this file",
     )
-    .option("--key-schema [version|file]", "the same for keys and TOPIC-key")
-    .option("--subject <subject>", "with --schema: instead of TOPIC-value")
+    .option("--key-schema [version|file]", "like --schema, for keys and the subject TOPIC-key")
+    .option("--subject <subject>", "with --schema: the subject to use instead of TOPIC-value")
     .option("--message <name>", "with --schema: the Protobuf message; default: the first")
     .addOption(registryOption())
     .addHelpText(
@@ -72,7 +72,7 @@ export function produce(parent: Command, session: Session): void {
       examples([
         ["echo hello | moldau produce orders", "one record"],
         ["moldau produce orders -K : -z lz4 < orders.txt", "lines of key:value, compressed"],
-        ["moldau produce orders -H source=test -H v=2", "typed in, with headers; Ctrl-D ends"],
+        ["moldau produce orders -H source=test -H v=2", "type records with headers; finish with Ctrl-D"],
         [
           "moldau produce orders --transactional-id load-7 < orders.txt",
           "read_committed consumers see all records or none",

@@ -34,27 +34,27 @@ const mechanisms = ["SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN"];
 export function profileCommands(parent: Command, session: Session): void {
   parent
     .command("save")
-    .description("save how to connect to a cluster, in a file that only you can read")
+    .description("save connection settings in a file that only you can read")
     .argument("<profile>", "its name")
     .option("--user <name>", "authenticate as this user; prompts for the password")
     .addOption(new Option("--mechanism <mechanism>", "SASL mechanism").choices(mechanisms).default(mechanisms[0]))
     .option("--password-file <file>", "file whose first line is the password; - is standard input")
-    .option("--tls", "encrypt connections; implied by the next three")
+    .option("--tls", "encrypt connections; implied by --ca, --cert and --key")
     .option("--ca <file>", "the certificate authority (CA) to trust: PEM, PKCS12 or JKS")
     .option("--cert <file>", "certificate of this client, in PEM")
-    .option("--key <file>", "its key, if it is not in the same file")
+    .option("--key <file>", "the client's private key, if it is not in the certificate file")
     .addHelpText(
       "after",
       examples([
-        ["moldau profile save prod --bootstrap kafka:9093 --user alice --ca ca.pem", "asks for the password"],
-        ["moldau profile save prod --command-config client.properties", "what other clients use"],
+        ["moldau profile save prod --bootstrap kafka:9093 --user alice --ca ca.pem", "prompts for the password"],
+        ["moldau profile save prod --command-config client.properties", "reuse the settings of other clients"],
         ["moldau topic list --profile prod", "use it"],
       ]),
     )
     .action((name: string, options: SaveOptions) => save(session, parent.parent!, name, options));
   parent
     .command("use")
-    .description("use a profile for all commands that name no cluster")
+    .description("set the default profile for commands that do not name a cluster")
     .argument("[profile]", "its name")
     .option("--none", "go to 127.0.0.1:9092 again")
     .addHelpText("after", examples([["moldau profile use prod", "until moldau profile use --none"]]))
@@ -62,13 +62,13 @@ export function profileCommands(parent: Command, session: Session): void {
   parent
     .command("list")
     .description("list profiles, without their passwords")
-    .addHelpText("after", examples([["moldau profile list", "the one in use has a star"]]))
+    .addHelpText("after", examples([["moldau profile list", "the default profile is marked with *"]]))
     .action(() => list(session));
   parent
     .command("delete")
     .description("delete a profile")
     .argument("<profile>", "its name")
-    .addHelpText("after", examples([["moldau profile delete prod", "also its password"]]))
+    .addHelpText("after", examples([["moldau profile delete prod", "also deletes its password"]]))
     .action((name: string) => remove(session, name));
 }
 
@@ -93,7 +93,7 @@ async function save(session: Session, program: Command, name: string, options: S
   if (settings.get("security.protocol") === "SASL_PLAINTEXT") {
     await session.note("connections are not encrypted, so others on the network can read them; see --tls and --ca");
   }
-  await session.note(`use it with --profile ${name}, or always: moldau profile use ${name}`);
+  await session.note(`use it with --profile ${name}, or make it the default: moldau profile use ${name}`);
   await session.print({ data: { profile: name, path }, text: () => `saved profile ${name} in ${path}` });
 }
 
@@ -140,7 +140,7 @@ async function use(session: Session, name: string | undefined, { none = false }:
   await chooseProfile(session.terminal, name);
   await session.print({
     data: { profile: name ?? null },
-    text: () => (name === undefined ? "commands go to 127.0.0.1:9092 again" : `commands use profile ${name} now`),
+    text: () => (name === undefined ? "commands connect to 127.0.0.1:9092 again" : `commands now use profile ${name}`),
   });
 }
 

@@ -41,14 +41,14 @@ export function quotaCommands(parent: Command, session: Session): void {
               ),
       });
     });
-  changing(parent.command("set"), "<quota=value...>", "set quotas of a client; its other quotas stay")
+  changing(parent.command("set"), "<quota=value...>", "set quotas for a client; its other quotas are unchanged")
     .addHelpText(
       "after",
       examples([
         ["moldau quota set --client-id batch producer_byte_rate=10000000", "10 MB/s to each broker"],
         [
           "moldau quota set --client-id default consumer_byte_rate=50000000",
-          "for client ids without a quota of their own",
+          "the default for client ids without their own quota",
         ],
         ["moldau quota set --ip 10.0.0.7 connection_creation_rate=20", "new connections per second"],
       ]),

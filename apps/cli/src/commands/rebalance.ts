@@ -38,7 +38,7 @@ export function rebalanceCommands(parent: Command, session: Session): void {
   applyCommand(parent, session);
   parent
     .command("unthrottle")
-    .description("remove the replication throttle that an interrupted apply has left")
+    .description("remove the replication throttle left by an interrupted apply")
     .addHelpText("after", examples([["moldau rebalance unthrottle", "replication at full speed again"]]))
     .action(() => removeThrottle(session));
 }
@@ -46,7 +46,7 @@ export function rebalanceCommands(parent: Command, session: Session): void {
 const choice = (command: Command): Command =>
   command
     .option("--brokers <ids>", "brokers that should hold replicas (default: all)")
-    .option("--remove <ids>", "brokers to empty, e.g. before shutting them down");
+    .option("--remove <ids>", "brokers to drain, e.g. before shutting them down");
 
 function planCommand(parent: Command, session: Session): void {
   choice(parent.command("plan"))
@@ -63,8 +63,8 @@ function planCommand(parent: Command, session: Session): void {
 
 function applyCommand(parent: Command, session: Session): void {
   choice(parent.command("apply"))
-    .description("compute the plan and carry it out in batches")
-    .option("--throttle <bytes/s>", "limit for copying, into and out of each broker", wholeNumber("--throttle", 1))
+    .description("compute the plan and execute it in batches")
+    .option("--throttle <bytes/s>", "replication rate limit, into and out of each broker", wholeNumber("--throttle", 1))
     .option("--batch <n>", "partitions to move at a time", wholeNumber("--batch", 1), 20)
     .option("--dry-run", "show the plan, change nothing")
     .addHelpText(

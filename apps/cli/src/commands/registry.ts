@@ -16,7 +16,7 @@ export function registry(program: Command, session: Session): void {
     .command("registry")
     .description("serve schemas over HTTP, for clients of Confluent's registry; stores them in the cluster")
     .option("--listen <host:port>", "where; 127.0.0.1:8081 by default")
-    .option("--advertise <url>", "where the registry's other nodes reach this one")
+    .option("--advertise <url>", "the address at which other registry nodes reach this node")
     .option("--name <host>", "name by which a reverse proxy or a browser calls it; repeat it", collect)
     .option("--tls-keystore <path>", "key and certificate for HTTPS")
     .option("--tls-truststore <file>", "CA of the other nodes' certificates")
@@ -25,7 +25,7 @@ export function registry(program: Command, session: Session): void {
       "after",
       examples([
         ["moldau registry --bootstrap kafka:9092", "schema.registry.url=http://127.0.0.1:8081"],
-        ["moldau registry --profile prod --listen 0.0.0.0:8081", "one of several nodes, open to other machines"],
+        ["moldau registry --profile prod --listen 0.0.0.0:8081", "one of several nodes, reachable from other machines"],
         ["moldau registry --config schema-registry.properties", "in place of schema-registry-start"],
       ]),
     )
@@ -57,7 +57,7 @@ async function run(session: Session, given: Options, namesCluster: boolean): Pro
   await terminal.reach(options.client.bootstrap);
   const running = await startRegistry({ ...options, log }).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "EADDRINUSE") throw error;
-    throw usageError(`${error.message}; "moldau up" has a registry of its own, and --listen chooses another port`);
+    throw usageError(`${error.message}; "moldau up" already includes a registry, and --listen chooses another port`);
   });
   try {
     await session.print({ data: { url: running.url }, text: () => `schema registry ready: ${running.url}` });

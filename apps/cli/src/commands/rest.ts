@@ -17,7 +17,7 @@ export function rest(program: Command, session: Session): void {
     .command("rest")
     .description("produce, consume and administer over HTTP, for clients of Confluent's REST proxy")
     .option("--listen <host:port>", "where; 127.0.0.1:8082 by default")
-    .option("--advertise <url>", "where other proxies of this cluster reach this one")
+    .option("--advertise <url>", "the address at which other proxies of this cluster reach this proxy")
     .option("--name <host>", "name by which a reverse proxy or a browser calls it; repeat it", collect)
     .option("--registry <url>", "schema registry, for Avro, JSON Schema and Protobuf")
     .option("--tls-keystore <path>", "key and certificate for HTTPS")
@@ -27,7 +27,7 @@ export function rest(program: Command, session: Session): void {
       "after",
       examples([
         ["moldau rest", "then: curl localhost:8082/topics"],
-        ["moldau rest --profile prod --listen 0.0.0.0:8082", "for another cluster, open to other machines"],
+        ["moldau rest --profile prod --listen 0.0.0.0:8082", "for another cluster, reachable from other machines"],
         ["moldau rest --config kafka-rest.properties", "in place of kafka-rest-start"],
       ]),
     )

@@ -21,18 +21,25 @@ interface Flags extends StoreFlags, SelectionFlags {
 
 export function restoreCommand(program: Command, session: Session): void {
   withStore(withSelection(program.command("restore")))
-    .description("write a backup into a cluster and read it back; never adds to existing topics")
-    .option("--snapshot <number>", "instead of the newest", wholeNumber("--snapshot", 1))
-    .option("--prefix <text>", "put it before the names of topics and groups")
-    .option("--replication-factor <n>", "instead of each topic's own", wholeNumber("--replication-factor", 1))
-    .option("--config <key=value>", "for all topics; key= drops a saved value; repeat it", collect)
-    .option("--dry-run", "only look for reasons against it")
+    .description("restore a backup into a cluster and verify it; never appends to existing topics")
+    .option("--snapshot <number>", "the snapshot to use; default: the newest", wholeNumber("--snapshot", 1))
+    .option("--prefix <text>", "prefix for the names of restored topics and groups")
+    .option(
+      "--replication-factor <n>",
+      "replication factor to use instead of each topic's saved value",
+      wholeNumber("--replication-factor", 1),
+    )
+    .option("--config <key=value>", "configuration for all topics; key= drops a saved value; may be repeated", collect)
+    .option("--dry-run", "only check whether the restore is possible")
     .addHelpText(
       "after",
       examples([
         ["moldau restore /mnt/backup", "everything, into a new cluster"],
-        ["moldau restore /mnt/backup --topic orders --prefix old.", "one topic and its groups, beside the live ones"],
-        ["moldau restore /mnt/backup --snapshot 3 --config retention.ms=-1", "keep records, however old they are"],
+        [
+          "moldau restore /mnt/backup --topic orders --prefix old.",
+          "one topic and its groups, alongside the live ones",
+        ],
+        ["moldau restore /mnt/backup --snapshot 3 --config retention.ms=-1", "keep records regardless of their age"],
       ]),
     )
     .action((location: string, flags: Flags) => run(session, location, flags));

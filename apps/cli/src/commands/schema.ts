@@ -66,7 +66,7 @@ export function schemaCommands(parent: Command, session: Session): void {
       ["moldau schema register orders-value order.proto --reference customer.proto=customer", "with an import"],
     ]),
   );
-  withFile(command("check", "tell whether a schema could be registered; exit status 1 if not", check)).addHelpText(
+  withFile(command("check", "check whether a schema could be registered; exit status 1 if not", check)).addHelpText(
     "after",
     examples([["moldau schema check orders-value order.avsc", "before a release"]]),
   );
@@ -95,8 +95,8 @@ export function schemaCommands(parent: Command, session: Session): void {
     );
   command("delete", "delete a subject, or one version; ids stay readable unless --permanent", remove)
     .argument("<subject>", "subject")
-    .option("--version <n>", "only this one")
-    .option("--permanent", "for good: records with these ids cannot be read any more")
+    .option("--version <n>", "delete only this version")
+    .option("--permanent", "delete permanently: records with these schema ids can no longer be read")
     .addHelpText("after", examples([["moldau schema delete orders-value --version 3", "one version"]]));
 }
 
@@ -133,7 +133,9 @@ async function check({ session, registry, options }: Call, subject: string, file
   const schema = await readSchemaFile(session.terminal, registry, file, options);
   const { isCompatible, messages } = await registry.check(subject, schema, { normalize: options.normalize });
   if (!isCompatible) session.exitCode = 1;
-  const said = isCompatible ? `${subject} would take it` : [`${subject} would refuse it:`, ...messages].join("\n  ");
+  const said = isCompatible
+    ? `${subject} would accept the schema`
+    : [`${subject} would reject the schema:`, ...messages].join("\n  ");
   await session.print({ data: { subject, compatible: isCompatible, messages }, text: () => said });
 }
 

@@ -13,13 +13,13 @@ export function topicAlter(parent: Command, session: Session): void {
     .command("alter")
     .description("add partitions, change configurations")
     .argument("<topic>", "name")
-    .option("--partitions <n>", "new number of partitions; it can only grow", wholeNumber("--partitions", 1))
+    .option("--partitions <n>", "new number of partitions; it can only be increased", wholeNumber("--partitions", 1))
     .option("--config <key=value>", "set a configuration; may be repeated", collect)
     .option("--delete-config <key>", "remove a configuration, so that the default applies; may be repeated", collect)
     .addHelpText(
       "after",
       examples([
-        ["moldau topic alter orders --partitions 12", "from then on, keys map to other partitions"],
+        ["moldau topic alter orders --partitions 12", "afterwards, keys map to different partitions"],
         ["moldau topic alter orders --config retention.ms=86400000", "keep records for a day"],
         ["moldau topic alter orders --delete-config retention.ms", "use the cluster's default again"],
       ]),
@@ -45,7 +45,7 @@ async function run(session: Session, name: string, options: Options): Promise<vo
       const [topic] = await admin.describeTopics([name]);
       const now = topic?.partitions.length ?? 0;
       if (partitions !== undefined && partitions < now) {
-        throw new CliError(`topic ${name} has ${now} partitions and can only get more`);
+        throw new CliError(`topic ${name} has ${now} partitions, and the number can only be increased`);
       }
       if (keys.length > 0) await withConfigKeys(keys, () => admin.alterConfigs({ type: "topic", name }, changes));
       if (partitions !== undefined && partitions > now) await admin.createPartitions(name, partitions);

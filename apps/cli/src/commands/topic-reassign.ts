@@ -40,11 +40,11 @@ export function topicReassign(parent: Command, session: Session): void {
     .option("--brokers <ids>", "distribute the replicas over these brokers and their racks")
     .option("--replication-factor <n>", "new number of replicas", wholeNumber("--replication-factor", 1))
     .option("--assign <ids;ids;…>", "explicit replicas, the preferred leader first: of partition 0, of partition 1, …")
-    .option("--partitions <list>", "only these partitions, like 0,3")
+    .option("--partitions <list>", "only these partitions, such as 0,3")
     .option("--dry-run", "show the plan, change nothing")
     .option("--wait", "show progress until done; the cluster continues if interrupted")
-    .option("--status", "show running reassignments")
-    .option("--cancel", "cancel running reassignments")
+    .option("--status", "show reassignments in progress")
+    .option("--cancel", "cancel reassignments in progress")
     .addHelpText(
       "after",
       examples([
@@ -52,7 +52,7 @@ export function topicReassign(parent: Command, session: Session): void {
         ["moldau topic reassign orders --brokers 1,2,4 --wait", "move the topic to these brokers, with progress"],
         ["moldau topic reassign orders --replication-factor 3", "more replicas, on the brokers in use"],
         ["moldau topic reassign orders --assign '1,2;3,1'", "partition 0 on 1 and 2, partition 1 on 3 and 1"],
-        ["moldau topic reassign --status", "running reassignments of all topics"],
+        ["moldau topic reassign --status", "reassignments in progress, for all topics"],
         ["moldau topic reassign orders --cancel", "back to the old replicas"],
       ]),
     )
@@ -73,7 +73,7 @@ export async function reassignTopics(session: Session, topics: string[], options
 function checkOptions(topics: readonly string[], options: Options): void {
   const { brokers, replicationFactor, assign, partitions, status, cancel, dryRun, wait } = options;
   const plans = brokers !== undefined || replicationFactor !== undefined || assign !== undefined;
-  if (status && cancel) throw usageError("--status and --cancel exclude each other");
+  if (status && cancel) throw usageError("--status cannot be combined with --cancel");
   if (status || cancel) {
     if (plans || dryRun || wait)
       throw usageError(`--${status ? "status" : "cancel"} can only be combined with topics and --partitions`);
@@ -184,7 +184,7 @@ async function reassign(session: Session, admin: Admin, moves: readonly Move[], 
           ? `${count} moving; see moldau topic reassign --status`
           : done
             ? `${count} moved`
-            : `interrupted; the cluster continues, see moldau topic reassign --status`;
+            : "interrupted; the reassignment continues, see moldau topic reassign --status";
       return [await table(head, rows), "", said].join("\n");
     },
   });

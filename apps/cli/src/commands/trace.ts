@@ -26,7 +26,7 @@ export function trace(parent: Command, session: Session): void {
     .description("show where requests spend their time, across all processes of a Moldau cluster")
     .argument(
       "[topic]",
-      "write one record into this topic, read it again, and trace that; default: sample what runs now",
+      "write one record to this topic, read it back, and trace both requests; default: sample current traffic",
     )
     .option(
       "--admin <host:port>",
@@ -34,17 +34,17 @@ export function trace(parent: Command, session: Session): void {
       collect,
     )
     .option("--seconds <n>", "how long to sample, at most 25", wholeNumber("--seconds", 1), 3)
-    .option("--last", "do not sample: show what was recorded before, such as slow and failed requests")
+    .option("--last", "do not sample: show traces that were recorded earlier, such as slow and failed requests")
     .option("-r, --request <name>", "only requests of this kind: Produce, Fetch, JoinGroup, …")
-    .option("-n, --count <n>", "draw so many traces, the slowest first", wholeNumber("-n", 1), 1)
-    .option("--json", "the same as --output json")
+    .option("-n, --count <n>", "number of traces to show, slowest first", wholeNumber("-n", 1), 1)
+    .option("--json", "equivalent to --output json")
     .addHelpText(
       "after",
       examples([
-        ["moldau trace", "sample for three seconds, draw the slowest request"],
-        ["moldau trace orders", "the way of one record through the cluster and back"],
-        ["moldau trace -r Produce -n 3 --seconds 10", "the three slowest writes of ten seconds"],
-        ["moldau trace --last", "slow and failed requests of the past"],
+        ["moldau trace", "sample for three seconds and show the slowest request"],
+        ["moldau trace orders", "the path of one record through the cluster and back"],
+        ["moldau trace -r Produce -n 3 --seconds 10", "the three slowest writes within ten seconds"],
+        ["moldau trace --last", "recent slow and failed requests"],
         ["moldau trace --json | jq '.[0].slowest.name'", "for scripts"],
       ]),
     )

@@ -7,7 +7,7 @@ import { CliError, examples, fields, hasCode, type Session, showSeconds, showTim
 export function txnDescribe(parent: Command, session: Session): void {
   parent
     .command("describe")
-    .description("show a transactional id: its producer, and start and partitions of its transaction")
+    .description("show a transactional id: its producer, and the start time and partitions of its transaction")
     .argument("<transactional-id...>", "ids")
     .addHelpText("after", examples([["moldau txn describe billing-3", "its open transaction"]]))
     .action((ids: string[]) => run(session, ids));

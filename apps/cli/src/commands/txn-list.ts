@@ -18,7 +18,7 @@ export function txnList(parent: Command, session: Session): void {
       "after",
       examples([
         ["moldau txn list", "all transactional ids"],
-        ["moldau txn list --state Ongoing --running-longer-than 5m", "suspiciously long transactions"],
+        ["moldau txn list --state Ongoing --running-longer-than 5m", "unusually long transactions"],
       ]),
     )
     .action((options: Options) => run(session, options));

@@ -19,9 +19,9 @@ export function userCommands(parent: Command, session: Session): void {
     .addHelpText(
       "after",
       examples([
-        ["moldau user create alice", "asks for the password"],
+        ["moldau user create alice", "prompts for the password"],
         ["openssl rand -base64 24 | tee alice.secret | moldau user create alice", "a generated one"],
-        ["moldau acl add --user alice --producer --topic orders", "then, what she may do"],
+        ["moldau acl add --user alice --producer --topic orders", "then grant her permissions"],
       ]),
     )
     .action((user: string, options: { mechanism: ScramMechanism; passwordFile?: string }) =>
@@ -29,15 +29,15 @@ export function userCommands(parent: Command, session: Session): void {
     );
   parent
     .command("passwd")
-    .description("change a user's password; open connections stay until their session ends")
+    .description("change a user's password; open connections stay open until their session ends")
     .argument("<user>", "name")
     .addOption(new Option("--mechanism <mechanism>", "add this SASL mechanism for the user").choices(mechanisms))
     .option("--password-file <file>", PASSWORD_FILE)
     .addHelpText(
       "after",
       examples([
-        ["moldau user passwd alice", "asks for the new password"],
-        ["moldau user passwd alice --mechanism SCRAM-SHA-256", "for an old client, too"],
+        ["moldau user passwd alice", "prompts for the new password"],
+        ["moldau user passwd alice --mechanism SCRAM-SHA-256", "add a mechanism for an older client"],
       ]),
     )
     .action((user: string, options: { mechanism?: ScramMechanism; passwordFile?: string }) =>
@@ -46,7 +46,7 @@ export function userCommands(parent: Command, session: Session): void {
   parent
     .command("list")
     .description("list users and their SASL mechanisms")
-    .addHelpText("after", examples([["moldau user list", "no passwords: the cluster does not know them"]]))
+    .addHelpText("after", examples([["moldau user list", "the cluster stores no passwords, so none are shown"]]))
     .action(() => list(session));
   parent
     .command("delete")
@@ -69,7 +69,7 @@ async function create(
 ): Promise<void> {
   await session.withAdmin(async (admin) => {
     if ((await mechanismsOf(admin, user)).length > 0) {
-      throw new CliError(`user ${user} exists; change the password with moldau user passwd ${user}`);
+      throw new CliError(`user ${user} already exists; change the password with moldau user passwd ${user}`);
     }
     const password = await readPassword(session.terminal, { user, file, isNew: true });
     await apply(admin, [{ user, mechanism, password }]);
@@ -127,7 +127,7 @@ async function remove(session: Session, users: readonly string[]): Promise<void>
     const acls = (await admin.describeAcls().catch(() => [])).filter(({ principal }) => principals.has(principal));
     if (acls.length > 0) {
       const whose = users.map((user) => `--user ${user}`).join(" ");
-      await session.note(`${plural(acls.length, "access right")} left; remove them with moldau acl remove ${whose}`);
+      await session.note(`${plural(acls.length, "ACL")} left; remove them with moldau acl remove ${whose}`);
     }
   });
   await session.print({

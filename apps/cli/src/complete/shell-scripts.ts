@@ -8,8 +8,8 @@ export function completionScript(shell: Shell): string {
 }
 
 // Bash also splits words at = and :. So the line is split at blanks here, and the part that Bash considers typed is cut off.
-const bash = String.raw`# Completion of moldau for bash. Now: source <(moldau completion bash)
-# For good: moldau completion bash > ~/.local/share/bash-completion/completions/moldau
+const bash = String.raw`# Bash completion for moldau. For this shell: source <(moldau completion bash)
+# Permanently: moldau completion bash > ~/.local/share/bash-completion/completions/moldau
 _moldau() {
   local line="\${COMP_LINE:0:COMP_POINT}" words candidate current part
   read -ra words <<< "$line"
@@ -28,8 +28,8 @@ complete -F _moldau moldau
 `.replaceAll("\\$", "$");
 
 const zsh = String.raw`#compdef moldau
-# Completion of moldau for zsh. Now: source <(moldau completion zsh)
-# For good: moldau completion zsh > a directory of $fpath/_moldau
+# Zsh completion for moldau. For this shell: source <(moldau completion zsh)
+# Permanently: moldau completion zsh > a directory of $fpath/_moldau
 _moldau() {
   local -a plain open
   local line word
@@ -53,8 +53,8 @@ else
 fi
 `.replaceAll("\\$", "$");
 
-const fish = String.raw`# Completion of moldau for fish. Now: moldau completion fish | source
-# For good: moldau completion fish > ~/.config/fish/completions/moldau.fish
+const fish = String.raw`# Fish completion for moldau. For this shell: moldau completion fish | source
+# Permanently: moldau completion fish > ~/.config/fish/completions/moldau.fish
 function __moldau_complete
     set -l words (commandline -opc)
     set -l current (commandline -ct)

@@ -12,7 +12,7 @@ export async function readPassword(
   if (!fromInput && file === undefined) {
     const password = await terminal.promptSecret(`password of ${user}: `);
     if (isNew && password !== "" && (await terminal.promptSecret("again: ")) !== password) {
-      throw usageError("the two passwords differ; nothing was changed");
+      throw usageError("the passwords do not match; nothing was changed");
     }
     return checked(password);
   }

@@ -46,7 +46,7 @@ export async function jsonEncoder(
     } catch (error) {
       if (!isRegistryError(error) || error.code !== SUBJECT_NOT_FOUND) throw error;
       const name = subject ?? `${topic}-${part}`;
-      throw new CliError(`there is no subject ${name}; add it with moldau schema register ${name} FILE`);
+      throw new CliError(`there is no subject ${name}; create it with moldau schema register ${name} FILE`);
     }
   };
   const writers = await Promise.all(partsOf(flags).map(writerOf)).finally(() => registry.close());

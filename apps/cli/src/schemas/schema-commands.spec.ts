@@ -42,7 +42,7 @@ it.each([
   [["show", "a/b"], 0, '{\n  "type": "int"\n}\n'],
   [["show", "none"], 1, "moldau: there is no subject none\n"],
   [["register", "a/b", "order.avsc"], 0, "a/b version 2, id 7\n"],
-  [["check", "a/b", "order.avsc"], 1, "a/b would refuse it:\n  field x\n"],
+  [["check", "a/b", "order.avsc"], 1, "a/b would reject the schema:\n  field x\n"],
   [["delete", "a/b", "--permanent"], 0, "deleted 2 versions of a/b\n"],
 ])("moldau schema %j", async (words, code, said) => {
   expect(await moldau(...words)).toEqual([code, said]);
@@ -55,5 +55,5 @@ it("a registry that does not answer is named, with what to do", async () => {
   await new Promise((resolve) => closed.close(resolve));
   const [code, said] = await moldau("list", "--registry", address);
   expect(code).toBe(1);
-  expect(said).toMatch(new RegExp(`no registry answers at http://${address} .*moldau registry`));
+  expect(said).toMatch(new RegExp(`no registry responds at http://${address} .*moldau registry`));
 });

@@ -10,7 +10,7 @@ export interface FileOptions {
 export function withFileOptions(command: Command): Command {
   return command
     .addOption(
-      new Option("--type <language>", "of the file; default: by its name and content").choices([
+      new Option("--type <language>", "schema type of the file; default: detected from its name and content").choices([
         "avro",
         "json",
         "protobuf",

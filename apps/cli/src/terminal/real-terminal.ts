@@ -102,7 +102,7 @@ async function reach(addresses: readonly string[]): Promise<void> {
     await Promise.any(addresses.map(tryToConnect));
   } catch (error) {
     const reasons = error instanceof AggregateError ? (error.errors as Error[]).map(({ message }) => message) : [];
-    throw unreachable(addresses, [...new Set(reasons)].join(", ") || "no answer");
+    throw unreachable(addresses, [...new Set(reasons)].join(", ") || "no response");
   }
 }
 
@@ -115,7 +115,7 @@ function tryToConnect(address: string): Promise<void> {
     });
     socket.once("timeout", () => {
       socket.destroy();
-      reject(new Error(`no answer within ${connectTimeoutMs / 1000} s`));
+      reject(new Error(`no response within ${connectTimeoutMs / 1000} s`));
     });
     socket.once("error", (error: NodeJS.ErrnoException) => {
       reject(new Error(connectFailures.get(error.code ?? "") ?? error.message));
@@ -126,8 +126,8 @@ function tryToConnect(address: string): Promise<void> {
 const connectFailures: ReadonlyMap<string, string> = new Map([
   ["ECONNREFUSED", "connection refused"],
   ["ENOTFOUND", "no such host"],
-  ["EAI_AGAIN", "the name cannot be resolved now"],
+  ["EAI_AGAIN", "the name cannot be resolved at the moment"],
   ["EHOSTUNREACH", "no route to the host"],
   ["ENETUNREACH", "no route to its network"],
-  ["ETIMEDOUT", "no answer"],
+  ["ETIMEDOUT", "no response"],
 ]);

@@ -27,7 +27,7 @@ export async function readSpans(
       } catch (error) {
         const { message, cause } = error as Error;
         const why = cause instanceof Error && cause.message !== "" ? cause.message : message;
-        throw new CliError(`no answer at the admin port ${address} (${why}): ${hint}`);
+        throw new CliError(`no response from the admin port ${address} (${why}): ${hint}`);
       }
       if (!answer.ok) throw new CliError(`${address} has no traces (HTTP ${answer.status}): ${hint}`);
       return (await answer.json()) as Span[];

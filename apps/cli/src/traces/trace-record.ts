@@ -53,7 +53,7 @@ export async function traceRecord(session: Session, topic: string): Promise<{ tr
     await consumer.assign([{ topic, ...at }]);
     const records = await consumer.poll(READ_MS, 1);
     if (records.length === 0)
-      throw new CliError(`the record at ${topic}-${at.partition}, offset ${at.offset} did not come back`);
+      throw new CliError(`the record at ${topic}-${at.partition}, offset ${at.offset} could not be read back`);
     poll.end();
   } finally {
     await consumer.close().catch(() => undefined);

@@ -38,16 +38,16 @@ export async function certCommand(args: readonly string[]): Promise<void> {
     // Inherited by the commands below: errors are thrown, and printed in one place.
     .exitOverride()
     .configureOutput({ writeErr: () => undefined, outputError: () => undefined })
-    .description("Makes, shows and renews the certificates of a cluster.")
+    .description("Creates, shows and renews the certificates of a cluster.")
     .addHelpText(
       "after",
       `
 Examples:
-  moldau cert node 1 2 3 --roles controller,broker,coordinator,gateway   a folder for each node: moldau.cluster.certificates
-  moldau cert server kafka.example 10.0.0.5                              for the listeners of clients: ssl.keystore.location
+  moldau cert node 1 2 3 --roles controller,broker,coordinator,gateway   a directory for each node: moldau.cluster.certificates
+  moldau cert server kafka.example 10.0.0.5                              for client listeners: ssl.keystore.location
   moldau cert kubernetes moldau -n kafka | kubectl apply -f -            the Secrets of the Helm chart, without cert-manager
   moldau cert show                                                       all certificates, and when they expire
-  moldau cert renew                                                      new ones for all, before they expire`,
+  moldau cert renew                                                      renew all certificates before they expire`,
     );
   const command = (usage: string, description: string): Command => {
     const [name, ...rest] = usage.split(" ");
@@ -56,15 +56,16 @@ Examples:
     return child;
   };
   const dir = () => new Option("--dir <dir>", "directory of the cluster's certificate authority (CA)").default("certs");
-  const days = () => new Option("--days <n>", "how long it is valid").argParser(whole(1, 3650)).default(365);
-  const cluster = () => new Option("--cluster <id>", "the only cluster that it is good for, by its id");
+  const days = () =>
+    new Option("--days <n>", "validity period of the certificate").argParser(whole(1, 3650)).default(365);
+  const cluster = () => new Option("--cluster <id>", "restrict the certificate to the cluster with this id");
   const host = () => new Option("--host <names...>", "also valid for these host names and addresses");
   const roles = () =>
     new Option("--roles <list>", "the roles of the process, as in process.roles")
       .argParser(rolesOf)
       .makeOptionMandatory();
 
-  command("node <ids...>", "for processes of the cluster; creates the CA if there is none")
+  command("node <ids...>", "create certificates for the nodes of the cluster, and the CA if there is none")
     .addOption(roles())
     .addOption(dir())
     .addOption(days())
@@ -80,38 +81,40 @@ Examples:
         }
       };
     });
-  command("monitor", "for Prometheus and moldau trace, which read the admin ports")
+  command("monitor", "create a certificate for Prometheus and moldau trace, which read the admin ports")
     .addOption(dir())
     .addOption(days())
     .action((given: Issue) => {
       const identity = { clusterId: undefined, roles: ["monitor" as const], nodeId: undefined };
       run = async () => say(await issueInto(given.dir, "monitor", nodeRequest(identity, [], given.days)));
     });
-  command("server <names...>", "for the listeners of clients, with their host names and addresses")
+  command("server <names...>", "create a certificate for client listeners, with their host names and addresses")
     .addOption(dir())
     .addOption(days())
     .action((names: string[], given: Issue) => {
       run = async () => say(await issueInto(given.dir, `server-${names[0]}`, serverRequest(names, given.days)));
     });
-  command("client <name>", "for a client of listeners with ssl.client.auth")
+  command("client <name>", "create a client certificate for listeners with ssl.client.auth")
     .addOption(dir())
     .addOption(days())
     .action((name: string, given: Issue) => {
       const folder = `client-${name.replace(/^CN=/i, "").replace(/[^\w.-]+/g, "-")}`;
       run = async () => say(await issueInto(given.dir, folder, clientRequest(name, given.days)));
     });
-  command("kubernetes <release>", "prints the Secrets for a release of the Helm chart; makes those that are missing")
+  command("kubernetes <release>", "print the Secrets for a release of the Helm chart, creating missing certificates")
     .requiredOption("-n, --namespace <name>", "namespace of the release")
     .option("--cluster-domain <name>", "DNS domain of the Kubernetes cluster", "cluster.local")
-    .option("--host <names...>", "host names and addresses for clients outside of Kubernetes")
+    .option("--host <names...>", "host names and addresses for clients outside Kubernetes")
     .addOption(dir())
     .addOption(days())
     .action((release: string, given: Issue & { namespace: string; clusterDomain: string }) => {
       run = async () => say(await kubernetesSecrets({ ...given, release, hosts: given.host ?? [] }));
     });
-  command("show [paths...]", "what certificates are for, and when they expire; status 1 if one does soon")
+  command("show [paths...]", "show the purpose and expiry of certificates; exit status 1 if any expires soon")
     .addOption(dir())
-    .addOption(new Option("--within <days>", "what soon means").argParser(whole(0, 3650)).default(14))
+    .addOption(
+      new Option("--within <days>", "number of days that counts as soon").argParser(whole(0, 3650)).default(14),
+    )
     .action((paths: string[], given: { dir: string; within: number }) => {
       run = async () => {
         const rows = show(paths.length > 0 ? paths : [given.dir], Date.now());
@@ -119,34 +122,41 @@ Examples:
         if (rows.some(({ daysLeft }) => daysLeft < given.within)) process.exitCode = 1;
       };
     });
-  command("renew [folders...]", "new keys and certificates with the same names; default: all in the CA's directory")
+  command(
+    "renew [folders...]",
+    "issue new keys and certificates with the same names; default: all in the CA's directory",
+  )
     .addOption(dir())
     .addOption(days())
     .action((folders: string[], given: Issue) => {
       run = async () => {
         const renewed = folders.length > 0 ? folders : issuedFolders(given.dir);
         await renew(given.dir, renewed, given.days);
-        for (const folder of renewed) say(`${folder}: copy it to its machine; it is taken up without a restart`);
+        for (const folder of renewed) say(`${folder}: copy it to its machine; it is loaded without a restart`);
       };
     });
-  command("rotate", "replaces the CA in three rounds: run it, copy the folders to the nodes, and again")
+  command("rotate", "replace the CA in three rounds; after each round, copy the directories to the nodes")
     .addOption(dir())
     .action((given: Issue) => {
       run = async () => {
         const { round, did } = await rotate(given.dir);
         say(
-          `round ${round} of 3: ${did}. Copy the folders to their machines${round < 3 ? ", then run this again" : ""}`,
+          `round ${round} of 3: ${did}. Copy the directories to their machines${round < 3 ? ", then run this again" : ""}`,
         );
       };
     });
-  command("token <id>", "invites a new node: waits until it has fetched its certificate with the token")
+  command("token <id>", "invite a new node: print a token, and wait until the node has fetched its certificate")
     .addOption(roles())
     .addOption(dir())
     .addOption(days())
     .addOption(cluster())
     .addOption(host())
-    .addOption(new Option("--listen <host:port>", "where the new node can reach this command").default("127.0.0.1:0"))
-    .addOption(new Option("--minutes <n>", "how long the token is good").argParser(whole(1, 1440)).default(15))
+    .addOption(
+      new Option("--listen <host:port>", "the address at which the new node can reach this command").default(
+        "127.0.0.1:0",
+      ),
+    )
+    .addOption(new Option("--minutes <n>", "validity period of the token").argParser(whole(1, 1440)).default(15))
     .action((id: string, given: Issue & { roles: RoleName[]; listen: string; minutes: number }) => {
       run = async () => {
         const at = /^(.+):(\d+)$/.exec(given.listen);
@@ -161,11 +171,11 @@ Examples:
           minutes: given.minutes,
         });
         say(`On the new node, within ${given.minutes} minutes:\n\n  echo ${token} | moldau cert join\n`);
-        say(`${await accepted} has its certificate`);
+        say(`${await accepted} has received its certificate`);
       };
     });
-  command("join [token]", "gets this node's certificate with a token of moldau cert token, from standard input")
-    .addOption(new Option("--out <dir>", "folder to make").default(join("certs", "node")))
+  command("join [token]", "fetch this node's certificate, using a token from moldau cert token on standard input")
+    .addOption(new Option("--out <dir>", "directory to create").default(join("certs", "node")))
     .action((given: string | undefined, { out }: { out: string }) => {
       run = async () => {
         // Other users of the machine see the arguments of its processes.

@@ -25,7 +25,7 @@ const broker = { clusterId: undefined, roles: ["broker" as const], nodeId: 4 };
 it("issues, shows and renews certificates, whose keys only their owner may read", async () => {
   const node = await issueInto(directory, "node-4", nodeRequest(broker, ["a.example", "10.0.0.1"], 30));
   await issueInto(directory, "server", serverRequest(["kafka.example"]));
-  await expect(issueInto(directory, "node-4", nodeRequest(broker, []))).rejects.toThrow("exists already");
+  await expect(issueInto(directory, "node-4", nodeRequest(broker, []))).rejects.toThrow("already exists");
   expect(show([directory], Date.now()).map(({ purpose }) => purpose)).toEqual([
     "authority",
     "node 4: broker",
@@ -115,8 +115,8 @@ describe("a token", () => {
     await expect(joinCluster(foreign, folder)).rejects.toThrow("nothing was sent to it");
     const wrong = formatToken({ ...parsed, secret: "guess" });
     for (let i = 0; i < 5; i++) await expect(joinCluster(wrong, folder)).rejects.toThrow("secret is wrong");
-    await expect(accepted).rejects.toThrow("several attempts");
-    expect(() => parseToken(token.slice(0, -9))).toThrow("a part of it is missing");
+    await expect(accepted).rejects.toThrow("too many attempts");
+    expect(() => parseToken(token.slice(0, -9))).toThrow("it is incomplete");
   });
 });
 
@@ -136,5 +136,7 @@ it("prints the Secrets of a release, which change only with a renewal or a new n
   await renew(directory, [join(directory, "shop-broker")]);
   const changed = Object.entries(await secrets("10.0.0.5")).filter(([name, pem]) => first[name] !== pem);
   expect(changed.map(([name]) => name)).toEqual(["shop-broker-tls", "shop-external-tls"]);
-  await expect(kubernetesSecrets({ ...request, hosts: [], release: "My Shop" })).rejects.toThrow("not a name");
+  await expect(kubernetesSecrets({ ...request, hosts: [], release: "My Shop" })).rejects.toThrow(
+    "not a valid Kubernetes name",
+  );
 });

@@ -25,7 +25,9 @@ export function readAuthority(folder: string): CertificateAndKey {
       return readFileSync(join(folder, name), "utf8");
     } catch (error) {
       throw new UsageError(
-        `cannot read ${join(folder, name)} (${(error as NodeJS.ErrnoException).code}): give the folder of the cluster's authority with --dir`,
+        `cannot read ${join(folder, name)} ` +
+          `(${(error as NodeJS.ErrnoException).code}): specify the directory of ` +
+          "the cluster's CA with --dir",
       );
     }
   };

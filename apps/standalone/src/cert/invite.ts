@@ -58,23 +58,26 @@ export async function invite(
       .then((text) => {
         const asked = JSON.parse(text) as Partial<JoinRequest>;
         if (!isSame(String(asked.secret), secret)) {
-          if (++failures >= ATTEMPTS_MAX) refuse(new Error("several attempts with a wrong secret: make another token"));
+          if (++failures >= ATTEMPTS_MAX)
+            refuse(new Error("too many attempts with a wrong secret: create another token"));
           return answer(403, "the token's secret is wrong");
         }
-        if (isUsed) return answer(403, "the token has been used");
+        if (isUsed) return answer(403, "the token has already been used");
         isUsed = true;
         const certificate = certifyKey(authority, String(asked.publicKey), request);
         const granted: JoinResponse = { certificate, authorities: authority.certificate };
         response.once("finish", () => accept(incoming.socket.remoteAddress ?? "a new node"));
         answer(200, JSON.stringify(granted));
       })
-      .catch((error: unknown) => answer(400, `not a request of moldau cert join: ${(error as Error).message}`));
+      .catch((error: unknown) =>
+        answer(400, `the request did not come from moldau cert join: ${(error as Error).message}`),
+      );
   });
   server.requestTimeout = server.headersTimeout = REQUEST_MS;
   server.maxConnections = 16;
   await new Promise<void>((resolve, reject) => server.once("error", reject).listen(port, host, resolve));
   const timer = setTimeout(
-    () => refuse(new Error(`nobody has used the token within ${minutes} minutes`)),
+    () => refuse(new Error(`the token was not used within ${minutes} minutes`)),
     timerMs(minutes * 60_000),
   );
   const accepted = outcome.finally(() => {
@@ -103,7 +106,7 @@ async function bodyOf(incoming: IncomingMessage): Promise<string> {
   const parts: Buffer[] = [];
   let bytes = 0;
   for await (const part of incoming as AsyncIterable<Buffer>) {
-    if ((bytes += part.length) > REQUEST_BYTES_MAX) throw new Error("it is too long");
+    if ((bytes += part.length) > REQUEST_BYTES_MAX) throw new Error("the message is too long");
     parts.push(part);
   }
   return Buffer.concat(parts).toString();

@@ -44,7 +44,7 @@ function namesOf(hosts: readonly string[]): { dnsNames: string[]; addresses: str
 export async function issueInto(authorityFolder: string, name: string, request: CertificateRequest): Promise<string> {
   // Windows rejects some characters of host names, as in *.example.com and ::1, and drops trailing dots.
   const folder = join(authorityFolder, process.platform === "win32" ? name.replace(/[*:]|\.$/g, "_") : name);
-  if (existsSync(folder)) throw new UsageError(`${folder} exists already: renew it with moldau cert renew ${folder}`);
+  if (existsSync(folder)) throw new UsageError(`${folder} already exists: renew it with moldau cert renew ${folder}`);
   const authority = await openAuthority(authorityFolder);
   const isForNode = request.uris !== undefined;
   const issued = await issueCertificate(authority, request);

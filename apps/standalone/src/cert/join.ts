@@ -13,7 +13,7 @@ const ANSWER_MS = 10_000;
 /** Makes a key, has it certified by the authority that the token names, and writes the folder. Returns what the certificate says. */
 export async function join(text: string, folder: string): Promise<NodeIdentity> {
   const token = parseToken(text);
-  if (existsSync(folder)) throw new UsageError(`${folder} exists already: choose another folder with --out`);
+  if (existsSync(folder)) throw new UsageError(`${folder} already exists: choose another directory with --out`);
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const { certificate, authorities } = await ask(token, {
     secret: token.secret,
@@ -23,7 +23,7 @@ export async function join(text: string, folder: string): Promise<NodeIdentity> 
   const issued = new X509Certificate(certificate);
   const identity = identityOf(issued.subjectAltName);
   if (identity === undefined || !issued.checkPrivateKey(privateKey))
-    throw new UsageError("the answer is not a certificate for this node");
+    throw new UsageError("the response is not a certificate for this node");
   const key = privateKey.export({ type: "pkcs8", format: "pem" }) as string;
   writeIssued(folder, { certificate, key }, authorities);
   return identity;
@@ -31,7 +31,8 @@ export async function join(text: string, folder: string): Promise<NodeIdentity> 
 
 function notTrusted({ host, port }: Token): UsageError {
   return new UsageError(
-    `${formatAddress(host, port)} is not the moldau cert token that made this token; nothing was sent to it`,
+    `${formatAddress(host, port)} is not the moldau cert token ` +
+      "process that issued this token; nothing was sent to it",
   );
 }
 
@@ -46,7 +47,7 @@ function ask(token: Token, asked: JoinRequest): Promise<JoinResponse> {
         else sent.destroy(notTrusted(token));
       });
     });
-    sent.on("timeout", () => sent.destroy(new Error("no answer")));
+    sent.on("timeout", () => sent.destroy(new Error("no response")));
     sent.on("error", (error) =>
       reject(
         error instanceof UsageError
@@ -60,7 +61,8 @@ function ask(token: Token, asked: JoinRequest): Promise<JoinResponse> {
       let text = "";
       response.on("data", (part) => (text += String(part)));
       response.on("end", () => {
-        if (response.statusCode !== 200) return reject(new UsageError(`${formatAddress(host, port)} refused: ${text}`));
+        if (response.statusCode !== 200)
+          return reject(new UsageError(`${formatAddress(host, port)} rejected the request: ${text}`));
         resolve(JSON.parse(text) as JoinResponse);
       });
     });

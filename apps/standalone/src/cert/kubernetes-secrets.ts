@@ -26,7 +26,7 @@ export async function kubernetesSecrets(request: SecretsRequest): Promise<string
   const { dir, release, namespace, clusterDomain, hosts, days } = request;
   for (const name of [release, namespace]) {
     if (!/^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/.test(name)) {
-      throw new UsageError(`${name} is not a name in Kubernetes: use lower-case letters, digits and hyphens`);
+      throw new UsageError(`${name} is not a valid Kubernetes name: use lower-case letters, digits and hyphens`);
     }
   }
   const zone = `${namespace}.svc.${clusterDomain}`;

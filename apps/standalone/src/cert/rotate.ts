@@ -30,14 +30,14 @@ export async function rotate(folder: string): Promise<{ round: 1 | 2 | 3; did: s
     writeTrusted(folder, [next!, signing!]);
     rmSync(nextKey);
     await renew(folder, issuedFolders(folder));
-    return { round: 2, did: "the new authority has issued all certificates" };
+    return { round: 2, did: "all certificates are now issued by the new CA" };
   }
   if (others.length > 0) {
     writeTrusted(folder, [signing!]);
-    return { round: 3, did: "the old authority is not trusted any more" };
+    return { round: 3, did: "the old CA is no longer trusted" };
   }
   const next = await createAuthority("Moldau cluster");
   writePem(nextKey, next.key);
   writeTrusted(folder, [signing!, next.certificate]);
-  return { round: 1, did: "all certificates' folders trust a new authority too" };
+  return { round: 1, did: "all certificate directories now also trust a new CA" };
 }

@@ -37,7 +37,7 @@ export function show(paths: readonly string[], nowMs: number): Shown[] {
 function filesAt(path: string): string[] {
   const entry = statSync(path, { throwIfNoEntry: false });
   if (entry === undefined)
-    throw new UsageError(`${path} does not exist: give a certificate, its folder, or that of an authority`);
+    throw new UsageError(`${path} does not exist: specify a certificate, its directory, or the directory of a CA`);
   if (entry.isFile()) return [path];
   const own = [nodeCertificateFiles.certificate, authorityFiles.certificate].map((name) => join(path, name));
   const found = own.find((file) => existsSync(file));

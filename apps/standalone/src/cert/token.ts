@@ -27,6 +27,6 @@ export function parseToken(text: string): Token {
     if (typeof authority !== "string" || typeof inviter !== "string" || typeof secret !== "string") throw new Error();
     return { host, port, authority, inviter, secret };
   } catch {
-    throw new UsageError("this is not a token of moldau cert token, or a part of it is missing");
+    throw new UsageError("this token was not created by moldau cert token, or it is incomplete");
   }
 }

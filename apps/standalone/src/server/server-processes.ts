@@ -28,7 +28,8 @@ export async function serverProcesses(args: readonly string[], options: ServerCo
   const { count, rest } = takeFlag(args);
   if (count === undefined || rest.includes("--help") || rest.includes("-h")) return serverCommand(rest, options);
   const config = configOf(rest);
-  if (!config.isSet("node.id")) throw new UsageError(`${FLAG}: node.id is not set: the other ids follow from it`);
+  if (!config.isSet("node.id"))
+    throw new UsageError(`${FLAG} requires node.id, from which the other node ids are derived`);
   const former = siblingsOnDisk(config) + 1;
   const wanted = count === "auto" ? Math.max(former, Math.min(PROCESSES_MAX, automaticProcessCount())) : count;
   if (wanted < former) {
@@ -88,12 +89,12 @@ class Machine {
     child.on("error", (error) => writeStandard(2, `moldau server: node ${node.id}: ${error.message}\n`));
     child.on("exit", (code, signal) => {
       if (this.#stopping !== undefined) return;
-      const how = signal === null ? `ended with status ${code}` : `was ended by ${signal}`;
+      const how = signal === null ? `exited with status ${code}` : `was terminated by ${signal}`;
       if (code === REFUSED) {
         writeStandard(2, `moldau server: node ${node.id} cannot start; stopping the others\n`);
         return stop(REFUSED);
       }
-      writeStandard(2, `moldau server: node ${node.id} ${how}; starting it again in a second\n`);
+      writeStandard(2, `moldau server: node ${node.id} ${how}; restarting it in one second\n`);
       setTimeout(() => this.#stopping ?? this.#start(node, stop), RESTART_MS);
     });
   }

@@ -41,7 +41,7 @@ it("leaves out the controllers' listener of a file of Kafka", () => {
 
 it.each([
   [{ "process.roles": "controller" }, /only one controller/],
-  [{ "process.roles": "gateway", "moldau.advertise": "ports" }, /a file with ports of its own/],
+  [{ "process.roles": "gateway", "moldau.advertise": "ports" }, /a separate configuration file with different ports/],
 ])("refuses %j", (settings, message) => {
   expect(() => siblingSettings(configOf({ "node.id": "1", ...settings }), 1)).toThrow(message);
 });

@@ -27,12 +27,13 @@ export function siblingSettings(config: File, index: number): Map<string, string
   const roles = config.list("process.roles").filter((role) => role !== "controller");
   if (roles.length === 0) {
     throw new UsageError(
-      "--processes: a machine needs only one controller; the file has no other role in process.roles",
+      "--processes: a machine needs only one controller; the configuration has no other role in process.roles",
     );
   }
   if (config.string("moldau.advertise") === "ports" && roles.includes("gateway")) {
     throw new UsageError(
-      "--processes: with moldau.advertise=ports a gateway has a port for each node, so give each gateway of a machine a file with ports of its own",
+      "--processes: with moldau.advertise=ports a gateway has a port for each node, so each " +
+        "gateway on a machine needs a separate configuration file with different ports",
     );
   }
   const shift = (key: string): string =>

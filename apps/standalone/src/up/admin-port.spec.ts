@@ -14,7 +14,7 @@ const shape: ClusterShape = {
 };
 
 it.each([
-  [9094, {}, "--admin-port 9094: broker 3 of this cluster listens there"],
+  [9094, {}, "--admin-port 9094: broker 3 of this cluster uses that port"],
   [9095, {}, undefined],
   [9095, { advertise: "ports", split: true }, "gateway 301"],
   [9193, { advertise: "ports", split: true }, "gateway 301"],

@@ -13,7 +13,7 @@ export function checkAdminPort(adminPort: number, plans: readonly NodePlan[]): v
       const ports = [0, ...standsFor.map((plan) => plan.nodeId)].map((offset) => Number(port) + offset);
       if (!ports.includes(adminPort)) continue;
       throw new UsageError(
-        `--admin-port ${adminPort}: ${role} ${nodeId} of this cluster listens there; choose another`,
+        `--admin-port ${adminPort}: ${role} ${nodeId} of this cluster uses that port; choose another one`,
       );
     }
   }

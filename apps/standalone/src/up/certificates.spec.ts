@@ -74,7 +74,7 @@ it("serves clients while all certificates are replaced, with their authority, an
   for (const round of [1, 2, 3]) {
     expect((await rotate(authority)).round).toBe(round);
     // The broker that starts again may find the changed certificate there already.
-    const told = () => logs("broker-1.log").match(/new connections to other roles use the changed certificate/g);
+    const told = () => logs("broker-1.log").match(/new connections to other roles use the new certificate/g);
     await until(() => (told()?.length ?? 0) >= round * 4, `the other four processes to take up round ${round}`);
     // Its connections are new, so they use what it has now.
     const pid = join(directory, "data/run/broker-1.pid");

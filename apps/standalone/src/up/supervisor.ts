@@ -132,7 +132,7 @@ export class Supervisor {
       child.state = "stopped";
       return;
     }
-    const how = signal ? `was ended by ${signal}` : `ended with status ${code}`;
+    const how = signal ? `was terminated by ${signal}` : `exited with status ${code}`;
     const log = this.logFile(child);
     if (code === 2) {
       this.refuse(new Error(reason || `${child.name} ${how}; see ${log}`));
@@ -140,7 +140,7 @@ export class Supervisor {
     }
     if (this.options.restart === "never") {
       this.options.say(
-        `${child.name} ${how}${reason ? `: ${reason}` : ""}; not started again (--restart never); see ${log}`,
+        `${child.name} ${how}${reason ? `: ${reason}` : ""}; not restarted (--restart never); see ${log}`,
       );
       return;
     }
@@ -180,7 +180,7 @@ export class Supervisor {
     child.process.send({ type: "status", id, metrics } satisfies FromParent, () => undefined);
     const late = delay(
       metrics ? metricsTimeoutMs : statusTimeoutMs,
-      { notReady: [`${child.name}: no answer`], addresses: [], metrics: "" },
+      { notReady: [`${child.name}: no response`], addresses: [], metrics: "" },
       { ref: false },
     );
     const status = await Promise.race([answered, late]);

@@ -44,7 +44,7 @@ function wholeNumber(minimum: number, maximum: number) {
 export function parseUpArguments(args: readonly string[]): UpArguments | undefined {
   const instances = wholeNumber(0, 99);
   const command = new Command("moldau up")
-    .description("Runs a local cluster: all roles in one process, or each role instance in its own.")
+    .description("Runs a local cluster: all roles in one process, or each role instance in a separate process.")
     .option("--split", "run each role instance as a separate process", false)
     .addOption(new Option("--controllers <n>", "controllers: 1, 3 or 5").argParser(wholeNumber(1, 5)).default(1))
     .addOption(
@@ -56,7 +56,11 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     .addOption(
       new Option("--gateways <n>", "protocol gateways (with --advertise ports)").argParser(instances).default(1),
     )
-    .option("--secure", "a new cluster with TLS, authentication and ACLs; later starts need no option", false)
+    .option(
+      "--secure",
+      "create a cluster with TLS, authentication and ACLs; the option is not needed on later starts",
+      false,
+    )
     .option("--data <dir>", "data directory", "./data")
     .addOption(
       new Option("--port <p>", "bootstrap port; 0 lets the system choose")
@@ -70,13 +74,21 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     )
     .option(
       "--registry-port <p>",
-      "port of the schema registry: 8081, or a free one with another --port",
+      "port of the schema registry: 8081, or a free port if --port is changed",
       wholeNumber(0, 65535),
     )
-    .option("--rest-port <p>", "port of the REST proxy: 8082, or a free one with another --port", wholeNumber(0, 65535))
-    .option("--no-registry", "no schema registry")
-    .option("--no-rest", "no REST proxy")
-    .option("--http-host <address>", "where these two listen, if the cluster does too", "127.0.0.1")
+    .option(
+      "--rest-port <p>",
+      "port of the REST proxy: 8082, or a free port if --port is changed",
+      wholeNumber(0, 65535),
+    )
+    .option("--no-registry", "do not start the schema registry")
+    .option("--no-rest", "do not start the REST proxy")
+    .option(
+      "--http-host <address>",
+      "address on which the schema registry and REST proxy listen; the cluster must also listen there",
+      "127.0.0.1",
+    )
     .addOption(
       new Option(
         "--advertise <policy>",
@@ -91,15 +103,15 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     )
     .option("-o, --option <key=value...>", "configuration for all roles, e.g. -o num.partitions=3")
     .option("--config <file>", "configuration file for all roles: .properties or YAML")
-    .option("--strict", "do not start with unknown keys, or keys given twice", false)
+    .option("--strict", "fail at startup on unknown or duplicate keys", false)
     .addHelpText(
       "after",
       `
 Examples:
   moldau up                                      one process, bootstrap 127.0.0.1:9092, data in ./data
   moldau up --secure                             TLS, an administrator, and client files in ./data/security/admin
-  moldau up --split --brokers 3 --gateways 2     each role in its own process
-  moldau up --brokers auto                       uses all cores: a process is one event loop
+  moldau up --split --brokers 3 --gateways 2     each role in a separate process
+  moldau up --brokers auto                       one broker process for each core
   moldau up --port 19092 -o num.partitions=6     another port, six partitions for new topics`,
     );
   if (!parseCommand(command, args, (message) => new UsageError(message))) return undefined;

@@ -182,8 +182,8 @@ describe("reports in one line, with status 2,", () => {
     await new Promise((resolve) => squatter.once("listening", resolve));
     const port = String((squatter.address() as AddressInfo).port);
     try {
-      expect(await refusal(new Up("--admin-port", port))).toContain(`admin port 127.0.0.1:${port} is taken`);
-      if (Number(port) < 55_000) expect(await refusal(new Up("--port", port))).toContain(`127.0.0.1:${port} is taken`);
+      expect(await refusal(new Up("--admin-port", port))).toContain(`admin port 127.0.0.1:${port} is in use`);
+      if (Number(port) < 55_000) expect(await refusal(new Up("--port", port))).toContain(`127.0.0.1:${port} is in use`);
     } finally {
       squatter.close();
     }

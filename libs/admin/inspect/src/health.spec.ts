@@ -99,6 +99,6 @@ it("needs a running coordinator, but not every gateway that has ever registered"
   expect(after({ nodes: [...brokers(1, 2), down(301, "gateway")] }).status).toBe("healthy");
   expect(after({ nodes: [...brokers(1, 2), down(101, "coordinator")] })).toEqual({
     status: "unhealthy",
-    problems: ["no coordinator is running: groups and transactions wait"],
+    problems: ["no coordinator is running: groups and transactions are unavailable"],
   });
 });

@@ -120,7 +120,7 @@ export function assessHealth(facts: HealthFacts): Health {
   const weak: string[] = [];
   if (brokers.length === 0) broken.push("no broker is up");
   if (roles["coordinator"] === undefined && facts.nodes.some((node) => node.roles.includes("coordinator"))) {
-    broken.push("no coordinator is running: groups and transactions wait");
+    broken.push("no coordinator is running: groups and transactions are unavailable");
   }
   if (facts.controllerId < 0 && !(quorum && quorum.leaderId >= 0)) broken.push("no controller is active");
   if (quorum && quorum.leaderId < 0) broken.push("the controller quorum has no leader");
@@ -145,7 +145,7 @@ export function assessHealth(facts: HealthFacts): Health {
   if (silent.length > 0) weak.push(`${count(silent.length, "controller")} not responding: ${silent.join(", ")}`);
   for (const { name } of facts.topics) {
     if (name.startsWith(RESTORE_MARKER))
-      weak.push(`a restore is unfinished (topic ${name}); moldau restore goes on with it`);
+      weak.push(`a restore is unfinished (topic ${name}); moldau restore resumes it`);
   }
   return {
     status: broken.length > 0 ? "unhealthy" : weak.length > 0 ? "degraded" : "healthy",

@@ -157,7 +157,7 @@ export interface JavaError {
 
 /** The exception for an error code; `detail` is the broker's own text. */
 export function javaErrorOf(code: KafkaErrorCode, detail: string | null = null): JavaError {
-  const [exception, text] = texts.get(code) ?? [kafkaErrorName(code), `Kafka answered ${kafkaErrorName(code)}.`];
+  const [exception, text] = texts.get(code) ?? [kafkaErrorName(code), `Kafka responded with ${kafkaErrorName(code)}.`];
   return { exception, message: detail ?? text };
 }
 

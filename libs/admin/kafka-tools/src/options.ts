@@ -99,7 +99,7 @@ export function declareOptions(
     // The default is only for the help; `Options` applies it itself.
     if (definition.default) option.description += ` (default: ${definition.default})`;
     const options = [option];
-    if (also !== undefined) options.push(new Option(`--${also}${shape}`, `the same as --${flag}`));
+    if (also !== undefined) options.push(new Option(`--${also}${shape}`, `equivalent to --${flag}`));
     for (const each of options) {
       command.addOption(each);
       command.on(`option:${each.name()}`, (text: string | null | undefined) => {

@@ -50,29 +50,29 @@ const fixes: ReadonlyMap<number, string> = new Map([
   [KafkaError.NOT_ENOUGH_REPLICAS, "too few replicas are in sync; see moldau cluster health"],
   [
     KafkaError.TOPIC_AUTHORIZATION_FAILED,
-    "this user lacks a right; an administrator can see moldau acl list --topic NAME",
+    "this user lacks a permission; an administrator can check with moldau acl list --topic NAME",
   ],
   [
     KafkaError.GROUP_AUTHORIZATION_FAILED,
-    "this user lacks a right; an administrator can see moldau acl list --group NAME",
+    "this user lacks a permission; an administrator can check with moldau acl list --group NAME",
   ],
   [
     KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-    "this user lacks a right; an administrator can see moldau acl list --transactional-id ID",
+    "this user lacks a permission; an administrator can check with moldau acl list --transactional-id ID",
   ],
   [
     KafkaError.CLUSTER_AUTHORIZATION_FAILED,
-    "this user lacks a right; an administrator can see moldau acl list --cluster",
+    "this user lacks a permission; an administrator can check with moldau acl list --cluster",
   ],
-  [KafkaError.UNSUPPORTED_VERSION, "the cluster is too old for this"],
+  [KafkaError.UNSUPPORTED_VERSION, "the cluster's version does not support this operation"],
 ]);
 
-/** The client names its own options first, then Kafka's in brackets; at the command line only those can be set. */
+/** The client names its own options first, then Kafka's keys in parentheses; the command line can set only Kafka's keys. */
 export function inProperties(message: string): string {
   const said = message
-    .replace(/leave `\w+` out \(([^)]*)\)/, "set $1")
+    .replace(/omit `\w+` \(([^)]*)\)/, "set $1")
     .replace(/`[\w.]+`(?: and `[\w.]+`)? \(([^)]*)\)/g, "$1");
-  return said === message ? message : `${said}, in the file for --command-config or in a profile`;
+  return said === message ? message : `${said}, in the --command-config file or in a profile`;
 }
 
 /** One line for any error, with a fix where one is known. */
@@ -83,19 +83,19 @@ export function describeError(error: unknown): string {
     return describeError(error.cause);
   }
   const message = inProperties(error.message.replace(/\s*\n\s*/g, " ").trim());
-  // These are the four bytes "HTTP", read as the size of an answer.
+  // These are the four bytes "HTTP", read as the size of a response.
   if (message.includes("1213486160")) {
-    return `${message.split(": ")[0]}: an HTTP server answered; --bootstrap needs the Kafka port, not the admin port`;
+    return `${message.split(": ")[0]}: an HTTP server responded; --bootstrap needs the Kafka port, not the admin port`;
   }
   if (isRegistryError(error) && error.status === 0 && error.retriable) {
     return `${message}; start one with moldau registry, or name it with --registry`;
   }
   if (isRegistryError(error) && error.status === 401) {
-    return `${message}; put a login and schema.registry.url into the file for --command-config, or into a profile`;
+    return `${message}; put credentials and schema.registry.url in the --command-config file or in a profile`;
   }
   if (!isKafkaClientError(error)) return message || error.name;
   const said = message.length > 0 ? message : kafkaErrorName(error.code);
-  // Moldau says itself what to do about an old cluster.
+  // Moldau's own message already explains what to do about an old cluster.
   const isExplained = error.code === KafkaError.UNSUPPORTED_VERSION && error.detail !== null;
   const fix = isExplained ? undefined : fixes.get(error.code);
   return fix ? `${said.replace(/[.;]$/, "")}; ${fix}` : said;

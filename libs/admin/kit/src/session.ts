@@ -31,11 +31,11 @@ export interface Session {
 export function addGlobalOptions(program: Command, terminal: Terminal): void {
   const bootstrap = terminal.env.MOLDAU_BOOTSTRAP || DEFAULT_BOOTSTRAP;
   program
-    .option("--bootstrap <host:port,...>", "addresses of the cluster; env MOLDAU_BOOTSTRAP", bootstrap)
+    .option("--bootstrap <host:port,...>", "bootstrap servers of the cluster; env MOLDAU_BOOTSTRAP", bootstrap)
     .option("--command-config <file>", "client.properties of a secured cluster, as for Kafka's tools")
     .option("--profile <profile>", "a saved connection, see moldau profile; env MOLDAU_PROFILE")
-    .addOption(new Option("--output <format>", "format of the output").choices(outputFormats).default("table"))
-    .option("--timeout <seconds>", "time limit of a request", wholeNumber("--timeout", 1), 30);
+    .addOption(new Option("--output <format>", "output format").choices(outputFormats).default("table"))
+    .option("--timeout <seconds>", "request timeout", wholeNumber("--timeout", 1), 30);
 }
 
 /** What the command line says about the cluster; a default is not said. */

@@ -249,7 +249,7 @@ class SchemaParser {
     if (fullName(name).length > NAME_LENGTH_MAX) {
       throw new AvroError(`the name ${shortened(fullName(name))} has more than ${NAME_LENGTH_MAX} characters`);
     }
-    if (types.has(fullName(name))) throw new AvroError(`a type of its own cannot be called ${name.name}`);
+    if (types.has(fullName(name))) throw new AvroError(`a named type cannot be called ${name.name}`);
     const parts = name.namespace === "" ? [name.name] : [...name.namespace.split("."), name.name];
     for (const part of parts) this.checkName(part, `the name ${fullName(name)}`);
     const aliases = aliasesOf(json).map((alias) => nameIn(alias, name.namespace));

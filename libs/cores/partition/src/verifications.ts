@@ -50,7 +50,7 @@ export class Verifications {
     const { producerId, baseSequence } = header;
     const pending = this.#pending?.get(producerId);
     if (!pending || pending.guard !== guard) {
-      const message = `the batch of producer ${producerId} is not part of a transaction that is known to be under way`;
+      const message = `the batch of producer ${producerId} is not part of a transaction that is known to be in progress`;
       return { error: KafkaError.INVALID_TXN_STATE, message };
     }
     const first = pending.beginsAtZero && !isKnown ? 0 : pending.lowestSequence;

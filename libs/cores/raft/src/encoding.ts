@@ -339,7 +339,7 @@ function readBody(source: Source, code: number, head: Head): RaftMessage {
     }
     case typeCodes["append-ack"]: {
       const flags = source.u8();
-      if (flags > 3) throw new RaftDecodeError(`${flags} are not valid flags of an answer`);
+      if (flags > 3) throw new RaftDecodeError(`${flags} are not valid flags of a response`);
       const index = source.u64();
       const hint = { hintIndex: source.u64(), hintTerm: source.u64() };
       return { type: "append-ack", accepted: (flags & 1) === 1, index, ...head, ...hint, ...recoveringIf(flags > 1) };

@@ -79,7 +79,7 @@ export function aclProblem(acl: AclBinding): string | undefined {
     return `Invalid permissionType ${nameOfCode(AclPermission, permissionType)}`;
   }
   if (host === "") return "Host pattern cannot be null or empty";
-  if (isRange(host) && readRange(host) === undefined) return `Invalid host pattern: ${host} is no range of addresses`;
+  if (isRange(host) && readRange(host) === undefined) return `Invalid host pattern: ${host} is not an address range`;
   if (!principal.includes(":")) return `expected a string in format principalType:principalName but got ${principal}`;
   return undefined;
 }

@@ -43,7 +43,7 @@ function readRule(text: string): [rule: PrincipalRule | undefined, length: numbe
   const parts = /^RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?)/s.exec(text);
   if (parts === null) {
     throw new PrincipalRulesError(
-      `"${text}" is neither DEFAULT nor RULE:pattern/replacement/ with L, U or nothing behind`,
+      `"${text}" is neither DEFAULT nor RULE:pattern/replacement/ optionally followed by L or U`,
     );
   }
   const [all, source = "", replacement = "", letter = ""] = parts;

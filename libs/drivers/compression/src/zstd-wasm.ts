@@ -129,7 +129,7 @@ function load(): ZstdExports {
   if (current) return current;
   compiled ??= new WebAssembly.Module(binary());
   const stop = (): never => {
-    throw new Error("zstd: the WebAssembly module gave up");
+    throw new Error("zstd: the WebAssembly module aborted");
   };
   const imports = {
     a: {

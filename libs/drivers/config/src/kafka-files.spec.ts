@@ -33,9 +33,9 @@ const cases: Record<string, Case> = {
   "zookeeper.properties": {
     values: { "node.id": "3", "num.partitions": "12" },
     mistakes: [
-      "port has no effect: Apache Kafka 4 has no such key; listeners has the address",
+      "port has no effect: Apache Kafka 4 has no such key; set the address in listeners",
       "advertised.host.name has no effect",
-      "zookeeper.connect has no effect: there is no ZooKeeper",
+      "zookeeper.connect has no effect: ZooKeeper is not supported",
       "zookeeper.connection.timeout.ms",
       "inter.broker.protocol.version",
       "log.message.format.version",
@@ -60,7 +60,7 @@ const cases: Record<string, Case> = {
   },
   "edited.properties": {
     values: { "num.partitions": "3", listeners: "PLAINTEXT://:9092,LOCAL://127.0.0.1:9192" },
-    mistakes: ["num.partitions is given twice: line 8 counts, not line 2"],
+    mistakes: ["num.partitions is set twice: line 8 overrides line 2"],
   },
   "chart.properties": {
     values: { "log.dirs": "/bitnami/kafka/data", "node.id": "0", "inter.broker.listener.name": "INTERNAL" },
@@ -80,7 +80,7 @@ const cases: Record<string, Case> = {
       "moldau.cluster.id": "4L6g3nShT-eMCtK--X86sw",
       "inter.broker.listener.name": "PLAINTEXT",
     },
-    warnings: ["KAFKA_HEAP_OPTS: no effect, there is no Java here"],
+    warnings: ["KAFKA_HEAP_OPTS: no effect, Moldau does not run on Java"],
   },
   "confluent-image.env": {
     values: { "node.id": "2", "log.dirs": "/tmp/kraft-combined-logs", "group.initial.rebalance.delay.ms": "0" },

@@ -125,10 +125,10 @@ describe("what a listener lacks", () => {
   it("a way to log in; Kafka's default is Kerberos", () => {
     const listeners = "SASL_PLAINTEXT://:9092";
     const mechanisms = (value: string) => problems({ listeners, "sasl.enabled.mechanisms": value });
-    expect(problems({ listeners })).toEqual([expect.stringContaining("GSSAPI (Kerberos) does not exist here: give")]);
+    expect(problems({ listeners })).toEqual([expect.stringContaining("GSSAPI (Kerberos) is not supported: set")]);
     expect(mechanisms("PLAIN,GSSAPI")).toEqual([expect.stringContaining("SCRAM-SHA-512 for passwords")]);
-    expect(mechanisms("")).toEqual([expect.stringContaining("logins need sasl.enabled.mechanisms")]);
-    expect(mechanisms("PLAIN,CRAM-MD5")).toEqual([expect.stringContaining("there is no CRAM-MD5")]);
+    expect(mechanisms("")).toEqual([expect.stringContaining("SASL needs sasl.enabled.mechanisms")]);
+    expect(mechanisms("PLAIN,CRAM-MD5")).toEqual([expect.stringContaining("CRAM-MD5 is not supported")]);
     expect(mechanisms("PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER")).toEqual([]);
   });
 });

@@ -79,15 +79,15 @@ describe("files", () => {
     const hints = (text: string) => loadConfig({ file: file("x.properties", text) }).mistakes();
     expect(hints("log.dirs=C:\\kafka\\logs\n")[0]).toContain("write C:/kafka/logs (file");
     expect(hints("log.dirs=C:\\\\kafka\\\\logs\n")).toEqual([]);
-    expect(hints("log.dirs=/a,\\ \n/b\n")[0]).toContain("a blank follows the backslash");
+    expect(hints("log.dirs=/a,\\ \n/b\n")[0]).toContain("a space follows the backslash");
     expect(refusal({ file: file("x.properties", "num.partitions=3 # three\n") })).toContain(
-      '"3 # three" is not a whole number; a comment needs a line of its own',
+      '"3 # three" is not a whole number; a comment must be on a separate line',
     );
     expect(refusal({ file: file("x.properties", Buffer.from([1, 0, 2, 0])) })).toContain("save it as UTF-8");
   });
 
   it("warns about quotation marks, which belong to the value in such files", () => {
-    expect(refusal({ file: file("x.properties", 'node.id="1"\n') })).toContain("leave the quotation marks out");
+    expect(refusal({ file: file("x.properties", 'node.id="1"\n') })).toContain("remove the quotation marks");
     expect(loadConfig({ file: file("x.properties", 'log.dirs="/a"\n') }).mistakes()[0]).toContain("quotation marks");
   });
 
@@ -109,9 +109,11 @@ log.dirs=/data/\${dir:${directory}:folder}
     const config = loadConfig({ file: path, env: { ORDINAL: "7" } });
     expect(["node.id", "broker.rack", "log.dirs"].map((key) => config.string(key))).toEqual(["7", "r1", "/data/a"]);
     expect(config.warnings()).toEqual([]);
-    expect(refusal({ file: path })).toContain("node.id: nothing is there for ${env:ORDINAL}");
+    expect(refusal({ file: path })).toContain("node.id: cannot resolve ${env:ORDINAL}");
     const custom = "config.providers=vault\nconfig.providers.vault.class=com.example.Vault\n";
-    expect(refusal({ file: file("y.properties", custom) })).toContain("config.providers.vault.class: give one of Env");
+    expect(refusal({ file: file("y.properties", custom) })).toContain(
+      "config.providers.vault.class: expected one of Env",
+    );
     expect(loadConfig({ file: file("y.properties", "log.dirs=${DATA}\n") }).mistakes()[0]).toContain(
       "see config.providers",
     );
@@ -122,9 +124,9 @@ log.dirs=/data/\${dir:${directory}:folder}
     const config = loadConfig({ file: path });
     expect([config.number("node.id"), config.mistakes()]).toEqual([
       2,
-      [`node.id is given twice: line 2 counts, not line 1 (file ${path})`],
+      [`node.id is set twice: line 2 overrides line 1 (file ${path})`],
     ]);
-    expect(refusal({ file: path, strict: true })).toContain("given twice");
+    expect(refusal({ file: path, strict: true })).toContain("set twice");
     expect(loadConfig({ file: file("twice.yaml", "node.id: 1\nnode.id: 2") }).number("node.id")).toBe(2);
   });
 });
@@ -180,27 +182,27 @@ describe("environment", () => {
 describe("refuses", () => {
   it.each([
     ["num.partitions", "0", "0 is below the minimum, 1"],
-    ["num.partitions", "2147483648", "does not fit"],
-    ["log.retention.bytes", "9223372036854775808", "does not fit"],
+    ["num.partitions", "2147483648", "is out of range"],
+    ["log.retention.bytes", "9223372036854775808", "is out of range"],
     ["auto.create.topics.enable", "yes", "neither true nor false"],
     ["log.cleanup.policy", "delete,squeeze", '"squeeze" is not one of compact, delete'],
     ["compression.type", "brotli", "is not one of"],
     ["log.cleaner.min.cleanable.ratio", "1.5", "above the maximum, 1"],
     ["listeners", "PLAINTEXT:9092", "is not NAME://host:port"],
-    ["listeners", "PLAINTEXT://:9092,PLAINTEXT://:9093", "given twice"],
+    ["listeners", "PLAINTEXT://:9092,PLAINTEXT://:9093", "listed twice"],
     ["listeners", "INSIDE://:9092", "add INSIDE:PLAINTEXT to listener.security.protocol.map"],
     ["listeners", "SSL://:9092", "SSL needs ssl.keystore.location"],
     ["controller.quorum.voters", "1:9093", "is not id@host:port"],
     ["process.roles", "broker,zookeeper", "is not one of controller, broker"],
     ["ssl.client.auth", "maybe", "is not one of required, requested, none"],
     ["listener.name.client.ssl.client.auth", "maybe", "is not one of required, requested, none"],
-    ["ssl.engine.factory.class", "a.B", "the Java class a.B cannot run here; give the ssl.keystore keys"],
-    ["listener.name.a.plain.sasl.server.callback.handler.class", "a.B", "for passwords make SCRAM accounts"],
-    ["authorizer.class.name", "a.B", "the Java class a.B cannot run here"],
+    ["ssl.engine.factory.class", "a.B", "the Java class a.B cannot be loaded; set the ssl.keystore keys instead"],
+    ["listener.name.a.plain.sasl.server.callback.handler.class", "a.B", "for passwords, create SCRAM users"],
+    ["authorizer.class.name", "a.B", "the Java class a.B cannot be loaded"],
     ["super.users", "User:a;b", '"b" is not TYPE:NAME'],
     ["remote.log.storage.system.enable", "true", "tiered storage is not supported"],
-    ["zookeeper.connect", "x:2181", "there is no ZooKeeper"],
-    ["retention.ms", "1", "key of topics; the default for all of them is log.retention.ms"],
+    ["zookeeper.connect", "x:2181", "ZooKeeper is not supported"],
+    ["retention.ms", "1", "topic configuration; the default for all topics is log.retention.ms"],
     ["moldau.admin.listener", "9644", "is not host:port"],
     ["completely.different", "1", "unknown key completely.different (-o"],
   ])("%s=%s: %s", (key, value, reason) => {

@@ -191,7 +191,7 @@ function readFile(file: string, given: Map<string, ExplicitValue>, { mistakes }:
   for (const { key, value, line } of entries) {
     const earlier = lines.get(key);
     if (earlier !== undefined && given.get(key)!.value.trim() !== value.trim()) {
-      mistakes.push(`${key} is given twice: line ${line} counts, not line ${earlier} (file ${file})`);
+      mistakes.push(`${key} is set twice: line ${line} overrides line ${earlier} (file ${file})`);
     }
     lines.set(key, line);
     given.set(key, { value, where: `file ${file} line ${line}` });
@@ -204,12 +204,12 @@ function examine(key: string, value: string, where: string, { problems, mistakes
     const wrong = validateValue(definition, value) ?? (directoryLists.has(key) ? directoriesProblem(value) : undefined);
     const isQuoted = /^(["']).*\1$/.test(value.trim());
     const remedy = isQuoted
-      ? "; leave the quotation marks out"
+      ? "; remove the quotation marks"
       : /\s#/.test(value)
-        ? "; a comment needs a line of its own"
+        ? "; a comment must be on a separate line"
         : "";
     if (wrong) problems.push(`${key}: ${wrong}${remedy} (${where})`);
-    else if (isQuoted) mistakes.push(`${key}: the quotation marks are part of the value; leave them out (${where})`);
+    else if (isQuoted) mistakes.push(`${key}: the quotation marks are part of the value; remove them (${where})`);
     const misplaced = misplacedKey(key);
     if (misplaced) mistakes.push(`${key} has no effect: ${misplaced} (${where})`);
     return;
@@ -231,12 +231,12 @@ function misplacedKey(key: string): string | undefined {
   if (listener !== listener.toLowerCase())
     return `write the listener's name in lower case: ${key.replace(listener, listener.toLowerCase())}`;
   if (plain !== "sasl.jaas.config" || mechanism !== undefined) return undefined;
-  return `it needs listener and mechanism: listener.name.${listener || "NAME"}.plain.sasl.jaas.config`;
+  return `it needs a listener and a mechanism: listener.name.${listener || "NAME"}.plain.sasl.jaas.config`;
 }
 
 function unknown(key: string): string {
   const brokerKey = topicConfigDefinitions.get(key)?.synonyms[0]?.key;
-  if (brokerKey) return `${key} is a key of topics; the default for all of them is ${brokerKey}`;
+  if (brokerKey) return `${key} is a topic configuration; the default for all topics is ${brokerKey}`;
   const near = nearestName(key, brokerConfigDefinitions.keys());
   return near ? `unknown key ${key}: did you mean ${near}?` : `unknown key ${key}`;
 }
@@ -260,7 +260,7 @@ function contradictions(given: ReadonlyMap<string, ExplicitValue>): string[] {
   }
   const [nodeId, brokerId] = [given.get("node.id"), given.get("broker.id")];
   if (nodeId && brokerId && nodeId.value.trim() !== brokerId.value.trim()) {
-    problems.push(`node.id and broker.id differ; leave broker.id out (${brokerId.where})`);
+    problems.push(`node.id and broker.id differ; remove broker.id (${brokerId.where})`);
   }
   return problems;
 }

@@ -72,7 +72,7 @@ it("names the port that is in use", async () => {
   const first = await startAdminServer({ host: "127.0.0.1", port: 0, source });
   await expect(startAdminServer({ host: "127.0.0.1", port: first.port, source })).rejects.toThrow(
     new ListenError(
-      `admin port 127.0.0.1:${first.port} is taken: stop what listens there or choose another one (--admin-port, moldau.admin.listener)`,
+      `admin port 127.0.0.1:${first.port} is in use: stop the process that listens on it, or choose another port (--admin-port, moldau.admin.listener)`,
     ),
   );
   await first.close();

@@ -72,7 +72,10 @@ export async function startAdminServer(options: {
         return refusal === undefined ? options.console.handle(request, response) : answer(403, `${refusal}\n`);
       }
       if (isForeignHost(request, { names, isComplete: names.length > 0 })) {
-        return answer(403, `this port is not called ${request.headers.host}; add the name to moldau.admin.hosts\n`);
+        return answer(
+          403,
+          `this port does not accept the host name ${request.headers.host}; add it to moldau.admin.hosts\n`,
+        );
       }
       if (request.method !== "GET" && request.method !== "HEAD") return answer(405, "only GET\n");
       const isProbe = path === "/livez" || path === "/readyz";
@@ -167,7 +170,7 @@ async function listen(server: Listener, host: string, port: number): Promise<voi
       reject(
         new ListenError(
           error.code === "EADDRINUSE"
-            ? `admin port ${formatAddress(host, port)} is taken: stop what listens there or choose another one (--admin-port, moldau.admin.listener)`
+            ? `admin port ${formatAddress(host, port)} is in use: stop the process that listens on it, or choose another port (--admin-port, moldau.admin.listener)`
             : `cannot listen on ${formatAddress(host, port)} for the admin port: ${error.message}`,
         ),
       );

@@ -32,7 +32,7 @@ export class DenialLog {
       return;
     }
     if (known === undefined && !this.makeRoom(nowMs)) {
-      rateLimited(this.log).warn({ principal, host }, "so much is denied that not everything is listed");
+      rateLimited(this.log).warn({ principal, host }, "too many requests were denied to log them all");
       return;
     }
     // The entries stay in the order of their time.

@@ -248,7 +248,7 @@ class Host implements RunningHost {
       maxMessageBytes: messageBytesMax(config),
       bulkLanes: config.boolean("moldau.bulk.lane.enable"),
       onLaneFailure: (failure) =>
-        this.options.telemetry.log.info({ node: nodeId, ...failure }, "no bulk lane: records travel over gRPC for now"),
+        this.options.telemetry.log.info({ node: nodeId, ...failure }, "no bulk lane: records travel over gRPC instead"),
       connectTimeoutMs: Math.max(0, config.number("socket.connection.setup.timeout.ms")) || undefined,
       connectTimeoutMaxMs: Math.max(0, config.number("socket.connection.setup.timeout.max.ms")) || undefined,
       tls: security.tls,
@@ -359,7 +359,10 @@ class Host implements RunningHost {
     try {
       await action();
     } catch (error) {
-      this.options.telemetry.log.error({ err: error, role: name, node: nodeId }, `${step} failed; the stop continues`);
+      this.options.telemetry.log.error(
+        { err: error, role: name, node: nodeId },
+        `${step} failed; continuing to shut down`,
+      );
     }
   }
 }

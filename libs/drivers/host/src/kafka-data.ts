@@ -10,7 +10,9 @@ export function refuseDataOfKafka(config: Pick<Config, "list">): void {
   for (const directory of new Set([...config.list("log.dirs"), ...config.list("metadata.log.dir")])) {
     if (!hasMetadataOfKafka(directory) && !isOfZooKeeper(directory)) continue;
     throw new ConfigError(
-      `${directory} has data of Apache Kafka, which cannot be used in place: give new directories in log.dirs and metadata.log.dir, or copy the data with moldau import --kafka-data ${directory} --data-dir DIR`,
+      `${directory} contains Apache Kafka data, which cannot be used in place: ` +
+        "set new directories in log.dirs and metadata.log.dir, or copy the data " +
+        `with moldau import --kafka-data ${directory} --data-dir DIR`,
     );
   }
 }

@@ -89,7 +89,7 @@ it("refuses directories with data of Kafka, not those of Moldau", () => {
     rmSync(join(directory, "__cluster_metadata-0"), { recursive: true });
     refuseDataOfKafka(config);
     writeFileSync(join(directory, "meta.properties"), "version=0\nbroker.id=1\n");
-    expect(() => refuseDataOfKafka(config)).toThrow("has data of Apache Kafka");
+    expect(() => refuseDataOfKafka(config)).toThrow("contains Apache Kafka data");
   } finally {
     rmSync(directory, { recursive: true });
   }

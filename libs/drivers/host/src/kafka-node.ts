@@ -27,7 +27,8 @@ export function nodeOfKafka(config: LoadedConfig): LoadedConfig {
   const isController = roles.includes("controller");
   if (isController && controllers.length === 0) {
     throw new ConfigError(
-      "controller.listener.names: a controller needs a listener of its own, e.g. listeners=PLAINTEXT://:9092,CONTROLLER://:9093 and controller.listener.names=CONTROLLER",
+      "controller.listener.names: a controller needs a separate listener, e.g. " +
+        "listeners=PLAINTEXT://:9092,CONTROLLER://:9093 and controller.listener.names=CONTROLLER",
     );
   }
   const clients = listeners.filter((listener) => !controllers.includes(listener));
@@ -59,7 +60,9 @@ export function nodeOfKafka(config: LoadedConfig): LoadedConfig {
     return withSettings(config, settings);
   }
   return withSettings(config, settings, [
-    `a new cluster with controller.quorum.bootstrap.servers begins only where ${INITIAL_VOTERS}=ID@HOST:PORT,… lists its first controllers, as the initial controllers of kafka-storage format; others join it`,
+    "a new cluster with controller.quorum.bootstrap.servers forms only if " +
+      `${INITIAL_VOTERS}=ID@HOST:PORT,… lists its initial controllers, like ` +
+      "--initial-controllers of kafka-storage format; other controllers join it",
   ]);
 }
 

@@ -54,8 +54,12 @@ export async function listenForRoles(
 function registerLoad(metrics: Metrics, load: () => RpcLoad): void {
   const gauge = (name: string, help: string, read: (load: RpcLoad) => number): void =>
     metrics.gauge(`moldau_rpc_${name}`, help, [], () => [[[], read(load())]]);
-  gauge("connections", "Connections of other processes to this one", ({ connections }) => connections);
-  gauge("bulk_lanes", "Connections of other processes for the bytes of records", ({ bulkLanes }) => bulkLanes);
+  gauge("connections", "Connections from other processes to this process", ({ connections }) => connections);
+  gauge("bulk_lanes", "Bulk lane connections from other processes", ({ bulkLanes }) => bulkLanes);
   gauge("requests_bytes", "Bytes of pending requests from other processes", (now) => now.requestBytes);
-  gauge("replies_bytes", "Bytes of replies that wait for credit from other processes", (now) => now.replyBytes);
+  gauge(
+    "replies_bytes",
+    "Bytes of responses that are waiting for flow-control credit from other processes",
+    (now) => now.replyBytes,
+  );
 }

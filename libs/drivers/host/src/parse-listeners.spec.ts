@@ -13,7 +13,7 @@ it.each(["127.0.0.1:9092", "PLAINTEXT://host", "PLAINTEXT://h:99999", "PLAINTEXT
 });
 
 it("refuses duplicate names", () => {
-  expect(() => parseListeners("listeners", ["A://h:1", "A://h:2"])).toThrow("listener A is given twice");
+  expect(() => parseListeners("listeners", ["A://h:1", "A://h:2"])).toThrow("listener A is listed twice");
 });
 
 it("reads voters", () => {

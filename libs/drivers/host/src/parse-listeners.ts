@@ -23,7 +23,7 @@ export function parseListeners(key: string, items: readonly string[]): Listener[
   });
   const names = new Set<string>();
   for (const { name } of listeners) {
-    if (names.has(name)) throw new Error(`${key}: listener ${name} is given twice; each name may appear once`);
+    if (names.has(name)) throw new Error(`${key}: listener ${name} is listed twice; each name may appear once`);
     names.add(name);
   }
   return listeners;

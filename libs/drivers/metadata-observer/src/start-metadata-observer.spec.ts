@@ -123,9 +123,9 @@ it("is not caught up while the controller has more records, and waits no longer 
   observer.resume();
   await observer.waitFor(7, 1000);
   expect(observer.caughtUp).toBe(false);
-  await expect(observer.waitFor(8, 5)).rejects.toThrow(/offset 8 has not arrived within 5 ms, 7 has/);
+  await expect(observer.waitFor(8, 5)).rejects.toThrow(/offset 8 did not arrive within 5 ms; the latest offset is 7/);
   const waiting = observer.waitFor(8, 60_000);
-  const settled = expect(waiting).rejects.toThrow(/stops/);
+  const settled = expect(waiting).rejects.toThrow(/is stopping/);
   await observer.stop();
   await settled;
 });

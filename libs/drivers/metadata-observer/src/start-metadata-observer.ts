@@ -68,7 +68,7 @@ class Observer implements RunningMetadataObserver {
     this.wakeUp?.();
     for (const waiter of [...this.waiters]) {
       this.settle(waiter);
-      waiter.reject(new Error("the metadata observer stops"));
+      waiter.reject(new Error("the metadata observer is stopping"));
     }
     await this.running;
   }
@@ -81,11 +81,15 @@ class Observer implements RunningMetadataObserver {
 
   waitFor(offset: number, timeoutMs: number): Promise<void> {
     if (this.image.offset >= offset) return Promise.resolve();
-    if (this.stopping.signal.aborted) return Promise.reject(new Error("the metadata observer stops"));
+    if (this.stopping.signal.aborted) return Promise.reject(new Error("the metadata observer is stopping"));
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         this.settle(waiter);
-        reject(new Error(`metadata offset ${offset} has not arrived within ${timeoutMs} ms, ${this.image.offset} has`));
+        reject(
+          new Error(
+            `metadata offset ${offset} did not arrive within ${timeoutMs} ms; the latest offset is ${this.image.offset}`,
+          ),
+        );
       }, timerMs(timeoutMs));
       const waiter: Waiter = { offset, resolve, reject, timer };
       this.waiters.add(waiter);

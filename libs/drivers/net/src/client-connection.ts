@@ -142,7 +142,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     this.socket.on("error", (error: NodeJS.ErrnoException) => {
       this.ending.because(error.code ?? error.message);
     });
-    this.socket.on("end", () => this.ending.because("the client closed it"));
+    this.socket.on("end", () => this.ending.because("the client closed the connection"));
     this.socket.on("close", () => this.gone());
     // With TLS a write is complete only in a later turn of the event loop.
     if (isSecure(this.socket)) this.socket.on("written", () => this.account());
@@ -244,17 +244,22 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     this.queuedBefore = queued;
     this.account();
     const silentMs = nowMs - this.lastReadMs;
-    if (nowMs - this.openedAtMs >= this.maxAgeMs) this.leave("moldau.connection.max.age.ms is over", "max_age");
+    if (nowMs - this.openedAtMs >= this.maxAgeMs)
+      this.leave("the connection reached moldau.connection.max.age.ms", "max_age");
     this.ending.sweep(nowMs);
     if (!this.isLoggedIn && nowMs - this.openedAtMs >= loginTimeoutMs) {
-      this.close(`no login within ${loginTimeoutMs} ms (moldau.login.timeout.ms)`, "login_timeout");
+      this.close(
+        `the client did not authenticate within ${loginTimeoutMs} ms (moldau.login.timeout.ms)`,
+        "login_timeout",
+      );
     } else if (nowMs - this.lastWrittenMs >= maxStallMs) {
       this.close(
-        `it reads none of its answers: ${this.unsentBytes} bytes wait for ${maxStallMs} ms (${STALL_KEY})`,
+        `the client is not reading its responses: ${this.unsentBytes} bytes ` +
+          `have been waiting for ${maxStallMs} ms (${STALL_KEY})`,
         "stalled",
       );
     } else if (this.reading && this.reader.midFrame && silentMs >= maxStallMs) {
-      this.close(`it stopped in the middle of a request for ${maxStallMs} ms (${STALL_KEY})`, "stalled");
+      this.close(`the client stalled in the middle of a request for ${maxStallMs} ms (${STALL_KEY})`, "stalled");
     } else if (this.slots.length === 0 && this.ready === undefined && this.reading && silentMs >= maxIdleMs) {
       this.close(`idle for ${maxIdleMs} ms (connections.max.idle.ms)`, "idle");
     }
@@ -465,7 +470,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     for (const { length } of pieces) this.bytesOut += length;
     if (this.sendQueue?.isBusy || pieces.some((piece) => piece instanceof FileRange)) {
       // `acceptsFileRanges` said that ranges of files cannot be sent here; the handler ignored it.
-      if (!this.sendsFiles()) return this.close("ranges of files cannot be sent here");
+      if (!this.sendsFiles()) return this.close("file ranges cannot be sent on this connection");
       this.sendQueue ??= this.makeSendQueue();
       this.lentSlots.add(slot);
       return this.sendQueue.push(pieces, () => this.left(slot));

@@ -57,7 +57,7 @@ export class ConnectionEnd {
   /** The connection is gone: returns why, and who ended it. */
   gone(): Reason {
     clearTimeout(this.lingerTimer);
-    this.because("the client closed it");
+    this.because("the client closed the connection");
     return this.why!;
   }
 

@@ -42,9 +42,7 @@ describe("connection limits", () => {
     await until(() => busy.frames.length === 1, "an answer");
     server.limit({ maxConnections: 1, maxConnectionsPerIp: 10, maxConnectionsOf: new Map() });
     await until(() => silent.closed, "the close");
-    expect(closed.map(([, reason]) => reason)).toEqual([
-      expect.stringContaining("silent for longest (max.connections)"),
-    ]);
+    expect(closed.map(([, reason]) => reason)).toEqual([expect.stringContaining("idle the longest (max.connections)")]);
     busy.send("and still");
     await until(() => busy.frames.length === 2, "an answer");
   });
@@ -119,7 +117,7 @@ describe("connection limits", () => {
     const client = new Client(port);
     client.socket.write(Buffer.from([0, 0, 1, 0, 1, 2, 3]));
     await until(() => client.closed, "the close");
-    expect(closed[0]![1]).toContain("stopped in the middle of a request");
+    expect(closed[0]![1]).toContain("stalled in the middle of a request");
   });
 
   it("close a connection that does not read, but not a slow reader", async () => {
@@ -139,7 +137,7 @@ describe("connection limits", () => {
       for (let i = 0; i < 20; i++) bytes += (slow.socket.read() as Buffer | null)?.length ?? 0;
     }, 5);
     await until(() => closed.length === 1, "the stuck one's close");
-    expect(closed[0]![1]).toContain("reads none of its answers");
+    expect(closed[0]![1]).toContain("not reading its responses");
     expect(closed[0]![0].remotePort).toBe(stuck.socket.localPort);
     await until(() => bytes === answer.length + 4, "the slow one's answer");
     clearInterval(reading);

@@ -121,7 +121,7 @@ describe("answers with pieces of files", () => {
     const client = new Client(port);
     client.send("go");
     await until(() => closed.length === 1, "the end");
-    expect(closed[0]![1]).toMatch(/^a file ended \d+ bytes before the end of what was to be sent of it$/);
+    expect(closed[0]![1]).toMatch(/^a file ended \d+ bytes before the end of the range to be sent$/);
     expect(client.frames).toEqual([]);
   });
 
@@ -138,7 +138,7 @@ describe("answers with pieces of files", () => {
     client.socket.pause();
     client.send("go");
     await until(() => closed.length === 1, "the end");
-    expect(closed[0]![1]).toMatch(/reads none of its answers: \d+ bytes wait/);
+    expect(closed[0]![1]).toMatch(/not reading its responses: \d+ bytes have been waiting/);
     expect(given).toBe(1);
   });
 });

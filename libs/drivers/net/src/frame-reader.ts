@@ -231,7 +231,7 @@ export class FrameReader implements StreamReader {
     const text = this.head.toString("latin1");
     if (/^(GET |POST|PUT |HEAD|OPTI|DELE|PRI )/.test(text)) return "an HTTP client on a Kafka port";
     if (this.head[0] === 0x16 && this.head[1] === 0x03) {
-      return "a TLS client on a plaintext port: set its security.protocol to PLAINTEXT, or to SASL_PLAINTEXT if it logs in";
+      return "a TLS client on a plaintext port: set its security.protocol to PLAINTEXT, or to SASL_PLAINTEXT if it uses SASL";
     }
     if (/^(PROX|SSH-)/.test(text)) return `not the Kafka protocol: begins with ${JSON.stringify(text)}`;
     if (length < 0) return `frame with a negative length (${length})`;

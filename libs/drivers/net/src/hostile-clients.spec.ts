@@ -144,7 +144,9 @@ describe("hostile clients", () => {
     expect(large.frames).toHaveLength(0);
     await until(() => large.frames.length === 1, "the large answer");
     expect(closed.length).toBeGreaterThan(0);
-    expect(closed[0]![1]).toMatch(/queued\.max\.request\.bytes.*bytes of its request are missing and 0 came/);
+    expect(closed[0]![1]).toMatch(
+      /queued\.max\.request\.bytes.*bytes of the client's request are missing, and 0 arrived/,
+    );
     expect(new Set(endedBy)).toEqual(new Set(["memory"]));
     expect([small.closed, large.closed]).toEqual([false, false]);
   });
@@ -161,7 +163,9 @@ describe("hostile clients", () => {
     other.send("hello");
     await until(() => other.frames.length === 1, "an answer");
     await until(() => closed.length === 1, "the close");
-    expect(closed[0]![1]).toMatch(/queued\.max\.request\.bytes.*bytes of answers wait for it and it read \d+ in/);
+    expect(closed[0]![1]).toMatch(
+      /queued\.max\.request\.bytes.*bytes of responses are waiting for the client, which read \d+ in/,
+    );
     expect([endedBy, server.queuedBytes]).toEqual([["memory"], 0]);
   });
 

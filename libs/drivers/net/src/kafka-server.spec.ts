@@ -227,7 +227,7 @@ describe("ports", () => {
     const { port } = await serve();
     const second = createKafkaServer<undefined>({ open: () => undefined, handle: () => Promise.resolve(null) });
     await expect(second.listen({ host: "127.0.0.1", port })).rejects.toThrow(
-      `cannot listen on 127.0.0.1:${port}: the port is taken`,
+      `cannot listen on 127.0.0.1:${port}: the port is in use`,
     );
     await second.close(0);
   });

@@ -316,7 +316,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
       }
       if (silent === undefined) return;
       silent.close(
-        `${connections.size} connections are open and it was silent for longest (max.connections)`,
+        `${connections.size} connections are open, and this one was idle the longest (max.connections)`,
         "max_connections",
       );
     }
@@ -336,7 +336,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
     for (const open of this.openPorts) shut(open);
     this.openPorts = [];
     this.handshakes.close();
-    await this.end(() => true, graceMs, "the server stops");
+    await this.end(() => true, graceMs, "the server is stopping");
     clearInterval(this.sweeper);
     this.reclaimer.end();
   }
@@ -367,9 +367,9 @@ function bind(listener: Server, host: string, port: number): Promise<number> {
     listener.once("error", (error: NodeJS.ErrnoException) => {
       const reason =
         error.code === "EADDRINUSE"
-          ? "the port is taken; stop the process that has it or choose another port"
+          ? "the port is in use; stop the process that uses it, or choose another port"
           : error.code === "EACCES"
-            ? "this user may not open it; choose a port above 1023"
+            ? "this user may not open the port; choose a port above 1023"
             : error.code === "EADDRNOTAVAIL" || error.code === "ENOTFOUND"
               ? "this machine has no such address"
               : error.message;

@@ -46,7 +46,9 @@ export class MemoryReclaimer {
       .sort((a, b) => a.connection.lastHeardMs - b.connection.lastHeardMs);
     for (const { connection, why } of slow) {
       if (budget.usedBytes < budget.maxBytes * ENOUGH) return;
-      const full = `clients take ${budget.usedBytes} of ${budget.maxBytes} bytes (queued.max.request.bytes) and others wait`;
+      const full =
+        `clients are using ${budget.usedBytes} of ${budget.maxBytes} bytes ` +
+        "(queued.max.request.bytes), and other requests are waiting";
       connection.close(`${full}: ${why}`, "memory");
     }
   }

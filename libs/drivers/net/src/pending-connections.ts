@@ -14,7 +14,7 @@ const WAITING_MAX = 1024;
 /** Refused connections that are held open before they are closed. Further ones are closed at once. */
 const HELD_MAX = 1024;
 const atOnce: Admission = { kind: "accept", afterMs: 0 };
-const tooFast = "connections come too fast from there (connection_creation_rate)";
+const tooFast = "this address opens connections too fast (connection_creation_rate)";
 
 /**
  * Why a connection was closed before it was accepted, for counters. The first two name the configuration key or the quota; the last
@@ -55,7 +55,7 @@ export class PendingConnections {
     const { refused } = this.options;
     if (this.closed) return void socket.destroy();
     if (this.waiting.length >= WAITING_MAX) {
-      refused(remoteAddressOf(socket), `${WAITING_MAX} connections wait to be taken up`, "backlog");
+      refused(remoteAddressOf(socket), `${WAITING_MAX} connections are waiting to be accepted`, "backlog");
       socket.destroy();
       return;
     }

@@ -34,15 +34,21 @@ export class ProgressCheck {
     const isSlow = (bytes: number, restBytes: number) => (bytes * HOLD_MS_MAX) / elapsedMs < restBytes;
     const received = progress.receivedBytes - last.progress.receivedBytes;
     if (progress.missingBytes > 0 && progress.readSinceMs <= last.atMs && isSlow(received, progress.missingBytes)) {
-      return `${progress.missingBytes} bytes of its request are missing and ${received} came in ${Math.round(elapsedMs)} ms`;
+      return (
+        `${progress.missingBytes} bytes of the client's request are missing, ` +
+        `and ${received} arrived in ${Math.round(elapsedMs)} ms`
+      );
     }
     const sent = progress.sentBytes - last.progress.sentBytes;
     if (last.progress.unsentBytes > 0 && isSlow(sent, progress.unsentBytes)) {
-      return `${progress.unsentBytes} bytes of answers wait for it and it read ${sent} in ${Math.round(elapsedMs)} ms`;
+      return (
+        `${progress.unsentBytes} bytes of responses are waiting for the ` +
+        `client, which read ${sent} in ${Math.round(elapsedMs)} ms`
+      );
     }
     const { answeringSinceMs } = progress;
     if (answeringSinceMs !== undefined && nowMs - answeringSinceMs > HOLD_MS_MAX) {
-      return `its request has been under way for ${Math.round(nowMs - answeringSinceMs)} ms`;
+      return `the client's request has been in progress for ${Math.round(nowMs - answeringSinceMs)} ms`;
     }
     return undefined;
   }

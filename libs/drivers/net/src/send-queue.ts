@@ -162,7 +162,7 @@ export class SendQueue {
       if (code === "EPIPE" || code === "ECONNRESET") return this.fail(code);
       // The file system does not support sendfile, or the disk is bad: reading the file works, or reports the error.
     }
-    if (took === 0) return this.fail(`a file ended ${length} bytes before the end of what was to be sent of it`);
+    if (took === 0) return this.fail(`a file ended ${length} bytes before the end of the range to be sent`);
     if (typeof took === "number") return took;
     return this.copy(range.descriptor, position, length, took === "full" ? PROBE_BYTES : COPY_BYTES);
   }
@@ -177,7 +177,7 @@ export class SendQueue {
     } catch (error) {
       return this.fail((error as Error).message);
     }
-    if (count === 0) return this.fail(`a file ended ${length} bytes before the end of what was to be sent of it`);
+    if (count === 0) return this.fail(`a file ended ${length} bytes before the end of the range to be sent`);
     socket.write(buffer.subarray(0, count), (error) => {
       memory.give(buffer);
       if (!error) this.resume();

@@ -87,7 +87,9 @@ it("a peer that died after accepting the connection is reached over a new one wh
     .broker(1)
     .append(none, context())
     .catch((error: Error) => error.message);
-  expect(failure).toMatch(/no connection within 200 ms|no answer to a connection within 200 ms \(socket\.connection/);
+  expect(failure).toMatch(
+    /no connection within 200 ms|the connection was not established within 200 ms \(socket\.connection/,
+  );
   await reached(peers);
 });
 
@@ -120,7 +122,7 @@ it("an attempt at a machine that accepts no connections times out, and a later o
 
   const peers = peersAt({ host, port: door }, { connectTimeoutMs: 300 });
   let failure = "";
-  while (!failure.includes("no answer to a connection within 300 ms (socket.connection.setup.timeout.ms)")) {
+  while (!failure.includes("the connection was not established within 300 ms (socket.connection.setup.timeout.ms)")) {
     failure = await peers
       .broker(1)
       .append(none, context())

@@ -174,7 +174,7 @@ it("reports that no voter is configured", async () => {
     sleep: () => Promise.resolve(),
     at: () => controller({}),
   });
-  await expect(route.heartbeat(heartbeat, context())).rejects.toThrow("neither controller.quorum.voters nor");
+  await expect(route.heartbeat(heartbeat, context())).rejects.toThrow("no controller address is configured");
   const watch = route.watchMetadata({ nodeId: 1, fromOffset: 0, clusterId: "" }, context());
-  await expect(watch[Symbol.asyncIterator]().next()).rejects.toThrow("neither controller.quorum.voters nor");
+  await expect(watch[Symbol.asyncIterator]().next()).rejects.toThrow("no controller address is configured");
 });

@@ -140,7 +140,7 @@ export function followController(options: ControllerRouteOptions): Service<typeo
 
 function noVoters(): PeerUnavailable {
   return new PeerUnavailable(
-    "no controller to ask: neither controller.quorum.voters nor controller.quorum.bootstrap.servers names one",
+    "no controller address is configured: set controller.quorum.voters or controller.quorum.bootstrap.servers",
     false,
   );
 }

@@ -118,7 +118,8 @@ export class Link {
       security: this.security(ROLES_PROTOCOL),
       onUnheard: () =>
         this.refused(
-          "it closes connections in plaintext: give this node a certificate of the cluster (moldau.cluster.certificates)",
+          "the peer closes plaintext connections: give this node a " +
+            "certificate of the cluster (moldau.cluster.certificates)",
         ),
       ...dialling,
     });

@@ -565,10 +565,10 @@ describe("the server", () => {
     session.destroy();
   });
 
-  it("names host and port when the port is taken", async () => {
+  it("names host and port when the port is in use", async () => {
     const { port } = await serve(createServiceRegistry());
     await expect(serve(createServiceRegistry(), port)).rejects.toThrow(
-      `cannot listen on 127.0.0.1:${port} for the other roles: the port is taken`,
+      `cannot listen on 127.0.0.1:${port} for the other roles: the port is in use`,
     );
   });
 

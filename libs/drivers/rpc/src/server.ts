@@ -121,7 +121,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
     (socket: Socket): void => {
       if (tls?.acceptsPlaintext ?? !options.isClosed) return take(socket);
       const reason = tls
-        ? "it speaks plaintext, and has to show a certificate"
+        ? "the peer connected in plaintext, but a certificate is required"
         : "this node accepts no other nodes until it has moldau.cluster.certificates";
       onRefused({ by: "us", peer: peerOf(socket), reason });
       socket.destroy();
@@ -201,7 +201,7 @@ function listen(listener: ReturnType<typeof createServer>, host: string, port: n
     listener.once("error", (error: NodeJS.ErrnoException) => {
       const reason =
         error.code === "EADDRINUSE"
-          ? "the port is taken by another process; stop it or choose another port"
+          ? "the port is in use by another process; stop it or choose another port"
           : error.message;
       reject(
         new Error(`cannot listen on ${formatAddress(host, port)} for the other roles: ${reason}`, { cause: error }),

@@ -4,7 +4,7 @@ import { Mismatch } from "./codec-error";
 export const DEPTH_MAX = 500;
 
 export function requireDepth(depth: number): void {
-  if (depth > DEPTH_MAX) throw new Mismatch(`more than ${DEPTH_MAX} values in each other`);
+  if (depth > DEPTH_MAX) throw new Mismatch(`values are nested more than ${DEPTH_MAX} levels deep`);
 }
 
 /**

@@ -55,7 +55,7 @@ export class ValidatorThread {
   }
 
   async end(reason: string): Promise<void> {
-    this.#ended ??= new Error(`the validating thread has ended: ${reason}`);
+    this.#ended ??= new Error(`the validation thread exited: ${reason}`);
     clearTimeout(this.#watchdog);
     for (const job of this.#pending.splice(0)) job.reject(this.#ended);
     await this.#worker.terminate();

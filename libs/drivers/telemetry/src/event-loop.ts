@@ -18,9 +18,9 @@ const KAFKA_POOLS = [
 
 export function registerIdleShare(metrics: Metrics): void {
   const share = idleShare(() => performance.eventLoopUtilization());
-  const help = "Share of the time in which the process's event loop had nothing to do, from 0 to 1.";
+  const help = "Fraction of time that the process's event loop was idle, from 0 to 1.";
   for (const name of KAFKA_POOLS) metrics.gauge(name, help, [], () => [[[], share()]]);
-  const busy = "Share of the time in which the process's event loop was at work, from 0 to 1.";
+  const busy = "Fraction of time that the process's event loop was busy, from 0 to 1.";
   metrics.gauge("moldau_event_loop_utilization", busy, [], () => [[[], 1 - share()]]);
 }
 

@@ -19,7 +19,7 @@ export function createMetrics(options: MetricsOptions = {}): Metrics {
   if (!options.process) return metrics;
   registerIdleShare(metrics);
   registerDiskBytes(metrics);
-  metrics.gauge("moldau_metric_series_omitted", "Series of a gauge that its last scrape left out.", ["metric"], () =>
+  metrics.gauge("moldau_metric_series_omitted", "Series omitted from the last scrape of a gauge.", ["metric"], () =>
     metrics.omittedSeries(),
   );
   let processMetrics: ProcessMetrics | undefined;

@@ -16,7 +16,7 @@ const WINDOW_MS = 60_000;
 
 /** Bounds the memory in case a message is not a constant. */
 const KINDS_MAX = 200;
-const OTHERS = "too many kinds of events to name this one";
+const OTHERS = "too many distinct events to log this one by name";
 
 const known = new WeakMap<Logger, Map<number, RateLimitedLog>>();
 

@@ -148,7 +148,7 @@ function batches(sdk: typeof Sdk, { url, log, metrics }: SpanExportOptions, vari
       abandoned = true;
       transport.close();
       const left = waiting + underWay;
-      if (left > 0) delivery.failed(left, new Error("the process ended before the collector had responded"));
+      if (left > 0) delivery.failed(left, new Error("the process exited before the collector responded"));
     },
   };
 }

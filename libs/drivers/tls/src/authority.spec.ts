@@ -65,7 +65,7 @@ it("OpenSSL accepts the chain, for both purposes", async () => {
 it("what cannot sign, or has no valid name, is refused", async () => {
   const authority = await createAuthority("CA");
   const leaf = await issueCertificate(authority, { subject: "leaf" });
-  await expect(issueCertificate(leaf, { subject: "x" })).rejects.toThrow("may not sign others");
+  await expect(issueCertificate(leaf, { subject: "x" })).rejects.toThrow("is not a CA certificate");
   const mixed = { certificate: authority.certificate, key: leaf.key };
   expect(() => certifyKey(mixed, new X509Certificate(leaf.certificate).publicKey, { subject: "x" })).toThrow(TlsError);
   await expect(issueCertificate(authority, { subject: "x", addresses: ["kafka"] })).rejects.toThrow(

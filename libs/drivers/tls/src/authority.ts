@@ -63,8 +63,8 @@ export function certifyKey(
 ): string {
   const certificate = new X509Certificate(authority.certificate);
   const key = createPrivateKey(authority.key);
-  if (!certificate.ca) throw new TlsError(`the certificate of ${certificate.subject} may not sign others`);
-  if (!certificate.checkPrivateKey(key)) throw new TlsError("the authority's key does not belong to its certificate");
+  if (!certificate.ca) throw new TlsError(`the certificate of ${certificate.subject} is not a CA certificate`);
+  if (!certificate.checkPrivateKey(key)) throw new TlsError("the CA's key does not match its certificate");
   const subjectKey = typeof publicKey === "string" ? createPublicKey(publicKey) : publicKey;
   return signed(request, subjectKey, { key, certificate });
 }

@@ -19,7 +19,7 @@ it("knows IANA's names of OpenSSL's ciphers", () => {
 it("takes what is known of a list, and refuses a list of which nothing is", () => {
   expect(cipherList(["SSL_RSA_WITH_RC4_128_MD5", "TLS_RSA_WITH_AES_128_GCM_SHA256"])).toBe("AES128-GCM-SHA256");
   expect(cipherList(["ecdhe-rsa-aes128-gcm-sha256"])).toBe("ECDHE-RSA-AES128-GCM-SHA256");
-  expect(() => cipherList(["TLS_NULL"])).toThrow("no cipher is known by TLS_NULL");
+  expect(() => cipherList(["TLS_NULL"])).toThrow("unknown cipher suites: TLS_NULL");
   expect(cipherList([])).toMatch(/^TLS_AES_128_GCM_SHA256:/);
 });
 

@@ -32,7 +32,7 @@ export function cipherList(suites: readonly string[]): string {
   const known = suites.filter((suite) => suite !== SIGNAL && !unknown.includes(suite));
   if (known.length === 0) {
     throw new TlsError(
-      `ssl.cipher.suites: no cipher is known by ${suites.join(", ")}; leave the key out for the usual ones`,
+      `ssl.cipher.suites: unknown cipher suites: ${suites.join(", ")}; remove the key to use the defaults`,
     );
   }
   return known.map((suite) => openSslName(suite.toUpperCase())).join(":");

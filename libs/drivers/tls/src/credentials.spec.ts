@@ -102,7 +102,7 @@ describe("protocols and ciphers", () => {
     await shake(usual.context, options, (socket) => seen.push(socket.getEphemeralKeyInfo()));
     expect(JSON.stringify(seen)).toContain("X25519");
     await expect(shake(usual.context, { maxVersion: "TLSv1.1", minVersion: "TLSv1.1" })).rejects.toThrow();
-    await expect(load({ ...pair, "ssl.enabled.protocols": "TLSv1" })).rejects.toThrow("TLSv1 is not safe any more");
+    await expect(load({ ...pair, "ssl.enabled.protocols": "TLSv1" })).rejects.toThrow("TLSv1 is no longer secure");
   });
 });
 
@@ -165,7 +165,7 @@ describe("a changed file", () => {
     const [one, other] = [await issue("CN=server,O=3"), await issue("CN=server,O=4")];
     put(one.key + other.certificate);
     await until(() => problems.length === 1, "the problem");
-    expect(problems[0]).toContain("the key does not belong to the certificate (CN=server,O=4)");
+    expect(problems[0]).toContain("the key does not match the certificate (CN=server,O=4)");
     expect(credentials.certificate!.subject).toBe("CN=server,O=2");
     writeFileSync(join(folder, "swapped", "other"), "");
     await sleep(500);

@@ -128,7 +128,7 @@ export class Credentials {
     this.checkValidity();
     const unknown = unknownSuites(loaded.settings.cipherSuites);
     if (unknown.length > 0)
-      this.report("suites", `ssl.cipher.suites: not available, and left out: ${unknown.join(", ")}`);
+      this.report("suites", `ssl.cipher.suites: ignoring unavailable cipher suites: ${unknown.join(", ")}`);
   }
 
   /** Called when a file may have changed, and once a minute. */
@@ -164,7 +164,8 @@ async function load(settings: TlsSettings, digest: string): Promise<Loaded> {
   const entry = settings.keystore && (await openKeyStore(settings.keystore, trusted));
   if (trusted === undefined && settings.clientAuth !== "none") {
     throw new TlsError(
-      `ssl.client.auth=${settings.clientAuth} needs ssl.truststore.location or ssl.truststore.certificates, with the authorities of the clients`,
+      `ssl.client.auth=${settings.clientAuth} needs ssl.truststore.location or ` +
+        "ssl.truststore.certificates, with the CAs that issue client certificates",
     );
   }
   const pem = pemOf(entry, trusted);
@@ -181,7 +182,8 @@ function contextOf(entry: KeyEntry | undefined, pem: PemCredentials, settings: T
   // keytool made DSA keys by default until Java 17. A client can still show one in TLS 1.2.
   if (entry?.key.asymmetricKeyType === "dsa" && !settings.keystore?.isOfClient && !options.ciphers!.includes("DSS")) {
     throw new TlsError(
-      `${store}: the key is a DSA key, which no enabled cipher suite can use; make one with keytool -keyalg RSA or EC`,
+      `${store}: the key is a DSA key, which no enabled cipher suite ` +
+        "can use; create one with keytool -keyalg RSA or EC",
     );
   }
   try {

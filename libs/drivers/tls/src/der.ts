@@ -42,7 +42,7 @@ export function readDer(bytes: Uint8Array, offset = 0): DerElement {
     position += lengthBytes;
   }
   const end = position + length;
-  if (end > buffer.length) throw new RangeError("a DER element is cut off");
+  if (end > buffer.length) throw new RangeError("a DER element is truncated");
   return { tag, content: buffer.subarray(position, end), whole: buffer.subarray(offset, end) };
 }
 

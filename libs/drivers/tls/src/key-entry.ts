@@ -42,7 +42,8 @@ export function checkedEntry({ key, chain }: KeyEntry, where: string): KeyEntry 
   if (own === undefined) {
     const subjects = chain.map((certificate) => distinguishedName(certificate.raw)).join("; ");
     throw new TlsError(
-      `${where}: the key does not belong to the certificate (${subjects}); give the key that it was requested with`,
+      `${where}: the key does not match the certificate (${subjects}); ` +
+        "use the key with which the certificate was requested",
     );
   }
   const ordered = [own];
@@ -85,7 +86,7 @@ export function validityNotice(certificate: CertificateSummary, nowMs: number): 
   const date = (ms: number) => `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
   if (nowMs >= expiresAtMs) return `the certificate of ${subject} expired on ${date(expiresAtMs)}; renew it`;
   if (nowMs < validFromMs) {
-    return `the certificate of ${subject} is valid from ${date(validFromMs)} on; compare this machine's clock`;
+    return `the certificate of ${subject} is not valid before ${date(validFromMs)}; check this machine's clock`;
   }
   const days = NOTICE_DAYS.find((each) => expiresAtMs - nowMs < each * DAY_MS);
   if (days === undefined) return undefined;

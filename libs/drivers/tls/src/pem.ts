@@ -37,7 +37,7 @@ export function certificatesFromPem(text: string, where: string): X509Certificat
       try {
         return new X509Certificate(block.text);
       } catch {
-        throw new TlsError(`${where}: certificate ${i + 1} cannot be read; it is damaged or cut off`);
+        throw new TlsError(`${where}: certificate ${i + 1} cannot be read; it is damaged or truncated`);
       }
     });
 }
@@ -49,19 +49,19 @@ export async function keyEntryFromPem(
   where: string,
 ): Promise<KeyEntry> {
   const block = pemBlocks(key).find(({ label }) => label.endsWith("PRIVATE KEY"));
-  if (block === undefined) throw new TlsError(`${where}: there is no private key in it (BEGIN PRIVATE KEY)`);
+  if (block === undefined) throw new TlsError(`${where}: it contains no private key (BEGIN PRIVATE KEY)`);
   const chain = certificatesFromPem(certificates, where);
-  if (chain.length === 0) throw new TlsError(`${where}: there is no certificate in it (BEGIN CERTIFICATE)`);
+  if (chain.length === 0) throw new TlsError(`${where}: it contains no certificate (BEGIN CERTIFICATE)`);
   return { key: await privateKeyFrom(block, password, where), chain };
 }
 
 async function privateKeyFrom(block: PemBlock, password: string | undefined, where: string): Promise<KeyObject> {
   const isPkcs8 = block.label.startsWith("ENCRYPTED");
   const isEncrypted = isPkcs8 || block.text.includes("Proc-Type:");
-  if (isEncrypted && !password) throw new TlsError(`${where}: the key is encrypted; give ssl.key.password`);
+  if (isEncrypted && !password) throw new TlsError(`${where}: the key is encrypted; set ssl.key.password`);
   const rejection = (cause: string) => new TlsError(`${where}: ${cause}`);
   const wrongPassword = "the key cannot be decrypted: ssl.key.password is wrong";
-  const damaged = "the private key cannot be read; it is damaged or cut off";
+  const damaged = "the private key cannot be read; it is damaged or truncated";
   const rewrite = "is not supported; write the key again with openssl pkcs8 -topk8";
   try {
     // Kafka reads PKCS#8 under any label. In it, a sequence follows the version; in the older formats it does not.

@@ -58,7 +58,7 @@ function versions(
   const safe = (["TLSv1.2", "TLSv1.3"] as const).filter((version) => protocols.includes(version));
   if (safe.length === 0) {
     throw new TlsError(
-      `ssl.enabled.protocols: ${protocols.join(", ") || "nothing"} is not safe any more; give TLSv1.2,TLSv1.3`,
+      `ssl.enabled.protocols: ${protocols.join(", ") || "nothing"} is no longer secure; use TLSv1.2,TLSv1.3`,
     );
   }
   const usable = safe.filter((version) => ciphers.some((name) => name.startsWith("TLS_") === (version === "TLSv1.3")));

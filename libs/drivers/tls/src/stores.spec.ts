@@ -61,16 +61,16 @@ describe("key stores", () => {
     ["java8-rsa.p12", "wrong-secret", undefined, "the password is wrong"],
     ["ec.jks", "wrong-secret", undefined, "the password is wrong"],
     ["ec.jks", password, undefined, "the key's password is wrong; check ssl.key.password"],
-    ["java-ec.p12", undefined, undefined, "it is encrypted; give ssl.keystore.password"],
-    ["ec.jks", undefined, undefined, "it is encrypted; give ssl.keystore.password"],
-    ["java-trust.p12", password, undefined, "there is no private key in it, only trusted certificates"],
-    ["trust.jks", password, undefined, "there is no private key in it"],
-    ["trust.jceks", password, undefined, "there is no private key in it"],
+    ["java-ec.p12", undefined, undefined, "it is encrypted; set ssl.keystore.password"],
+    ["ec.jks", undefined, undefined, "it is encrypted; set ssl.keystore.password"],
+    ["java-trust.p12", password, undefined, "it contains no private key, only trusted certificates"],
+    ["trust.jks", password, undefined, "it contains no private key"],
+    ["trust.jceks", password, undefined, "it contains no private key"],
     ["plain.pem", password, undefined, "PEM has no store password"],
-    ["encrypted.pem", undefined, undefined, "the key is encrypted; give ssl.key.password"],
+    ["encrypted.pem", undefined, undefined, "the key is encrypted; set ssl.key.password"],
     ["encrypted.pem", undefined, "wrong-secret", "ssl.key.password is wrong"],
     ["traditional.pem", undefined, "wrong-secret", "ssl.key.password is wrong"],
-    ["ca.pem", undefined, undefined, "there is no private key in it"],
+    ["ca.pem", undefined, undefined, "it contains no private key"],
     ["none.pem", undefined, undefined, "there is no such file"],
     [".", undefined, undefined, "it is a directory"],
   ])("%s with password %s: the error names the cause", async (name, store, keyPassword, cause) => {
@@ -108,9 +108,7 @@ describe("key stores", () => {
     const keyOf = (text: string) => text.slice(0, text.indexOf("-----BEGIN CERTIFICATE"));
     const location = join(folder, "mixed.pem");
     writeFileSync(location, keyOf(ec) + rsa.slice(keyOf(rsa).length));
-    expect(await refusal(openKeyStore({ location }))).toContain(
-      "the key does not belong to the certificate (CN=rsa.exam",
-    );
+    expect(await refusal(openKeyStore({ location }))).toContain("the key does not match the certificate (CN=rsa.exam");
     writeFileSync(location, readFileSync(testdata("ca.pem"), "utf8") + ec);
     const { chain } = await openKeyStore({ location });
     expect(chain.map(({ raw }) => distinguishedName(raw))).toEqual(["CN=ec.example", "O=Example,CN=Test CA"]);
@@ -125,7 +123,7 @@ describe("key stores", () => {
     );
     expect(await refusal(openKeyStore({ certificateChain: pem }))).toContain("needs ssl.keystore.key");
     expect(await refusal(openKeyStore({ ...given, password }))).toContain("PEM has no store password");
-    expect(await refusal(openKeyStore({ ...given, location: "/x" }))).toContain("both given");
+    expect(await refusal(openKeyStore({ ...given, location: "/x" }))).toContain("both set");
   });
 });
 
@@ -154,7 +152,7 @@ describe("trust stores", () => {
   it("that trust nobody are refused, since Node would trust the public authorities then", async () => {
     const location = join(folder, "empty.pem");
     writeFileSync(location, "-----BEGIN NOTHING-----\n");
-    expect(await refusal(openTrustStore({ location }))).toContain("there is no trusted certificate in it");
-    expect(await refusal(openTrustStore({ certificates: "x" }))).toContain("there is no trusted certificate in it");
+    expect(await refusal(openTrustStore({ location }))).toContain("it contains no trusted certificate");
+    expect(await refusal(openTrustStore({ certificates: "x" }))).toContain("it contains no trusted certificate");
   });
 });

@@ -34,7 +34,7 @@ export async function openKeyStore(
     return checkedEntry(await keyEntryFromPem({ key, certificates: certificateChain }, keyPassword, where), where);
   }
   if (key !== undefined || certificateChain !== undefined) {
-    throw new TlsError(`${KEYSTORE} and ssl.keystore.key are both given; leave one out`);
+    throw new TlsError(`${KEYSTORE} and ssl.keystore.key are both set; remove one of them`);
   }
   const where = `${KEYSTORE}=${location}`;
   const { bytes, format } = await readStore(keyStoreFiles(location), where);
@@ -46,7 +46,7 @@ export async function openKeyStore(
   const place: Place = { where, kind: "keystore", format };
   const { keys } = await openStore(bytes, { store: password, key: keyPassword }, place);
   if (keys.length === 0) {
-    throw new TlsError(`${where}: there is no private key in it, only trusted certificates: it is a trust store`);
+    throw new TlsError(`${where}: it contains no private key, only trusted certificates, so it is a truststore`);
   }
   const opened = await Promise.allSettled(
     keys.map(async (stored) => {
@@ -67,12 +67,12 @@ export async function openTrustStore({
   password,
 }: TrustStoreSettings): Promise<X509Certificate[]> {
   if (location !== undefined && certificates !== undefined) {
-    throw new TlsError(`${TRUSTSTORE} and ssl.truststore.certificates are both given; leave one out`);
+    throw new TlsError(`${TRUSTSTORE} and ssl.truststore.certificates are both set; remove one of them`);
   }
   const where = location === undefined ? "ssl.truststore.certificates" : `${TRUSTSTORE}=${location}`;
   const trusted =
     location === undefined ? certificatesFromPem(certificates!, where) : await trustedIn(location, password, where);
-  if (trusted.length === 0) throw new TlsError(`${where}: there is no trusted certificate in it`);
+  if (trusted.length === 0) throw new TlsError(`${where}: it contains no trusted certificate`);
   return trusted;
 }
 
@@ -109,14 +109,18 @@ function inWords({ where, kind, format }: Place): (error: unknown) => never {
 const causes: Readonly<Record<StoreError["problem"], (kind: string, format: string, feature: string) => string>> = {
   "wrong-password": (kind) => `the password is wrong, or the file is damaged; check ssl.${kind}.password`,
   "wrong-key-password": () => "the key's password is wrong; check ssl.key.password",
-  "no-password": (kind) => `it is encrypted; give ssl.${kind}.password`,
-  damaged: (_kind, format) => `it cannot be read as ${format}; it is damaged or cut off`,
+  "no-password": (kind) => `it is encrypted; set ssl.${kind}.password`,
+  damaged: (_kind, format) => `it cannot be read as ${format}; it is damaged or truncated`,
   unsupported: (_kind, _format, feature) =>
     `${feature} is not supported; convert it to PEM or PKCS12 with keytool or openssl`,
 };
 
 function noStorePassword(where: string): string {
-  return `${where}: PEM has no store password; leave ssl.keystore.password out and give ssl.key.password if the key is encrypted`;
+  return (
+    `${where}: PEM has no store password; remove ` +
+    "ssl.keystore.password, and set ssl.key.password if the key is " +
+    "encrypted"
+  );
 }
 
 async function readStore(files: readonly string[], where: string): Promise<{ bytes: Buffer; format: StoreFormat }> {

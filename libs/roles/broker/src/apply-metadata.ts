@@ -388,10 +388,7 @@ export class MetadataApplier {
     const { image } = context.observer;
     for (const { topicId, partition, path } of [...store.futureLogs()]) {
       if (image.partition(topicId!, partition)?.replicas.includes(context.nodeId)) continue;
-      context.telemetry.log.warn(
-        { path },
-        "deleting the copy of a replica that the cluster does not place on this broker",
-      );
+      context.telemetry.log.warn({ path }, "deleting the copy of a replica that is not assigned to this broker");
       store.dropFutureLog(topicId!, partition).catch((error: unknown) => {
         context.telemetry.log.error({ err: error, path }, "cannot delete the copy");
       });
@@ -405,7 +402,7 @@ export class MetadataApplier {
       if (topicId === undefined || image.partition(topicId, partition)?.replicas.includes(context.nodeId)) continue;
       context.telemetry.log.warn(
         { path: log.path },
-        "the cluster does not place this log on this broker; it is renamed to -stray",
+        "this log is not assigned to this broker; renaming it with the suffix -stray",
       );
       store.setAside(topicId, partition).catch((error: unknown) => {
         context.telemetry.log.error({ err: error, path: log.path }, "cannot rename a stray log");

@@ -33,8 +33,14 @@ export function brokerMetrics(metrics: Metrics): BrokerMetrics {
   const failedFetch = perTopic("failedfetchrequests", "Failed fetches, one per partition of a request.");
   const replicationIn = perTopic("replicationbytesin", "Bytes that followers on this broker received.");
   const replicationOut = perTopic("replicationbytesout", "Bytes that leaders on this broker sent to followers.");
-  const shrinks = metrics.counter("kafka_server_replicamanager_isrshrinks_total", "Replicas left an ISR led here.");
-  const expands = metrics.counter("kafka_server_replicamanager_isrexpands_total", "Replicas joined an ISR led here.");
+  const shrinks = metrics.counter(
+    "kafka_server_replicamanager_isrshrinks_total",
+    "Replicas removed from the ISR of partitions that this broker leads.",
+  );
+  const expands = metrics.counter(
+    "kafka_server_replicamanager_isrexpands_total",
+    "Replicas added to the ISR of partitions that this broker leads.",
+  );
   const cells = new Map<string, TopicCells>();
   return {
     isrShrinks: shrinks.cell(),

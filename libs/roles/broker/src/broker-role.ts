@@ -93,7 +93,7 @@ async function startBroker(context: RoleContext): Promise<RunningRole> {
       if (!config.boolean("controlled.shutdown.enable")) return;
       const moved = await registration.shutDown(stopTimes(config).handoverMs);
       telemetry.log.info(
-        moved ? "leaders have moved away" : "stopping although the controller has not moved all leaders",
+        moved ? "leadership has moved to other brokers" : "stopping although the controller has not moved all leaders",
       );
     },
     async stop() {
@@ -156,7 +156,7 @@ async function recordRunningIncarnation(
   const paths = working.map(({ path }) => path);
   await recordIncarnation(disk, paths, { ...incarnations, synced: isFsync(config) }).catch((error: unknown) => {
     const message =
-      "cannot write the incarnation file; if this broker is killed, its replicas count as having lost records";
+      "cannot write the incarnation file; if this broker is killed, its replicas are assumed to have lost records";
     telemetry.log.warn({ err: error }, message);
   });
 }

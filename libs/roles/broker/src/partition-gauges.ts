@@ -19,7 +19,7 @@ export const partitionGauges = sharedGauges<Observed>((metrics, all) => {
   });
   metrics.gauge(
     "kafka_server_replicamanager_partitionswithlatetransactionscount",
-    "Partitions led here with a transaction that its coordinator should have ended.",
+    "Partitions led by this broker with an open transaction that its coordinator should have ended.",
     [],
     () => {
       let n = 0;
@@ -31,9 +31,12 @@ export const partitionGauges = sharedGauges<Observed>((metrics, all) => {
       return [[[], n]];
     },
   );
-  metrics.gauge("kafka_server_replicafetchermanager_maxlag", "Records that a follower here is behind.", [], () => [
-    [[], Math.max(0, ...[...all].map((some) => some.fetchers.maxLag()))],
-  ]);
+  metrics.gauge(
+    "kafka_server_replicafetchermanager_maxlag",
+    "Lag of a follower on this broker, in records.",
+    [],
+    () => [[[], Math.max(0, ...[...all].map((some) => some.fetchers.maxLag()))]],
+  );
 });
 
 function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>): void {
@@ -45,15 +48,28 @@ function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>):
     });
   count("partitioncount", "Replicas on this broker.", () => true);
   count("leadercount", "Partitions led by this broker.", ({ replica }) => replica.isLeader);
-  count("underreplicatedpartitions", "Partitions led here with a replica out of the ISR.", isUnderReplicated);
-  count("underminisrpartitioncount", "Partitions led here below min ISR.", ({ replica }) => replica.isUnderMinIsr);
-  count("atminisrpartitioncount", "Partitions led here with just min ISR.", isAtMinIsr);
+  count("underreplicatedpartitions", "Under-replicated partitions led by this broker.", isUnderReplicated);
+  count(
+    "underminisrpartitioncount",
+    "Partitions led by this broker whose ISR is smaller than min.insync.replicas.",
+    ({ replica }) => replica.isUnderMinIsr,
+  );
+  count(
+    "atminisrpartitioncount",
+    "Partitions led by this broker whose ISR size equals min.insync.replicas.",
+    isAtMinIsr,
+  );
 
-  metrics.gauge("kafka_server_replicamanager_produceridcount", "Producers that partitions here know.", [], () => {
-    let n = 0;
-    for (const { replica } of all()) n += replica.producers.size;
-    return [[[], n]];
-  });
+  metrics.gauge(
+    "kafka_server_replicamanager_produceridcount",
+    "Producer ids tracked by the partitions on this broker.",
+    [],
+    () => {
+      let n = 0;
+      for (const { replica } of all()) n += replica.producers.size;
+      return [[[], n]];
+    },
+  );
   metrics.gauge(
     "kafka_server_delayedoperationpurgatory_purgatorysize",
     "Produce and Fetch requests that are waiting to complete.",
@@ -81,17 +97,17 @@ function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>):
     });
   const led = (value: (hosted: HostedPartition) => number) => (hosted: HostedPartition) =>
     hosted.replica.isLeader ? value(hosted) : undefined;
-  each("kafka_log_log_size", "Bytes of the partition's log.", ({ log }) => log.sizeBytes);
-  each("kafka_log_log_logstartoffset", "First offset of the log.", ({ replica }) => replica.logStartOffset);
-  each("kafka_log_log_logendoffset", "End of the log.", ({ replica }) => replica.logEndOffset);
+  each("kafka_log_log_size", "Size of the partition's log in bytes.", ({ log }) => log.sizeBytes);
+  each("kafka_log_log_logstartoffset", "Log start offset.", ({ replica }) => replica.logStartOffset);
+  each("kafka_log_log_logendoffset", "Log end offset.", ({ replica }) => replica.logEndOffset);
   each(
     "kafka_topic_partition_current_offset",
-    "High watermark, as the leader has it.",
+    "High watermark on the leader.",
     led(({ replica }) => replica.highWatermark),
   );
   each(
     "kafka_topic_partition_oldest_offset",
-    "Log start offset, as the leader has it.",
+    "Log start offset on the leader.",
     led(({ replica }) => replica.logStartOffset),
   );
   for (const name of ["kafka_topic_partition_replicas", "kafka_cluster_partition_replicascount"]) {
@@ -113,9 +129,9 @@ function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>):
       led((hosted) => (is(hosted) ? 1 : 0)),
     );
   where("kafka_topic_partition_under_replicated_partition", "a replica is out of the ISR", isUnderReplicated);
-  where("kafka_topic_partition_leader_is_preferred", "the preferred replica leads", isLedByPreferred);
+  where("kafka_topic_partition_leader_is_preferred", "the preferred replica is the leader", isLedByPreferred);
   where("kafka_cluster_partition_underminisr", "the ISR is below min ISR", ({ replica }) => replica.isUnderMinIsr);
-  where("kafka_cluster_partition_atminisr", "the ISR is just min ISR", isAtMinIsr);
+  where("kafka_cluster_partition_atminisr", "the ISR is at min ISR", isAtMinIsr);
 }
 
 function isAtMinIsr({ replica }: HostedPartition): boolean {

@@ -66,13 +66,13 @@ export function registerControllerMetrics(options: ControllerMetricsOptions): vo
   member("current_leader", "Node id of the leader of the metadata quorum; -1 if unknown.", () => quorum.leaderId);
   member("current_epoch", "Epoch of the metadata quorum.", () => quorum.epoch);
   member("high_watermark", "Offset below which the metadata log is committed.", () => quorum.describe().highWatermark);
-  member("log_end_offset", "End of this member's metadata log.", () => quorum.describe().logEndOffset);
+  member("log_end_offset", "End offset of this member's metadata log.", () => quorum.describe().logEndOffset);
   member("commit_latency_avg", "Average time from a proposal to its commit. Unit: ms.", () => queue.commitLatencyMs);
   member("number_of_voters", "Voters of the metadata quorum.", () => quorum.describe().voters.length);
   member("current_vote", "Node id that this member has voted for; -1 for none.", () => quorum.describe().votedId);
   metrics.gauge(
     "kafka_server_raftmetrics_current_state",
-    "1, with this member's state.",
+    "Always 1; the label holds this member's state.",
     ["node_id", "current_state"],
     () => [[[String(nodeId), quorum.describe().state], 1]],
   );

@@ -314,7 +314,7 @@ function controllerService(
       } catch (error) {
         rateLimited(log).error(
           { err: error, apiKey: call.apiKey, apiVersion: call.apiVersion },
-          "a request could not be answered",
+          "a request could not be handled",
         );
         span?.end(String(error));
         throw error;

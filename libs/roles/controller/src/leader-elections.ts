@@ -35,7 +35,7 @@ export function startLeaderElections(options: LeaderElectionsOptions): { stop():
     },
     {
       ms: options.uncleanMs,
-      what: "unclean elections of partitions without a leader, as their topics allow: records may be lost",
+      what: "unclean leader elections were held for leaderless partitions whose topics allow them: records may be lost",
       decide: (image: Parameters<typeof balanceLeaders>[0]) => electUncleanWhereAllowed(image, settings, ELECTIONS_MAX),
     },
   ];

@@ -30,7 +30,7 @@ export function startMutationQuotas(options: {
   gauge("mutation_rate", "Partitions that a client creates and deletes per second.", ({ rate }) => rate);
   gauge(
     "tokens",
-    "Partitions that a client may still create or delete now; negative while it has to wait.",
+    "Partitions that a client may still create or delete now; negative while it is throttled.",
     ({ tokens }) => tokens ?? Infinity,
   );
   return {

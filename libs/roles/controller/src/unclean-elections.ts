@@ -15,7 +15,7 @@ export function reportUncleanElections({ metadata, quorum, telemetry }: UncleanE
   const count = telemetry.metrics
     .counter(
       "kafka_controller_controllerstats_uncleanleaderelections_total",
-      "Elections of a leader that may lack records.",
+      "Unclean leader elections, in which the new leader may lack records.",
     )
     .cell();
   metadata.onChange((delta) => {

@@ -209,7 +209,7 @@ function coordinatorService(
     async handle(call, { signal, traceparent }): Promise<KafkaAnswer> {
       if (!serves()) return { body: new Uint8Array(0), errorCode: KafkaError.NOT_COORDINATOR };
       const handler = servedApis.get(call.apiKey);
-      if (handler === undefined) throw new Error(`the coordinator does not serve API ${call.apiKey}`);
+      if (handler === undefined) throw new Error(`the coordinator does not support API ${call.apiKey}`);
       if (call.body.length > LARGE_BYTES) await nextTurn();
       const span = startChildSpan(telemetry.tracing, "coordinator.handle", traceparent);
       span?.setAttribute("kafka.api", call.apiKey);

@@ -64,7 +64,7 @@ export async function startControllerGateway(
     const { signal, data } = connection;
     try {
       if (!authenticator.admits(data, frame)) {
-        if (!observer.caughtUp) throw new CloseConnection("the cluster's accounts are not known yet");
+        if (!observer.caughtUp) throw new CloseConnection("the cluster's user credentials are not loaded yet");
         return await authenticator.receive(frame, connection);
       }
       return await dispatch(frame, { signal, memory, channel: connection, ...data }, gateway, metrics);
@@ -75,7 +75,7 @@ export async function startControllerGateway(
   }
 
   return {
-    notReady: () => (observer.caughtUp ? [] : ["waits for the cluster's metadata"]),
+    notReady: () => (observer.caughtUp ? [] : ["waiting for the cluster's metadata"]),
     drain: () => Promise.resolve(),
     async stop() {
       await server.close(STOP_GRACE_MS);

@@ -60,5 +60,7 @@ it("offers administration only", async () => {
   expect([controllers.has(ApiKey.CreateTopics), controllers.has(ApiKey.Metadata)]).toEqual([true, false]);
   expect([...controllers].every((key) => brokers.has(key))).toBe(true);
   expect(brokers.has(ApiKey.Metadata)).toBe(true);
-  await expect(send(ApiKey.Metadata, 1, () => undefined, "CONTROLLER", undefined, true)).rejects.toThrow("not served");
+  await expect(send(ApiKey.Metadata, 1, () => undefined, "CONTROLLER", undefined, true)).rejects.toThrow(
+    "not supported",
+  );
 });

@@ -299,11 +299,11 @@ function reasonsNotReady(parts: {
   ports: readonly NodePorts[];
 }): string[] {
   const { gateway, gate, registration, ports } = parts;
-  if (!gateway.context.observer.caughtUp) return ["waits for the cluster's metadata"];
+  if (!gateway.context.observer.caughtUp) return ["waiting for the cluster's metadata"];
   const unregistered = registration?.notReady() ?? [];
   if (unregistered.length > 0) return unregistered;
-  if (gateway.endpoints.all().length === 0) return ["waits for a live broker"];
-  if (!gate.isOpen) return ["waits for its own registration in the metadata"];
+  if (gateway.endpoints.all().length === 0) return ["waiting for a live broker"];
+  if (!gate.isOpen) return ["waiting for its own registration in the metadata"];
   const nodeIds = gateway.endpoints.all().map(({ nodeId }) => nodeId);
   return ports.flatMap((each) => each.missing(nodeIds));
 }

@@ -193,7 +193,7 @@ describe("versions", () => {
   it("closes the connection for any other version, an unknown API and a malformed body", async () => {
     const send = startGateway();
     await expect(send(ApiKey.Fetch, 3, () => undefined)).rejects.toThrow(
-      new CloseConnection("Fetch version 3 is not served; versions 4 to 18 are"),
+      new CloseConnection("Fetch version 3 is not supported; the supported versions are 4 to 18"),
     );
     await expect(sendRaw(Buffer.from([0x7f, 0xff, 0, 0, 0, 0, 0, 7, 0xff, 0xff]))).rejects.toThrow(CloseConnection);
     await expect(send(ApiKey.Produce, 9, () => undefined)).rejects.toThrow(/malformed request, API key 0 version 9/);

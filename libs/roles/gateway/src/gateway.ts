@@ -52,7 +52,7 @@ export class Gateway {
     this.quotas = new ClientQuotas(context.config, context.clock);
     this.budgets = new RequestBudgets(context.config);
     this.sentFromFiles = context.telemetry.metrics
-      .counter("moldau_gateway_sent_from_files_bytes_total", "Bytes of records sent straight from log files")
+      .counter("moldau_gateway_sent_from_files_bytes_total", "Bytes of records sent directly from log files")
       .cell();
     this.redirects = policy.kind === "self" ? undefined : new Redirects(context.clock);
     this.audit = context.audit && new CallAudit(context.audit);

@@ -87,7 +87,7 @@ async function create(gateway: Gateway, topic: WantedTopic, wantedBy: Creator): 
   } catch (error) {
     rateLimited(context.telemetry.log).warn(
       { err: error, topic: topic.name },
-      "topic was not created: the controller did not answer",
+      "topic was not created: the controller did not respond",
     );
     return KafkaError.NOT_CONTROLLER;
   }

@@ -218,7 +218,7 @@ export class Cluster {
         await this.metadata([...new Set(partitions.map(({ topic }) => topic))]);
         return partitions.some(({ topic, partition }) => this.leaderOf(topic, partition) === nodeId);
       },
-      giveUp: () => this.closeOne(key, `node ${nodeId} is silent, and its partitions have other leaders`),
+      giveUp: () => this.closeOne(key, `node ${nodeId} is not responding, and its partitions have other leaders`),
     });
   }
 
@@ -305,7 +305,7 @@ export class Cluster {
               checkIntervalMs: SILENT_MS,
               isResponsible: async () => (await this.findCoordinator(id, of)).nodeId === node.nodeId,
               giveUp: () =>
-                this.closeOne(key, `node ${node.nodeId} is silent, and ${of} ${id} has another coordinator`),
+                this.closeOne(key, `node ${node.nodeId} is not responding, and ${of} ${id} has another coordinator`),
             });
           });
         } catch (error) {
@@ -377,7 +377,7 @@ export class Cluster {
     if (!this.nodesById.has(nodeId)) await this.metadata([]);
     const node = this.nodesById.get(nodeId);
     if (node !== undefined) return node;
-    throw new KafkaClientError(`node ${nodeId} is not in the cluster now`, KafkaError.NETWORK_EXCEPTION);
+    throw new KafkaClientError(`node ${nodeId} is not currently in the cluster`, KafkaError.NETWORK_EXCEPTION);
   }
 
   private leaderOf(topic: string, partition: number): number {

@@ -84,7 +84,7 @@ it("closes when an answer is late, and names the request and the node", async ()
     connection.request(calls.metadata, { topics: [] }, 10_000),
   ]);
   expect(first).toMatchObject({
-    reason: { code: 7, message: `Metadata: no answer from ${connection.address} within 50 ms` },
+    reason: { code: 7, message: `Metadata: no response from ${connection.address} within 50 ms` },
   });
   expect(second.status).toBe("rejected");
   expect(connection.closed).toBe(true);
@@ -93,7 +93,7 @@ it("closes when an answer is late, and names the request and the node", async ()
 it("closes when answers arrive out of order", async () => {
   const connection = await open();
   misbehave = "wrong-id";
-  await expect(connection.request(calls.metadata, { topics: [] }, 1000)).rejects.toThrow(/answer 3 instead of 2/);
+  await expect(connection.request(calls.metadata, { topics: [] }, 1000)).rejects.toThrow(/response 3 instead of 2/);
   expect(connection.closed).toBe(true);
 });
 

@@ -125,7 +125,7 @@ export class Connection {
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
     socket.on("connect", () => (this.stage = this.options.tls === undefined ? "first answer" : "TLS handshake"));
     socket.on("error", (error) => this.lost(this.failureOf(error)));
-    socket.on("close", () => this.lost(this.connectionError("the connection was closed by the other side")));
+    socket.on("close", () => this.lost(this.connectionError("the connection was closed by the peer")));
   }
 
   /** The other side has ended the connection, or does not speak Kafka's protocol. */
@@ -260,7 +260,7 @@ export class Connection {
 
   private async become(connectMs: number): Promise<Connection> {
     const timer = setTimeout(
-      () => this.close(this.connectionError(`no answer within ${connectMs} ms`)),
+      () => this.close(this.connectionError(`no response within ${connectMs} ms`)),
       timerMs(connectMs),
     );
     try {
@@ -295,7 +295,7 @@ export class Connection {
   /** A new connection helps, unless it is the account that is refused. */
   private notRenewed(error: unknown): Error {
     if (isClientError(error, KafkaError.SASL_AUTHENTICATION_FAILED)) return error;
-    return this.connectionError(`the login was not renewed: ${messageOf(error)}`, error);
+    return this.connectionError(`reauthentication failed: ${messageOf(error)}`, error);
   }
 
   private authenticate(): Promise<number> {
@@ -311,7 +311,8 @@ export class Connection {
           const take = (reader: Reader): void => resolve(call.read(reader, version));
           const send = (): void => this.send(call, version, request, { timeoutMs, take, fail: reject });
           if (!this.throttleQueue.isThrottled) send();
-          else this.throttleQueue.add({ send, fail: reject, timeoutMs: Infinity, what: `login at ${address}` });
+          else
+            this.throttleQueue.add({ send, fail: reject, timeoutMs: Infinity, what: `authentication at ${address}` });
         }),
     });
   }
@@ -329,7 +330,7 @@ export class Connection {
       }
       // A node that does not know our version answers in version 0, with the versions of this API that it supports.
       if (response.errorCode !== KafkaError.UNSUPPORTED_VERSION || version === 0) {
-        throw this.connectionError(`the node refuses ApiVersions with error ${response.errorCode}`);
+        throw this.connectionError(`the node rejected ApiVersions with error ${response.errorCode}`);
       }
       version = Math.min(this.versionOf(calls.apiVersions) ?? 0, version - 1);
     }
@@ -372,7 +373,7 @@ export class Connection {
       return fail(error instanceof Error ? error : new Error(String(error)));
     }
     const timer = setTimeout(() => {
-      const what = `${call.name}: no answer from ${this.address} within ${timeoutMs} ms`;
+      const what = `${call.name}: no response from ${this.address} within ${timeoutMs} ms`;
       this.close(new KafkaClientError(what, KafkaError.REQUEST_TIMED_OUT));
     }, timerMs(timeoutMs));
     this.waiting.push({ correlationId, apiKey: call.key, version, timer, take, fail });
@@ -412,7 +413,7 @@ export class Connection {
 
   private onFrame(frame: Uint8Array): void {
     const waiting = this.waiting.shift();
-    if (waiting === undefined) return this.close(this.connectionError("an answer without a request"));
+    if (waiting === undefined) return this.close(this.connectionError("received a response without a request"));
     clearTimeout(waiting.timer);
     this.traffic.responses++;
     this.usedMs = performance.now();
@@ -421,7 +422,7 @@ export class Connection {
       const reader = new Reader(frame, 0, ANSWER_BUDGET);
       const { correlationId } = readResponseHeader(reader, waiting.apiKey, waiting.version);
       if (correlationId !== waiting.correlationId) {
-        throw new Error(`answer ${correlationId} instead of ${waiting.correlationId}`);
+        throw new Error(`received response ${correlationId} instead of ${waiting.correlationId}`);
       }
       waiting.take(reader);
       if (this.waiting.length === 0) this.login?.allAnswered();
@@ -434,7 +435,7 @@ export class Connection {
 
   private unsupported<Q, S>(call: Call<Q, S>): KafkaClientError {
     const range = this.ranges.get(call.key);
-    const theirs = range === undefined ? "does not offer it" : `speaks versions ${range.min} to ${range.max}`;
+    const theirs = range === undefined ? "does not support it" : `supports versions ${range.min} to ${range.max}`;
     const what = `${call.name}: ${this.address} ${theirs}, this client ${call.min} to ${call.max}`;
     return new KafkaClientError(what, KafkaError.UNSUPPORTED_VERSION);
   }
@@ -458,12 +459,12 @@ function versionsRequest(version: number): { clientSoftwareName?: string; client
 const reasons: Readonly<Record<string, string>> = {
   ECONNREFUSED: "connection refused",
   ECONNRESET: "connection reset",
-  EPIPE: "the connection was closed by the other side",
+  EPIPE: "the connection was closed by the peer",
   ETIMEDOUT: "timed out",
   EHOSTUNREACH: "no route to host",
   ENETUNREACH: "network unreachable",
   ENOTFOUND: "no such host",
-  EAI_AGAIN: "the name cannot be looked up now",
+  EAI_AGAIN: "the name cannot be resolved at the moment",
 };
 
 function reasonOf(error: NodeJS.ErrnoException): string {

@@ -22,9 +22,9 @@ function lineOf(event: ClientEvent): [isTrouble: boolean, line: string] {
     case "disconnected":
       return [false, `disconnected from ${event.address}: ${event.reason}`];
     case "retry":
-      return [true, `${event.error.message}; attempt ${event.attempt}, again in ${Math.round(event.pauseMs)} ms`];
+      return [true, `${event.error.message}; attempt ${event.attempt}, retrying in ${Math.round(event.pauseMs)} ms`];
     case "commit-failed":
-      return [true, `offsets were not committed, and are next time: ${event.error.message}`];
+      return [true, `offsets were not committed, and will be included in the next commit: ${event.error.message}`];
     case "lag":
       return [false, `${event.records} records behind`];
     case "assigned":

@@ -71,7 +71,7 @@ it.each([
   [{ "security.protocol": "sasl_ssl" }, "SASL_SSL needs the options tls and sasl"],
   [
     { "sasl.password": "secret" },
-    "sasl.password: this client has no such option; optionsFromProperties makes tls and sasl of it",
+    "sasl.password: this client has no such option; optionsFromProperties converts it to tls and sasl",
   ],
   [{ fromBeginning: "yes" }, "fromBeginning: expected true or false"],
 ])("does not pass over %j", (options, message) => {
@@ -80,7 +80,7 @@ it.each([
 
 it.each([
   [{ "enable.auto.commit": true }, "enable.auto.commit: this client has no such option"],
-  [{ createPartitioner: () => 0 }, "give a record its partition"],
+  [{ createPartitioner: () => 0 }, "set the partition of a record instead"],
 ])("accepts %j, and warns once that it has no effect", (options, message) => {
   const warn = jest.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   read(options);

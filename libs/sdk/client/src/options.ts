@@ -178,12 +178,12 @@ const otherFlags: Readonly<Record<string, readonly [name: string, ifTrue: string
 
 /** Options of other clients that decide where records go or what is committed: the program must learn that they have no effect. */
 const absent: Readonly<Record<string, string>> = {
-  createPartitioner: "give a record its partition",
-  partitioner: "give a record its partition",
+  createPartitioner: "set the partition of a record instead",
+  partitioner: "set the partition of a record instead",
   serializers: "use typedProducer",
   deserializers: "use typed",
-  autoCommit: "each and for await commit what was handled, poll commits nothing",
-  autocommit: "each and for await commit what was handled, poll commits nothing",
+  autoCommit: "each and for await commit handled records; poll commits nothing",
+  autocommit: "each and for await commit handled records; poll commits nothing",
 };
 
 const knownNames = [rules, otherNames, otherFlags, absent].flatMap((table) => Object.keys(table));
@@ -221,10 +221,10 @@ function reportUnknown(read: Readonly<Record<string, unknown>>): void {
   for (const [name, given] of Object.entries(read)) {
     if (name === "security.protocol") checkProtocol(name, String(given), read);
     else if (/^(ssl|sasl)\./.test(name)) {
-      const what = `${name}: this client has no such option; optionsFromProperties makes tls and sasl of it`;
+      const what = `${name}: this client has no such option; optionsFromProperties converts it to tls and sasl`;
       throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
     } else if (Object.hasOwn(absent, name) || (name.includes(".") && otherNames[name] === undefined)) {
-      warnOnce(`${name}: this client has no such option, so it has no effect; ${absent[name] ?? "leave it out"}`);
+      warnOnce(`${name}: this client has no such option, so it has no effect; ${absent[name] ?? "remove it"}`);
     }
   }
 }
@@ -262,7 +262,8 @@ function harmless(traceparent: () => unknown): () => string | undefined {
       const context = traceparent();
       return typeof context === "string" ? context : undefined;
     } catch (error) {
-      if (!isWarned) process.emitWarning(`the option traceparent threw ${String(error)}; requests go without a trace`);
+      if (!isWarned)
+        process.emitWarning(`the option traceparent threw ${String(error)}; requests are sent without a trace context`);
       isWarned = true;
       return undefined;
     }

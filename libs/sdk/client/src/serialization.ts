@@ -57,7 +57,7 @@ export function typedProducer<K = Uint8Array | string | null, V = Uint8Array | s
     const topic = record.topic ?? always ?? "";
     // A serializer may write it as null, which deletes the key.
     if (record.value === undefined) {
-      const what = "record refused: value: undefined; to delete the key in a compacted topic, send null";
+      const what = "record rejected: value: undefined; to delete the key in a compacted topic, send null";
       throw new KafkaClientError(what, KafkaError.INVALID_RECORD);
     }
     const headers = readHeaders(record.headers ?? []).map((header) => ({ name: header.key, value: header.value }));

@@ -10,7 +10,7 @@ export function terminationSignal(): AbortSignal {
   const signals = ["SIGINT", "SIGTERM"] as const;
   const asked = (): void => {
     for (const signal of signals) process.off(signal, asked);
-    controller.abort(new Error("the process was asked to end"));
+    controller.abort(new Error("the process received a termination signal"));
   };
   for (const signal of signals) process.on(signal, asked);
   return (shared = controller.signal);

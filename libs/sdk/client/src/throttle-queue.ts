@@ -40,7 +40,7 @@ export class ThrottleQueue {
       this.waiting.push(request);
       return;
     }
-    const what = `${request.what}: the client's quota is used up; the node accepts requests again in ${leftMs} ms`;
+    const what = `${request.what}: the client's quota is exceeded; the node accepts requests again in ${leftMs} ms`;
     request.fail(new KafkaClientError(what, KafkaError.THROTTLING_QUOTA_EXCEEDED));
   }
 

@@ -47,7 +47,7 @@ it("does not ask again with too little time for an answer", async () => {
 
 it("sends the password of a URL once, and keeps it out of errors", async () => {
   answer = () => [401, {}];
-  const failure = { status: 401, message: `http://${host} answered 401` };
+  const failure = { status: 401, message: `http://${host} responded with status 401` };
   await expect(clientOf({ url: `http://ada:p%40ss@${host}` }).subjects()).rejects.toMatchObject(failure);
   expect(asked).toEqual([{ path: "/subjects", login: `Basic ${btoa("ada:p@ss")}` }]);
 });

@@ -123,7 +123,7 @@ export class RegistryClient {
       for (const { name, subject: named, version, schema: carried } of from.references ?? []) {
         const qualified = inContextOf(fromSubject, named);
         const key = `${version} ${qualified}`;
-        if (outer.includes(key)) throw new CodecError("schema", `the reference ${name} leads back to itself`);
+        if (outer.includes(key)) throw new CodecError("schema", `the reference ${name} is circular`);
         const found = carried ?? (await this.version(qualified, version, { deleted: version > 0 }));
         references.push({ name, subject: named, version, schema: await complete(found, qualified, [...outer, key]) });
       }

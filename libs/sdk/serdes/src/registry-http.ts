@@ -88,12 +88,11 @@ export class RegistryHttp {
     } catch (error) {
       if (error instanceof SchemaRegistryError) throw error;
       const { message, code = "" } = error as NodeJS.ErrnoException;
-      const reason = signal.aborted ? `no answer within ${timeoutMs} ms` : message.trim() || code;
+      const reason = signal.aborted ? `no response within ${timeoutMs} ms` : message.trim() || code;
       if (!/CERT|SIGNATURE|SSL|TLS|EPROTO/.test(code)) {
-        throw new SchemaRegistryError(`no registry answers at ${base} (${reason})`, { status: 0 });
+        throw new SchemaRegistryError(`no registry responds at ${base} (${reason})`, { status: 0 });
       }
-      const remedy =
-        "check that it speaks TLS, and the authority in `tls.ca` (schema.registry.ssl.truststore.location)";
+      const remedy = "check that it uses TLS, and check the CA in `tls.ca` (schema.registry.ssl.truststore.location)";
       throw new SchemaRegistryError(`no TLS connection to ${base} (${reason}); ${remedy}`, {
         status: 0,
         retriable: false,
@@ -130,7 +129,7 @@ async function answerOf(response: http.IncomingMessage, base: string): Promise<u
   for await (const chunk of response as AsyncIterable<Buffer>) {
     sizeBytes += chunk.length;
     if (sizeBytes > ANSWER_BYTES_MAX) {
-      throw new SchemaRegistryError(`the answer of ${base} has more than ${ANSWER_BYTES_MAX} bytes`, { status });
+      throw new SchemaRegistryError(`the response from ${base} has more than ${ANSWER_BYTES_MAX} bytes`, { status });
     }
     chunks.push(chunk);
   }
@@ -139,8 +138,13 @@ async function answerOf(response: http.IncomingMessage, base: string): Promise<u
   try {
     answer = JSON.parse(Buffer.concat(chunks).toString()) as typeof answer;
   } catch {
-    throw new SchemaRegistryError(`${base} answered ${status} without JSON; is it a schema registry?`, { status });
+    throw new SchemaRegistryError(`${base} responded with status ${status} and no JSON; is it a schema registry?`, {
+      status,
+    });
   }
   if (status < 300) return answer;
-  throw new SchemaRegistryError(answer?.message ?? `${base} answered ${status}`, { status, code: answer?.error_code });
+  throw new SchemaRegistryError(answer?.message ?? `${base} responded with status ${status}`, {
+    status,
+    code: answer?.error_code,
+  });
 }

@@ -46,7 +46,9 @@ export function cursorOf(
   const batch = header ?? readBatchHeader(bytes, position);
   const end = position + batch.sizeBytes;
   if (end > bytes.length) {
-    throw new CorruptBatchError(`the batch takes ${batch.sizeBytes} bytes, ${bytes.length - position} are there`);
+    throw new CorruptBatchError(
+      `the batch has a length of ${batch.sizeBytes} bytes, but only ${bytes.length - position} are present`,
+    );
   }
   const start = position + Layout.records;
   const codec = compressionCodec(batch.attributes);
@@ -64,7 +66,7 @@ export function cursorOf(
     inside = options.decompress(codec, bytes.subarray(start, end), Math.min(maxBytes, recordsFill));
   } catch (error) {
     if (recordsFill >= maxBytes || (error as { code?: unknown }).code !== KafkaError.MESSAGE_TOO_LARGE) throw error;
-    throw recordTooLarge(`one of ${batch.recordCount} records takes more than the topic allows`, maxRecordBytes, error);
+    throw recordTooLarge(`one of ${batch.recordCount} records is larger than the topic allows`, maxRecordBytes, error);
   }
   return new RecordCursor(batch, inside, 0, inside.length, maxRecordBytes);
 }

@@ -62,7 +62,7 @@ export class RecordCursor {
     this.at = this.recordEnd;
     if (index >= this.header.recordCount) {
       if (this.at !== this.end) {
-        throw new CorruptBatchError(`${this.end - this.at} bytes are left behind the last of ${index} records`);
+        throw new CorruptBatchError(`${this.end - this.at} bytes remain after the last of ${index} records`);
       }
       return false;
     }
@@ -146,9 +146,7 @@ export class RecordCursor {
       });
     }
     if (this.at !== this.recordEnd) {
-      throw new CorruptBatchError(
-        `record ${this.index}: ${this.recordEnd - this.at} bytes are left behind its headers`,
-      );
+      throw new CorruptBatchError(`record ${this.index}: ${this.recordEnd - this.at} bytes remain after its headers`);
     }
     return headers;
   }

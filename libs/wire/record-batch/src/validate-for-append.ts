@@ -88,7 +88,10 @@ export function validateForAppend(bytes: Uint8Array, rules: AppendRules, decompr
     return refuse(KafkaError.CORRUPT_MESSAGE, `no record batch: magic ${magic}, ${bytes.length} bytes`);
   }
   if (sizeBytes > bytes.length) {
-    return refuse(KafkaError.INVALID_RECORD, `the batch takes ${sizeBytes} bytes and ${bytes.length} came`);
+    return refuse(
+      KafkaError.INVALID_RECORD,
+      `the batch has a length of ${sizeBytes} bytes, but ${bytes.length} were received`,
+    );
   }
   if (sizeBytes < bytes.length) {
     return refuse(
@@ -99,7 +102,7 @@ export function validateForAppend(bytes: Uint8Array, rules: AppendRules, decompr
   if (sizeBytes > rules.maxMessageBytes) {
     return refuse(
       KafkaError.MESSAGE_TOO_LARGE,
-      `the batch takes ${sizeBytes} bytes; max.message.bytes is ${rules.maxMessageBytes}`,
+      `the batch is ${sizeBytes} bytes; max.message.bytes is ${rules.maxMessageBytes}`,
     );
   }
   let header: BatchHeader;
@@ -111,7 +114,10 @@ export function validateForAppend(bytes: Uint8Array, rules: AppendRules, decompr
   }
   const crc = computeBatchCrc(bytes, 0, header);
   if (crc !== header.crc) {
-    return refuse(KafkaError.CORRUPT_MESSAGE, `the batch is corrupt: its CRC says ${header.crc}, its content ${crc}`);
+    return refuse(
+      KafkaError.CORRUPT_MESSAGE,
+      `the batch is corrupt: its stored CRC is ${header.crc}, but the computed CRC is ${crc}`,
+    );
   }
   return (
     checkHeader(header, rules) ?? acceptUsual(bytes, header, rules) ?? checkInside(bytes, header, rules, decompress)
@@ -128,7 +134,7 @@ function checkHeader(header: BatchHeader, rules: AppendRules): AppendVerdict | u
   }
   const control = isControl(attributes);
   if (control && !rules.allowControl) return invalid("clients may not write control records");
-  if (hasDeleteHorizon(attributes)) return invalid("a delete horizon is the log cleaner's to set");
+  if (hasDeleteHorizon(attributes)) return invalid("only the log cleaner may set a delete horizon");
 
   const idempotent = header.producerId >= 0;
   if (!idempotent && isTransactional(attributes)) return invalid("a transactional batch without a producer id");
@@ -211,7 +217,9 @@ function checkInside(
       if (recordErrors.length < RECORD_ERRORS_MAX) {
         recordErrors.push({
           batchIndex: cursor.index,
-          message: keyless ? "a compacted topic takes no record without a key" : timestampMessage(timestamp, rules),
+          message: keyless
+            ? "a compacted topic does not accept records without a key"
+            : timestampMessage(timestamp, rules),
         });
       }
     }
@@ -227,7 +235,7 @@ function checkInside(
     return {
       ok: false,
       error,
-      message: `${refused} of ${header.recordCount} records refused: ${reason}`,
+      message: `${refused} of ${header.recordCount} records rejected: ${reason}`,
       recordErrors,
     };
   }
@@ -249,7 +257,7 @@ function outOfBounds(timestamp: number, earliest: number, latest: number): boole
 
 function timestampMessage(timestamp: number, rules: AppendRules): string {
   const { earliest, latest } = timeBounds(rules);
-  return `timestamp ${timestamp} is out of range; the topic takes ${Math.max(0, earliest)} to ${latest}`;
+  return `timestamp ${timestamp} is out of range; the topic accepts ${Math.max(0, earliest)} to ${latest}`;
 }
 
 function refuse(error: KafkaErrorCode, message: string): AppendVerdict {

@@ -53,17 +53,17 @@ describe("a SCRAM client does not go on with", () => {
   it.each([
     ["too few iterations", `r=mineyours,s=${salt},i=1000`, /1000 iterations/],
     ["more iterations than it has time for", `r=mineyours,s=${salt},i=2000000000`, /2000000000 iterations/],
-    ["a nonce that is not its own", `r=yours,s=${salt},i=4096`, /another login/],
-    ["a nonce without the server's part", `r=mine,s=${salt},i=4096`, /another login/],
-    ["another protocol", "HTTP/1.1 400 Bad Request", /not one of SCRAM-SHA-256/],
+    ["a nonce that is not its own", `r=yours,s=${salt},i=4096`, /another exchange/],
+    ["a nonce without the server's part", `r=mine,s=${salt},i=4096`, /another exchange/],
+    ["another protocol", "HTTP/1.1 400 Bad Request", /SCRAM-SHA-256 response is malformed/],
   ])("%s", (_what, answer, reason) => {
     expect(() => begin().next(Buffer.from(answer))).toThrow(reason);
   });
 
   it.each([
-    ["a refusal", "e=invalid-proof", /refused the login: invalid-proof/],
-    ["a server that cannot prove itself", "v=AAAA", /another one than it claims/],
-    ["nothing", "", /another one than it claims/],
+    ["a refusal", "e=invalid-proof", /rejected the authentication: invalid-proof/],
+    ["a server that cannot prove itself", "v=AAAA", /may be an impostor/],
+    ["nothing", "", /may be an impostor/],
   ])("%s", (_what, answer, reason) => {
     const client = begin();
     client.next(Buffer.from(`r=mineyours,s=${salt},i=4096`));
@@ -86,15 +86,15 @@ it("OAUTHBEARER has the messages of RFC 7628", () => {
 it("OAUTHBEARER acknowledges a refusal, and then reports it", () => {
   const client = saslClient({ mechanism: "OAUTHBEARER", token: "t" }, "");
   expect(client.next(Buffer.from('{"status":"invalid_token"}'))).toEqual(Uint8Array.of(1));
-  expect(() => client.next(Buffer.alloc(0))).toThrow("the server refused the token: invalid_token");
+  expect(() => client.next(Buffer.alloc(0))).toThrow("the server rejected the token: invalid_token");
 });
 
 it.each([
-  [{ mechanism: "PLAIN", username: "a" }, /name and a password/],
-  [{ mechanism: "PLAIN", username: "a\0", password: "b" }, /zero character/],
+  [{ mechanism: "PLAIN", username: "a" }, /username and a password/],
+  [{ mechanism: "PLAIN", username: "a\0", password: "b" }, /NUL character/],
   [{ mechanism: "PLAIN", username: "a", password: "b", byDelegationToken: true }, /SCRAM/],
   [{ mechanism: "OAUTHBEARER" }, /needs a token/],
-  [{ mechanism: "OAUTHBEARER", token: "a\x01host=b" }, /characters that no bearer token has/],
+  [{ mechanism: "OAUTHBEARER", token: "a\x01host=b" }, /characters that are not allowed in a bearer token/],
   [{ mechanism: "OAUTHBEARER", token: "a", extensions: { auth: "b" } }, /"auth" cannot be sent/],
 ] as const)("%j cannot log in", (login, reason) => {
   expect(() => saslClient(login, "n")).toThrow(reason);

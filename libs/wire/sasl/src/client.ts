@@ -29,11 +29,11 @@ export function saslClient(login: ClientLogin, nonce: string): SaslClient {
     if (!login.token) throw new LoginError("OAUTHBEARER needs a token");
     return oauthClient(login.token, login.extensions);
   }
-  if (username === "" || password === "") throw new LoginError(`${mechanism} needs a name and a password`);
+  if (username === "" || password === "") throw new LoginError(`${mechanism} needs a username and a password`);
   if (mechanism !== "PLAIN") return scramClient({ ...login, mechanism, username, password }, nonce);
-  if (login.byDelegationToken) throw new LoginError("a delegation token logs in with SCRAM-SHA-256 or SCRAM-SHA-512");
+  if (login.byDelegationToken) throw new LoginError("a delegation token requires SCRAM-SHA-256 or SCRAM-SHA-512");
   if (`${username}${password}`.includes("\0")) {
-    throw new LoginError("with PLAIN, neither name nor password may contain a zero character");
+    throw new LoginError("with PLAIN, the username and password must not contain a NUL character");
   }
   return {
     mechanism,

@@ -11,7 +11,7 @@ export function oauthClient(token: string, extensions: Readonly<Record<string, s
     next(challenge) {
       if (refusal !== undefined) throw new LoginError(refusal);
       if (challenge.length === 0) return undefined;
-      refusal = `the server refused the token: ${readRefusal(challenge)}`;
+      refusal = `the server rejected the token: ${readRefusal(challenge)}`;
       return Uint8Array.of(1);
     },
   };

@@ -19,7 +19,8 @@ const bearer = /^bearer +([-._~+/A-Za-z0-9]+=*)$/i;
 
 /** @throws LoginError if token or extensions contain characters that the message cannot have */
 export function writeOauthLogin({ authorizationId, token, extensions }: OauthLogin): Uint8Array {
-  if (!bearer.test(`Bearer ${token}`)) throw new LoginError("the token contains characters that no bearer token has");
+  if (!bearer.test(`Bearer ${token}`))
+    throw new LoginError("the token contains characters that are not allowed in a bearer token");
   const acts = authorizationId === "" ? "" : `a=${escapeName(authorizationId)}`;
   const pairs = [`auth=Bearer ${token}`];
   for (const [name, value] of extensions) {

@@ -12,7 +12,7 @@ export function oauthServer(check: (token: string) => Promise<Account | Refused>
     async next(response) {
       if (refusal !== undefined) return refusal;
       const login = readOauthLogin(response);
-      if (login === undefined) return refused("the message is not one of OAUTHBEARER");
+      if (login === undefined) return refused("the OAUTHBEARER message is malformed");
       const found = await check(login.token);
       if ("state" in found) {
         refusal = found;

@@ -36,7 +36,7 @@ export function plainServer(
     mechanism: "PLAIN",
     async next(response) {
       const login = readPlain(response);
-      if (login === undefined) return refused("the message is not one of PLAIN");
+      if (login === undefined) return refused("the PLAIN message is malformed");
       const { authorizationId, user, password } = login;
       if (authorizationId !== "" && authorizationId !== user) return refused(IMPERSONATION_REJECTED, user);
       const reason = await check(user, password);

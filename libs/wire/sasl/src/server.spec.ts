@@ -63,10 +63,14 @@ describe("SCRAM", () => {
   it.each([
     ["another password", final.replace("dHzb", "AAAA"), "wrong password"],
     ["a proof of another length", final.replace(/p=.*/, "p=AAAA"), "wrong password"],
-    ["another nonce", final.replace("%hv", "%hw"), "its nonce is not the one that it was given"],
-    ["its own nonce only", final.replace(/%[^,]*/, ""), "its nonce is not the one that it was given"],
+    ["another nonce", final.replace("%hv", "%hw"), "the client's nonce does not match the one that the server sent"],
+    [
+      "its own nonce only",
+      final.replace(/%[^,]*/, ""),
+      "the client's nonce does not match the one that the server sent",
+    ],
     ["a channel binding", final.replace("biws", "cD10bHMtdW5pcXVlLCw="), /channel binding/],
-    ["something else", "hello", "the message is not one of SCRAM-SHA-256"],
+    ["something else", "hello", "the SCRAM-SHA-256 message is malformed"],
   ])("refuses %s", async (_what, message, reason) => {
     const server = serve();
     await send(server, "n,,n=user,r=rOprNGfwEbeRWgbNEkqO");
@@ -78,13 +82,13 @@ describe("SCRAM", () => {
   });
 
   it.each([
-    ["", /not one of/],
-    ["n=user,r=abc", /not one of/],
-    ["p=tls-unique,,n=user,r=abc", /not one of/],
-    ["n,,n=us=er,r=abc", /not one of/],
-    ["n,,n=user,r=", /not one of/],
-    [`n,,n=${"u".repeat(20_000)},r=abc`, /not one of/],
-    ["n,a=admin,n=user,r=abc", /act as another user/],
+    ["", /is malformed/],
+    ["n=user,r=abc", /is malformed/],
+    ["p=tls-unique,,n=user,r=abc", /is malformed/],
+    ["n,,n=us=er,r=abc", /is malformed/],
+    ["n,,n=user,r=", /is malformed/],
+    [`n,,n=${"u".repeat(20_000)},r=abc`, /is malformed/],
+    ["n,a=admin,n=user,r=abc", /another user's authorization identity/],
   ])("refuses the first message %j", async (message, reason) => {
     expect(await send(serve(), message)).toMatchObject({
       state: "refused",
@@ -208,13 +212,13 @@ describe("OAUTHBEARER", () => {
   });
 
   it.each([
-    ["", /not one of/],
-    ["n,,\x01auth=Bearer good\x01", /not one of/],
-    ["n,,\x01auth=Basic good\x01\x01", /not one of/],
-    ["n,,\x01auth=Bearer good\x01auth=Bearer good\x01\x01", /not one of/],
-    ["n,,\x01host=a\x01\x01", /not one of/],
-    [`n,,\x01auth=Bearer good\x01${"a=b\x01".repeat(100)}\x01`, /not one of/],
-    [message("good", "n,a=b,"), /act as another user/],
+    ["", /is malformed/],
+    ["n,,\x01auth=Bearer good\x01", /is malformed/],
+    ["n,,\x01auth=Basic good\x01\x01", /is malformed/],
+    ["n,,\x01auth=Bearer good\x01auth=Bearer good\x01\x01", /is malformed/],
+    ["n,,\x01host=a\x01\x01", /is malformed/],
+    [`n,,\x01auth=Bearer good\x01${"a=b\x01".repeat(100)}\x01`, /is malformed/],
+    [message("good", "n,a=b,"), /another user's authorization identity/],
   ])("refuses %j", async (text, reason) => {
     expect(await send(server(), text)).toMatchObject({
       state: "refused",

@@ -39,4 +39,5 @@ export function refused(reason: string, user?: string): Refused {
 /** Longer messages are refused unread; names and passwords are short. */
 export const MESSAGE_BYTES_MAX = 16 * 1024;
 
-export const IMPERSONATION_REJECTED = "it wants to act as another user, which does not exist in Kafka";
+export const IMPERSONATION_REJECTED =
+  "the client requested another user's authorization identity, which Kafka does not support";

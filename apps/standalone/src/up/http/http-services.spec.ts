@@ -58,10 +58,10 @@ it("takes another port for a default one that is taken, but not for a named one"
   });
   try {
     await expect(services.listen([{ ...plan, isNamed: true }])).rejects.toThrow(
-      /is taken; choose one with --rest-port/,
+      /is in use; choose one with --rest-port/,
     );
     await services.listen([{ ...plan, isNamed: false }]);
-    expect(writeStandard).toHaveBeenCalledWith(2, expect.stringContaining(`note: port ${plan.port} is taken`));
+    expect(writeStandard).toHaveBeenCalledWith(2, expect.stringContaining(`note: port ${plan.port} is in use`));
     expect(readFileSync(join(dataDir, "run/rest.url"), "utf8")).toBe(`${services.urls.rest}\n`);
     await services.stop();
     expect(readdirSync(join(dataDir, "run"))).toEqual([]);

@@ -118,12 +118,12 @@ async function bind(port: ServicePort, plan: ServicePlan): Promise<number> {
     return await port.listen(host, plan.port);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    const why = code === "EADDRINUSE" ? `port ${plan.port} is taken` : message;
+    const why = code === "EADDRINUSE" ? `port ${plan.port} is in use` : message;
     const remedy = `choose one with --${name}-port, or use --no-${name}`;
     if (plan.isNamed || plan.port === 0) throw new UsageError(`${why}; ${remedy}`);
     writeStandard(
       2,
-      `note: ${why}, so the ${name === "rest" ? "REST proxy" : "schema registry"} gets a free one; ${remedy}\n`,
+      `note: ${why}, so the ${name === "rest" ? "REST proxy" : "schema registry"} uses a free port; ${remedy}\n`,
     );
     return bind(port, { ...plan, port: 0 });
   }

@@ -45,7 +45,8 @@ export function planServices(
     const name = plans.find(({ isNamed }) => isNamed || !isLocal(host))?.name;
     if (name === undefined) return [];
     throw new UsageError(
-      `this cluster has security settings of its own, so its HTTP services need theirs: run moldau ${name} --command-config FILE beside it`,
+      "this cluster has custom security settings, so its HTTP services must be " +
+        `configured separately: run moldau ${name} --command-config FILE`,
     );
   }
   if (isLocal(host) || plans.length === 0) return plans;
@@ -56,7 +57,7 @@ export function planServices(
   }
   if (!isSecure && gateway.string("authorizer.class.name") !== "") {
     throw new UsageError(
-      `--http-host ${host}: other machines would get the rights that ACLs give to this one; leave it out`,
+      `--http-host ${host}: other machines would gain the permissions that ACLs grant to this host; omit the option`,
     );
   }
   return plans;

@@ -49,13 +49,14 @@ export function findSecureCluster(
     if (!isWanted) return undefined;
     const own = [...given.keys()].filter((key) => securityKeys.test(key));
     if (own.length > 0)
-      throw new UsageError(`--secure chooses all security settings itself; leave out ${own.join(", ")}, or --secure`);
+      throw new UsageError(`--secure sets all security settings; omit either ${own.join(", ")} or --secure`);
     const data = existsSync(dataDir)
       ? readdirSync(dataDir).find((name) => /^(broker|controller)-\d+$/.test(name))
       : undefined;
     if (data !== undefined) {
       throw new UsageError(
-        `--secure is for a new cluster, and ${join(dataDir, data)} has data already: choose another directory with --data, or see docs/security/overview.md for closing a running cluster`,
+        `--secure is for a new cluster, and ${join(dataDir, data)} already contains data: choose another ` +
+          "directory with --data, or see docs/security/overview.md to secure an existing cluster",
       );
     }
   }

@@ -24,7 +24,7 @@ export const clusterTool: KafkaTool = {
   examples: [
     ["cluster-id --bootstrap-server localhost:9092", "the cluster's id"],
     ["list-endpoints --bootstrap-server localhost:9092 --include-fenced-brokers", "the brokers"],
-    ["unregister --bootstrap-server localhost:9092 --id 3", "remove a broker that is gone for good"],
+    ["unregister --bootstrap-server localhost:9092 --id 3", "remove a broker that has been permanently shut down"],
   ],
   describe: toText,
   subcommands: {

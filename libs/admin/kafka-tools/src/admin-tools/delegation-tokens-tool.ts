@@ -14,7 +14,7 @@ export const delegationTokensTool: KafkaTool = {
   examples: [
     [
       "--bootstrap-server localhost:9092 --command-config alice.properties --create --max-life-time-period -1",
-      "a token for the user who is logged in",
+      "create a token for the authenticated user",
     ],
     ["--bootstrap-server localhost:9092 --command-config alice.properties --describe", "all tokens that she may see"],
   ],

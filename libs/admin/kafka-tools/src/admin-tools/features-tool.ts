@@ -53,7 +53,7 @@ export const featuresTool: KafkaTool = {
       run: (tool) => change(tool, "downgrade", wanted(tool, downgradeOf(tool.options))),
     },
     disable: {
-      summary: "disable one or more feature flags: the same as downgrading to 0",
+      summary: "disable one or more feature flags: equivalent to downgrading to 0",
       options: [{ flag: "feature", value: "feature", help: "feature to disable; may be repeated" }, unsafe, dryRun],
       run: (tool) => {
         const names = tool.options.values("feature");

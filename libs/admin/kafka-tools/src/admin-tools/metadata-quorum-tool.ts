@@ -96,7 +96,7 @@ export const metadataQuorumTool: KafkaTool = {
 
 async function quorumOf(admin: Admin) {
   const quorum = await admin.describeQuorum();
-  if (quorum === undefined) throw new ToolError("The cluster cannot be asked for its quorum.");
+  if (quorum === undefined) throw new ToolError("The cluster does not support describing its quorum.");
   const leader = quorum.voters.find(({ id }) => id === quorum.leaderId);
   if (leader === undefined) throw new ToolError("No value present");
   return { ...quorum, leader };

@@ -14,7 +14,7 @@ const brokerId = {
   flag: "broker-id",
   value: "id",
   type: "integer",
-  help: "ask this replica instead of the leader",
+  help: "query this replica instead of the leader",
 } as const;
 const MINUTE_MS = 60_000;
 

@@ -41,7 +41,7 @@ export const consoleConsumerTool: KafkaTool = {
       { flag: "offset", value: "offset", default: "latest", help: "first offset: a number, earliest or latest" },
       { flag: "from-beginning", help: "start with the first record if there is no committed offset" },
       { flag: "group", value: "group", help: "read as a member of this group" },
-      { flag: "max-messages", value: "n", type: "integer", help: "end after this many records" },
+      { flag: "max-messages", value: "n", type: "integer", help: "exit after this many records" },
       { flag: "timeout-ms", value: "ms", type: "integer", help: "end after this time without a record" },
       {
         flag: "isolation-level",

@@ -76,7 +76,7 @@ export const consumerGroupsTool: KafkaTool = {
         help: "with --list: show the type, or list only these types",
       },
       { flag: "verbose", help: "show more details" },
-      { flag: "timeout", value: "ms", type: "integer", default: DEFAULT_TIMEOUT_MS, help: "time limit of a request" },
+      { flag: "timeout", value: "ms", type: "integer", default: DEFAULT_TIMEOUT_MS, help: "request timeout" },
       { flag: "dry-run", help: "only show the changes" },
       { flag: "execute", help: "apply the changes" },
       { flag: "export", help: "print the offsets as CSV" },

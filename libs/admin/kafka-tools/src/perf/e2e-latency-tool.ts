@@ -15,7 +15,7 @@ export const e2eLatencyTool: KafkaTool = {
     ["localhost:9092 latency 1000 all 100", "a thousand records of 100 bytes"],
     [
       "--bootstrap-server localhost:9092 --topic latency --num-records 1000 --producer-acks all --record-size 100",
-      "the same with named options",
+      "the same test, with named options",
     ],
   ],
   command: {

@@ -28,7 +28,7 @@ export const verifiableConsumerTool: KafkaTool = {
       { flag: "group-remote-assignor", value: "name", help: "assignor of the coordinator, for the consumer protocol" },
       { flag: "group-id", value: "group", help: "the group" },
       { flag: "group-instance-id", value: "id", help: "name of a static member" },
-      { flag: "max-messages", value: "n", type: "integer", default: "-1", help: "end after this many records" },
+      { flag: "max-messages", value: "n", type: "integer", default: "-1", help: "exit after this many records" },
       { flag: "session-timeout", value: "ms", type: "integer", help: "session timeout" },
       { flag: "verbose", help: "print an event for every record" },
       { flag: "enable-autocommit", help: "commit automatically, without events" },

@@ -65,7 +65,7 @@ export const reassignPartitionsTool: KafkaTool = {
       { flag: "execute", help: "start the reassignment in the file" },
       { flag: "verify", help: "check whether it has finished, and then remove its throttles" },
       { flag: "cancel", help: "cancel a running reassignment" },
-      { flag: "list", help: "show running reassignments" },
+      { flag: "list", help: "show reassignments in progress" },
       {
         flag: "reassignment-json-file",
         value: "file",

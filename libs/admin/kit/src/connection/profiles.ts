@@ -13,7 +13,8 @@ function folderOf({ env }: Terminal): string {
 }
 
 export function profilePath(terminal: Terminal, name: string): string {
-  if (!/^[\w][\w.-]*$/.test(name)) throw usageError(`profile ${name}: a name has letters, digits, -, _ and dots`);
+  if (!/^[\w][\w.-]*$/.test(name))
+    throw usageError(`profile ${name}: a name may contain only letters, digits, -, _ and dots`);
   return join(folderOf(terminal), "profiles", `${name}${ENDING}`);
 }
 

@@ -30,7 +30,7 @@ export const DEFAULT_BOOTSTRAP = "127.0.0.1:9092";
 export async function targetOf(flags: TargetFlags, terminal: Terminal): Promise<Target> {
   const { env } = terminal;
   if (flags.commandConfig !== undefined && flags.profile !== undefined) {
-    throw usageError("--command-config and --profile both say how to connect; leave one out");
+    throw usageError("--command-config cannot be combined with --profile");
   }
   const isNamed = (flags.commandConfig ?? flags.profile) !== undefined;
   const elsewhere = flags.bootstrap ?? env.MOLDAU_BOOTSTRAP;

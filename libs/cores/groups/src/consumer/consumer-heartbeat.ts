@@ -99,7 +99,7 @@ function checkBody(state: GroupState, body: Body, apiVersion: number): Refusal |
     const shown = expression.length > SHOWN_MAX ? `${expression.slice(0, SHOWN_MAX)}…` : expression;
     return {
       errorCode: KafkaError.INVALID_REGULAR_EXPRESSION,
-      errorMessage: `The regular expression ${shown} is refused: ${matched.refused}.`,
+      errorMessage: `The regular expression ${shown} is rejected: ${matched.refused}.`,
     };
   }
   return undefined;

@@ -20,7 +20,7 @@ function reasonToRemove(member: ConsumerMember, timer: GroupTimer["timer"]): str
     case "revoke":
       // Other members wait for its partitions.
       if (member.state !== "UnrevokedPartitions") return undefined;
-      return `did not give up its partitions within ${member.rebalanceTimeoutMs} ms`;
+      return `did not revoke its partitions within ${member.rebalanceTimeoutMs} ms`;
     case "classic join":
       return member.classic === null ? undefined : `did not join again within ${member.rebalanceTimeoutMs} ms`;
     case "classic sync":

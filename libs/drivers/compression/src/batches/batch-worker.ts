@@ -65,7 +65,7 @@ class BatchWorker {
       if (this.#worker === worker) this.#worker = undefined;
       const job = this.#current;
       if (!job) return;
-      const message = `the thread that processes batches ended: ${failure?.message ?? "no reason is known"}`;
+      const message = `the batch worker thread exited: ${failure?.message ?? "no reason is known"}`;
       job.reject(new CompressionError(message, KafkaError.UNKNOWN_SERVER_ERROR, { cause: failure }));
       this.#next();
     });

@@ -22,7 +22,7 @@ export function listenerProblems(listeners: string, protocols: ReadonlyMap<strin
   const seen = new Set<string>();
   for (const item of splitList(listeners)) {
     const name = item.slice(0, item.indexOf(":")).toUpperCase();
-    if (seen.has(name)) problems.push(`listener ${name} is given twice; each name may appear once`);
+    if (seen.has(name)) problems.push(`listener ${name} is listed twice; each name may appear once`);
     seen.add(name);
     if (name === INTERNAL) continue;
     if (!protocols.has(name)) {
@@ -37,7 +37,7 @@ export function listenerProblems(listeners: string, protocols: ReadonlyMap<strin
 export function samePorts(listeners: string): string | undefined {
   const ports = splitList(listeners).map((item) => item.slice(item.lastIndexOf(":") + 1));
   const twice = ports.find((port, i) => port !== "0" && ports.indexOf(port) !== i);
-  return twice === undefined ? undefined : `two listeners have port ${twice}; each needs one of its own`;
+  return twice === undefined ? undefined : `two listeners use port ${twice}; each needs a different port`;
 }
 
 /** Whether any of these listeners is for clients. */

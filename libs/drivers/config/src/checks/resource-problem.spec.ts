@@ -123,9 +123,9 @@ describe("listeners of a running broker", () => {
     expect(set({ listeners: "PLAINTEXT://:9092,OUT://:9094" })).toContain("add OUT:PLAINTEXT to listener.security");
     // The broker's own file may have its key store.
     expect(set({ listeners: "SSL://:9092" })).toBeUndefined();
-    expect(set({ listeners: "PLAINTEXT://:9092,PLAINTEXT://:9093" })).toContain("PLAINTEXT is given twice");
-    expect(set({ listeners: "PLAINTEXT://:9092,SASL_PLAINTEXT://:9092" })).toContain("have port 9092");
-    expect(set({ listeners: "A://:9092,B://h:9092", [map]: "A:PLAINTEXT,B:PLAINTEXT" })).toContain("have port 9092");
+    expect(set({ listeners: "PLAINTEXT://:9092,PLAINTEXT://:9093" })).toContain("PLAINTEXT is listed twice");
+    expect(set({ listeners: "PLAINTEXT://:9092,SASL_PLAINTEXT://:9092" })).toContain("use port 9092");
+    expect(set({ listeners: "A://:9092,B://h:9092", [map]: "A:PLAINTEXT,B:PLAINTEXT" })).toContain("use port 9092");
     expect(set({ listeners: "RPC://127.0.0.1:9192" })).toContain("at least one listener");
   });
 

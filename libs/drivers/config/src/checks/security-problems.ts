@@ -5,7 +5,8 @@ import { type ListenerSecurity, listenerSecurity } from "../listener-security";
 const mechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"];
 const KERBEROS = "GSSAPI";
 const insteadOfKerberos =
-  "GSSAPI (Kerberos) does not exist here: give sasl.enabled.mechanisms=SCRAM-SHA-512 for passwords or OAUTHBEARER for single sign-on, or let clients show certificates (SSL with ssl.client.auth=required)";
+  "GSSAPI (Kerberos) is not supported: set sasl.enabled.mechanisms=SCRAM-SHA-512 for passwords or " +
+  "OAUTHBEARER for single sign-on, or use client certificates (SSL with ssl.client.auth=required)";
 
 /** What the listeners lack that their security protocols need. */
 export function securityProblems(config: Pick<Config, "string" | "isSet" | "list">): string[] {
@@ -26,13 +27,15 @@ function encryptionProblems({ protocol, read }: ListenerSecurity): string[] {
   const isGiven = (key: string) => Boolean(read(key));
   if (!isGiven("ssl.keystore.location") && !isGiven("ssl.keystore.key")) {
     problems.push(
-      `${protocol} needs ssl.keystore.location, or ssl.keystore.key with ssl.keystore.certificate.chain; moldau cert makes certificates`,
+      `${protocol} needs ssl.keystore.location, or ssl.keystore.key with ` +
+        "ssl.keystore.certificate.chain; moldau cert creates certificates",
     );
   }
   const clientAuth = read("ssl.client.auth") ?? "none";
   if (clientAuth !== "none" && !isGiven("ssl.truststore.location") && !isGiven("ssl.truststore.certificates")) {
     problems.push(
-      `ssl.client.auth=${clientAuth} needs ssl.truststore.location or ssl.truststore.certificates, with the authorities of the clients`,
+      `ssl.client.auth=${clientAuth} needs ssl.truststore.location or ` +
+        "ssl.truststore.certificates, with the CAs that issue client certificates",
     );
   }
   return problems;
@@ -41,7 +44,7 @@ function encryptionProblems({ protocol, read }: ListenerSecurity): string[] {
 function loginProblems({ read }: ListenerSecurity): string[] {
   const enabled = splitList(read("sasl.enabled.mechanisms") ?? "").map((name) => name.toUpperCase());
   if (enabled.includes(KERBEROS)) return [insteadOfKerberos];
-  if (enabled.length === 0) return [`logins need sasl.enabled.mechanisms: ${mechanisms.join(", ")}`];
+  if (enabled.length === 0) return [`SASL needs sasl.enabled.mechanisms: ${mechanisms.join(", ")}`];
   const unknown = enabled.filter((name) => !mechanisms.includes(name));
-  return unknown.map((name) => `sasl.enabled.mechanisms: there is no ${name}, only ${mechanisms.join(", ")}`);
+  return unknown.map((name) => `sasl.enabled.mechanisms: ${name} is not supported; use ${mechanisms.join(", ")}`);
 }

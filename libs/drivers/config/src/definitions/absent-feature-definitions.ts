@@ -1,9 +1,9 @@
 import { define, INT_MAX, type ConfigDefinition, type ConfigType } from "./definition";
 
 /** Keys of Kafka's for features that do not exist here. They are accepted, so that files with them work. */
-const noShareGroups = "there are no share groups";
-const noStreamsGroups = "there are no streams groups";
-const notTiered = "there is no tiered storage";
+const noShareGroups = "share groups are not supported";
+const noStreamsGroups = "streams groups are not supported";
+const notTiered = "tiered storage is not supported";
 const atOnce = "an assignment is computed as soon as members or topics change";
 const dynamic = { mode: "cluster-wide" } as const;
 
@@ -28,7 +28,7 @@ function withBrokerKey(definition: ConfigDefinition): ConfigDefinition {
 }
 
 export const absentBrokerRows: readonly ConfigDefinition[] = [
-  define("int", "controller.quorum.fetch.max.bytes", 1_048_576, "The most bytes of one read of the metadata log.", {
+  define("int", "controller.quorum.fetch.max.bytes", 1_048_576, "Maximum size of one fetch from the metadata log.", {
     importance: "low",
     min: 1,
     inert: "the leader sends the log, 256 KiB at a time",
@@ -37,45 +37,57 @@ export const absentBrokerRows: readonly ConfigDefinition[] = [
     "int",
     "controller.quorum.fetch.snapshot.max.bytes",
     1_048_576,
-    "The most bytes of one read of a metadata snapshot.",
+    "Maximum size of one fetch of a metadata snapshot.",
     { importance: "low", min: 1, inert: "the leader sends the snapshot, 512 KiB at a time" },
   ),
-  define("list", "cordoned.log.dirs", "", "Directories that get no new replicas (KIP-1066).", {
+  define("list", "cordoned.log.dirs", "", "Log directories that receive no new replicas (KIP-1066).", {
     mode: "per-broker",
-    inert: "every directory gets new replicas",
+    inert: "every log directory receives new replicas",
   }),
-  define("boolean", "transaction.two.phase.commit.enable", false, "Whether transactions may be prepared (KIP-939).", {
-    importance: "low",
-    inert: "two-phase commit is not supported",
-  }),
-  define("int", "group.coordinator.background.threads", 2, "Threads that compute assignments.", {
+  define(
+    "boolean",
+    "transaction.two.phase.commit.enable",
+    false,
+    "Whether transactions may use two-phase commit (KIP-939).",
+    {
+      importance: "low",
+      inert: "two-phase commit is not supported",
+    },
+  ),
+  define("int", "group.coordinator.background.threads", 2, "Number of threads that compute assignments.", {
     importance: "high",
     min: 1,
     inert: "one event loop does this work",
   }),
-  define("int", "group.coordinator.cached.buffer.max.bytes", 1_048_588, "The largest write buffer that is kept.", {
+  define("int", "group.coordinator.cached.buffer.max.bytes", 1_048_588, "Maximum size of a cached write buffer.", {
     ...dynamic,
     min: 524_288,
-    inert: "write buffers are not kept",
+    inert: "write buffers are not cached",
   }),
-  define("int", "group.consumer.assignment.interval.ms", 1000, "Pause between two assignments of a consumer group.", {
-    ...dynamic,
-    min: 0,
-    inert: atOnce,
-  }),
+  define(
+    "int",
+    "group.consumer.assignment.interval.ms",
+    1000,
+    "Interval between assignment updates of a consumer group.",
+    {
+      ...dynamic,
+      min: 0,
+      inert: atOnce,
+    },
+  ),
   ...rows(atOnce, [
     [
       "int",
       "group.consumer.min.assignment.interval.ms",
       0,
-      "The shortest pause between two assignments that a consumer group may set.",
+      "Minimum assignment interval that a consumer group may set.",
       0,
     ],
     [
       "int",
       "group.consumer.max.assignment.interval.ms",
       15_000,
-      "The longest pause between two assignments that a consumer group may set.",
+      "Maximum assignment interval that a consumer group may set.",
       0,
     ],
   ]),
@@ -103,38 +115,44 @@ export const absentBrokerRows: readonly ConfigDefinition[] = [
       inert: noShareGroups,
     },
   ),
+  define("string", "errors.deadletterqueue.topic.name.prefix", "dlq.", "Prefix of the names of dead-letter topics.", {
+    ...dynamic,
+    inert: noShareGroups,
+  }),
   define(
-    "string",
-    "errors.deadletterqueue.topic.name.prefix",
-    "dlq.",
-    "Beginning of the names of dead-letter topics.",
+    "int",
+    "group.streams.assignment.interval.ms",
+    1000,
+    "Interval between assignment updates of a streams group.",
     {
       ...dynamic,
-      inert: noShareGroups,
+      min: 0,
+      inert: noStreamsGroups,
     },
   ),
-  define("int", "group.streams.assignment.interval.ms", 1000, "Pause between two assignments of a streams group.", {
-    ...dynamic,
-    min: 0,
-    inert: noStreamsGroups,
-  }),
-  define("list", "group.streams.rack.aware.assignment.tags", "", "Tags over which standby tasks are spread.", {
-    importance: "low",
-    inert: noStreamsGroups,
-  }),
+  define(
+    "list",
+    "group.streams.rack.aware.assignment.tags",
+    "",
+    "Client tags across which standby tasks are distributed.",
+    {
+      importance: "low",
+      inert: noStreamsGroups,
+    },
+  ),
   ...rows(noStreamsGroups, [
     [
       "int",
       "group.streams.min.assignment.interval.ms",
       0,
-      "The shortest pause between two assignments that a streams group may set.",
+      "Minimum assignment interval that a streams group may set.",
       0,
     ],
     [
       "int",
       "group.streams.max.assignment.interval.ms",
       15_000,
-      "The longest pause between two assignments that a streams group may set.",
+      "Maximum assignment interval that a streams group may set.",
       0,
     ],
     ["list", "group.streams.assignors", "sticky", "Assignors of streams groups; the first is the default."],
@@ -143,41 +161,30 @@ export const absentBrokerRows: readonly ConfigDefinition[] = [
       "int",
       "group.streams.min.heartbeat.interval.ms",
       5000,
-      "The shortest heartbeat interval that a streams group may set.",
+      "Minimum heartbeat interval that a streams group may set.",
       1,
     ],
     [
       "int",
       "group.streams.max.heartbeat.interval.ms",
       15_000,
-      "The longest heartbeat interval that a streams group may set.",
+      "Maximum heartbeat interval that a streams group may set.",
       1,
     ],
-    ["int", "group.streams.session.timeout.ms", 45_000, "Silence after which a member of a streams group is dead.", 1],
-    [
-      "int",
-      "group.streams.min.session.timeout.ms",
-      45_000,
-      "The shortest session timeout that a streams group may set.",
-      1,
-    ],
-    [
-      "int",
-      "group.streams.max.session.timeout.ms",
-      60_000,
-      "The longest session timeout that a streams group may set.",
-      1,
-    ],
+    ["int", "group.streams.session.timeout.ms", 45_000, "Session timeout for members of a streams group.", 1],
+    ["int", "group.streams.min.session.timeout.ms", 45_000, "Minimum session timeout that a streams group may set.", 1],
+    ["int", "group.streams.max.session.timeout.ms", 60_000, "Maximum session timeout that a streams group may set.", 1],
     ["int", "group.streams.initial.rebalance.delay.ms", 3000, "How long a new streams group waits for members.", 0],
-    ["int", "group.streams.max.size", INT_MAX, "The most members of a streams group.", 1],
-    ["int", "group.streams.num.standby.replicas", 0, "Standby replicas of each task of a streams group.", 0],
-    ["int", "group.streams.max.standby.replicas", 2, "The most standby replicas that a streams group may set.", 0],
+    ["int", "group.streams.max.size", INT_MAX, "Maximum number of members in a streams group.", 1],
+    ["int", "group.streams.num.standby.replicas", 0, "Number of standby replicas for each task of a streams group.", 0],
     [
-      "class",
-      "group.streams.topology.description.plugin.class",
-      null,
-      "Plug-in that keeps descriptions of topologies.",
+      "int",
+      "group.streams.max.standby.replicas",
+      2,
+      "Maximum number of standby replicas that a streams group may set.",
+      0,
     ],
+    ["class", "group.streams.topology.description.plugin.class", null, "Plugin that stores topology descriptions."],
   ]),
 ];
 
@@ -203,26 +210,54 @@ export const absentTopicRows: readonly ConfigDefinition[] = [
 ];
 
 export const absentGroupRows: readonly ConfigDefinition[] = [
-  define("int", "consumer.assignment.interval.ms", 1000, "Pause between two assignments of this consumer group.", {
-    min: 0,
-    synonyms: [{ key: "group.consumer.assignment.interval.ms", scale: 1 }],
-    inert: atOnce,
-  }),
+  define(
+    "int",
+    "consumer.assignment.interval.ms",
+    1000,
+    "Interval between assignment updates of this consumer group.",
+    {
+      min: 0,
+      synonyms: [{ key: "group.consumer.assignment.interval.ms", scale: 1 }],
+      inert: atOnce,
+    },
+  ),
   ...rows(noShareGroups, [
-    ["boolean", "errors.deadletterqueue.copy.record.enable", false, "Whether dead letters have the record itself."],
-    ["string", "errors.deadletterqueue.topic.name", "", "Topic for records that this share group gives up."],
-    ["boolean", "share.renew.acknowledge.enable", true, "Whether a member may hold a record for longer."],
+    [
+      "boolean",
+      "errors.deadletterqueue.copy.record.enable",
+      false,
+      "Whether a dead letter includes a copy of the original record.",
+    ],
+    [
+      "string",
+      "errors.deadletterqueue.topic.name",
+      "",
+      "Dead-letter topic for records that this share group cannot deliver.",
+    ],
+    ["boolean", "share.renew.acknowledge.enable", true, "Whether a member may renew its lock on a record."],
   ]),
   ...rows(noShareGroups, [
-    ["int", "share.assignment.interval.ms", 1000, "Pause between two assignments of this share group.", 0],
-    ["int", "share.delivery.count.limit", 5, "How often a share group gets a record that is not acknowledged.", 2],
-    ["int", "share.partition.max.record.locks", 2000, "Records of a partition that a share group may hold.", 100],
+    ["int", "share.assignment.interval.ms", 1000, "Interval between assignment updates of this share group.", 0],
+    [
+      "int",
+      "share.delivery.count.limit",
+      5,
+      "Maximum number of delivery attempts for a record in this share group.",
+      2,
+    ],
+    [
+      "int",
+      "share.partition.max.record.locks",
+      2000,
+      "Maximum number of record locks per partition for this share group.",
+      100,
+    ],
   ]).map(withBrokerKey),
-  define("string", "share.isolation.level", "read_uncommitted", "Whether a share group reads open transactions.", {
+  define("string", "share.isolation.level", "read_uncommitted", "Isolation level of this share group.", {
     allowed: ["read_committed", "read_uncommitted"],
     inert: noShareGroups,
   }),
-  define("list", "streams.rack.aware.assignment.tags", "", "Tags over which standby tasks are spread.", {
+  define("list", "streams.rack.aware.assignment.tags", "", "Client tags across which standby tasks are distributed.", {
     importance: "low",
     synonyms: [{ key: "group.streams.rack.aware.assignment.tags", scale: 1 }],
     inert: noStreamsGroups,
@@ -232,10 +267,10 @@ export const absentGroupRows: readonly ConfigDefinition[] = [
     inert: noStreamsGroups,
   }),
   ...rows(noStreamsGroups, [
-    ["int", "streams.assignment.interval.ms", 1000, "Pause between two assignments of this streams group.", 0],
+    ["int", "streams.assignment.interval.ms", 1000, "Interval between assignment updates of this streams group.", 0],
     ["int", "streams.heartbeat.interval.ms", 5000, "How often members of this streams group send heartbeats.", 1],
     ["int", "streams.initial.rebalance.delay.ms", 3000, "How long this streams group waits for its first members.", 0],
-    ["int", "streams.num.standby.replicas", 0, "Standby replicas of each task.", 0],
-    ["int", "streams.session.timeout.ms", 45_000, "Silence after which a member of this streams group is dead.", 1],
+    ["int", "streams.num.standby.replicas", 0, "Number of standby replicas for each task.", 0],
+    ["int", "streams.session.timeout.ms", 45_000, "Session timeout for members of this streams group.", 1],
   ]).map(withBrokerKey),
 ];

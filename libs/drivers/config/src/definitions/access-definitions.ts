@@ -23,14 +23,26 @@ export const accessRows: readonly ConfigDefinition[] = [
     "string",
     "authorizer.class.name",
     "",
-    `Who may do what: ${authorizers[0]} decides by ACLs; empty lets everybody do everything.`,
-    { importance: "low", check: javaClass(authorizers, `${authorizers[0]} decides by ACLs`) },
+    `The authorizer. ${authorizers[0]} enforces ACLs; if empty, all operations are allowed.`,
+    { importance: "low", check: javaClass(authorizers, `${authorizers[0]} enforces ACLs`) },
   ),
-  define("string", "super.users", "", "Users whom no ACL binds: User:admin, separated by semicolons.", {
-    onlyWhenSet: true,
-    check: principals,
-  }),
-  define("boolean", "allow.everyone.if.no.acl.found", false, "Whether everybody may use what no ACL covers.", {
-    onlyWhenSet: true,
-  }),
+  define(
+    "string",
+    "super.users",
+    "",
+    "Super users, who are exempt from ACLs, separated by semicolons, e.g. User:admin.",
+    {
+      onlyWhenSet: true,
+      check: principals,
+    },
+  ),
+  define(
+    "boolean",
+    "allow.everyone.if.no.acl.found",
+    false,
+    "Whether all users may access a resource that has no ACLs.",
+    {
+      onlyWhenSet: true,
+    },
+  ),
 ];

@@ -27,34 +27,52 @@ export const brokerClusterRows: readonly ConfigDefinition[] = [
     allowed: ["controller", "broker", "coordinator", "gateway"],
   }),
   define("string", "broker.rack", null, "The rack of this node; replicas of a partition are spread over racks."),
-  define("int", "initial.broker.registration.timeout.ms", 60_000, "How long a starting broker tries to register.", {
-    inert: "a node tries to register until it is stopped",
-  }),
-  define("int", "broker.heartbeat.interval.ms", 2000, "How often a node reports to the controller."),
-  define("int", "broker.session.timeout.ms", 9000, "Silence after which the controller fences a node."),
+  define(
+    "int",
+    "initial.broker.registration.timeout.ms",
+    60_000,
+    "How long a starting broker keeps trying to register with the controller.",
+    {
+      inert: "a node tries to register until it is stopped",
+    },
+  ),
+  define("int", "broker.heartbeat.interval.ms", 2000, "How often a node sends a heartbeat to the controller."),
+  define(
+    "int",
+    "broker.session.timeout.ms",
+    9000,
+    "Time without a heartbeat after which the controller fences a node.",
+  ),
   define(
     "boolean",
     "controlled.shutdown.enable",
     true,
-    "Whether a stopping broker first moves its leaders to other brokers.",
+    "Whether a broker moves its partition leadership to other brokers before it shuts down.",
   ),
   define(
     "list",
     "config.providers",
     "",
-    "Kafka's own providers for ${provider:path:key} in values: environment, files, directories.",
+    "Config providers that resolve ${provider:path:key} in values. Kafka's " +
+      "providers for environment variables, files and directories are built in.",
     { mode: "cluster-wide", ...low },
   ),
-  define("long", "server.max.startup.time.ms", "9223372036854775807", "How long a start may take.", {
+  define("long", "server.max.startup.time.ms", "9223372036854775807", "Maximum time that startup may take.", {
     min: 0,
-    inert: "a start may take any time",
+    inert: "startup has no time limit",
   }),
 
-  define("list", "controller.quorum.voters", "", "The controllers: id@host:port, separated by commas.", {
-    ...high,
-    check: voters,
-  }),
-  define("list", "controller.quorum.bootstrap.servers", "", "Addresses to find a quorum whose voters change.", {
+  define(
+    "list",
+    "controller.quorum.voters",
+    "",
+    "The voters of the controller quorum: id@host:port, separated by commas.",
+    {
+      ...high,
+      check: voters,
+    },
+  ),
+  define("list", "controller.quorum.bootstrap.servers", "", "Controller addresses used to discover a dynamic quorum.", {
     ...high,
     check: addresses,
   }),
@@ -62,43 +80,52 @@ export const brokerClusterRows: readonly ConfigDefinition[] = [
     "boolean",
     "controller.quorum.auto.join.enable",
     false,
-    "Whether a controller that is not a voter joins the quorum as soon as it has the log.",
+    "Whether a controller that is not a voter joins the quorum as soon as it has caught up with the metadata log.",
     low,
   ),
   define(
     "int",
     "controller.quorum.election.timeout.ms",
     1000,
-    "Time after which an election without a winner is repeated, plus a random part of as much again.",
+    "Time after which an election without a winner is repeated. A random delay of up to the same length is added.",
     high,
   ),
   define(
     "int",
     "controller.quorum.fetch.timeout.ms",
     2000,
-    "Silence after which a controller gives up its leader and starts an election; some do so after half of it.",
+    "Time without contact with the leader after which a controller starts " +
+      "an election; some controllers start after half this time.",
     high,
   ),
-  define("int", "controller.quorum.election.backoff.max.ms", 1000, "The longest wait between two elections.", {
+  define("int", "controller.quorum.election.backoff.max.ms", 1000, "Maximum backoff between two elections.", {
     ...high,
-    inert: "controller.quorum.election.timeout.ms is the pause between two elections",
+    inert: "controller.quorum.election.timeout.ms is the interval between two elections",
   }),
   define(
     "int",
     "controller.quorum.append.linger.ms",
     25,
-    "How long the quorum's leader collects records before it writes.",
-    { inert: "records are written at once, and those that arrive during a write share the next one" },
+    "How long the quorum leader accumulates records before writing them.",
+    {
+      inert: "records are written immediately, and records that arrive during a write are batched into the next write",
+    },
   ),
-  define("int", "controller.quorum.request.timeout.ms", 2000, "How long a request within the quorum may take.", {
-    inert: "a lost message is repeated with the next heartbeat",
+  define("int", "controller.quorum.request.timeout.ms", 2000, "Timeout for requests within the controller quorum.", {
+    inert: "a lost message is resent with the next heartbeat",
   }),
-  define("int", "controller.quorum.retry.backoff.ms", 20, "Pause before a request within the quorum is repeated.", {
-    ...low,
-    inert: "a lost message is repeated with the next heartbeat",
-  }),
-  define("int", "controller.socket.timeout.ms", 30_000, "How long a request to the controller may take.", {
-    inert: "requests between nodes have time limits of their own, 1 to 10 seconds",
+  define(
+    "int",
+    "controller.quorum.retry.backoff.ms",
+    20,
+    "Backoff before a request within the controller quorum is retried.",
+    {
+      ...low,
+      inert: "a lost message is resent with the next heartbeat",
+    },
+  ),
+  define("int", "controller.socket.timeout.ms", 30_000, "Timeout for requests to the controller.", {
+    inert: "requests between nodes have fixed timeouts of 1 to 10 seconds",
   }),
   define("string", "metadata.log.dir", null, "Directory of the metadata log; default: the first of log.dirs.", {
     ...high,
@@ -107,22 +134,22 @@ export const brokerClusterRows: readonly ConfigDefinition[] = [
       { key: "log.dir", scale: 1 },
     ],
   }),
-  define("int", "metadata.log.segment.bytes", 16_777_216, "Size at which a segment of the metadata log is closed.", {
+  define("int", "metadata.log.segment.bytes", 16_777_216, "Size at which a segment of the metadata log is rolled.", {
     ...high,
     min: 12,
   }),
-  define("long", "metadata.log.segment.ms", 604_800_000, "Age at which a segment of the metadata log is closed.", {
+  define("long", "metadata.log.segment.ms", 604_800_000, "Age at which a segment of the metadata log is rolled.", {
     ...high,
-    inert: "only its size closes a segment",
+    inert: "segments are rolled by size only",
   }),
   define(
     "long",
     "metadata.log.max.record.bytes.between.snapshots",
     20_971_520,
-    "Bytes of metadata log after which a snapshot is taken.",
+    "Number of bytes written to the metadata log after which a snapshot is taken.",
     { ...high, min: 1 },
   ),
-  define("long", "metadata.log.max.snapshot.interval.ms", 3_600_000, "Time after which a snapshot is taken.", {
+  define("long", "metadata.log.max.snapshot.interval.ms", 3_600_000, "Maximum time between metadata snapshots.", {
     ...high,
     min: 0,
   }),
@@ -130,52 +157,76 @@ export const brokerClusterRows: readonly ConfigDefinition[] = [
     "long",
     "metadata.max.retention.bytes",
     104_857_600,
-    "Size of metadata log and snapshots above which the oldest are deleted.",
+    "Total size of the metadata log and snapshots above which the oldest are deleted.",
     { ...high, inert: "the log is deleted as soon as a snapshot covers it" },
   ),
-  define("long", "metadata.max.retention.ms", 604_800_000, "Age at which metadata log and snapshots are deleted.", {
-    ...high,
-    inert: "the log is deleted as soon as a snapshot covers it",
-  }),
+  define(
+    "long",
+    "metadata.max.retention.ms",
+    604_800_000,
+    "Age at which metadata log segments and snapshots are deleted.",
+    {
+      ...high,
+      inert: "the log is deleted as soon as a snapshot covers it",
+    },
+  ),
   define(
     "int",
     "metadata.max.idle.interval.ms",
     500,
-    "How often an idle leader of the quorum writes, as a sign of life; 0 for never.",
+    "How often an idle quorum leader writes a no-op record; 0 disables it.",
     { ...low, min: 0, inert: "the leader sends heartbeats instead" },
   ),
 
-  define("long", "replica.lag.time.max.ms", 30_000, "How long a follower may lag before it leaves the ISR.", high),
-  define("int", "replica.socket.timeout.ms", 30_000, "How long a follower's read may take.", {
+  define(
+    "long",
+    "replica.lag.time.max.ms",
+    30_000,
+    "How long a follower may lag before it is removed from the ISR.",
+    high,
+  ),
+  define("int", "replica.socket.timeout.ms", 30_000, "Timeout for a follower's fetch request.", {
     ...high,
-    inert: "a read may take 10 seconds longer than replica.fetch.wait.max.ms",
+    inert: "a fetch times out 10 seconds after replica.fetch.wait.max.ms",
   }),
   define("int", "replica.socket.receive.buffer.bytes", 65_536, "SO_RCVBUF of followers' connections.", {
     ...high,
-    inert: "roles reach each other through gRPC",
+    inert: "roles communicate over gRPC",
   }),
-  define("int", "replica.fetch.max.bytes", 1_048_576, "Bytes of one partition that a follower reads at a time.", {
+  define("int", "replica.fetch.max.bytes", 1_048_576, "Maximum number of bytes per partition in a follower's fetch.", {
     min: 0,
   }),
-  define("int", "replica.fetch.wait.max.ms", 500, "How long a follower's read waits for new records.", high),
-  define("int", "replica.fetch.min.bytes", 1, "Bytes that a follower's read waits for.", high),
-  define("int", "replica.fetch.backoff.ms", 1000, "Pause before a failed read is repeated.", { min: 0 }),
+  define("int", "replica.fetch.wait.max.ms", 500, "Maximum time that a follower's fetch waits for new records.", high),
+  define("int", "replica.fetch.min.bytes", 1, "Minimum number of bytes that a follower's fetch waits for.", high),
+  define("int", "replica.fetch.backoff.ms", 1000, "Backoff before a failed fetch is retried.", { min: 0 }),
   define("int", "replica.fetch.response.max.bytes", 10_485_760, "Maximum size of a fetch response to a follower.", {
     min: 0,
   }),
-  define("int", "num.replica.fetchers", 1, "Readers that a follower has for each leader.", {
+  define("int", "num.replica.fetchers", 1, "Number of replica fetchers for each source broker.", {
     ...high,
     mode: "cluster-wide",
     min: 1,
-    inert: "one reader for each leader reads all its partitions",
+    inert: "one fetcher for each source broker replicates all its partitions",
   }),
-  define("long", "replica.high.watermark.checkpoint.interval.ms", 5000, "How often high watermarks are saved.", high),
-  define("string", "replica.selector.class", null, "How a replica near the consumer is chosen.", {
-    check: (value) =>
-      value === "" || /(^|\.)(RackAwareReplicaSelector|LeaderSelector)$/.test(value)
-        ? undefined
-        : `"${value}" is not org.apache.kafka.common.replica.RackAwareReplicaSelector or LeaderSelector`,
-  }),
+  define(
+    "long",
+    "replica.high.watermark.checkpoint.interval.ms",
+    5000,
+    "How often high watermarks are checkpointed to disk.",
+    high,
+  ),
+  define(
+    "string",
+    "replica.selector.class",
+    null,
+    "The selector that chooses a preferred read replica for a consumer (follower fetching).",
+    {
+      check: (value) =>
+        value === "" || /(^|\.)(RackAwareReplicaSelector|LeaderSelector)$/.test(value)
+          ? undefined
+          : `"${value}" is not org.apache.kafka.common.replica.RackAwareReplicaSelector or LeaderSelector`,
+    },
+  ),
   define(
     "boolean",
     "auto.leader.rebalance.enable",
@@ -183,22 +234,28 @@ export const brokerClusterRows: readonly ConfigDefinition[] = [
     "Whether leadership returns to preferred replicas automatically.",
     high,
   ),
-  define("long", "leader.imbalance.check.interval.seconds", 300, "How often leadership is checked for balance.", {
-    ...high,
-    min: 1,
-  }),
+  define(
+    "long",
+    "leader.imbalance.check.interval.seconds",
+    300,
+    "How often the controller checks for leader imbalance.",
+    {
+      ...high,
+      min: 1,
+    },
+  ),
   define(
     "int",
     "leader.imbalance.per.broker.percentage",
     10,
-    "Share of a broker's preferred partitions that may have another leader before leadership returns.",
+    "Percentage of a broker's preferred partitions that may have another leader before leadership is rebalanced.",
     { ...high, min: 0, max: 100 },
   ),
   define(
     "long",
     "unclean.leader.election.interval.ms",
     300_000,
-    "How often the controller looks for partitions to elect uncleanly.",
+    "How often the controller checks for partitions that need an unclean leader election.",
     { min: 1 },
   ),
 ];

@@ -3,7 +3,7 @@ import { define, LONG_MAX, type ConfigDefinition } from "./definition";
 const dynamic = { mode: "cluster-wide" } as const;
 const high = { importance: "high" } as const;
 const oneThread = "one thread does this work";
-const notTiered = "there is no tiered storage";
+const notTiered = "tiered storage is not supported";
 
 /** Keys about topics and their logs. Source: ServerLogConfigs, CleanerConfig, KafkaConfig. */
 export const brokerLogRows: readonly ConfigDefinition[] = [
@@ -11,27 +11,33 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "boolean",
     "auto.create.topics.enable",
     true,
-    "Whether a missing topic is created when a client asks for it.",
+    "Whether a missing topic is created automatically when a client requests it.",
     high,
   ),
   define("boolean", "delete.topic.enable", true, "Whether topics can be deleted.", high),
-  define("int", "num.partitions", 1, "Partitions of a topic that is created without a number.", { min: 1 }),
-  define("int", "default.replication.factor", 1, "Replicas of a topic that is created without a number.", {
+  define("int", "num.partitions", 1, "Default number of partitions for new topics.", { min: 1 }),
+  define("int", "default.replication.factor", 1, "Default replication factor for new topics.", {
     min: 1,
   }),
-  define("list", "log.dir", "data", "Directory of the data if log.dirs is not set.", high),
-  define("list", "log.dirs", null, "Directories of the data, separated by commas; partitions are spread over them.", {
-    ...high,
-    synonyms: [{ key: "log.dir", scale: 1 }],
-  }),
+  define("list", "log.dir", "data", "The log directory, if log.dirs is not set.", high),
+  define(
+    "list",
+    "log.dirs",
+    null,
+    "The log directories, separated by commas; partitions are distributed across them.",
+    {
+      ...high,
+      synonyms: [{ key: "log.dir", scale: 1 }],
+    },
+  ),
   define(
     "long",
     "log.dir.failure.timeout.ms",
     30_000,
-    "How long a broker continues if it cannot report a failed directory to the controller.",
-    { min: 1, importance: "low", inert: "a broker goes on, and reports the directory as soon as it can" },
+    "How long a broker keeps running if it cannot report a failed log directory to the controller.",
+    { min: 1, importance: "low", inert: "a broker keeps running, and reports the directory as soon as it can" },
   ),
-  define("list", "log.cleanup.policy", "delete", "Default of cleanup.policy: delete, compact, both or nothing.", {
+  define("list", "log.cleanup.policy", "delete", "Default cleanup.policy: delete, compact, both, or empty.", {
     ...dynamic,
     allowed: ["compact", "delete"],
   }),
@@ -39,28 +45,40 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "string",
     "compression.type",
     "producer",
-    "Default of compression.type: the codec that batches are stored with.",
+    "Default compression.type: the codec with which batches are stored.",
     {
       ...dynamic,
       ...high,
       allowed: ["uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"],
     },
   ),
-  define("int", "compression.gzip.level", -1, "Default level of gzip if the broker compresses, 1 to 9 or -1.", {
-    ...dynamic,
-    check: (value) => (value === "-1" || /^[1-9]$/.test(value) ? undefined : `${value} is not 1 to 9 nor -1`),
-  }),
-  define("int", "compression.lz4.level", 9, "Default level of lz4 if the broker compresses; 9 is the fast one.", {
-    ...dynamic,
-    min: 1,
-    max: 17,
-  }),
-  define("int", "compression.zstd.level", 3, "Default level of zstd if the broker compresses.", {
+  define(
+    "int",
+    "compression.gzip.level",
+    -1,
+    "Default gzip compression level when the broker compresses: 1 to 9, or -1.",
+    {
+      ...dynamic,
+      check: (value) => (value === "-1" || /^[1-9]$/.test(value) ? undefined : `${value} is not 1 to 9 nor -1`),
+    },
+  ),
+  define(
+    "int",
+    "compression.lz4.level",
+    9,
+    "Default lz4 compression level when the broker compresses; 9 selects the fast compressor.",
+    {
+      ...dynamic,
+      min: 1,
+      max: 17,
+    },
+  ),
+  define("int", "compression.zstd.level", 3, "Default zstd compression level when the broker compresses.", {
     ...dynamic,
     min: -131_072,
     max: 22,
   }),
-  define("int", "message.max.bytes", 1_048_588, "Default size of the largest batch, measured compressed.", {
+  define("int", "message.max.bytes", 1_048_588, "Default maximum size of a record batch, after compression.", {
     ...dynamic,
     ...high,
     min: 0,
@@ -69,17 +87,18 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "int",
     "max.decompressed.message.bytes",
     2_147_483_639,
-    "Default size of the largest record in a compressed batch, decompressed.",
+    "Default maximum decompressed size of a record in a compressed batch.",
     { ...dynamic, min: 1, max: 2_147_483_639 },
   ),
   define(
     "int",
     "moldau.max.decompressed.batch.bytes",
     268_435_456,
-    "Size of the largest batch that a broker decompresses: for a topic's own codec, keys, compaction and searches by time.",
+    "Maximum decompressed size of a batch that a broker has to decompress: to " +
+      "recompress it, validate keys, compact it or search it by timestamp.",
     { min: 1_048_576, max: 1_073_741_824 },
   ),
-  define("int", "min.insync.replicas", 1, "Default number of in-sync replicas that acks=all needs.", {
+  define("int", "min.insync.replicas", 1, "Default minimum number of in-sync replicas for a write with acks=all.", {
     ...dynamic,
     ...high,
     min: 1,
@@ -88,7 +107,7 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "boolean",
     "unclean.leader.election.enable",
     false,
-    "Default of whether a replica outside the ISR may become leader if no other is left.",
+    "Whether, by default, a replica outside the ISR may be elected leader when no in-sync replica is available.",
     { ...dynamic, ...high },
   ),
   define("string", "log.message.timestamp.type", "CreateTime", "Default of message.timestamp.type.", {
@@ -99,18 +118,18 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "long",
     "log.message.timestamp.before.max.ms",
     LONG_MAX,
-    "Default of how far behind the broker's clock timestamps may be.",
+    "Default limit on how far a record's timestamp may be behind the broker's clock.",
     { ...dynamic, min: 0 },
   ),
   define(
     "long",
     "log.message.timestamp.after.max.ms",
     3_600_000,
-    "Default of how far ahead of the broker's clock timestamps may be.",
+    "Default limit on how far a record's timestamp may be ahead of the broker's clock.",
     { ...dynamic, min: 0 },
   ),
 
-  define("int", "log.segment.bytes", 1_073_741_824, "Default size at which a segment is closed.", {
+  define("int", "log.segment.bytes", 1_073_741_824, "Default size at which a segment is rolled.", {
     ...dynamic,
     ...high,
     min: 14,
@@ -119,7 +138,7 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "long",
     "log.roll.ms",
     null,
-    "Default age at which a segment is closed; takes precedence over log.roll.hours.",
+    "Default age at which a segment is rolled; takes precedence over log.roll.hours.",
     {
       ...dynamic,
       ...high,
@@ -127,15 +146,15 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
       synonyms: [{ key: "log.roll.hours", scale: 3_600_000 }],
     },
   ),
-  define("int", "log.roll.hours", 168, "Default age at which a segment is closed.", { ...high, min: 1 }),
+  define("int", "log.roll.hours", 168, "Default age at which a segment is rolled.", { ...high, min: 1 }),
   define(
     "long",
     "log.roll.jitter.ms",
     null,
-    "Default random time by which a segment closes earlier; takes precedence over log.roll.jitter.hours.",
+    "Default maximum jitter subtracted from the segment roll time; takes precedence over log.roll.jitter.hours.",
     { ...dynamic, ...high, min: 0, synonyms: [{ key: "log.roll.jitter.hours", scale: 3_600_000 }] },
   ),
-  define("int", "log.roll.jitter.hours", 0, "Default random time by which a segment closes earlier.", {
+  define("int", "log.roll.jitter.hours", 0, "Default maximum jitter subtracted from the segment roll time.", {
     ...high,
     min: 0,
   }),
@@ -143,7 +162,7 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "long",
     "log.retention.ms",
     null,
-    "Default age at which segments are deleted; takes precedence over minutes and hours; -1 for never.",
+    "Default retention time; takes precedence over log.retention.minutes and log.retention.hours; -1 for no limit.",
     {
       ...dynamic,
       ...high,
@@ -154,18 +173,15 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
       ],
     },
   ),
-  define(
-    "int",
-    "log.retention.minutes",
-    null,
-    "Default age at which segments are deleted; takes precedence over hours.",
-    {
-      ...high,
-      min: -1,
-      synonyms: [{ key: "log.retention.hours", scale: 60 }],
-    },
-  ),
-  define("int", "log.retention.hours", 168, "Default age at which segments are deleted.", { ...high, min: -1 }),
+  define("int", "log.retention.minutes", null, "Default retention time; takes precedence over log.retention.hours.", {
+    ...high,
+    min: -1,
+    synonyms: [{ key: "log.retention.hours", scale: 60 }],
+  }),
+  define("int", "log.retention.hours", 168, "Default retention time, after which segments are deleted.", {
+    ...high,
+    min: -1,
+  }),
   define(
     "long",
     "log.retention.bytes",
@@ -173,18 +189,24 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "Default size of a partition above which its oldest segments are deleted; -1 for no limit.",
     { ...dynamic, ...high, min: -1 },
   ),
-  define("long", "log.retention.check.interval.ms", 300_000, "How often to look for segments to delete.", {
-    min: 1,
-  }),
-  define("int", "log.index.size.max.bytes", 10_485_760, "Default largest size of a segment's index files.", {
+  define(
+    "long",
+    "log.retention.check.interval.ms",
+    300_000,
+    "How often to check for segments that retention should delete.",
+    {
+      min: 1,
+    },
+  ),
+  define("int", "log.index.size.max.bytes", 10_485_760, "Default maximum size of a segment's index files.", {
     ...dynamic,
     min: 4,
   }),
-  define("int", "log.index.interval.bytes", 4096, "Default bytes of log between two entries of the offset index.", {
+  define("int", "log.index.interval.bytes", 4096, "Default number of bytes between two entries of the offset index.", {
     ...dynamic,
     min: 0,
   }),
-  define("boolean", "log.preallocate", false, "Default of whether a new segment's file is allocated at full size.", {
+  define("boolean", "log.preallocate", false, "Whether, by default, the file of a new segment is preallocated.", {
     ...dynamic,
     inert: "files grow as they are written",
   }),
@@ -199,10 +221,10 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "long",
     "log.flush.interval.messages",
     LONG_MAX,
-    "Default number of records after which a log is synced to disk.",
+    "Default number of records after which a log is flushed to disk.",
     { ...dynamic, ...high, min: 1 },
   ),
-  define("long", "log.flush.interval.ms", null, "Default time after which written records are synced to disk.", {
+  define("long", "log.flush.interval.ms", null, "Default time after which written records are flushed to disk.", {
     ...dynamic,
     ...high,
     min: 0,
@@ -212,74 +234,110 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "long",
     "log.flush.scheduler.interval.ms",
     LONG_MAX,
-    "How often to look for logs that must be synced to disk.",
+    "How often to check for logs that must be flushed to disk.",
     high,
   ),
-  define("int", "log.flush.offset.checkpoint.interval.ms", 60_000, "How often recovery points are saved.", {
-    ...high,
-    min: 0,
-    inert: "replica.high.watermark.checkpoint.interval.ms holds for all checkpoints",
-  }),
-  define("int", "log.flush.start.offset.checkpoint.interval.ms", 60_000, "How often log start offsets are saved.", {
-    ...high,
-    min: 0,
-    inert: "replica.high.watermark.checkpoint.interval.ms holds for all checkpoints",
-  }),
+  define(
+    "int",
+    "log.flush.offset.checkpoint.interval.ms",
+    60_000,
+    "How often recovery points are checkpointed to disk.",
+    {
+      ...high,
+      min: 0,
+      inert: "replica.high.watermark.checkpoint.interval.ms applies to all checkpoints",
+    },
+  ),
+  define(
+    "int",
+    "log.flush.start.offset.checkpoint.interval.ms",
+    60_000,
+    "How often log start offsets are checkpointed to disk.",
+    {
+      ...high,
+      min: 0,
+      inert: "replica.high.watermark.checkpoint.interval.ms applies to all checkpoints",
+    },
+  ),
   define(
     "int",
     "num.recovery.threads.per.data.dir",
     2,
-    "Logs of one directory that are opened at the same time at start and stop.",
+    "Number of logs per directory that are processed concurrently at startup and shutdown.",
     { ...dynamic, ...high, min: 1 },
   ),
-  define("int", "num.replica.alter.log.dirs.threads", null, "Threads that move replicas between directories.", {
-    ...high,
-    inert: oneThread,
-  }),
-  define("int", "background.threads", 10, "Threads for background work.", {
+  define(
+    "int",
+    "num.replica.alter.log.dirs.threads",
+    null,
+    "Number of threads that move replicas between log directories.",
+    {
+      ...high,
+      inert: oneThread,
+    },
+  ),
+  define("int", "background.threads", 10, "Number of threads for background tasks.", {
     ...dynamic,
     ...high,
     min: 1,
     inert: oneThread,
   }),
 
-  define("boolean", "log.cleaner.enable", true, "Whether compacted topics are compacted."),
-  define("int", "log.cleaner.threads", 1, "Logs that are compacted at the same time.", { ...dynamic, min: 0 }),
+  define("boolean", "log.cleaner.enable", true, "Whether the log cleaner runs, which compacted topics require."),
+  define("int", "log.cleaner.threads", 1, "Number of logs that are compacted concurrently.", { ...dynamic, min: 0 }),
   define(
     "double",
     "log.cleaner.io.max.bytes.per.second",
     "1.7976931348623157E308",
-    "The most bytes per second that compaction reads and writes.",
+    "Maximum number of bytes per second that the log cleaner reads and writes.",
     dynamic,
   ),
   define(
     "long",
     "log.cleaner.dedupe.buffer.size",
     134_217_728,
-    "Memory for the keys of one round of compaction.",
+    "Memory for the log cleaner's deduplication buffer.",
     dynamic,
   ),
-  define("int", "log.cleaner.io.buffer.size", 524_288, "Memory for reading and writing during compaction.", {
-    ...dynamic,
-    min: 0,
-  }),
-  define("double", "log.cleaner.io.buffer.load.factor", 0.9, "How full the table of keys may become.", dynamic),
-  define("long", "log.cleaner.backoff.ms", 15_000, "How long the cleaner pauses if there is nothing to compact.", {
+  define("int", "log.cleaner.io.buffer.size", 524_288, "Memory for the log cleaner's I/O buffers.", {
     ...dynamic,
     min: 0,
   }),
   define(
     "double",
+    "log.cleaner.io.buffer.load.factor",
+    0.9,
+    "Maximum load factor of the log cleaner's deduplication buffer.",
+    dynamic,
+  ),
+  define(
+    "long",
+    "log.cleaner.backoff.ms",
+    15_000,
+    "How long the log cleaner sleeps when there is nothing to compact.",
+    {
+      ...dynamic,
+      min: 0,
+    },
+  ),
+  define(
+    "double",
     "log.cleaner.min.cleanable.ratio",
     0.5,
-    "Default share of a log that must be dirty before it is compacted.",
+    "Default minimum dirty ratio at which a log is eligible for compaction.",
     { ...dynamic, min: 0, max: 1 },
   ),
-  define("long", "log.cleaner.delete.retention.ms", 86_400_000, "Default time that compacted topics keep tombstones.", {
-    ...dynamic,
-    min: 0,
-  }),
-  define("long", "log.cleaner.min.compaction.lag.ms", 0, "Default of the shortest time before a record is compacted.", {
+  define(
+    "long",
+    "log.cleaner.delete.retention.ms",
+    86_400_000,
+    "Default retention time for tombstones in compacted topics.",
+    {
+      ...dynamic,
+      min: 0,
+    },
+  ),
+  define("long", "log.cleaner.min.compaction.lag.ms", 0, "Default minimum time that a record remains uncompacted.", {
     ...dynamic,
     min: 0,
   }),
@@ -287,7 +345,7 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "long",
     "log.cleaner.max.compaction.lag.ms",
     LONG_MAX,
-    "Default of the longest time before a record is compacted.",
+    "Default maximum time that a record remains ineligible for compaction.",
     { ...dynamic, min: 1 },
   ),
   define("long", "log.local.retention.ms", -2, "Default of local.retention.ms.", {
@@ -300,16 +358,22 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     min: -2,
     inert: notTiered,
   }),
-  define("int", "producer.id.expiration.ms", 86_400_000, "How long a partition remembers an inactive producer.", {
-    ...dynamic,
-    min: 1,
-    importance: "low",
-  }),
+  define(
+    "int",
+    "producer.id.expiration.ms",
+    86_400_000,
+    "Time after which a partition expires an inactive producer id.",
+    {
+      ...dynamic,
+      min: 1,
+      importance: "low",
+    },
+  ),
   define(
     "int",
     "producer.id.expiration.check.interval.ms",
     600_000,
-    "How often partitions look for expired producers.",
+    "How often partitions check for expired producer ids.",
     { min: 1, importance: "low" },
   ),
 ];

@@ -31,14 +31,20 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     "list",
     "listeners",
     "PLAINTEXT://:9092",
-    "Where this node listens: NAME://host:port, separated by commas. The one named RPC is for the other roles.",
+    "The listeners of this node: NAME://host:port, separated by commas. The listener named RPC is for other nodes.",
     { ...high, ...perBroker, check: listeners },
   ),
-  define("list", "advertised.listeners", null, "Addresses that clients are given, if they differ from listeners.", {
-    ...high,
-    check: listeners,
-    synonyms: [{ key: "listeners", scale: 1 }],
-  }),
+  define(
+    "list",
+    "advertised.listeners",
+    null,
+    "The addresses that are advertised to clients, if they differ from listeners.",
+    {
+      ...high,
+      check: listeners,
+      synonyms: [{ key: "listeners", scale: 1 }],
+    },
+  ),
   define(
     "string",
     "listener.security.protocol.map",
@@ -50,28 +56,29 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     "string",
     "inter.broker.listener.name",
     null,
-    "Listener that Kafka's brokers use between them; here the one with max.connections of its own. Nodes reach each other through the RPC listener, with certificates of their own.",
+    "Kafka's inter-broker listener. In Moldau it only selects the listener with a separate " +
+      "max.connections limit; nodes communicate through the RPC listener, with node certificates.",
   ),
   define(
     "string",
     "security.inter.broker.protocol",
     "PLAINTEXT",
-    "Security protocol that Kafka's brokers use between them.",
+    "Security protocol for communication between Kafka brokers.",
     {
       allowed: ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"],
-      inert: "nodes reach each other through the RPC listener, with certificates of their own",
+      inert: "nodes communicate through the RPC listener, with node certificates",
     },
   ),
   define(
     "list",
     "controller.listener.names",
     null,
-    "Listeners for administrators of the controllers, by name; they serve no ordinary clients.",
+    "Names of the controller listeners, which serve admin clients but not producers or consumers.",
     high,
   ),
   define("list", "early.start.listeners", null, "Listeners that open before the broker is ready.", {
     ...high,
-    inert: "listeners open when they can serve",
+    inert: "listeners open when the node is ready to serve them",
   }),
   // 102,400 in Kafka. This much is still in the processor's cache when the client reads it, and needs half as many calls.
   define(
@@ -89,13 +96,13 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     ...high,
     min: -1,
   }),
-  define("int", "socket.request.max.bytes", 104_857_600, "Size of the largest request.", { ...high, min: 1 }),
-  define("int", "socket.listen.backlog.size", 50, "Connections that may wait to be accepted.", {
+  define("int", "socket.request.max.bytes", 104_857_600, "Maximum size of a request.", { ...high, min: 1 }),
+  define("int", "socket.listen.backlog.size", 50, "Maximum number of pending connections on a listener.", {
     min: 1,
-    inert: "1024 may wait, as far as the system allows it",
+    inert: "the backlog is 1024, or the system's limit if that is lower",
   }),
-  define("int", "max.connections", INT_MAX, "Client connections at the same time.", { ...dynamic, min: 0 }),
-  define("int", "max.connections.per.ip", INT_MAX, "Client connections at the same time from one address.", {
+  define("int", "max.connections", INT_MAX, "Maximum number of client connections.", { ...dynamic, min: 0 }),
+  define("int", "max.connections.per.ip", INT_MAX, "Maximum number of client connections from one IP address.", {
     ...dynamic,
     min: 0,
   }),
@@ -103,28 +110,33 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     "string",
     "max.connections.per.ip.overrides",
     "",
-    "Other limits for single addresses: address:count, separated by commas.",
+    "Per-address overrides of max.connections.per.ip: address:count, separated by commas.",
     { ...dynamic, check: perAddress },
   ),
-  define("int", "max.connection.creation.rate", INT_MAX, "New client connections a second.", { ...dynamic, min: 0 }),
+  define("int", "max.connection.creation.rate", INT_MAX, "Maximum number of new client connections per second.", {
+    ...dynamic,
+    min: 0,
+  }),
   define(
     "long",
     "connections.max.idle.ms",
     600_000,
-    "Idle time after which a client connection is closed; negative for never.",
+    "Idle time after which a client connection is closed; a negative value disables the timeout.",
   ),
   define(
     "long",
     "moldau.connection.max.age.ms",
     900_000,
-    "Standalone gateways (moldau.advertise=ports or sni) close a client's connection at about this age, between two requests, so that " +
-      "clients spread over the available gateways; negative for never.",
+    "Standalone gateways (moldau.advertise=ports or sni) close a client's " +
+      "connection at about this age, between two requests, so that clients spread " +
+      "over the available gateways; a negative value disables this.",
   ),
   define(
     "boolean",
     "moldau.bulk.lane.enable",
     true,
-    "Whether large records travel between this node and others on a second connection to the same port, which takes less CPU than gRPC. Both ends must allow it.",
+    "Whether large record batches travel between nodes on a second connection to the same " +
+      "port (the bulk lane), which uses less CPU than gRPC. Both nodes must enable it.",
   ),
   define(
     "long",
@@ -144,7 +156,8 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     "int",
     "moldau.tls.max.handshake.rate",
     300,
-    "TLS handshakes that may begin in a second. Further clients wait, so that connected ones are not slowed when many come at once.",
+    "Maximum number of TLS handshakes started per second. Additional clients wait, so " +
+      "that a burst of new connections does not slow down existing clients.",
     { min: 1 },
   ),
   define(
@@ -163,45 +176,65 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
       min: 0,
     },
   ),
-  define("int", "queued.max.requests", 500, "Requests that Kafka's network threads queue for its request threads.", {
-    ...high,
-    min: 1,
-    inert: "requests are handled as they are read; queued.max.request.bytes bounds their memory",
-  }),
+  define(
+    "int",
+    "queued.max.requests",
+    500,
+    "Maximum number of requests that Kafka's network threads queue for its I/O threads.",
+    {
+      ...high,
+      min: 1,
+      inert: "requests are handled as they are read; queued.max.request.bytes bounds their memory",
+    },
+  ),
   define(
     "long",
     "queued.max.request.bytes",
     -1,
     "Memory limit for client requests in progress and unread responses; above it, new requests wait. -1 for 268435456.",
   ),
-  define("int", "num.network.threads", 3, "Threads for the network.", {
+  define("int", "num.network.threads", 3, "Number of network threads.", {
     ...dynamic,
     ...high,
     min: 1,
     inert: oneThread,
   }),
-  define("int", "num.io.threads", 8, "Threads for requests.", { ...dynamic, ...high, min: 1, inert: oneThread }),
+  define("int", "num.io.threads", 8, "Number of request handler threads.", {
+    ...dynamic,
+    ...high,
+    min: 1,
+    inert: oneThread,
+  }),
   define(
     "int",
     "request.timeout.ms",
     30_000,
-    "Upper limit of add.partitions.to.txn.retry.backoff.max.ms. Other requests between nodes have time limits of their own, 1 to 10 seconds.",
+    "Upper limit of add.partitions.to.txn.retry.backoff.max.ms. Other " +
+      "requests between nodes have fixed timeouts of 1 to 10 seconds.",
     high,
   ),
   define(
     "long",
     "socket.connection.setup.timeout.ms",
     3000,
-    "How long connecting to another node may take. Kafka's default is 10000; with less, nodes reconnect sooner. Zero or less selects the default.",
+    "Timeout for connecting to another node. Kafka's default is 10000; a lower " +
+      "value lets nodes reconnect sooner. Zero or less selects the default.",
   ),
   define(
     "long",
     "socket.connection.setup.timeout.max.ms",
     3000,
-    "The longest setup timeout after repeated failures. Kafka's default is 30000. Zero or less selects the default.",
+    "Maximum connection setup timeout after repeated failures. Kafka's " +
+      "default is 30000. Zero or less selects the default.",
   ),
   define("int", "fetch.max.bytes", 57_671_680, "Maximum size of a Fetch response.", { min: 1024 }),
-  define("int", "max.incremental.fetch.session.cache.slots", 1000, "Fetch sessions that a node keeps.", { min: 0 }),
+  define(
+    "int",
+    "max.incremental.fetch.session.cache.slots",
+    1000,
+    "Maximum number of fetch sessions that a node caches.",
+    { min: 0 },
+  ),
   define(
     "int",
     "max.request.partition.size.limit",
@@ -209,58 +242,82 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     "Maximum number of partitions in a DescribeTopicPartitions response.",
     { min: 1 },
   ),
-  define("int", "fetch.purgatory.purge.interval.requests", 1000, "How often Kafka purges its waiting fetches.", {
-    inert: "waits are removed when they end",
+  define("int", "fetch.purgatory.purge.interval.requests", 1000, "Purge interval of Kafka's fetch request purgatory.", {
+    inert: "delayed requests are removed as soon as they complete",
   }),
   define(
     "int",
     "producer.purgatory.purge.interval.requests",
     1000,
-    "How often Kafka purges its waiting produce requests.",
+    "Purge interval of Kafka's produce request purgatory.",
     {
-      inert: "waits are removed when they end",
+      inert: "delayed requests are removed as soon as they complete",
     },
   ),
   define(
     "int",
     "delete.records.purgatory.purge.interval.requests",
     1,
-    "How often Kafka purges its waiting deletions.",
-    { inert: "waits are removed when they end" },
+    "Purge interval of Kafka's DeleteRecords request purgatory.",
+    { inert: "delayed requests are removed as soon as they complete" },
   ),
 
-  define("int", "quota.window.num", 11, "Samples that client quotas are measured over.", { ...low, min: 1 }),
-  define("int", "quota.window.size.seconds", 1, "Length of one sample of client quotas.", { ...low, min: 1 }),
-  define("int", "controller.quota.window.num", 11, "Samples that the quota on cluster changes is measured over.", {
+  define("int", "quota.window.num", 11, "Number of samples over which client quotas are measured.", { ...low, min: 1 }),
+  define("int", "quota.window.size.seconds", 1, "Duration of each sample for client quotas.", { ...low, min: 1 }),
+  define(
+    "int",
+    "controller.quota.window.num",
+    11,
+    "Number of samples over which controller mutation quotas are measured.",
+    {
+      ...low,
+      min: 1,
+    },
+  ),
+  define("int", "controller.quota.window.size.seconds", 1, "Duration of each sample for controller mutation quotas.", {
     ...low,
     min: 1,
   }),
-  define("int", "controller.quota.window.size.seconds", 1, "Length of one sample of the quota on cluster changes.", {
-    ...low,
-    min: 1,
-  }),
-  define("long", "leader.replication.throttled.rate", LONG_MAX, "Bytes per second sent to throttled replicas.", {
-    ...dynamic,
-    onlyWhenSet: true,
-    min: 0,
-  }),
-  define("long", "follower.replication.throttled.rate", LONG_MAX, "Bytes per second read for throttled replicas.", {
-    ...dynamic,
-    onlyWhenSet: true,
-    min: 0,
-  }),
+  define(
+    "long",
+    "leader.replication.throttled.rate",
+    LONG_MAX,
+    "Maximum number of bytes per second that a leader sends to throttled replicas.",
+    {
+      ...dynamic,
+      onlyWhenSet: true,
+      min: 0,
+    },
+  ),
+  define(
+    "long",
+    "follower.replication.throttled.rate",
+    LONG_MAX,
+    "Maximum number of bytes per second that a follower fetches for throttled replicas.",
+    {
+      ...dynamic,
+      onlyWhenSet: true,
+      min: 0,
+    },
+  ),
   define(
     "long",
     "replica.alter.log.dirs.io.max.bytes.per.second",
     LONG_MAX,
-    "The most bytes per second that are copied when replicas move between directories.",
+    "Maximum number of bytes per second that are copied when replicas move between log directories.",
     { ...dynamic, min: 0, onlyWhenSet: true },
   ),
-  define("int", "replication.quota.window.num", 11, "Samples that replication throttles are measured over.", {
-    ...low,
-    min: 1,
-  }),
-  define("int", "replication.quota.window.size.seconds", 1, "Length of one sample of replication throttles.", {
+  define(
+    "int",
+    "replication.quota.window.num",
+    11,
+    "Number of samples over which replication throttles are measured.",
+    {
+      ...low,
+      min: 1,
+    },
+  ),
+  define("int", "replication.quota.window.size.seconds", 1, "Duration of each sample for replication throttles.", {
     ...low,
     min: 1,
   }),
@@ -268,14 +325,14 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     "int",
     "alter.log.dirs.replication.quota.window.num",
     11,
-    "Samples that throttles between directories are measured over.",
+    "Number of samples over which the throttle on moves between log directories is measured.",
     { ...low, min: 1 },
   ),
   define(
     "int",
     "alter.log.dirs.replication.quota.window.size.seconds",
     1,
-    "Length of one sample of throttles between directories.",
+    "Duration of each sample for the throttle on moves between log directories.",
     { ...low, min: 1 },
   ),
   define("list", "metric.reporters", "", "Kafka's metrics plug-ins.", {
@@ -283,21 +340,21 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     ...dynamic,
     inert: "metrics are at /metrics",
   }),
-  define("int", "metrics.num.samples", 2, "Samples that Kafka's metrics are computed over.", {
+  define("int", "metrics.num.samples", 2, "Number of samples over which Kafka's metrics are computed.", {
     ...low,
     min: 1,
     inert: "metrics are at /metrics",
   }),
-  define("long", "metrics.sample.window.ms", 30_000, "Length of one sample of Kafka's metrics.", {
+  define("long", "metrics.sample.window.ms", 30_000, "Duration of each sample for Kafka's metrics.", {
     ...low,
     min: 1,
     inert: "metrics are at /metrics",
   }),
-  define("string", "metrics.recording.level", "INFO", "Which of Kafka's metrics are recorded.", {
+  define("string", "metrics.recording.level", "INFO", "Recording level of Kafka's metrics.", {
     ...low,
     inert: "metrics are at /metrics",
   }),
-  define("int", "telemetry.max.bytes", 1_048_576, "Size of the largest report of a client's own metrics.", {
+  define("int", "telemetry.max.bytes", 1_048_576, "Maximum size of the metrics that a client pushes in one request.", {
     ...low,
     min: 1,
   }),

@@ -6,14 +6,17 @@ export const clusterSecurityRows: readonly ConfigDefinition[] = [
     "string",
     "moldau.cluster.certificates",
     "",
-    "Folder with this node's certificate for the other roles: tls.crt, tls.key, and ca.crt with the trusted CAs, as created by moldau cert node. Changed files are reloaded.",
+    "Directory with the node certificate, which authenticates this node to other nodes: tls.crt, tls.key, " +
+      "and ca.crt with the trusted CAs, as created by moldau cert node. Changed files are reloaded.",
     { importance: "high" },
   ),
   define(
     "boolean",
     "moldau.cluster.insecure",
     false,
-    "Whether other machines may reach this node's roles and its admin port without a certificate. With certificates too, both are accepted, while a cluster changes over.",
+    "Whether other machines may connect to this node's RPC listener and admin port " +
+      "without a certificate. If the node also has a certificate, it accepts both " +
+      "kinds of connections, so that a running cluster can migrate.",
     { importance: "high" },
   ),
 ];

@@ -100,7 +100,7 @@ export function validateValue(definition: ConfigDefinition, value: string): stri
       if (!/^[+-]?\d+$/.test(text)) return `"${value}" is not a whole number${withUnit(definition)}`;
       const [low, high] = integerRanges[definition.type]!;
       const number = BigInt(text);
-      if (number < low || number > high) return `${text} does not fit: ${low} to ${high}`;
+      if (number < low || number > high) return `${text} is out of range: ${low} to ${high}`;
       const range = outOfRange(definition, Number(number));
       if (range) return range;
       break;

@@ -30,41 +30,46 @@ export const deploymentRows: readonly ConfigDefinition[] = [
     "int",
     "moldau.node.id.base",
     -1,
-    "Without node.id, the id is this plus the number at the end of the host name, such as the ordinal of a StatefulSet's pod; -1 for none.",
+    "If node.id is not set, the node id is this value plus the number at the end of the " +
+      "host name, such as the ordinal of a StatefulSet's pod; -1 disables this.",
     { min: -1 },
   ),
   define(
     "int",
     "moldau.shutdown.timeout.ms",
     10_000,
-    "How long a clean stop may take; then the process ends with status 1. Keep it within the grace period of its supervisor.",
+    "Maximum duration of a clean shutdown, after which the process exits with " +
+      "status 1. Keep it within the grace period of the process supervisor.",
     { min: 2_000 },
   ),
   define(
     "long",
     "moldau.ready.isr.timeout.ms",
     0,
-    "How long after its registration a broker's /readyz waits until its own replicas are in sync, which makes it a gate for rolling restarts; 0 for not at all, -1 for no limit.",
+    "How long after registration a broker's /readyz waits for its replicas to be in sync, so " +
+      "that it can gate a rolling restart; 0 disables the wait, -1 removes the limit.",
     { min: -1 },
   ),
   define(
     "password",
     "moldau.controller.initial.users",
     null,
-    "The first users of a new cluster, as a JSON object of names and passwords. Ignored once the cluster exists.",
+    "The initial users of a new cluster, as a JSON object of names and passwords. Ignored once the cluster exists.",
     { check: passwordsByName },
   ),
   define(
     "string",
     "moldau.controller.initial.users.dir",
     "",
-    "Folder with the first users of a new cluster: a file for each, named after the user, with the password in it. Ignored once the cluster exists.",
+    "Directory with the initial users of a new cluster: one file per user, named after " +
+      "the user and containing the password. Ignored once the cluster exists.",
   ),
   define(
     "list",
     "moldau.advertise.map",
     "",
-    "Further listeners of a gateway under moldau.advertise=ports or sni, each with its own kind of addresses, e.g. EXTERNAL:sni. moldau.advertise is for the first listener.",
+    "Advertising modes of a gateway's additional listeners under moldau.advertise=ports or " +
+      "sni, e.g. EXTERNAL:sni. moldau.advertise applies to the first listener.",
     { check: advertiseMap },
   ),
   define(

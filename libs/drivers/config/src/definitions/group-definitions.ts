@@ -12,23 +12,23 @@ export const groupRows: readonly ConfigDefinition[] = [
       synonyms: [{ key: "group.consumer.heartbeat.interval.ms", scale: 1 }],
     },
   ),
+  define("int", "consumer.session.timeout.ms", 45_000, "Session timeout for members of this consumer group.", {
+    min: 1,
+    synonyms: [{ key: "group.consumer.session.timeout.ms", scale: 1 }],
+  }),
   define(
-    "int",
-    "consumer.session.timeout.ms",
-    45_000,
-    "Silence after which a member of this consumer group counts as dead.",
+    "string",
+    "share.auto.offset.reset",
+    "latest",
+    "Where a share group starts reading a partition for which it has no offset.",
     {
-      min: 1,
-      synonyms: [{ key: "group.consumer.session.timeout.ms", scale: 1 }],
+      check: (value) =>
+        /^(earliest|latest|by_duration:P.+)$/.test(value)
+          ? undefined
+          : `"${value}" is not earliest, latest or by_duration:PnDTnHnMn.nS`,
+      inert: "share groups are not supported",
     },
   ),
-  define("string", "share.auto.offset.reset", "latest", "Where a share group begins on a partition it has not read.", {
-    check: (value) =>
-      /^(earliest|latest|by_duration:P.+)$/.test(value)
-        ? undefined
-        : `"${value}" is not earliest, latest or by_duration:PnDTnHnMn.nS`,
-    inert: "there are no share groups",
-  }),
   define(
     "int",
     "share.heartbeat.interval.ms",
@@ -37,23 +37,23 @@ export const groupRows: readonly ConfigDefinition[] = [
     {
       min: 1,
       synonyms: [{ key: "group.share.heartbeat.interval.ms", scale: 1 }],
-      inert: "there are no share groups",
+      inert: "share groups are not supported",
     },
   ),
-  define("int", "share.record.lock.duration.ms", 30_000, "How long a share group's member may hold a record.", {
-    min: 1000,
-    synonyms: [{ key: "group.share.record.lock.duration.ms", scale: 1 }],
-    inert: "there are no share groups",
-  }),
   define(
     "int",
-    "share.session.timeout.ms",
-    45_000,
-    "Silence after which a member of this share group counts as dead.",
+    "share.record.lock.duration.ms",
+    30_000,
+    "How long a member of this share group holds the lock on a record.",
     {
-      min: 1,
-      synonyms: [{ key: "group.share.session.timeout.ms", scale: 1 }],
-      inert: "there are no share groups",
+      min: 1000,
+      synonyms: [{ key: "group.share.record.lock.duration.ms", scale: 1 }],
+      inert: "share groups are not supported",
     },
   ),
+  define("int", "share.session.timeout.ms", 45_000, "Session timeout for members of this share group.", {
+    min: 1,
+    synonyms: [{ key: "group.share.session.timeout.ms", scale: 1 }],
+    inert: "share groups are not supported",
+  }),
 ];

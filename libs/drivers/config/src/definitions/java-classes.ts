@@ -4,5 +4,5 @@
  */
 export function javaClass(known: readonly string[], instead: string): (value: string) => string | undefined {
   return (value) =>
-    value === "" || known.includes(value) ? undefined : `the Java class ${value} cannot run here; ${instead}`;
+    value === "" || known.includes(value) ? undefined : `the Java class ${value} cannot be loaded; ${instead}`;
 }

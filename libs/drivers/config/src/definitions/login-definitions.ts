@@ -5,7 +5,7 @@ const low = { importance: "low" } as const;
 const high = { importance: "high" } as const;
 const perBroker = { mode: "per-broker" } as const;
 
-const noKerberos = "there is no Kerberos";
+const noKerberos = "Kerberos is not supported";
 const betweenNodes = "nodes authenticate each other with certificates";
 
 const OAUTH = "org.apache.kafka.common.security.oauthbearer";
@@ -47,22 +47,23 @@ export const loginRows: readonly ConfigDefinition[] = [
     "list",
     "sasl.enabled.mechanisms",
     "GSSAPI",
-    "How clients log in: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER. Kafka's default is Kerberos (GSSAPI), which does not exist here, so listeners with SASL need this key.",
+    "The enabled SASL mechanisms: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER. Kafka's " +
+      "default, GSSAPI (Kerberos), is not supported, so SASL listeners require this key.",
     perBroker,
   ),
   define(
     "password",
     "sasl.jaas.config",
     null,
-    'For a listener and a mechanism: its login module. For PLAIN that has the accounts: user_NAME="password".',
+    'The JAAS login module for a listener and a mechanism. For PLAIN it lists the users: user_NAME="password".',
     perBroker,
   ),
-  define("class", "sasl.server.callback.handler.class", null, "Java class that checks logins.", {
+  define("class", "sasl.server.callback.handler.class", null, "Java class that verifies SASL credentials.", {
     check: javaClass(
       validators,
-      "for passwords make SCRAM accounts (moldau user), for tokens give sasl.oauthbearer.jwks.endpoint.url",
+      "for passwords, create SCRAM users (moldau user); for tokens, set sasl.oauthbearer.jwks.endpoint.url",
     ),
-    inert: "what Kafka's own classes do is built in",
+    inert: "the behavior of Kafka's own classes is built in",
   }),
   define(
     "int",
@@ -74,7 +75,7 @@ export const loginRows: readonly ConfigDefinition[] = [
     "list",
     "sasl.oauthbearer.expected.audience",
     "",
-    "Audiences (aud) of which a token must name one; * for any.",
+    "The accepted audiences (aud); a token must name at least one. * accepts any audience.",
     high,
   ),
   define("string", "sasl.oauthbearer.expected.issuer", null, "The issuer (iss) that a token must name.", high),
@@ -82,64 +83,78 @@ export const loginRows: readonly ConfigDefinition[] = [
     "boolean",
     "sasl.oauthbearer.allow.unverified.audience",
     false,
-    "Whether sasl.oauthbearer.expected.audience may be left out. Tokens for other services are then accepted.",
+    "Whether sasl.oauthbearer.expected.audience may be omitted. Tokens for other services are then accepted.",
   ),
   define(
     "boolean",
     "sasl.oauthbearer.allow.unverified.issuer",
     false,
-    "Whether sasl.oauthbearer.expected.issuer may be left out. Tokens of all issuers that share the keys are then accepted.",
+    "Whether sasl.oauthbearer.expected.issuer may be omitted. Tokens " +
+      "of all issuers that share the keys are then accepted.",
   ),
   define(
     "string",
     "sasl.oauthbearer.jwks.endpoint.url",
     null,
-    "Where the keys are that sign tokens: https:// or file:.",
+    "URL of the JSON Web Key Set (JWKS) with the keys that sign tokens: https:// or file:.",
   ),
-  define("long", "sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000, "How often these keys are fetched.", low),
+  define("long", "sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000, "How often the JWKS is refreshed.", low),
   define(
     "long",
     "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms",
     100,
-    "First pause after fetching them has failed.",
+    "Initial backoff after a failed attempt to fetch the JWKS.",
     low,
   ),
-  define("long", "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", 10_000, "The longest such pause.", low),
+  define(
+    "long",
+    "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms",
+    10_000,
+    "Maximum backoff between retries.",
+    low,
+  ),
   define(
     "int",
     "sasl.oauthbearer.clock.skew.seconds",
     30,
-    "By how much the clocks of issuer and node may differ.",
+    "Allowed clock skew between the token issuer and this node.",
     low,
   ),
-  define("string", "sasl.oauthbearer.scope.claim.name", "scope", "Claim of a token with its scopes.", {
+  define("string", "sasl.oauthbearer.scope.claim.name", "scope", "The token claim that holds the scopes.", {
     ...low,
-    inert: "no right depends on scopes",
+    inert: "authorization does not use scopes",
   }),
-  define("string", "sasl.oauthbearer.sub.claim.name", "sub", "Claim of a token that names the user.", low),
+  define("string", "sasl.oauthbearer.sub.claim.name", "sub", "The token claim that holds the username.", low),
   define(
     "class",
     "principal.builder.class",
     `org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder`,
-    "Java class that names users.",
+    "Java class that builds principals.",
     {
       ...perBroker,
       check: javaClass(
         ["org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder"],
-        "ssl.principal.mapping.rules and sasl.oauthbearer.sub.claim.name name users",
+        "ssl.principal.mapping.rules and sasl.oauthbearer.sub.claim.name determine the principal",
       ),
-      inert: "what Kafka's own class does is built in",
+      inert: "the behavior of Kafka's own class is built in",
     },
   ),
   define(
     "password",
     "delegation.token.secret.key",
     null,
-    "Secret that signs delegation tokens, the same on all nodes. Without it there are no tokens.",
+    "Secret that signs delegation tokens. It must be the same on all " +
+      "nodes; without it, delegation tokens are disabled.",
   ),
-  define("long", "delegation.token.max.lifetime.ms", 604_800_000, "How long a delegation token can be renewed.", {
-    min: 1,
-  }),
+  define(
+    "long",
+    "delegation.token.max.lifetime.ms",
+    604_800_000,
+    "Maximum lifetime of a delegation token, after which it cannot be renewed.",
+    {
+      min: 1,
+    },
+  ),
   define(
     "long",
     "delegation.token.expiry.time.ms",
@@ -154,96 +169,202 @@ export const loginRows: readonly ConfigDefinition[] = [
     min: 1,
   }),
 
-  define("list", "sasl.kerberos.principal.to.local.rules", "DEFAULT", "How names of Kerberos become users.", {
+  define(
+    "list",
+    "sasl.kerberos.principal.to.local.rules",
+    "DEFAULT",
+    "Rules that map Kerberos principals to short names.",
+    {
+      ...perBroker,
+      inert: noKerberos,
+    },
+  ),
+  define("string", "sasl.kerberos.service.name", null, "Kerberos principal name that Kafka runs as.", {
     ...perBroker,
     inert: noKerberos,
   }),
-  define("string", "sasl.kerberos.service.name", null, "Kafka's name in Kerberos.", {
+  define("string", "sasl.kerberos.kinit.cmd", "/usr/bin/kinit", "Path of the Kerberos kinit command.", {
     ...perBroker,
     inert: noKerberos,
   }),
-  define("string", "sasl.kerberos.kinit.cmd", "/usr/bin/kinit", "Kerberos' login program.", {
+  define("long", "sasl.kerberos.min.time.before.relogin", 60_000, "Minimum time between Kerberos login attempts.", {
     ...perBroker,
     inert: noKerberos,
   }),
-  define("long", "sasl.kerberos.min.time.before.relogin", 60_000, "Pause between logins to Kerberos.", {
+  define("double", "sasl.kerberos.ticket.renew.jitter", "0.05", "Random jitter added to the ticket renewal time.", {
     ...perBroker,
     inert: noKerberos,
   }),
-  define("double", "sasl.kerberos.ticket.renew.jitter", "0.05", "Random part of the time of renewal.", {
-    ...perBroker,
-    inert: noKerberos,
-  }),
-  define("double", "sasl.kerberos.ticket.renew.window.factor", "0.8", "Share of a ticket's life before its renewal.", {
-    ...perBroker,
-    inert: noKerberos,
-  }),
-  define("string", "sasl.mechanism.inter.broker.protocol", "GSSAPI", "How Kafka's brokers log in to each other.", {
+  define(
+    "double",
+    "sasl.kerberos.ticket.renew.window.factor",
+    "0.8",
+    "Fraction of a ticket's lifetime after which it is renewed.",
+    {
+      ...perBroker,
+      inert: noKerberos,
+    },
+  ),
+  define(
+    "string",
+    "sasl.mechanism.inter.broker.protocol",
+    "GSSAPI",
+    "SASL mechanism for communication between Kafka brokers.",
+    {
+      ...perBroker,
+      inert: betweenNodes,
+    },
+  ),
+  define(
+    "string",
+    "sasl.mechanism.controller.protocol",
+    "GSSAPI",
+    "SASL mechanism for communication with Kafka controllers.",
+    {
+      ...high,
+      inert: betweenNodes,
+    },
+  ),
+  define(
+    "short",
+    "sasl.login.refresh.buffer.seconds",
+    300,
+    "Time before a token's expiry by which it must be refreshed.",
+    {
+      ...perBroker,
+      inert: betweenNodes,
+    },
+  ),
+  define("short", "sasl.login.refresh.min.period.seconds", 60, "Minimum time between two token refreshes.", {
     ...perBroker,
     inert: betweenNodes,
   }),
-  define("string", "sasl.mechanism.controller.protocol", "GSSAPI", "How Kafka's brokers log in to controllers.", {
-    ...high,
-    inert: betweenNodes,
-  }),
-  define("short", "sasl.login.refresh.buffer.seconds", 300, "Rest of a token's life that a refresh keeps.", {
-    ...perBroker,
-    inert: betweenNodes,
-  }),
-  define("short", "sasl.login.refresh.min.period.seconds", 60, "Pause between two refreshes of a token.", {
-    ...perBroker,
-    inert: betweenNodes,
-  }),
-  define("double", "sasl.login.refresh.window.factor", "0.8", "Share of a token's life before its refresh.", {
-    ...perBroker,
-    inert: betweenNodes,
-  }),
-  define("double", "sasl.login.refresh.window.jitter", "0.05", "Random part of the time of refresh.", {
+  define(
+    "double",
+    "sasl.login.refresh.window.factor",
+    "0.8",
+    "Fraction of a token's lifetime after which it is refreshed.",
+    {
+      ...perBroker,
+      inert: betweenNodes,
+    },
+  ),
+  define("double", "sasl.login.refresh.window.jitter", "0.05", "Random jitter added to the token refresh time.", {
     ...perBroker,
     inert: betweenNodes,
   }),
   ...rows(betweenNodes, [
-    ["class", "sasl.client.callback.handler.class", null, "medium", "Java class for logins to other brokers."],
-    ["class", "sasl.login.callback.handler.class", null, "medium", "Java class that gets tokens for other brokers."],
-    ["class", "sasl.login.class", null, "medium", "Java class for logins to other brokers."],
-    ["int", "sasl.login.connect.timeout.ms", null, "low", "How long connecting to the issuer of tokens may take."],
-    ["int", "sasl.login.read.timeout.ms", null, "low", "How long the issuer of tokens may take to answer."],
-    ["long", "sasl.login.retry.backoff.ms", 100, "low", "First pause after a failed request to the issuer."],
-    ["long", "sasl.login.retry.backoff.max.ms", 10_000, "low", "The longest such pause."],
-    ["string", "sasl.oauthbearer.assertion.algorithm", "RS256", "medium", "Algorithm of own assertions."],
-    ["string", "sasl.oauthbearer.assertion.claim.aud", null, "medium", "Audience of own assertions."],
-    ["int", "sasl.oauthbearer.assertion.claim.exp.seconds", 300, "low", "Life of own assertions.", 0, 86_400],
-    ["string", "sasl.oauthbearer.assertion.claim.iss", null, "medium", "Issuer of own assertions."],
-    ["boolean", "sasl.oauthbearer.assertion.claim.jti.include", false, "medium", "Whether own assertions have an id."],
-    ["int", "sasl.oauthbearer.assertion.claim.nbf.seconds", 60, "low", "Start of own assertions before now.", 0, 3600],
-    ["string", "sasl.oauthbearer.assertion.claim.sub", null, "medium", "Subject of own assertions."],
-    ["string", "sasl.oauthbearer.assertion.file", null, "medium", "File with an own assertion."],
-    ["string", "sasl.oauthbearer.assertion.private.key.file", null, "medium", "Key that signs own assertions."],
-    ["password", "sasl.oauthbearer.assertion.private.key.passphrase", null, "medium", "Password of that key."],
-    ["string", "sasl.oauthbearer.assertion.template.file", null, "medium", "File with more of own assertions."],
-    ["string", "sasl.oauthbearer.client.credentials.client.id", null, "medium", "Name at the issuer of tokens."],
-    ["password", "sasl.oauthbearer.client.credentials.client.secret", null, "medium", "Password at the issuer."],
+    [
+      "class",
+      "sasl.client.callback.handler.class",
+      null,
+      "medium",
+      "Java class that authenticates a broker to other brokers.",
+    ],
+    [
+      "class",
+      "sasl.login.callback.handler.class",
+      null,
+      "medium",
+      "Java class that obtains tokens for connections to other brokers.",
+    ],
+    ["class", "sasl.login.class", null, "medium", "Java class that authenticates a broker to other brokers."],
+    ["int", "sasl.login.connect.timeout.ms", null, "low", "Timeout for connecting to the token issuer."],
+    ["int", "sasl.login.read.timeout.ms", null, "low", "Timeout for a response from the token issuer."],
+    ["long", "sasl.login.retry.backoff.ms", 100, "low", "Initial backoff after a failed request to the token issuer."],
+    ["long", "sasl.login.retry.backoff.max.ms", 10_000, "low", "Maximum backoff between retries."],
+    [
+      "string",
+      "sasl.oauthbearer.assertion.algorithm",
+      "RS256",
+      "medium",
+      "Signing algorithm of the broker's OAuth assertions.",
+    ],
+    ["string", "sasl.oauthbearer.assertion.claim.aud", null, "medium", "Audience of the broker's OAuth assertions."],
+    [
+      "int",
+      "sasl.oauthbearer.assertion.claim.exp.seconds",
+      300,
+      "low",
+      "Lifetime of the broker's OAuth assertions.",
+      0,
+      86_400,
+    ],
+    ["string", "sasl.oauthbearer.assertion.claim.iss", null, "medium", "Issuer of the broker's OAuth assertions."],
+    [
+      "boolean",
+      "sasl.oauthbearer.assertion.claim.jti.include",
+      false,
+      "medium",
+      "Whether the broker's OAuth assertions include an id (jti).",
+    ],
+    [
+      "int",
+      "sasl.oauthbearer.assertion.claim.nbf.seconds",
+      60,
+      "low",
+      "How far in the past the validity of the broker's OAuth assertions starts.",
+      0,
+      3600,
+    ],
+    ["string", "sasl.oauthbearer.assertion.claim.sub", null, "medium", "Subject of the broker's OAuth assertions."],
+    ["string", "sasl.oauthbearer.assertion.file", null, "medium", "File with a pre-generated OAuth assertion."],
+    [
+      "string",
+      "sasl.oauthbearer.assertion.private.key.file",
+      null,
+      "medium",
+      "Private key that signs the broker's OAuth assertions.",
+    ],
+    [
+      "password",
+      "sasl.oauthbearer.assertion.private.key.passphrase",
+      null,
+      "medium",
+      "Passphrase of the private key that signs OAuth assertions.",
+    ],
+    [
+      "string",
+      "sasl.oauthbearer.assertion.template.file",
+      null,
+      "medium",
+      "Template file with additional headers and claims for OAuth assertions.",
+    ],
+    ["string", "sasl.oauthbearer.client.credentials.client.id", null, "medium", "OAuth client id of the broker."],
+    [
+      "password",
+      "sasl.oauthbearer.client.credentials.client.secret",
+      null,
+      "medium",
+      "OAuth client secret of the broker.",
+    ],
     [
       "class",
       "sasl.oauthbearer.jwt.retriever.class",
       `${OAUTH}.DefaultJwtRetriever`,
       "medium",
-      "Java class that gets tokens.",
+      "Java class that retrieves tokens.",
     ],
-    ["string", "sasl.oauthbearer.scope", null, "medium", "Scope of own tokens."],
-    ["string", "sasl.oauthbearer.token.endpoint.url", null, "medium", "Where own tokens come from."],
+    ["string", "sasl.oauthbearer.scope", null, "medium", "Scope that the broker requests for its tokens."],
+    [
+      "string",
+      "sasl.oauthbearer.token.endpoint.url",
+      null,
+      "medium",
+      "URL of the endpoint from which the broker retrieves its tokens.",
+    ],
   ]),
   define(
     "class",
     "sasl.oauthbearer.jwt.validator.class",
     `${OAUTH}.DefaultJwtValidator`,
-    "Java class that checks tokens.",
+    "Java class that validates tokens.",
     {
       check: javaClass(
         [`${OAUTH}.DefaultJwtValidator`, `${OAUTH}.BrokerJwtValidator`],
         "give sasl.oauthbearer.jwks.endpoint.url",
       ),
-      inert: "what Kafka's own class does is built in",
+      inert: "the behavior of Kafka's own class is built in",
     },
   ),
 ];

@@ -22,21 +22,24 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "string",
     "moldau.cluster.id",
     "",
-    "Id that the cluster must have; empty takes the one in the data directory, or a new one for a new cluster.",
+    "The expected cluster id. If empty, the id in the data directory " +
+      "is used, or a new id is generated for a new cluster.",
     high,
   ),
   define(
     "list",
     "moldau.controller.initial.voters",
     "",
-    "With controller.quorum.bootstrap.servers: the controllers that begin a new cluster, id@host:port. Other controllers join them. Ignored once the cluster exists.",
+    "With controller.quorum.bootstrap.servers: the initial voters of a new cluster, " +
+      "id@host:port. Other controllers join them. Ignored once the cluster exists.",
     { ...high, check: voters },
   ),
   define(
     "string",
     "moldau.advertise",
     "self",
-    "Addresses that clients are given: each broker's own (self), a port of the gateway for each node (ports), or a host name for each node at one TLS port of the gateway (sni).",
+    "The addresses that are advertised to clients: each broker's own address (self), a gateway port for " +
+      "each node (ports), or a host name for each node on one TLS port of the gateway (sni).",
     {
       ...high,
       allowed: ["self", "ports", "sni"],
@@ -53,7 +56,8 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "string",
     "moldau.durability",
     "buffer",
-    "When an append counts as written: in the page cache (buffer, as in Kafka) or on disk (fsync).",
+    "When an append counts as written: once it is in the page cache " +
+      "(buffer, as in Kafka), or once it is flushed to disk (fsync).",
     {
       ...high,
       allowed: ["buffer", "fsync"],
@@ -63,7 +67,7 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "list",
     "moldau.dynamic.config.ignore",
     "",
-    "Keys whose stored dynamic values this node ignores, so that it can start and they can be deleted.",
+    "Keys whose stored dynamic values this node ignores, so that the node can start and the values can be deleted.",
   ),
   define(
     "long",
@@ -72,9 +76,15 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "Free space below which a log directory rejects writes with a retriable error. -1 for a tenth of the disk, at most 128 MiB; 0 for no reserve.",
     { min: -1 },
   ),
-  define("string", "moldau.admin.listener", "", "host:port of /metrics, /livez, /readyz and /traces; empty for none.", {
-    check: listener,
-  }),
+  define(
+    "string",
+    "moldau.admin.listener",
+    "",
+    "Address (host:port) of the admin port, which serves /metrics, /livez, /readyz and /traces; empty disables it.",
+    {
+      check: listener,
+    },
+  ),
   define(
     "list",
     "moldau.admin.hosts",
@@ -85,7 +95,8 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "string",
     "moldau.console.access",
     "loopback",
-    "Where the admin port serves the console. loopback: only if the port is on loopback. network: at any address, to users who log in.",
+    "Where the admin port serves the console. loopback: only if the port is " +
+      "on loopback. network: on any address, to authenticated users.",
     { allowed: ["off", "loopback", "network"] },
   ),
   define(
@@ -104,7 +115,8 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "string",
     "moldau.console.client.config",
     "",
-    "A client's .properties file with bootstrap.servers, security.protocol and ssl.* for the console; empty: it chooses a listener itself.",
+    "A client's .properties file with bootstrap.servers, security.protocol and ssl.* " +
+      "for the console. If empty, the console chooses a listener itself.",
   ),
   define(
     "string",
@@ -124,31 +136,33 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "double",
     "moldau.trace.sample.ratio",
     0.01,
-    "Share of new traces that are recorded, if there is a collector.",
+    "Fraction of new traces that are sampled, if a collector is configured.",
     { min: 0, max: 1, mode: "cluster-wide" },
   ),
   define(
     "int",
     "moldau.trace.parent.max.per.second",
     50,
-    "Traces a second that a gateway records because their producer has sampled them, if there is a collector; 0 leaves the decision to the ratio.",
+    "Maximum number of traces per second that a gateway records because the producer sampled " +
+      "them, if a collector is configured; 0 leaves the decision to the sampling ratio.",
     { min: 0, mode: "cluster-wide" },
   ),
   define(
     "int",
     "moldau.trace.slow.ms",
     1_000,
-    "Requests that take longer are recorded whatever the ratio says, as are those that fail; 0 for only those that fail.",
+    "Requests that take longer than this are traced regardless of the sampling " +
+      "ratio, as are failed requests; 0 traces only failed requests.",
     { min: 0, mode: "cluster-wide" },
   ),
   define(
     "int",
     "moldau.group.lag.interval.ms",
     10_000,
-    "How often a coordinator updates the metrics of its groups' lag; 0 for never.",
+    "How often a coordinator updates the consumer lag metrics of its groups; 0 disables them.",
     { min: 0 },
   ),
-  define("string", "moldau.log.level", "info", "Lowest level that is logged.", {
+  define("string", "moldau.log.level", "info", "Minimum level of the messages that are logged.", {
     allowed: ["trace", "debug", "info", "warn", "error", "fatal", "silent"],
   }),
   define(
@@ -161,16 +175,18 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "long",
     "moldau.log.file.max.bytes",
     10 * 1024 * 1024,
-    "Size at which the log file is renamed to FILE.1 and a new one begins; 0 for never, e.g. with logrotate.",
+    "Size at which the log file is renamed to FILE.1 and a new one " +
+      "begins; 0 disables rotation, e.g. for use with logrotate.",
     { min: 0 },
   ),
   define(
     "string",
     "moldau.audit.log.file",
     "",
-    "File for JSON lines about authentication, denied requests and changes of the cluster; empty for none. It is rotated like moldau.log.file, and created again when it was renamed or removed.",
+    "File for the audit log: JSON lines about authentication, denied requests and cluster changes; empty " +
+      "disables it. It is rotated like moldau.log.file, and recreated if it is renamed or removed.",
   ),
-  define("int", "moldau.log.file.max.count", 10, "Number of log files, with the current one; the oldest is removed.", {
+  define("int", "moldau.log.file.max.count", 10, "Number of log files to keep, including the current one.", {
     min: 1,
   }),
 ];

@@ -16,11 +16,11 @@ interface Rule {
 const any = (value: string): boolean => value !== "";
 const on = (value: string): boolean => /^true$/i.test(value);
 
-const plugins = "Java plug-ins cannot run here";
+const plugins = "Java plugins are not supported";
 const metrics = "metrics are at /metrics";
 const tiers = "tiered storage is not supported";
 const shares = "share groups are not supported yet";
-const zooKeeper = "there is no ZooKeeper; give process.roles and controller.quorum.voters";
+const zooKeeper = "ZooKeeper is not supported; set process.roles and controller.quorum.voters";
 const removed = "Apache Kafka 4 has no such key";
 
 /**
@@ -34,7 +34,7 @@ const rules: readonly Rule[] = [
     unknown: true,
     reason: `${removed}; give delegation.token.secret.key`,
   },
-  { keys: /^early\.start\.authorizer$/, reason: "listeners open when access rights are known" },
+  { keys: /^early\.start\.authorizer$/, reason: "listeners open once the ACLs are loaded" },
   { keys: /^(create\.topic|alter\.config)\.policy\.class\.name$/, asks: any, reason: plugins },
   { keys: /^client\.quota\.callback\.class$/, asks: any, reason: plugins },
   { keys: /^kafka\.metrics\./, reason: metrics },
@@ -42,24 +42,24 @@ const rules: readonly Rule[] = [
   { keys: /^(remote\.(log|fetch|list|partition)|rlmm|rsm)\./, reason: tiers },
   { keys: /^group\.share\.enable$/, asks: on, reason: shares },
   { keys: /^(group\.)?share\./, reason: shares },
-  { keys: /^unstable\./, asks: on, reason: "unstable versions cannot be switched on" },
+  { keys: /^unstable\./, asks: on, reason: "unstable versions cannot be enabled" },
 
   { keys: /^zookeeper\./, unknown: true, reason: zooKeeper },
-  { keys: /^(host\.name|port)$/, unknown: true, reason: `${removed}; listeners has the address` },
+  { keys: /^(host\.name|port)$/, unknown: true, reason: `${removed}; set the address in listeners` },
   {
     keys: /^advertised\.(host\.name|port)$/,
     unknown: true,
-    reason: `${removed}; advertised.listeners has the address`,
+    reason: `${removed}; set the address in advertised.listeners`,
   },
   {
     keys: /^log\.message\.timestamp\.difference\.max\.ms$/,
     unknown: true,
-    reason: `${removed}; give log.message.timestamp.before.max.ms and log.message.timestamp.after.max.ms`,
+    reason: `${removed}; set log.message.timestamp.before.max.ms and log.message.timestamp.after.max.ms`,
   },
   {
     keys: /^(inter\.broker\.protocol\.version|log\.message\.(format\.version|downconversion\.enable)|control\.plane\.listener\.name|broker\.id\.generation\.enable|reserved\.broker\.max\.id|offsets\.commit\.required\.acks|password\.encoder\..*|metadata\.version)$/,
     unknown: true,
-    reason: `${removed}; leave it out`,
+    reason: `${removed}; remove it`,
   },
 ];
 

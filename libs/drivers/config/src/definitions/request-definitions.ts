@@ -15,14 +15,16 @@ export const requestRows: readonly ConfigDefinition[] = [
     "list",
     "moldau.request.max.elements",
     "",
-    "Array elements that a request may have, for APIs that need another limit than the default: API:number, e.g. DescribeGroups:200000. Default: 1000000 if a request names partitions, 100 before authentication, otherwise 100000.",
+    "Per-API overrides of the maximum number of array elements in a request: " +
+      "API:number, e.g. DescribeGroups:200000. Default: 1000000 for requests that " +
+      "name partitions, 100 before authentication, otherwise 100000.",
     { mode: "cluster-wide", check: limitsByApi },
   ),
   define(
     "long",
     "moldau.request.max.memory.bytes",
     134_217_728,
-    "Memory that a decoded request may take, in addition to its own bytes.",
+    "Maximum memory that a decoded request may use, in addition to its size on the wire.",
     { mode: "cluster-wide", min: 1_048_576 },
   ),
 ];

@@ -7,7 +7,7 @@ const strategyClasses = ["TopicName", "RecordName", "TopicRecordName"].map(
 );
 
 const contextName = (value: string): string | undefined =>
-  /^[\w.-]*$/.test(value) ? undefined : "a context's name has letters, digits, '.', '_' and '-'";
+  /^[\w.-]*$/.test(value) ? undefined : "a context name may contain only letters, digits, '.', '_' and '-'";
 
 /** Moldau's keys have no default, which would hide Confluent's. */
 export const schemaTopicRows: readonly ConfigDefinition[] = [
@@ -16,7 +16,8 @@ export const schemaTopicRows: readonly ConfigDefinition[] = [
       "string",
       `moldau.${part}.schema.validation`,
       null,
-      `id: a ${part} must name a schema of the topic's subject. true: it must also fit that schema.`,
+      `id: each record's ${part} must reference a schema of the topic's ` +
+        "subject. true: it must also conform to that schema.",
       { allowed: ["false", "id", "true"], onlyWhenSet },
     ),
     define(
@@ -26,14 +27,20 @@ export const schemaTopicRows: readonly ConfigDefinition[] = [
       `The subject for ${part}s: TOPIC-${part}, the record's full name, or TOPIC- and that name.`,
       { allowed: ["topic", "record", "topic-record"], onlyWhenSet },
     ),
-    define("boolean", `confluent.${part}.schema.validation`, false, `true is moldau.${part}.schema.validation=id.`, {
-      onlyWhenSet,
-    }),
+    define(
+      "boolean",
+      `confluent.${part}.schema.validation`,
+      false,
+      `Confluent's key: true is equivalent to moldau.${part}.schema.validation=id.`,
+      {
+        onlyWhenSet,
+      },
+    ),
     define(
       "string",
       `confluent.${part}.subject.name.strategy`,
       strategyClasses[0]!,
-      `Like moldau.${part}.subject.name.strategy, by the name of Confluent's class.`,
+      `Equivalent to moldau.${part}.subject.name.strategy, but takes the name of a Confluent class.`,
       { allowed: strategyClasses, onlyWhenSet },
     ),
   ]),
@@ -42,7 +49,7 @@ export const schemaTopicRows: readonly ConfigDefinition[] = [
       "string",
       `${maker}.schema.validation.context.name`,
       null,
-      "The registry's context of the topic's schemas.",
+      "The schema registry context that holds the topic's schemas.",
       { check: contextName, onlyWhenSet },
     ),
   ),
@@ -50,7 +57,8 @@ export const schemaTopicRows: readonly ConfigDefinition[] = [
     "string",
     "moldau.schema.validation.failure",
     "refuse",
-    "refuse fails the batch of an invalid record; dead-letter moves the record to TOPIC.dead-letters.",
+    "What happens to an invalid record: refuse rejects its batch; " +
+      "dead-letter moves the record to TOPIC.dead-letters.",
     { allowed: ["refuse", "dead-letter"], onlyWhenSet },
   ),
 ];

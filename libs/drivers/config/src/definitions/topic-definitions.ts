@@ -17,14 +17,15 @@ export const topicRows: readonly ConfigDefinition[] = [
     "list",
     "cleanup.policy",
     "delete",
-    "What happens to old segments: delete drops them by age and size, compact keeps the last record of each key, an empty list keeps everything.",
+    "The retention policy: delete removes old segments by age and size, compact keeps " +
+      "the latest record for each key, and an empty list keeps everything.",
     { allowed: ["compact", "delete"], synonyms: same("log.cleanup.policy") },
   ),
   define(
     "string",
     "compression.type",
     "producer",
-    "Codec that batches are stored with; producer keeps each batch as it was sent.",
+    "Compression codec with which batches are stored; producer keeps the codec that the producer used.",
     {
       allowed: compressions,
       synonyms: same("compression.type"),
@@ -34,18 +35,24 @@ export const topicRows: readonly ConfigDefinition[] = [
     "int",
     "compression.gzip.level",
     -1,
-    "Level of gzip if the broker compresses, 1 to 9; -1 for the library's default.",
+    "The gzip compression level when the broker compresses: 1 to 9, or -1 for the library's default.",
     {
       synonyms: same("compression.gzip.level"),
       check: (value) => (value === "-1" || /^[1-9]$/.test(value) ? undefined : `${value} is not 1 to 9 nor -1`),
     },
   ),
-  define("int", "compression.lz4.level", 9, "Level of lz4 if the broker compresses; 9 is the fast one.", {
-    min: 1,
-    max: 17,
-    synonyms: same("compression.lz4.level"),
-  }),
-  define("int", "compression.zstd.level", 3, "Level of zstd if the broker compresses.", {
+  define(
+    "int",
+    "compression.lz4.level",
+    9,
+    "The lz4 compression level when the broker compresses; 9 selects the fast compressor.",
+    {
+      min: 1,
+      max: 17,
+      synonyms: same("compression.lz4.level"),
+    },
+  ),
+  define("int", "compression.zstd.level", 3, "The zstd compression level when the broker compresses.", {
     min: -131_072,
     max: 22,
     synonyms: same("compression.zstd.level"),
@@ -54,7 +61,8 @@ export const topicRows: readonly ConfigDefinition[] = [
     "long",
     "delete.retention.ms",
     86_400_000,
-    "How long a compacted topic keeps tombstones, so that a reader from the start still sees them.",
+    "How long a compacted topic retains tombstones, so that a " +
+      "consumer that reads from the beginning still sees them.",
     {
       min: 0,
       synonyms: same("log.cleaner.delete.retention.ms"),
@@ -68,13 +76,13 @@ export const topicRows: readonly ConfigDefinition[] = [
     "long",
     "flush.messages",
     LONG_MAX,
-    "Records after which the log is synced to disk; usually replication protects the data.",
+    "Number of records after which the log is flushed to disk. Replication usually makes this unnecessary.",
     {
       min: 1,
       synonyms: same("log.flush.interval.messages"),
     },
   ),
-  define("long", "flush.ms", LONG_MAX, "Time after which written records are synced to disk.", {
+  define("long", "flush.ms", LONG_MAX, "Time after which written records are flushed to disk.", {
     min: 0,
     synonyms: [...same("log.flush.interval.ms"), ...same("log.flush.scheduler.interval.ms")],
   }),
@@ -87,7 +95,7 @@ export const topicRows: readonly ConfigDefinition[] = [
       check: throttled,
     },
   ),
-  define("int", "index.interval.bytes", 4096, "Bytes of log between two entries of the offset index.", {
+  define("int", "index.interval.bytes", 4096, "Number of bytes between two entries of the offset index.", {
     min: 0,
     synonyms: same("log.index.interval.bytes"),
   }),
@@ -108,15 +116,15 @@ export const topicRows: readonly ConfigDefinition[] = [
     {
       min: -2,
       synonyms: same("log.local.retention.bytes"),
-      inert: "there is no tiered storage",
+      inert: "tiered storage is not supported",
     },
   ),
   define("long", "local.retention.ms", -2, "With tiered storage: time kept on the broker; -2 follows retention.ms.", {
     min: -2,
     synonyms: same("log.local.retention.ms"),
-    inert: "there is no tiered storage",
+    inert: "tiered storage is not supported",
   }),
-  define("long", "max.compaction.lag.ms", LONG_MAX, "The longest time before a record is compacted.", {
+  define("long", "max.compaction.lag.ms", LONG_MAX, "Maximum time that a record remains ineligible for compaction.", {
     min: 1,
     synonyms: same("log.cleaner.max.compaction.lag.ms"),
   }),
@@ -124,14 +132,15 @@ export const topicRows: readonly ConfigDefinition[] = [
     "int",
     "max.decompressed.message.bytes",
     2_147_483_639,
-    "Size of the largest record in a compressed batch, decompressed; a larger one is rejected, and if it is already stored, it ends compaction and searches by time.",
+    "Maximum decompressed size of a record in a compressed batch. A larger record is " +
+      "rejected; if it is already stored, it stops compaction and searches by timestamp.",
     { min: 1, max: 2_147_483_639, synonyms: same("max.decompressed.message.bytes") },
   ),
   define(
     "int",
     "max.message.bytes",
     1_048_588,
-    "Size of the largest batch that the topic accepts, compressed as it was sent.",
+    "Maximum size of a record batch that the topic accepts, after compression.",
     {
       min: 0,
       synonyms: same("message.max.bytes"),
@@ -161,7 +170,7 @@ export const topicRows: readonly ConfigDefinition[] = [
     "string",
     "message.timestamp.type",
     "CreateTime",
-    "Whose time a record carries: the producer's (CreateTime) or the broker's (LogAppendTime).",
+    "Whether a record's timestamp is set by the producer (CreateTime) or by the broker (LogAppendTime).",
     {
       allowed: ["CreateTime", "LogAppendTime"],
       synonyms: same("log.message.timestamp.type"),
@@ -171,22 +180,28 @@ export const topicRows: readonly ConfigDefinition[] = [
     "double",
     "min.cleanable.dirty.ratio",
     0.5,
-    "Share of a compacted log that must be dirty before it is compacted.",
+    "Minimum dirty ratio at which the log is eligible for compaction.",
     {
       min: 0,
       max: 1,
       synonyms: same("log.cleaner.min.cleanable.ratio"),
     },
   ),
-  define("long", "min.compaction.lag.ms", 0, "The shortest time before a record is compacted.", {
+  define("long", "min.compaction.lag.ms", 0, "Minimum time that a record remains uncompacted.", {
     min: 0,
     synonyms: same("log.cleaner.min.compaction.lag.ms"),
   }),
-  define("int", "min.insync.replicas", 1, "In-sync replicas that acks=all needs; with fewer, the write is rejected.", {
-    min: 1,
-    synonyms: same("min.insync.replicas"),
-  }),
-  define("boolean", "preallocate", false, "Whether a new segment's file is allocated at full size.", {
+  define(
+    "int",
+    "min.insync.replicas",
+    1,
+    "Minimum number of in-sync replicas for a write with acks=all; with fewer, the write is rejected.",
+    {
+      min: 1,
+      synonyms: same("min.insync.replicas"),
+    },
+  ),
+  define("boolean", "preallocate", false, "Whether the file of a new segment is preallocated.", {
     synonyms: same("log.preallocate"),
     inert: "files grow as they are written",
   }),
@@ -196,7 +211,7 @@ export const topicRows: readonly ConfigDefinition[] = [
     false,
     "With tiered storage: whether copying to the remote tier has stopped.",
     {
-      inert: "there is no tiered storage",
+      inert: "tiered storage is not supported",
     },
   ),
   define(
@@ -205,12 +220,12 @@ export const topicRows: readonly ConfigDefinition[] = [
     false,
     "With tiered storage: whether remote data is deleted when the topic leaves the tier.",
     {
-      inert: "there is no tiered storage",
+      inert: "tiered storage is not supported",
     },
   ),
   define("boolean", "remote.storage.enable", false, "Whether old segments move to a remote tier.", {
     check: notTiered,
-    inert: "there is no tiered storage",
+    inert: "tiered storage is not supported",
   }),
   define(
     "long",
@@ -226,7 +241,7 @@ export const topicRows: readonly ConfigDefinition[] = [
     "long",
     "retention.ms",
     604_800_000,
-    "Age at which a segment is deleted, by its largest timestamp; -1 for never.",
+    "Retention time: a segment is deleted when its largest timestamp is older than this; -1 for no limit.",
     {
       min: -1,
       synonyms: [
@@ -236,21 +251,15 @@ export const topicRows: readonly ConfigDefinition[] = [
       ],
     },
   ),
-  define("int", "segment.bytes", 1_073_741_824, "Size at which a segment is closed and the next one begins.", {
+  define("int", "segment.bytes", 1_073_741_824, "Size at which the log rolls to a new segment.", {
     min: SEGMENT_BYTES_MIN,
     synonyms: same("log.segment.bytes"),
   }),
-  define(
-    "int",
-    "internal.segment.bytes",
-    null,
-    "Like segment.bytes, and takes precedence, for tests with small segments.",
-    {
-      min: SEGMENT_BYTES_MIN,
-      onlyWhenSet: true,
-    },
-  ),
-  define("int", "segment.index.bytes", 10_485_760, "Largest size of a segment's index files.", {
+  define("int", "internal.segment.bytes", null, "Overrides segment.bytes, for tests that need small segments.", {
+    min: SEGMENT_BYTES_MIN,
+    onlyWhenSet: true,
+  }),
+  define("int", "segment.index.bytes", 10_485_760, "Maximum size of a segment's index files.", {
     min: 4,
     synonyms: same("log.index.size.max.bytes"),
   }),
@@ -258,7 +267,7 @@ export const topicRows: readonly ConfigDefinition[] = [
     "long",
     "segment.jitter.ms",
     0,
-    "Random time by which a segment is closed earlier, so that segments do not all roll at once.",
+    "Maximum random jitter subtracted from segment.ms, so that segments do not all roll at once.",
     {
       min: 0,
       synonyms: [
@@ -267,7 +276,7 @@ export const topicRows: readonly ConfigDefinition[] = [
       ],
     },
   ),
-  define("long", "segment.ms", 604_800_000, "Age at which a segment is closed even when it is not full.", {
+  define("long", "segment.ms", 604_800_000, "Age at which a segment is rolled even if it is not full.", {
     min: 1,
     synonyms: [
       { key: "log.roll.ms", scale: 1 },
@@ -278,7 +287,8 @@ export const topicRows: readonly ConfigDefinition[] = [
     "boolean",
     "unclean.leader.election.enable",
     false,
-    "Whether a replica outside the ISR may become leader if no other is left, which loses records.",
+    "Whether a replica outside the ISR may be elected leader when no " +
+      "in-sync replica is available, which can lose records.",
     {
       synonyms: same("unclean.leader.election.enable"),
     },

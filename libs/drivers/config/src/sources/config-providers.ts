@@ -29,7 +29,7 @@ export function replaceReferences(
     if (replaced === undefined) given.delete(key);
     else given.set(key, { value: replaced, where });
     if (replaced === value && value.includes("${") && !problems.has(key) && !key.endsWith(RULES)) {
-      report.mistake(`${key}: \${…} stays as it is; for variables of the environment see config.providers (${where})`);
+      report.mistake(`${key}: \${…} is not substituted; for environment variables, see config.providers (${where})`);
     }
   }
 }

@@ -75,7 +75,9 @@ export function settingsOfEnvironment(env: Environment, hasMountedFile = false):
   }
   settings.sort((a, b) => Number(a.variable.startsWith(BITNAMI)) - Number(b.variable.startsWith(BITNAMI)));
   if (forJava.length > 0)
-    notes.push(`${forJava.join(", ")}: no effect, there is no Java here; moldau.log.level is for logs`);
+    notes.push(
+      `${forJava.join(", ")}: no effect, Moldau does not run on Java; configure logging with moldau.log.level`,
+    );
   if (strangers.length > 0) notes.push(`${strangers.join(", ")}: no effect, Kafka has no such keys`);
 
   const isImage = settings.length > 0 || hasMountedFile;

@@ -37,12 +37,12 @@ function hintsAbout(text: string): ConfigFile["hints"] {
     if (/^\s*[#!]/.test(content)) return [];
     if (/(^|[^\\])(\\\\)*\\[ \t]+$/.test(content)) {
       return [
-        { line, text: "a blank follows the backslash, so the next line does not continue this one: remove the blank" },
+        { line, text: "a space follows the backslash, so the next line does not continue this one: remove the space" },
       ];
     }
     const path = /[=:\s,]([A-Za-z]:\\(?!\\)[^,]*)/.exec(content)?.[1];
     if (path === undefined) return [];
-    return [{ line, text: `a backslash is an escape sign here: write ${path.replaceAll("\\", "/")}` }];
+    return [{ line, text: `a backslash is an escape character in this file: write ${path.replaceAll("\\", "/")}` }];
   });
 }
 

@@ -9,7 +9,7 @@ it.each([
   ["loopback", false, "open"],
   ["loopback", true, "only with moldau.console.access=network"],
   ["network", true, "with logins"],
-  ["off", false, "switched off"],
+  ["off", false, "disabled"],
 ])("access=%s, beyond loopback: %s", async (access, isGuarded, expected) => {
   const load = jest.fn<ReturnType<LoadConsole>, []>().mockResolvedValue({
     openConsole: ({ settings }) => ({

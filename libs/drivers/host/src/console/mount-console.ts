@@ -41,7 +41,7 @@ export function mountConsole(
   let opened: Promise<OpenConsole> | undefined;
   return {
     refusal(isBeyondLoopback) {
-      if (access === "off") return "the console is switched off: moldau.console.access=off";
+      if (access === "off") return "the console is disabled: moldau.console.access=off";
       if (access === "network" || !isBeyondLoopback) return undefined;
       return "other machines can reach this admin port, so it serves the console only with moldau.console.access=network";
     },

@@ -21,7 +21,7 @@ export async function chooseFreePorts<T extends ClusterShape>(options: T): Promi
     const free = await Promise.all(portsOf(chosen).map(isFree));
     if (free.every(Boolean)) return chosen;
   }
-  throw new Error(`found no free ports in ${attempts} attempts; name the first with --port`);
+  throw new Error(`found no free ports in ${attempts} attempts; choose the first port with --port`);
 }
 
 /** All ports that a cluster of this shape listens on, including those at which its gateways stand for nodes. */

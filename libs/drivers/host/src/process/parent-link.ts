@@ -80,6 +80,6 @@ export function linkToParent(handlers: {
       );
     }
   });
-  process.on("disconnect", () => handlers.stop("the parent process is gone"));
+  process.on("disconnect", () => handlers.stop("the parent process has exited"));
   return { failed: (message) => send({ type: "failed", message }) };
 }

@@ -70,7 +70,7 @@ it("logs every failure, also during a start that never ends", async () => {
     setTimeout(() => process.exit(7), 100);
     return new Promise(() => undefined);`);
   expect(await ended).toBe(7);
-  expect(messages()).toEqual(["stopping", "first", "another failure during the stop"]);
+  expect(messages()).toEqual(["stopping", "first", "another failure during shutdown"]);
 });
 
 it("ends with status 1 when the stop takes longer than its grace period", async () => {
@@ -79,5 +79,5 @@ it("ends with status 1 when the stop takes longer than its grace period", async 
   await said();
   child.kill("SIGTERM");
   expect(await ended).toBe(1);
-  expect(messages()).toEqual(["stopping", "the clean stop took too long; ending now"]);
+  expect(messages()).toEqual(["stopping", "the clean shutdown took too long; exiting now"]);
 });

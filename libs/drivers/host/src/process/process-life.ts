@@ -90,7 +90,7 @@ export async function runUntilStopped(
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
   const life: ProcessLife = {
     fatal(error) {
-      if (ending) telemetry.log.error({ err: error }, "another failure during the stop");
+      if (ending) telemetry.log.error({ err: error }, "another failure during shutdown");
       end({ reason: error.message, error });
     },
     stop: (reason) => end({ reason }),
@@ -107,7 +107,7 @@ export async function runUntilStopped(
     return value;
   });
   const giveUp = (): never => {
-    telemetry.log.error("the clean stop took too long; ending now");
+    telemetry.log.error("the clean shutdown took too long; exiting now");
     exitProcess(1);
   };
   setTimeout(giveUp, timerMs(processMs)).unref();

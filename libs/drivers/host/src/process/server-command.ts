@@ -23,20 +23,19 @@ export interface ServerCommandOptions {
   console?: LoadConsole;
 }
 
-const help = (options: ServerCommandOptions) => `Runs one process of a Moldau deployment.
-
-Usage: ${options.program} --config FILE [--roles ${options.roles.map((role) => role.name).join(",")}] [-o key=value]…
-
-  --config FILE   .properties or YAML file with Kafka's configuration keys
-  --roles LIST    roles of this process; default: process.roles of the file${options.defaultRoles.length > 0 ? `, else ${options.defaultRoles.join(",")}` : ""}
-  -o key=value    one configuration key; wins over environment (MOLDAU_…, KAFKA_…) and file
-  --strict        do not start with unknown keys, or keys given twice
-  --shared-config nodes of all roles get this configuration: do not warn of keys that other roles read
-${options.roles.length === 4 ? "  --processes N   so many nodes from this file, each in a process of its own; auto: one for each core\n" : ""}
-Examples:
-  ${options.program} --config broker-1.properties
-  ${options.program} --config node.yaml -o node.id=2 -o log.dirs=/var/lib/moldau
-`;
+const help = (options: ServerCommandOptions) =>
+  "Runs one process of a Moldau deployment.\n\n" +
+  `Usage: ${options.program} --config FILE [--roles ${options.roles.map((role) => role.name).join(",")}] [-o ` +
+  "key=value]…\n" +
+  "\n  --config FILE   .properties or YAML file with Kafka's configuration keys\n  --roles LIST    roles of this " +
+  "process; default: process.roles of the " +
+  `file${options.defaultRoles.length > 0 ? `, else ${options.defaultRoles.join(",")}` : ""}\n  -o key=value    ` +
+  "one configuration key; overrides the environment (MOLDAU_…, KAFKA_…) and the file\n  --strict        fail at " +
+  "startup on unknown or duplicate keys\n  --shared-config all roles share this configuration: do not warn about " +
+  "keys that other roles read\n" +
+  `${options.roles.length === 4 ? "  --processes N   run N nodes from this file, each in a separate process; auto: one per core\n" : ""}\n` +
+  `Examples:\n  ${options.program} --config broker-1.properties\n  ${options.program} --config node.yaml -o ` +
+  "node.id=2 -o log.dirs=/var/lib/moldau\n";
 
 /**
  * Runs one process of a deployment until it is stopped. Exit status 0 after a clean stop, 1 if a role failed, 2 if configuration,
@@ -94,8 +93,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
       `no role to run: give --roles or process.roles; see ${options.program} --help${hints.join("")}`,
     );
   }
-  if (!config.isSet("node.id"))
-    throw new UsageError("node.id is not set: give each process of a cluster an id of its own");
+  if (!config.isSet("node.id")) throw new UsageError("node.id is not set: give each process of a cluster a unique id");
 
   refuseDataOfKafka(config);
   const nodeId = config.number("node.id");
@@ -106,7 +104,8 @@ export async function serverCommand(args: string[], options: ServerCommandOption
   }
   if (config === loaded && isOfKafka(loaded)) {
     telemetry.log.warn(
-      "no other role can reach this node: listeners has no RPC://host:port; for the file of a node of Apache Kafka use moldau server",
+      "no other role can reach this node: listeners has no RPC://host:port; to " +
+        "run an Apache Kafka configuration file, use moldau server",
     );
   }
   await runUntilStopped(telemetry, stopTimes(config), async (life) => {

@@ -55,9 +55,9 @@ it("beyond loopback, answers probes to everybody and the rest to processes of th
   }
   for (const path of ["/metrics", "/traces"]) {
     expect(await get(path)).toMatch(/^403 use https, with a certificate of this cluster/);
-    expect(await get(path, client)).toMatch(/^403 .*names no role/);
+    expect(await get(path, client)).toMatch(/^403 .*names no cluster role/);
     expect(await get(path, foreign)).toMatch(/^403 .*issued by CN=other/);
-    expect(await get(path, none)).toMatch(/^403 .*shown no certificate/);
+    expect(await get(path, none)).toMatch(/^403 .*presented no certificate/);
     expect(await get(path, neighbour)).toMatch(/^403 .*is for cluster theirs/);
     for (const context of [gateway, monitor]) expect(await get(path, context)).toMatch(/^200 /);
   }

@@ -21,10 +21,10 @@ export function adminAccess(isGuarded: boolean, tls: ClusterTls | undefined): Ad
     listener: (http) => withTls(http, tls),
     refusal(socket) {
       if (!isGuarded || tls.acceptsPlaintext) return undefined;
-      const remedy = "moldau cert monitor makes one for Prometheus and for moldau trace";
+      const remedy = "moldau cert monitor creates one for Prometheus and for moldau trace";
       if (!(socket instanceof TLSSocket)) return `use https, with a certificate of this cluster; ${remedy}`;
       const verdict = judge(socket, tls);
-      return "refusal" in verdict ? `not with this certificate: ${verdict.refusal}; ${remedy}` : undefined;
+      return "refusal" in verdict ? `this certificate is not accepted: ${verdict.refusal}; ${remedy}` : undefined;
     },
   };
 }

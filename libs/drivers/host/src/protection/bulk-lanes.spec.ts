@@ -58,8 +58,8 @@ it("a lane carries records over TLS, also on a port that is shared with clients"
 });
 
 it.each([
-  ["another node", { roles: ["gateway"], nodeId: 8 }, "a process with another certificate"],
-  ["a client", undefined, "names no role"],
+  ["another node", { roles: ["gateway"], nodeId: 8 }, "a process with a different certificate"],
+  ["a client", undefined, "names no cluster role"],
 ] as const)("the right ticket opens no lane with the certificate of %s", async (_, identity, reason) => {
   const { server, refusals, append } = await start(await clusterTls(authority, identity));
   while (refusals.length === 0) await append();

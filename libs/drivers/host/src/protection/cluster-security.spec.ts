@@ -77,7 +77,7 @@ it("a new node that was opened on purpose does not stay open without that settin
 });
 
 it("refuses a certificate that is not this node's, or lacks a file", async () => {
-  await expect(start(await writeCertificate(2))).rejects.toThrow("is for node 2, and this is node 1");
+  await expect(start(await writeCertificate(2))).rejects.toThrow("is for node 2, but this is node 1");
   await expect(start(await writeCertificate(1, ["gateway"]))).rejects.toThrow("this process also has broker");
   const settings = await writeCertificate(1);
   rmSync(join(directory, "certificates/ca.crt"));
@@ -88,7 +88,7 @@ it("takes up changed files, and keeps the former certificate if they cannot be u
   const security = await start(await writeCertificate(1));
   const first = security.tls!.context;
   await writeCertificate(2);
-  await until(() => logged.some((line) => line.includes("the former certificate stays in use")));
+  await until(() => logged.some((line) => line.includes("the previous certificate stays in use")));
   expect(security.tls!.context).toBe(first);
   await writeCertificate(1, ["broker", "gateway"]);
   await until(() => security.tls!.context !== first);

@@ -49,7 +49,8 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
   const onRefused = refusalLog(log, () => performance.now());
   if (protection.kind === "open") {
     log.warn(
-      `INSECURE: ${protection.where} without certificates, since ${protection.because}. Whoever reaches the roles' ports can read and change everything. moldau cert node makes certificates`,
+      `INSECURE: ${protection.where} without certificates, since ${protection.because}. Anyone who can ` +
+        "reach the RPC ports can read and change all data. Create certificates with moldau cert node",
     );
   }
   let clusterId: string | undefined;
@@ -68,7 +69,8 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
   const { acceptsPlaintext } = protection;
   if (acceptsPlaintext) {
     log.warn(
-      "INSECURE: moldau.cluster.insecure=true still lets processes without certificates in; remove it when all have one",
+      "INSECURE: moldau.cluster.insecure=true still accepts processes without " +
+        "certificates; remove it once every node has a certificate",
     );
   }
   const tls: ClusterTls = {
@@ -101,7 +103,7 @@ async function followedCertificate(
   note("the connections to other roles use certificates");
   metrics.gauge(
     "moldau_cluster_certificate_expires_seconds",
-    "When the certificate for the other roles expires, in seconds since 1970",
+    "Expiry time of the node certificate, in seconds since 1970",
     [],
     () => [[[], expiresAtMs() / 1000]],
     Math.min,
@@ -116,11 +118,11 @@ async function followedCertificate(
       now = changed;
       stamp = latest;
       complaint = "";
-      note("new connections to other roles use the changed certificate");
+      note("new connections to other roles use the new certificate");
     } catch (error) {
       // Files that are replaced one after the other do not fit together for a moment: it counts when it is still so at the next check.
       const { message } = error as Error;
-      if (complaint === message) log.warn(`the former certificate stays in use: ${message}`);
+      if (complaint === message) log.warn(`the previous certificate stays in use: ${message}`);
       complaint = complaint === message || complaint === `${message} (logged)` ? `${message} (logged)` : message;
     }
   };

@@ -39,7 +39,7 @@ it.each([
 
 it("refuses an open port with the command that helps", () => {
   expect(decide(node)).toBe(
-    "refused: the port of the roles (RPC://:19092) can be reached from other machines, and whoever reaches it could read and change everything. Run: moldau cert node 1 --roles broker,gateway and set moldau.cluster.certificates to the folder that it makes. In a network where you trust everybody, set moldau.cluster.insecure=true instead",
+    "refused: the RPC listener (RPC://:19092) can be reached from other machines, and anyone who reaches it could read and change all data. Run: moldau cert node 1 --roles broker,gateway and set moldau.cluster.certificates to the directory that it creates. On a fully trusted network, set moldau.cluster.insecure=true instead",
   );
   expect(decide({ ...local, "moldau.admin.listener": "0.0.0.0:9644" })).toContain(
     "refused: the admin port (0.0.0.0:9644)",
@@ -72,7 +72,7 @@ describe("with a file of Apache Kafka", () => {
       { ...broker, ...map("CONTROLLER:PLAINTEXT,INTERNAL:PLAINTEXT") },
       "open: listener INTERNAL",
     ],
-    ["saying nothing is none", kafka, "refused: the port of the roles"],
+    ["saying nothing is none", kafka, "refused: the RPC listener"],
   ])("%s", (_, settings, expected) => expect(decide(settings)).toContain(expected));
 
   const stores = { "ssl.keystore.location": "/keys.jks", "ssl.truststore.location": "/trust.jks" };
@@ -109,14 +109,14 @@ describe("with a file of Apache Kafka", () => {
   it("a broker whose controllers want TLS needs a certificate, also if it ran before", () => {
     const settings = { ...broker, ...map("CONTROLLER:SSL,INTERNAL:PLAINTEXT") };
     expect(decide(settings, true)).toContain(
-      "refused: listener CONTROLLER, where the roles reach each other, is to use SSL",
+      "refused: listener CONTROLLER, which nodes use to reach each other, is configured for SSL",
     );
     expect(decide({ ...settings, ...folder })).toBe("certificates");
   });
 });
 
 it("a node from before goes on as it was; one that was protected does not open by itself", () => {
-  expect(decide(node, true)).toContain("open: this node ran so before");
+  expect(decide(node, true)).toContain("open: this node's data comes from a release without");
   const directory = mkdtempSync(join(tmpdir(), "moldau-earlier-"));
   const config = loadConfig({ env: {}, overrides: new Map([["log.dirs", directory]]) });
   try {

@@ -49,7 +49,7 @@ export function decideProtection(config: ConfigReader, { hasEarlierData }: { has
   if (exposed.length === 0 || !roles.some((role) => role === "controller" || role === "broker")) {
     return open("without a certificate this process follows the cluster that it connects to");
   }
-  if (hasEarlierData()) return open("this node ran so before Moldau had certificates between the roles");
+  if (hasEarlierData()) return open("this node's data comes from a release without node certificates");
   throw new ConfigError(refusal(config, exposed, roles));
 }
 
@@ -102,7 +102,7 @@ function exposedPorts(config: ConfigReader): string[] {
   const rpc = parseListeners("listeners", config.list("listeners")).find(({ name }) => name === "RPC");
   const admin = adminAddress(config);
   return [
-    ...(rpc && !isLoopback(rpc.host) ? [`the port of the roles (RPC://${formatAddress(rpc.host, rpc.port)})`] : []),
+    ...(rpc && !isLoopback(rpc.host) ? [`the RPC listener (RPC://${formatAddress(rpc.host, rpc.port)})`] : []),
     ...(admin && !isLoopback(admin.host) ? [`the admin port (${formatAddress(admin.host, admin.port)})`] : []),
   ];
 }
@@ -140,10 +140,16 @@ function isProtocol(name: string): boolean {
 
 function remedy(config: ConfigReader, roles: readonly string[]): string {
   const id = config.isSet("node.id") ? config.number("node.id") : "ID";
-  return `Run: moldau cert node ${id} --roles ${roles.join(",")} and set moldau.cluster.certificates to the folder that it makes. In a network where you trust everybody, set moldau.cluster.insecure=true instead`;
+  return (
+    `Run: moldau cert node ${id} --roles ${roles.join(",")} and set moldau.cluster.certificates to the ` +
+    "directory that it creates. On a fully trusted network, set moldau.cluster.insecure=true instead"
+  );
 }
 
 function refusal(config: ConfigReader, exposed: readonly string[], roles: readonly string[]): string {
   const them = exposed.length > 1 ? "them" : "it";
-  return `${exposed.join(" and ")} can be reached from other machines, and whoever reaches ${them} could read and change everything. ${remedy(config, roles)}`;
+  return (
+    `${exposed.join(" and ")} can be reached from other machines, and anyone who ` +
+    `reaches ${them} could read and change all data. ${remedy(config, roles)}`
+  );
 }

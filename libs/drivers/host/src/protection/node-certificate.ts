@@ -27,7 +27,9 @@ export async function readNodeCertificate(folder: string, owner: Owner): Promise
       return await readFile(join(folder, name), "utf8");
     } catch (error) {
       throw new ConfigError(
-        `${key}: cannot read ${join(folder, name)} (${(error as NodeJS.ErrnoException).code}); moldau cert node makes such a folder`,
+        `${key}: cannot read ${join(folder, name)} ` +
+          `(${(error as NodeJS.ErrnoException).code}); moldau cert node creates ` +
+          "this directory",
       );
     }
   };
@@ -55,14 +57,14 @@ export async function readNodeCertificate(folder: string, owner: Owner): Promise
 }
 
 function identityProblem(identity: NodeIdentity | undefined, { nodeId, roles }: Owner): string | undefined {
-  const remedy = `make one with moldau cert node ${nodeId} --roles ${roles.join(",")}`;
-  if (identity === undefined) return `names no role of a cluster; ${remedy}`;
+  const remedy = `create one with moldau cert node ${nodeId} --roles ${roles.join(",")}`;
+  if (identity === undefined) return `names no cluster role; ${remedy}`;
   if (identity.nodeId !== undefined && identity.nodeId !== nodeId) {
-    return `is for node ${identity.nodeId}, and this is node ${nodeId}; ${remedy}`;
+    return `is for node ${identity.nodeId}, but this is node ${nodeId}; ${remedy}`;
   }
   const missing = roles.filter((role) => !identity.roles.includes(role));
   if (missing.length === 0) return undefined;
-  return `is for the roles ${identity.roles.join(", ")}, and this process also has ${missing.join(", ")}; ${remedy}`;
+  return `is for the roles ${identity.roles.join(", ")}, but this process also has ${missing.join(", ")}; ${remedy}`;
 }
 
 /** Changes whenever one of the files does. Kubernetes replaces a link to their folder. */

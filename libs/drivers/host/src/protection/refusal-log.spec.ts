@@ -8,7 +8,11 @@ it("logs each reason once a minute for an address, and never remembers more than
   refused({ by: "us", peer: "10.0.0.1:5001", reason: "a" });
   refused({ by: "peer", peer: "10.0.0.1:5000", reason: "a" });
   refused({ by: "us", peer: "10.0.0.1:5002", reason: "b" });
-  expect(lines).toEqual(["refused 10.0.0.1:5000: a", "10.0.0.1:5000 refused this node: a", "refused 10.0.0.1:5002: b"]);
+  expect(lines).toEqual([
+    "rejected 10.0.0.1:5000: a",
+    "10.0.0.1:5000 rejected this node: a",
+    "rejected 10.0.0.1:5002: b",
+  ]);
   nowMs = 60_000;
   refused({ by: "us", peer: "10.0.0.1:5003", reason: "a" });
   expect(lines).toHaveLength(4);

@@ -20,7 +20,7 @@ export function refusalLog(log: Pick<Logger, "warn">, nowMs: () => number): (ref
     logged.set(key, now);
     log.warn(
       { peer, ...certificate },
-      by === "us" ? `refused ${peer}: ${reason}` : `${peer} refused this node: ${reason}`,
+      by === "us" ? `rejected ${peer}: ${reason}` : `${peer} rejected this node: ${reason}`,
     );
   };
 }

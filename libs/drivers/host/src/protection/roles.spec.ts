@@ -129,7 +129,7 @@ afterAll(() => server.stop(0));
 
 const refused: [string, RegExp, () => Promise<ClusterTls | undefined>][] = [
   ["without a certificate", /plaintext/, async () => undefined],
-  ["with a client's certificate", /names no role/, () => clusterTls(authority, undefined)],
+  ["with a client's certificate", /names no cluster role/, () => clusterTls(authority, undefined)],
   [
     "with the certificate of another cluster",
     /issued by CN=other/,
@@ -172,7 +172,8 @@ it.each(roles)("a %s may call just the methods of its role", async (role) => {
   const outcomes = await Promise.all(tried.map(async (each) => ({ ...each, outcome: await call(peers, each) })));
   const served = outcomes.filter(({ outcome }) => outcome === "served").map(nameOf);
   for (const each of outcomes) {
-    if (each.outcome !== "served") expect(each.outcome).toContain(`refused: ${nameOf(each)}: it is open to`);
+    if (each.outcome !== "served")
+      expect(each.outcome).toContain(`refused: ${nameOf(each)}: the method is restricted to`);
   }
   expect([...called].sort()).toEqual([...served].sort());
   expect(served).toMatchSnapshot();
@@ -180,7 +181,8 @@ it.each(roles)("a %s may call just the methods of its role", async (role) => {
 
 it("a monitor may call no method", async () => {
   const peers = peersWith(await clusterTls(authority, { roles: ["monitor"] }));
-  for (const each of methods) expect(await call(peers, each)).toContain(`refused: ${nameOf(each)}: it is open to`);
+  for (const each of methods)
+    expect(await call(peers, each)).toContain(`refused: ${nameOf(each)}: the method is restricted to`);
   expect(called).toEqual([]);
 });
 
@@ -195,7 +197,7 @@ it("a node cannot speak in the name of another, nor for a role that it does not 
   const peers = peersWith(await clusterTls(authority, { roles: ["broker"], nodeId: 8 }));
   for (const name of ["Controller.registerNode", "Controller.heartbeat", "Controller.watchMetadata"]) {
     const each = methods.find((method) => nameOf(method) === name)!;
-    expect(await call(peers, each)).toContain("in the name of node 7");
+    expect(await call(peers, each)).toContain("claims to come from node 7");
   }
   for (const [refusals, by] of [
     [atServer, "us"],
@@ -223,9 +225,11 @@ it("a caller does not trust a server with another role or node, or of another cl
   };
   try {
     expect(await attempt(await clusterTls(authority, { roles: ["gateway"], nodeId: 1 }))).toContain(
-      "a broker is expected",
+      "expected a broker",
     );
-    expect(await attempt(await clusterTls(authority, { roles, nodeId: 2 }))).toContain("node 1 is expected there");
+    expect(await attempt(await clusterTls(authority, { roles, nodeId: 2 }))).toContain(
+      "expected node 1 at that address",
+    );
     const other = await createAuthority("other");
     expect(await attempt(await clusterTls(other, { roles, nodeId: 1 }, { trusted: [authority] }))).toContain(
       "issued by CN=other",
@@ -279,6 +283,6 @@ describe("while a cluster changes over", () => {
     expect(await call(peersWith(await clusterTls(authority, tls, { acceptsPlaintext: true })), append())).toBe(
       "served",
     );
-    expect(await call(peersWith(await clusterTls(authority, tls)), append())).toMatch(/no TLS there/);
+    expect(await call(peersWith(await clusterTls(authority, tls)), append())).toMatch(/does not use TLS/);
   });
 });

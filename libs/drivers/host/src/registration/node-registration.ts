@@ -246,7 +246,7 @@ class Registration implements NodeRegistration {
       this.#call(),
     );
     if (reply.errorCode !== KafkaError.NONE) {
-      this.#trouble = `registration refused: ${kafkaErrorName(reply.errorCode)} ${reply.errorMessage}`.trim();
+      this.#trouble = `registration rejected: ${kafkaErrorName(reply.errorCode)} ${reply.errorMessage}`.trim();
       if (reply.errorCode === KafkaError.INCONSISTENT_CLUSTER_ID) {
         this.stop();
         const dirs = this.#context.config.list("log.dirs").join(", ");
@@ -294,13 +294,13 @@ class Registration implements NodeRegistration {
       case KafkaError.STALE_BROKER_EPOCH:
       case KafkaError.BROKER_ID_NOT_REGISTERED:
         telemetry.log.warn({ nodeEpoch: this.#nodeEpoch }, "the controller does not know this node's epoch");
-        this.#trouble = `to be registered again: ${kafkaErrorName(reply.errorCode)}`;
+        this.#trouble = `the node must register again: ${kafkaErrorName(reply.errorCode)}`;
         this.#nodeEpoch = -1;
         this.#isFenced = true;
         this.#woken = true;
         return true;
       default:
-        telemetry.log.debug({ error: kafkaErrorName(reply.errorCode) }, "heartbeat refused");
+        telemetry.log.debug({ error: kafkaErrorName(reply.errorCode) }, "heartbeat rejected");
         return false;
     }
     if (this.#isFenced !== reply.isFenced) telemetry.log.info(reply.isFenced ? "fenced" : "unfenced");

@@ -42,7 +42,7 @@ export class ParcelSocket {
       return true;
     });
     this.socket.on("error", (error: NodeJS.ErrnoException) => this.close(error.code ?? error.message));
-    for (const event of ["end", "close"]) this.socket.on(event, () => this.close("the peer closed it"));
+    for (const event of ["end", "close"]) this.socket.on(event, () => this.close("the peer closed the connection"));
     this.queue = new SendQueue({
       socket: this.socket,
       memory: options.memory,

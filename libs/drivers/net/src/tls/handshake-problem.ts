@@ -8,7 +8,7 @@ export function notTls(first: Uint8Array): string | undefined {
   if (/^(GET |POST|PUT |HEAD|OPTI|DELE|PRI )/.test(text)) return "an HTTP client on a Kafka port with TLS";
   // The length of a Kafka request, and the number of its API.
   if (first[0] === 0) {
-    return "a plaintext client on a TLS port: set its security.protocol to SSL, or to SASL_SSL if it logs in";
+    return "a plaintext client on a TLS port: set its security.protocol to SSL, or to SASL_SSL if it uses SASL";
   }
   return "neither TLS nor Kafka's protocol on a port with TLS";
 }
@@ -17,18 +17,19 @@ export function notTls(first: Uint8Array): string | undefined {
 const reasons: readonly (readonly [code: RegExp, meaning: string])[] = [
   [
     /ALERT_(UNKNOWN_CA|CERTIFICATE_UNKNOWN|BAD_CERTIFICATE|UNSUPPORTED_CERTIFICATE)/,
-    "the client does not trust this listener's certificate: its trust store lacks the authority, or the certificate lacks the host name that it used",
+    "the client does not trust this listener's certificate: its truststore lacks " +
+      "the CA, or the certificate lacks the host name that the client used",
   ],
-  [/ALERT_CERTIFICATE_EXPIRED/, "the client says that this listener's certificate has expired"],
+  [/ALERT_CERTIFICATE_EXPIRED/, "the client reports that this listener's certificate has expired"],
   [
     /ALERT_(HANDSHAKE_FAILURE|PROTOCOL_VERSION|INSUFFICIENT_SECURITY)/,
     "the client accepts none of this listener's protocols and ciphers",
   ],
-  [/PEER_DID_NOT_RETURN_A_CERTIFICATE/, "the client showed no certificate, which ssl.client.auth=required asks for"],
-  [/UNSUPPORTED_PROTOCOL|VERSION_TOO_LOW/, "the client speaks no version of TLS that ssl.enabled.protocols lists"],
+  [/PEER_DID_NOT_RETURN_A_CERTIFICATE/, "the client presented no certificate, but ssl.client.auth is required"],
+  [/UNSUPPORTED_PROTOCOL|VERSION_TOO_LOW/, "the client supports no TLS version in ssl.enabled.protocols"],
   [
     /NO_SHARED_CIPHER|NO_SUITABLE_SIGNATURE_ALGORITHM/,
-    "the client has no cipher that fits ssl.cipher.suites and this listener's key",
+    "the client supports no cipher suite that matches ssl.cipher.suites and this listener's key",
   ],
   [/ECONNRESET|EPIPE/, "the client disconnected during the TLS handshake"],
 ];
@@ -45,11 +46,11 @@ export function certificateProblem(code: string): string {
     code === "CERT_HAS_EXPIRED"
       ? "it has expired"
       : code === "CERT_NOT_YET_VALID"
-        ? "it is not valid yet; compare the clocks"
+        ? "it is not valid yet; check the clocks"
         : /ISSUER|SELF_SIGNED|VERIFY_LEAF/.test(code)
-          ? "ssl.truststore has no authority that issued it"
+          ? "its CA is not in ssl.truststore"
           : code === "INVALID_PURPOSE"
-            ? "it is not made for clients (extended key usage)"
+            ? "it is not valid for client authentication (extended key usage)"
             : code;
-  return `the client's certificate is refused: ${cause}`;
+  return `the client's certificate was rejected: ${cause}`;
 }

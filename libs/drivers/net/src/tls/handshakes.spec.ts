@@ -26,10 +26,10 @@ describe("client certificates", () => {
     ["none", "mallory", "a", undefined],
     ["requested", undefined, "a", undefined],
     ["requested", "alice", "a", "alice"],
-    ["requested", "mallory", "closed", "no authority that issued it"],
+    ["requested", "mallory", "closed", "its CA is not in ssl.truststore"],
     ["required", "alice", "a", "alice"],
-    ["required", "mallory", "closed", "no authority that issued it"],
-    ["required", undefined, "closed", "showed no certificate, which ssl.client.auth=required asks for"],
+    ["required", "mallory", "closed", "its CA is not in ssl.truststore"],
+    ["required", undefined, "closed", "presented no certificate, but ssl.client.auth is required"],
   ] as const)("%s, and the client is %s: %s", async (clientAuth, who, expected, said) => {
     const { port, server: kafka, refused } = await serve({}, { tls: tlsPort(server, clientAuth, alice) });
     const client = new Client(port, true, as(who && known[who]));
@@ -67,7 +67,7 @@ describe("a client that speaks something else", () => {
     expect(refused.pop()).toContain("an HTTP client");
     const old = new Client(port, true, as(undefined, { ciphers: "AES128-SHA256", maxVersion: "TLSv1.2" }));
     await until(() => old.closed, "the end");
-    expect(refused.pop()).toContain("no cipher that fits");
+    expect(refused.pop()).toContain("no cipher suite that matches");
 
     const plaintext = await kafka.listen({ host: "127.0.0.1", port: 0, tls: undefined });
     const encrypted = new Client(plaintext, true, as());

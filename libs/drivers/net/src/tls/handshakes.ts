@@ -54,7 +54,7 @@ export class Handshakes {
     };
     const [oldest] = this.underWay;
     if (this.underWay.size >= UNDER_WAY_MAX)
-      oldest!.fail(`${UNDER_WAY_MAX} TLS handshakes are under way and it is the oldest`);
+      oldest!.fail(`${UNDER_WAY_MAX} TLS handshakes are in progress, and this one is the oldest`);
     this.underWay.add(handshake);
 
     const lost = () => handshake.fail("the client disconnected before the TLS handshake");

@@ -54,7 +54,7 @@ export function parseDumpArguments(args: readonly string[], name: string): DumpO
     .option("--index-sanity-check", "check indexes as a broker does at startup, without printing them")
     .option("--skip-record-metadata", "omit offset, timestamp and sizes of records")
     .addOption(bytesOption("--max-message-size <size>", "size of the largest batch", MAX_MESSAGE_BYTES))
-    .addOption(bytesOption("--max-bytes <size>", "bytes to read of each log", MAX_BYTES))
+    .addOption(bytesOption("--max-bytes <size>", "maximum number of bytes to read from each log", MAX_BYTES))
     .option("--key-decoder-class [class]", "Kafka's String-, Default-, Integer- or LongDecoder", undefined)
     .option("--value-decoder-class [class]", "Kafka's String-, Default-, Integer- or LongDecoder", undefined)
     .option("--offsets-decoder", "decode records of __consumer_offsets")

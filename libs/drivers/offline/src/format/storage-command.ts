@@ -31,9 +31,9 @@ const KRAFT_VERSION = "kraft.version";
 
 const collect = (value: string, before: string[]) => [...before, value];
 
-const help = `Prepares the directories of a node before its first start, like kafka-storage. Moldau needs it for --add-scram only.
+const help = `Prepares the directories of a node before its first start, like kafka-storage. Moldau needs this step only for --add-scram.
 
-Usage: moldau kafka-storage format -c FILE -t ID [options]       note cluster and node in them, and add the first users
+Usage: moldau kafka-storage format -c FILE -t ID [options]       record the cluster and node ids, and add initial users
        moldau kafka-storage random-uuid                          print a new id
 
 See moldau kafka-storage format --help.
@@ -51,7 +51,7 @@ export async function storageCommand(args: readonly string[], environment: Stora
     if (flags !== undefined) format(flags, environment, say);
   } else if (command === "random-uuid") say(environment.newUuid());
   else if (command === undefined || command === "--help" || command === "-h") environment.out.write(help);
-  else throw new OfflineError(`moldau kafka-storage ${command}: unknown command; it has format and random-uuid`);
+  else throw new OfflineError(`moldau kafka-storage ${command}: unknown command; use format or random-uuid`);
   await Promise.resolve();
 }
 
@@ -63,27 +63,32 @@ function fromFile(argument: string): string[] {
       .replace(/\r?\n$/, "")
       .split(/\r?\n/);
   } catch (error) {
-    throw new OfflineError(`${argument}: the file with arguments cannot be read (${(error as Error).message})`);
+    throw new OfflineError(`${argument}: the argument file cannot be read (${(error as Error).message})`);
   }
 }
 
 /** Undefined after help was printed. */
 function formatFlags(args: readonly string[]): FormatFlags | undefined {
   const command = new Command("moldau kafka-storage format")
-    .description("Notes in a node's directories which cluster and node they belong to, and how a new cluster begins.")
+    .description(
+      "Records the cluster id and node id in a node's directories, with the initial settings of a new cluster.",
+    )
     .option("-c, --config <file>", "REQUIRED: the node's configuration, such as server.properties")
-    .option("-t, --cluster-id <id>", "REQUIRED: the same for all nodes")
+    .option("-t, --cluster-id <id>", "REQUIRED: the cluster id, which is the same on all nodes")
     .option("-S, --add-scram <account>", "'SCRAM-SHA-256=[name=alice,password=secret]'; may be repeated", collect, [])
-    .option("-g, --ignore-formatted", "skip directories that are formatted already", false)
-    .option("-f, --feature <name=level>", "first level of a feature; may be repeated", collect, [])
-    .option("-r, --release-version <version>", "accepted; a new cluster has the newest levels, or those of --feature")
-    .option("-I, --initial-controllers <id@host:port:directory,...>", "the controllers that begin the cluster")
-    .option("-N, --no-initial-controllers", "this node joins controllers that exist")
-    .option("-s, --standalone", "this controller begins the cluster alone")
+    .option("-g, --ignore-formatted", "skip directories that are already formatted", false)
+    .option("-f, --feature <name=level>", "initial level of a feature; may be repeated", collect, [])
+    .option(
+      "-r, --release-version <version>",
+      "accepted for compatibility; a new cluster uses the latest feature levels, unless --feature is given",
+    )
+    .option("-I, --initial-controllers <id@host:port:directory,...>", "the initial controllers of the cluster")
+    .option("-N, --no-initial-controllers", "this node joins an existing controller quorum")
+    .option("-s, --standalone", "this controller is the only initial voter")
     .addHelpText(
       "after",
       `
-An argument @FILE stands for the lines of that file, so that no password is in the list of processes.
+An argument @FILE stands for the lines of that file, which keeps passwords out of the process list.
 
 Example: the first administrator, on each controller
   moldau kafka-storage format -c server.properties -t ID --add-scram 'SCRAM-SHA-512=[name=admin,password=secret]'`,
@@ -96,7 +101,8 @@ function format(flags: FormatFlags, environment: StorageEnvironment, say: (line:
   const { clusterId, config: file } = flags;
   if (file === undefined) throw new OfflineError("--config is missing; name the configuration file of the node");
   // Kafka accepts any text as a cluster id.
-  if (!clusterId?.trim()) throw new OfflineError("--cluster-id is missing; moldau kafka-storage random-uuid makes one");
+  if (!clusterId?.trim())
+    throw new OfflineError("--cluster-id is missing; moldau kafka-storage random-uuid generates one");
   const config = read(file);
   if (!config.isSet("node.id")) throw new OfflineError(`${file}: node.id is missing`);
   const accounts = flags.addScram.map((each) => readScramArgument(each, environment.randomBytes));
@@ -121,7 +127,7 @@ function format(flags: FormatFlags, environment: StorageEnvironment, say: (line:
   }
   if (fresh.length === 0) say("All of the log directories are already formatted.");
   if (fresh.includes(metadataDirectory)) environment.onNewNode(config);
-  else if (accounts.length > 0) say("No user was added: an existing cluster gets users with moldau user create.");
+  else if (accounts.length > 0) say("No user was added: to add users to an existing cluster, use moldau user create.");
   for (const problem of startProblems(file)) environment.err.write(`warning: the node would not start: ${problem}\n`);
   if (typeof flags.initialControllers === "string") {
     const voters = flags.initialControllers.split(",").map((each) => each.replace(/:[A-Za-z0-9_-]{22}$/, ""));
@@ -155,7 +161,8 @@ function levelsOf(given: readonly string[]): ReadonlyMap<string, number> {
   for (const text of given) {
     const [, name = "", level = ""] = /^([^=]+)=(\d+)$/.exec(text.trim()) ?? [];
     const range = clusterFeatures.get(name);
-    if (range === undefined) throw new OfflineError(`--feature ${text}: not a feature=level that this release has`);
+    if (range === undefined)
+      throw new OfflineError(`--feature ${text}: expected FEATURE=LEVEL with a feature that this release supports`);
     if (Number(level) < range.min || Number(level) > range.max) {
       throw new OfflineError(`--feature ${text}: the level must be from ${range.min} to ${range.max}`);
     }

@@ -65,7 +65,7 @@ export function parseImportArguments(args: readonly string[]): ImportArguments |
     )
     .option("--keep-node-ids", "keep Kafka's node ids instead of 1, 2, 3, … (for `moldau server`)", false)
     .option("--unclean", "accept directories of a broker that was not shut down cleanly", false)
-    .option("--stale-replicas", "accept replicas that were not in sync if there is no better one", false)
+    .option("--stale-replicas", "accept replicas that were not in sync if no in-sync replica is available", false)
     .option("--without-security", "skip ACLs, SCRAM credentials and delegation tokens", false)
     .addHelpText(
       "after",

@@ -305,13 +305,13 @@ describe("rejects, with one line that says what to do,", () => {
     expect(await refusal("--kafka-data", kafka)).toMatch(/empty-0\/0{20}\.log has messages in format v1/);
   });
 
-  it("a data directory that is not empty, and the rest of an interrupted import", async () => {
+  it("a data directory that is not empty, and left over from an interrupted import", async () => {
     put(join(out, "x"), "");
     expect(await refusal("--kafka-data", kafka)).toContain("is not empty");
     rmSync(out, { recursive: true });
     mkdirSync(out);
     mkdirSync(`${out}.importing`);
-    expect(await refusal("--kafka-data", kafka)).toContain("the rest of an interrupted import; remove it");
+    expect(await refusal("--kafka-data", kafka)).toContain("left over from an interrupted import; remove it");
     rmSync(`${out}.importing`, { recursive: true });
     expect(await refusal("--kafka-data", kafka)).toBe("done");
   });

@@ -95,7 +95,7 @@ it("takes the last leader, or else the eligible replicas, where a clean stop has
 it("rejects partitions without a replica", () => {
   const image = kafka([topic, ...[0, 1, 2, 3, 4, 5, 6].map((p) => partition(T, p, { replicas: [2], isr: [2] }))]);
   expect(() => planImport([foundDirectory(1, at(0), { path: "/x" })], image, usual)).toThrow(
-    "no replica of t-0, t-1, t-2, t-3, t-4 and 2 more is in these directories; add those of broker 2, or delete the topic in Kafka first",
+    "no replica of t-0, t-1, t-2, t-3, t-4 and 2 more is in these directories; add the directories of broker 2, or delete the topic in Kafka first",
   );
 });
 
@@ -115,7 +115,7 @@ it("skips directories without a topic: deleted and stray ones, and those of an e
   const other = { topic: "t", topicId: "AAAAAAAAAAAAAAAAAAAACw", partition: 1 };
   const directory = foundDirectory(1, [...at(0), other], { leftovers: ["x-0.0123-delete"] });
   expect(planImport([directory], image, usual).notes).toEqual([
-    "/kafka-1: skipped, since they belong to no topic: x-0.0123-delete, t-1",
+    "/kafka-1: skipped directories that belong to no topic: x-0.0123-delete, t-1",
   ]);
 });
 

@@ -122,7 +122,7 @@ function noteSecurity(image: MetadataImage, { withoutSecurity }: PlanOptions, no
   if (found.length === 0) return;
   const what = found.map(([name, count]) => `${count} ${name}`).join(", ");
   if (withoutSecurity) notes.push(`${what} are skipped: every client may read and write everything`);
-  else notes.push(`${what} are imported; listeners, their logins and super.users are configured as in Kafka`);
+  else notes.push(`${what} are imported; configure listeners, authentication and super.users as in Kafka`);
 }
 
 function refuseUnclean(directories: readonly KafkaDirectory[], { unclean }: PlanOptions, notes: string[]): void {
@@ -201,7 +201,7 @@ function replicasFound(
         found.set(key, replicas);
       }
       if (strangers.length > 0) {
-        notes.push(`${directory.path}: skipped, since they belong to no topic: ${strangers.join(", ")}`);
+        notes.push(`${directory.path}: skipped directories that belong to no topic: ${strangers.join(", ")}`);
       }
     }
   }
@@ -266,7 +266,8 @@ class Missing {
     const brokers = [...this.#brokers].sort((a, b) => a - b).join(", ");
     if (this.#absent.length > 0) {
       throw new OfflineError(
-        `no replica of ${listed(this.#absent)} is in these directories; add those of broker ${brokers}, or delete the topic in Kafka first`,
+        `no replica of ${listed(this.#absent)} is in these directories; add the ` +
+          `directories of broker ${brokers}, or delete the topic in Kafka first`,
       );
     }
     if (this.#stale.length > 0) {

@@ -259,7 +259,7 @@ export async function requireEmpty(directory: string, building = `${directory}.i
     )
   ) {
     throw new OfflineError(
-      `${building} is the rest of an interrupted import; remove it (rm -r ${building}) and import again`,
+      `${building} is left over from an interrupted import; remove it (rm -r ${building}) and import again`,
     );
   }
 }

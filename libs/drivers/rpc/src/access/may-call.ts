@@ -4,24 +4,27 @@ import { type Rule, ruleOf } from "./method-callers";
 /** Why a process may not call a method; undefined if it may. */
 export function methodRefusal(caller: NodeIdentity, service: string, method: string): string | undefined {
   const rule = ruleOf(service, method);
-  if (rule === undefined) return "no role may call it";
+  if (rule === undefined) return "no role may call this method";
   if (rule.callers.some((role) => caller.roles.includes(role))) return undefined;
-  return `it is open to ${rule.callers.join(", ")}, and the caller's certificate names ${caller.roles.join(", ")}`;
+  return (
+    `the method is restricted to ${rule.callers.join(", ")}, but the ` +
+    `caller's certificate names ${caller.roles.join(", ")}`
+  );
 }
 
 /** Why a request says something about its sender that the sender's certificate does not; undefined if it does not. */
 export function claimRefusal(caller: NodeIdentity, rule: Rule, request: unknown): string | undefined {
   const { nodeId, roles } = rule.claims?.(request) ?? {};
   if (nodeId !== undefined && caller.nodeId !== undefined && nodeId !== caller.nodeId) {
-    return `the request is in the name of node ${nodeId}, and the caller's certificate is that of node ${caller.nodeId}`;
+    return `the request claims to come from node ${nodeId}, but the caller's certificate belongs to node ${caller.nodeId}`;
   }
   const missing = roles?.find((role) => !(caller.roles as readonly string[]).includes(role));
   if (missing === undefined) return undefined;
-  return `only a ${missing} may send this request, and the caller's certificate names ${caller.roles.join(", ")}`;
+  return `only a ${missing} may send this request, but the caller's certificate names ${caller.roles.join(", ")}`;
 }
 
 /** Why two processes do not belong together; undefined if they do. */
 export function clusterRefusal(peer: NodeIdentity, own: NodeIdentity): string | undefined {
   if (peer.clusterId === undefined || own.clusterId === undefined || peer.clusterId === own.clusterId) return undefined;
-  return `its certificate is for cluster ${peer.clusterId}, and this node belongs to cluster ${own.clusterId}`;
+  return `the peer's certificate is for cluster ${peer.clusterId}, but this node belongs to cluster ${own.clusterId}`;
 }

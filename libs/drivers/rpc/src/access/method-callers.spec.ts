@@ -59,10 +59,10 @@ it("shows who may call what", () => {
 it("lets a process with several roles do what any of them may, and others nothing", () => {
   expect(methodRefusal(of("broker", "gateway"), "moldau.v1.Coordinator", "handle")).toBeUndefined();
   expect(methodRefusal(of("broker"), "moldau.v1.Coordinator", "handle")).toBe(
-    "it is open to gateway, and the caller's certificate names broker",
+    "the method is restricted to gateway, but the caller's certificate names broker",
   );
-  expect(methodRefusal(of("gateway"), "moldau.v1.Coordinator", "toString")).toBe("no role may call it");
-  expect(methodRefusal(of("gateway"), "toString", "handle")).toBe("no role may call it");
+  expect(methodRefusal(of("gateway"), "moldau.v1.Coordinator", "toString")).toBe("no role may call this method");
+  expect(methodRefusal(of("gateway"), "toString", "handle")).toBe("no role may call this method");
 });
 
 it.each([
@@ -71,13 +71,13 @@ it.each([
   ["Broker", "read", { replicaId: 7 }, of("broker"), undefined],
   ["Broker", "read", { replicaId: -2 }, of("gateway"), "only a coordinator"],
   ["Broker", "read", { replicaId: 7 }, of("gateway"), "only a broker"],
-  ["Broker", "read", { replicaId: 8 }, of("broker"), "in the name of node 8"],
+  ["Broker", "read", { replicaId: 8 }, of("broker"), "claims to come from node 8"],
   ["Broker", "append", { internal: true }, of("gateway"), "only a coordinator"],
   ["Controller", "registerNode", { nodeId: 7, roles: ["gateway", "broker"] }, of("gateway"), "only a broker"],
-  ["Controller", "registerNode", { nodeId: 1, roles: ["gateway"] }, of("gateway"), "in the name of node 1"],
+  ["Controller", "registerNode", { nodeId: 1, roles: ["gateway"] }, of("gateway"), "claims to come from node 1"],
   ["Controller", "handle", { apiKey: 80 }, of("controller"), undefined],
   ["Controller", "handle", { apiKey: 19 }, of("controller"), "only a gateway"],
-  ["Quorum", "step", { from: 1 }, of("controller"), "in the name of node 1"],
+  ["Quorum", "step", { from: 1 }, of("controller"), "claims to come from node 1"],
 ])("checks what a request says about its sender: %s.%s %j", (service, method, request, caller, refusal) => {
   const said = claimRefusal(caller, ruleOf(`moldau.v1.${service}`, method)!, request);
   if (refusal === undefined) expect(said).toBeUndefined();

@@ -25,7 +25,8 @@ export function judge(socket: TLSSocket, tls: ClusterTls, expected?: Expected): 
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) {
     return {
-      refusal: "it has shown no certificate; give it one of this cluster (moldau.cluster.certificates)",
+      refusal:
+        "the peer presented no certificate; give it a node certificate of this cluster (moldau.cluster.certificates)",
       certificate,
     };
   }
@@ -33,35 +34,39 @@ export function judge(socket: TLSSocket, tls: ClusterTls, expected?: Expected): 
   if (!socket.authorized) return refuse(chainRefusal(String(socket.authorizationError), certificate));
   const identity = identityOf(certificate.subjectAltName) ?? tls.defaultIdentity;
   if (identity === undefined) {
-    return refuse("its certificate names no role of a cluster, so it is a client's or another server's");
+    return refuse("the peer's certificate names no cluster role, so it is not a node certificate");
   }
   const foreign = clusterRefusal(identity, tls.identity);
   if (foreign !== undefined) return refuse(foreign);
   if (expected === undefined) return { identity, certificate };
   const { nodeId, roles } = expected;
   if (nodeId !== undefined && identity.nodeId !== undefined && identity.nodeId !== nodeId) {
-    return refuse(`node ${nodeId} is expected there, and the certificate is that of node ${identity.nodeId}`);
+    return refuse(`expected node ${nodeId} at that address, but the certificate belongs to node ${identity.nodeId}`);
   }
   const missing = roles.find((role) => !identity.roles.includes(role));
   if (missing === undefined) return { identity, certificate };
-  return refuse(`a ${missing} is expected there, and the certificate names ${identity.roles.join(", ")}`);
+  return refuse(`expected a ${missing} at that address, but the certificate names ${identity.roles.join(", ")}`);
 }
 
 /** OpenSSL's reason in words, with the remedy. */
 function chainRefusal(code: string, certificate: X509Certificate): string {
   switch (code) {
     case "CERT_HAS_EXPIRED":
-      return "its certificate has expired; renew it with moldau cert renew";
+      return "the peer's certificate has expired; renew it with moldau cert renew";
     case "CERT_NOT_YET_VALID":
-      return "its certificate is not valid yet; compare the clocks of both machines";
+      return "the peer's certificate is not valid yet; check the clocks of both machines";
     case "DEPTH_ZERO_SELF_SIGNED_CERT":
     case "SELF_SIGNED_CERT_IN_CHAIN":
     case "UNABLE_TO_GET_ISSUER_CERT":
     case "UNABLE_TO_GET_ISSUER_CERT_LOCALLY":
     case "UNABLE_TO_VERIFY_LEAF_SIGNATURE":
     case "CERT_SIGNATURE_FAILURE":
-      return `its certificate was issued by ${certificate.issuer.split("\n").join(", ")}, which is not among the authorities that this node trusts (ca.crt)`;
+      return (
+        "the peer's certificate was issued by " +
+        `${certificate.issuer.split("\n").join(", ")}, which is not a CA that ` +
+        "this node trusts (ca.crt)"
+      );
     default:
-      return `its certificate is not accepted: ${code}`;
+      return `the peer's certificate was rejected: ${code}`;
   }
 }

@@ -31,7 +31,7 @@ export async function secureDialled(below: Socket, security: DialSecurity): Prom
     const certificate = socket.getPeerX509Certificate();
     onRefused({ by, peer, reason, certificate: certificate && factsOf(certificate) });
     socket.destroy();
-    return new Error(by === "us" ? `not trusted: ${reason}` : `refused this node: ${reason}`);
+    return new Error(by === "us" ? `not trusted: ${reason}` : `rejected this node: ${reason}`);
   };
   const verdict = judge(socket, tls, security.expected());
   if ("refusal" in verdict) throw refuse("us", verdict.refusal);
@@ -53,7 +53,7 @@ function handshake(below: Socket, { tls, protocol }: DialSecurity): Promise<TLSS
     });
     const failed = (error: Error): void => {
       const isAnswered = socket.getPeerX509Certificate() !== undefined;
-      reject(isAnswered ? error : new PlaintextPeer(`no TLS there: ${error.message}`));
+      reject(isAnswered ? error : new PlaintextPeer(`the peer does not use TLS: ${error.message}`));
     };
     socket.once("secureConnect", () => resolve(socket));
     // This listener stays: an error after connecting must not end the process.

@@ -24,7 +24,7 @@ export function tlsServer(
     ...options,
   });
   if (!("_sharedCreds" in server)) {
-    throw new Error("this version of Node keeps the TLS context elsewhere: adapt tls-server.ts");
+    throw new Error("this version of Node stores the TLS context differently: adapt tls-server.ts");
   }
   return {
     server,

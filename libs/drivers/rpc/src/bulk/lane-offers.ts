@@ -60,7 +60,7 @@ export class LaneOffers {
       // Its pipe has closed meanwhile, or a later attempt has overtaken it.
       if (offer === undefined || number <= (offer.lane?.number ?? 0)) return void socket.destroy();
       if (nameOf(offer.caller) !== nameOf(caller)) {
-        const reason = "it asks for the bulk lane of a process with another certificate";
+        const reason = "the peer requested the bulk lane of a process with a different certificate";
         this.onRefused({ by: "us", peer: peerOf(socket), reason, certificate: caller?.certificate });
         return void socket.destroy();
       }

@@ -102,6 +102,8 @@ export class Dialer {
     if (socket.bytesRead > 0) return;
     const spentMs = this.timeoutMs;
     this.timeoutMs = Math.max(spentMs, Math.min(2 * spentMs, this.options.setupTimeoutMaxMs));
-    socket.destroy(new Error(`no answer to a connection within ${spentMs} ms (socket.connection.setup.timeout.ms)`));
+    socket.destroy(
+      new Error(`the connection was not established within ${spentMs} ms (socket.connection.setup.timeout.ms)`),
+    );
   }
 }

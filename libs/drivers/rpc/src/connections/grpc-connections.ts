@@ -19,7 +19,7 @@ export function replaceConnect(): void {
   const connector = Http2SubchannelConnector.prototype as unknown as Partial<ConnectorInternals>;
   const { tcpConnect } = connector;
   if (typeof tcpConnect !== "function") {
-    throw new Error("this version of @grpc/grpc-js connects another way: adapt grpc-connections.ts");
+    throw new Error("this version of @grpc/grpc-js connects differently: adapt grpc-connections.ts");
   }
   connector.tcpConnect = function (this: ConnectorInternals, address, options) {
     const dial = options[DIAL] as Dial | undefined;

@@ -25,7 +25,7 @@ export function prepareHttp2Server(server: Server, options: Http2ServerOptions):
   const internals = server as unknown as Partial<ServerInternals>;
   const { commonServerOptions, createHttp2Server } = internals;
   if (typeof commonServerOptions !== "object" || typeof createHttp2Server !== "function") {
-    throw new Error("this version of @grpc/grpc-js creates its HTTP/2 server another way: adapt http2-server.ts");
+    throw new Error("this version of @grpc/grpc-js creates its HTTP/2 server differently: adapt http2-server.ts");
   }
   commonServerOptions.settings = { ...commonServerOptions.settings, initialWindowSize: windowBytes };
   commonServerOptions.maxOutstandingPings = pingsMax;

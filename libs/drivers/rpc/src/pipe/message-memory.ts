@@ -44,7 +44,7 @@ interface ServerCallInternals {
 }
 
 function changed(what: string): Error {
-  return new Error(`this version of @grpc/grpc-js ${what} another way: adapt message-memory.ts`);
+  return new Error(`this version of @grpc/grpc-js ${what} differently: adapt message-memory.ts`);
 }
 
 /** Puts together all messages that this process receives in pooled memory. */

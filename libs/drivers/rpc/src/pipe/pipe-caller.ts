@@ -156,7 +156,7 @@ export class PipeCaller {
         if (call.settled) return;
       } else {
         if (this.queuedBytes > 0 && this.queuedBytes + cost > this.queueBytesMax) {
-          reject(this.unavailable(`${this.queuedBytes} bytes of calls wait already`, false));
+          reject(this.unavailable(`${this.queuedBytes} bytes of calls are already queued`, false));
           return;
         }
         this.queuedBytes += cost;
@@ -166,7 +166,7 @@ export class PipeCaller {
       if (deadlineMs > 0) {
         call.timer = setTimeout(() => {
           const failure = this.unavailable(
-            `no answer to ${method.key} within ${deadlineMs} ms`,
+            `no response to ${method.key} within ${deadlineMs} ms`,
             call.frame === undefined,
           );
           this.giveUp(call, failure);
@@ -381,7 +381,7 @@ export class PipeCaller {
   private send(transport: PipeTransport, call: Call): void {
     const frame = call.frame!;
     if (frame.length > this.peerFrameBytesMax) {
-      const limit = `it accepts ${this.peerFrameBytesMax} bytes, by its socket.request.max.bytes`;
+      const limit = `the peer accepts at most ${this.peerFrameBytesMax} bytes (its socket.request.max.bytes)`;
       const failure = new MessageTooLong(`${this.options.peer}: ${call.method.key} of ${frame.length} bytes: ${limit}`);
       this.settle(call, () => call.reject(failure));
       return;

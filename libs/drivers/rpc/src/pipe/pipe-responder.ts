@@ -277,7 +277,7 @@ export class PipeResponder {
   private fitting(call: Answering, reply: Packed): Packed {
     const { callerFrameBytesMax = FRAME_BYTES_MAX } = this.options;
     if (reply.length <= callerFrameBytesMax) return reply;
-    const limit = `the caller accepts ${callerFrameBytesMax}, by its socket.request.max.bytes or fetch.max.bytes`;
+    const limit = `the caller accepts at most ${callerFrameBytesMax} (its socket.request.max.bytes or fetch.max.bytes)`;
     return this.error(call.id, `the reply to ${call.method.key} has ${reply.length} bytes: ${limit}`);
   }
 

@@ -449,7 +449,9 @@ describe("a message that is too long for the other end", () => {
     await pair.settle();
     for (const { error } of [early, late]) {
       expect(error).toBeInstanceOf(MessageTooLong);
-      expect(error!.message).toMatch(/bulk of 20\d\d bytes: it accepts 1000 bytes, by its socket\.request\.max\.bytes/);
+      expect(error!.message).toMatch(
+        /bulk of 20\d\d bytes: the peer accepts at most 1000 bytes \(its socket\.request\.max\.bytes/,
+      );
     }
     expect(asked).toHaveLength(2);
     for (const one of asked) one.answer(1);
@@ -462,7 +464,9 @@ describe("a message that is too long for the other end", () => {
     const replies = [2000, 3].map((bytes) => outcome(pair.caller.call(small, call(bytes), context)));
     await pair.settle();
     expect(replies[0]!.error).toMatchObject({ name: "RemoteError" });
-    expect(replies[0]!.error!.message).toMatch(/the caller accepts 1000, by its socket\.request\.max\.bytes or fetch/);
+    expect(replies[0]!.error!.message).toMatch(
+      /the caller accepts at most 1000 \(its socket\.request\.max\.bytes or fetch/,
+    );
     expect(replies[1]!.value).toBeDefined();
   });
 });

@@ -140,7 +140,7 @@ it("a reader's schema gives an old record its shape", () => {
 
 it.each([
   [{ type: "array", items: "null" }, "feffffff0f00", "too much work"],
-  [record("R", { next: "R" }), "", "more than 500 values in each other"],
+  [record("R", { next: "R" }), "", "values are nested more than 500 levels deep"],
   ["string", "feffffff0f", "ends too early"],
   ["string", "01", "negative"],
   ["string", "02ff", "not UTF-8"],

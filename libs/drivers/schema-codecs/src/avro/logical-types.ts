@@ -73,7 +73,7 @@ function decimal({ precision, scale, size }: { precision: number; scale: number;
       const [, whole, fraction = "", exponent = 0] = parts;
       const digits = BigInt(whole! + fraction);
       if (typeof value === "number" && !Number.isSafeInteger(value) && Math.abs(Number(digits)) >= 1e15) {
-        throw new Mismatch("a number with so many digits may have been rounded; give the decimal as a string");
+        throw new Mismatch("a number with this many digits may have been rounded; give the decimal as a string");
       }
       const shift = scale - fraction.length + Number(exponent);
       const factor = 10n ** BigInt(Math.abs(shift));

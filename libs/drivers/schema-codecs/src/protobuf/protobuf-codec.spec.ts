@@ -65,7 +65,7 @@ it.each([
   ["001a018001", "/counts: the record ends too early"],
   ["02020a030a01ff", "/labels/key: a string is not UTF-8"],
   ["0000", "invalid number"],
-  [`00${"7b".repeat(200)}`, "more than 100 messages in each other"],
+  [`00${"7b".repeat(200)}`, "messages are nested more than 100 levels deep"],
 ])("refuses hostile record %#", (bytes, message) => {
   expect(() => {
     const { codec, payload } = readFrame(Buffer.from(`0000000001${bytes}`, "hex"), { isKey: false }).open(shop);

@@ -25,7 +25,7 @@ export const integerRanges: ReadonlyMap<ScalarType, readonly [bigint, bigint]> =
 ]);
 
 export function requireMessageDepth(depth: number): void {
-  if (depth > MESSAGE_DEPTH_MAX) throw new Mismatch(`more than ${MESSAGE_DEPTH_MAX} messages in each other`);
+  if (depth > MESSAGE_DEPTH_MAX) throw new Mismatch(`messages are nested more than ${MESSAGE_DEPTH_MAX} levels deep`);
 }
 
 /** The value as a message holds it. Numbers may be given as strings, as in Protobuf's JSON. */

@@ -64,7 +64,7 @@ export class CleanedSegment {
   /** Adds the next batch. The bytes must not change until `write` is done. */
   add(header: BatchHeader, bytes: Uint8Array): void {
     if (!this.#collector.add(header)) {
-      throw new CorruptBatchError(`the batch at offset ${header.baseOffset} does not follow those before it`);
+      throw new CorruptBatchError(`the batch at offset ${header.baseOffset} does not follow the previous batch`);
     }
     const before = this.#parts.at(-1);
     const isNeighbour =

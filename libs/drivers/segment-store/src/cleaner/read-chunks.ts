@@ -53,6 +53,6 @@ function wholeBatches(bytes: Uint8Array, length: number): number {
 /** The error for an invalid batch. The log is not compacted then: a rewritten batch would get a valid CRC. Kafka does not check it. */
 export function corruptAt(segment: Segment, position: number, cause?: unknown): StorageError {
   const why = cause instanceof Error ? `: ${cause.message}` : "";
-  const message = `${segment.logPath} has no valid batch at byte ${position}${why}; the log is not compacted any more`;
+  const message = `${segment.logPath} has no valid batch at byte ${position}${why}; the log is no longer compacted`;
   return new StorageError(KafkaError.CORRUPT_MESSAGE, segment.logPath, message, cause);
 }

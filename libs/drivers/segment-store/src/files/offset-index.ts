@@ -76,7 +76,7 @@ export class OffsetIndex extends IndexTable {
 
   /** Describes damaged content; undefined if there is none. `fileBytes`: size of the index file. `logBytes`: size of the `.log` file. */
   defect(fileBytes: number, logBytes: number): string | undefined {
-    if (fileBytes % OFFSET_INDEX_ENTRY_BYTES !== 0) return `${fileBytes} bytes are no multiple of 8`;
+    if (fileBytes % OFFSET_INDEX_ENTRY_BYTES !== 0) return `the size of ${fileBytes} bytes is not a multiple of 8`;
     const last = this.last();
     if (last && last.offset < this.baseOffset) return `last offset ${last.offset} is below the base offset`;
     if (last && (last.position < 0 || last.position >= logBytes))

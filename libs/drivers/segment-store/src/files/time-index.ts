@@ -67,7 +67,7 @@ export class TimeIndex extends IndexTable {
 
   /** Describes damaged content; undefined if there is none. */
   defect(fileBytes: number): string | undefined {
-    if (fileBytes % TIME_INDEX_ENTRY_BYTES !== 0) return `${fileBytes} bytes are no multiple of 12`;
+    if (fileBytes % TIME_INDEX_ENTRY_BYTES !== 0) return `the size of ${fileBytes} bytes is not a multiple of 12`;
     if (this.count === 0) return undefined;
     const first = this.entry(0);
     const last = this.last();

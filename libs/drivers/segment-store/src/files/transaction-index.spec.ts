@@ -71,10 +71,10 @@ it("detects an index that cannot be the segment's", () => {
   expect(defect(bytes)).toBeUndefined();
   expect(defect(Buffer.alloc(0))).toBeUndefined();
   expect(defect(bytes.subarray(0, 40))).toMatch(/40 bytes/);
-  expect(defect(bytes, 13)).toMatch(/entry 0 is of offsets 5 to 12/);
+  expect(defect(bytes, 13)).toMatch(/entry 0 has offsets 5 to 12/);
   expect(defect(bytes, 10, 14)).toMatch(/entry 1/);
   const swapped = Buffer.concat([bytes.subarray(TRANSACTION_INDEX_ENTRY_BYTES), bytes.subarray(0, 34)]);
-  expect(defect(swapped)).toMatch(/entry 1 is of offsets 5 to 12/);
+  expect(defect(swapped)).toMatch(/entry 1 has offsets 5 to 12/);
   expect(defect(Buffer.concat([Buffer.from([0, 1]), bytes.subarray(2)]))).toMatch(/entry 0 has version 1/);
   expect(() => indexOf([entries[1]!, entries[0]!])).toThrow(/ends at 12 follows the one that ends at 14/);
 });

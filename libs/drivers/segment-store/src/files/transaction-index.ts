@@ -69,7 +69,7 @@ export class TransactionIndex extends IndexTable {
   /** Describes damaged content of a file for a segment of [baseOffset, endOffset); undefined if there is none. */
   defect(fileBytes: number, { baseOffset, endOffset }: { baseOffset: number; endOffset: number }): string | undefined {
     if (fileBytes % TRANSACTION_INDEX_ENTRY_BYTES !== 0) {
-      return `${fileBytes} bytes are no multiple of ${TRANSACTION_INDEX_ENTRY_BYTES}`;
+      return `the size of ${fileBytes} bytes is not a multiple of ${TRANSACTION_INDEX_ENTRY_BYTES}`;
     }
     let before = baseOffset - 1;
     for (let slot = 0; slot < this.count; slot++) {
@@ -83,7 +83,7 @@ export class TransactionIndex extends IndexTable {
         firstOffset > lastOffset ||
         lastStableOffset > lastOffset + 1
       ) {
-        return `entry ${slot} is of offsets ${firstOffset} to ${lastOffset}, stable below ${lastStableOffset}`;
+        return `entry ${slot} has offsets ${firstOffset} to ${lastOffset} and last stable offset ${lastStableOffset}`;
       }
       before = lastOffset;
     }

@@ -320,7 +320,8 @@ async function indexDefect(environment: Environment, segment: Segment): Promise<
       throw error;
     });
     if (!facts) return `${path} is missing`;
-    if (facts.sizeBytes % entryBytes !== 0) return `${path} has ${facts.sizeBytes} bytes, no multiple of ${entryBytes}`;
+    if (facts.sizeBytes % entryBytes !== 0)
+      return `${path} has ${facts.sizeBytes} bytes, which is not a multiple of ${entryBytes}`;
   }
   return undefined;
 }

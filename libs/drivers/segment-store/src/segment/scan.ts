@@ -78,7 +78,7 @@ async function scanFile(
     while (position < range.to) {
       const wanted = Math.min(buffer.length, range.to - position);
       const length = await disk.read(file.descriptor, buffer.subarray(0, wanted), position);
-      if (length < HEADER_BYTES) return { position, defect: `${length} bytes are no whole batch header` };
+      if (length < HEADER_BYTES) return { position, defect: `${length} bytes are not a complete batch header` };
       let at = 0;
       while (length - at >= HEADER_BYTES) {
         let header: BatchHeader;
@@ -191,7 +191,7 @@ export class RecoveryCollector {
       return false;
     }
     if (!fitsRelativeOffset(offsetIndex.baseOffset, last)) {
-      segment.defect = `offset ${last} does not belong into the segment at ${offsetIndex.baseOffset}`;
+      segment.defect = `offset ${last} does not belong in the segment at ${offsetIndex.baseOffset}`;
       return false;
     }
     segment.firstBatchTimestamp ??= header.maxTimestamp;

@@ -129,13 +129,14 @@ export class LogDirectory implements LogHome {
         throw this.#refusal(`${path} is unreadable; restore it, or move the directory away if its data is not needed`);
       if (meta.clusterId !== identity.clusterId) {
         throw this.#refusal(
-          `${this.path} belongs to cluster ${meta.clusterId}, this is ${identity.clusterId}; ` +
-            `choose another directory (log.dirs), or start the cluster that it belongs to`,
+          `${this.path} belongs to cluster ${meta.clusterId}, but this is cluster ` +
+            `${identity.clusterId}; choose another directory (log.dirs), or start the cluster that it ` +
+            "belongs to",
         );
       }
       if (meta.nodeId !== identity.nodeId) {
         throw this.#refusal(
-          `${this.path} belongs to node ${meta.nodeId}, this is node ${identity.nodeId}; correct node.id or log.dirs`,
+          `${this.path} belongs to node ${meta.nodeId}, but this is node ${identity.nodeId}; correct node.id or log.dirs`,
         );
       }
       this.#directoryId = meta.directoryId;

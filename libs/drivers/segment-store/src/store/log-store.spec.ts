@@ -35,11 +35,11 @@ describe("the identity of a directory", () => {
       name: "StorageError",
       path: "/data",
       message: expect.stringMatching(
-        /\/data belongs to cluster cluster, this is other; choose another directory/,
+        /\/data belongs to cluster cluster, but this is cluster other; choose another directory/,
       ) as string,
     });
     expect(await refusal(disk, { nodeId: 2 })).toMatchObject({
-      message: expect.stringContaining("belongs to node 1, this is node 2") as string,
+      message: expect.stringContaining("belongs to node 1, but this is node 2") as string,
     });
     expect((await disk.list("/data")).map((entry) => entry.name)).toEqual(before);
     expect(disk.counts.get("write")).toBe(writes);

@@ -15,10 +15,10 @@ export const cleanerGauges = sharedGauges<Observed>((metrics, all) => {
       }
     });
   perDirectory("uncleanable_partitions_count", "Logs that could not be compacted.", ({ partitions }) => partitions);
-  perDirectory("uncleanable_bytes", "Bytes that wait in logs which could not be compacted.", ({ bytes }) => bytes);
+  perDirectory("uncleanable_bytes", "Uncompacted bytes in logs that could not be compacted.", ({ bytes }) => bytes);
   const most = (name: string, help: string, value: (one: Observed) => number) =>
     metrics.gauge(`kafka_log_${name}`, help, [], () => [[[], Math.max(0, ...[...all].map(value))]]);
-  most("logcleanermanager_max_dirty_percent", "Dirty share of the dirtiest log.", ({ cleaner }) =>
+  most("logcleanermanager_max_dirty_percent", "Dirty ratio of the dirtiest log.", ({ cleaner }) =>
     Math.floor(100 * cleaner.report().dirtiestRatio),
   );
   most(
@@ -31,16 +31,20 @@ export const cleanerGauges = sharedGauges<Observed>((metrics, all) => {
     "How long compaction was delayed beyond max.compaction.lag.ms.",
     ({ cleaner }) => Math.floor(cleaner.report().maxDelayMs / 1_000),
   );
-  most("logcleaner_max_clean_time_secs", "Duration of the last round.", ({ cleaner }) =>
+  most("logcleaner_max_clean_time_secs", "Duration of the last compaction round.", ({ cleaner }) =>
     Math.floor((cleaner.report().lastRound?.elapsedMs ?? 0) / 1_000),
   );
   most(
     "logcleaner_max_buffer_utilization_percent",
-    "How full the table of keys was in the last round.",
+    "Utilization of the deduplication buffer in the last compaction round.",
     ({ cleaner }) => Math.floor(100 * (cleaner.report().lastRound?.utilization ?? 0)),
   );
-  most("logcleaner_cleaner_recopy_percent", "Share of the bytes that the last round kept.", ({ cleaner }) => {
-    const { bytesRead = 0, bytesWritten = 0 } = cleaner.report().lastRound ?? {};
-    return Math.floor((100 * bytesWritten) / Math.max(1, bytesRead));
-  });
+  most(
+    "logcleaner_cleaner_recopy_percent",
+    "Fraction of bytes retained by the last compaction round.",
+    ({ cleaner }) => {
+      const { bytesRead = 0, bytesWritten = 0 } = cleaner.report().lastRound ?? {};
+      return Math.floor((100 * bytesWritten) / Math.max(1, bytesRead));
+    },
+  );
 });

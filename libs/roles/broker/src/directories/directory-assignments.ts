@@ -75,7 +75,7 @@ export class DirectoryAssignments {
         if (errorCode !== KafkaError.NONE) {
           telemetry.log.info(
             { error: kafkaErrorName(errorCode) },
-            "the controller refused the log directories of replicas",
+            "the controller rejected the assignment of replicas to log directories",
           );
           return false;
         }

@@ -30,7 +30,7 @@ const observe = sharedGauges<DirectorySpaces>((metrics, all) => {
     metrics.gauge(`moldau_log_directory_${name}`, `${help} Unit: bytes.`, ["logDirectory"], function* () {
       for (const each of all) for (const [path, known] of each.read()) yield [[path], value(known)] as const;
     });
-  space("size_bytes", "Size of the file system that a log directory is in.", ({ totalBytes }) => totalBytes);
+  space("size_bytes", "Size of the file system that holds a log directory.", ({ totalBytes }) => totalBytes);
   space("free_bytes", "Free space that a broker can still use in a log directory.", ({ usableBytes }) => usableBytes);
 });
 

@@ -88,7 +88,9 @@ export class ReplicaMove {
     const isMoved = this.hosted.log.directory === facts.to;
     telemetry.log.info(
       facts,
-      isMoved ? "a replica was moved to another log directory" : "a replica's move to another log directory was ended",
+      isMoved
+        ? "a replica was moved to another log directory"
+        : "a replica's move to another log directory was cancelled",
     );
   }
 

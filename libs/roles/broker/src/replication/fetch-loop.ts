@@ -273,7 +273,7 @@ export class FetchLoop {
       default:
         this.#context.telemetry.log.debug(
           { partition: hosted.name, leader: this.#leaderId, error: kafkaErrorName(result.errorCode) },
-          "the leader refused a fetch",
+          "the leader rejected a fetch",
         );
         following.notBeforeMs =
           this.#context.clock.monotonicMs() + Math.min(RETRY_MS, FIRST_RETRY_MS * 2 ** following.refusals++);
@@ -408,7 +408,7 @@ export class FetchLoop {
       if (leaderStart === undefined || leaderStart <= log.logEndOffset) return;
       telemetry.log.warn(
         { partition: hosted.name, at: leaderStart },
-        "the leader has deleted the next records; the log begins again at the leader's log start offset",
+        "the leader has deleted the next records; the log restarts at the leader's log start offset",
       );
       await hosted.truncate(() => log.truncateFullyAndStartAt(leaderStart));
       hosted.replica.onLogStartOffset(leaderStart);

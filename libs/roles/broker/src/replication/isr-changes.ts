@@ -102,7 +102,7 @@ export class IsrChanges {
           if (result) results.set(hosted, result);
         }
       } else {
-        telemetry.log.info({ error: kafkaErrorName(reply.errorCode) }, "the controller refused ISR changes");
+        telemetry.log.info({ error: kafkaErrorName(reply.errorCode) }, "the controller rejected ISR changes");
       }
     } catch (error) {
       telemetry.log.debug({ err: error }, "cannot send ISR changes to the controller");
@@ -114,7 +114,7 @@ export class IsrChanges {
         const isr = proposal.newIsr.map(({ brokerId }) => brokerId);
         telemetry.log.info({ partition: hosted.name, isr, leaderEpoch: proposal.leaderEpoch }, "ISR changed");
       } else {
-        const error = result ? kafkaErrorName(result.errorCode) : "no answer";
+        const error = result ? kafkaErrorName(result.errorCode) : "no response";
         telemetry.log.debug({ partition: hosted.name, error }, "the ISR was not changed");
         this.#retry(hosted);
       }

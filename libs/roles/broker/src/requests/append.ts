@@ -174,7 +174,7 @@ function replyOf(core: BrokerCore, partitions: AppendResult[]): AppendReply {
 
 const timedOut: Outcome = {
   error: KafkaError.REQUEST_TIMED_OUT,
-  message: "the in-sync replicas did not write the batch in time",
+  message: "the in-sync replicas did not acknowledge the batch in time",
 };
 
 /**
@@ -260,7 +260,7 @@ function appendOne(
 /** Why the partition accepts no append now; undefined if it does. */
 function refusalNow(hosted: HostedPartition, { leaderEpoch }: AppendPartition): Outcome | undefined {
   if (hosted.isBusy || hosted.isRemoved) {
-    return { error: KafkaError.NOT_LEADER_OR_FOLLOWER, message: "the partition is changing its leader" };
+    return { error: KafkaError.NOT_LEADER_OR_FOLLOWER, message: "the partition's leader is changing" };
   }
   const error = hosted.replica.checkLeader(leaderEpoch);
   if (error === KafkaError.NONE) return undefined;
@@ -439,11 +439,11 @@ export function appendBatch(
 /** Refuses a batch that is too large in the topic's codec, or larger than a segment. Source: UnifiedLog.append. */
 function sizeRefusal(sizeBytes: number, { maxMessageBytes, log }: TopicSettings): Outcome | undefined {
   if (sizeBytes > maxMessageBytes) {
-    const message = `the batch takes ${sizeBytes} bytes in the topic's codec; max.message.bytes is ${maxMessageBytes}`;
+    const message = `the batch is ${sizeBytes} bytes in the topic's codec; max.message.bytes is ${maxMessageBytes}`;
     return { error: KafkaError.MESSAGE_TOO_LARGE, message };
   }
   if (sizeBytes > log.segmentBytes) {
-    const message = `the batch takes ${sizeBytes} bytes; segment.bytes is ${log.segmentBytes}`;
+    const message = `the batch is ${sizeBytes} bytes; segment.bytes is ${log.segmentBytes}`;
     return { error: KafkaError.RECORD_LIST_TOO_LARGE, message };
   }
   return undefined;

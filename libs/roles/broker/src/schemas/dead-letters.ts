@@ -26,7 +26,7 @@ export async function writeDeadLetters(
       if (errorCode === KafkaError.NONE) continue;
       const reason = errorMessage || kafkaErrorName(errorCode);
       if (isRetriable(errorCode)) throw new Error(reason);
-      return `${name} refuses it too: ${reason}`;
+      return `${name} also rejects it: ${reason}`;
     }
     return undefined;
   } catch (cause) {

@@ -34,7 +34,10 @@ export class SchemaValidation {
     const { topic, partition, replica } = hosted;
     const isNew = header.producerId >= 0 && !replica.producers.has(header.producerId);
     if (isNew && !this.#firstBatches.admits(hosted, header, this.context.clock.monotonicMs())) {
-      return refused(KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER, "an earlier batch of the producer has to be sent again");
+      return refused(
+        KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER,
+        "an earlier batch from this producer must be resent first",
+      );
     }
     try {
       const decompressedBytesMax = work.rules.maxDecompressedBytes;
@@ -49,11 +52,11 @@ export class SchemaValidation {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await this.#schemas?.thread.end("the broker stops");
+    await this.#schemas?.thread.end("the broker is stopping");
   }
 
   #followed(): FollowedSchemas {
-    if (this.#isStopped) throw new Error("the broker stops");
+    if (this.#isStopped) throw new Error("the broker is stopping");
     if (!this.#schemas || this.#schemas.thread.hasEnded) this.#schemas = new FollowedSchemas(this.context);
     return this.#schemas;
   }
@@ -84,7 +87,7 @@ export class SchemaValidation {
   /** All clients retry NOT_ENOUGH_REPLICAS, which is why Kafka also answers so when it cannot verify a transaction (KIP-890). */
   #unavailable(hosted: HostedPartition, header: BatchHeader, error: Error): PreparedBatch {
     const { clock, telemetry } = this.context;
-    const message = `records cannot be validated now: ${error.message}`;
+    const message = `records cannot be validated at the moment: ${error.message}`;
     if (clock.monotonicMs() - this.#warnedMs > WARNING_INTERVAL_MS) {
       this.#warnedMs = clock.monotonicMs();
       telemetry.log.warn({ topic: hosted.topic, partition: hosted.partition }, message);

@@ -24,7 +24,9 @@ export const alterClientQuotas = controllerApi({
   async answer(request, context) {
     const names = hostsOf(request);
     if (names.size > LOOKUPS_MAX) {
-      const errorMessage = `${names.size} host names in a request, at most ${LOOKUPS_MAX} are looked up. Use IP addresses, or several requests.`;
+      const errorMessage =
+        `The request has ${names.size} host names, but at most ` +
+        `${LOOKUPS_MAX} are resolved. Use IP addresses, or several requests.`;
       const refused = { errorCode: KafkaError.INVALID_REQUEST, errorMessage };
       return {
         response: { entries: request.entries.map(({ entity }) => ({ entity, ...refused })) },

@@ -35,7 +35,8 @@ function raiseKraftVersion(request: UpdateFeaturesRequest, quorum: Pick<Quorum, 
   const update = request.featureUpdates.find(({ feature }) => feature === "kraft.version");
   if (update === undefined) return undefined;
   const { kraftVersion } = quorum.describe();
-  if (update.maxVersionLevel < kraftVersion) return "kraft.version cannot be lowered: the voters are in the log.";
+  if (update.maxVersionLevel < kraftVersion)
+    return "kraft.version cannot be lowered: the voters are stored in the metadata log.";
   if (update.maxVersionLevel !== 1 || kraftVersion === 1) return undefined;
   const lacking = quorum.convertStaticVoters();
   return lacking === undefined ? undefined : `kraft.version cannot be raised to 1 now: ${lacking}.`;

@@ -18,11 +18,11 @@ export async function handleCall(
   const api = servedApis.get(call.apiKey);
   const descriptor = apis.get(call.apiKey);
   if (api === undefined || descriptor === undefined) {
-    throw new Error(`the controller does not serve API ${call.apiKey}${descriptor ? ` (${descriptor.name})` : ""}`);
+    throw new Error(`the controller does not support API ${call.apiKey}${descriptor ? ` (${descriptor.name})` : ""}`);
   }
   const { min, max } = descriptor.versions;
   if (call.apiVersion < min || call.apiVersion > max) {
-    throw new Error(`the controller serves ${descriptor.name} in versions ${min} to ${max}, not ${call.apiVersion}`);
+    throw new Error(`the controller supports ${descriptor.name} in versions ${min} to ${max}, not ${call.apiVersion}`);
   }
   if (!quorum.isActive) return notController(quorum);
   try {

@@ -88,9 +88,13 @@ export function startAutoJoin(options: AutoJoinOptions): { stop(): void } {
     if (mine === undefined) {
       if (votes) await add();
     } else if (mine.directoryId !== quorum.directoryId) {
-      await remove(mine.id, mine.directoryId, "the voter with this controller's former disk");
+      await remove(mine.id, mine.directoryId, "the voter with this controller's previous disk");
     } else if (!votes) {
-      await remove(mine.id, mine.directoryId, "this controller from the voters: another one on its machine votes");
+      await remove(
+        mine.id,
+        mine.directoryId,
+        "this controller from the voters: another controller on this machine is a voter",
+      );
     }
   };
 

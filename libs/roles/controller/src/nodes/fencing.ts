@@ -23,7 +23,7 @@ export interface FencingOptions {
 }
 
 const failures: Readonly<Record<FailureCause, string>> = {
-  "process-ended": "its process has ended",
+  "process-ended": "its process has exited",
   unreachable: "it cannot be reached, but other nodes can",
 };
 

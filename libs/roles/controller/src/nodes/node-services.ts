@@ -59,7 +59,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
             log.info({ nodeId, nodeEpoch, roles, rack: request.rack }, "node registered");
           } else {
             const error = kafkaErrorName(reply.errorCode);
-            log.warn({ nodeId, roles, error }, `registration refused: ${reply.errorMessage ?? error}`);
+            log.warn({ nodeId, roles, error }, `registration rejected: ${reply.errorMessage ?? error}`);
           }
           return {
             errorCode: reply.errorCode,

@@ -21,7 +21,7 @@ const wanted = (feature: string, maxVersionLevel: number) => [{ feature, maxVers
 it("names the nodes whose release does not support a level", async () => {
   expect(await olderReleases(clusterOf({ 1: 1, 2: 1 }), wanted("new.version", 1))).toBeUndefined();
   const problem = await olderReleases(clusterOf({ 1: 1, 2: "old", 3: "off" }), wanted("new.version", 1));
-  expect(problem).toMatch(/^node 2 runs a release without new.version 1: .*; node 3 does not answer/);
+  expect(problem).toMatch(/^node 2 runs a release that does not support new.version 1: .*; node 3 does not respond/);
   expect(await olderReleases(clusterOf({ 1: 1, 2: 2 }), wanted("new.version", 2))).toMatch(/^node 1 [^;]*$/);
 });
 

@@ -30,5 +30,8 @@ export function sharedMachine(voters: readonly VoterPlace[]): string | undefined
   const on = (machine: string) => voters.filter(({ host }) => host === machine).map(({ id }) => id);
   const host = [...hosts].find((each) => on(each).length > 1);
   if (hosts.size < 2 || host === undefined) return undefined;
-  return `voters ${on(host).join(" and ")} of the metadata quorum share the machine ${host}, so they fail together: put each voter on a machine of its own`;
+  return (
+    `voters ${on(host).join(" and ")} of the metadata quorum share the machine ` +
+    `${host}, so they fail together: run each voter on a separate machine`
+  );
 }

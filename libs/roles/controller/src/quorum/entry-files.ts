@@ -58,7 +58,7 @@ export class EntryFiles {
       const segment: Segment = { name, firstIndex: Number(name.slice(0, 20)), positions: [], size: 0 };
       const before = entries[entries.length - 1];
       if (before !== undefined && segment.firstIndex !== before.index + 1) {
-        throw new QuorumStorageError(`${path}: the file before it ends with entry ${before.index}. ${restoreAdvice}`);
+        throw new QuorumStorageError(`${path}: the previous file ends with entry ${before.index}. ${restoreAdvice}`);
       }
       readSegment(bytes, segment, entries);
       const torn = bytes.length - segment.size;

@@ -205,7 +205,7 @@ export class QuorumMember implements Quorum {
       addressOf: (nodeId) => this.#addresses.of(nodeId),
       leaderId: () => this.leaderId,
       lost: (leaderId) => {
-        log.warn({ leaderId }, "the active controller's process has ended");
+        log.warn({ leaderId }, "the active controller's process has exited");
         this.#run({ type: "leader-lost", leaderId });
       },
     });

@@ -77,7 +77,7 @@ export async function startQuorum(options: QuorumOptions): Promise<Quorum> {
   if (isInitialVoter && isNew && options.voters.length === 1 && options.dynamic !== undefined) {
     isInitialVoter = !(await clusterExists({ ...options.dynamic, peers: options.peers, clusterId: options.clusterId }));
     if (!isInitialVoter)
-      options.log.info({}, "this controller's metadata log is empty, but there is a cluster already: joining it");
+      options.log.info({}, "this controller's metadata log is empty, but the cluster already exists: joining it");
   }
   const state = createRaft({
     nodeId: options.nodeId,

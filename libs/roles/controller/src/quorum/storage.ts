@@ -172,8 +172,9 @@ function writeError(directory: string, error: unknown): Error {
   if (code === undefined) return error instanceof Error ? error : new Error(String(error));
   const advice =
     code === "ENOSPC" || code === "EDQUOT"
-      ? "Free space there and start this controller again; it continues where it stopped"
-      : "Check the disk. If it is lost, start this controller with an empty directory; it gets the log from the others";
+      ? "Free space there and start this controller again; it resumes where it stopped"
+      : "Check the disk. If it is lost, start this controller with an empty " +
+        "directory; it gets the log from the other controllers";
   return new QuorumStorageError(
     `${directory}: the metadata log cannot be written (${(error as Error).message}). ${advice}.`,
     { cause: error },

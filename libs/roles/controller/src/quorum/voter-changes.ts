@@ -53,7 +53,7 @@ export class VoterChanges {
       if (voters.some((each) => each.id === id)) {
         return refuse(
           KafkaError.DUPLICATE_VOTER,
-          `Voter ${id} is part of the quorum already: ${namesOf(voters)}. Remove it first if it lost its disk.`,
+          `Voter ${id} is already part of the quorum: ${namesOf(voters)}. Remove it first if it lost its disk.`,
         );
       }
       const timeoutMs = Math.min(TIMEOUT_MS_MAX, Math.max(0, voter.timeoutMs));
@@ -82,7 +82,7 @@ export class VoterChanges {
         );
       }
       if (rest.length === 0) {
-        return refuse(KafkaError.INVALID_REQUEST, `Voter ${key.id} is the only one; a quorum needs at least one.`);
+        return refuse(KafkaError.INVALID_REQUEST, `Voter ${key.id} is the only voter; a quorum needs at least one.`);
       }
       return this.#change(rest, timeoutMs);
     });
@@ -93,11 +93,12 @@ export class VoterChanges {
     if (kraftVersion === 0) {
       return refuse(
         KafkaError.UNSUPPORTED_VERSION,
-        "The voters are those of controller.quorum.voters (kraft.version 0). Raise the feature kraft.version to 1 first.",
+        "The voters are fixed by controller.quorum.voters " +
+          "(kraft.version 0). Raise the feature kraft.version to 1 first.",
       );
     }
     if (this.#pending || !votersSettled) {
-      return refuse(KafkaError.REQUEST_TIMED_OUT, "Another change of the voters is in progress; try again later.");
+      return refuse(KafkaError.REQUEST_TIMED_OUT, "Another voter change is in progress; try again later.");
     }
     this.#pending = true;
     try {

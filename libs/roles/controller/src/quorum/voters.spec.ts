@@ -121,7 +121,7 @@ it("changes voters one at a time", async () => {
   });
   expect(await one.remove({ id: 2, directoryId: second.quorum.directoryId }, 50)).toMatchObject({
     errorCode: KafkaError.REQUEST_TIMED_OUT,
-    errorMessage: expect.stringContaining("Another change") as string,
+    errorMessage: expect.stringContaining("Another voter change") as string,
   });
   cluster.heal(2);
   await until("the change is committed", () => second.quorum.describe().votersSettled && idsOf(second.quorum)[1] === 2);

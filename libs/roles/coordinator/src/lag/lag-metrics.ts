@@ -31,13 +31,14 @@ export function registerLagMetrics(metrics: Metrics, tracker: LagTracker, contex
   metrics.gauge("kafka_consumergroup_current_offset", "Committed offset.", LABELS, () => each((offset) => offset));
   metrics.gauge(
     "kafka_consumergroup_lag",
-    "Records after the committed offset; all records of an assigned partition without one.",
+    "Records after the committed offset, or all records of an assigned partition that has no committed offset.",
     LABELS,
     () => each((_, lag) => lag?.records),
   );
   metrics.gauge(
     "kafka_consumergroup_lag_seconds",
-    "Age of the oldest record that is not committed. It may be older than the value if it was written before this coordinator started.",
+    "Age of the oldest record that is not committed. The value may be too low " +
+      "if the record was written before this coordinator started.",
     LABELS,
     () => each((_, lag) => lag?.seconds),
   );

@@ -278,7 +278,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
         return this.run(() => this.shard.onEntries(entries, nextOffset, nowMs()));
       }
     }
-    why = `loading the shard failed at offset ${offset}: ${why}; it is claimed again`;
+    why = `loading the shard failed at offset ${offset}: ${why}; claiming it again`;
     log.warn(this.name(), why);
     await this.shardLog.pause(5);
     if (!this.isOver(false)) this.run(() => this.shard.restartLoad());
@@ -300,14 +300,17 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
         this.isCommitting = false;
         return;
       case "refused": {
-        log.warn({ ...this.name(), entries: entries.length }, `append to the shard's log refused: ${outcome.why}`);
+        log.warn(
+          { ...this.name(), entries: entries.length },
+          `an append to the shard's log was rejected: ${outcome.why}`,
+        );
         const error = outcome.permanentError ?? KafkaError.COORDINATOR_NOT_AVAILABLE;
         return this.run(() => this.shard.onRefused(error, nowMs(), KafkaError.COORDINATOR_NOT_AVAILABLE));
       }
       case "unknown":
         log.warn(
           this.name(),
-          `append to the shard's log may or may not be written: ${outcome.why}; it is loaded again`,
+          `the outcome of an append to the shard's log is unknown: ${outcome.why}; reloading the shard`,
         );
         this.beginLoad();
         return this.run(() => this.shard.onUnknownOutcome(KafkaError.COORDINATOR_NOT_AVAILABLE));
@@ -343,7 +346,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
         if (!(error instanceof ProtocolError)) throw error;
         rateLimited(this.context.log).warn(
           this.name(),
-          `a request is refused because its record cannot be written: ${error.message}`,
+          `a request was rejected because its record cannot be written: ${error.message}`,
         );
         return KafkaError.UNKNOWN_SERVER_ERROR;
       }

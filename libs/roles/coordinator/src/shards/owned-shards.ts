@@ -101,7 +101,7 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
     try {
       await expected.shard.readAhead();
     } catch (error) {
-      this.context.log.warn({ topic: this.kind.topic, shard: partition, err: error }, "cannot read a shard ahead");
+      this.context.log.warn({ topic: this.kind.topic, shard: partition, err: error }, "cannot preload a shard");
       if (this.expected.get(partition) === expected) this.forgetExpected(partition);
     }
   }
@@ -165,7 +165,7 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
     if (owned !== undefined && (!ours || owned.shard.identity.ownerEpoch !== owner.ownerEpoch)) {
       this.context.log.info(
         { topic: this.kind.topic, shard: partition, newOwner: owner?.ownerId ?? -1 },
-        "shard moves to another owner",
+        "shard is moving to another owner",
       );
       this.drop(partition);
     }

@@ -17,7 +17,7 @@ export async function prepareSuccessors(
     try {
       await peers.coordinator(successor).prepareShards({ leavingNodeId: nodeId }, call);
     } catch (error) {
-      telemetry.log.debug({ successor }, `shards move to a node that has not read them ahead: ${String(error)}`);
+      telemetry.log.debug({ successor }, `shards are moving to a node that has not preloaded them: ${String(error)}`);
     }
   };
   // Calls within a process have no deadline.

@@ -157,7 +157,7 @@ export class ShardLog {
         this.call(CALL_TIMEOUT_MS),
       );
       const result = reply.partitions[0];
-      if (result === undefined) return { is: "failed", why: "the answer lacks the partition" };
+      if (result === undefined) return { is: "failed", why: "the response does not include the partition" };
       const { errorCode, logStartOffset, highWatermark } = result;
       if (errorCode !== KafkaError.NONE) return { is: "failed", why: kafkaErrorName(errorCode), logStartOffset };
       return { is: "records", bytes: joined(result.records), highWatermark };
@@ -213,7 +213,7 @@ export class ShardLog {
         this.call(appendTimeoutMs + 1_000, traceparent),
       );
       const result = reply.partitions[0];
-      if (result === undefined) return { is: "unknown", why: "the answer lacks the partition" };
+      if (result === undefined) return { is: "unknown", why: "the response does not include the partition" };
       return judgeAppend(result);
     } catch (error) {
       const written = !(error instanceof PeerUnavailable) || error.mayHaveBeenSent;

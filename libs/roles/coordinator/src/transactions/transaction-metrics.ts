@@ -10,7 +10,7 @@ export function registerTransactionMetrics(metrics: Metrics, transactions: Trans
   });
   metrics.gauge(
     "moldau_transactions_ending",
-    "Transactions that are decided and whose markers are being written.",
+    "Transactions that are committing or aborting, and whose markers are being written.",
     [],
     () => [[[], transactions.endingCount]],
   );

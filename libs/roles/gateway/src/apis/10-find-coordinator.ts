@@ -84,7 +84,7 @@ function find({ image, endpointOf, shardTopic, keyType }: Where, key: string): F
     return notFound(
       key,
       KafkaError.INVALID_REQUEST,
-      `this cluster has coordinators of groups and of transactions; key type ${keyType} is neither`,
+      `unsupported coordinator key type ${keyType}: this cluster has only group and transaction coordinators`,
     );
   }
   const route = routeToOwner(image, shardTopic, key);

@@ -20,8 +20,8 @@ export function gatewayClientMetrics(context: RoleContext, random: Random): Clie
   const { metrics } = telemetry;
   const gauge = (name: string, help: string, read: () => number) =>
     metrics.gauge(`kafka_server_client_metrics_${name}`, help, [], () => [[[], read()]]);
-  gauge("instance_count", "Clients that push their own metrics", () => clients.instances);
-  gauge("throttle_count", "Requests that came too early", () => clients.counts.throttled);
+  gauge("instance_count", "Clients that push their metrics (KIP-714)", () => clients.instances);
+  gauge("throttle_count", "Requests that arrived before the push interval had elapsed", () => clients.counts.throttled);
   gauge(
     "unknown_subscription_request_count",
     "Reports for an outdated subscription",

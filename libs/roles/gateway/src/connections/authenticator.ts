@@ -75,7 +75,8 @@ export class Authenticator {
   /** @throws CloseConnection */
   receive(frame: Uint8Array, connection: Connection<ClientSession>): Promise<Answer> {
     const { login, refusal, isOutdated } = connection.data;
-    if (isOutdated?.()) throw new CloseConnection("its handshake preceded the listener's stored TLS settings");
+    if (isOutdated?.())
+      throw new CloseConnection("the TLS handshake took place before the listener's stored TLS settings were loaded");
     if (login === undefined || refusal !== undefined)
       throw new CloseConnection(refusal ?? "the client is not authenticated");
     return this.logins.receive(login, frame, connection);

@@ -71,8 +71,9 @@ export class ClientListeners {
     } catch (error) {
       throw new ListenError(
         (error as { cause?: NodeJS.ErrnoException }).cause?.code === "EADDRINUSE" ||
-          /EADDRINUSE|taken/.test(String(error))
-          ? `port ${host === "" ? "" : `${host}:`}${port} is taken: stop what listens there or choose another one (--port, listeners)`
+          /EADDRINUSE|in use/.test(String(error))
+          ? `port ${host === "" ? "" : `${host}:`}${port} is in use: stop the process ` +
+              "that listens on it, or choose another port (--port, listeners)"
           : (error as Error).message,
       );
     }

@@ -38,12 +38,12 @@ export class ConnectionQuotas {
   register(metrics: Metrics): void {
     const name = (rest: string) => `kafka_server_socket_server_metrics_${rest}`;
     const nowMs = () => this.clock.monotonicMs();
-    metrics.gauge(name("broker_connection_accept_rate"), "New connections a second.", [], () => [
+    metrics.gauge(name("broker_connection_accept_rate"), "New connections per second.", [], () => [
       [[], this.rates.brokerRate(nowMs())],
     ]);
     metrics.gauge(
       name("connection_accept_rate"),
-      "New connections a second on a listener, and from each address that a quota is for.",
+      "New connections per second on a listener, and from each address that has a quota.",
       ["listener", "ip"],
       () => [
         ...[...this.rates.listenerReadings(nowMs())].map(({ listener, rate }) => [[listener, ""], rate] as const),

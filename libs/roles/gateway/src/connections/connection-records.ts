@@ -45,12 +45,17 @@ export class ConnectionRecords {
     this.refusedFor.cell(refusedFor).value++;
     // Handshakes fail for a few reasons, each with a remedy of its own.
     const kind = refusedFor === "tls_handshake" ? reason : refusedFor;
-    this.log.write("warn", `refused: ${kind}`, { client, port, reason }, "connection refused");
+    this.log.write("warn", `refused: ${kind}`, { client, port, reason }, "connection rejected");
   }
 
   /** New connections wait until others are closed (max.connections). */
   blocked(port: number, connections: number): void {
-    this.log.write("warn", "blocked", { port, connections }, "new connections wait: max.connections are open");
+    this.log.write(
+      "warn",
+      "blocked",
+      { port, connections },
+      "new connections are waiting: max.connections has been reached",
+    );
   }
 
   /** A request closes its connection. */
@@ -88,7 +93,7 @@ export class ConnectionRecords {
     );
     gauge(
       "kafka_network_socketserver_memorypoolavailable",
-      "What is left of queued.max.request.bytes. Unit: bytes.",
+      "Unused part of queued.max.request.bytes. Unit: bytes.",
       () => Math.max(0, memoryBytesMax - server.queuedBytes),
     );
   }

@@ -68,7 +68,8 @@ export class ListenerCertificates implements TlsPort {
     const { log } = context.telemetry;
     const settings = tlsSettingsOfListener(listener, security);
     const credentials = await Credentials.load(settings, {
-      onChange: ({ certificate }) => log.info({ listener, certificate }, "new connections use other TLS settings"),
+      onChange: ({ certificate }) =>
+        log.info({ listener, certificate }, "new connections use the updated TLS settings"),
       onProblem: ({ message }) => log.warn({ listener }, message),
     });
     const opened = new ListenerCertificates(context, listener, credentials);

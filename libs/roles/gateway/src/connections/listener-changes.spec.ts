@@ -179,8 +179,8 @@ it.each<[Values, string]>([
   [{ "listener.name.ssl.max.connections": "1" }, "all listeners share max.connections"],
   [{ "allow.everyone.if.no.acl.found": "false" }, "read only at startup"],
   [{ "listener.security.protocol.map": "SSL:SASL_SSL,SASL_SSL:SASL_SSL" }, "Security protocol cannot be updated"],
-  [{ listeners: `${LISTENERS},RPC://127.0.0.1:1` }, "listener RPC changes only with a restart"],
-  [{ "max.connections.per.ip": "0" }, "lets some address connect"],
+  [{ listeners: `${LISTENERS},RPC://127.0.0.1:1` }, "listener RPC can be changed only by a restart"],
+  [{ "max.connections.per.ip": "0" }, "allows at least one address to connect"],
 ])("%j is rejected", async (change, reason) => {
   using node = await start();
   expect(await node.alter(change)).toContain(reason);

@@ -72,9 +72,9 @@ function checkAddresses(config: Config, fixed: readonly Listener[], changesClien
   const moved = parseListeners("listeners", config.list("listeners")).find(
     (each) => isFixed(config, each) && !fixed.some((old) => isSame(each, old)),
   );
-  if (moved !== undefined) throw new ConfigError(`listener ${moved.name} changes only with a restart`);
+  if (moved !== undefined) throw new ConfigError(`listener ${moved.name} can be changed only by a restart`);
   if (changesClients && sharedListeners(config, () => undefined).length > 0) {
-    throw new ConfigError("with moldau.advertise=ports or sni, a gateway's listeners change only with a restart");
+    throw new ConfigError("with moldau.advertise=ports or sni, a gateway's listeners can be changed only by a restart");
   }
 }
 

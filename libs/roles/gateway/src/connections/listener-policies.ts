@@ -41,6 +41,6 @@ export function sharedListeners(
   if (further.length > 0) throw new ConfigError(`${MAP} needs moldau.advertise=ports, or sni with TLS`);
   // Not refused: releases without TLS accepted this value, with this meaning.
   if (kind === "sni")
-    warn(`moldau.advertise=sni needs TLS at ${first.name}: clients are given each broker's own address`);
+    warn(`moldau.advertise=sni needs TLS at ${first.name}: clients receive each broker's own address`);
   return [];
 }

@@ -59,7 +59,7 @@ it("a certificate names the user, unless there are logins", async () => {
     expect(securedListeners.identify(client)).toMatchObject({ user: "ANONYMOUS" });
   }
   expect(securedListeners.identify(from("SSL", server.certificate))).toBe(
-    "no rule of ssl.principal.mapping.rules matches its certificate's name, CN=server; DEFAULT as the last rule takes all",
+    "no rule of ssl.principal.mapping.rules matches the certificate's name, CN=server; add DEFAULT as the last rule to accept all names",
   );
   securedListeners.stop();
 });

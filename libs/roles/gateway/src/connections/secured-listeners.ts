@@ -63,12 +63,12 @@ export class SecuredListeners {
     const { security, certificates, rules = [] } = this.listeners.get(label) ?? {};
     if (peerCertificate === undefined && certificates !== undefined) {
       if (certificates.clientAuth === "required") {
-        return "it showed no certificate, and ssl.client.auth became required during its handshake";
+        return "the client presented no certificate, and ssl.client.auth became required during the handshake";
       }
       // The listener must not stay open while its configuration says otherwise.
       if (security?.read("ssl.client.auth") === "required") {
         const remedy = "correct the listener's stored TLS settings, or list them in moldau.dynamic.config.ignore";
-        return `it showed no certificate, and ssl.client.auth=required could not be applied yet; ${remedy}`;
+        return `the client presented no certificate, and ssl.client.auth=required could not be applied yet; ${remedy}`;
       }
     }
     if (peerCertificate === undefined || security === undefined || security.hasLogins) {
@@ -83,7 +83,7 @@ export class SecuredListeners {
       throw error;
     }
     return user === undefined
-      ? `no rule of ${RULES} matches its certificate's name, ${name}; DEFAULT as the last rule takes all`
+      ? `no rule of ${RULES} matches the certificate's name, ${name}; add DEFAULT as the last rule to accept all names`
       : identityOf(user, remoteAddress);
   }
 

@@ -35,7 +35,7 @@ export class ConnectionPairs {
     });
     if (!isPaired) return;
     this.closing++;
-    setTimeout(() => channel.leave?.("the gateway stops"), REACTION_MS).unref();
+    setTimeout(() => channel.leave?.("the gateway is stopping"), REACTION_MS).unref();
     setTimeout(() => this.closing--, 2 * REACTION_MS).unref();
   }
 }

@@ -16,7 +16,7 @@ export async function dismissClients(
   const perStep = Math.max(PER_STEP_MIN, Math.ceil((2 * connections.length) / steps));
   for (let step = 0; step < steps && connections.some(({ closed }) => !closed); step++) {
     for (const connection of connections.slice(step * perStep, (step + 1) * perStep)) {
-      connection.leave("the gateway stops");
+      connection.leave("the gateway is stopping");
     }
     await new Promise((resolve) => setTimeout(resolve, STEP_MS));
   }

@@ -50,7 +50,7 @@ export class ListenerLogins extends LoginSettings {
     const token = readToken(text);
     if (typeof token === "string") return refused(token);
     if (!(await this.options.keysAt(this.keysUrl()).hasSigned(token)))
-      return refused("none of the known keys has signed the token");
+      return refused("the token is not signed by any known key");
     return accountOfToken(token, this.tokenRules(), this.options.nowMs());
   }
 }

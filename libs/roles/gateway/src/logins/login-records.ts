@@ -87,7 +87,7 @@ export class LoginRecords {
       reason,
     });
     const kind = `${client} ${name ?? ""}`;
-    this.log.write("warn", kind, { client, listener, user: name, reason }, "a client's login was refused");
+    this.log.write("warn", kind, { client, listener, user: name, reason }, "a client failed to authenticate");
   }
 
   expired({ label }: Client): void {

@@ -46,7 +46,9 @@ export class LoginSettings {
   protected keysUrl(): string {
     const url = this.security.read("sasl.oauthbearer.jwks.endpoint.url", "OAUTHBEARER");
     if (!url) {
-      throw this.problem("OAUTHBEARER needs sasl.oauthbearer.jwks.endpoint.url, where the keys are that sign tokens");
+      throw this.problem(
+        "OAUTHBEARER needs sasl.oauthbearer.jwks.endpoint.url, the location of the keys that sign tokens",
+      );
     }
     return url;
   }
@@ -57,13 +59,13 @@ export class LoginSettings {
     const audiences = splitList(read("sasl.oauthbearer.expected.audience"));
     const issuer = read("sasl.oauthbearer.expected.issuer") || undefined;
     if (audiences.length === 0 && !isTrue("sasl.oauthbearer.allow.unverified.audience")) {
-      const remedy = `sasl.oauthbearer.expected.audience must name this cluster's (or be ${ANY_AUDIENCE})`;
-      throw this.problem(`whoever gets a token for another service could log in here: ${remedy}`);
+      const remedy = `sasl.oauthbearer.expected.audience must name this cluster's audience (or be ${ANY_AUDIENCE})`;
+      throw this.problem(`a token issued for another service would be accepted: ${remedy}`);
     }
     // Large providers sign the tokens of all their customers with the same keys.
     if (issuer === undefined && !isTrue("sasl.oauthbearer.allow.unverified.issuer")) {
       const remedy = "set sasl.oauthbearer.expected.issuer (or sasl.oauthbearer.allow.unverified.issuer=true)";
-      throw this.problem(`whoever gets a token from another issuer with these keys could log in here: ${remedy}`);
+      throw this.problem(`a token from another issuer that uses these keys would be accepted: ${remedy}`);
     }
     return {
       audiences: audiences.length === 0 || audiences.includes(ANY_AUDIENCE) ? "any" : audiences,

@@ -101,11 +101,11 @@ describe("a client", () => {
     const { told, ends, refused: refusal } = await authenticate("\0alice\0x");
     expect(told).toMatchObject({
       errorCode: KafkaError.SASL_AUTHENTICATION_FAILED,
-      errorMessage: "the login failed: name or password is wrong (PLAIN)",
+      errorMessage: "authentication failed: the username or password is wrong (PLAIN)",
     });
     expect(ends).toBe(true);
     expect(refusal).toEqual({ state: "refused", user: "alice", reason: "wrong password" });
-    await expect(authenticate("\0alice\0a")).rejects.toThrow("a request after a refused login");
+    await expect(authenticate("\0alice\0a")).rejects.toThrow("a request after failing to authenticate");
     expect(login.admits(Buffer.alloc(4))).toBe(false);
   });
 
@@ -120,7 +120,7 @@ describe("a client", () => {
     expect(told).toEqual({ errorCode: KafkaError.UNSUPPORTED_SASL_MECHANISM, mechanisms: ["PLAIN", "OAUTHBEARER"] });
     expect(ends).toBe(true);
     expect(refusal?.reason).toBe(
-      "it asked for GSSAPI (Kerberos), which Moldau does not have; set sasl.mechanism to one of PLAIN, OAUTHBEARER",
+      "the client requested GSSAPI (Kerberos), which Moldau does not support; set sasl.mechanism to one of PLAIN, OAUTHBEARER",
     );
   });
 
@@ -139,9 +139,9 @@ describe("a client", () => {
 });
 
 it.each([
-  ["without a login", []],
-  ["without a login, after asking for versions", ["versions"]],
-  ["in the middle of its login", ["versions", "handshake"]],
+  ["without authenticating", []],
+  ["without authenticating, after asking for versions", ["versions"]],
+  ["during authentication", ["versions", "handshake"]],
 ])("a request %s closes the connection", async (_when, steps) => {
   const { login, frame, shakeHands, metadata } = connect();
   if (steps.includes("versions")) await login.receive(frame(ApiKey.ApiVersions, 0));
@@ -152,14 +152,16 @@ it.each([
 it("versions are told once, as in Kafka", async () => {
   const { login, frame } = connect();
   await login.receive(frame(ApiKey.ApiVersions, 0));
-  await expect(login.receive(frame(ApiKey.ApiVersions, 0))).rejects.toThrow("it sent ApiVersions without a login");
+  await expect(login.receive(frame(ApiKey.ApiVersions, 0))).rejects.toThrow(
+    "the client sent ApiVersions without authenticating",
+  );
 });
 
 it("a second token before the answer to the first closes the connection", async () => {
   const { login, shakeHands } = connect();
   await shakeHands("PLAIN", 0);
   const first = login.receive(Buffer.from("\0alice\0a"));
-  await expect(login.receive(Buffer.from("\0bob\0b"))).rejects.toThrow("before the answer to its login");
+  await expect(login.receive(Buffer.from("\0bob\0b"))).rejects.toThrow("before the authentication response");
   expect((await first).entered).toMatchObject({ account: { user: "alice" } });
 });
 
@@ -205,14 +207,14 @@ describe("a session with an end", () => {
     expect(await other.authenticate("\0bob\0b")).toMatchObject({
       told: { errorCode: KafkaError.SASL_AUTHENTICATION_FAILED },
       ends: true,
-      refused: { reason: "it has logged in as alice, and now tries to become bob" },
+      refused: { reason: "the client authenticated as alice, and tried to reauthenticate as bob" },
     });
     const changed = await enter({ maxSessionMs: 60_000 });
     await changed.shakeHands("OAUTHBEARER");
     expect(await changed.authenticate("n,,\x01auth=Bearer good\x01\x01")).toMatchObject({
       told: { errorCode: KafkaError.SASL_AUTHENTICATION_FAILED },
       ends: true,
-      refused: { reason: "it has logged in with PLAIN, and now tries OAUTHBEARER" },
+      refused: { reason: "the client authenticated with PLAIN, and tried to reauthenticate with OAUTHBEARER" },
     });
   });
 

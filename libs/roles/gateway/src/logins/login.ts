@@ -111,7 +111,7 @@ export class Login {
    * @throws CloseConnection if nothing can be answered
    */
   async receive(frame: Uint8Array): Promise<Reply> {
-    if (this.isBusy) throw this.unexpected(apiKeyOf(frame), "before the answer to its login");
+    if (this.isBusy) throw this.unexpected(apiKeyOf(frame), "before the authentication response");
     this.isBusy = true;
     const { state } = this;
     try {
@@ -127,20 +127,21 @@ export class Login {
   }
 
   private take(frame: Uint8Array, state: State): Reply | Promise<Reply> {
-    if (state.at === "over") throw new CloseConnection("a request after a refused login", "login");
+    if (state.at === "over")
+      throw new CloseConnection("the client sent a request after failing to authenticate", "login");
     if (state.at === "tokens" && state.isRaw) return this.takeRaw(frame, state);
     const apiKey = apiKeyOf(frame);
     switch (state.at) {
       case "new":
         if (apiKey === ApiKey.ApiVersions) return this.tellVersions(readHeader(frame, this.rules));
         if (apiKey === ApiKey.SaslHandshake) return this.shakeHands(readHeader(frame, this.rules));
-        throw this.unexpected(apiKey, "without a login");
+        throw this.unexpected(apiKey, "without authenticating");
       case "versions told":
         if (apiKey === ApiKey.SaslHandshake) return this.shakeHands(readHeader(frame, this.rules));
-        throw this.unexpected(apiKey, "without a login");
+        throw this.unexpected(apiKey, "without authenticating");
       case "tokens":
         if (apiKey === ApiKey.SaslAuthenticate) return this.takeToken(readHeader(frame, this.rules), state);
-        throw this.unexpected(apiKey, "in the middle of its login");
+        throw this.unexpected(apiKey, "during authentication");
       case "in":
         if (apiKey === ApiKey.SaslHandshake) return this.shakeHands(readHeader(frame, this.rules), state.session);
         if (apiKey === ApiKey.SaslAuthenticate) return illegalState(readHeader(frame, this.rules));
@@ -174,7 +175,10 @@ export class Login {
     const server =
       before === undefined || before.mechanism === mechanism
         ? rules.begin(mechanism, this.host)
-        : refusing(before.account.user, `it has logged in with ${before.mechanism}, and now tries ${mechanism}`);
+        : refusing(
+            before.account.user,
+            `the client authenticated with ${before.mechanism}, and tried to reauthenticate with ${mechanism}`,
+          );
     this.state = { at: "tokens", mechanism, server, isRaw: request.version === 0, startedMs: nowMs, before };
     return { answer: reply(KafkaError.NONE) };
   }
@@ -190,7 +194,7 @@ export class Login {
     const { authBytes } = decode(request, readSaslAuthenticateRequest);
     const step = await this.step(authBytes, state);
     if (step.state === "refused") {
-      const errorMessage = `the login failed: ${wrongThing(state.mechanism)} (${state.mechanism})`;
+      const errorMessage = `authentication failed: ${wrongThing(state.mechanism)} (${state.mechanism})`;
       const message = { errorCode: KafkaError.SASL_AUTHENTICATION_FAILED, errorMessage };
       return { answer: answer(request, writeSaslAuthenticateResponse, message), ...this.refuse(step) };
     }
@@ -213,7 +217,7 @@ export class Login {
   private async step(token: Uint8Array, { server, before }: Tokens): Promise<ServerStep> {
     const step = await server.next(token);
     if (step.state !== "accepted" || before === undefined || before.account.user === step.account.user) return step;
-    const reason = `it has logged in as ${before.account.user}, and now tries to become ${step.account.user}`;
+    const reason = `the client authenticated as ${before.account.user}, and tried to reauthenticate as ${step.account.user}`;
     return refused(reason, step.account.user);
   }
 
@@ -233,11 +237,11 @@ export class Login {
   }
 
   private unexpected(apiKey: number, when: string): CloseConnection {
-    if (this.isRefused) return new CloseConnection("a request after a refused login", "login");
+    if (this.isRefused) return new CloseConnection("the client sent a request after failing to authenticate", "login");
     const name = apis.get(apiKey)?.name;
-    const what = name === undefined ? "something that is not Kafka's protocol" : name;
-    const remedy = "set security.protocol, sasl.mechanism and the account at the client";
-    return new UnexpectedRequest(`it sent ${what} ${when} to a listener with SASL: ${remedy}`, "login");
+    const what = name === undefined ? "data that is not the Kafka protocol" : name;
+    const remedy = "set security.protocol, sasl.mechanism and the credentials on the client";
+    return new UnexpectedRequest(`the client sent ${what} ${when} to a SASL listener: ${remedy}`, "login");
   }
 }
 
@@ -247,7 +251,7 @@ export class UnexpectedRequest extends CloseConnection {}
 /** The login was valid for a time that is over, and the client has not renewed it. */
 export class SessionEnded extends CloseConnection {
   constructor(user: string) {
-    super(`the login of ${user} has expired, and its client has not renewed it`);
+    super(`the session of ${user} has expired, and the client did not reauthenticate`);
   }
 }
 
@@ -261,12 +265,15 @@ function readHeader(frame: Uint8Array, rules: LoginRules): Request {
     const { apiKey, apiVersion: version, correlationId } = readRequestHeader(reader);
     return { apiKey, version, correlationId, body: frame.subarray(reader.offset), budget: rules.budgetOf(apiKey) };
   } catch (error) {
-    throw new CloseConnection(`malformed request header before a login: ${(error as Error).message}`, "malformed");
+    throw new CloseConnection(
+      `malformed request header before authentication: ${(error as Error).message}`,
+      "malformed",
+    );
   }
 }
 
 function illegalState(request: Request): Reply {
-  const errorMessage = "this connection has logged in; SaslHandshake begins a new login";
+  const errorMessage = "this connection is already authenticated; send SaslHandshake to reauthenticate";
   const message = { errorCode: KafkaError.ILLEGAL_SASL_STATE, errorMessage };
   return { answer: answer(request, writeSaslAuthenticateResponse, message) };
 }
@@ -278,11 +285,12 @@ function refusing(user: string, reason: string): SaslServer {
 function notEnabled(asked: string, mechanisms: readonly string[]): string {
   const known = mechanisms.join(", ");
   return asked === "GSSAPI"
-    ? `it asked for GSSAPI (Kerberos), which Moldau does not have; set sasl.mechanism to one of ${known}`
-    : `it asked for ${JSON.stringify(asked.slice(0, 50))}; this listener has ${known} (sasl.enabled.mechanisms)`;
+    ? `the client requested GSSAPI (Kerberos), which Moldau does not support; set sasl.mechanism to one of ${known}`
+    : `the client requested ${JSON.stringify(asked.slice(0, 50))}; this ` +
+        `listener supports ${known} (sasl.enabled.mechanisms)`;
 }
 
 /** Whether the account exists is not told. */
 function wrongThing(mechanism: string): string {
-  return mechanism === "OAUTHBEARER" ? "the token is not valid here" : "name or password is wrong";
+  return mechanism === "OAUTHBEARER" ? "the token is invalid" : "the username or password is wrong";
 }

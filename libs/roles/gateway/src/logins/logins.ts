@@ -124,15 +124,17 @@ export class Logins {
     if (!ends) return answer;
     const delayMs = this.options.context.config.number("connection.failed.authentication.delay.ms");
     await sleep(timerMs(atLeastMs(delayMs)));
-    if (answer === null) throw new CloseConnection("its login was refused", "login");
-    connection.leave("its login was refused", "refused_login");
+    if (answer === null) throw new CloseConnection("the client failed to authenticate", "login");
+    connection.leave("the client failed to authenticate", "refused_login");
     return answer;
   }
 
   private recorded(error: unknown, connection: Connection<Session>): unknown {
     if (error instanceof SessionEnded) this.records.expired(connection);
     if (error instanceof UnexpectedRequest) this.records.refused(connection, refused(error.message));
-    return error instanceof HashingOverloaded ? new CloseConnection(`a login has to wait: ${error.message}`) : error;
+    return error instanceof HashingOverloaded
+      ? new CloseConnection(`authentication is postponed: ${error.message}`)
+      : error;
   }
 
   stop(): void {

@@ -31,7 +31,9 @@ export class PasswordHashing {
   ): Promise<Uint8Array> {
     const ofHost = this.waitingOf.get(host) ?? 0;
     if (this.waiting >= WAITING_MAX || ofHost >= WAITING_MAX_OF_HOST) {
-      throw new HashingOverloaded("too many clients log in with passwords at once; SCRAM would cost less than PLAIN");
+      throw new HashingOverloaded(
+        "too many clients are authenticating with passwords at once; SCRAM costs less CPU than PLAIN",
+      );
     }
     this.waiting++;
     this.waitingOf.set(host, ofHost + 1);

@@ -56,7 +56,7 @@ export class TokenKeys {
     }
     if (found === "unknown key" && (this.fetching !== undefined || this.failures > 0)) {
       throw new HashingOverloaded(
-        "its token names a new key, and the provider's current keys could not be fetched yet",
+        "the token names a new key, and the provider's current keys could not be fetched yet",
       );
     }
     return found === "valid";
@@ -111,12 +111,12 @@ async function textAt(url: URL): Promise<string> {
   if (url.protocol === "file:") return readFile(url, "utf8");
   // Redirects would lead to addresses that nobody has allowed.
   const response = await fetch(url, { redirect: "error", signal: AbortSignal.timeout(FETCH_MS_MAX) });
-  if (!response.ok || response.body === null) throw new Error(`the answer is ${response.status}`);
+  if (!response.ok || response.body === null) throw new Error(`the response has status ${response.status}`);
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of response.body as AsyncIterable<Uint8Array>) {
     bytes += chunk.length;
-    if (bytes > BYTES_MAX) throw new Error(`the answer is longer than ${BYTES_MAX} bytes`);
+    if (bytes > BYTES_MAX) throw new Error(`the response is longer than ${BYTES_MAX} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();
@@ -136,5 +136,7 @@ export function keyUrl(text: string, allowed: readonly string[] | undefined): UR
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const isLocal = url !== undefined && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(url.hostname);
   if (url?.protocol === "https:" || url?.protocol === "file:" || (url?.protocol === "http:" && isLocal)) return url;
-  throw new ConfigError(`${KEY}: ${text} must begin with https:// or file:///; http:// only works on this machine`);
+  throw new ConfigError(
+    `${KEY}: ${text} must begin with https:// or file:///; http:// is allowed only for loopback addresses`,
+  );
 }

@@ -128,16 +128,16 @@ export class ClientQuotas {
       metrics.gauge(`kafka_server_${kind}_${rate}`, help, labels, () =>
         readings().map((reading) => [[reading.user, reading.clientId], reading.rate]),
       );
-      metrics.gauge(`kafka_server_${kind}_throttle_time`, "Throttle time on average. Unit: ms.", labels, () =>
+      metrics.gauge(`kafka_server_${kind}_throttle_time`, "Average throttle time. Unit: ms.", labels, () =>
         readings().map((reading) => [[reading.user, reading.clientId], reading.throttleTimeMs]),
       );
     };
-    client("produce", "byte_rate", "Bytes a second that a client produces.", this.produce);
-    client("fetch", "byte_rate", "Bytes a second that a client fetches.", this.fetch);
-    client("request", "request_time", "Percent of one thread that a client's requests take.", this.request);
+    client("produce", "byte_rate", "Bytes per second that a client produces.", this.produce);
+    client("fetch", "byte_rate", "Bytes per second that a client fetches.", this.fetch);
+    client("request", "request_time", "Percentage of one thread's time used by a client's requests.", this.request);
     metrics.gauge(
       "kafka_server_request_exempt_request_time",
-      "Percent of one thread that requests take which are exempt from quotas.",
+      "Percentage of one thread's time used by requests that are exempt from quotas.",
       [],
       () => (this.request.enabled ? [[[], this.exempt.rate(this.clock.monotonicMs())]] : []),
     );

@@ -135,7 +135,7 @@ export function decode<T>(call: Request, read: (reader: Reader, version: number)
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     if (error instanceof BudgetError) {
-      const what = `request refused: ${error.message}${remedy(call.apiKey, error.exceeded)}`;
+      const what = `request rejected: ${error.message}${remedy(call.apiKey, error.exceeded)}`;
       throw new CloseConnection(what, "over-budget");
     }
     const what = `malformed request, API key ${call.apiKey} version ${call.version}: ${error.message}`;

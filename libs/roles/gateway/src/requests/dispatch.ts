@@ -66,8 +66,9 @@ export async function dispatch(
     metrics.closing("unsupported");
     throw new CloseConnection(
       served
-        ? `${metrics.nameOf(header.apiKey)} version ${header.apiVersion} is not served; versions ${served.min} to ${served.max} are`
-        : `API key ${header.apiKey} is not served`,
+        ? `${metrics.nameOf(header.apiKey)} version ${header.apiVersion} is not ` +
+            `supported; the supported versions are ${served.min} to ${served.max}`
+        : `API key ${header.apiKey} is not supported`,
       "unsupported",
     );
   }

@@ -14,7 +14,7 @@ const gatewayWith = (overrides: ReadonlyMap<string, string> = new Map()) =>
 
 it("a request with too many elements ends its connection, and the reason names the key that allows more", async () => {
   await expect(gatewayWith()(ApiKey.DescribeGroups, 5, emptyStrings(100_001))).rejects.toThrow(
-    "request refused: DescribeGroupsRequest: 100001 elements, at most 100000 may be in one message; " +
+    "request rejected: DescribeGroupsRequest: 100001 elements, at most 100000 may be in one message; " +
       "moldau.request.max.elements=DescribeGroups:NUMBER allows more",
   );
   const configured = gatewayWith(new Map([["moldau.request.max.elements", "describegroups:3,Fetch:7"]]));

@@ -46,7 +46,9 @@ export class RequestMetrics {
     let cell = this.errors.get(apiKey);
     if (!cell) {
       cell = this.metrics
-        .counter("kafka_network_requestmetrics_errors_total", "Requests that ended their connection", ["request"])
+        .counter("kafka_network_requestmetrics_errors_total", "Requests that caused their connection to be closed", [
+          "request",
+        ])
         .cell(this.nameOf(apiKey));
       this.errors.set(apiKey, cell);
     }
@@ -56,7 +58,11 @@ export class RequestMetrics {
   /** A request closes its connection for this reason. */
   closing(reason: CloseReason): void {
     this.metrics
-      .counter("moldau_gateway_refused_requests_total", "Requests that ended their connection, by reason", ["reason"])
+      .counter(
+        "moldau_gateway_refused_requests_total",
+        "Requests that caused their connection to be closed, by reason",
+        ["reason"],
+      )
       .cell(reason).value++;
   }
 }

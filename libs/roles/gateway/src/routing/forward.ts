@@ -27,7 +27,7 @@ export function unavailabilityOf(
 ): PeerUnavailable | undefined {
   if (call.signal.aborted) throw new CloseConnection("the client has disconnected");
   if (error instanceof PeerUnavailable) return error;
-  gateway.context.telemetry.log.error({ err: error, apiKey: call.apiKey, peer }, `${peer} failed to answer`);
+  gateway.context.telemetry.log.error({ err: error, apiKey: call.apiKey, peer }, `${peer} failed to respond`);
   return undefined;
 }
 

@@ -37,7 +37,7 @@ const ANY = 1;
 export function describeAcls(cluster: Cluster, filter: AclFilter = {}): ReturnType<SecurityAdmin["describeAcls"]> {
   return cluster.retry(async () => {
     const answer = await cluster.callAny(calls.describeAcls, filterOf(filter));
-    check("list access rights", answer.errorCode, answer.errorMessage);
+    check("list ACLs", answer.errorCode, answer.errorMessage);
     return answer.resources.flatMap((resource) => resource.acls.map((acl) => aclOf({ ...resource, ...acl })));
   });
 }
@@ -77,7 +77,7 @@ export async function createAcls(cluster: Cluster, acls: readonly Acl[]): Return
   }));
   const { results } = await cluster.retry(async () => {
     const answer = await cluster.callAny(calls.createAcls, { creations });
-    retryIfAll("add access rights", answer.results);
+    retryIfAll("create ACLs", answer.results);
     return answer;
   });
   return acls.map((acl, index) => ({ acl, error: errorOf(`add ${sentenceOf(acl)}`, results[index]) }));
@@ -89,7 +89,7 @@ export async function deleteAcls(
 ): ReturnType<SecurityAdmin["deleteAcls"]> {
   const { filterResults } = await cluster.retry(async () => {
     const answer = await cluster.callAny(calls.deleteAcls, { filters: filters.map(filterOf) });
-    retryIfAll("delete access rights", answer.filterResults);
+    retryIfAll("delete ACLs", answer.filterResults);
     return answer;
   });
   return filters.map((filter, index) => {
@@ -98,7 +98,7 @@ export async function deleteAcls(
       const acl = aclOf(match);
       return { acl, error: errorOf(`delete ${sentenceOf(acl)}`, match) };
     });
-    return { filter, error: errorOf("delete access rights", result), matches };
+    return { filter, error: errorOf("delete ACLs", result), matches };
   });
 }
 
@@ -154,7 +154,7 @@ function aclOf(acl: {
 }
 
 function sentenceOf({ permission, principal, operation, resourceType, resourceName }: Acl): string {
-  return `the right "${permission} ${principal} to ${operation} ${resourceType} ${resourceName}"`;
+  return `the ACL "${permission} ${principal} to ${operation} ${resourceType} ${resourceName}"`;
 }
 
 function nameOf<K extends string>(codes: Readonly<Record<K, number>>, code: number): K | "unknown" {
@@ -164,5 +164,5 @@ function nameOf<K extends string>(codes: Readonly<Record<K, number>>, code: numb
 function codeOf(codes: Readonly<Record<string, number>>, name: string): number {
   const code = codes[name];
   if (code !== undefined) return code;
-  throw refused(`access right with ${name}`, KafkaError.INVALID_REQUEST, `use one of ${Object.keys(codes).join(", ")}`);
+  throw refused(`ACL with ${name}`, KafkaError.INVALID_REQUEST, `use one of ${Object.keys(codes).join(", ")}`);
 }

@@ -60,7 +60,7 @@ export function expireDelegationToken(
   return cluster.retry(async () => {
     const request = { hmac: Buffer.from(hmac, "base64"), expiryTimePeriodMs: afterMs };
     const answer = await cluster.callAny(calls.expireDelegationToken, request);
-    check("end the delegation token", answer.errorCode);
+    check("expire the delegation token", answer.errorCode);
     return { expiresAtMs: answer.expiryTimestampMs };
   });
 }

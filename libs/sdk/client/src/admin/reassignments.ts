@@ -35,7 +35,7 @@ export async function reassignPartitions(
     const name = `${topic}-${partition}`;
     const { errorCode, errorMessage } = answered.get(name) ?? {
       errorCode: KafkaError.UNKNOWN_SERVER_ERROR,
-      errorMessage: "the cluster did not answer for it",
+      errorMessage: "the response does not include this partition",
     };
     const what = replicas === null ? `cancel the reassignment of ${name}` : `reassign ${name} to ${replicas.join(",")}`;
     return { topic, partition, error: errorCode === 0 ? null : refused(what, errorCode, errorMessage) };
@@ -47,7 +47,7 @@ export async function listReassignments(cluster: Cluster): Promise<Reassignment[
   let ongoing: Reassignment[] = [];
   await onController(cluster, async (ask) => {
     const answer = await ask(calls.listPartitionReassignments, { timeoutMs: cluster.timeoutMs, topics: null });
-    check("the reassignments under way", answer.errorCode, answer.errorMessage);
+    check("the reassignments in progress", answer.errorCode, answer.errorMessage);
     ongoing = answer.topics.flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partitionIndex, replicas, addingReplicas, removingReplicas }) => ({
         topic,

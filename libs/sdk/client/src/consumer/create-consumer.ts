@@ -159,7 +159,7 @@ class PollingConsumer implements Consumer {
   }
 
   async poll(timeoutMs: number, maxRecords?: number): Promise<IncomingRecord[]> {
-    if (this.delivery !== undefined) return refusal("each, or for await, takes the records of this consumer");
+    if (this.delivery !== undefined) return refusal("this consumer's records are being consumed by each or for await");
     if (this.closed !== undefined) return Promise.reject(closedError());
     const demand = { total: readPollRecords(maxRecords) };
     const startedMs = Date.now();
@@ -318,7 +318,7 @@ class PollingConsumer implements Consumer {
           // Its failure is told by `each`, or by the loop.
           const ended = delivery.end().catch(() => undefined);
           await within(performance.now() + this.cluster.timeoutMs, ended, () =>
-            timedOut("the last handler has not ended"),
+            timedOut("the last handler has not finished"),
           );
         } else if (commit) await this.commitPositions();
       } finally {

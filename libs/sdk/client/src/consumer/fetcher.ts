@@ -318,7 +318,7 @@ export function unreadable(partition: AssignedPartition, offset: number, error: 
   const why = error instanceof Error ? error.message : String(error);
   const what = `${partitionName(partition)} at offset ${offset}: ${why}`;
   if (error instanceof CompressionError && error.code === KafkaError.MESSAGE_TOO_LARGE) {
-    const remedy = "the consumer's option decompressedBytesMax allows no more";
+    const remedy = "raise the consumer option decompressedBytesMax to allow more";
     return new KafkaClientError(`${what}; ${remedy}`, error.code, { cause: error });
   }
   const code = error instanceof CompressionError ? error.code : KafkaError.CORRUPT_MESSAGE;

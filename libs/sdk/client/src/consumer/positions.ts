@@ -57,7 +57,7 @@ async function findCommitted(
 ): Promise<void> {
   if (partitions.length === 0) return;
   if (groupId === undefined) {
-    throw new KafkaClientError("committed offsets belong to a group, and none is named", KafkaError.INVALID_GROUP_ID);
+    throw new KafkaClientError("committed offsets need a groupId", KafkaError.INVALID_GROUP_ID);
   }
   const topics = new Map(
     [...groupBy(partitions, ({ topic }) => topic)].map(([topic, list]) => [

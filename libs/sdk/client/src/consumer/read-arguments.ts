@@ -31,7 +31,7 @@ export function readFromBeginning(given: unknown): "earliest" | "latest" | undef
   if (fromBeginning === undefined) return undefined;
   if (fromBeginning === true || fromBeginning === "true") return "earliest";
   if (fromBeginning === false || fromBeginning === "false") return "latest";
-  throw refusal(`subscribe: fromBeginning is true or false, not ${String(fromBeginning)}`);
+  throw refusal(`subscribe: fromBeginning must be true or false, not ${String(fromBeginning)}`);
 }
 
 /** The partitions of `pause` and `resume`, also as kafkajs names them: a topic with a list, or alone for all that are `assigned`. */
@@ -51,7 +51,7 @@ export function readPartitions(
 
 function nameOf(given: unknown): string {
   if (typeof given === "string" && given !== "") return given;
-  throw refusal(`subscribe: ${given === "" ? "an empty text" : String(given)} is not the name of a topic`);
+  throw refusal(`subscribe: ${given === "" ? "an empty string" : String(given)} is not a topic name`);
 }
 
 type Start = number | "earliest" | "latest" | "committed";
@@ -96,13 +96,13 @@ export function readEachOptions(
   // Text from the environment is fine.
   const count = Number(concurrency);
   if (!Number.isInteger(count) || count < 1) {
-    throw refusal(`each: concurrency is a whole number from 1 on, not ${String(concurrency)}`);
+    throw refusal(`each: concurrency must be a whole number of at least 1, not ${String(concurrency)}`);
   }
   if (orderBy !== "partition" && orderBy !== "key") {
-    throw refusal(`each: orderBy is "partition" or "key", not ${String(orderBy)}`);
+    throw refusal(`each: orderBy must be "partition" or "key", not ${String(orderBy)}`);
   }
   const ms = Number(commitEveryMs);
-  if (!(ms >= 0)) throw refusal(`each: commitEveryMs is a number of milliseconds, not ${String(commitEveryMs)}`);
+  if (!(ms >= 0)) throw refusal(`each: commitEveryMs must be a number of milliseconds, not ${String(commitEveryMs)}`);
   return { concurrency: count, orderBy, commitEveryMs: ms };
 }
 

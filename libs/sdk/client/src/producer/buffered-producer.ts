@@ -213,7 +213,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
     let expired = 0;
     while (expired < this.queued.length && this.queued[expired]!.deadlineMs <= nowMs) expired++;
     for (const record of this.queued.splice(0, expired)) {
-      const what = `produce to ${record.topic}: no room in the buffer (bufferBytesMax) within ${this.cluster.timeoutMs} ms`;
+      const what = `produce to ${record.topic}: no space in the buffer (bufferBytesMax) within ${this.cluster.timeoutMs} ms`;
       record.reject(new KafkaClientError(what, KafkaError.REQUEST_TIMED_OUT));
     }
     const next = this.queued[0];
@@ -311,6 +311,6 @@ export class BufferedProducer implements Producer, ProducerQueue {
       again: (error, number) =>
         error.retriable && (error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION || number < UNKNOWN_TOPIC_ATTEMPTS),
     });
-    return within(deadlineMs, found, () => timedOut(`produce to ${topic}: the cluster did not say who leads it`));
+    return within(deadlineMs, found, () => timedOut(`produce to ${topic}: the cluster reported no leader`));
   }
 }

@@ -21,7 +21,8 @@ type Headers = NonNullable<RecordDraft["headers"]>;
  */
 export function readRecord(record: RecordToSend): ReadRecord {
   const given = record as unknown;
-  if (typeof given !== "object" || given === null) throw wrong("a record is an object with topic and value", given);
+  if (typeof given !== "object" || given === null)
+    throw wrong("a record must be an object with topic and value", given);
   const { topic, partition, key, value, headers, timestampMs } = record;
   if (typeof topic !== "string" || topic === "") throw wrong("topic: a record needs the name of its topic", topic);
   return {
@@ -97,8 +98,8 @@ function bytesOf(given: unknown, what: string): Uint8Array {
         ? "; to delete the key in a compacted topic, send null"
         : ""
       : typeof given === "object"
-        ? "; JSON.stringify makes text of an object"
-        : "; String makes text of it";
+        ? "; use JSON.stringify to convert an object to a string"
+        : "; use String to convert it to a string";
   throw wrong(`${what}: neither text nor bytes${remedy}`, given);
 }
 
@@ -132,7 +133,7 @@ function headerValue(name: string, given: unknown): Uint8Array | null {
 function wrong(what: string, given: unknown): KafkaClientError {
   const shown = given === null || typeof given === "object" ? "" : ` (${typeof given})`;
   return new KafkaClientError(
-    `record refused: ${what}${given === undefined ? " (undefined)" : shown}`,
+    `record rejected: ${what}${given === undefined ? " (undefined)" : shown}`,
     KafkaError.INVALID_RECORD,
   );
 }

@@ -24,7 +24,7 @@ export async function runTransaction<T>(
       commitPositionsOf: async (consumer) => {
         if (looping.has(consumer)) {
           throw new KafkaClientError(
-            "commitPositionsOf needs records from poll: each and for await take more than is handled",
+            "commitPositionsOf needs records from poll: each and for await fetch ahead of what has been handled",
             KafkaError.INVALID_REQUEST,
           );
         }

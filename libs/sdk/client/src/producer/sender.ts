@@ -237,7 +237,7 @@ export class Sender {
     const topic = responses.find(({ name, topicId: id }) => (name === "" ? id === topicId : name === queue.topic));
     const answer = topic?.partitionResponses.find(({ index }) => index === queue.partition);
     if (answer !== undefined) return answer;
-    throw new KafkaClientError(`no answer for ${partitionName(queue)}`, KafkaError.NETWORK_EXCEPTION);
+    throw new KafkaClientError(`no response for ${partitionName(queue)}`, KafkaError.NETWORK_EXCEPTION);
   }
 
   /** `sentInEpoch`: the leader epoch that was known when the batch was sent. */

@@ -65,25 +65,25 @@ export function verdictOfRecord(code: number): Verdict {
 export function adviceOnFatal(code: number, transactionalId: string): string {
   if (fenced.includes(code)) {
     return (
-      `another producer has taken transactional id ${transactionalId}, or the transaction took longer than its time limit; ` +
-      "close this producer, and create a new one unless the other is meant to continue"
+      `another producer has taken transactional id ${transactionalId}, or the transaction timed out; ` +
+      "close this producer, and create a new one unless the other producer is meant to continue"
     );
   }
   switch (code) {
     case KafkaError.INVALID_TXN_STATE:
       return (
-        "the coordinator has no such transaction; it may have aborted one that took longer than its time limit. " +
-        "Close this producer and create a new one; the transaction's records have to be sent again"
+        "the coordinator has no such transaction; it may have aborted it after a timeout. Close this " +
+        "producer and create a new one; the transaction's records have to be sent again"
       );
     case KafkaError.INVALID_PRODUCER_ID_MAPPING:
       return (
-        `the cluster has forgotten transactional id ${transactionalId}, which happens to ids that are not used for ` +
-        "transactional.id.expiration.ms; close this producer and create a new one"
+        `transactional id ${transactionalId} has expired, which happens to ids that are not used ` +
+        "for transactional.id.expiration.ms; close this producer and create a new one"
       );
     case KafkaError.INVALID_TRANSACTION_TIMEOUT:
       return "transactionTimeoutMs is more than the brokers' transaction.max.timeout.ms allows; lower it";
     case KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED:
-      return `this user may not write under transactional id ${transactionalId}`;
+      return `this user is not authorized to use transactional id ${transactionalId}`;
     default:
       return "close this producer and create a new one";
   }

@@ -38,7 +38,10 @@ export class TransactionalBufferedProducer implements TransactionalProducer, Pro
   constructor(options: TransactionalProducerOptions) {
     const { transactionalId, transactionTimeoutMs = TRANSACTION_TIMEOUT_MS } = options;
     if (transactionalId === "") {
-      throw new KafkaClientError("the transactionalId is empty; it names this producer", KafkaError.INVALID_REQUEST);
+      throw new KafkaClientError(
+        "the transactionalId is empty; it must identify this producer",
+        KafkaError.INVALID_REQUEST,
+      );
     }
     this.transactionalId = transactionalId;
     const cluster = new Cluster({ traceparent: () => this.traceparent, ...options });

@@ -71,8 +71,8 @@ it("reads a delegation token, and logins from Java's own file", async () => {
 
 it.each([
   ["security.protocol=TLS", /use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL/],
-  ["security.protocol=SASL_SSL", /its default is GSSAPI \(Kerberos\), which does not exist here; use PLAIN/],
-  ["security.protocol=SASL_SSL\nsasl.mechanism=PLAIN", /user name and password are missing/],
+  ["security.protocol=SASL_SSL", /its default is GSSAPI \(Kerberos\), which is not supported; use PLAIN/],
+  ["security.protocol=SASL_SSL\nsasl.mechanism=PLAIN", /username and password are missing/],
   [
     `security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=${java}.scram.ScramLoginModule required;`,
     /names .*ScramLoginModule, but sasl.mechanism needs PlainLoginModule/,
@@ -81,7 +81,7 @@ it.each([
     'security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=x.PlainLoginModule required password="secret"',
     /^sasl.jaas.config: line 1: expected a semicolon(?!.*secret)/,
   ],
-  ["security.protocol=SASL_SSL\nsasl.login.callback.handler.class=com.Iam", /com.Iam: Java classes cannot be loaded/],
+  ["security.protocol=SASL_SSL\nsasl.login.callback.handler.class=com.Iam", /com.Iam: Java classes are not supported/],
 ])("%j says what to do instead", async (text, message) => {
   await expect(optionsFromProperties(text)).rejects.toThrow(message);
 });
@@ -114,6 +114,8 @@ it("gets a token from its issuer, and uses it until it is about to expire", asyn
   expect([await known.token(), await known.token(), known.extensions]).toEqual(["abc", "abc", { team: "x" }]);
   expect(asked).toHaveLength(1);
   const unknown = await login("s/2");
-  await expect(unknown.token()).rejects.toThrow(/no token \(HTTP 401\); check client id, secret and scope$/);
+  await expect(unknown.token()).rejects.toThrow(
+    /did not issue a token \(HTTP 401\); check client id, secret and scope$/,
+  );
   await new Promise((resolve) => issuer.close(resolve));
 });

@@ -17,20 +17,20 @@ const knownHandler =
 export async function saslOf(read: Read, loginFile: string | undefined): Promise<SaslOptions> {
   for (const name of ["sasl.login.callback.handler.class", "sasl.client.callback.handler.class", "sasl.login.class"]) {
     const value = read(name)?.trim();
-    if (value && !knownHandler.test(value)) throw unusable(`${name}=${value}`, "Java classes cannot be loaded here");
+    if (value && !knownHandler.test(value)) throw unusable(`${name}=${value}`, "Java classes are not supported");
   }
   const mechanism = read("sasl.mechanism", "sasl.mechanisms")?.trim().toUpperCase();
   if (mechanism === undefined) {
     throw unusable(
       "sasl.mechanism is missing",
-      `its default is GSSAPI (Kerberos), which does not exist here; ${SUPPORTED}`,
+      `its default is GSSAPI (Kerberos), which is not supported; ${SUPPORTED}`,
     );
   }
   const module = modules[mechanism];
   if (module === undefined) {
     throw unusable(
       `sasl.mechanism=${mechanism}`,
-      `${mechanism === "GSSAPI" ? "Kerberos" : "it"} does not exist here; ${SUPPORTED}`,
+      `${mechanism === "GSSAPI" ? "Kerberos" : "it"} is not supported; ${SUPPORTED}`,
     );
   }
   const login = await moduleOptions(read, module, loginFile);
@@ -40,7 +40,7 @@ export async function saslOf(read: Read, loginFile: string | undefined): Promise
   if (username === undefined || password === undefined) {
     throw unusable(
       `sasl.mechanism=${mechanism}`,
-      `user name and password are missing; give them in sasl.jaas.config, or as sasl.username and sasl.password`,
+      "the username and password are missing; set them in sasl.jaas.config, or as sasl.username and sasl.password",
     );
   }
   const delegationToken = login.get("tokenauth")?.toLowerCase() === "true";
@@ -56,7 +56,7 @@ async function moduleOptions(
   const text = read("sasl.jaas.config");
   if (text === undefined && loginFile === undefined) return new Map();
   const { JaasError, readJaas, readJaasFile } = await import("@moldau/sasl");
-  const where = text === undefined ? "the file with logins" : "sasl.jaas.config";
+  const where = text === undefined ? "the JAAS file" : "sasl.jaas.config";
   try {
     const [found] = text === undefined ? (readJaasFile(loginFile!).get("KafkaClient") ?? []) : [readJaas(text)];
     if (found === undefined) throw unusable(where, "it has no section KafkaClient { … };");

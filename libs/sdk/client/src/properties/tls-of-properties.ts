@@ -7,7 +7,7 @@ export function tlsOf(read: Read): TlsOptions {
   if (engine)
     throw unusable(
       `ssl.engine.factory.class=${engine}`,
-      "Java classes cannot be loaded here; use key and trust stores",
+      "Java classes are not supported; use a keystore and a truststore",
     );
   const list = (name: string): string[] | undefined => {
     const items = read(name)

@@ -68,12 +68,12 @@ async function issue(
     signal: AbortSignal.timeout(REQUEST_MS),
   }).catch((error: Error) => {
     const cause = error.cause instanceof Error ? error.cause.message : error.message;
-    throw new Error(`${url} does not answer: ${cause}`);
+    throw new Error(`${url} does not respond: ${cause}`);
   });
   const answer = (await response.json().catch(() => ({}))) as { access_token?: unknown; expires_in?: unknown };
   if (!response.ok || typeof answer.access_token !== "string") {
     const why = response.status === 401 || response.status === 400 ? "; check client id, secret and scope" : "";
-    throw new Error(`${url} issues no token (HTTP ${response.status})${why}`);
+    throw new Error(`${url} did not issue a token (HTTP ${response.status})${why}`);
   }
   const lifetimeMs = Number(answer.expires_in ?? 0) * 1000 * USED_PART;
   return { token: answer.access_token, untilMs: performance.now() + lifetimeMs };

@@ -24,7 +24,7 @@ export async function authenticate(sasl: SaslOptions, { address, encrypted, ask 
     import("node:crypto"),
     import("@moldau/sasl"),
   ]);
-  const who = "username" in sasl ? `the login of ${sasl.username} (${mechanism})` : `the ${mechanism} login`;
+  const who = "username" in sasl ? `the credentials of ${sasl.username} (${mechanism})` : `the ${mechanism} token`;
   try {
     const nonce = randomBytes(NONCE_BYTES).toString("base64url");
     const client = saslClient(await loginOf(sasl), nonce);
@@ -36,7 +36,7 @@ export async function authenticate(sasl: SaslOptions, { address, encrypted, ask 
         const detail = withoutSecret(answer.errorMessage, sasl);
         const why = `${detail || "no reason given"}; ${remedyOf(sasl)}`;
         const code = answer.errorCode;
-        throw new KafkaClientError(`${address} refused ${who}: ${why}`, code, { detail });
+        throw new KafkaClientError(`${address} rejected ${who}: ${why}`, code, { detail });
       }
       message = client.next(answer.authBytes);
       if (message === undefined) return answer.sessionLifetimeMs;
@@ -59,7 +59,7 @@ async function loginOf(sasl: SaslOptions) {
   } catch (error) {
     // Retried: whoever issues the tokens may be back in a moment.
     const why = error instanceof Error ? error.message : String(error);
-    throw new KafkaClientError(`cannot get a token for the login: ${why}`, KafkaError.NETWORK_EXCEPTION, {
+    throw new KafkaClientError(`cannot get a token for authentication: ${why}`, KafkaError.NETWORK_EXCEPTION, {
       cause: error,
     });
   }
@@ -67,8 +67,8 @@ async function loginOf(sasl: SaslOptions) {
 
 function remedyOf({ mechanism }: SaslOptions): string {
   return mechanism === "OAUTHBEARER"
-    ? "check who issued the token, for whom, and when it expires"
-    : "check user name and password";
+    ? "check the token's issuer, audience and expiry"
+    : "check the username and password";
 }
 
 function refusedMechanism({
@@ -87,16 +87,16 @@ function refusedMechanism({
   switch (errorCode) {
     case KafkaError.UNSUPPORTED_SASL_MECHANISM: {
       const offered = mechanisms.length === 0 ? "and offers no other" : `only ${mechanisms.join(", ")}`;
-      const said = `${address} does not accept logins with ${mechanism}, ${offered}; change \`sasl.mechanism\``;
+      const said = `${address} does not accept the SASL mechanism ${mechanism}, ${offered}; change \`sasl.mechanism\``;
       return new KafkaClientError(said, errorCode);
     }
     case KafkaError.ILLEGAL_SASL_STATE: {
       const protocol = encrypted ? "SSL" : "PLAINTEXT";
-      const said = `${address} has no logins; leave \`sasl\` out (security.protocol=${protocol}), or connect to another port`;
+      const said = `${address} does not use SASL; omit \`sasl\` (security.protocol=${protocol}), or connect to another port`;
       return new KafkaClientError(said, errorCode);
     }
     default:
-      return refused(`login at ${address}`, errorCode);
+      return refused(`authentication at ${address}`, errorCode);
   }
 }
 

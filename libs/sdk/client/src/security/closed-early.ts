@@ -20,15 +20,16 @@ export async function settingsThatDoNotFit(
   }
   if (stage === "TLS handshake" && encrypted === false) {
     const protocol = mechanisms === undefined ? "PLAINTEXT" : "SASL_PLAINTEXT";
-    return final(`does not use TLS; leave \`tls\` out (security.protocol=${protocol}), or connect to another port`);
+    return final(`does not use TLS; omit \`tls\` (security.protocol=${protocol}), or connect to another port`);
   }
   if (stage === "first answer" && encrypted === true) {
-    return final("expects TLS; set `tls` (security.protocol=SSL, or SASL_SSL with a login)");
+    return final("expects TLS; set `tls` (security.protocol=SSL, or SASL_SSL with SASL authentication)");
   }
   if (stage === "first request" && mechanisms !== undefined) {
     const protocol = encrypted === true ? "SASL_SSL" : "SASL_PLAINTEXT";
     return final(
-      `expects a login with ${mechanisms.join(" or ")}; set \`sasl\` (security.protocol=${protocol}, sasl.mechanism, sasl.jaas.config)`,
+      `expects SASL authentication with ${mechanisms.join(" or ")}; set \`sasl\` ` +
+        `(security.protocol=${protocol}, sasl.mechanism, sasl.jaas.config)`,
     );
   }
   return undefined;

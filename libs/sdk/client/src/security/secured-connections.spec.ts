@@ -71,7 +71,7 @@ describe("TLS", () => {
   it("refuses an unknown authority before it sends anything, unless told to accept anybody", async () => {
     const { port, seen } = await node([metadata], certified());
     await expect(clusterIdOf(port, { tls: true })).rejects.toMatchObject(
-      refusal(/cannot trust 127.0.0.1:\d+: .*"Test authority", which is not trusted here; .*ssl.truststore.location/),
+      refusal(/cannot trust 127.0.0.1:\d+: .*"Test authority", which is not trusted; .*ssl.truststore.location/),
     );
     expect(seen).toEqual([]);
     expect(await clusterIdOf(port, { tls: { rejectUnauthorized: false } })).toBe("secured");
@@ -133,7 +133,7 @@ describe("TLS", () => {
       for (const socket of sockets) socket.destroy();
     }
     await expect(clusterIdOf(port, { tls: { ca } })).rejects.toMatchObject(
-      refusal(/wants a client certificate; .*`tls.cert`/),
+      refusal(/requires a client certificate; .*`tls.cert`/),
     );
   });
 
@@ -148,7 +148,7 @@ describe("settings that do not fit the port", () => {
   it("TLS to a plaintext port", async () => {
     const { port } = await node([metadata]);
     await expect(clusterIdOf(port, { tls: true })).rejects.toMatchObject(
-      refusal(/does not use TLS; leave `tls` out \(security.protocol=PLAINTEXT\)/),
+      refusal(/does not use TLS; omit `tls` \(security.protocol=PLAINTEXT\)/),
     );
   });
 
@@ -173,14 +173,16 @@ describe("settings that do not fit the port", () => {
     const admin = createAdmin({ bootstrap: [`127.0.0.1:${port}`] });
     open.push(admin);
     for (const _time of ["first", "second"]) {
-      await expect(admin.describeCluster()).rejects.toMatchObject(refusal(/expects a login with PLAIN; set `sasl`/));
+      await expect(admin.describeCluster()).rejects.toMatchObject(
+        refusal(/expects SASL authentication with PLAIN; set `sasl`/),
+      );
     }
     const { port: free } = await node([
       metadata,
       serve(calls.saslHandshake, readSaslHandshakeRequest, writeSaslHandshakeResponse, () => ({ errorCode: 34 })),
     ]);
     const sasl = { mechanism: "PLAIN", username: "alice", password: "secret" } as const;
-    await expect(clusterIdOf(free, { sasl })).rejects.toMatchObject(refusal(/has no logins; leave `sasl` out/));
+    await expect(clusterIdOf(free, { sasl })).rejects.toMatchObject(refusal(/does not use SASL; omit `sasl`/));
   });
 });
 
@@ -231,7 +233,7 @@ describe("logins", () => {
     const failed = clusterIdOf(port, { sasl: { mechanism: "PLAIN", username: "alice", password: "wrong-one" } });
     await expect(failed).rejects.toMatchObject({
       code: KafkaError.SASL_AUTHENTICATION_FAILED,
-      ...refusal(/refused the login of alice \(PLAIN\): bad password …; check user name and password$/),
+      ...refusal(/rejected the credentials of alice \(PLAIN\): bad password …; check the username and password$/),
     });
     expect(logins).toEqual(["alice"]);
   });
@@ -240,7 +242,7 @@ describe("logins", () => {
     const { port } = await node(withLogins({}).served);
     const sasl = { mechanism: "SCRAM-SHA-512", username: "alice", password: "secret" } as const;
     await expect(clusterIdOf(port, { sasl })).rejects.toMatchObject(
-      refusal(/not accept logins with SCRAM-SHA-512, only PLAIN/),
+      refusal(/not accept the SASL mechanism SCRAM-SHA-512, only PLAIN/),
     );
   });
 

@@ -3,7 +3,7 @@ import type { TLSSocket } from "node:tls";
 import { KafkaError } from "@moldau/base";
 import { KafkaClientError } from "../client-error";
 
-const trustIt = "give the certificate of its authority with `tls.ca` (ssl.truststore.location)";
+const trustIt = "set `tls.ca` (ssl.truststore.location) to the certificate of its CA";
 const showOne = "give this client's certificate with `tls.cert` and `tls.key` (ssl.keystore.location)";
 
 /** A node whose certificate is not to be trusted. Not retriable: the next attempt would meet the same one. */
@@ -15,28 +15,28 @@ export function untrusted(address: string, socket: TLSSocket): KafkaClientError 
 
 function reasonFor(code: string, certificate: ReturnType<TLSSocket["getPeerCertificate"]>): string {
   const now = new Date().toISOString();
-  const issuer = String(certificate.issuer?.CN ?? certificate.issuer?.O ?? "an unknown authority");
+  const issuer = String(certificate.issuer?.CN ?? certificate.issuer?.O ?? "an unknown CA");
   switch (code) {
     case "ERR_TLS_CERT_ALTNAME_INVALID":
       return (
-        `its certificate is for ${namesOf(certificate)}; connect to one of these names, have a certificate issued for this one, or say ` +
-        "which name to expect with `tls.serverName`"
+        `its certificate is for ${namesOf(certificate)}; connect to one of these names, have a ` +
+        "certificate issued for this one, or set the expected name with `tls.serverName`"
       );
     case "CERT_HAS_EXPIRED":
       return `its certificate expired on ${isoOf(certificate.valid_to)} (now: ${now}); renew it, or set this machine's clock`;
     case "CERT_NOT_YET_VALID":
-      return `its certificate is valid from ${isoOf(certificate.valid_from)} on (now: ${now}); one of the clocks is wrong`;
+      return `its certificate is not valid before ${isoOf(certificate.valid_from)} (now: ${now}); check the clocks`;
     case "DEPTH_ZERO_SELF_SIGNED_CERT":
-      return `its certificate is signed by itself and not trusted here; give it with \`tls.ca\` (ssl.truststore.location)`;
+      return "its certificate is self-signed and not trusted; trust it with `tls.ca` (ssl.truststore.location)";
     case "SELF_SIGNED_CERT_IN_CHAIN":
     case "UNABLE_TO_VERIFY_LEAF_SIGNATURE":
     case "UNABLE_TO_GET_ISSUER_CERT":
     case "UNABLE_TO_GET_ISSUER_CERT_LOCALLY":
     case "CERT_UNTRUSTED":
     case "CERT_SIGNATURE_FAILURE":
-      return `its certificate was issued by "${issuer}", which is not trusted here; ${trustIt}`;
+      return `its certificate was issued by "${issuer}", which is not trusted; ${trustIt}`;
     default:
-      return `its certificate was refused (${code}); ${trustIt}`;
+      return `its certificate was rejected (${code}); ${trustIt}`;
   }
 }
 
@@ -51,22 +51,19 @@ function isoOf(date: string): string {
 }
 
 const notTls = /WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|BAD_RECORD_TYPE/;
-const wantsOne = `it wants a client certificate; ${showOne}`;
-/** What the other side's refusals mean. Source: RFC 8446, section 6.2. */
+const wantsOne = `it requires a client certificate; ${showOne}`;
+/** What the peer's TLS alerts mean. Source: RFC 8446, section 6.2. */
 const alerts: readonly (readonly [code: RegExp, meaning: string])[] = [
   [/CERTIFICATE_REQUIRED/, wantsOne],
   [
     /ALERT_(?:UNKNOWN_CA|CERTIFICATE_UNKNOWN|BAD_CERTIFICATE)/,
-    "it does not trust this client's certificate; have one issued by an authority that the cluster trusts",
+    "it does not trust this client's certificate; use one issued by a CA that the cluster trusts",
   ],
-  [
-    /ALERT_CERTIFICATE_(?:EXPIRED|REVOKED)/,
-    "this client's certificate has expired or was revoked; have a new one issued",
-  ],
-  [/ALERT_HANDSHAKE_FAILURE/, `no common cipher suite, or it wants a client certificate; ${showOne}`],
+  [/ALERT_CERTIFICATE_(?:EXPIRED|REVOKED)/, "this client's certificate has expired or was revoked; request a new one"],
+  [/ALERT_HANDSHAKE_FAILURE/, `no common cipher suite, or it requires a client certificate; ${showOne}`],
   [/ALERT_PROTOCOL_VERSION|UNSUPPORTED_PROTOCOL/, "no common TLS version; see `tls.protocols` (ssl.enabled.protocols)"],
   [/UNRECOGNIZED_NAME/, "it has no certificate for this host name"],
-  [notTls, "its answer is not TLS; leave `tls` out"],
+  [notTls, "its response is not TLS; omit `tls`"],
 ];
 
 /** The error for a refused handshake; undefined for any other failure of the connection. */
@@ -79,7 +76,7 @@ export function refusedHandshake(
   // Java's brokers call a missing certificate a bad one.
   const isMissing = !hasCertificate && /CERTIFICATE/.test(code) && /ALERT/.test(code);
   const meaning = isMissing ? wantsOne : alerts.find(([pattern]) => pattern.test(code))?.[1];
-  return meaning === undefined ? undefined : final(`${address} refused the TLS handshake: ${meaning}`, error);
+  return meaning === undefined ? undefined : final(`${address} rejected the TLS handshake: ${meaning}`, error);
 }
 
 /** Whether a handshake failed because the other side responded in another protocol. */

@@ -124,10 +124,10 @@ describe("claims", () => {
 
   it.each([
     [{}, 2_040_000, "the token expired 40 seconds ago"],
-    [{}, 960_000, "the token is not valid yet: compare the clocks"],
-    [{ exp: undefined }, 1_500_000, "the token does not say when it is valid"],
-    [{ exp: "2000" }, 1_500_000, "the token does not say when it is valid"],
-    [{ iat: undefined }, 1_500_000, "the token does not say when it is valid"],
+    [{}, 960_000, "the token is not valid yet: check the clocks"],
+    [{ exp: undefined }, 1_500_000, "the token has a missing or invalid exp, iat or nbf claim"],
+    [{ exp: "2000" }, 1_500_000, "the token has a missing or invalid exp, iat or nbf claim"],
+    [{ iat: undefined }, 1_500_000, "the token has a missing or invalid exp, iat or nbf claim"],
     [{ iat: 3000 }, 1_500_000, "the token expires before it was issued"],
     [{ sub: " " }, 1_500_000, "the token has no claim sub with the user's name"],
     [{ iss: "https://else" }, 1_500_000, 'the token\'s issuer is "https://else" and not "https://idp"'],

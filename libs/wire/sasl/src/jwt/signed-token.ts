@@ -23,7 +23,7 @@ export function readToken(text: string): SignedToken | string {
   if (typeof alg !== "string" || !algorithms.includes(alg)) {
     return alg === "none" ? "it is not signed" : `its algorithm is none of ${algorithms.join(", ")}`;
   }
-  if (crit !== undefined) return "it has extensions that are critical and unknown here";
+  if (crit !== undefined) return "it has unsupported critical extensions";
   return {
     algorithm: alg,
     keyId: typeof kid === "string" ? kid : undefined,

@@ -20,13 +20,14 @@ export function accountOfToken({ claims }: SignedToken, rules: TokenRules, nowMs
     return refused(`the token has no claim ${rules.subjectClaim} with the user's name`);
   }
   const { exp, iat, nbf = 0, iss, aud } = claims;
-  if (!isTime(exp) || !isTime(iat) || !isTime(nbf)) return refused("the token does not say when it is valid", user);
+  if (!isTime(exp) || !isTime(iat) || !isTime(nbf))
+    return refused("the token has a missing or invalid exp, iat or nbf claim", user);
   const expiresAtMs = exp * 1000;
   if (expiresAtMs + rules.skewMs <= nowMs) {
     return refused(`the token expired ${Math.ceil((nowMs - expiresAtMs) / 1000)} seconds ago`, user);
   }
   if (exp < iat) return refused("the token expires before it was issued", user);
-  if (nbf * 1000 - rules.skewMs > nowMs) return refused("the token is not valid yet: compare the clocks", user);
+  if (nbf * 1000 - rules.skewMs > nowMs) return refused("the token is not valid yet: check the clocks", user);
   if (rules.issuer !== undefined && iss !== rules.issuer) {
     return refused(`the token's issuer is ${shown(iss)} and not ${shown(rules.issuer)}`, user);
   }

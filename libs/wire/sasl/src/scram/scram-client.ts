@@ -38,15 +38,17 @@ export function scramClient(login: ScramLogin, nonce: string): SaslClient {
   function answerFirst(text: string): Uint8Array {
     const [, serverNonce, salt, count] = /^r=([^,]+),s=([^,]+),i=(\d{1,10})(?:,.*)?$/.exec(text) ?? [];
     if (serverNonce === undefined || salt === undefined) {
-      throw new LoginError(`the server's answer is not one of ${mechanism}`);
+      throw new LoginError(`the server's ${mechanism} response is malformed`);
     }
     if (!serverNonce.startsWith(nonce) || serverNonce.length === nonce.length) {
-      throw new LoginError("the server has answered another login (its nonce does not continue the client's)");
+      throw new LoginError(
+        "the server's response belongs to another exchange (its nonce does not start with the client's nonce)",
+      );
     }
     const iterations = Number(count);
     if (iterations < SCRAM_ITERATIONS_MIN || iterations > ITERATIONS_MAX) {
       const bounds = `${SCRAM_ITERATIONS_MIN} to ${ITERATIONS_MAX}`;
-      throw new LoginError(`the server asks for ${iterations} iterations of the password's hash; ${bounds} are safe`);
+      throw new LoginError(`the server requires ${iterations} iterations of the password hash; ${bounds} are safe`);
     }
     const salted = saltPassword(mechanism, password, Buffer.from(salt, "base64"), iterations);
     const finalBare = `c=biws,r=${serverNonce}`;
@@ -59,9 +61,9 @@ export function scramClient(login: ScramLogin, nonce: string): SaslClient {
 
   function checkFinal(text: string, signature: Uint8Array): undefined {
     const [, kind, value = ""] = /^([ev])=([^,]*)/.exec(text) ?? [];
-    if (kind === "e") throw new LoginError(`the server refused the login: ${value}`);
+    if (kind === "e") throw new LoginError(`the server rejected the authentication: ${value}`);
     if (kind !== "v" || !isSame(Buffer.from(value, "base64"), signature)) {
-      throw new LoginError("the server does not know this account itself: it may be another one than it claims");
+      throw new LoginError("the server could not prove that it knows the credentials: it may be an impostor");
     }
     state = { awaits: "nothing" };
     return undefined;
@@ -74,7 +76,7 @@ export function scramClient(login: ScramLogin, nonce: string): SaslClient {
       const text = Buffer.from(challenge).toString();
       if (state.awaits === "first") return answerFirst(text);
       if (state.awaits === "final") return checkFinal(text, state.signature);
-      throw new LoginError("the server continues a login that is complete");
+      throw new LoginError("the server sent a message after authentication was complete");
     },
   };
 }

@@ -50,7 +50,7 @@ const finalMessage = /^(c=([A-Za-z0-9+/=]+),r=([^,]+)(?:,[A-Za-z]+=[^,]*)*),p=([
 const usualHeader = "biws";
 
 export function scramServer({ mechanism, nonce, find, isLatest }: ScramServerOptions): SaslServer {
-  const malformed = `the message is not one of ${mechanism}`;
+  const malformed = `the ${mechanism} message is malformed`;
   let begun: { first: First; answer: string; found: ScramAccount } | undefined;
 
   async function begin(text: string): Promise<ServerStep> {
@@ -68,12 +68,12 @@ export function scramServer({ mechanism, nonce, find, isLatest }: ScramServerOpt
     const [, withoutProof, header, finalNonce, proof] = finalMessage.exec(text) ?? [];
     if (proof === undefined) return refused(malformed, first.name);
     if (header !== usualHeader && header !== Buffer.from(first.header).toString("base64")) {
-      return refused("it asks for a channel binding, which does not exist here", first.name);
+      return refused("the client requested channel binding, which is not supported", first.name);
     }
     const expected = first.nonce + nonce;
     // librdkafka before 2.6.1 repeats its own part in front.
     if (finalNonce !== expected && finalNonce !== first.nonce + expected) {
-      return refused("its nonce is not the one that it was given", first.name);
+      return refused("the client's nonce does not match the one that the server sent", first.name);
     }
     const authMessage = `${first.bare},${answer},${withoutProof}`;
     const isProven = provesClient(found.credential, Buffer.from(proof, "base64"), authMessage);
@@ -82,7 +82,10 @@ export function scramServer({ mechanism, nonce, find, isLatest }: ScramServerOpt
     }
     if (!isProven) return refused("wrong password", first.name);
     if (first.needsLatest && isLatest?.(first.name) === false) {
-      return refused("an HTTP service tried this mechanism, but the password of another one was set later", first.name);
+      return refused(
+        "an HTTP service tried this mechanism, but the password for another mechanism was set later",
+        first.name,
+      );
     }
     const signature = Buffer.from(serverSignature(found.credential, authMessage)).toString("base64");
     return { state: "accepted", challenge: Buffer.from(`v=${signature}`), account: found.account };

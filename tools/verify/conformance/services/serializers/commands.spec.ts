@@ -46,7 +46,7 @@ it.each([
   expect(await moldau(`produce ${topic} --schema`)).toContain(`moldau schema register ${topic}-value FILE`);
   await moldau(`schema register customer-${topic} customer.${topic}`);
   const file = `${topic}-value order.${topic} --reference ${reference}=customer-${topic}`;
-  expect(await moldau(`schema check ${file}`)).toBe(`${topic}-value would take it\n`);
+  expect(await moldau(`schema check ${file}`)).toBe(`${topic}-value would accept the schema\n`);
   expect(await moldau(`schema register ${file}@1`)).toMatch(/version 1, id \d+\n$/);
   expect(await moldau(`schema diff ${file}`)).toMatch(/are the same\n$/);
   expect(await moldau(`schema types ${topic}-value`)).toMatch(/customer\??: Customer;[^]*export const schema/);
