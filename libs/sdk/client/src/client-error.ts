@@ -5,7 +5,7 @@ import type { KafkaClientErrorShape } from "./api";
 export class KafkaClientError extends Error implements KafkaClientErrorShape {
   override readonly name = "KafkaClientError";
   readonly code: KafkaErrorCode;
-  /** Whether another attempt may help; the client has already retried until its time limit. */
+  /** Whether a retry may succeed. The client has already retried until its timeout. */
   readonly retriable: boolean;
   /** The broker's own text, null if there is none. */
   readonly detail: string | null;
@@ -30,7 +30,7 @@ export function refused(what: string, code: number, detail?: string | null): Kaf
   return new KafkaClientError(`${what}: ${detail ? `${detail} (${name})` : meaning(name)}`, code, { detail });
 }
 
-/** Throws if a broker answered with an error. */
+/** Throws if a broker responded with an error. */
 export function check(what: string, code: number, detail?: string | null): void {
   if (code !== 0) throw refused(what, code, detail);
 }

@@ -3,31 +3,34 @@ import type { TlsOptions } from "@moldau/client";
 
 export type RegistryAuth =
   | { username: string; password: string }
-  /** A bearer token; called for each request. */
+  /** Returns a bearer token; called for each request. */
   | { token(): string | Promise<string> }
-  /** The whole value of `Authorization`, for services that pass on their caller's. */
+  /** The complete `Authorization` header, for services that forward their caller's credentials. */
   | { header: string };
 
 export interface RegistryOptions {
-  /** One or several nodes, also separated by commas. A URL may contain `user:password@`. */
+  /** The URLs of one or more registry nodes, as a list or separated by commas. A URL may contain `user:password@`. */
   url: string | readonly string[];
   auth?: RegistryAuth | undefined;
   /** For `https` URLs; the same options as for the cluster. */
   tls?: boolean | TlsOptions | undefined;
-  /** Bounds a request with all its attempts. 30 s by default. */
+  /** The timeout of a request, including retries. Default: 30 s. */
   timeoutMs?: number | undefined;
-  /** How long the latest version of a subject is used before the registry is asked again. 60 s by default. */
+  /** How long the latest version of a subject is cached. Default: 60 s. */
   latestTtlMs?: number | undefined;
-  /** Estimated memory for schemas, 64 MiB by default. */
+  /** The estimated memory limit of the schema cache. Default: 64 MiB. */
   cacheBytesMax?: number | undefined;
 }
 
 export interface SchemaReference {
-  /** What the referring schema calls it: a type's full name, a `$ref`, the path of an import. */
+  /** The name used by the referring schema: a type's full name, a `$ref`, or the path of an import. */
   readonly name: string;
   readonly subject: string;
   readonly version: number;
-  /** The referenced schema itself. With it, `register` adds the schema to `subject` if the registry lacks it, whatever `version` says. */
+  /**
+   * The referenced schema itself. If it is set, `register` adds it to `subject` when the registry lacks it, regardless
+   * of `version`.
+   */
   readonly schema?: Schema;
 }
 
@@ -44,6 +47,6 @@ export interface SchemaVersion extends Schema {
   readonly subject: string;
   readonly version: number;
   readonly id: number;
-  /** Registries before Confluent's 8.0 have none. */
+  /** Absent with Confluent registries before 8.0. */
   readonly guid?: string;
 }

@@ -2,7 +2,7 @@ import type { SchemaSource } from "@moldau/schema-codecs";
 import { parse, problems } from "@moldau/schemas";
 
 export interface SchemaComparison {
-  /** The texts as a registry stores them, so that layout makes no difference. */
+  /** The schemas in the form that a registry stores, so that formatting makes no difference. */
   readonly before: string;
   readonly after: string;
   /** Why the new schema cannot read old records; empty if it can. */
@@ -11,7 +11,7 @@ export interface SchemaComparison {
   readonly forward: readonly string[];
 }
 
-/** Compares by the registry's rules, without asking one. */
+/** Compares two schemas by the registry's compatibility rules, without contacting a registry. */
 export function compareSchemas(schemas: { before: SchemaSource; after: SchemaSource }): SchemaComparison {
   const parsed = ({ schemaType = "AVRO", schema, references = [] }: SchemaSource) =>
     parse({ schemaType, schema }, references, {});

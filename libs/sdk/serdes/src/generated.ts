@@ -2,8 +2,9 @@ import { descriptorSchemaOf, type GeneratedMessage } from "@moldau/schema-codecs
 import type { Schema } from "./api";
 
 /**
- * The options `schema` and `message` for a message from `protoc-gen-es`: `schemaSerde(registry, generatedSchema(OrderSchema))`.
- * As with Confluent's serializers, each import is registered under a subject that is named after its path.
+ * Returns the options `schema` and `message` for a message from `protoc-gen-es`: `schemaSerde(registry,
+ * generatedSchema(OrderSchema))`. As with Confluent's serializers, each import is registered under a subject that is
+ * named after its path.
  */
 export function generatedSchema(message: GeneratedMessage): { schema: Schema; message: string } {
   const schemas = new Map<GeneratedMessage["file"], Schema>();

@@ -7,12 +7,18 @@ import { RegistryHttp } from "./registry-http";
 
 const REFERENCES_MAX = 1000;
 
-/** A client of Moldau's schema registry, or any with Confluent's API. It connects at its first request. */
+/**
+ * Creates a client for Moldau's schema registry, or for any registry with Confluent's API. It connects on its first
+ * request.
+ */
 export function createRegistryClient(options: RegistryOptions): RegistryClient {
   return new RegistryClient(options);
 }
 
-/** Its methods ask the registry each time, and reject with `SchemaRegistryError`. Serializers keep their answers in its cache. */
+/**
+ * A schema registry client. Its methods send a request each time, and reject with `SchemaRegistryError`. Serializers
+ * cache their lookups in it.
+ */
 export class RegistryClient {
   readonly latestTtlMs: number;
   private readonly http: RegistryHttp;
@@ -24,7 +30,10 @@ export class RegistryClient {
     this.latestTtlMs = options.latestTtlMs ?? 60_000;
   }
 
-  /** Any route of the API. Failed requests are repeated, so name a version to delete by its number. */
+  /**
+   * Sends a request to any route of the API. Failed requests are retried, so identify a version to delete by its
+   * number.
+   */
   request<T>(method: string, path: string, body?: object): Promise<T> {
     return this.http.request(method, path, body) as Promise<T>;
   }
@@ -45,13 +54,16 @@ export class RegistryClient {
     return this.request("GET", `${pathOf(subject)}/versions/${encodeURIComponent(version)}${query(options)}`);
   }
 
-  /** `subject` tells the context in which an id counts. */
+  /** Fetches a schema by its id or GUID. `subject` selects the context in which the id is looked up. */
   schema({ id, guid }: SchemaId, subject?: string): Promise<Schema & Partial<SchemaVersion>> {
     if (guid !== undefined) return this.request("GET", `/schemas/guids/${encodeURIComponent(guid)}`);
     return this.request("GET", `/schemas/ids/${encodeURIComponent(id)}${query({ subject })}`);
   }
 
-  /** Adds a version, unless the subject has this schema already. References that carry their `schema` are registered first. */
+  /**
+   * Adds a version, unless the subject already has this schema. References that carry their `schema` are registered
+   * first.
+   */
   async register(subject: string, given: Schema, options: { normalize?: boolean } = {}): Promise<SchemaVersion> {
     const schema = await this.linked(given, subject, (...each) => this.register(...each, options));
     const path = `${pathOf(subject)}/versions${query(options)}`;
@@ -61,7 +73,7 @@ export class RegistryClient {
       contentOf(schema),
     );
     const { version } = answer;
-    // Older registries answer with the id alone.
+    // Older registries respond with the id alone.
     return version ? { ...fieldsOf(schema), ...answer, subject, version } : this.lookUp(subject, schema, options);
   }
 
@@ -70,7 +82,7 @@ export class RegistryClient {
     return this.request("POST", pathOf(subject) + query(options), contentOf(schema));
   }
 
-  /** Whether `register` would accept the schema, and why not. */
+  /** Checks whether `register` would accept the schema, and returns the reasons if it would not. */
   async check(
     subject: string,
     schema: Schema,
@@ -81,7 +93,10 @@ export class RegistryClient {
     return { isCompatible: answer.is_compatible, messages: answer.messages ?? [] };
   }
 
-  /** Deletes one version or all, and returns their numbers. `permanent` works on what has been deleted before. */
+  /**
+   * Deletes one version or all versions, and returns their numbers. `permanent` applies to versions that have already
+   * been soft-deleted.
+   */
   async delete(
     subject: string,
     { version, permanent }: { version?: number; permanent?: boolean } = {},
@@ -90,7 +105,10 @@ export class RegistryClient {
     return [await this.request<number | number[]>("DELETE", path + query({ permanent }))].flat();
   }
 
-  /** The schema with the texts of all that it refers to. `subject`: its own, whose context its references share. */
+  /**
+   * Returns the schema with the texts of all schemas that it references. `subject` is the schema's own subject, whose
+   * context the references share.
+   */
   async withReferences(schema: Schema, subject: string = ""): Promise<SchemaSource> {
     const references: { name: string; schema: string }[] = [];
     const seen = new Set<string>();
@@ -116,7 +134,10 @@ export class RegistryClient {
     return { schemaType: schema.schemaType, schema: schema.schema, references };
   }
 
-  /** The schema with each reference carrying its own schema, at any depth, so that it can be registered in an empty registry. */
+  /**
+   * Returns the schema with each reference carrying its own schema, at any depth, so that it can be registered in an
+   * empty registry.
+   */
   selfContained(schema: Schema, subject: string = ""): Promise<Schema> {
     const complete = async (from: Schema, fromSubject: string, outer: readonly string[]): Promise<Schema> => {
       const references: SchemaReference[] = [];
@@ -132,12 +153,12 @@ export class RegistryClient {
     return complete(schema, subject, []);
   }
 
-  /** Answers from the cache that all serializers of this client share. */
+  /** Looks up a value in the cache that all serializers of this client share. */
   cached<T>(key: string, question: Lookup<T>): Promise<T> {
     return this.answers.get(key, question);
   }
 
-  /** Closes the connections. Idle ones do not keep a program from ending. */
+  /** Closes the connections. Idle connections do not keep the process alive. */
   close(): void {
     this.http.close();
   }
@@ -181,7 +202,7 @@ function query(parameters: Record<string, string | boolean | undefined>): string
   return given.length === 0 ? "" : `?${given.join("&")}`;
 }
 
-/** Without id and version, which would ask for an import. */
+/** Without id and version, which would request an import. */
 function contentOf({ schemaType, schema, references, metadata, ruleSet }: Schema): Schema {
   return {
     schemaType,

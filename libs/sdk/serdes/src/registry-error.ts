@@ -1,11 +1,13 @@
-/** A registry's refusal, in its own words, or the failure to reach one (`status` 0). */
+/**
+ * An error response from a registry, with the registry's own message, or a failure to reach the registry (`status` 0).
+ */
 export class SchemaRegistryError extends Error {
   override name = "SchemaRegistryError";
-  /** Of HTTP. */
+  /** The HTTP status. */
   readonly status: number;
   /** The registry's `error_code`, such as 40401 for an unknown subject. */
   readonly code: number;
-  /** Whether another attempt may help. The client has made several. */
+  /** Whether a retry may succeed. The client has already retried several times. */
   readonly retriable: boolean;
 
   constructor(message: string, facts: { status: number; code?: number; retriable?: boolean }) {

@@ -8,15 +8,19 @@ import type { RegistryClient } from "./registry-client";
 import { type SchemaChoice, writerFor } from "./writer";
 
 export interface SerdeOptions extends SchemaChoice {
-  /** `value` by default. */
+  /** Default: `value`. */
   readonly form?: Form;
-  /** Where records name their schema: by its id before the payload (the default), or by its GUID in a header. Both are read. */
+  /**
+   * How a record identifies its schema: by an id before the payload (the default), or by a GUID in a header. Both forms
+   * can be read.
+   */
   readonly framing?: "prefix" | "header";
 }
 
 /**
- * For `typedProducer` and `typed`. Records are read with the schema that they name; with `schema`, Avro and Protobuf values then get
- * its shape, whichever version wrote them. `null`, which deletes a key in a compacted topic, stays `null`.
+ * Creates a serializer for `typedProducer` and `typed`. Each record is decoded with the schema that it references. If
+ * `schema` is set, Avro and Protobuf values are then converted to that schema, whichever version wrote them. A
+ * tombstone (`null`) stays `null`.
  */
 export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions = {}): Serde<T> {
   const { form, framing, ...choice } = fieldsOf(options);

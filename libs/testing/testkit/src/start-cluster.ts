@@ -16,18 +16,18 @@ import { createTestTelemetry, type Telemetry } from "@moldau/telemetry";
 const roles: readonly Role[] = [controllerRole, brokerRole, coordinatorRole, gatewayRole];
 
 export interface TestClusterOptions extends Partial<Omit<ClusterShape, "split" | "overrides" | "port">> {
-  /** Configuration of all nodes, by key. */
+  /** Configuration keys for all nodes. */
   config?: Readonly<Record<string, string>>;
   telemetry?: Telemetry;
   /** Roles pass objects to each other without encoding them, as they do in production when they share a process. */
   direct?: boolean;
-  /** Time limit for the cluster to get ready; 20 s. */
+  /** How long to wait for the cluster to become ready. Default: 20 s. */
   readyMs?: number;
   /** Creates `__consumer_offsets` before the call returns. By default the first consumer group creates it. */
   offsetsTopic?: boolean;
-  /** Starts a schema registry too, at `registryUrl`. */
+  /** Also starts a schema registry, at `registryUrl`. */
   registry?: boolean;
-  /** Starts a REST proxy too, at `restUrl`. It uses the registry if there is one. */
+  /** Also starts a REST proxy, at `restUrl`. It uses the registry if there is one. */
   rest?: boolean;
 }
 
@@ -36,7 +36,7 @@ export interface TestCluster {
   /** For a client's `bootstrap` or `brokers` option. */
   readonly bootstrap: readonly string[];
   readonly dataDir: string;
-  /** Defined if the options ask for these services. */
+  /** Defined if the options enable these services. */
   readonly registryUrl?: string | undefined;
   readonly restUrl?: string | undefined;
   /** Metrics of all roles, as Prometheus text. */
@@ -48,9 +48,9 @@ export interface TestCluster {
 }
 
 /**
- * Starts a cluster for a test: temporary data, a free port, few partitions for group offsets, no delay before a group's first
- * rebalance. Messages between the roles are encoded and decoded (unless `direct`), so that a test cannot pass with a message that
- * cannot be sent over a network.
+ * Starts a cluster for a test, with a temporary data directory, a free port, few partitions for group offsets, and no
+ * delay before a group's first rebalance. Messages between the roles are encoded and decoded (unless `direct` is set),
+ * so that a test cannot pass with a message that cannot be sent over a network.
  */
 export async function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
   const problem = fakeTimersProblem(setTimeout);

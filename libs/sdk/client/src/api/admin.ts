@@ -15,13 +15,19 @@ export interface TopicDescription {
     replicas: number[];
     isr: number[];
     offline: number[];
-    /** KIP-966: replicas that may be elected though they are not in sync; null or absent where the cluster does not report them. */
+    /**
+     * Replicas that may be elected leader although they are not in sync (KIP-966). Null or absent if the cluster does
+     * not report them.
+     */
     eligibleLeaderReplicas?: number[] | null;
     lastKnownEligibleLeaderReplicas?: number[] | null;
   }[];
 }
 
-/** A partition that is moving to other replicas. `replicas` includes those being added and those being removed. */
+/**
+ * A partition reassignment in progress. `replicas` includes both the replicas being added and the replicas being
+ * removed.
+ */
 export interface Reassignment {
   topic: string;
   partition: number;
@@ -47,9 +53,9 @@ export interface ConfigEntry {
   sensitive: boolean;
   isDefault: boolean;
   documentation: string | null;
-  /** `DescribeConfigsResponse.ConfigType`; 0 where the cluster is too old to report it. */
+  /** `DescribeConfigsResponse.ConfigType`; 0 if the cluster is too old to report it. */
   type: number;
-  /** All places where the key is set, the effective one first. Empty unless synonyms were requested. */
+  /** Every source that sets the key, in order of precedence. Empty unless synonyms were requested. */
   synonyms: { name: string; value: string | null; source: number }[];
 }
 
@@ -73,13 +79,14 @@ export interface GroupDescription {
     /** From the consumer protocol; empty for other protocol types. */
     assignment: { topic: string; partitions: number[] }[];
     /**
-     * KIP-848 groups only. `upgraded`: whether this member speaks the new protocol; absent where the cluster does not report it.
+     * KIP-848 groups only. `upgraded` is true if this member uses the new protocol, and absent if the cluster does not
+     * report it.
      */
     memberEpoch?: number;
     targetAssignment?: { topic: string; partitions: number[] }[];
     upgraded?: boolean;
   }[];
-  /** The last rebalances, oldest first; empty with Apache Kafka, which does not report them. */
+  /** The most recent rebalances, oldest first. Empty with Apache Kafka, which does not report them. */
   rebalances: readonly RebalanceSummary[];
 }
 
@@ -97,18 +104,18 @@ export interface TransactionDescription {
   partitions: { topic: string; partition: number }[];
 }
 
-/** A producer whose state a partition's leader keeps. */
+/** A producer for which a partition's leader holds state. */
 export interface ActiveProducer {
   topic: string;
   partition: number;
   producerId: number;
   producerEpoch: number;
   lastSequence: number;
-  /** Timestamp of its last batch. */
+  /** The timestamp of the producer's last batch. */
   lastTimestampMs: number;
   /** Coordinator epoch of the last marker, -1 for none. */
   coordinatorEpoch: number;
-  /** First offset of its open transaction, -1 if none is open. */
+  /** The first offset of the producer's open transaction; -1 if none is open. */
   transactionStartOffset: number;
 }
 
@@ -141,8 +148,8 @@ export interface Admin extends SecurityAdmin {
     nodes: { nodeId: number; host: string; port: number; rack: string | null }[];
   }>;
   /**
-   * All nodes with their roles, and the active controller (-1 if there is none). Without Describe on the cluster, the
-   * result is that of `describeCluster`. Apache Kafka reports running brokers and voters.
+   * Lists all nodes with their roles, and the active controller (-1 if there is none). Without the Describe permission
+   * on the cluster, it returns only what `describeCluster` does. Apache Kafka reports running brokers and voters.
    */
   describeNodes(): Promise<{
     clusterId: string;
@@ -151,11 +158,14 @@ export interface Admin extends SecurityAdmin {
     quorum: Awaited<ReturnType<Admin["describeQuorum"]>>;
   }>;
   listTopics(): Promise<{ name: string; internal: boolean; partitions: number }[]>;
-  /** All topics if `names` is absent. Rejects with UNKNOWN_TOPIC_OR_PARTITION if a named topic does not exist. */
+  /**
+   * Describes the named topics, or all topics if `names` is omitted. Rejects with UNKNOWN_TOPIC_OR_PARTITION if a named
+   * topic does not exist.
+   */
   describeTopics(names?: readonly string[]): Promise<TopicDescription[]>;
   createTopic(topic: {
     name: string;
-    /** -1 or absent: the cluster's default. */
+    /** -1 or omitted selects the cluster's default. */
     partitions?: number;
     replicationFactor?: number;
     assignments?: readonly (readonly number[])[];
@@ -163,28 +173,31 @@ export interface Admin extends SecurityAdmin {
     validateOnly?: boolean;
   }): Promise<void>;
   deleteTopic(name: string): Promise<void>;
-  /** `assignments`: replicas of the new partitions, the preferred leader first. */
+  /** Adds partitions to a topic. `assignments` lists the replicas of each new partition, preferred leader first. */
   createPartitions(
     topic: string,
     count: number,
     options?: { assignments?: readonly (readonly number[])[]; validateOnly?: boolean },
   ): Promise<void>;
   /**
-   * Topics with their eligible leader replicas (KIP-966); from Metadata, without them, where the cluster is too old.
-   * `partitionsMax`: partitions per request.
+   * Describes topics with their eligible leader replicas (KIP-966). An older cluster is queried with Metadata, which
+   * lacks these replicas. `partitionsMax` limits the partitions per request.
    */
   describeTopicPartitions(names: readonly string[], partitionsMax?: number): Promise<TopicDescription[]>;
   /**
-   * Assigns partitions to other replicas, the preferred leader first, or (null) cancels a running reassignment. Resolves when the
-   * moves have begun, with one result per partition: some may be refused.
+   * Reassigns partitions to the given replicas, preferred leader first; null cancels a reassignment in progress.
+   * Resolves once the moves have started, with one result per partition, since the cluster may reject some of them.
    */
   reassignPartitions(
     changes: readonly { topic: string; partition: number; replicas: readonly number[] | null }[],
   ): Promise<{ topic: string; partition: number; error: KafkaClientErrorShape | null }[]>;
-  /** Running reassignments of all topics. Needs Kafka 2.4 (KIP-455). */
+  /** Lists the reassignments in progress for all topics. Requires Kafka 2.4 (KIP-455). */
   listReassignments(): Promise<Reassignment[]>;
   describeConfigs(resource: ConfigResourceName): Promise<ConfigEntry[]>;
-  /** One key of many topics, in few requests. Topics that do not exist, or that this user may not see, are absent. */
+  /**
+   * Reads one configuration key of many topics in few requests. Topics that do not exist, or that this user may not
+   * describe, are omitted.
+   */
   topicConfigValues(topics: readonly string[], key: string): Promise<Map<string, string>>;
   /** A null value deletes the key. */
   alterConfigs(
@@ -193,19 +206,22 @@ export interface Admin extends SecurityAdmin {
     options?: { validateOnly?: boolean },
   ): Promise<void>;
   /**
-   * Resources of these types (all types if none is given) that have, or could have, a configuration of their own (KIP-1142).
-   * Kafka before 4.1 lists client metrics only and refuses other types with UNSUPPORTED_VERSION.
+   * Lists the resources of these types (by default all types) that have, or could have, their own configuration
+   * (KIP-1142). Kafka before 4.1 lists only client metrics, and rejects other types with UNSUPPORTED_VERSION.
    */
   listConfigResources(types?: readonly ConfigResourceType[]): Promise<ConfigResourceName[]>;
-  /** `timestamp`: milliseconds, "earliest" or "latest"; with read_committed, "latest" is the last stable offset. */
+  /**
+   * Looks up offsets. `timestamp` is a time in milliseconds, "earliest" or "latest". With read_committed, "latest" is
+   * the last stable offset.
+   */
   listOffsets(
     partitions: readonly { topic: string; partition: number }[],
     timestamp: number | "earliest" | "latest",
     options?: { isolation?: "read_uncommitted" | "read_committed" },
   ): Promise<Map<string, number>>;
   /**
-   * Offsets for a timestamp in ms or one of the special times of `ListOffsets`, with one result per partition. `offset` is -1 if
-   * there is no such record.
+   * Looks up the offsets for a timestamp in ms or one of the special times of `ListOffsets`, with one result per
+   * partition. `offset` is -1 if there is no such record.
    */
   offsetsFor(
     queries: readonly (TopicPartitionName & { timestamp: number | OffsetSpec })[],
@@ -215,22 +231,23 @@ export interface Admin extends SecurityAdmin {
     starts: readonly (TopicPartitionName & { beforeOffset: number })[],
   ): Promise<(PartitionOutcome & { lowWatermark: number })[]>;
   /**
-   * Elects leaders of these partitions, or (null) of all that need it: the preferred replica, or (unclean) any live one, which
-   * may lose records (KIP-460). Partitions that need no election answer ELECTION_NOT_NEEDED.
+   * Elects leaders for these partitions, or with null for all partitions that need an election (KIP-460). A preferred
+   * election chooses the preferred replica. An unclean election chooses any live replica, which may lose records. A
+   * partition that needs no election returns ELECTION_NOT_NEEDED.
    */
   electLeaders(
     type: "preferred" | "unclean",
     partitions: readonly TopicPartitionName[] | null,
   ): Promise<PartitionOutcome[]>;
-  /** The replicas in the log directories of these brokers, or of all (KIP-113, KIP-827). */
+  /** Lists the replicas in the log directories of these brokers, or of all brokers (KIP-113, KIP-827). */
   describeLogDirs(brokerIds?: readonly number[]): Promise<BrokerLogDirs[]>;
   /** Starts moving replicas to other log directories of their brokers (KIP-113). */
   alterReplicaLogDirs(
     moves: readonly (TopicPartitionName & { brokerId: number; path: string })[],
   ): Promise<(PartitionOutcome & { brokerId: number })[]>;
   /**
-   * Quotas of matching users, client ids and IPs (KIP-546). `strict`: only entities without components that the filter does not
-   * name.
+   * Lists the quotas of matching users, client ids and IP addresses (KIP-546). With `strict`, entities that have
+   * components not named in the filter are excluded.
    */
   describeClientQuotas(
     filter: QuotaFilter,
@@ -242,11 +259,11 @@ export interface Admin extends SecurityAdmin {
     changes: Readonly<Record<string, number | null>>,
     options?: { validateOnly?: boolean },
   ): Promise<void>;
-  /** Removes a broker that is gone for good from the cluster's metadata (KIP-500). */
+  /** Removes a permanently stopped broker from the cluster's metadata (KIP-500). */
   unregisterBroker(brokerId: number): Promise<void>;
   /**
-   * `type` and `state` are empty where the cluster is too old to report them. Filters that the cluster does not support are
-   * applied by the client.
+   * Lists groups. `type` and `state` are empty if the cluster is too old to report them. Filters that the cluster does
+   * not support are applied by the client.
    */
   listGroups(filter?: {
     states?: readonly string[];
@@ -254,12 +271,15 @@ export interface Admin extends SecurityAdmin {
   }): Promise<{ groupId: string; protocolType: string; state: string; type: string; coordinator: number }[]>;
   describeGroups(ids: readonly string[]): Promise<GroupDescription[]>;
   deleteGroup(id: string): Promise<void>;
-  /** Deletes the committed offsets of these partitions (KIP-496); refused for topics that the group still subscribes to. */
+  /**
+   * Deletes the committed offsets of these partitions (KIP-496). The cluster rejects this for topics to which the group
+   * is still subscribed.
+   */
   deleteOffsets(groupId: string, partitions: readonly TopicPartitionName[]): Promise<PartitionOutcome[]>;
   /**
-   * Offsets committed so far, without those of transactions that are still open or whose end has not reached the group yet. With
-   * `requireStable` (KIP-447) it fails with UNSTABLE_OFFSET_COMMIT while there are such transactions. `partitions` limits the
-   * request to these partitions; the offset is -1 for those without a commit.
+   * Returns a group's committed offsets, excluding offsets in transactions that are still open or whose completion has
+   * not reached the group yet. With `requireStable` (KIP-447), the call fails with UNSTABLE_OFFSET_COMMIT while such
+   * transactions exist. `partitions` limits the request; a named partition without a committed offset returns -1.
    */
   committedOffsets(
     groupId: string,
@@ -270,54 +290,55 @@ export interface Admin extends SecurityAdmin {
     offsets: readonly (TopicPartitionName & { offset: number; metadata?: string })[],
   ): Promise<void>;
   /**
-   * Timestamps of the records at these offsets, or of the next existing record, by partition name. Partitions without such a
-   * record are absent. Reads at least one batch per partition.
+   * Returns the timestamps of the records at these offsets, or of the next existing records, by partition name.
+   * Partitions without such a record are omitted. Reads at least one batch per partition.
    */
   recordTimestamps(
     positions: readonly { topic: string; partition: number; offset: number }[],
   ): Promise<Map<string, number>>;
   /**
-   * One fetch from a partition's leader, without waiting: for tools that look into a log. At least one whole batch, if there is any. Records are
-   * decoded as they are iterated, and include those of aborted transactions. `nextOffset` is where to go on.
+   * Fetches once from a partition's leader, without waiting; intended for tools that inspect a log. Returns at least
+   * one whole batch if there is one. Records are decoded during iteration, and include records of aborted transactions.
+   * `nextOffset` is the offset for the next call.
    */
   readRecords(
     position: TopicPartitionName & { offset: number },
     options: { bytesMax: number; decompressedBytesMax?: number },
   ): Promise<{ records: Iterable<IncomingRecord>; nextOffset: number }>;
   /**
-   * Batches from these offsets on as one node has them, leader or follower, up to its high watermark: to compare replicas. Waits
-   * up to `maxWaitMs` for the first batch. One attempt.
+   * Fetches batches from one replica, leader or follower, from these offsets up to its high watermark; intended for
+   * comparing replicas. Waits up to `maxWaitMs` for the first batch, and does not retry.
    */
   replicaBatches(
     nodeId: number,
     positions: readonly (TopicPartitionName & { offset: number })[],
     options: { partitionBytesMax: number; maxWaitMs: number },
   ): Promise<(PartitionOutcome & { highWatermark: number; batches: { lastOffset: number; checksum: number }[] })[]>;
-  /** Transactions of all coordinators (KIP-664; Kafka 3.0). */
+  /** Lists the transactions of all coordinators (KIP-664; Kafka 3.0). */
   listTransactions(filter?: {
     states?: readonly string[];
     producerIds?: readonly number[];
     /** Only transactions open for longer than this. KIP-994; older clusters ignore it. */
     runningLongerThanMs?: number;
-    /** An RE2 expression for transactional ids (KIP-1152); rejects with UNSUPPORTED_VERSION where the cluster is older. */
+    /** An RE2 expression for transactional ids (KIP-1152); rejects with UNSUPPORTED_VERSION on older clusters. */
     transactionalIdPattern?: string;
   }): Promise<{ transactionalId: string; producerId: number; state: string; coordinator: number }[]>;
   /** Rejects with TRANSACTIONAL_ID_NOT_FOUND for an unknown id. */
   describeTransactions(ids: readonly string[]): Promise<TransactionDescription[]>;
-  /** Producer state of partitions, from their leaders. */
+  /** Returns the producer state of partitions from their leaders. */
   describeProducers(
     partitions: readonly { topic: string; partition: number }[],
-    /** Asks this replica instead of the leader. */
+    /** Queries this replica instead of the leader. */
     options?: { brokerId?: number },
   ): Promise<ActiveProducer[]>;
   /**
-   * Fences the producer with this transactional id and aborts its open transaction; resolves when that is done. Kafka's
-   * `fenceProducers`.
+   * Fences the producer with this transactional id and aborts its open transaction; resolves when that is done.
+   * Corresponds to Kafka's `fenceProducers`.
    */
   fenceProducer(transactionalId: string): Promise<{ producerId: number; producerEpoch: number }>;
   /**
-   * Writes an abort marker directly to one partition, without the coordinator: only for hanging transactions, which no
-   * coordinator will end.
+   * Writes an abort marker directly to one partition, bypassing the coordinator. Use it only for hanging transactions,
+   * which no coordinator will end.
    */
   abortTransaction(hanging: {
     topic: string;
@@ -326,18 +347,21 @@ export interface Admin extends SecurityAdmin {
     producerEpoch: number;
     coordinatorEpoch: number;
   }): Promise<void>;
-  /** Features and API versions of the first node that answers, for `cluster info`. */
+  /** Returns the features and API versions of the first node that responds. */
   features(): Promise<{ name: string; level: number }[]>;
-  /** Finalized feature levels, and the levels that the node (any node if absent) supports (KIP-584). */
+  /**
+   * Returns the finalized feature levels, and the levels that a node supports (KIP-584). Without `nodeId`, any node is
+   * queried.
+   */
   describeFeatures(nodeId?: number): Promise<FeatureLevels>;
   /** Sets feature levels. `unsafe_downgrade` may lose metadata that the older level does not support. */
   updateFeatures(
     updates: readonly { name: string; level: number; type: "upgrade" | "safe_downgrade" | "unsafe_downgrade" }[],
     options?: { validateOnly?: boolean },
   ): Promise<{ name: string; error: KafkaClientErrorShape | null }[]>;
-  /** The API versions of each node, or the reason why it could not be asked. */
+  /** Returns the API versions of each node, or the reason why the node could not be queried. */
   apiVersions(): Promise<NodeApiVersions[]>;
-  /** Brokers, or controllers; including fenced brokers if requested (KIP-919, KIP-1073). */
+  /** Lists the brokers or the controllers, including fenced brokers if requested (KIP-919, KIP-1073). */
   describeEndpoints(options?: { controllers?: boolean; includeFenced?: boolean }): Promise<{
     clusterId: string;
     controllerId: number;
@@ -353,30 +377,36 @@ export interface Admin extends SecurityAdmin {
       }
     | undefined
   >;
-  /** Makes a controller that is an observer a voter (KIP-853). */
+  /** Promotes an observing controller to a voter (KIP-853). */
   addRaftVoter(voter: { id: number; directoryId: string; endpoints: readonly QuorumEndpoint[] }): Promise<void>;
-  /** Makes a voter an observer again. */
+  /** Demotes a voter to an observer. */
   removeRaftVoter(voter: { id: number; directoryId: string }): Promise<void>;
   close(): Promise<void>;
-  /** For `await using`: closes. */
+  /** Calls `close`; supports `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** The entity of a quota: a name, or null for the default entity. An absent component does not matter. */
+/**
+ * The entity to which a quota applies. Each component is a name, or null for the default entity; an omitted component
+ * is not part of the entity.
+ */
 export interface QuotaEntity {
   user?: string | null;
   clientId?: string | null;
   ip?: string | null;
 }
 
-/** A name, null for the default entity, true for any entity that has this component. */
+/**
+ * Selects quota entities. Each component is a name, null for the default entity, or true for any entity that has this
+ * component.
+ */
 export interface QuotaFilter {
   user?: string | null | true;
   clientId?: string | null | true;
   ip?: string | null | true;
 }
 
-/** Special times of ListOffsets: KIP-405, KIP-734, KIP-1005. */
+/** The special timestamps of ListOffsets (KIP-405, KIP-734, KIP-1005). */
 export type OffsetSpec = "latest" | "earliest" | "max-timestamp" | "earliest-local" | "latest-tiered";
 
 export interface BrokerLogDirs {
@@ -384,14 +414,14 @@ export interface BrokerLogDirs {
   dirs: {
     path: string;
     error: KafkaClientErrorShape | null;
-    /** Size of the volume; -1 where the cluster is too old to report it. */
+    /** Size of the volume; -1 if the cluster is too old to report it. */
     totalBytes: number;
     usableBytes: number;
     replicas: {
       topic: string;
       partition: number;
       bytes: number;
-      /** How far the replica is behind the high watermark; for a future replica, behind the current one. */
+      /** How far the replica is behind the high watermark; for a future replica, behind the current replica. */
       offsetLag: number;
       /** Whether the replica is being moved to this directory. */
       isFuture: boolean;
@@ -411,12 +441,12 @@ export interface NodeApiVersions {
   host: string;
   port: number;
   rack: string | null;
-  /** Undefined if the node could not be asked. */
+  /** Undefined if the node could not be queried. */
   apis: { key: number; min: number; max: number }[] | undefined;
   error: KafkaClientErrorShape | null;
 }
 
-/** An address at which the controllers talk to each other. */
+/** An address at which a controller accepts connections from other controllers. */
 export interface QuorumEndpoint {
   name: string;
   host: string;
@@ -426,12 +456,12 @@ export interface QuorumEndpoint {
 /** A controller of the metadata quorum, as seen by the quorum's leader. */
 export interface QuorumReplica {
   id: number;
-  /** Directory id; 22 times "A" where the cluster does not report it. */
+  /** The directory id; `AAAAAAAAAAAAAAAAAAAAAA` if the cluster does not report it. */
   directoryId: string;
   logEndOffset: number;
-  /** By the leader's clock, in ms; -1 for never, or where the cluster is too old to report it. */
+  /** In milliseconds, by the leader's clock; -1 if it never happened or the cluster is too old to report it. */
   lastFetchTimestamp: number;
   lastCaughtUpTimestamp: number;
-  /** Voters only, where the cluster reports them. */
+  /** Only for voters, and only if the cluster reports them. */
   endpoints: QuorumEndpoint[];
 }

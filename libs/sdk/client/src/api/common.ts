@@ -3,21 +3,22 @@ import type { ClientEvent } from "./events";
 import type { SaslOptions, TlsOptions } from "./security";
 
 export interface ClientOptions {
-  /** `host:port`; several, in case one is down. */
+  /** The bootstrap servers, as `host:port`. List several in case one is down. */
   bootstrap: readonly string[];
   clientId?: string | undefined;
-  /** Time limit of a call, retries included; 30 s. */
+  /** The timeout of a call, including retries. Default: 30 s. */
   timeoutMs?: number | undefined;
-  /** Encrypts all connections; `true` trusts the public authorities that come with Node. */
+  /** Enables TLS for all connections. `true` trusts the public certificate authorities (CAs) that come with Node. */
   tls?: boolean | TlsOptions | undefined;
-  /** The login, if the cluster asks for one. */
+  /** The SASL mechanism and credentials, if the cluster requires authentication. */
   sasl?: SaslOptions | undefined;
   /**
-   * The trace that requests belong to, as a W3C traceparent; Moldau's own spans appear below it. Asked for each request. Absent: the
-   * current span of `@opentelemetry/api`, if the program uses it, for records and for calls of `Admin`.
+   * Returns the W3C traceparent of the trace that a request belongs to; Moldau's spans appear below it. Called for each
+   * request. Default: for records and `Admin` calls, the current span of `@opentelemetry/api`, if the program uses that
+   * package.
    */
   traceparent?: (() => string | undefined) | undefined;
-  /** Called with connections, retries and rebalances, for logs and metrics; see `logEvents`. */
+  /** Receives events about connections, retries and rebalances, for logs and metrics. See `logEvents`. */
   onEvent?: ((event: ClientEvent) => void) | undefined;
 }
 

@@ -6,27 +6,38 @@ import type { TopicPartitionName } from "./outcomes";
 import type { EachOptions, Handler, SeekTarget } from "./handling";
 
 export interface ConsumerOptions extends ClientOptions {
-  /** The rack or zone of this program: records come from a replica there, if there is one (KIP-392). */
+  /**
+   * The rack or zone of this consumer (`client.rack`). It fetches from a replica in the same rack if there is one
+   * (KIP-392).
+   */
   rack?: string | undefined;
   /** Without a group, partitions are assigned with `assign`. */
   groupId?: string | undefined;
   /**
-   * "classic" (the default), or "consumer" for KIP-848 groups (Kafka 4.0): the coordinator assigns partitions, and a rebalance
-   * takes only those that have to move. Session timeout and heartbeat interval are then set in the cluster.
+   * "classic" (the default), or "consumer" for KIP-848 groups (Kafka 4.0). With "consumer", the coordinator assigns
+   * partitions, a rebalance revokes only the partitions that have to move, and the session timeout and heartbeat
+   * interval are configured on the cluster.
    */
   groupProtocol?: "classic" | "consumer" | undefined;
-  /** A static member (KIP-345): it keeps its partitions through a restart, as long as its session has not expired. */
+  /**
+   * Enables static membership (KIP-345): the member keeps its partitions across a restart, as long as its session has
+   * not expired.
+   */
   groupInstanceId?: string | undefined;
   /**
-   * For classic groups: "range" (the default) takes all partitions away for each rebalance; "cooperative-sticky" only those that move
-   * (KIP-429). An object is an assignor of the application. All members of a group need the same one.
+   * The assignor of a classic group. "range" (the default) revokes all partitions at each rebalance;
+   * "cooperative-sticky" revokes only the partitions that move (KIP-429); an object is a custom assignor. All members
+   * of a group must use the same assignor.
    */
   assignor?: "range" | "cooperative-sticky" | PartitionAssignor | undefined;
-  /** For groupProtocol "consumer": an assignor of the coordinator, "uniform" or "range"; the coordinator's first one if absent. */
+  /** The server-side assignor for groupProtocol "consumer": "uniform" or "range". Default: the coordinator's first. */
   serverAssignor?: string | undefined;
-  /** Where to start without a committed offset; "latest" by default, as in Kafka's clients. */
+  /** Where to start if there is no committed offset (`auto.offset.reset`). Default: "latest", as in Kafka's clients. */
   offsetReset?: "earliest" | "latest" | "none" | undefined;
-  /** The default, "read_uncommitted", delivers records of aborted transactions too, as in Java and unlike kafkajs. */
+  /**
+   * The isolation level. The default, "read_uncommitted", also delivers records of aborted transactions, as in Java and
+   * unlike kafkajs.
+   */
   isolation?: "read_uncommitted" | "read_committed" | undefined;
   sessionTimeoutMs?: number | undefined;
   heartbeatIntervalMs?: number | undefined;
@@ -37,61 +48,80 @@ export interface ConsumerOptions extends ClientOptions {
    */
   decompressedBytesMax?: number | undefined;
   /**
-   * Called with newly assigned partitions after each rebalance of this member, even if there are none. `generation`: the group
-   * generation in which they belong to this member.
+   * Called with newly assigned partitions after each rebalance of this member, even if there are none. `generation` is
+   * the group generation in which they belong to this member.
    */
   onAssigned?(partitions: readonly { topic: string; partition: number }[], generation: number): void;
   /**
-   * Called before partitions are given up. The returned promise is awaited, and `commit` still works meanwhile; records that were
-   * returned by `poll` and not committed are delivered again to the next owner.
+   * Called before partitions are revoked. The returned promise is awaited, and `commit` still works until it settles.
+   * Records that `poll` returned and that were not committed are redelivered to the next owner.
    */
   onRevoked?(partitions: readonly { topic: string; partition: number }[]): void | Promise<void>;
   /**
-   * Called with partitions that were taken away because the member's session expired: they may have a new owner, and `commit` leaves
-   * them out. Default: `onRevoked` is called.
+   * Called with partitions that were lost because the member's session expired. They may already have a new owner, so
+   * `commit` omits them. Default: `onRevoked` is called.
    */
   onLost?(partitions: readonly { topic: string; partition: number }[]): void | Promise<void>;
 }
 
 export interface Consumer {
   /**
-   * Joins the group, which assigns the partitions. `pattern` is a regular expression that must match the whole topic name; topics created
-   * later are included. With groupProtocol "consumer" the cluster evaluates it (RE2), in classic groups this client.
+   * Joins the group, which assigns the partitions. `pattern` is a regular expression that must match the whole topic
+   * name; topics created later are included. With groupProtocol "consumer" the cluster evaluates the pattern (RE2); in
+   * classic groups the client does.
    */
   subscribe(topics: readonly string[] | { pattern: string }): Promise<void>;
-  /** Without group management: reads these partitions from these offsets (a number, "earliest", "latest", "committed"). */
+  /**
+   * Assigns partitions manually, without group management. Each offset is a number, "earliest", "latest" or
+   * "committed".
+   */
   assign(
     partitions: readonly { topic: string; partition: number; offset: number | "earliest" | "latest" | "committed" }[],
   ): Promise<void>;
-  /** Returns up to `maxRecords` records as soon as there are any; empty after `timeoutMs` without one. */
+  /** Returns up to `maxRecords` records as soon as any are available, or an empty list after `timeoutMs`. */
   poll(timeoutMs: number, maxRecords?: number): Promise<IncomingRecord[]>;
   /**
-   * Handles record by record until `close`, the signal, or a failure, and commits the offsets of what was handled. Resolves when the last
-   * handler has ended and its offsets are committed.
+   * Calls `handle` for each record and commits the offsets of handled records, until `close` is called, the signal is
+   * aborted or a handler fails. Resolves when the last handler has finished and its offsets are committed.
    */
   each(handle: Handler, options?: EachOptions): Promise<void>;
   /**
-   * `for await (const record of consumer)`: a record counts as handled, and is committed within 5 s, when the loop asks for the next one.
-   * The loop ends on `close`. A loop that is left by an error gets its last record again.
+   * Supports `for await (const record of consumer)`. A record counts as handled when the loop requests the next one,
+   * and is committed within 5 s. The loop ends on `close`. If an error ends the loop, its last record is redelivered.
    */
   [Symbol.asyncIterator](): AsyncGenerator<IncomingRecord, void, undefined>;
-  /** Commits the position behind the records that `poll` has returned, or these offsets (each that of the next record to read). */
+  /**
+   * Commits the position after the records that `poll` has returned, or the given offsets. Each offset is the offset of
+   * the next record to read.
+   */
   commit(offsets?: readonly OffsetToCommit[]): Promise<void>;
-  /** The next records of this assigned partition come from there. What was fetched from elsewhere is dropped. */
+  /** Sets the position of an assigned partition. Records already fetched from the previous position are discarded. */
   seek(to: SeekTarget): void;
-  /** Returns no more records of these partitions (all if absent) until `resume`; the consumer keeps them. */
+  /**
+   * Stops returning records of these partitions (by default all) until `resume` is called. The partitions stay
+   * assigned.
+   */
   pause(partitions?: readonly TopicPartitionName[]): void;
   resume(partitions?: readonly TopicPartitionName[]): void;
-  /** `committed`: what this consumer has committed last or started from; -1 if unknown. */
+  /**
+   * Returns the assigned partitions. `committed` is the offset that this consumer last committed or started from; -1 if
+   * unknown.
+   */
   assignment(): { topic: string; partition: number; position: number; highWatermark: number; committed: number }[];
-  /** For `sendOffsetsToTransaction`: this member's identity in its group (KIP-447). Throws without a group. */
+  /**
+   * Returns this member's identity in its group, for `sendOffsetsToTransaction` (KIP-447). Throws if the consumer has
+   * no group.
+   */
   groupMetadata(): ConsumerGroupMetadata;
-  /** Goes back to the committed offsets: after aborting a transaction that contained newer ones. */
+  /** Seeks back to the committed offsets. Call it after aborting a transaction that contained newer offsets. */
   seekToCommitted(): void;
   /** Totals since the consumer was created, and current values. */
   metrics(): ClientMetric[];
-  /** Ends `each` and `for await` cleanly, and leaves the group. Commits what `poll` has returned only if requested. */
+  /**
+   * Ends `each` and `for await` cleanly, and leaves the group. Records that `poll` has returned are committed only if
+   * `commit` is true.
+   */
   close(options?: { commit?: boolean }): Promise<void>;
-  /** For `await using`: closes. */
+  /** Calls `close`; supports `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }

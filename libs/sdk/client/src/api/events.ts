@@ -1,15 +1,23 @@
-// Public types for what a client notices.
+// Public types of client events.
 
-/** What a client tells `onEvent`. More kinds may follow: ignore those that you do not know. */
+/** An event that a client passes to `onEvent`. Later versions may add types, so ignore types that you do not know. */
 export type ClientEvent =
   | { type: "connected"; address: string }
-  /** `reason` is for people. */
+  /** `reason` is human-readable text. */
   | { type: "disconnected"; address: string; reason: string }
-  /** A request has failed and is sent again after `pauseMs`. */
+  /** A request failed, and will be retried after `pauseMs`. */
   | { type: "retry"; error: Error; attempt: number; pauseMs: number }
-  /** `each` or `for await` could not commit what was handled. It tries again; until then these records may be delivered twice. */
+  /**
+   * `each` or `for await` could not commit the handled records. The commit is retried; until it succeeds, these records
+   * may be redelivered.
+   */
   | { type: "commit-failed"; error: Error }
-  /** Every ten seconds while a consumer reads: how many records of its partitions it has not returned yet. */
+  /**
+   * Emitted every ten seconds while a consumer reads: the number of records in its partitions that it has not returned
+   * yet.
+   */
   | { type: "lag"; records: number }
-  /** The group has given these partitions to this consumer, or takes them away; `lost`: another member may have them already. */
+  /**
+   * Partitions were assigned to this consumer or revoked from it. After `lost`, another member may already own them.
+   */
   | { type: "assigned" | "revoked" | "lost"; partitions: readonly { topic: string; partition: number }[] };

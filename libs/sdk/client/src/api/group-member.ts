@@ -9,9 +9,9 @@ export interface GroupProtocol {
   name: string;
   sessionTimeoutMs: number;
   heartbeatIntervalMs: number;
-  /** What this member tells the others; called for each join. */
+  /** Returns the metadata that this member sends to the group leader. Called for each join. */
   metadata(): Uint8Array;
-  /** Called in one member of each generation. */
+  /** Computes the assignment. Called on the group leader, once per generation. */
   assign(
     members: readonly { memberId: string; metadata: Uint8Array }[],
   ): { memberId: string; assignment: Uint8Array }[];
@@ -26,9 +26,9 @@ export interface GroupProtocol {
 }
 
 export interface GroupMember {
-  /** Whether the coordinator confirmed the assignment so recently that it cannot have ended the session. */
+  /** Whether the coordinator confirmed the assignment so recently that the session cannot have expired. */
   readonly isConfirmed: boolean;
-  /** Rejects when the group refuses this member; resolves after `leave`. */
+  /** Rejects if the group rejects this member; resolves after `leave`. */
   readonly ended: Promise<void>;
   /** Starts a rebalance, for example because `metadata` has changed. During a rebalance it requests another one. */
   rejoin(): void;

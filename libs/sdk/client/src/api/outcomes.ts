@@ -8,9 +8,9 @@ export interface KafkaClientErrorShape extends Error {
   /** The broker's own error text, null if it sent none. */
   readonly detail: string | null;
   /**
-   * For errors of a transactional producer: what to do next. "abort": call abortTransaction, then begin another transaction.
-   * "again": repeat the same call; its outcome is not known yet. "close": this producer cannot be used any more. Source:
-   * KIP-1050.
+   * What to do after an error of a transactional producer (KIP-1050). "abort": call abortTransaction, then begin
+   * another transaction. "again": repeat the same call, whose outcome is not known yet. "close": the producer can no
+   * longer be used.
    */
   readonly remedy?: "abort" | "again" | "close";
 }
@@ -20,5 +20,5 @@ export interface TopicPartitionName {
   partition: number;
 }
 
-/** The result for one partition of a request for several. */
+/** The result for one partition in a request that covers several partitions. */
 export type PartitionOutcome = TopicPartitionName & { error: KafkaClientErrorShape | null };

@@ -4,19 +4,20 @@ import type { ClientMetric, ClientOptions, ConsumerGroupMetadata, OffsetToCommit
 import type { Consumer } from "./consuming";
 
 export interface ProducerOptions extends ClientOptions {
-  /** -1 all in-sync replicas (the default), 0, 1. */
+  /** The acknowledgments to wait for: -1 for all in-sync replicas (the default), 1 for the leader, or 0 for none. */
   acks?: -1 | 0 | 1 | undefined;
   compression?: "none" | "gzip" | "snappy" | "lz4" | "zstd" | undefined;
-  /** Default true; needs acks=-1. */
+  /** Enables the idempotent producer. Default: true. Requires acks=-1. */
   idempotent?: boolean | undefined;
   /**
-   * How long a record may wait for others, to share a request with them. Default: up to 5 ms while others are on their way and there are less than
-   * 8 KB, else not at all: a program that awaits each record waits for nobody.
+   * How long a record may wait to be batched with other records (`linger.ms`). By default it waits up to 5 ms, and only
+   * while earlier records are in flight and less than 8 KB is buffered. A program that awaits each record therefore has
+   * no delay.
    */
   lingerMs?: number | undefined;
-  /** Default: 128 KiB, and 512 KiB for records from 4 KiB on. */
+  /** The maximum size of a batch. Default: 128 KiB, or 512 KiB for records of 4 KiB or more. */
   batchBytesMax?: number | undefined;
-  /** Bytes of records that may be buffered; `send` waits while the buffer is full. */
+  /** The maximum number of buffered bytes (`buffer.memory`). `send` waits while the buffer is full. */
   bufferBytesMax?: number | undefined;
 }
 
@@ -40,67 +41,71 @@ export interface ProducerQueue {
 }
 
 export interface Producer {
-  /** Several records, as with `sendAll`. */
+  /** Sends several records, like `sendAll`. */
   send(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
   /** Resolves when the record is acknowledged (with acks=0: when it was written to the socket). */
   send(record: RecordToSend): Promise<RecordPlace>;
-  /** Resolves when all have ended, with their places in the same order, or rejects with the first failure. */
+  /**
+   * Sends several records. When all have completed, resolves with their locations in the same order, or rejects with
+   * the first failure.
+   */
   sendAll(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
   /** Resolves when all records sent so far are acknowledged. */
   flush(): Promise<void>;
   /** Totals since the producer was created, and current values. */
   metrics(): ClientMetric[];
   close(): Promise<void>;
-  /** For `await using`: closes. */
+  /** Calls `close`; supports `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 export interface TransactionalProducerOptions extends Omit<ProducerOptions, "acks" | "idempotent"> {
   /**
-   * Only the last producer that starts with this id may write; a transaction left open by an earlier one is aborted. Use the same
-   * id after a restart.
+   * Only the most recently started producer with this id may write, and a transaction left open by an earlier producer
+   * is aborted. Use the same id after a restart.
    */
   transactionalId: string;
-  /** The cluster aborts a transaction that is open for longer; 60 s. */
+  /** The cluster aborts a transaction that stays open longer than this. Default: 60 s. */
   transactionTimeoutMs?: number | undefined;
 }
 
-/** What `transaction` offers its function. */
+/** The argument that `transaction` passes to its callback. */
 export interface Transaction {
   send(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
-  /** Need not be awaited: the commit waits for all records. */
+  /** Sends a record. The promise does not have to be awaited, because the commit waits for all records. */
   send(record: RecordToSend): Promise<RecordPlace>;
   sendAll(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
   /**
-   * Commits the positions behind the records that this consumer's `poll` has returned, together with the transaction. If that fails, the
-   * consumer goes back to them: call it before anything that may throw.
+   * Commits the positions after the records that this consumer's `poll` has returned, as part of the transaction. If
+   * the transaction fails, the consumer seeks back to these records, so call this method before any code that may
+   * throw.
    */
   commitPositionsOf(consumer: Consumer): Promise<void>;
 }
 
 /**
- * A producer whose records and committed offsets become visible together or not at all (KIP-98). Its errors have a `remedy`. One
- * transaction at a time.
+ * A producer whose records and committed offsets become visible together or not at all (KIP-98). Its errors have a
+ * `remedy`. It runs one transaction at a time.
  */
 export interface TransactionalProducer extends Producer {
-  /** Takes over the transactional id. `beginTransaction` does it too if it was not called. */
+  /** Acquires the transactional id, and fences earlier producers. `beginTransaction` calls it if necessary. */
   initTransactions(): Promise<void>;
   beginTransaction(): Promise<void>;
   /**
-   * Runs `work` in a transaction of its own and commits it; if `work` or the commit fails, aborts it, lets the consumers whose positions were part
-   * of it go back, and rejects.
+   * Runs `work` in a new transaction and commits it. If `work` or the commit fails, aborts the transaction, rewinds the
+   * consumers whose positions were part of it, and rejects.
    */
   transaction<T>(work: (transaction: Transaction) => Promise<T>): Promise<T>;
   send(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
-  /** Only within a transaction. Resolves when the record is written; it becomes visible with the commit. */
+  /** Sends a record within the open transaction. Resolves when the record is written; it becomes visible on commit. */
   send(record: RecordToSend): Promise<RecordPlace>;
   sendAll(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
-  /** These offsets are committed together with the transaction (KIP-447). */
+  /** Commits these offsets as part of the transaction (KIP-447). */
   sendOffsetsToTransaction(offsets: readonly OffsetToCommit[], group: ConsumerGroupMetadata): Promise<void>;
-  /** Waits for all records first; rejects if one of them failed, and then nothing is committed. */
+  /** Waits for all records, then commits. If a record failed, it rejects and nothing is committed. */
   commitTransaction(): Promise<void>;
   /** Discards the records and offsets of the transaction; records still in the buffer are not sent. */
   abortTransaction(): Promise<void>;
-  /** Aborts an open transaction. */
+  /** Closes the producer, and aborts an open transaction. */
   close(): Promise<void>;
 }

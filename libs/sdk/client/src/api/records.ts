@@ -7,7 +7,10 @@ export interface Header {
 
 export interface OutgoingRecord {
   topic: string;
-  /** Absent: chosen by the key (murmur2, as Java's client does), or sticky for records without a key. */
+  /**
+   * If omitted, the partition is chosen by the hash of the key (murmur2, as in Java's client), or by the sticky
+   * partitioner for records without a key.
+   */
   partition?: number | undefined;
   key?: Uint8Array | string | null | undefined;
   value: Uint8Array | string | null;
@@ -17,18 +20,21 @@ export interface OutgoingRecord {
 
 type HeaderValue = Uint8Array | string | null;
 
-/** What `send` takes: headers may be text, and an object by name, in which a list is a header that appears several times. */
+/**
+ * A record for `send`. Header values may be strings. Headers may also be an object keyed by name, in which a list
+ * stands for a repeated header.
+ */
 export interface RecordToSend extends Omit<OutgoingRecord, "headers"> {
   headers?:
     readonly { name: string; value: HeaderValue }[] | Readonly<Record<string, HeaderValue | readonly HeaderValue[]>>;
 }
 
-/** The part of a producer that others write through. */
+/** The part of a producer that sends records, for code that needs nothing else. */
 export interface RecordSink {
   send(record: OutgoingRecord): Promise<RecordPlace>;
 }
 
-/** Where a record was written; offset -1 if the cluster did not say. */
+/** Where a record was written. The offset is -1 if the cluster did not report it. */
 export interface RecordPlace {
   partition: number;
   offset: number;
@@ -41,7 +47,7 @@ export interface IncomingRecord {
   timestampMs: number;
   /** Whether `timestampMs` was set by the producer or by the broker; absent if unknown. */
   timestampType?: "CreateTime" | "LogAppendTime";
-  /** Epoch of the leader that appended the record; absent where the cluster is too old to report it. */
+  /** Epoch of the leader that appended the record; absent if the cluster is too old to report it. */
   leaderEpoch?: number;
   key: Uint8Array | null;
   value: Uint8Array | null;

@@ -1,31 +1,31 @@
-// The public types of secured clusters: certificates, logins, access rights, accounts and delegation tokens.
+// Public types for secured clusters: TLS, SASL, ACLs, SCRAM credentials and delegation tokens.
 import type { KafkaClientErrorShape } from "./outcomes";
 
 /**
- * How to trust the cluster, and how to show who this client is. Certificates and keys are PEM text or the path of a file; files may
- * be PEM, PKCS12 or JKS, which is recognised by their content. Changed files are used for new connections.
+ * TLS settings: which CAs to trust, and the client's own certificate. Certificates and keys are PEM text or file paths.
+ * A file may be PEM, PKCS12 or JKS, which is detected from its content. Changed files are used for new connections.
  */
 export interface TlsOptions {
-  /** The authorities to trust instead of the public ones that come with Node. */
+  /** The certificate authorities (CAs) to trust, instead of the public CAs that come with Node. */
   ca?: string | readonly string[] | undefined;
   /** Password of `ca`, if it is a PKCS12 or JKS file that has one. */
   caPassphrase?: string | undefined;
-  /** This client's certificate and its chain, where the cluster asks for one. A PKCS12 or JKS file holds the key too. */
+  /** The client's certificate chain, for mutual TLS. A PKCS12 or JKS file also holds the key. */
   cert?: string | undefined;
   key?: string | undefined;
   /** Password of the key, or of the file that holds it. */
   passphrase?: string | undefined;
-  /** Password of the key within a JKS file, if it has one of its own. */
+  /** Password of the key within a JKS file, if it differs from the file's password. */
   keyPassphrase?: string | undefined;
-  /** The name that the cluster's certificate must have, for all nodes; by default each node's host name. Also sent as SNI. */
+  /** The name that the certificate of every node must have. Default: each node's host name. It is also sent as SNI. */
   serverName?: string | undefined;
-  /** False accepts certificates that are valid for any host (`ssl.endpoint.identification.algorithm=`). */
+  /** False disables host name verification (`ssl.endpoint.identification.algorithm=`). */
   checkServerName?: boolean | undefined;
-  /** False accepts any certificate: whoever can intercept the connection can then read and change everything. */
+  /** False accepts any certificate. Anyone who can intercept the connection can then read and change all data. */
   rejectUnauthorized?: boolean | undefined;
-  /** `TLSv1.2`, `TLSv1.3`; both by default. */
+  /** The enabled TLS versions: `TLSv1.2`, `TLSv1.3`, or both (the default). */
   protocols?: readonly string[] | undefined;
-  /** Cipher suites by their IANA names, as in Kafka's configuration, or OpenSSL's. */
+  /** Cipher suites by their IANA names, as in Kafka's configuration, or by their OpenSSL names. */
   cipherSuites?: readonly string[] | undefined;
 }
 
@@ -36,7 +36,9 @@ export type SaslOptions =
       mechanism: "PLAIN" | ScramMechanism;
       username: string;
       password: string;
-      /** The user name is the id of a delegation token, the password its HMAC (KIP-48). Only with SCRAM. */
+      /**
+       * If true, the username is the id of a delegation token and the password is its HMAC (KIP-48). Requires SCRAM.
+       */
       delegationToken?: boolean;
       /**
        * For services that verify a password by trying each SCRAM mechanism: Moldau rejects the password if the user's
@@ -46,7 +48,7 @@ export type SaslOptions =
     }
   | {
       mechanism: "OAUTHBEARER";
-      /** Returns the token (a JWT); called for each login, also when a session is extended. */
+      /** Returns the token (a JWT). Called for each authentication and reauthentication. */
       token(): string | Promise<string>;
       /** SASL extensions (KIP-342). */
       extensions?: Readonly<Record<string, string>>;
@@ -69,13 +71,16 @@ export type AclOperation =
   | "describe-tokens"
   | "two-phase-commit";
 
-/** An access right, or its denial. "unknown" is what only a newer cluster knows. */
+/**
+ * An ACL, which allows or denies an operation. "unknown" stands for a value from a newer cluster that this client does
+ * not know.
+ */
 export interface Acl {
   resourceType: AclResourceType | "unknown";
   /** `kafka-cluster` for the cluster; a literal `*` covers all resources of the type. */
   resourceName: string;
   patternType: "literal" | "prefixed" | "unknown";
-  /** `User:alice`; `User:*` is everybody. */
+  /** A principal such as `User:alice`; `User:*` matches all users. */
   principal: string;
   /** An address, or `*`. */
   host: string;
@@ -83,11 +88,14 @@ export interface Acl {
   permission: "allow" | "deny" | "unknown";
 }
 
-/** What is absent does not matter. */
+/** Selects ACLs. An omitted field matches any value. */
 export interface AclFilter {
   resourceType?: AclResourceType;
   resourceName?: string;
-  /** "match": all patterns that cover the name. By default all patterns that have this name (KIP-290). */
+  /**
+   * "match" selects all patterns that cover the name. By default, all patterns with exactly this name are selected
+   * (KIP-290).
+   */
   patternType?: "literal" | "prefixed" | "match" | "any";
   principal?: string;
   host?: string;
@@ -104,7 +112,7 @@ export type ScramChange =
   | {
       user: string;
       mechanism: ScramMechanism;
-      /** Salted here: the cluster never sees it. */
+      /** The client salts and hashes the password, so the cluster never receives it. */
       password: string;
       /** 4096 (the default) to 16384. */
       iterations?: number;
@@ -113,30 +121,33 @@ export type ScramChange =
 
 export interface DelegationToken {
   tokenId: string;
-  /** In base64. To log in with the token, it is the password, and the id is the user name. */
+  /** In base64. To authenticate with the token, use the HMAC as the password and the token id as the username. */
   hmac: string;
-  /** `User:alice` */
+  /** A principal, such as `User:alice`. */
   owner: string;
-  /** Who asked for it; the owner where the cluster is too old to tell. */
+  /** The principal that requested the token, or the owner if the cluster is too old to report it. */
   requester: string;
   renewers: string[];
   issuedAtMs: number;
   expiresAtMs: number;
-  /** It can be renewed up to this time. */
+  /** The time until which the token can be renewed. */
   maxAtMs: number;
 }
 
-/** The calls for access rights, accounts and delegation tokens; part of `Admin`. */
+/** The methods of `Admin` for ACLs, SCRAM credentials and delegation tokens. */
 export interface SecurityAdmin {
-  /** Rejects with SECURITY_DISABLED where the cluster has no authorizer. */
+  /** Lists the matching ACLs. Rejects with SECURITY_DISABLED if the cluster has no authorizer. */
   describeAcls(filter?: AclFilter): Promise<Acl[]>;
-  /** What this client may do with the cluster, and with topics, which need not exist (KIP-430). Asking needs no right. */
+  /**
+   * Returns the operations that this client may perform on the cluster and on topics, which need not exist (KIP-430).
+   * The call requires no permission.
+   */
   authorizedOperations(
     topics: readonly string[],
   ): Promise<{ cluster: AclOperation[]; topics: Map<string, AclOperation[]> }>;
-  /** One result for each ACL, in their order. */
+  /** Creates ACLs. Returns one result for each ACL, in the same order. */
   createAcls(acls: readonly Acl[]): Promise<{ acl: Acl; error: KafkaClientErrorShape | null }[]>;
-  /** Deletes all ACLs that match one of the filters. One result for each filter, in their order. */
+  /** Deletes all ACLs that match one of the filters. Returns one result for each filter, in the same order. */
   deleteAcls(filters: readonly AclFilter[]): Promise<
     {
       filter: AclFilter;
@@ -144,25 +155,34 @@ export interface SecurityAdmin {
       matches: { acl: Acl; error: KafkaClientErrorShape | null }[];
     }[]
   >;
-  /** Accounts for SCRAM logins, of all users if none is named. A named user without one has an error. Source: KIP-554. */
+  /**
+   * Lists the SCRAM credentials of the named users, or of all users (KIP-554). The result for a named user without
+   * credentials is an error.
+   */
   describeUserScramCredentials(
     users?: readonly string[],
   ): Promise<{ user: string; credentials: ScramCredentialInfo[]; error: KafkaClientErrorShape | null }[]>;
-  /** Sets and deletes passwords. One result for each user. */
+  /** Sets and deletes SCRAM credentials. Returns one result for each user. */
   alterUserScramCredentials(
     changes: readonly ScramChange[],
   ): Promise<{ user: string; error: KafkaClientErrorShape | null }[]>;
-  /** A token for the user who is logged in, or for `owner` (KIP-373). Not over a connection that logged in with a token. */
+  /**
+   * Creates a token for the authenticated user, or for `owner` (KIP-373). A connection that authenticated with a token
+   * cannot create one.
+   */
   createDelegationToken(options?: {
     owner?: string;
     renewers?: readonly string[];
     /** The cluster's `delegation.token.max.lifetime.ms` by default. */
     maxLifetimeMs?: number;
   }): Promise<DelegationToken>;
-  /** Returns the new time of expiry. `periodMs`: the cluster's `delegation.token.expiry.time.ms` by default. */
+  /**
+   * Renews a token and returns its new expiry time. `periodMs` defaults to the cluster's
+   * `delegation.token.expiry.time.ms`.
+   */
   renewDelegationToken(hmac: string, options?: { periodMs?: number }): Promise<{ expiresAtMs: number }>;
-  /** Ends a token at once, or after a time. */
+  /** Expires a token immediately, or after a delay. */
   expireDelegationToken(hmac: string, options?: { afterMs?: number }): Promise<{ expiresAtMs: number }>;
-  /** Tokens of these owners, or all that this client may see. */
+  /** Lists the tokens of these owners, or all tokens that this client may describe. */
   describeDelegationTokens(owners?: readonly string[]): Promise<DelegationToken[]>;
 }

@@ -1,21 +1,24 @@
-// Public types for records whose keys and values are more than bytes.
+// Public types for records with typed keys and values.
 import type { Header, IncomingRecord, RecordPlace, RecordToSend } from "./records";
 
-/** Where a value goes to or comes from. */
+/** The record that a value is serialized for or deserialized from. */
 export interface SerdeContext {
   readonly topic: string;
   readonly isKey: boolean;
-  /** Those of the record; `serialize` may change them. */
+  /** The record's headers; `serialize` may change them. */
   readonly headers?: Header[];
 }
 
-/** Writes values of a type as bytes, and reads them. What `deserialize` throws is a failure of the record's handler. */
+/**
+ * Serializes values of one type to bytes, and deserializes them. An error thrown by `deserialize` counts as a failure
+ * of the record's handler.
+ */
 export interface Serde<T> {
   serialize(value: T, context: SerdeContext): Uint8Array | string | null | Promise<Uint8Array | string | null>;
   deserialize(bytes: Uint8Array | null, context: SerdeContext): T | Promise<T>;
 }
 
-/** How keys and values are written; bytes where nothing is said. */
+/** The serializers for keys and values. A key or value without one stays bytes. */
 export interface Serdes<K, V> {
   key?: Serde<K>;
   value?: Serde<V>;
@@ -24,7 +27,7 @@ export interface Serdes<K, V> {
 export type TypedRecord<K, V> = Omit<IncomingRecord, "key" | "value"> & { key: K; value: V };
 
 export interface TypedProducer<K, V> {
-  /** `topic` may be left out if the producer was made for one. */
+  /** `topic` may be omitted if the producer was created for one topic. */
   send(
     record: Omit<RecordToSend, "key" | "value" | "topic"> & { topic?: string; key?: K; value: V },
   ): Promise<RecordPlace>;
