@@ -80,7 +80,8 @@ function protectSecuredListener(
     return { kind: "single-node", listener: secure.name };
   }
   throw new ConfigError(
-    `listener ${secure.name}, which nodes use to reach each other, is configured for ` + `${secure.protocol}, but this node has no node certificate (${problem}). ${remedy(config, roles)}`,
+    `listener ${secure.name}, which nodes use to reach each other, is configured for ` +
+      `${secure.protocol}, but this node has no node certificate (${problem}). ${remedy(config, roles)}`,
   );
 }
 

@@ -37,8 +37,7 @@ export function registerLagMetrics(metrics: Metrics, tracker: LagTracker, contex
   );
   metrics.gauge(
     "kafka_consumergroup_lag_seconds",
-    "Age of the oldest record that is not committed. The value may be too low " +
-      "if the record was written before this coordinator started.",
+    "Age of the oldest uncommitted record. It may be underestimated if the record predates this coordinator's start.",
     LABELS,
     () => each((_, lag) => lag?.seconds),
   );

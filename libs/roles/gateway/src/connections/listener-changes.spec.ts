@@ -165,7 +165,7 @@ it("so is each combination of them", async () => {
 });
 
 it.each<[Values, string]>([
-  [{ "listener.name.sasl_ssl.sasl.enabled.mechanisms": "SCRAM-SHA512" }, "there is no SCRAM-SHA512"],
+  [{ "listener.name.sasl_ssl.sasl.enabled.mechanisms": "SCRAM-SHA512" }, "SCRAM-SHA512 is not supported"],
   [{ "sasl.enabled.mechanisms": "OAUTHBEARER" }, "sasl.oauthbearer.expected.audience"],
   [{ "listener.name.sasl_ssl.plain.sasl.jaas.config": plain('user_a="b') }, "plain.sasl.jaas.config: "],
   [{ "listener.name.sasl_ssl.plian.sasl.jaas.config": plain(";") }, "needs a listener and a mechanism"],

@@ -3,7 +3,9 @@ import type { ClientOptions, ConsumerGroupMetadata, OffsetToCommit } from "./com
 
 export interface GroupProtocol {
   groupId: string;
-  /** A process that starts again under this name replaces its predecessor without waiting for its session to end (KIP-345). */
+  /**
+   * A process that restarts with this id replaces its predecessor without waiting for the session to expire (KIP-345).
+   */
   groupInstanceId?: string | undefined;
   type: string;
   name: string;
@@ -21,7 +23,7 @@ export interface GroupProtocol {
    * may belong to another one.
    */
   onRevoked(reason: { isLost: boolean }): Promise<void>;
-  /** An error after which the member tries again. */
+  /** Called with an error after which the member retries. */
   onError(error: Error): void;
 }
 
