@@ -40,14 +40,10 @@ describe("a request for an unknown name", () => {
   });
 
   it.each([
-    ["a program", {}, false],
-    ["Node's fetch", { "sec-fetch-mode": "cors" }, false],
-    ["a link on another site", { referer: "http://wiki.example/" }, false],
-    ["a page behind an HTTPS proxy", { origin: `https://${host}`, referer: `https://${host}/ui` }, false],
-    ["a write of a page with that name", { origin: `http://${host}` }, true],
-    ["a read of a page with that name", { referer: `http://${host}/page` }, true],
-  ])("beyond loopback, from %s", (_, headers, expected) => {
-    expect(isRejected("10.0.0.5", headers)).toBe(expected);
+    ["a program", {}],
+    ["a web UI that proxies the server", { origin: `http://${host}`, referer: `http://${host}/ui` }],
+  ])("is rejected beyond loopback only once the names are listed, from %s", (_, headers) => {
+    expect(isRejected("10.0.0.5", headers)).toBe(false);
     expect(isRejected("10.0.0.5", headers, { names: ["other.example"], isComplete: true })).toBe(true);
     expect(isRejected("10.0.0.5", headers, { names: ["registry.example"], isComplete: true })).toBe(false);
   });

@@ -22,21 +22,12 @@ export interface HostRule {
 }
 
 /**
- * Whether an HTTP request must be rejected because of its `Host`. Beyond loopback a server may have DNS names that it does not know.
- * Unless they are listed, only requests from web pages are checked there.
+ * Whether an HTTP request must be rejected because of its `Host`. Beyond loopback a server may have DNS names that it does not know,
+ * so requests are checked there only once the names are listed.
  */
 export function isForeignHost({ headers, socket }: HostedRequest, { names, isComplete }: HostRule): boolean {
   const isOnLoopback = /^(?:(?:::ffff:)?127\.|::1$)/.test(socket.localAddress ?? "");
-  return (isComplete || isOnLoopback || mayBeRebound(headers)) && !isOwnHost(headers.host ?? "", names);
-}
-
-/**
- * A page that rebinds its name calls its own origin, and over plain HTTP, because the server has no certificate for that name.
- * Browsers send no Sec-Fetch headers to such an origin. A page can suppress `Referer`, but not the `Origin` of a write.
- */
-function mayBeRebound({ host = "", origin, referer }: IncomingHttpHeaders): boolean {
-  const site = `http://${host}`.toLowerCase();
-  return origin?.toLowerCase() === site || referer?.toLowerCase().startsWith(`${site}/`) === true;
+  return (isComplete || isOnLoopback) && !isOwnHost(headers.host ?? "", names);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { type CertificateAndKey, createAuthority, issueCertificate } from "./index";
-import { isIssuedByNamesake } from "./issuers";
+import { isIssuedBy, isIssuedByNamesake } from "./issuers";
 import { checkedEntry, type KeyEntry, preferredEntry } from "./key-entry";
 
 const DAY_MS = 86_400_000;
@@ -30,6 +30,14 @@ describe("a certificate with the subject of its CA", () => {
     const { chain } = checkedEntry(entryOf(leaf, stranger, ca), "");
     expect(chain.map(({ fingerprint }) => fingerprint)).toEqual([x509(leaf).fingerprint, x509(ca).fingerprint]);
   });
+});
+
+it("matches an issuer's name regardless of case", () => {
+  const issuer = (subject: string) => ({ subject, publicKey: x509(ca).publicKey }) as X509Certificate;
+  const matches = ["cn=LOCALHOST", "CN=other"].map((subject) =>
+    isIssuedBy(x509(leaf), issuer(x509(ca).subject.replace("CN=localhost", subject))),
+  );
+  expect(matches).toEqual([true, false]);
 });
 
 describe("of several keys", () => {

@@ -3,7 +3,12 @@ import { childrenOf, oidOf, readDer } from "./der";
 
 /** Names do not decide this: a CA may have the name of a certificate that it issued, or of its own predecessor. */
 export function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
-  return certificate.issuer === issuer.subject && certificate.verify(issuer.publicKey);
+  return comparable(certificate.issuer) === comparable(issuer.subject) && certificate.verify(issuer.publicKey);
+}
+
+/** Names match regardless of case and of repeated spaces (RFC 5280, section 7.1). Node gives an empty name as undefined. */
+function comparable(name: string | undefined): string | undefined {
+  return name?.toLowerCase().replace(/ +/g, " ");
 }
 
 export function isValidAt(certificate: X509Certificate, nowMs: number): boolean {

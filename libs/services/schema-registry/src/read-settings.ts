@@ -57,7 +57,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     url: urlsOf(properties, "moldau.advertised.url")[0],
     advertised: { host: text("host.name"), port: properties.number("host.port") },
     names: properties.list("moldau.host.names"),
-    checksAllHosts: properties.word("moldau.host.check", ["browsers", "all"]) === "all",
+    checksAllHosts: properties.word("moldau.host.check", ["loopback", "all"]) === "all",
     client,
     requiresAuthentication,
     subjectClaim: text("sasl.oauthbearer.sub.claim.name"),

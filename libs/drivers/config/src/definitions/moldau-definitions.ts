@@ -89,7 +89,7 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "list",
     "moldau.admin.hosts",
     "",
-    "DNS names by which probes and scrapes reach the admin port, besides addresses and local names. If empty, other names are rejected only on loopback and in requests from web pages.",
+    "DNS names by which probes and scrapes reach the admin port, besides addresses and local names. If empty, other names are rejected only on loopback.",
   ),
   define(
     "string",

@@ -57,7 +57,8 @@ const alerts: readonly (readonly [code: RegExp, meaning: string])[] = [
   [/CERTIFICATE_REQUIRED/, wantsOne],
   [
     /ALERT_(?:UNKNOWN_CA|CERTIFICATE_UNKNOWN|BAD_CERTIFICATE)/,
-    "it does not trust this client's certificate; use one issued by a CA that the cluster trusts",
+    "it does not trust this client's certificate; use one issued by a CA that the cluster trusts. If the keystore has " +
+      "several keys, keep only the one for this cluster: unlike Java, this client cannot choose by the CAs that a server requests",
   ],
   [/ALERT_CERTIFICATE_(?:EXPIRED|REVOKED)/, "this client's certificate has expired or was revoked; request a new one"],
   [/ALERT_HANDSHAKE_FAILURE/, `no common cipher suite, or it requires a client certificate; ${showOne}`],

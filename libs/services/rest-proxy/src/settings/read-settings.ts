@@ -47,7 +47,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     registry: await registryOf(properties, client, required),
     peers: peersOf(properties),
     names: properties.list("moldau.host.names"),
-    checksAllHosts: properties.word("moldau.host.check", ["browsers", "all"]) === "all",
+    checksAllHosts: properties.word("moldau.host.check", ["loopback", "all"]) === "all",
     producer: {
       compression: properties.word("producer.compression.type", ["none", "gzip", "snappy", "lz4", "zstd"]),
       lingerMs: properties.number("producer.linger.ms", 0),
