@@ -30,7 +30,7 @@ async function main(check: boolean): Promise<void> {
     "configuration.md": configurationPage(),
     "keys-without-effect.md": keysWithoutEffectPage(),
     "metrics.md": metricsPage(),
-    "sql-functions.md": sqlFunctionsPage(),
+    "../internals/sql-functions.md": sqlFunctionsPage(),
   };
   for (const [name, text] of Object.entries(pages)) {
     const file = join(root, folder, name);

@@ -51,6 +51,10 @@ const briefTransactions = new Set(["kafkajs"]);
 const briefQuotas = new Set(["kafkajs"]);
 const briefGatewayStops = new Set(["kafkajs", "moldau (libs/sdk/client)"]);
 
+/** Suites that `--clients` selects like a client. */
+const twins = "twins of Kafka's command-line tools";
+const kafkaTools = "tools of Kafka's distribution";
+
 const { values: options } = parseArgs({
   options: {
     shapes: { type: "string", default: "one,split" },
@@ -73,7 +77,7 @@ if (options.help) {
   console.log(`Real clients against a cluster of each shape.
 
   --shapes one,split   cluster shapes (default both)
-  --clients a,b        clients by name (default all); missing ones are reported as SKIPPED
+  --clients a,b        clients by the beginning of their names (default all); missing ones are reported as SKIPPED
   --cases a,b          cases by the beginning of their names; "tools" are Kafka's own command-line tools,
                        "twins" Moldau's versions of them, "login" those over TLS; "registry" and "rest" run only if named
   --suite NAME=COMMAND runs a suite of others for "registry" or "rest"; see tools/verify/conformance/services/README.md
@@ -369,7 +373,13 @@ if (options.cases?.split(",").some(isOfService)) {
 
 if (!options["no-install"]) installClients(say);
 if (options["install-only"]) process.exit(0);
-const wantedClients = options.clients?.split(",");
+const wantedClients = options.clients?.split(",").map((start) => {
+  const names = [...clients.map(({ name }) => name), twins, kafkaTools];
+  const name = names.find((each) => each.startsWith(start));
+  if (name) return name;
+  console.error(`--clients ${start}: no name begins so; the names are ${names.join(", ")}`);
+  process.exit(2);
+});
 const present = [];
 const absent = [];
 for (const client of clients) {
@@ -428,12 +438,12 @@ const playTools = async (name, play) => {
   results.push({ client: name, shape: "one", name: "tools", outcome: missing ? "skipped" : outcome, detail: missing });
 };
 if (wantedCase("twins")) {
-  await playTools("the twins of Kafka's command-line tools", async () => ({
+  await playTools(twins, async () => ({
     outcome: sameTools(await playTwins({ port: Number(options.port) + 100 })),
   }));
 }
 if (wantedCase("tools")) {
-  await playTools("kafka's command-line tools", async () => {
+  await playTools(kafkaTools, async () => {
     const played = await playKafkaTools({ against: "moldau", port: Number(options.port) + 100, say: () => undefined });
     return played.missing ? played : { outcome: sameTools(compareWithGoldens(played.results, comparisons.kafka)) };
   });
