@@ -3,8 +3,8 @@ import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:net";
 
-/** The range ends where Linux begins to assign ports to outgoing connections; macOS and Windows begin higher. */
-const [FIRST_PORT, PORT_COUNT] = [20_000, 12_768];
+/** Below the ports that systems assign to outgoing connections, and between the fixed ports of the conformance run. */
+const [FIRST_PORT, PORT_COUNT] = [23_000, 8_000];
 /** Counts up, so that a process does not get a port again before its server has bound it. */
 let next = randomInt(PORT_COUNT);
 
