@@ -29,8 +29,12 @@ export const size: Check = {
   what: "size",
   run({ folder }) {
     const installed = join(folder, "node_modules");
-    const lock = JSON.parse(readFileSync(join(installed, ".package-lock.json"), "utf8")) as { packages: object };
+    const lock = JSON.parse(readFileSync(join(installed, ".package-lock.json"), "utf8")) as {
+      packages: Record<string, { hasInstallScript?: true }>;
+    };
     const packages = Object.keys(lock.packages).length;
+    const withScripts = Object.keys(lock.packages).filter((path) => lock.packages[path]!.hasInstallScript);
+    expectThat(withScripts.length === 0, `pnpm would reject the install scripts of ${withScripts.join(", ")}`);
     const megabytes = bytesOf(installed) / 1e6;
     const said = `${packages} packages, ${megabytes.toFixed(1)} MB`;
     expectThat(packages <= PACKAGES_MAX && megabytes <= SIZE_MB_MAX, said);

@@ -41,7 +41,7 @@ export function withBun(url: string): Check {
 export const toolchain: Check = {
   what: "npm install omits the toolchain, and npm ci adds it",
   async run(place) {
-    const planned = await run(place, "npm", ["install", "--dry-run", "--ignore-scripts"]);
+    const planned = await run(place, "npm", ["install", "--dry-run", "--loglevel=notice", "--ignore-scripts"]);
     expectThat(/^add esbuild /m.test(planned) && !/^add (jest|nx|eslint) /m.test(planned), planned);
     await run(place, "npm", ["ci"]);
     await run(place, "node", ["node_modules/jest/bin/jest.js", "tools/build/workspace/architecture"]);
