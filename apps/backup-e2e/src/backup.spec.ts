@@ -78,7 +78,7 @@ async function contentOf({ client, admin }: Side, topic: string, partition = 0) 
   }));
 }
 
-/** A topic with a store of its own. Two of its records make a file. */
+/** A topic with its own backup store. Each file holds two of its records. */
 async function scene(topic: string, count: number, configs: Record<string, string> = {}) {
   const store = directoryStore(join(folder, topic));
   let sent = 0;
@@ -239,7 +239,7 @@ it("goes on after interruptions, and never looks whole before", async () => {
   expect(await topicsOf(target)).not.toContain("unfinished");
 });
 
-it("refuses to mix with other data", async () => {
+it("does not restore into topics with other data", async () => {
   const { save, load, expectSame } = await scene("mixed", 4);
   await save();
   await expect(save({ client: target.client })).rejects.toThrow("has backups of cluster");

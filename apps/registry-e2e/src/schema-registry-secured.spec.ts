@@ -5,7 +5,7 @@ import { createAuthority, issueCertificate } from "@moldau/tls";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { callerOf, eventually } from "@moldau/e2e-support";
 
-// A leader and a follower with HTTPS, before a cluster with logins and ACLs. All requests go to the follower.
+// A leader and a follower with HTTPS, for a cluster with authentication and ACLs. All requests go to the follower.
 
 let cluster: TestCluster;
 let ca: string;
@@ -113,15 +113,15 @@ it.each<[string, string, number, unknown]>([
   ["owner", "POST /associations", 403, { ...topic, associations: [{ subject: "orders-value" }] }],
   ["owner", "POST /dek-registry/v1/keks/k/deks", 403, { subject: "salaries-value", encryptedKeyMaterial: "x" }],
   ["admin", "PUT /config", 200, { compatibility: "FULL" }],
-])("%s: %s is answered with %i", async (user, line, status, body) => {
+])("%s: %s returns %i", async (user, line, status, body) => {
   expect(await as(user)(line, body)).toMatchObject({ status });
 });
 
-it("lists have only what the caller may see, and a refusal names the missing right", async () => {
+it("lists contain only what the caller may see, and a rejection names the missing permission", async () => {
   expect((await as("reader")("GET /subjects")).body).toEqual(["orders-value"]);
   expect((await as("reader")("GET /schemas?subjectPrefix=:*:&aliases=true")).body).toMatchObject([{ id: 2 }]);
   expect((await as("reader")("DELETE /subjects/orders-value")).text).toContain(
-    "User:reader needs the right delete on the topic orders",
+    "User:reader needs the delete permission on the topic orders",
   );
 });
 
@@ -143,8 +143,8 @@ it("a member of the group that may not write to _schemas gets no passwords as th
     onError: () => undefined,
   });
   await start({ ...group, isEligible: false });
-  const ask = callerOf(nodes[2]!.url, { auth: "admin:secret" });
-  await eventually(async () => expect((await ask("PUT /config", {})).text).toContain("moldau.trusted.leaders"));
+  const send = callerOf(nodes[2]!.url, { auth: "admin:secret" });
+  await eventually(async () => expect((await send("PUT /config", {})).text).toContain("moldau.trusted.leaders"));
   await Promise.all([member.leave(), listener.close()]);
   expect(handle).not.toHaveBeenCalled();
 });

@@ -26,7 +26,7 @@ const start = (url?: string) =>
     names: ["schemas.example"],
   });
 
-/** What the tests look at, besides comparing the whole. */
+/** The response fields that the tests inspect individually. */
 interface Reply {
   error_code?: number;
   message?: string;
@@ -35,7 +35,7 @@ interface Reply {
   guid?: string;
 }
 
-async function ask(
+async function send(
   method: string,
   path: string,
   body?: unknown,
@@ -58,79 +58,79 @@ const versions = (subject: string) => `/subjects/${subject}/versions`;
 
 describe("schemas", () => {
   it("get ids and versions, and are found by each", async () => {
-    expect(await ask("POST", versions("a"), { schema: record(item) })).toMatchObject([200, { id: 1, version: 1 }]);
-    expect(await ask("POST", versions("a"), { schema: record(item, count) })).toMatchObject([
+    expect(await send("POST", versions("a"), { schema: record(item) })).toMatchObject([200, { id: 1, version: 1 }]);
+    expect(await send("POST", versions("a"), { schema: record(item, count) })).toMatchObject([
       200,
       { id: 2, version: 2 },
     ]);
     // The same text with other spaces, and in another subject.
     const spaced = JSON.stringify(JSON.parse(record(item)), null, 2);
-    expect(await ask("POST", versions("a"), { schema: spaced })).toMatchObject([200, { id: 1, version: 1 }]);
-    expect(await ask("POST", versions("a%2Fb"), { schema: record(item) })).toMatchObject([
+    expect(await send("POST", versions("a"), { schema: spaced })).toMatchObject([200, { id: 1, version: 1 }]);
+    expect(await send("POST", versions("a%2Fb"), { schema: record(item) })).toMatchObject([
       200,
       { id: 1, subject: "a/b" },
     ]);
 
-    expect(await ask("GET", "/subjects")).toEqual([200, ["a", "a/b"]]);
-    expect(await ask("GET", versions("a"))).toEqual([200, [1, 2]]);
-    expect(await ask("GET", `${versions("a")}/latest`)).toMatchObject([
+    expect(await send("GET", "/subjects")).toEqual([200, ["a", "a/b"]]);
+    expect(await send("GET", versions("a"))).toEqual([200, [1, 2]]);
+    expect(await send("GET", `${versions("a")}/latest`)).toMatchObject([
       200,
       { subject: "a", version: 2, id: 2, schemaType: "AVRO", schema: record(item, count) },
     ]);
-    expect(await ask("GET", "/schemas/ids/1")).toMatchObject([200, { schemaType: "AVRO", schema: record(item) }]);
-    expect(await ask("GET", "/schemas/ids/1/versions")).toEqual([
+    expect(await send("GET", "/schemas/ids/1")).toMatchObject([200, { schemaType: "AVRO", schema: record(item) }]);
+    expect(await send("GET", "/schemas/ids/1/versions")).toEqual([
       200,
       [
         { subject: "a", version: 1 },
         { subject: "a/b", version: 1 },
       ],
     ]);
-    expect(await ask("POST", "/subjects/a", { schema: spaced })).toMatchObject([200, { id: 1, version: 1 }]);
+    expect(await send("POST", "/subjects/a", { schema: spaced })).toMatchObject([200, { id: 1, version: 1 }]);
   });
 
   it("must fit the older ones, as the level demands", async () => {
-    await ask("POST", versions("b"), { schema: record(item) });
-    const [status, refused] = await ask("POST", versions("b"), { schema: record(item, price) });
-    expect([status, refused.error_code]).toEqual([409, 40901]);
-    expect(refused.message).toMatch(/incompatible.*price.*oldSchemaVersion: 1.*BACKWARD/);
+    await send("POST", versions("b"), { schema: record(item) });
+    const [status, rejected] = await send("POST", versions("b"), { schema: record(item, price) });
+    expect([status, rejected.error_code]).toEqual([409, 40901]);
+    expect(rejected.message).toMatch(/incompatible.*price.*oldSchemaVersion: 1.*BACKWARD/);
     const test = (query: string) =>
-      ask("POST", `/compatibility${versions("b")}/latest${query}`, { schema: record(item, price) });
+      send("POST", `/compatibility${versions("b")}/latest${query}`, { schema: record(item, price) });
     expect(await test("")).toEqual([200, { is_compatible: false }]);
     expect(await test("?verbose=true")).toHaveProperty("1.messages.0", expect.stringContaining("price"));
-    expect(await ask("PUT", "/config/b", { compatibility: "forward" })).toEqual([200, { compatibility: "FORWARD" }]);
-    expect(await ask("POST", versions("b"), { schema: record(item, price) })).toMatchObject([200, { version: 2 }]);
-    expect(await ask("GET", "/config/a")).toMatchObject([404, { error_code: 40408 }]);
-    expect(await ask("GET", "/config/a?defaultToGlobal=true")).toEqual([200, { compatibilityLevel: "BACKWARD" }]);
+    expect(await send("PUT", "/config/b", { compatibility: "forward" })).toEqual([200, { compatibility: "FORWARD" }]);
+    expect(await send("POST", versions("b"), { schema: record(item, price) })).toMatchObject([200, { version: 2 }]);
+    expect(await send("GET", "/config/a")).toMatchObject([404, { error_code: 40408 }]);
+    expect(await send("GET", "/config/a?defaultToGlobal=true")).toEqual([200, { compatibilityLevel: "BACKWARD" }]);
   });
 
   it("may use others by reference, which then cannot be deleted", async () => {
-    await ask("POST", versions("item"), { schema: '{"type":"record","name":"shop.Item","fields":[]}' });
+    await send("POST", versions("item"), { schema: '{"type":"record","name":"shop.Item","fields":[]}' });
     const schema = record('{"name":"item","type":"shop.Item"}');
     const references = [{ name: "shop.Item", subject: "item", version: 1 }];
-    expect(await ask("POST", versions("order"), { schema })).toMatchObject([422, { error_code: 42201 }]);
-    expect(await ask("POST", versions("order"), { schema, references })).toMatchObject([200, { schema, references }]);
-    expect(await ask("DELETE", "/subjects/item")).toMatchObject([422, { error_code: 42206 }]);
+    expect(await send("POST", versions("order"), { schema })).toMatchObject([422, { error_code: 42201 }]);
+    expect(await send("POST", versions("order"), { schema, references })).toMatchObject([200, { schema, references }]);
+    expect(await send("DELETE", "/subjects/item")).toMatchObject([422, { error_code: 42206 }]);
   });
 
   it("are deleted one by one as the latest", async () => {
-    for (const schema of ['"int"', '"long"']) await ask("POST", versions("d"), { schema });
-    expect(await ask("DELETE", `${versions("d")}/latest`)).toEqual([200, 2]);
-    expect(await ask("DELETE", `${versions("d")}/latest`)).toEqual([200, 1]);
+    for (const schema of ['"int"', '"long"']) await send("POST", versions("d"), { schema });
+    expect(await send("DELETE", `${versions("d")}/latest`)).toEqual([200, 2]);
+    expect(await send("DELETE", `${versions("d")}/latest`)).toEqual([200, 1]);
   });
 
   it("are deleted in two steps, and come back with a new version", async () => {
-    for (const schema of ['"int"', '"long"']) await ask("POST", versions("c"), { schema });
-    expect(await ask("DELETE", "/subjects/c?permanent=true")).toMatchObject([404, { error_code: 40405 }]);
-    expect(await ask("DELETE", `${versions("c")}/1`)).toEqual([200, 1]);
-    expect(await ask("GET", versions("c"))).toEqual([200, [2]]);
-    expect(await ask("DELETE", "/subjects/c")).toEqual([200, [2]]);
-    expect(await ask("GET", versions("c"))).toMatchObject([404, { error_code: 40401 }]);
-    const [, again] = await ask("POST", versions("c"), { schema: '"int"' });
+    for (const schema of ['"int"', '"long"']) await send("POST", versions("c"), { schema });
+    expect(await send("DELETE", "/subjects/c?permanent=true")).toMatchObject([404, { error_code: 40405 }]);
+    expect(await send("DELETE", `${versions("c")}/1`)).toEqual([200, 1]);
+    expect(await send("GET", versions("c"))).toEqual([200, [2]]);
+    expect(await send("DELETE", "/subjects/c")).toEqual([200, [2]]);
+    expect(await send("GET", versions("c"))).toMatchObject([404, { error_code: 40401 }]);
+    const [, again] = await send("POST", versions("c"), { schema: '"int"' });
     expect(again.version).toBe(3);
-    expect(await ask("GET", `${versions("c")}?deleted=true`)).toEqual([200, [2, 3]]);
-    await ask("DELETE", "/subjects/c");
-    expect(await ask("DELETE", "/subjects/c?permanent=true")).toEqual([200, [2, 3]]);
-    expect((await ask("GET", "/subjects?deleted=true"))[1]).not.toContain("c");
+    expect(await send("GET", `${versions("c")}?deleted=true`)).toEqual([200, [2, 3]]);
+    await send("DELETE", "/subjects/c");
+    expect(await send("DELETE", "/subjects/c?permanent=true")).toEqual([200, [2, 3]]);
+    expect((await send("GET", "/subjects?deleted=true"))[1]).not.toContain("c");
   });
 });
 
@@ -149,15 +149,15 @@ describe("a request", () => {
     ["POST", versions("a%00"), { schema: '"int"' }, 422, 42208, /control character/],
     ["POST", versions("x"), { schema: '"int"', id: 5 }, 422, 42205, /not in import mode/],
     ["PUT", "/subjects", {}, 405, 405, /Not Allowed/],
-  ])("%s %s with %j is refused: %i", async (method, path, body, status, code, message) => {
-    const [got, error] = await ask(method, path, body);
+  ])("%s %s with %j is rejected: %i", async (method, path, body, status, code, message) => {
+    const [got, error] = await send(method, path, body);
     expect([got, error.error_code]).toEqual([status, code]);
     expect(error.message).toMatch(message);
   });
 
-  it("from a page of another site is refused", async () => {
-    expect((await ask("DELETE", "/subjects/a", undefined, { origin: "http://evil.example" }))[0]).toBe(403);
-    expect((await ask("GET", "/subjects", undefined, { origin: registry.url }))[0]).toBe(200);
+  it("from a page of another site is rejected", async () => {
+    expect((await send("DELETE", "/subjects/a", undefined, { origin: "http://evil.example" }))[0]).toBe(403);
+    expect((await send("GET", "/subjects", undefined, { origin: registry.url }))[0]).toBe(200);
   });
 
   it.each([
@@ -166,7 +166,7 @@ describe("a request", () => {
     ["[::1]:8081", 200],
     ["schemas.example", 200],
     ["rebound.example:8081", 403],
-  ])("to %s is answered with %i", async (host, status) => {
+  ])("to %s returns %i", async (host, status) => {
     // `fetch` does not let programs choose this header.
     const got = await new Promise((resolve, reject) => {
       get(`${registry.url}/subjects`, { headers: { host } }, (answer) => resolve(answer.resume().statusCode)).on(
@@ -177,20 +177,20 @@ describe("a request", () => {
     expect(got).toBe(status);
   });
 
-  it("with a schema that the topic does not take is refused, and the next one is written", async () => {
+  it("with a schema that is too large for the topic is rejected, and the next one is written", async () => {
     const metadata = { properties: { doc: "x".repeat(2_000_000) } };
-    const [, large] = await ask("POST", versions("x"), { schema: '"int"', metadata });
+    const [, large] = await send("POST", versions("x"), { schema: '"int"', metadata });
     expect([large.error_code, large.message]).toEqual([42209, expect.stringMatching(/max.message.bytes/)]);
-    expect(await ask("POST", versions("x"), { schema: '"int"' })).toMatchObject([200, { version: 1 }]);
+    expect(await send("POST", versions("x"), { schema: '"int"' })).toMatchObject([200, { version: 1 }]);
   });
 
-  it("that is too large gets an answer", async () => {
-    expect((await ask("POST", versions("x"), "x".repeat(5 * 1024 * 1024)))[0]).toBe(413);
+  it("that is too large gets a response", async () => {
+    expect((await send("POST", versions("x"), "x".repeat(5 * 1024 * 1024)))[0]).toBe(413);
   });
 });
 
 it("the topic has the keys of Confluent's registry, and its records are read", async () => {
-  await ask("POST", versions("keys"), { schema: '"bytes"' });
+  await send("POST", versions("keys"), { schema: '"bytes"' });
   const consumer = createConsumer({ bootstrap: cluster.bootstrap, isolation: "read_committed" });
   await consumer.assign([{ topic: "_schemas", partition: 0, offset: "earliest" }]);
   const keys: string[] = [];
@@ -201,7 +201,7 @@ it("the topic has the keys of Confluent's registry, and its records are read", a
   expect(keys).toContain('{"keytype":"SCHEMA","subject":"keys","version":1,"magic":1}');
   expect(keys).toContain('{"keytype":"CONFIG","subject":"b","magic":0}');
 
-  // What others write, in the forms of older and newer releases.
+  // Records of other registries, in the formats of older and newer releases.
   const producer = createProducer({ bootstrap: cluster.bootstrap });
   const write = (key: string, value: string | null) => producer.send({ topic: "_schemas", partition: 0, key, value });
   await write("not JSON", "hello");
@@ -210,64 +210,64 @@ it("the topic has the keys of Confluent's registry, and its records are read", a
   const value = '{"subject":"theirs","version":4,"id":77,"md5":"x","schema":"\\"float\\"","deleted":false}';
   await write('{"keytype":"SCHEMA","subject":"theirs","version":4,"magic":1}', value);
   await producer.close();
-  for (let status = 0; status !== 200;) [status] = await ask("GET", `${versions("theirs")}/4`);
-  expect(await ask("POST", versions("mine"), { schema: '"boolean"' })).toMatchObject([200, { id: 78 }]);
+  for (let status = 0; status !== 200;) [status] = await send("GET", `${versions("theirs")}/4`);
+  expect(await send("POST", versions("mine"), { schema: '"boolean"' })).toMatchObject([200, { id: 78 }]);
 });
 
 it("a context has its own ids and settings, and an alias stands for its subject", async () => {
-  const [, { guid }] = await ask("POST", `/contexts/eu${versions("only")}`, { schema: '"double"' });
-  expect(await ask("GET", "/contexts/.eu/subjects")).toEqual([200, [":.eu:only"]]);
-  expect(await ask("GET", `/schemas/guids/${guid}/ids`)).toEqual([200, [{ context: ".eu", id: 1 }]]);
-  await ask("PUT", "/config/nick", { alias: ":.eu:only" });
+  const [, { guid }] = await send("POST", `/contexts/eu${versions("only")}`, { schema: '"double"' });
+  expect(await send("GET", "/contexts/.eu/subjects")).toEqual([200, [":.eu:only"]]);
+  expect(await send("GET", `/schemas/guids/${guid}/ids`)).toEqual([200, [{ context: ".eu", id: 1 }]]);
+  await send("PUT", "/config/nick", { alias: ":.eu:only" });
   for (const path of ["/schemas/ids/1?subject=only", "/contexts/eu/schemas/ids/1", `${versions("nick")}/-1`]) {
-    expect(await ask("GET", path)).toMatchObject([200, { schema: '"double"' }]);
+    expect(await send("GET", path)).toMatchObject([200, { schema: '"double"' }]);
   }
-  await ask("PUT", "/contexts/eu/mode", { mode: "READONLY" });
-  expect(await ask("DELETE", "/subjects/nick")).toMatchObject([422, { error_code: 42205 }]);
-  expect(await ask("GET", "/mode")).toEqual([200, { mode: "READWRITE" }]);
-  expect(await ask("DELETE", "/contexts/eu")).toMatchObject([422, { error_code: 42211 }]);
+  await send("PUT", "/contexts/eu/mode", { mode: "READONLY" });
+  expect(await send("DELETE", "/subjects/nick")).toMatchObject([422, { error_code: 42205 }]);
+  expect(await send("GET", "/mode")).toEqual([200, { mode: "READWRITE" }]);
+  expect(await send("DELETE", "/contexts/eu")).toMatchObject([422, { error_code: 42211 }]);
 });
 
 it("associations name the subjects of a topic, and a strong one takes its subject with it", async () => {
   const ofTopic = "/associations/resources/-/sales?resourceType=topic&associationType=value";
-  expect(await ask("GET", ofTopic)).toEqual([200, []]);
+  expect(await send("GET", ofTopic)).toEqual([200, []]);
   const resource = { resourceName: "sales", resourceNamespace: "shop", resourceId: "t1" };
   const associations = [{ associationType: "key", schema: { schema: '"int"' } }, { schema: { schema: '"long"' } }];
-  expect((await ask("POST", "/associations?dryRun=true", { ...resource, associations }))[0]).toBe(200);
-  expect(await ask("GET", ofTopic)).toEqual([200, []]);
-  expect(await ask("POST", "/associations", { ...resource, associations })).toMatchObject([
+  expect((await send("POST", "/associations?dryRun=true", { ...resource, associations }))[0]).toBe(200);
+  expect(await send("GET", ofTopic)).toEqual([200, []]);
+  expect(await send("POST", "/associations", { ...resource, associations })).toMatchObject([
     200,
     { associations: [{ schema: { id: 1 } }, { schema: { id: 2 }, lifecycle: "STRONG", frozen: true }] },
   ]);
   const subject = ":.shop:sales-value";
-  expect(await ask("GET", ofTopic)).toMatchObject([200, [{ subject }]]);
-  expect(await ask("DELETE", `/subjects/${subject}`)).toMatchObject([409, { error_code: 40904 }]);
+  expect(await send("GET", ofTopic)).toMatchObject([200, [{ subject }]]);
+  expect(await send("DELETE", `/subjects/${subject}`)).toMatchObject([409, { error_code: 40904 }]);
   const other = { ...resource, resourceName: "copy", resourceId: "t2" };
   const requests = [subject, "a"].map((name) => ({ ...other, associations: [{ opType: "CREATE", subject: name }] }));
   const weak = { result: { associations: [{ subject: "a", lifecycle: "WEAK" }] } };
-  expect(await ask("POST", "/associations:batchMutate", { requests })).toMatchObject([
+  expect(await send("POST", "/associations:batchMutate", { requests })).toMatchObject([
     207,
     { results: [{ error: { error_code: 40905 } }, weak] },
   ]);
-  expect(await ask("POST", "/associations:batchGet", { requests: [other] })).toMatchObject([207, { results: [weak] }]);
-  expect(await ask("DELETE", "/associations/resources/t1")).toMatchObject([409, { error_code: 40908 }]);
-  expect((await ask("DELETE", "/associations/resources/t1?cascadeLifecycle=true"))[0]).toBe(204);
-  expect(await ask("GET", "/contexts/shop/subjects?deleted=true")).toEqual([200, []]);
+  expect(await send("POST", "/associations:batchGet", { requests: [other] })).toMatchObject([207, { results: [weak] }]);
+  expect(await send("DELETE", "/associations/resources/t1")).toMatchObject([409, { error_code: 40908 }]);
+  expect((await send("DELETE", "/associations/resources/t1?cascadeLifecycle=true"))[0]).toBe(204);
+  expect(await send("GET", "/contexts/shop/subjects?deleted=true")).toEqual([200, []]);
 });
 
 it("an encryption key is never replaced, not even while it is deleted", async () => {
   const keks = "/dek-registry/v1/keks";
   const dek = `${keks}/k/deks/a`;
-  await ask("POST", keks, { name: "k", kmsType: "local-kms", kmsKeyId: "id" });
-  expect(await ask("GET", dek)).toMatchObject([404, { error_code: 40470 }]);
-  await ask("POST", dek, { encryptedKeyMaterial: "one" });
-  await ask("POST", `${keks}/k/deks`, { subject: "a", version: 2, encryptedKeyMaterial: "two" });
-  expect(await ask("DELETE", `${keks}/k`)).toMatchObject([422, { error_code: 42272 }]);
-  await ask("DELETE", dek);
-  expect(await ask("POST", dek, { encryptedKeyMaterial: "other" })).toMatchObject([409, { error_code: 40971 }]);
-  await ask("POST", `${dek}/undelete`);
-  expect(await ask("GET", dek)).toMatchObject([200, { encryptedKeyMaterial: "one" }]);
-  expect(await ask("GET", `${dek}/versions/latest`)).toMatchObject([
+  await send("POST", keks, { name: "k", kmsType: "local-kms", kmsKeyId: "id" });
+  expect(await send("GET", dek)).toMatchObject([404, { error_code: 40470 }]);
+  await send("POST", dek, { encryptedKeyMaterial: "one" });
+  await send("POST", `${keks}/k/deks`, { subject: "a", version: 2, encryptedKeyMaterial: "two" });
+  expect(await send("DELETE", `${keks}/k`)).toMatchObject([422, { error_code: 42272 }]);
+  await send("DELETE", dek);
+  expect(await send("POST", dek, { encryptedKeyMaterial: "other" })).toMatchObject([409, { error_code: 40971 }]);
+  await send("POST", `${dek}/undelete`);
+  expect(await send("GET", dek)).toMatchObject([200, { encryptedKeyMaterial: "one" }]);
+  expect(await send("GET", `${dek}/versions/latest`)).toMatchObject([
     200,
     { version: 2, ts: expect.any(Number) as number },
   ]);
@@ -284,19 +284,19 @@ it("a late record of a former leader is not admitted, and cannot survive compact
   await Promise.all([producer.close(), consumer.close()]);
   expect(Buffer.from(repair!.key!).toString()).toBe(key);
   expect(JSON.parse(Buffer.from(repair!.value!).toString())).toMatchObject({ id: 1, schema: record(item) });
-  expect(await ask("GET", "/schemas/ids/1")).toMatchObject([200, { schema: record(item) }]);
+  expect(await send("GET", "/schemas/ids/1")).toMatchObject([200, { schema: record(item) }]);
 });
 
 it("a second node forwards changes, reads them at once, and leads when the first has stopped", async () => {
-  const before = await ask("GET", "/schemas");
+  const before = await send("GET", "/schemas");
   const first = registry;
   registry = await start();
-  expect(await ask("GET", "/schemas")).toEqual(before);
+  expect(await send("GET", "/schemas")).toEqual(before);
   const ids = new Set<number | undefined>();
   const add = async (size: number): Promise<void> => {
     const schema = JSON.stringify({ type: "fixed", name: "F", size });
-    const [, { id }] = await ask("POST", versions(`f${size}`), { schema });
-    expect(await ask("GET", `${versions(`f${size}`)}/latest`)).toMatchObject([200, { id, schema }]);
+    const [, { id }] = await send("POST", versions(`f${size}`), { schema });
+    expect(await send("GET", `${versions(`f${size}`)}/latest`)).toMatchObject([200, { id, schema }]);
     ids.add(id);
   };
   await Promise.all([1, 2, 3, 4].map(add));
@@ -304,7 +304,7 @@ it("a second node forwards changes, reads them at once, and leads when the first
   await Promise.all([first.close(), ...[5, 6, 7, 8].map(add)]);
   await add(9);
   expect(ids.size).toBe(9);
-  expect(await ask("GET", "/readyz")).toMatchObject([200, { role: "leader" }]);
+  expect(await send("GET", "/readyz")).toMatchObject([200, { role: "leader" }]);
 });
 
 it("a node with the URL of another replaces it", async () => {
@@ -312,10 +312,10 @@ it("a node with the URL of another replaces it", async () => {
   registry = await start(first.url);
   await expect(first.failed).rejects.toThrow(/another node advertises/);
   await first.close();
-  expect((await ask("PUT", "/config/z", { compatibility: "FULL" }))[0]).toBe(200);
+  expect((await send("PUT", "/config/z", { compatibility: "FULL" }))[0]).toBe(200);
 });
 
-it("a topic whose old records would be deleted is refused", async () => {
+it("a topic whose old records would be deleted is rejected", async () => {
   const admin = createAdmin({ bootstrap: cluster.bootstrap });
   const setPolicy = (value: string) =>
     admin.alterConfigs({ type: "topic", name: "_schemas" }, { "cleanup.policy": value });

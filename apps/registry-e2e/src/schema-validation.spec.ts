@@ -64,7 +64,7 @@ async function read(topic: string, count: number): Promise<IncomingRecord[]> {
 const refusal = (words: string) => ({ code: KafkaError.INVALID_RECORD, message: expect.stringContaining(words) });
 
 it.each(Object.keys(schemas))(
-  "%s: a schema serves as soon as it is registered, and other records are refused",
+  "%s: a schema is valid as soon as it is registered, and other records are rejected",
   async (name) => {
     const topic = await create(name, validated);
     for (const framing of ["prefix", "header"] as const) {

@@ -6,7 +6,7 @@ import { createAuthority, issueCertificate } from "@moldau/tls";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { callerOf, eventually } from "@moldau/e2e-support";
 
-// Two REST proxies with HTTPS, before a cluster with TLS, logins and ACLs.
+// Two REST proxies with HTTPS, for a cluster with TLS, authentication and ACLs.
 
 let cluster: TestCluster;
 let admin: Admin;
@@ -72,7 +72,7 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-it("lets callers act with their own rights, not with the proxy's", async () => {
+it("lets callers act with their own permissions instead of the proxy's", async () => {
   const stranger = callerOf(proxies[0]!.url, { ca });
   const statuses = await Promise.all(["topics", "metrics", "livez", "readyz"].map((path) => stranger(`GET /${path}`)));
   expect(statuses.map(({ status }) => status)).toEqual([401, 401, 200, 200]);

@@ -15,7 +15,7 @@ let cluster: TestCluster;
 let admin: Admin;
 const proxies: RunningRestProxy[] = [];
 let balancer: Awaited<ReturnType<typeof roundRobin>>;
-let ask: Ask;
+let send: Ask;
 let unused: Set<string>;
 let v3: string;
 
@@ -38,7 +38,7 @@ beforeAll(async () => {
   cluster = await startCluster({ brokers: 2, registry: true, rest: true, direct: true, config });
   admin = createAdmin({ bootstrap: cluster.bootstrap });
   balancer = await roundRobin([await startProxy(), await startProxy()]);
-  ({ ask, unused } = await describedApi(callerOf(balancer.url)));
+  ({ send, unused } = await describedApi(callerOf(balancer.url)));
   v3 = `/v3/clusters/${(await admin.describeCluster()).clusterId}`;
 });
 afterAll(async () => {
@@ -47,14 +47,14 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-async function ok<T = Row>(...asked: Parameters<Ask>): Promise<T> {
-  const { status, text, body } = await ask<T>(...asked);
-  if (status >= 300) throw new Error(`${asked[0]}: ${text}`);
+async function ok<T = Row>(...sent: Parameters<Ask>): Promise<T> {
+  const { status, text, body } = await send<T>(...sent);
+  if (status >= 300) throw new Error(`${sent[0]}: ${text}`);
   return body;
 }
 
-async function refusal(...asked: Parameters<Ask>): Promise<string> {
-  const { status, body } = await ask<{ error_code: number; message: string }>(...asked);
+async function refusal(...sent: Parameters<Ask>): Promise<string> {
+  const { status, body } = await send<{ error_code: number; message: string }>(...sent);
   expect(String(body.error_code).slice(0, 3)).toBe(String(status));
   return `${body.error_code} ${body.message}`;
 }
@@ -96,12 +96,12 @@ describe("version 2", () => {
     const body = `{${schemas}"records":[{"key":${json},"value":${json}},{"value":null}]}`;
     const written = await ok(`POST /topics/${format}/partitions/0`, body, as(format));
     expect(written.offsets).toEqual([0, 1].map((offset) => ({ partition: 0, offset, error_code: null, error: null })));
-    const { text } = await ask(`GET ${await reader(format, { format })}/records?timeout=20000`);
+    const { text } = await send(`GET ${await reader(format, { format })}/records?timeout=20000`);
     expect(text).toContain(`"key":${json},"value":${json},"partition":0,"offset":0`);
     expect(text).toContain(`"key":null,"value":null,"partition":0,"offset":1`);
   });
 
-  it("writes nothing of a request with a mistake, and never answers a failed record with 200", async () => {
+  it("writes nothing of an invalid request, and never returns 200 for a failed record", async () => {
     await create("strict", { configs: [{ name: "max.message.bytes", value: 1000 }] });
     const send = (format: string, body: object) => refusal("POST /topics/strict", body, as(format));
     const records = [{ value: "AA==" }, { value: 1 }];
@@ -116,7 +116,7 @@ describe("version 2", () => {
     expect(await send("json", { records: [{ value: "x".repeat(2000) }] })).toMatch(/^413 1 of 1 records failed/);
     expect(await refusal("POST /topics/absent", { records }, as("json"))).toMatch(/^40401/);
     expect(await ok("GET /topics/strict/partitions/0/offsets")).toEqual({ beginning_offset: 0, end_offset: 0 });
-    expect(await ask("POST /topics/strict", { records: [{ partition: 0 }, { partition: 7 }] })).toMatchObject({
+    expect(await send("POST /topics/strict", { records: [{ partition: 0 }, { partition: 7 }] })).toMatchObject({
       status: 404,
       body: { error_code: 40402, offsets: [{ offset: 0 }, { offset: null, error_code: 50002 }] },
     });
@@ -234,7 +234,7 @@ describe("consumer instances", () => {
 describe("version 3", () => {
   const record = (data: unknown, more = {}) => ({ value: { type: "JSON", data }, ...more });
 
-  it("answers each record of an open stream before the next one is sent", async () => {
+  it("responds to each record of an open stream before the next one is sent", async () => {
     await create("stream");
     const sent = request(`${balancer.url}${v3}/topics/stream/records`, { method: "POST", agent: false });
     sent.write(JSON.stringify(record(1)));
@@ -256,10 +256,10 @@ describe("version 3", () => {
     const text = [record("ä"), record(2, { partition_id: 9 }), record(3)]
       .map((each) => JSON.stringify(each))
       .join("\r\n");
-    const { status, lines } = await ask(`POST ${v3}/topics/whole/records`, Buffer.from(`\ufeff${text}`, "utf16le"));
+    const { status, lines } = await send(`POST ${v3}/topics/whole/records`, Buffer.from(`\ufeff${text}`, "utf16le"));
     expect([status, ...lines.map((line) => line.error_code)]).toEqual([404, 200, 40403, 200]);
     const entries = [record(1, { id: "a" }), record(2, { id: "b", timestamp: "today" })];
-    expect(await ask(`POST ${v3}/topics/whole/records:batch`, { entries })).toMatchObject({
+    expect(await send(`POST ${v3}/topics/whole/records:batch`, { entries })).toMatchObject({
       status: 207,
       body: { successes: [{ id: "a", offset: 2 }], failures: [{ id: "b", error_code: 400 }] },
     });
@@ -308,7 +308,7 @@ describe("version 3", () => {
     const listed = (await rows("topics?includeAuthorizedOperations=true")).find((row) => row.topic_name === "wide");
     expect(listed?.authorized_operations).toContain("ALTER_CONFIGS");
     await ok(`DELETE ${topic}`);
-    await eventually(async () => expect((await ask(`GET ${topic}`)).status).toBe(404));
+    await eventually(async () => expect((await send(`GET ${topic}`)).status).toBe(404));
     expect(await refusal("GET /v3/clusters/other/topics")).toMatch(/^404 Cluster other/);
   });
 
@@ -339,13 +339,13 @@ describe("version 3", () => {
         const entries = ["left", "right"].map((topic) => ok(`GET ${v3}/topics/${topic}/configs/retention.ms`));
         expect((await Promise.all(entries)).map(({ value }) => value)).toEqual(expected);
       });
-    expect(await ask(line, { data: [set("left", "1000"), set("right", "2000")] })).toMatchObject({ status: 204 });
+    expect(await send(line, { data: [set("left", "1000"), set("right", "2000")] })).toMatchObject({ status: 204 });
     await have("1000", "2000");
 
     await ok(line, { data: [set("left", "3")], validate_only: true });
     expect(await refusal(line, { data: [set("left", "4"), set("right")] })).toMatch(/^400 retention.ms needs a value/);
     expect(await refusal(line, { data: [set("left", "5"), set("left", "6")] })).toMatch(/^400 a topic is named twice/);
-    expect(await ask(line, { data: [set("left", "long"), set("absent", "7"), set("right", "8000")] })).toMatchObject({
+    expect(await send(line, { data: [set("left", "long"), set("absent", "7"), set("right", "8000")] })).toMatchObject({
       status: 207,
       body: {
         failures: [
@@ -407,6 +407,6 @@ async function followLinks(start: string, wanted: RegExp): Promise<void> {
   }
 }
 
-it("has given a described answer for every operation of its OpenAPI description", () => {
+it("has returned a described response for every operation of its OpenAPI description", () => {
   expect([...unused]).toEqual([]);
 });

@@ -43,6 +43,8 @@ for (const [path, room] of rooms) {
       version: "0.1.0",
       private: true,
       license: "Apache-2.0",
+      // Lets a bundle leave out the files of the package that it does not use.
+      ...(room.sideEffects === false ? { sideEffects: false } : {}),
       ...(old.bin ? { bin: old.bin } : {}),
       ...(path.startsWith("libs/") && !room.browser
         ? {

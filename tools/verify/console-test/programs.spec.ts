@@ -12,7 +12,7 @@ async function freeAddresses(count: number): Promise<string[]> {
 }
 
 async function read<Name extends keyof Reads>(app: string, name: Name, query = "") {
-  return (await (await fetch(`${consoles[app]}api/${name}?${query}`)).json()) as Reads[Name]["answer"] &
+  return (await (await fetch(`${consoles[app]}api/${name}?${query}`)).json()) as Reads[Name]["response"] &
     Partial<Failure>;
 }
 

@@ -6,9 +6,9 @@ interface Described {
   responses: Record<string, { content?: Record<string, { schema: object }> }>;
 }
 
-/** Wraps `ask` so that each success is checked against the OpenAPI description that the service serves. */
-export async function describedApi(ask: Ask): Promise<{ ask: Ask; unused: Set<string> }> {
-  const { paths } = (await ask<{ paths: Record<string, Record<string, Described>> }>("GET /openapi.json")).body;
+/** Wraps `send` so that each successful response is checked against the service's OpenAPI description. */
+export async function describedApi(send: Ask): Promise<{ send: Ask; unused: Set<string> }> {
+  const { paths } = (await send<{ paths: Record<string, Record<string, Described>> }>("GET /openapi.json")).body;
   const operations = Object.entries(paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, described]) => ({
       pattern: new RegExp(`^${method} ${path.replace(/\{\w+\}/g, "(?!-/)[^/?]+")}(\\?|$)`, "i"),
@@ -20,15 +20,15 @@ export async function describedApi(ask: Ask): Promise<{ ask: Ask; unused: Set<st
   const ajv = new Ajv({ allowUnionTypes: true });
   return {
     unused,
-    async ask<T>(...asked: Parameters<Ask>) {
-      const answer = await ask<T>(...asked);
-      if (answer.status >= 300) return answer;
-      const { operationId, responses } = operations.find(({ pattern }) => pattern.test(asked[0]))!;
-      const { content } = responses[answer.status]!;
-      const isValid = content ? ajv.validate(content[answer.type!]!.schema, answer.body) : answer.text === "";
-      if (!isValid) throw new Error(`${asked[0]}: ${ajv.errorsText()}: ${answer.text}`);
+    async send<T>(...sent: Parameters<Ask>) {
+      const response = await send<T>(...sent);
+      if (response.status >= 300) return response;
+      const { operationId, responses } = operations.find(({ pattern }) => pattern.test(sent[0]))!;
+      const { content } = responses[response.status]!;
+      const isValid = content ? ajv.validate(content[response.type!]!.schema, response.body) : response.text === "";
+      if (!isValid) throw new Error(`${sent[0]}: ${ajv.errorsText()}: ${response.text}`);
       unused.delete(operationId);
-      return answer;
+      return response;
     },
   };
 }

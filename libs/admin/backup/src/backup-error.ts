@@ -9,7 +9,7 @@ export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
   return error instanceof KafkaClientError && codes.includes(error.code);
 }
 
-/** Undefined if the cluster answers with one of these codes. */
+/** Resolves with undefined if the cluster responds with one of these error codes. */
 export function unless<T>(call: Promise<T>, ...codes: readonly number[]): Promise<T | undefined> {
   return call.catch((error: unknown) => {
     if (hasCode(error, ...codes)) return undefined;

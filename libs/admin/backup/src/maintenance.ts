@@ -1,4 +1,4 @@
-// What is done with backups without a cluster.
+// Operations on backups that need no cluster.
 import { assert } from "@moldau/base";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { readCheckpoint, readSnapshot, snapshotNumbers, snapshotPath } from "./format/documents";
@@ -42,7 +42,10 @@ export async function verifySnapshot(
   return { ...summaryOf(snapshot), damaged: damaged.sort((a, b) => a.path.localeCompare(b.path)) };
 }
 
-/** Deletes all but the newest `keep` snapshots, and the files that those do not need. Returns how much. A backup may run meanwhile. */
+/**
+ * Deletes all but the newest `keep` snapshots, and the files that no remaining snapshot needs. Returns how much was
+ * deleted. A backup may run concurrently.
+ */
 export async function pruneSnapshots(
   store: ObjectStore,
   options: Watcher & { keep: number; dryRun?: boolean },

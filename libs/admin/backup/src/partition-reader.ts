@@ -11,10 +11,10 @@ import { BackupError } from "./backup-error";
 /** Only records that exist are read, so there is nothing to wait for. */
 const WAIT_MS = 10;
 const FETCH_BYTES_MAX = 4 * 1024 * 1024;
-/** Few, because each may keep a decompressed batch of its own in memory. */
+/** The limit is low because each read may keep a decompressed batch in memory. */
 const POLL_RECORDS_MAX = 32;
 
-/** The key of a partition in the answers of `listOffsets`. */
+/** The key of a partition in the result of `listOffsets`. */
 export function nameOf({ topic, partition }: TopicPartitionName): string {
   return `${topic}-${partition}`;
 }
@@ -29,7 +29,9 @@ export class PartitionReader {
 
   constructor(private readonly client: ClientOptions) {}
 
-  /** The records from `from` up to, and without, `to`. Rejects with OFFSET_OUT_OF_RANGE if they are deleted meanwhile. */
+  /**
+   * The records from `from` up to, and without, `to`. Rejects with OFFSET_OUT_OF_RANGE if they are deleted meanwhile.
+   */
   async *read(
     at: TopicPartitionName,
     { from, to }: { from: number; to: number },

@@ -1,10 +1,12 @@
 import { BackupError } from "./backup-error";
 
-/** What a backup has besides topics. `configs` are those of all brokers, of groups and of client metrics. */
+/**
+ * The parts of a backup besides topics. `configs` covers cluster-wide broker, group and client metrics configurations.
+ */
 export type Part = "groups" | "configs" | "quotas" | "acls";
 
 export interface Selection {
-  /** Names, in which `*` stands for any text. Absent: all topics. */
+  /** Topic names, in which `*` matches any text. Default: all topics. */
   topics?: readonly string[];
   exclude?: readonly string[];
   without?: readonly Part[];

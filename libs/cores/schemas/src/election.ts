@@ -1,9 +1,10 @@
 // The group protocol "sr", by which the nodes of a registry agree on the one that writes. Karapace speaks it, too.
 // Source: SchemaRegistryCoordinator.java, SchemaRegistryProtocol.java.
 import { formatAddress } from "@moldau/base";
-import { flag, integer, object, oneOf, text } from "./model/shapes";
+import { type StaticDecode } from "@moldau/validation";
+import { flag, integer, object, oneOf, text, read } from "./model/json";
 
-const identityFields = object(
+const identityJson = object(
   {
     host: text,
     port: integer,
@@ -14,18 +15,21 @@ const identityFields = object(
   },
   ["host", "port"],
 );
-export type NodeIdentity = ReturnType<typeof identityFields>;
-const assignmentFields = object({ error: integer, master_identity: identityFields });
+export type NodeIdentity = StaticDecode<typeof identityJson>;
+const assignmentJson = object({ error: integer, master_identity: identityJson });
 const DUPLICATE_URLS = 1;
 
 export const urlOfNode = ({ scheme = "http", host, port }: NodeIdentity): string =>
   `${scheme}://${formatAddress(host, port)}`;
 
-/** The assignment for all members. The leader stays if it says that it is one; otherwise the eligible node with the lowest URL leads. */
+/**
+ * The assignment for all members. A member that reports being the leader stays the leader; otherwise the eligible node
+ * with the lowest URL is elected.
+ */
 export function elect(members: readonly { memberId: string; metadata: string }[]): string {
   const nodes = members.flatMap(({ memberId, metadata }) => {
     try {
-      const identity = identityFields(JSON.parse(metadata), "");
+      const identity = read(identityJson, JSON.parse(metadata));
       return [{ memberId, identity, url: urlOfNode(identity) }];
     } catch {
       return [];
@@ -38,10 +42,11 @@ export function elect(members: readonly { memberId: string; metadata: string }[]
   return JSON.stringify({ error, master: chosen?.memberId, master_identity: chosen?.identity, version: 1 });
 }
 
-/** The leader's URL. @throws Error that says why there is none */
+/** The leader's URL. @throws Error that explains why there is no leader */
 export function leaderIn(assignment: string): string {
-  const { error = 0, master_identity: leader } = assignmentFields(JSON.parse(assignment), "assignment");
-  if (error !== 0) throw new Error("two nodes advertise the same URL; give each its own (--advertise, host.name)");
+  const { error = 0, master_identity: leader } = read(assignmentJson, JSON.parse(assignment), "assignment");
+  if (error !== 0)
+    throw new Error("two nodes advertise the same URL; give each node its own URL (--advertise, host.name)");
   // Karapace names a node even if none is eligible.
   if (!leader?.master_eligibility) throw new Error("no node is eligible (leader.eligibility)");
   return urlOfNode(leader);

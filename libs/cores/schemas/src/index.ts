@@ -6,7 +6,7 @@ export * from "./decisions/register";
 export * from "./decisions/settings";
 export * from "./election";
 export * from "./keys/change-keys";
-export { type DekFilter, readAlgorithm, readDek, readKek, RegisteredKeys } from "./keys/registered-keys";
+export { type DekFilter, algorithmJson, readDek, readKek, RegisteredKeys } from "./keys/registered-keys";
 export {
   type CompatibilityPolicy,
   formatted,
@@ -24,22 +24,23 @@ export {
   type Association,
   type AssociationFilter,
   type AssociationRequest,
-  type AssociationWish,
-  readAssociationFilter,
-  readAssociationRequest,
+  type AssociationEntry,
+  associationFilterJson,
+  associationRequestJson,
 } from "./model/association";
 export { rulesIn } from "./model/data-contracts";
 export {
   LATEST,
-  readSchemaRequest,
-  readTagRequest,
+  schemaRequestJson,
+  tagRequestJson,
   type Reference,
   type RegisteredSchema,
   type SchemaContent,
   type SchemaRequest,
 } from "./model/schema";
 export * from "./model/settings";
-export * as shapes from "./model/shapes";
+export * as json from "./model/json";
+export { read } from "./model/json";
 export * from "./model/subjects";
 export * from "./registry-error";
 export { RegisteredSchemas } from "./state/registered-schemas";

@@ -1,4 +1,4 @@
-/** A request that is refused. Clients act by the code; its first three digits are the HTTP status. Source: Errors.java. */
+/** A rejected request. Clients act on the code, whose first three digits are the HTTP status. Source: Errors.java. */
 export class RegistryError extends Error {
   override name = "RegistryError";
 

@@ -12,8 +12,8 @@ import {
   elect,
   leaderIn,
   lookUp,
-  readSchemaRequest,
-  readTagRequest,
+  schemaRequestJson,
+  tagRequestJson,
   register,
   RegisteredSchemas,
   RegistryError,
@@ -21,6 +21,7 @@ import {
   setMode,
   type TopicRecord,
   updateConfig,
+  read,
 } from "./index";
 
 let schemas: RegisteredSchemas;
@@ -39,14 +40,15 @@ function commit<Result>({ result, writes }: Decision<Result>): Result {
   return result;
 }
 
-const request = (subject: string, body: object) => ({ subject, ...readSchemaRequest(body, "") });
+const request = (subject: string, body: object) => ({ subject, ...read(schemaRequestJson, body) });
 const add = (subject: string, body: object) => commit(register(schemas, request(subject, body)));
 const configure = (scope: string, update: Record<string, unknown>) => commit(updateConfig(schemas, scope, update));
 const avro = (name: string, ...fields: object[]) => ({ schema: JSON.stringify({ type: "record", name, fields }) });
 const properties = (values: object) => ({ metadata: { properties: values } });
 const count = { name: "count", type: "int" };
 
-// Each line has key, value and GUID, as the serializer of Confluent's registry 8.3.1 wrote them again after reading the record.
+// Each line has key, value and GUID, as the serializer of Confluent's registry 8.3.1 wrote them again after reading the
+// record.
 it("writes the bytes, and computes the GUIDs, of Confluent's registry", () => {
   const metadata = { sensitive: ["z", "a"], properties: { z: "é😀\u001f\\u00ff", a: "" }, tags: { "B.a": ["Y", "X"] } };
   const rule = {
@@ -84,7 +86,7 @@ it("writes the bytes, and computes the GUIDs, of Confluent's registry", () => {
   commit(setMode(schemas, ":.eu:", "IMPORT", false));
   commit(deleteContext(schemas, ".eu"));
   const resource = { resourceName: "t", resourceNamespace: "n", resourceId: "i", associations: [] };
-  commit(associate(schemas, { resource, wish: { subject: "a" }, scope: "", isCreate: true, guid: "g" }));
+  commit(associate(schemas, { resource, entry: { subject: "a" }, scope: "", isCreate: true, guid: "g" }));
   commit(setMode(schemas, "", "READONLY", false));
   const lines = topic.map((record) => {
     const change = changeOf(record)!;
@@ -154,7 +156,7 @@ it("tags and rules are edited into a new version, once", () => {
   const rules = (...names: string[]) => ({ domainRules: names.map((name) => ({ name, type: "CEL" })) });
   const first = add("s", { ...avro("A", count), ruleSet: rules("a", "b") });
   const tagsToAdd = [{ schemaEntity: { entityPath: "A.count", entityType: "sr_field" }, tags: ["PII"] }];
-  const edit = readTagRequest({ newVersion: 2, tagsToAdd, rulesToMerge: rules("c"), rulesToRemove: ["a"] }, "");
+  const edit = read(tagRequestJson, { newVersion: 2, tagsToAdd, rulesToMerge: rules("c"), rulesToRemove: ["a"] });
   expect(commit(retag(schemas, first, edit))).toMatchObject({
     ruleSet: rules("b", "c"),
     ...properties({ "confluent:version": "2" }),

@@ -1,11 +1,13 @@
 // The types that TypeBox lacks, or expresses with `anyOf`. Plain `type` and `enum` keywords give better error messages
 // and better OpenAPI descriptions.
 import {
+  type ObjectOptions,
   type Static,
   type StaticDecode,
   type TNull,
   type TOptional,
   type TSchema,
+  type TUndefined,
   type TUnion,
   type TUnsafe,
   Type,
@@ -17,6 +19,8 @@ export interface Problem {
   readonly message: string;
   /** The service's error code, if the problem has its own. */
   readonly code?: number | undefined;
+  /** The message is a complete sentence, which needs no path. */
+  readonly isSentence?: boolean;
   /** The property of the value that has the problem. */
   readonly property?: string;
 }
@@ -40,8 +44,13 @@ export function nullable<T extends TSchema>(schema: T): TUnion<[T, TNull]> {
 }
 
 /** A property that may be absent or null. */
-export function nullish<T extends TSchema>(schema: T): TOptional<TUnion<[T, TNull]>> {
-  return Type.Optional(nullable(schema));
+export function nullish<T extends TSchema>(schema: T): TOptional<TUnion<[T, TNull, TUndefined]>> {
+  return Type.Optional(nullable(schema)) as never;
+}
+
+/** An object with arbitrary keys. `Type.Record(Type.String(), …)` does not check keys that contain a line break. */
+export function stringMap<T extends TSchema>(value: T, options?: ObjectOptions) {
+  return Type.Record(Type.String({ pattern: "^[\\s\\S]*$" }), value, options);
 }
 
 /** An object without additional properties. */

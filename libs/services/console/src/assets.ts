@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Reply, type Route } from "@moldau/services-kit";
 
-/** The build puts these into the folder `console` beside this room's bundle. No other file is served. */
+/** The build puts these files into the folder `console` beside this package's bundle. No other file is served. */
 const types = {
   "index.html": "text/html; charset=utf-8",
   "main.js": "text/javascript; charset=utf-8",

@@ -20,8 +20,7 @@ export function httpErrorOf(error: unknown): HttpError | undefined {
   if (error instanceof SchemaRegistryError)
     return new HttpError([403, 404].includes(error.status) ? error.status : 502, error.message);
   if (!(error instanceof KafkaClientError)) return undefined;
-  if (hasCode(error, ...denials))
-    return new HttpError(403, `your user lacks a right for this. The cluster says: ${error.message}`);
+  if (hasCode(error, ...denials)) return new HttpError(403, `you are not authorized to do this: ${error.message}`);
   if (hasCode(error, KafkaError.SECURITY_DISABLED))
     return new HttpError(
       404,

@@ -1,11 +1,10 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createHandler, HttpError, readJson, type Route } from "@moldau/services-kit";
 import { guard } from "./access/guard";
-import { Visitors } from "./access/visitors";
+import { UserContexts } from "./access/user-contexts";
 import { assetRoutes } from "./assets";
 import { httpErrorOf } from "./errors";
-import { Given } from "./given";
-import { Inside, type Options } from "./inside";
+import { ClusterReports, type Options } from "./cluster-reports";
 import { clusterReads } from "./pages/cluster";
 import { groupReads, groupWrites } from "./pages/groups";
 import type { Readers, Writers } from "./pages/page";
@@ -29,40 +28,40 @@ const writes: Writers = { ...groupWrites, ...settingWrites };
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
 const LOGIN_BYTES_MAX = 16 * 1024;
 
-/** The console as a request handler. It is a client of the cluster with each visitor's own login, so the cluster checks the rights. */
+/**
+ * The console as a request handler. It connects to the cluster with each user's own credentials, so the cluster
+ * enforces the ACLs.
+ */
 export function openConsole(options: Options): {
   handle(request: IncomingMessage, response: ServerResponse): void;
   close(): Promise<void>;
 } {
   const { settings, log } = options;
-  const inside = new Inside(options.cluster);
-  const visitors = new Visitors(settings, inside);
+  const clusterReports = new ClusterReports(options.cluster);
+  const contexts = new UserContexts(settings, clusterReports);
   const searches = new Searches();
-  const bodyOf = async (request: IncomingMessage, bytesMax = BODY_BYTES_MAX) =>
-    new Given(await readJson(request, bytesMax));
+  const bodyOf = (request: IncomingMessage, bytesMax = BODY_BYTES_MAX) => readJson(request, bytesMax);
   const routes = [
     ...assetRoutes(),
-    api("GET", "session", ({ request }) => visitors.sessionOf(request)),
-    api("POST", "login", async ({ request }) => visitors.logIn(request, await bodyOf(request, LOGIN_BYTES_MAX))),
-    api("POST", "logout", ({ request }) => visitors.logOut(request)),
+    api("GET", "session", ({ request }) => contexts.sessionOf(request)),
+    api("POST", "login", async ({ request }) => contexts.logIn(request, await bodyOf(request, LOGIN_BYTES_MAX))),
+    api("POST", "logout", ({ request }) => contexts.logOut(request)),
     api("POST", "search", async ({ request, response }) =>
-      searches.stream(await visitors.of(request), await bodyOf(request), response),
+      searches.stream(await contexts.of(request), await bodyOf(request), response),
     ),
     ...Object.entries(reads).map(([name, read]) =>
-      api("GET", name, async ({ request, query }) =>
-        read(new Given(Object.fromEntries(query)), await visitors.of(request)),
-      ),
+      api("GET", name, async ({ request, query }) => read(query, await contexts.of(request))),
     ),
     ...Object.entries(writes).map(([name, write]) =>
       api("POST", name, async ({ request }) => {
-        const visitor = await visitors.of(request);
+        const ctx = await contexts.of(request);
         if (!settings.allowsWrites)
           throw new HttpError(403, "this console is read-only; moldau.console.writes=true allows changes");
-        await write(await bodyOf(request), visitor);
-        visitor.recent.clear();
+        await write(await bodyOf(request), ctx);
+        ctx.cache.clear();
         // The cluster's audit log has the details, but the console's address instead of the browser's.
         log.info(
-          { change: name, principal: visitor.principal, from: request.socket.remoteAddress },
+          { change: name, principal: ctx.principal, from: request.socket.remoteAddress },
           "changed in the console",
         );
       }),
@@ -74,11 +73,11 @@ export function openConsole(options: Options): {
       before: (request, response) => guard(request, response, settings),
       errorOf(error) {
         const known = httpErrorOf(error);
-        if (known === undefined) log.error({ err: error }, "the console could not answer");
+        if (known === undefined) log.error({ err: error }, "a console request failed");
         return known;
       },
     }),
-    close: () => visitors.close(),
+    close: () => contexts.close(),
   };
 }
 

@@ -13,7 +13,10 @@ export class Attempts {
     return window !== undefined && window.count >= this.limit ? Math.max(0, window.endMs - nowMs) : 0;
   }
 
-  /** Counts an attempt before its outcome is known, so that parallel ones count too. Returns the function that takes it back. */
+  /**
+   * Counts an attempt before its outcome is known, so that parallel ones count too. Returns the function that takes it
+   * back.
+   */
   count(key: string, nowMs: number): () => void {
     if ((this.windows.get(key)?.endMs ?? 0) <= nowMs) {
       this.windows.delete(key);

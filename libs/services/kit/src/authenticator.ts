@@ -9,7 +9,7 @@ import { HttpError } from "./http-error";
 export interface Caller {
   /** `User:alice`, as ACLs name it. */
   readonly principal: string;
-  /** For clients that act with the caller's rights. */
+  /** Options for clients that act with the caller's permissions. */
   readonly client: ClientOptions;
   /** Equal for equal credentials, and no secret: a key for pools of clients. */
   readonly key: string;
@@ -21,17 +21,20 @@ export interface Caller {
 }
 
 export interface AuthenticatorOptions {
-  /** How to reach the cluster. A caller's login takes the place of its `sasl`. */
+  /** How to reach the cluster. A caller's credentials replace its `sasl`. */
   readonly client: ClientOptions;
-  /** Whether callers log in; by default, if `client` does. Otherwise all are `User:ANONYMOUS` and use `client` as it is. */
+  /**
+   * Whether callers must authenticate. Default: true if `client` authenticates. Otherwise every caller is
+   * `User:ANONYMOUS` and uses `client` unchanged.
+   */
   readonly required?: boolean | undefined;
   /** The cluster's `sasl.oauthbearer.sub.claim.name`; `sub`. */
   readonly subjectClaim?: string | undefined;
-  /** How long an accepted login is believed without asking the cluster again; 60 s. */
+  /** How long accepted credentials are cached. Default: 60 s. */
   readonly validMs?: number | undefined;
 }
 
-/** Both calls reject with 40101, with 42901 after too many failures, or with 503 if the cluster cannot be asked. */
+/** Both methods reject with 40101, with 42901 after too many failures, or with 503 if the cluster is unreachable. */
 export interface Authenticator {
   readonly required: boolean;
   authenticate(request: IncomingMessage): Promise<Caller>;
@@ -46,7 +49,7 @@ const PENDING_MAX = 128;
 const USER_FAILURES_MAX = 10;
 const ADDRESS_FAILURES_MAX = 100;
 
-/** Checks callers by logging in at the cluster with their credentials, so that a service keeps no accounts of its own. */
+/** Verifies callers by authenticating to the cluster with their credentials, so that a service needs no accounts. */
 export function createAuthenticator(options: AuthenticatorOptions): Authenticator {
   const { client, required = client.sasl !== undefined, subjectClaim = "sub", validMs = 60_000 } = options;
   const anonymous: Caller = { principal: ANONYMOUS, client, key: "", confirm: () => Promise.resolve() };
@@ -63,14 +66,14 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
     const waitMs = Math.max(byUser.waitMs(who, nowMs), byAddress.waitMs(from, nowMs));
     if (waitMs === 0 && pending.size < PENDING_MAX) return [byUser.count(who, nowMs), byAddress.count(from, nowMs)];
     const seconds = Math.ceil(waitMs / 1000) || 1;
-    throw new HttpError(42901, `too many attempts to log in; try again in ${seconds} s`, {
+    throw new HttpError(42901, `too many authentication attempts; try again in ${seconds} s`, {
       "retry-after": `${seconds}`,
     });
   }
 
   /** Without `from` it repeats an earlier authentication, which does not count as an attempt. */
   async function verify(key: string, claim: Claim, from: string | undefined): Promise<Caller> {
-    // Behind a load balancer all callers share an address: failures of others do not lock out those who were accepted before.
+    // Behind a load balancer all callers share an address, so failures must not lock out previously accepted callers.
     const counted = from === undefined || accepted.has(key) ? [] : countAttempt(claim, from);
     const takeBack = (): void => counted.forEach((each) => each());
     const likely = (accepted.get(key)?.caller.client ?? client).sasl?.mechanism;
@@ -79,7 +82,7 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
       throw error;
     });
     accepted.delete(key);
-    if (sasl === undefined) throw unauthorized("the cluster refused this login; check name and password, or the token");
+    if (sasl === undefined) throw unauthorized("authentication failed; check the username and password, or the token");
     takeBack();
     const confirm = async (): Promise<void> => void (recent(key) ?? (await verifyOnce(key, claim, undefined)));
     const caller = { principal: `User:${claim.user}`, client: { ...client, sasl }, key, confirm };
@@ -106,7 +109,9 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
     if (known !== undefined) return known;
     const claim = claimOf(authorization, subjectClaim);
     if (claim === undefined) {
-      throw unauthorized("log in as a user of the cluster: with name and password (Basic), or with a JWT (Bearer)");
+      throw unauthorized(
+        "authenticate as a user of the cluster, with a username and password (Basic) or with a JWT (Bearer)",
+      );
     }
     return verifyOnce(key, claim, from);
   };
@@ -142,11 +147,11 @@ async function isAccepted(client: ClientOptions): Promise<boolean> {
     const { error, tls } = (await examineConnections({ ...client, bootstrap: [address] }))[0]!;
     if (error === null) return true;
     if (error.code === KafkaError.UNSUPPORTED_SASL_MECHANISM) return false;
-    // A refused certificate has the same code, and is not the caller's fault.
+    // A rejected certificate has the same error code, and is not the caller's fault.
     if (error.code === KafkaError.SASL_AUTHENTICATION_FAILED && (!client.tls || tls !== undefined)) return false;
     problem = error.message;
   }
-  throw new HttpError(503, `the cluster cannot check the login: ${problem}`);
+  throw new HttpError(503, `the cluster cannot verify the credentials: ${problem}`);
 }
 
 function unauthorized(message: string): HttpError {

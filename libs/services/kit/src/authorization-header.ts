@@ -1,6 +1,8 @@
 import type { SaslOptions } from "@moldau/client";
 
-/** What an `Authorization` header claims. It is true only when the cluster has accepted one of the logins. */
+/**
+ * The identity that an `Authorization` header claims. It is verified when the cluster accepts one of the candidates.
+ */
 export interface Claim {
   readonly user: string;
   readonly candidates: readonly SaslOptions[];

@@ -3,8 +3,8 @@ import { finished } from "node:stream";
 import { HttpError } from "./http-error";
 
 /**
- * The whole body. Rejects with 413 as soon as it is known to be too large, or with what `onBytes` throws for a piece; the connection stays
- * open for that answer.
+ * Reads the whole body. Rejects with 413 as soon as the body is known to be too large, or with the error that `onBytes`
+ * throws. The connection stays open for the error response.
  */
 export function readBody(
   request: IncomingMessage,
@@ -37,7 +37,7 @@ export function readBody(
   });
 }
 
-/** Of a text that begins with these bytes. Files from Windows may be UTF-16, with a byte order mark. */
+/** The encoding of a text that begins with these bytes. Files from Windows may be UTF-16 with a byte order mark. */
 export function encodingOf([first]: Uint8Array): string {
   return first === 0xff ? "utf-16le" : first === 0xfe ? "utf-16be" : "utf-8";
 }

@@ -7,9 +7,9 @@ export function isLoopback(host: string): boolean {
 }
 
 /**
- * Throws 403 for requests that a web page of another site makes in its visitor's browser: directly, or by pointing its own name at this
- * machine. `names` are further host names of the service, such as that of a reverse proxy. With `checksAllHosts`
- * it has no others (moldau.host.check=all).
+ * Throws 403 for requests that a page of another site sends through a browser, either directly or by DNS rebinding.
+ * `names` are additional host names of the service, such as the name of a reverse proxy. With `checksAllHosts`, no
+ * other name is accepted (moldau.host.check=all).
  */
 export function rejectCrossSiteRequests(
   { headers, socket }: IncomingMessage,
@@ -18,13 +18,16 @@ export function rejectCrossSiteRequests(
 ): void {
   const { host = "", origin } = headers;
   if (isForeignHost({ headers, socket }, { names, isComplete: checksAllHosts })) {
-    throw new HttpError(403, `this service is not called ${host}; if a proxy calls it so, start it with --name`);
+    throw new HttpError(
+      403,
+      `the Host header ${host} is not allowed; if a proxy uses this name, start the service with --name`,
+    );
   }
   if (origin !== undefined && origin.replace(/^https?:\/\//, "") !== host) {
-    throw new HttpError(403, `requests from pages of ${origin} are refused`);
+    throw new HttpError(403, `cross-origin requests from ${origin} are not allowed`);
   }
   // An image or a frame is fetched without Origin, and some GET requests have effects. A link may be followed.
   if (/^(?:cross|same)-site$/.test(String(headers["sec-fetch-site"])) && headers["sec-fetch-dest"] !== "document") {
-    throw new HttpError(403, "requests from pages of other sites are refused");
+    throw new HttpError(403, "cross-site requests are not allowed");
   }
 }

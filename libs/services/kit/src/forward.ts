@@ -8,7 +8,7 @@ import { HttpError } from "./http-error";
 import type { Exchange } from "./routes";
 
 export interface ForwardOptions {
-  /** Scheme, host and port of a node that is known to belong to the service: it gets the caller's login. */
+  /** The scheme, host and port of a node. The node must be trusted, because it receives the caller's credentials. */
   readonly to: string;
   /** The request's body, as `readBody` gave it. */
   readonly body?: Uint8Array | undefined;
@@ -18,9 +18,12 @@ export interface ForwardOptions {
 }
 
 export interface Forwarder {
-  /** Has another node answer the request. Rejects with 502 if that gives no answer; `response` is untouched then. */
+  /**
+   * Relays the request to another node. Rejects with 502, and leaves `response` untouched, if the node does not
+   * respond.
+   */
   forward(call: Pick<Exchange, "request" | "response">, options: ForwardOptions): Promise<void>;
-  /** Asks another node something in the name of this one. The answer has to be short. */
+  /** Sends this node's own GET request to another node. The response must be short. */
   get(url: string, timeoutMs: number): Promise<{ status: number; text: string }>;
   close(): void;
 }
@@ -40,7 +43,7 @@ const RESPONSE_BYTES_MAX = 64 * 1024;
 /** Idle connections end before the other side ends them. */
 const pooled = { keepAlive: true, timeout: 20_000 };
 
-/** Whether the request says that a node has forwarded it. Any caller can say so: it is good only for preventing loops. */
+/** Whether the request is marked as forwarded. Any caller can set the mark, so use it only to prevent loops. */
 export function isForwarded(request: IncomingMessage): boolean {
   return request.headers[FORWARDED] === "true";
 }
@@ -61,7 +64,7 @@ export async function createForwarder({ tls }: { tls?: TlsSettings | undefined }
   return {
     async get(url, timeoutMs) {
       const outgoing = open(url, { signal: AbortSignal.timeout(timerMs(timeoutMs)) });
-      // An error within the body is reported by the answer, too.
+      // The response also reports errors that occur within its body.
       outgoing.on("error", () => undefined).end();
       const [incoming] = (await once(outgoing, "response")) as [IncomingMessage];
       return { status: incoming.statusCode!, text: (await readBody(incoming, RESPONSE_BYTES_MAX)).toString() };
@@ -82,7 +85,7 @@ export async function createForwarder({ tls }: { tls?: TlsSettings | undefined }
       response.once("close", abandon);
       try {
         const incoming = await new Promise<IncomingMessage>((resolve, reject) => {
-          outgoing.once("timeout", () => outgoing.destroy(new Error(`no answer within ${timeoutMs} ms`)));
+          outgoing.once("timeout", () => outgoing.destroy(new Error(`no response within ${timeoutMs} ms`)));
           outgoing.on("error", (error) => reject(new HttpError(502, `cannot forward to ${to}: ${error.message}`)));
           outgoing.once("response", resolve).end(body);
         });

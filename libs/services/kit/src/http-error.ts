@@ -1,6 +1,6 @@
 import type { OutgoingHttpHeaders } from "node:http";
 
-/** A refusal, answered as `{"error_code", "message"}` like those of Confluent's services. */
+/** An error response, sent as `{"error_code", "message"}` as in Confluent's services. */
 export class HttpError extends Error {
   override readonly name = "HttpError";
   readonly status: number;

@@ -66,7 +66,7 @@ it.each([
   expect(await ask(line)).toContain(expected);
 });
 
-it("reads JSON as Windows writes it, and refuses what is damaged or too large", async () => {
+it("reads JSON as Windows writes it, and rejects damaged or oversized bodies", async () => {
   expect(await ask("POST /json:echo", '\ufeff["ä"]\r\n')).toBe('200 ["ä"]');
   expect(await ask("POST /json:echo", Buffer.from('\ufeff["ä"]', "utf16le"))).toBe('200 ["ä"]');
   expect(await ask("POST /json:echo", Buffer.from('["ä"]', "latin1"))).toMatch(/^400 .*not JSON/);
@@ -79,11 +79,11 @@ it.each([
   [{ origin: "https://other.example" }, "403"],
   [{ "sec-fetch-site": "cross-site", "sec-fetch-dest": "image" }, "403"],
   [{ host: "proxy.example", origin: "https://proxy.example" }, "200"],
-])("answers a browser's %j with %s", async (headers, status) => {
+])("responds to a browser's %j with %s", async (headers, status) => {
   expect((await ask("GET /names/a", undefined, headers)).slice(0, 3)).toBe(status);
 });
 
-it("forwards body and login but no cookies, and says when the other node does not answer", async () => {
+it("forwards the body and credentials but no cookies, and reports a node that does not respond", async () => {
   expect(await ask("POST /forwarded", "x", { authorization: "Basic e", cookie: "c" })).toBe('200 ["x","Basic e",null]');
   expect(await ask("POST /forwarded")).toMatch(/^502 .*cannot forward/);
 });

@@ -11,7 +11,7 @@ export interface ServerOptions {
   readonly tls?: TlsSettings | undefined;
   /** Time limit for receiving a request; 5 minutes. 0 for a service whose requests are streams. */
   readonly requestMs?: number;
-  /** For the log: a certificate that expires, or changed files that cannot be used. */
+  /** Reports problems for the log, such as an expiring certificate or changed files that cannot be used. */
   readonly onProblem?: ((problem: Error) => void) | undefined;
 }
 

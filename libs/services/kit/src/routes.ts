@@ -18,11 +18,14 @@ export interface Route {
   readonly method: Method;
   /** `/topics/:topic`; `::` is a colon, a final `*` the rest of the path. */
   readonly path: string;
-  /** Returns or resolves to a value for 200 as JSON, a `Reply`, or undefined for 204. It may also write to `response` itself. */
+  /**
+   * Returns or resolves to a value for 200 as JSON, a `Reply`, or undefined for 204. It may also write to `response`
+   * itself.
+   */
   handle(call: Exchange): unknown;
 }
 
-/** An answer with a status or headers of its own. The body is sent as it is. */
+/** A response with an explicit status or headers. The body is sent unchanged. */
 export class Reply {
   constructor(
     readonly status: number,
@@ -44,18 +47,21 @@ export interface CompletedRequest {
 
 export interface HandlerOptions {
   readonly routes: readonly Route[];
-  /** Of answers that have set none; `application/json`. */
+  /** The content type of responses that set none. Default: `application/json`. */
   readonly contentType?: string;
   /** Runs before a route is chosen. It may throw, set headers, and change `request.url`. */
   before?(request: IncomingMessage, response: ServerResponse): void;
-  /** Translates errors other than `HttpError`. The rest is answered with 500. */
+  /** Translates errors other than `HttpError`. Untranslated errors become 500. */
   errorOf?(error: unknown): HttpError | undefined;
   onCompleted?(answered: CompletedRequest): void;
 }
 
 const JSON_TYPE = "application/json";
 
-/** A request handler for these routes. It answers unknown paths with 404, other methods with 405, and HEAD like GET. */
+/**
+ * A request handler for these routes. It returns 404 for unknown paths and 405 for other methods, and treats HEAD like
+ * GET.
+ */
 export function createHandler(options: HandlerOptions): Handler {
   const { contentType = JSON_TYPE } = options;
   const find = finderOf(options.routes);
@@ -79,7 +85,10 @@ export function createHandler(options: HandlerOptions): Handler {
   return (request, response) => void serve(request, response);
 }
 
-/** Answers with an error. An answer that has begun is cut off instead, so that it cannot be taken for a whole one. */
+/**
+ * Sends an error response. A response that has already begun is aborted, so that it cannot be mistaken for a complete
+ * one.
+ */
 export function sendError(response: ServerResponse, error: unknown, contentType = JSON_TYPE): void {
   if (response.headersSent) return void response.destroy();
   const { status, code, message, headers } =

@@ -14,7 +14,7 @@ import { Schemas } from "./records/schemas";
 const CALLERS_MAX = 500;
 const IDLE_MS = 300_000;
 
-/** The clients of one login. They connect at their first use. */
+/** The clients for one set of credentials. They connect at their first use. */
 export class Clients {
   readonly admin: Admin;
   readonly schemas: Schemas;
@@ -53,7 +53,7 @@ export class Clients {
   }
 }
 
-/** Keeps each login's clients between its requests, so that these share connections and batches. */
+/** Keeps each caller's clients between requests, so that the requests share connections and batches. */
 export class ClientPool {
   readonly records = { produced: 0, failed: 0 };
   /** The least recently used first. */
@@ -86,7 +86,7 @@ export class ClientPool {
 
   private create(caller: Caller) {
     if (this.entries.size >= CALLERS_MAX && ![...this.entries.keys()].some((key) => this.closeIfIdle(key))) {
-      throw new HttpError(Code.TOO_MANY, `${CALLERS_MAX} logins have requests running; try again, or add a proxy`);
+      throw new HttpError(Code.TOO_MANY, `${CALLERS_MAX} users have requests in progress; try again, or add a proxy`);
     }
     const clients = new Clients(caller, this.options, this.records);
     return { clients, requests: 0, idle: setTimeout(() => this.closeIfIdle(caller.key), IDLE_MS).unref() };

@@ -13,10 +13,10 @@ import {
 } from "@moldau/services-kit";
 import { Memory } from "./api/memory";
 import { describe } from "./api/openapi";
-import { type Parts, routeOf } from "./api/serve";
+import { type Dependencies, routeOf } from "./api/serve";
 import { ClientPool } from "./clients";
 import { Instances } from "./consumers/instances";
-import { OWNER_PATH, Peers } from "./consumers/peers";
+import { OWNER_PATH, PeerProxies } from "./consumers/peers";
 import { defaultLimits, type RestProxyOptions } from "./options";
 import { consumerOperations } from "./v2/consumers";
 import { metadataOperations } from "./v2/metadata";
@@ -56,9 +56,9 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
   const limits = { ...defaultLimits, ...options.limits };
   const authenticator = createAuthenticator({ client, ...options.authentication });
   const admin = createAdmin(client);
-  // Without a login of its own, the proxy cannot ask a secured cluster anything.
+  // Without its own credentials, the proxy cannot send requests to a secured cluster.
   const probe = authenticator.required && !client.sasl ? undefined : createAdmin({ ...client, timeoutMs: READY_MS });
-  const peers = await peersOf(options, { admin, hasLogins: authenticator.required });
+  const peers = await peersOf(options, { admin, requiresAuthentication: authenticator.required });
   const instances = new Instances(options, limits, peers);
   const parts = {
     authenticator,
@@ -81,7 +81,7 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
       return { status: "ready" };
     }),
     get("/metrics", ({ request }) => authenticator.authenticate(request).then(() => metrics.reply())),
-    get("/openapi.json", () => describe(operations, { hasLogins: authenticator.required })),
+    get("/openapi.json", () => describe(operations, { requiresAuthentication: authenticator.required })),
     get(`${OWNER_PATH}/:key`, async ({ params, query }) => {
       if (peers === undefined || !instances.has(params.key!)) return undefined;
       return new Reply(200, await peers.proof(query.get("nonce") ?? ""), { "content-type": "text/plain" });
@@ -102,19 +102,19 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
 
 async function peersOf(
   { peers, client }: RestProxyOptions,
-  { admin, hasLogins }: { admin: Admin; hasLogins: boolean },
-): Promise<Peers | undefined> {
+  { admin, requiresAuthentication }: { admin: Admin; requiresAuthentication: boolean },
+): Promise<PeerProxies | undefined> {
   if (peers === undefined) return undefined;
   const secret = peers.secret ?? (client.sasl && "password" in client.sasl ? client.sasl.password : "");
-  if (hasLogins && secret === "") {
+  if (requiresAuthentication && secret === "") {
     throw new Error(
-      "proxies without a password of their own cannot recognise each other; set moldau.peers.secret, or moldau.peers.enable=false for a single proxy",
+      "proxies without their own password cannot authenticate each other; set moldau.peers.secret, or moldau.peers.enable=false for a single proxy",
     );
   }
-  return new Peers({ ...peers, secret }, { client, admin, forwarder: await createForwarder({ tls: peers.tls }) });
+  return new PeerProxies({ ...peers, secret }, { client, admin, forwarder: await createForwarder({ tls: peers.tls }) });
 }
 
-function metricsOf({ pool, instances, memory }: Parts): ServiceMetrics {
+function metricsOf({ pool, instances, memory }: Dependencies): ServiceMetrics {
   const metrics = createServiceMetrics("moldau_rest");
   metrics.counter("records_produced_total", "Records that the cluster acknowledged.", () => pool.records.produced);
   metrics.counter("records_failed_total", "Records that were sent and not acknowledged.", () => pool.records.failed);

@@ -5,13 +5,13 @@ import type { RegistryOptions } from "@moldau/serdes";
 const MB = 1024 * 1024;
 
 export const defaultLimits = {
-  /** Of a request's body, or of one record in a stream. */
+  /** The limit for a request body, or for one record in a stream. */
   requestBytesMax: 8 * MB,
-  /** Of all bodies that the proxy holds. */
+  /** The limit for all bodies that the proxy holds. */
   bufferBytesMax: 128 * MB,
-  /** Of the keys and values in one answer to a consumer. */
+  /** The limit for the keys and values in one response to a consumer. */
   readBytesMax: 8 * MB,
-  /** How long a read waits for records, unless request or instance say otherwise. */
+  /** How long a read waits for records, unless the request or the instance sets a timeout. */
   readWaitMs: 1_000,
   instanceIdleMs: 300_000,
   instancesMax: 1_000,
@@ -24,16 +24,18 @@ export interface PeerOptions {
   readonly url: string;
   /** The group in which proxies find each other; `moldau-rest-proxy`. */
   readonly groupId?: string | undefined;
-  /** What proxies know each other by; by default the password of their login. */
+  /** The secret with which proxies authenticate each other. Default: their SASL password. */
   readonly secret?: string | undefined;
   readonly tls?: TlsSettings | undefined;
 }
 
 export interface RestProxyOptions {
-  /** How to reach the cluster. If it has a login, callers need one too, and act with their own. */
+  /** How to reach the cluster. If it has credentials, callers must authenticate, and act with their own credentials. */
   readonly client: ClientOptions;
   readonly authentication?: Omit<AuthenticatorOptions, "client">;
-  /** For records in Avro, JSON Schema and Protobuf. Without `auth`, each caller's own login is passed on. */
+  /**
+   * The registry for Avro, JSON Schema and Protobuf records. Without `auth`, each caller's credentials are passed on.
+   */
   readonly registry?: Pick<RegistryOptions, "url" | "auth" | "tls"> | undefined;
   /** Absent for a proxy that works alone. */
   readonly peers?: PeerOptions | undefined;
@@ -43,9 +45,9 @@ export interface RestProxyOptions {
   readonly checksAllHosts?: boolean | undefined;
   readonly producer?: Pick<ProducerOptions, "compression" | "lingerMs">;
   readonly consumer?: Pick<ConsumerOptions, "isolation" | "offsetReset" | "sessionTimeoutMs">;
-  /** For instances without `auto.commit.enable`; true. */
+  /** The default for instances without `auto.commit.enable`. Default: true. */
   readonly commitsByDefault?: boolean;
   readonly limits?: Partial<Limits>;
-  /** For the log: what goes wrong apart from a request. */
+  /** Reports problems that occur outside a request, for the log. */
   readonly onProblem?: ((problem: Error) => void) | undefined;
 }

@@ -9,12 +9,12 @@ export interface StartOptions extends Omit<RestProxyOptions, "peers"> {
 }
 
 export interface RunningRestProxy {
-  /** Of the first listener. */
+  /** The URL of the first listener. */
   readonly url: string;
   close(): Promise<void>;
 }
 
-/** The proxy on ports of its own. */
+/** Starts the proxy with its own listeners. */
 export async function startRestProxy(options: StartOptions): Promise<RunningRestProxy> {
   const listeners: Listener[] = [];
   let proxy: RestProxy | undefined;

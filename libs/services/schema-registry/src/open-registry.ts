@@ -39,7 +39,7 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
   metrics.gauge("is_leader", "1 in the node that writes.", () => Number(election.isLeader));
   metrics.gauge("has_leader", "1 while this node knows a leader.", () => Number(hasLeader()));
   metrics.gauge("subjects", "Subjects, soft-deleted ones included.", () => schemas.counts.subjects);
-  metrics.gauge("schemas", "Ids that stand for a schema.", () => schemas.counts.schemas);
+  metrics.gauge("schemas", "Registered schema ids.", () => schemas.counts.schemas);
   metrics.counter("elections_total", "Elections in which this node took part.", () => election.term);
   metrics.counter(
     "forwarded_total",
@@ -55,7 +55,7 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
     { method: "GET", path: "/livez", handle: health },
     { method: "GET", path: "/readyz", handle: health },
     { method: "GET", path: "/metrics", handle: () => metrics.reply() },
-    // Karapace's followers ask their leader.
+    // Karapace's followers send this request to their leader.
     { method: "GET", path: "/master_available", handle: () => ({ master_available: hasLeader() }) },
   ];
   const served = registryRoutes.map((route): Route => ({

@@ -2,11 +2,11 @@ import type { ClientOptions } from "@moldau/client";
 import type { Log, TlsSettings } from "@moldau/services-kit";
 import type { Config } from "@moldau/schemas";
 
-/** What the topic and the group are called, and how a node behaves in them. */
+/** The names of the topics and the group, and the node's behavior in the group. */
 export const defaultSettings = {
   topic: "_schemas",
   keyTopic: "_dek_registry_keys",
-  /** Of a new topic; at most the number of brokers. */
+  /** The replication factor of a new topic; at most the number of brokers. */
   replicationFactor: 3,
   groupId: "schema-registry",
   isEligible: true,
@@ -26,13 +26,13 @@ export interface NodeOptions extends Partial<typeof defaultSettings> {
   names?: readonly string[] | undefined;
   /** Whether requests of programs for other names are rejected beyond loopback too; false. */
   checksAllHosts?: boolean | undefined;
-  /** For HTTPS: the node's certificate, and whom it trusts. */
+  /** The node's certificate and trusted CAs, for HTTPS. */
   tls?: TlsSettings | undefined;
-  /** Whether callers log in as users of the cluster; by default, if `client` logs in. */
+  /** Whether callers must authenticate as users of the cluster. Default: true if `client` authenticates. */
   requiresAuthentication?: boolean | undefined;
   /** The claim of a token that names its user; `sub`. */
   subjectClaim?: string | undefined;
-  /** URLs of Confluent's or Karapace's nodes to which logins may be forwarded. */
+  /** URLs of Confluent's or Karapace's nodes to which credentials may be forwarded. */
   trustedLeaders?: readonly string[] | undefined;
   /** Applies where the topic has no setting. */
   defaults?: Config | undefined;

@@ -7,7 +7,7 @@ import {
   Properties,
   type SettingSources,
 } from "@moldau/services-kit";
-import { readLevel } from "@moldau/schemas";
+import { levelJson, read } from "@moldau/schemas";
 import { defaultSettings } from "./options";
 import type { RegistryOptions } from "./start-registry";
 
@@ -71,9 +71,9 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     heartbeatIntervalMs,
     isModeMutable: flag("mode.mutability"),
     defaults: {
-      compatibilityLevel: readLevel(
+      compatibilityLevel: read(
+        levelJson,
         text("avro.compatibility.level") ?? text("schema.compatibility.level") ?? "BACKWARD",
-        "",
       ),
       validateFields: flag("schema.validate.fields"),
       validateNewSchemas: flag("schema.validate.new.schemas"),

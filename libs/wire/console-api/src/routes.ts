@@ -19,7 +19,7 @@ export interface Page<Row> {
   size: number;
 }
 
-type Route<Given, Answer> = { given: Given; answer: Answer };
+type Route<Request, Response> = { request: Request; response: Response };
 
 /** GET, with parameters in the query. */
 export interface Reads {

@@ -22,8 +22,8 @@ export function writeCheckpoint(store: ObjectStore, checkpoint: Checkpoint, { si
 }
 
 /**
- * Returns false if another backup has taken the number. Its snapshot must stay: it may have been verified, and the files of this
- * one may have been pruned since.
+ * Returns false if another backup has taken the number. Its snapshot must stay: it may have been verified, and the
+ * files of this one may have been pruned since.
  */
 export async function createSnapshot(
   store: ObjectStore,
@@ -32,7 +32,8 @@ export async function createSnapshot(
 ): Promise<boolean> {
   const [path, bytes] = [snapshotPath(snapshot.number), documentOf(snapshot)];
   const isOwn = async () => (await store.get(path, { signal }))?.equals(bytes);
-  // Some stores ignore the condition and others reject it. The reads leave those only a brief window for a collision.
+  // Some stores ignore the condition and others reject it. With such stores, the reads leave only a brief window for a
+  // collision.
   if ((await isOwn()) === false) return false;
   try {
     return (await store.swap(path, bytes, { expected: null, signal })) !== undefined;
@@ -67,7 +68,7 @@ async function readDocument<T extends Checkpoint>(
   return content;
 }
 
-/** In ascending order. */
+/** The numbers are in ascending order. */
 export async function snapshotNumbers(store: ObjectStore, { signal }: CallOptions): Promise<number[]> {
   const numbers = [];
   for await (const { key } of store.list("snapshots/", { signal })) {

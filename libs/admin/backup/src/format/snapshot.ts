@@ -1,5 +1,5 @@
-// What a backup says about the cluster. These types are stored as JSON: a change that older releases would misread needs a new
-// VERSION in documents.ts.
+// The description of a cluster in a backup. These types are stored as JSON, so a change that older releases would
+// misread needs a new VERSION in documents.ts.
 import type { Acl, ConfigResourceName, QuotaEntity } from "@moldau/client";
 import { sum } from "../work";
 
@@ -11,14 +11,14 @@ export interface RecordFile {
   firstOffset: number;
   lastOffset: number;
   oldestTimestampMs: number;
-  /** Of the last record: shows the next backup whether the log is still the same one. */
+  /** Identifies the last record, so that the next backup can detect a replaced log. */
   lastRecordSha256: string;
 }
 
 export interface SavedPartition {
   /** When the partition was last read from its start. */
   sinceMs: number;
-  /** In the order of their offsets. */
+  /** The files are in offset order. */
   files: RecordFile[];
 }
 
@@ -50,7 +50,7 @@ export interface Checkpoint {
   topics: SavedTopic[];
 }
 
-/** A finished backup. It lists all of its files, also those that earlier ones wrote. */
+/** A finished backup. It lists all of its files, including files that earlier backups wrote. */
 export interface Snapshot extends Checkpoint, Settings {
   /** ISO 8601. */
   time: string;
@@ -87,7 +87,7 @@ export function summaryOf(snapshot: Snapshot): SnapshotSummary {
   };
 }
 
-/** The groups that have offsets in these topics, with those offsets only. */
+/** The groups that have offsets in these topics, without their offsets in other topics. */
 export function groupsOf(groups: readonly SavedGroup[], topics: readonly SavedTopic[]): SavedGroup[] {
   const counts = new Map(topics.map(({ name, partitions }) => [name, partitions.length]));
   return groups

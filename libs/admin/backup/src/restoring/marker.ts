@@ -1,8 +1,8 @@
-// A restore keeps its state in the cluster, as a topic. So it needs no right to write to the store, can go on from another machine,
-// and shows in every list of topics until it is whole.
+// A restore keeps its state in the cluster, as a topic. So it needs no permission to write to the store, can resume from another machine,
+// and shows in every list of topics until it is complete.
 //
 //   no marker      the restore has not begun, and none of its topics may exist
-//   empty marker   topics are being filled; each partition's end offset says how far
+//   empty marker   topics are being filled; each partition's end offset shows the progress
 //   one record     all records are verified; topics are getting their configurations, and retention and compaction may have begun
 import { sha256 } from "../format/record-files";
 import type { Snapshot } from "../format/snapshot";

@@ -15,13 +15,16 @@ export interface RestoreOptions extends Selection, Watcher {
   /** Put before the names of topics and groups. */
   prefix?: string;
   replicationFactor?: number;
-  /** For all topics, in place of the saved values; an empty value drops the key. */
+  /** Overrides the saved values for all topics. An empty value removes the key. */
   configs?: Readonly<Record<string, string>>;
-  /** Only looks for reasons to refuse. */
+  /** Only checks whether the restore would be rejected. */
   dryRun?: boolean;
 }
 
-/** The snapshot as the cluster is to get it. With `topics` or `prefix`, the settings of the whole cluster are left alone. */
+/**
+ * The snapshot as the cluster is to get it. With `topics` or `prefix`, the settings of the whole cluster are left
+ * alone.
+ */
 export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapshot {
   const { prefix = "", without = [] } = options;
   const topics = selectTopics(snapshot.topics, options, `snapshot ${snapshot.number}`);
@@ -48,7 +51,10 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
   };
 }
 
-/** Returns whether this restore has begun before, and the topics still to be created. @throws BackupError with the reason against it */
+/**
+ * Returns whether this restore has begun before, and the topics still to be created.
+ * @throws BackupError with the reason against it
+ */
 export async function checkRestore(
   admin: Admin,
   stored: StoredFiles,

@@ -1,5 +1,5 @@
-// A topic's size limits apply to compressed batches, and a backup does not know the codec of the original producer. A record that
-// the topic once accepted can therefore be too large in the restore's usual codec.
+// A topic's size limits apply to compressed batches, and a backup does not know the codec of the original producer. A
+// record that the topic once accepted can therefore be too large in the restore's usual codec.
 import { KafkaError } from "@moldau/base";
 import { type Admin, type ClientOptions, createProducer, type Producer, type TopicPartitionName } from "@moldau/client";
 import { Codec } from "@moldau/record-batch";
@@ -13,7 +13,10 @@ import { pollUntil, type Watcher } from "../work";
 const CODECS = ["lz4", "gzip", "zstd"] as const;
 type CodecName = (typeof CODECS)[number];
 
-/** For a topic with a record that fits in no codec. The topic's own values replace these when it is filled. */
+/**
+ * The temporary configuration of a topic with a record that is too large in every codec. The topic's own values replace
+ * it after the restore.
+ */
 export const FOR_OVERSIZED_RECORDS = { "segment.bytes": String(1024 ** 3), "compression.type": "producer" };
 /** More than a batch's header and a codec's framing take. */
 const BATCH_OVERHEAD_BYTES = 256;

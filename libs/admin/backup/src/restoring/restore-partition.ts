@@ -25,7 +25,10 @@ export interface PartitionToRestore {
 /** Each reading back ends with a fetch too many, so it is done for several batches at once. */
 const UNVERIFIED_BATCHES_MAX = 6;
 
-/** Writes the records that the partition lacks, and compares all with the backup; those of an earlier attempt before it adds any. */
+/**
+ * Writes the records that the partition lacks, and compares all records with the backup. Records of an earlier attempt
+ * are compared before any are added.
+ */
 export async function restorePartition(
   { admin, writer, reader, stored, advance }: Restoring,
   { at, files, positions }: PartitionToRestore,

@@ -29,7 +29,10 @@ const WHILE_FILLED = {
   "retention.bytes": "-1",
   "message.timestamp.type": "CreateTime",
 };
-/** The same where the cluster allows it: the first two came with Kafka 3.6 (KIP-937), and hosted services limit the third. */
+/**
+ * The same where the cluster allows it: the first two came with Kafka 3.6 (KIP-937), and hosted services limit the
+ * third.
+ */
 const WHERE_ALLOWED = {
   "message.timestamp.after.max.ms": NO_LIMIT,
   "message.timestamp.before.max.ms": NO_LIMIT,
@@ -38,7 +41,9 @@ const WHERE_ALLOWED = {
 /** Saved keys that hold from the first record on. */
 const FROM_THE_START = /^(compression\.|segment\.bytes$|min\.insync\.replicas$|max\.message\.bytes$)/;
 
-/** Writes a snapshot into a cluster and reads it back. After a failure, the same call goes on; marker.ts has the states. */
+/**
+ * Writes a snapshot into a cluster and reads it back. After a failure, the same call goes on; marker.ts has the states.
+ */
 export async function restore(
   store: ObjectStore,
   options: RestoreOptions,
@@ -163,7 +168,7 @@ async function configureTopics(
   );
 }
 
-/** Waits until the cluster shows a change: brokers learn of it a moment after the controller has answered. */
+/** Waits until a change is visible: brokers learn of it shortly after the controller has responded. */
 async function shown<T>(what: string, options: RestoreOptions, look: () => Promise<T | false | undefined>): Promise<T> {
   const found = await pollUntil(look, { timeoutMs: options.client.timeoutMs, signal: options.signal });
   if (found) return found;

@@ -35,7 +35,7 @@ export async function writeSettings(admin: Admin, settings: Settings, watcher: W
     if (absent.length > 0)
       watcher.onWarning?.(`a backup has no passwords; run moldau user create for ${absent.join(", ")}`);
   }
-  // Last, because they may take rights from this user.
+  // ACLs are written last, because they may remove this user's permissions.
   for (let from = 0; from < settings.acls.length; from += ACLS_PER_REQUEST) {
     for (const { error } of await admin.createAcls(settings.acls.slice(from, from + ACLS_PER_REQUEST))) {
       if (error) throw error;

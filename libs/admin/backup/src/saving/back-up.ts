@@ -73,7 +73,7 @@ async function addSnapshot(
     (await readCheckpoint(store, newest, options)) ?? (newest ? await readSnapshot(store, newest, options) : undefined);
   if (earlier && earlier.clusterId !== clusterId) {
     throw new BackupError(
-      `${store.location} has backups of cluster ${earlier.clusterId}, and this is ${clusterId}; give each cluster a location of its own`,
+      `${store.location} has backups of cluster ${earlier.clusterId}, and this is ${clusterId}; use a separate location for each cluster`,
     );
   }
   const time = new Date().toISOString();
@@ -235,7 +235,7 @@ async function stillThere(admin: Admin, topics: readonly SavedTopic[]): Promise<
   return new Set(topics.filter((topic) => existing.has(identityOf(topic))));
 }
 
-/** With the name, because Kafka before 2.8 has no topic ids. */
+/** The key includes the name, because Kafka before 2.8 has no topic ids. */
 function identityOf({ name, topicId }: Pick<TopicDescription, "name" | "topicId">): string {
   return `${name} ${topicId}`;
 }

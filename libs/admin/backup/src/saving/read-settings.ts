@@ -1,4 +1,4 @@
-// Reads what a cluster has besides topics. A feature that the cluster lacks is empty; a right that the user lacks is an error.
+// Reads everything except topics. A feature that the cluster lacks is saved as empty; a missing permission is an error.
 import { KafkaError } from "@moldau/base";
 import type { Admin, ConfigResourceName } from "@moldau/client";
 import { BackupError, hasCode, some, unless } from "../backup-error";
@@ -20,7 +20,7 @@ export async function readSettings(
     } catch (error) {
       if (!hasCode(error, CLUSTER_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED)) throw error;
       throw new BackupError(
-        `this user may not read the cluster's ${name}; log in as another, or pass --without ${name}`,
+        `this user is not authorized to read the cluster's ${name}; authenticate as another user, or pass --without ${name}`,
       );
     }
   }

@@ -19,7 +19,10 @@ export interface Saving {
 export interface PartitionToSave {
   at: TopicPartitionName;
   endOffset: number;
-  /** What earlier backups have. It is brought up to date in place, and has no holes at any time, so a checkpoint may store it. */
+  /**
+   * The partition as earlier backups saved it. It is updated in place and never has gaps, so a checkpoint can store it
+   * at any time.
+   */
   saved: SavedPartition;
 }
 

@@ -1,5 +1,5 @@
 // Source: AbstractSchemaRegistry.createOrUpdateAssociation.
-import type { Association, AssociationRequest, AssociationWish } from "../model/association";
+import type { Association, AssociationRequest, AssociationEntry } from "../model/association";
 import type { RegisteredSchema } from "../model/schema";
 import { checkSubject, qualify } from "../model/subjects";
 import { Code, RegistryError } from "../registry-error";
@@ -8,14 +8,14 @@ import { associationRecord, type Decision, TENANT } from "../state/topic-records
 import { eraseSubject } from "./delete";
 import { register } from "./register";
 
-export interface AssociationOrder {
+export interface AssociationChange {
   readonly resource: AssociationRequest;
-  readonly wish: AssociationWish;
-  /** Of subjects that name no context. */
+  readonly entry: AssociationEntry;
+  /** The context of subjects that name none. */
   readonly scope: string;
-  /** Refuse to change an association that exists. */
+  /** Rejects changes to an existing association. */
   readonly isCreate: boolean;
-  /** For a new association. */
+  /** The GUID of a new association. */
   readonly guid: string;
 }
 
@@ -24,26 +24,26 @@ export interface Associated {
   readonly schema: RegisteredSchema | undefined;
 }
 
-/** The association that an order asks for, with all defaults, and the one that it would replace. */
+/** The requested association with all defaults applied, and the association that it would replace. */
 export function plannedAssociation(
   schemas: RegisteredSchemas,
-  { resource, wish, scope, isCreate, guid }: AssociationOrder,
+  { resource, entry, scope, isCreate, guid }: AssociationChange,
 ): { next: Association; existing: Association | undefined } {
   const { resourceName, resourceNamespace, resourceId } = resource;
-  const { associationType = "value" } = wish;
+  const { associationType = "value" } = entry;
   const [existing] = schemas.associations({
     associationTypes: [associationType],
     ...(resourceId === undefined ? { resourceName, resourceNamespace } : { resourceId }),
   });
   const kept = isCreate ? undefined : existing;
   const ownSubject = `:.${resourceNamespace}:${resourceName}-${associationType}`;
-  const subject = wish.subject
-    ? schemas.settings.targetOf(qualify(wish.subject, scope))
+  const subject = entry.subject
+    ? schemas.settings.targetOf(qualify(entry.subject, scope))
     : (kept?.subject ?? ownSubject);
-  const lifecycle = wish.lifecycle ?? kept?.lifecycle ?? (wish.schema ? "STRONG" : "WEAK");
-  const frozen = wish.frozen ?? kept?.frozen ?? (isCreate && wish.schema !== undefined);
+  const lifecycle = entry.lifecycle ?? kept?.lifecycle ?? (entry.schema ? "STRONG" : "WEAK");
+  const frozen = entry.frozen ?? kept?.frozen ?? (isCreate && entry.schema !== undefined);
   checkSubject(subject);
-  if (lifecycle === "WEAK" && (wish.schema || frozen)) throw invalid("a WEAK one has no schema, and is not frozen");
+  if (lifecycle === "WEAK" && (entry.schema || frozen)) throw invalid("a WEAK one has no schema, and is not frozen");
   if (lifecycle === "WEAK" && subject === ownSubject)
     throw invalid(`a WEAK one needs a subject other than ${ownSubject}`);
   if (frozen && subject !== ownSubject) throw invalid(`a frozen one has the subject ${ownSubject}`);
@@ -59,10 +59,10 @@ export function plannedAssociation(
 }
 
 /** Creates or changes one association, and registers the schema that comes with it. */
-export function associate(schemas: RegisteredSchemas, order: AssociationOrder): Decision<Associated> {
+export function associate(schemas: RegisteredSchemas, order: AssociationChange): Decision<Associated> {
   const { next, existing } = plannedAssociation(schemas, order);
   const { subject } = next;
-  const { schema, normalize } = order.wish;
+  const { schema, normalize } = order.entry;
   schemas.settings.requireWritable(subject);
   const isImport = schemas.settings.modeFor(subject) === "IMPORT";
   const registered = schema && !isImport ? register(schemas, { subject, normalize, ...schema }) : undefined;
@@ -94,7 +94,7 @@ export function associate(schemas: RegisteredSchemas, order: AssociationOrder): 
   };
 }
 
-/** For associations that are made together. */
+/** Checks associations that are created together. */
 export function requireCompatibleAssociations(planned: readonly Association[]): void {
   if (new Set(planned.map(({ associationType }) => associationType)).size < planned.length) {
     throw invalid("an associationType is given twice");

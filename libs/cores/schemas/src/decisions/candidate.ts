@@ -26,7 +26,10 @@ export function candidateOf(schemas: RegisteredSchemas, request: SchemaRequest, 
   return { subject, schemaType, references, metadata, ruleSet, schema: parsed.text, parsed };
 }
 
-/** Without metadata or rules of its own, a schema has those of the latest version. The configuration adds defaults and overrides. */
+/**
+ * A schema without metadata or rules inherits them from the latest version. The configuration adds defaults and
+ * overrides.
+ */
 export function withInherited(schemas: RegisteredSchemas, candidate: Candidate): Candidate {
   const config = schemas.settings.configFor(candidate.subject);
   const latest = schemas.get(candidate.subject, LATEST);

@@ -8,7 +8,7 @@ import { type Candidate, candidateOf, withInherited } from "./candidate";
 /** The property that lists names which fields must not have. */
 const RESERVED = "confluent:reserved";
 
-/** What would keep the request's schema from being registered after these versions. */
+/** The incompatibilities that would prevent registering the request's schema after these versions. */
 export function compare(
   schemas: RegisteredSchemas,
   request: SchemaRequest,
@@ -17,7 +17,7 @@ export function compare(
   return violations(schemas, withInherited(schemas, candidateOf(schemas, request, true)), versions);
 }
 
-/** What the subject's configuration forbids. It ends with the newest version that does not fit. */
+/** The incompatibilities under the subject's configuration. The check stops at the newest incompatible version. */
 export function violations(
   schemas: RegisteredSchemas,
   next: Candidate,

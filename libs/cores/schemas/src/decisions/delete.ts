@@ -79,7 +79,8 @@ export function erase(schemas: RegisteredSchemas, going: readonly RegisteredSche
   const tombstones = going.toReversed().map((each) => schemaRecord(each, null));
   const highest = going.find(({ subject, id }) => id === schemas.highestId(contextOf(subject)));
   if (highest === undefined) return tombstones;
-  // After compaction nothing else would tell that this id was given, and old records would be read with a new schema.
+  // After compaction, nothing else would show that this id was assigned, and old records would be read with a new
+  // schema.
   const highestIds = { ...schemas.note.highestIds, [contextOf(highest.subject)]: highest.id };
   return [noteRecord({ ...schemas.note, highestIds }), ...tombstones];
 }

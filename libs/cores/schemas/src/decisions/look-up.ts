@@ -17,7 +17,10 @@ interface Spellings {
 }
 const spellings = new WeakMap<RegisteredSchema, Spellings>();
 
-/** The version that has the request's schema, in the first of `subjects` that has one. @throws RegistryError if there is none */
+/**
+ * The version that has the request's schema, in the first of `subjects` that has one.
+ * @throws RegistryError if there is none
+ */
 export function lookUp(
   schemas: RegisteredSchemas,
   request: SchemaRequest,

@@ -3,7 +3,7 @@ import { tagsIn, withTags } from "../languages";
 import { checkRuleSet, mergeRuleSets, VERSION_PROPERTY, withoutRules, withVersion } from "../model/data-contracts";
 import { guidOf } from "../model/guid";
 import { hasSameContent, LATEST, type RegisteredSchema, type SchemaRequest, type TagRequest } from "../model/schema";
-import { INT_MAX } from "../model/shapes";
+import { INT_MAX } from "../model/json";
 import { checkSubject, contextOf } from "../model/subjects";
 import { Code, RegistryError } from "../registry-error";
 import type { RegisteredSchemas } from "../state/registered-schemas";
@@ -12,7 +12,7 @@ import { type Candidate, candidateOf, withInherited } from "./candidate";
 import { violations } from "./compatibility";
 import { matchAmong } from "./look-up";
 
-/** The version that the request would only repeat. Any node can answer with it, in any mode. */
+/** The existing version that equals the request. Any node can return it, in any mode. */
 export function alreadyRegistered(schemas: RegisteredSchemas, request: SchemaRequest): RegisteredSchema | undefined {
   const { subject, schema, version = 0, id = -1 } = request;
   const config = schemas.settings.configFor(subject);
@@ -51,7 +51,8 @@ export function retag(
   const version = request.newVersion ?? nextVersion(schemas, subject);
   let { ruleSet } = request;
   if (rulesToMerge ?? rulesToRemove) {
-    if (ruleSet) throw new RegistryError(Code.invalidRuleSet, "give either ruleSet, or rulesToMerge and rulesToRemove");
+    if (ruleSet)
+      throw new RegistryError(Code.invalidRuleSet, "specify either ruleSet, or rulesToMerge and rulesToRemove");
     const merged = mergeRuleSets(schemas.get(subject, LATEST)?.ruleSet, rulesToMerge);
     ruleSet = merged && withoutRules(merged, new Set(rulesToRemove));
   }
@@ -93,7 +94,7 @@ function importSchema(schemas: RegisteredSchemas, request: SchemaRequest, id: nu
   const next = candidateOf(schemas, request, false);
   const holders = schemas.holdersOf(id, subject);
   if (holders.some((holder) => !hasSameContent(holder, next))) {
-    throw notPermitted(`the id ${id} stands for another schema, which is never overwritten`);
+    throw notPermitted(`the id ${id} belongs to another schema, which is never overwritten`);
   }
   const known = holders.findLast((holder) => holder.subject === subject && !holder.deleted);
   const version = wanted > 0 ? wanted : (known?.version ?? nextVersion(schemas, subject));
@@ -129,7 +130,7 @@ function store(
   };
 }
 
-/** With the text of the latest version if it has none, and with the tags that it asks for. */
+/** Completes a request with the text of the latest version if it has none, and with the requested tags. */
 function completed(schemas: RegisteredSchemas, given: SchemaRequest): SchemaRequest {
   const latest = schemas.get(given.subject, LATEST);
   const { schemaType, references, schema } = given.schema?.trim() ? given : (latest ?? given);

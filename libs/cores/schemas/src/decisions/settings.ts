@@ -1,17 +1,17 @@
 import { checkRuleSet } from "../model/data-contracts";
-import { type Config, type Mode, readConfig } from "../model/settings";
-import { oneOf } from "../model/shapes";
+import { type Config, type Mode, configJson } from "../model/settings";
+import { oneOf, read } from "../model/json";
 import { checkScope, GLOBAL_SCOPE, isInScope } from "../model/subjects";
 import { Code, RegistryError, subjectNotFound } from "../registry-error";
 import type { RegisteredSchemas } from "../state/registered-schemas";
 import { type Decision, scopeRecord } from "../state/topic-records";
 import { erase } from "./delete";
 
-/** These scopes answer with the defaults while nothing is set. */
+/** These scopes return the defaults while nothing is set. */
 const isTop = (scope: string): boolean => scope === "" || scope === GLOBAL_SCOPE;
-const readPolicy = oneOf(["STRICT", "LENIENT"], Code.invalidLevel);
+const policyJson = oneOf(["STRICT", "LENIENT"], Code.invalidLevel);
 
-/** What is set for the scope itself, with the level that applies: clients expect one. */
+/** The scope's own configuration. It always includes the effective compatibility level, which clients expect. */
 export function ownConfig({ settings }: RegisteredSchemas, scope: string): Config | undefined {
   if (!settings.configs.has(scope) && !isTop(scope)) return undefined;
   return { ...settings.configs.get(scope), compatibilityLevel: settings.configFor(scope).compatibilityLevel };
@@ -28,8 +28,8 @@ export function updateConfig(
   update: Record<string, unknown>,
 ): Decision<Config> {
   checkScope(scope);
-  const config = readConfig({ ...settings.configs.get(scope), ...update }, "");
-  config.compatibilityPolicy &&= readPolicy(config.compatibilityPolicy, "compatibilityPolicy");
+  const config = read(configJson, { ...settings.configs.get(scope), ...update });
+  config.compatibilityPolicy &&= read(policyJson, config.compatibilityPolicy, "compatibilityPolicy");
   checkRuleSet(config.defaultRuleSet);
   checkRuleSet(config.overrideRuleSet);
   settings.requireWritable(scope);

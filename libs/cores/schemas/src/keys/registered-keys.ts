@@ -1,22 +1,23 @@
-// The keys of client-side field encryption, in the topic _dek_registry_keys. A key encryption key (KEK) names a key in a key management
-// service; a data encryption key (DEK) is stored as clients have encrypted it with its KEK. Source: the module dek-registry.
+// The keys of client-side field encryption, in the topic _dek_registry_keys. A key encryption key (KEK) names a key in
+// a key management service; a data encryption key (DEK) is stored as clients have encrypted it with its KEK. Source:
+// the module dek-registry.
 import { LATEST } from "../model/schema";
-import { fieldsOf, flag, integer, object, oneOf, sortedMap, text } from "../model/shapes";
+import { anyObject, flag, integer, object, oneOf, sortedMap, text, read } from "../model/json";
 import { Code, RegistryError } from "../registry-error";
 import { recordOf, TENANT, type TopicRecord } from "../state/topic-records";
 
-export const readAlgorithm = oneOf(["AES128_GCM", "AES256_GCM", "AES256_SIV"], Code.invalidKey);
+export const algorithmJson = oneOf(["AES128_GCM", "AES256_GCM", "AES256_SIV"], Code.invalidKey);
 const DEFAULT_ALGORITHM = "AES256_GCM";
-const kekFields = object(
+const kekJson = object(
   { name: text, kmsType: text, kmsKeyId: text, kmsProps: sortedMap(text), doc: text, shared: flag, deleted: flag },
   ["name", "kmsType", "kmsKeyId"],
   Code.invalidKey,
 );
-const dekFields = object(
+const dekJson = object(
   {
     kekName: text,
     subject: text,
-    algorithm: readAlgorithm,
+    algorithm: algorithmJson,
     version: integer,
     encryptedKeyMaterial: text,
     deleted: flag,
@@ -26,12 +27,12 @@ const dekFields = object(
 );
 
 export function readKek(value: unknown) {
-  const { name, kmsType, kmsKeyId, kmsProps = {}, doc, shared = false, deleted = false } = kekFields(value, "");
+  const { name, kmsType, kmsKeyId, kmsProps = {}, doc, shared = false, deleted = false } = read(kekJson, value);
   return { name, kmsType, kmsKeyId, kmsProps, doc, shared, deleted };
 }
 
 export function readDek(value: unknown) {
-  const fields = dekFields(value, "");
+  const fields = read(dekJson, value);
   const {
     kekName,
     subject,
@@ -63,9 +64,9 @@ export class RegisteredKeys {
 
   /** @throws Error for a damaged record */
   apply({ key, value, timestampMs: ts }: TopicRecord): void {
-    const id = fieldsOf(JSON.parse(key), "key");
+    const id = read(anyObject, JSON.parse(key), "key");
     if (id["type"] === "KEK") {
-      const name = text(id["name"], "key.name");
+      const name = read(text, id["name"], "key.name");
       if (value === null) this.keks.delete(name);
       else this.keks.set(name, { ...readKek(JSON.parse(value)), ts });
     } else if (id["type"] === "DEK") {
@@ -86,7 +87,7 @@ export class RegisteredKeys {
     return [...this.deks.values()].filter((dek) => dek.kekName === kekName && (deleted || !dek.deleted));
   }
 
-  /** In ascending order of versions. */
+  /** The result is in ascending version order. */
   deksOf({ kekName, subject, algorithm = DEFAULT_ALGORITHM, version, deleted }: DekFilter): Dek[] {
     const all = this.deksUnder(kekName, { deleted })
       .filter((dek) => dek.subject === subject && dek.algorithm === algorithm)

@@ -32,18 +32,21 @@ export interface SchemaText {
 
 export interface ParsedSchema {
   readonly schemaType: string;
-  /** The text that stands for it: the same for schemas that differ in layout only. */
+  /** The canonical text, which is equal for schemas that differ only in layout. */
   readonly text: string;
-  /** Of a Protobuf descriptor: Confluent's registry stores it without its custom options, and a look-up has to find that too. */
+  /**
+   * Another spelling of a Protobuf descriptor: Confluent's registry stores it without its custom options, and a lookup
+   * must find that too.
+   */
   readonly confluentText?: string;
   readonly references: readonly NamedText[];
-  /** In the language's own form. */
+  /** The parsed schema, in the representation of its language. */
   readonly parsed: unknown;
 }
 
 /**
- * `references`: direct and indirect ones, each after those that it uses.
- * @throws RegistryError that says what is wrong, and where
+ * `references` are the direct and indirect references, each after its dependencies.
+ * @throws RegistryError with the problem and its position
  */
 export function parse(
   { schemaType, schema }: SchemaText,
@@ -61,13 +64,13 @@ export function parse(
 
 export interface ComparisonOptions {
   readonly policy?: CompatibilityPolicy;
-  /** For the wording only: "old" when forward compatibility is checked. */
+  /** Affects only the messages. It is "old" when forward compatibility is checked. */
   readonly readerIs?: "new" | "old";
 }
 
 /**
- * What `reader` cannot read of the data of `writer`, and what would be allowed; empty if it can read all.
- * @throws RegistryError if the schemas are too large to be compared
+ * The reasons why `reader` cannot read data of `writer`, with possible remedies; empty if the schemas are compatible.
+ * @throws RegistryError if the schemas are too large to compare
  */
 export function problems(
   reader: ParsedSchema,

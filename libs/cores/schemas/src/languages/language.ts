@@ -1,7 +1,7 @@
 import type { Incompatibility, NamedText, Sides, Taggable } from "@moldau/schema-language";
 
 export interface ParseOptions {
-  /** What is registered already was checked by the rules of its time, and is checked less. */
+  /** A registered schema was checked by the rules of an earlier release, so fewer checks apply to it. */
   readonly isNew?: boolean;
   readonly normalize?: boolean;
 }
@@ -9,7 +9,9 @@ export interface ParseOptions {
 /** LENIENT lets a JSON Schema with an open content model gain and lose optional properties. */
 export type CompatibilityPolicy = "STRICT" | "LENIENT";
 
-/** What a registry needs of a schema language. Every function throws a SchemaError for what it refuses. */
+/**
+ * The operations that a registry needs from a schema language. Every function throws a SchemaError for invalid input.
+ */
 export interface Language<Parsed> {
   parse(
     schema: string,

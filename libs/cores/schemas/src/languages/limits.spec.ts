@@ -71,7 +71,7 @@ it.each<[string, () => unknown, string]>([
     () => protobuf(`message M { extensions ${times(50_000, String).join()} [a = 1]; }`),
     "ranges share",
   ],
-])("%s is refused", (_, work, reason) => {
+])("%s is rejected", (_, work, reason) => {
   expect(work).toThrow(expect.objectContaining({ code: 42201, message: expect.stringContaining(reason) }));
 });
 

@@ -1,45 +1,46 @@
 // An association names the subject of a topic's keys or values. A STRONG one owns its subject; WEAK ones may share it.
+import { type StaticDecode } from "@moldau/validation";
 import { Code } from "../registry-error";
-import { readSchemaRequest } from "./schema";
-import { flag, list, object, oneOf, text } from "./shapes";
+import { schemaRequestJson } from "./schema";
+import { flag, list, object, oneOf, text } from "./json";
 
 const lifecycle = oneOf(["STRONG", "WEAK"], Code.invalidAssociation);
 const resourceFields = { resourceName: text, resourceNamespace: text, resourceId: text, resourceType: text };
 
 /** Source: AssociationValue.java. */
-export const readAssociation = object(
+export const associationJson = object(
   { guid: text, tenant: text, ...resourceFields, associationType: text, subject: text, lifecycle, frozen: flag },
   ["resourceName", "associationType", "subject", "lifecycle"],
 );
-export type Association = ReturnType<typeof readAssociation> & { createTs?: number; updateTs?: number };
+export type Association = StaticDecode<typeof associationJson> & { createTs?: number; updateTs?: number };
 
-const wish = object({
+const entry = object({
   subject: text,
   associationType: oneOf(["key", "value"], Code.invalidAssociation),
   lifecycle,
   frozen: flag,
-  schema: readSchemaRequest,
+  schema: schemaRequestJson,
   normalize: flag,
-  // In batches only.
+  // These fields occur only in batches.
   opType: oneOf(["CREATE", "UPSERT", "DELETE"]),
   cascadeLifecycle: flag,
 });
-export type AssociationWish = ReturnType<typeof wish>;
+export type AssociationEntry = StaticDecode<typeof entry>;
 
-export const readAssociationRequest = object(
-  { ...resourceFields, resourceType: oneOf(["topic"], Code.invalidAssociation), associations: list(wish) },
+export const associationRequestJson = object(
+  { ...resourceFields, resourceType: oneOf(["topic"], Code.invalidAssociation), associations: list(entry) },
   ["resourceName", "resourceNamespace", "associations"],
   Code.invalidAssociation,
 );
-export type AssociationRequest = ReturnType<typeof readAssociationRequest>;
+export type AssociationRequest = StaticDecode<typeof associationRequestJson>;
 
-export const readAssociationFilter = object({
+export const associationFilterJson = object({
   ...resourceFields,
   subject: text,
   associationTypes: list(text),
   lifecycle,
 });
-export type AssociationFilter = ReturnType<typeof readAssociationFilter>;
+export type AssociationFilter = StaticDecode<typeof associationFilterJson>;
 
 /** A name or namespace "-" matches any. */
 export function matches(association: Association, filter: AssociationFilter): boolean {

@@ -1,17 +1,19 @@
-// Metadata and rules. The registry stores, merges and checks them; serializers run the rules. Source: Metadata.java, RuleSet.java.
+// Metadata and rules. The registry stores, merges and checks them; serializers run the rules. Source: Metadata.java,
+// RuleSet.java.
+import { decoded, type StaticDecode } from "@moldau/validation";
 import { Code, RegistryError } from "../registry-error";
-import { flag, list, object, oneOf, sortedMap, sortedSet, text } from "./shapes";
+import { flag, list, object, oneOf, sortedMap, sortedSet, text, read } from "./json";
 
-export const readMetadata = object({
-  tags: sortedMap((value, path) => sortedSet(value, path) ?? []),
+export const metadataJson = object({
+  tags: sortedMap(decoded(sortedSet, (tags) => tags ?? [])),
   properties: sortedMap(text),
   sensitive: sortedSet,
 });
-export type Metadata = ReturnType<typeof readMetadata>;
+export type Metadata = StaticDecode<typeof metadataJson>;
 
 const migrationModes = ["UPGRADE", "DOWNGRADE", "UPDOWN"];
 const recordModes = ["WRITE", "READ", "WRITEREAD"];
-const ruleFields = object({
+const ruleJson = object({
   name: text,
   doc: text,
   kind: oneOf(["TRANSFORM", "CONDITION"], Code.invalidRuleSet),
@@ -24,13 +26,13 @@ const ruleFields = object({
   onFailure: text,
   disabled: flag,
 });
-export type Rule = ReturnType<typeof ruleFields>;
+export type Rule = StaticDecode<typeof ruleJson>;
 
-const rules = list((value, path) =>
-  ruleFields({ kind: "TRANSFORM", mode: "WRITEREAD", disabled: false, ...ruleFields(value, path) }, path),
-);
-export const readRuleSet = object({ migrationRules: rules, domainRules: rules, encodingRules: rules, enableAt: text });
-export type RuleSet = ReturnType<typeof readRuleSet>;
+const ruleDefaults = { kind: "TRANSFORM", mode: "WRITEREAD", disabled: false };
+// Reading the rule again puts the defaults into their place in the field order.
+const rules = list(decoded(ruleJson, (rule) => read(ruleJson, { ...ruleDefaults, ...rule })));
+export const ruleSetJson = object({ migrationRules: rules, domainRules: rules, encodingRules: rules, enableAt: text });
+export type RuleSet = StaticDecode<typeof ruleSetJson>;
 const phases = ["migrationRules", "domainRules", "encodingRules"] as const;
 
 /** The property by which two versions with the same text get different ids. */
@@ -45,7 +47,7 @@ export function mergeMetadata(base: Metadata | undefined, over: Metadata | undef
     properties: { ...base.properties, ...over.properties },
     sensitive: [...(base.sensitive ?? []), ...(over.sensitive ?? [])],
   };
-  return readMetadata(merged, "");
+  return read(metadataJson, merged);
 }
 
 export function withVersion(metadata: Metadata | undefined, version: number | string): Metadata | undefined {
@@ -61,13 +63,13 @@ export function mergeRuleSets(base: RuleSet | undefined, over: RuleSet | undefin
     const replaced = new Set(newer.map(({ name }) => name));
     merged[phase] = [...(base[phase] ?? []).filter(({ name }) => !replaced.has(name)), ...newer];
   }
-  return readRuleSet(merged, "");
+  return read(ruleSetJson, merged);
 }
 
 export function withoutRules(ruleSet: RuleSet, names: ReadonlySet<string | undefined>): RuleSet {
   const rest = { ...ruleSet };
   for (const phase of phases) rest[phase] = ruleSet[phase]?.filter(({ name }) => !names.has(name));
-  return readRuleSet(rest, "");
+  return read(ruleSetJson, rest);
 }
 
 export function checkRuleSet(ruleSet: RuleSet | undefined): void {

@@ -2,7 +2,7 @@
 import { md5Into } from "@moldau/base";
 import { type Rule, rulesIn } from "./data-contracts";
 import type { SchemaContent } from "./schema";
-import { sortedEntries } from "./shapes";
+import { sortedEntries } from "./json";
 
 // Pure functions of every JavaScript runtime; cores compile without the types that declare them.
 declare const TextEncoder: new () => { encodeInto(text: string, into: Uint8Array): { written: number } };

@@ -1,8 +1,9 @@
+import { decoded, type StaticDecode } from "@moldau/validation";
 import { Code } from "../registry-error";
-import { type Metadata, readMetadata, readRuleSet, type RuleSet } from "./data-contracts";
-import { flag, integer, list, object, oneOf, text } from "./shapes";
+import { type Metadata, metadataJson, ruleSetJson, type RuleSet } from "./data-contracts";
+import { flag, integer, list, object, oneOf, text } from "./json";
 
-/** In place of a version: the newest that is not deleted. */
+/** Selects the newest version that is not deleted. */
 export const LATEST = -1;
 
 export interface Reference {
@@ -12,7 +13,7 @@ export interface Reference {
   readonly version: number;
 }
 
-/** What an id stands for. */
+/** The content that a schema id identifies. */
 export interface SchemaContent {
   readonly schemaType: string;
   readonly references: readonly Reference[];
@@ -44,8 +45,8 @@ const reference = object(
 export const contentFields = {
   schemaType: text,
   references: list(reference),
-  metadata: readMetadata,
-  ruleSet: readRuleSet,
+  metadata: metadataJson,
+  ruleSet: ruleSetJson,
   schema: text,
 };
 
@@ -54,11 +55,11 @@ const schemaEntity = object({ entityPath: text, entityType: oneOf(["sr_record", 
   "entityType",
 ]);
 const schemaTags = list(
-  object({ schemaEntity, tags: (value, path) => list(text)(value, path) ?? [] }, ["schemaEntity", "tags"]),
+  object({ schemaEntity, tags: decoded(list(text), (tags) => tags ?? []) }, ["schemaEntity", "tags"]),
 );
 
 /** The body of requests that register, look up or test a schema. */
-export const readSchemaRequest = object({
+export const schemaRequestJson = object({
   ...contentFields,
   version: integer,
   id: integer,
@@ -67,24 +68,24 @@ export const readSchemaRequest = object({
   propagateSchemaTags: flag,
 });
 
-export interface SchemaRequest extends Omit<ReturnType<typeof readSchemaRequest>, "references"> {
+export interface SchemaRequest extends Omit<StaticDecode<typeof schemaRequestJson>, "references"> {
   readonly subject: string;
   readonly references?: readonly Reference[] | undefined;
   readonly normalize?: boolean | undefined;
 }
 
-export const readTagRequest = object({
+export const tagRequestJson = object({
   newVersion: integer,
   tagsToAdd: schemaTags,
   tagsToRemove: schemaTags,
-  metadata: readMetadata,
-  ruleSet: readRuleSet,
-  rulesToMerge: readRuleSet,
+  metadata: metadataJson,
+  ruleSet: ruleSetJson,
+  rulesToMerge: ruleSetJson,
   rulesToRemove: list(text),
 });
-export type TagRequest = ReturnType<typeof readTagRequest>;
+export type TagRequest = StaticDecode<typeof tagRequestJson>;
 
-/** For values that their shapes have read, whose fields therefore have one order. */
+/** Compares values that `read` has decoded, whose fields therefore have a fixed order. */
 export const isEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
 export function hasSameContent(a: SchemaContent, b: SchemaContent): boolean {

@@ -1,6 +1,7 @@
-import { Code, RegistryError } from "../registry-error";
-import { readMetadata, readRuleSet } from "./data-contracts";
-import { flag, object, oneOf, type Shape, text } from "./shapes";
+import { type StaticDecode } from "@moldau/validation";
+import { Code } from "../registry-error";
+import { metadataJson, ruleSetJson } from "./data-contracts";
+import { flag, object, oneOf, text } from "./json";
 
 const levels = [
   "NONE",
@@ -13,30 +14,30 @@ const levels = [
 ] as const;
 export type Level = (typeof levels)[number];
 
-export const readLevel: Shape<Level> = (value, path) => {
-  const level = levels.find((each) => each === text(value, path).toUpperCase());
-  if (level !== undefined) return level;
-  const valid = `${levels.slice(0, -1).join(", ")}, and ${levels.at(-1)}`.toLowerCase();
-  throw new RegistryError(Code.invalidLevel, `Invalid compatibility level. Valid values are ${valid}`);
-};
+const validLevels = `${levels.slice(0, -1).join(", ")}, and ${levels.at(-1)}`.toLowerCase();
+export const levelJson = oneOf(
+  levels,
+  Code.invalidLevel,
+  `Invalid compatibility level. Valid values are ${validLevels}`,
+);
 
 /** Source: ConfigValue.java. */
-export const readConfig = object({
+export const configJson = object({
   alias: text,
   aliasForDeks: text,
   normalize: flag,
   validateFields: flag,
   validateNewSchemas: flag,
   validateRules: flag,
-  compatibilityLevel: readLevel,
+  compatibilityLevel: levelJson,
   compatibilityPolicy: text,
   compatibilityGroup: text,
-  defaultMetadata: readMetadata,
-  overrideMetadata: readMetadata,
-  defaultRuleSet: readRuleSet,
-  overrideRuleSet: readRuleSet,
+  defaultMetadata: metadataJson,
+  overrideMetadata: metadataJson,
+  defaultRuleSet: ruleSetJson,
+  overrideRuleSet: ruleSetJson,
 });
-export type Config = ReturnType<typeof readConfig>;
+export type Config = StaticDecode<typeof configJson>;
 
-export const readMode = oneOf(["READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT", "FORWARD"], Code.invalidMode);
-export type Mode = ReturnType<typeof readMode>;
+export const modeJson = oneOf(["READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT", "FORWARD"], Code.invalidMode);
+export type Mode = StaticDecode<typeof modeJson>;

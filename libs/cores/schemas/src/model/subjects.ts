@@ -1,5 +1,5 @@
-// A subject of a context is written `:.context:name`; the default context "." is left out. A scope is what has settings: a subject, or a
-// context, written as a subject with an empty name. Source: QualifiedSubject.java.
+// A subject of a context is written `:.context:name`; the default context "." is left out. A scope is what has
+// settings: a subject, or a context, written as a subject with an empty name. Source: QualifiedSubject.java.
 import { Code, RegistryError } from "../registry-error";
 
 export const DEFAULT_CONTEXT = ".";
@@ -18,7 +18,7 @@ export const contextOf = (subject: string): string => splitSubject(subject).cont
 export const isContext = (scope: string): boolean => splitSubject(scope).name === "";
 export const scopeOf = (context: string): string => (context === DEFAULT_CONTEXT ? "" : `:${context}:`);
 
-/** The one spelling of a subject. Without a context of its own, it is in that of `parent`. */
+/** The canonical form of a subject. A subject without a context is in the context of `parent`. */
 export function qualify(subject: string, parent = ""): string {
   if (!subject.startsWith(":.")) return scopeOf(contextOf(parent)) + subject;
   const { context, name } = splitSubject(subject.replace(/^(?::\.(?::|$))+/, ""));

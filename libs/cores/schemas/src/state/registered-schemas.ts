@@ -32,7 +32,7 @@ class Index {
   }
 }
 
-/** Everything that the records of the topic have said so far. Lists of schemas are in ascending order of versions. */
+/** The state that the records of the topic have built so far. Lists of schemas are in ascending version order. */
 export class RegisteredSchemas {
   readonly settings: ScopedSettings;
   note: Note = {};
@@ -49,7 +49,10 @@ export class RegisteredSchemas {
     this.settings = new ScopedSettings(defaults);
   }
 
-  /** False if the change is not admitted, because its id stands for another schema: the first record wins, in every reader. */
+  /**
+   * Returns false if the change is rejected because its id belongs to another schema. The first record wins in every
+   * reader.
+   */
   apply(change: Change): boolean {
     switch (change.type) {
       case "schema":
@@ -118,7 +121,7 @@ export class RegisteredSchemas {
     return known?.deleted && !deleted ? undefined : known;
   }
 
-  /** @throws RegistryError that says whether the subject or the version is missing */
+  /** @throws RegistryError if the subject or the version does not exist */
   find(subject: string, version: number, options: { deleted?: boolean } = {}): RegisteredSchema {
     const found = this.get(subject, version, options);
     if (found !== undefined) return found;
@@ -136,7 +139,7 @@ export class RegisteredSchemas {
     return this.byId.get(`${contextOf(scope)}/${id}`);
   }
 
-  /** As `holdersOf`, from the context in which the subject has this id. @throws RegistryError if there are none */
+  /** Like `holdersOf`, in the context in which the subject has this id. @throws RegistryError if there are none */
   withId(id: number, subject = ""): readonly RegisteredSchema[] {
     const holder = this.candidatesFor(subject).find((name) =>
       this.holdersOf(id, name).some((each) => each.subject === name),
@@ -146,7 +149,7 @@ export class RegisteredSchemas {
     return found;
   }
 
-  /** In all contexts, soft-deleted ones included. */
+  /** The counts cover all contexts, and include soft-deleted entries. */
   withGuid(guid: string): readonly RegisteredSchema[] {
     return this.byGuid.get(canonicalGuid(guid));
   }
@@ -176,7 +179,7 @@ export class RegisteredSchemas {
     );
   }
 
-  /** All schemas that these references lead to, each after those that it uses. */
+  /** All schemas that these references lead to, each after its dependencies. */
   resolve(references: readonly Reference[], parent = ""): NamedText[] {
     const texts: NamedText[] = [];
     const visited = new Set<string>();

@@ -2,7 +2,10 @@ import type { Config, Level, Mode } from "../model/settings";
 import { contextOf, GLOBAL_SCOPE, isContext, qualify, scopeOf } from "../model/subjects";
 import { Code, RegistryError } from "../registry-error";
 
-/** Configurations and modes. A subject inherits from its context, a context from the global scope, and that from the node's defaults. */
+/**
+ * Configurations and modes. A subject inherits from its context, a context from the global scope, and that from the
+ * node's defaults.
+ */
 export class ScopedSettings {
   readonly configs = new Map<string, Config>();
   readonly modes = new Map<string, Mode>();

@@ -1,25 +1,26 @@
-// The records of the topic _schemas. Compaction compares keys byte by byte, so the order of their fields is part of the format.
-// Source: SchemaKey.java, SchemaValue.java and the classes beside them.
-import { type Association, readAssociation } from "../model/association";
+// The records of the topic _schemas. Compaction compares keys byte by byte, so the order of their fields is part of the
+// format. Source: SchemaKey.java, SchemaValue.java and the classes beside them.
+import { type StaticDecode } from "@moldau/validation";
+import { type Association, associationJson } from "../model/association";
 import { guidOf, guidOfMd5 } from "../model/guid";
 import { contentFields, type RegisteredSchema } from "../model/schema";
-import { type Config, type Mode, readConfig, readMode } from "../model/settings";
-import { fieldsOf, flag, integer, object, sortedMap, text } from "../model/shapes";
+import { type Config, type Mode, configJson, modeJson } from "../model/settings";
+import { anyObject, flag, integer, object, sortedMap, text, read } from "../model/json";
 
-/** A null value deletes what the key stood for. */
+/** A null value is a tombstone. */
 export interface TopicRecord {
   readonly key: string;
   readonly value: string | null;
   readonly timestampMs?: number;
 }
 
-/** An answer, and the records that must be written before it holds. */
+/** A result, and the records that must be written before it is returned. */
 export interface Decision<Result> {
   readonly result: Result;
   readonly writes: readonly TopicRecord[];
 }
 
-/** What a record means. */
+/** The meaning of a record. */
 export type Change = Readonly<
   | { type: "schema"; subject: string; version: number; schema: RegisteredSchema | null }
   | { type: "subject deleted"; subject: string; upTo: number }
@@ -32,15 +33,15 @@ export type Change = Readonly<
 >;
 
 export const TENANT = "default";
-const readKey = object({ keytype: text, subject: text, version: integer, context: text });
-const schemaValue = object(
+const keyJson = object({ keytype: text, subject: text, version: integer, context: text });
+const schemaValueJson = object(
   { subject: text, version: integer, id: integer, md5: text, ...contentFields, deleted: flag },
   ["version", "id", "schema"],
 );
 
-/** What Confluent's format has no place for. It is the value of a NOOP record, which other registries skip unread. */
-const readNote = object({ leader: text, highestIds: sortedMap(integer) });
-export type Note = ReturnType<typeof readNote>;
+/** Data for which Confluent's format has no field. It is the value of a NOOP record, which other registries skip. */
+const noteJson = object({ leader: text, highestIds: sortedMap(integer) });
+export type Note = StaticDecode<typeof noteJson>;
 
 export function recordOf(key: object, value: object | null): TopicRecord {
   return { key: jacksonJson(key), value: value && jacksonJson(value) };
@@ -50,7 +51,7 @@ export function schemaRecord(
   { subject, version }: Pick<RegisteredSchema, "subject" | "version">,
   schema: RegisteredSchema | null,
 ): TopicRecord {
-  return recordOf({ keytype: "SCHEMA", subject, version, magic: 1 }, schema && schemaValue(schema, ""));
+  return recordOf({ keytype: "SCHEMA", subject, version, magic: 1 }, schema && read(schemaValueJson, schema));
 }
 
 export function scopeRecord(
@@ -71,13 +72,15 @@ export function associationRecord(association: Association, exists: boolean): To
   const { tenant, resourceName, resourceNamespace, resourceType, associationType, subject } = association;
   return recordOf(
     { keytype: "ASSOC", tenant, resourceName, resourceNamespace, resourceType, associationType, subject, magic: 0 },
-    exists ? readAssociation(association, "") : null,
+    exists ? read(associationJson, association) : null,
   );
 }
 
 export const noteRecord = (note: Note): TopicRecord => recordOf({ keytype: "NOOP", magic: 0 }, note);
 
-/** Undefined for a record of an unknown kind, or a damaged one: it must not keep the other schemas from being served. */
+/**
+ * Undefined for a record of an unknown kind, or a damaged one: it must not keep the other schemas from being served.
+ */
 export function changeOf(record: TopicRecord, onDamaged?: (error: Error) => void): Change | undefined {
   try {
     return meaningOf(record);
@@ -88,32 +91,32 @@ export function changeOf(record: TopicRecord, onDamaged?: (error: Error) => void
 }
 
 function meaningOf({ key, value: json, timestampMs }: TopicRecord): Change | undefined {
-  const { keytype, subject = "", version, context } = readKey(JSON.parse(key), "key");
+  const { keytype, subject = "", version, context } = read(keyJson, JSON.parse(key), "key");
   // Karapace deletes with an empty value.
-  const value = json ? fieldsOf(JSON.parse(json), "value") : null;
+  const value = json ? read(anyObject, JSON.parse(json), "value") : null;
   switch (keytype) {
     case "SCHEMA": {
-      const place = { subject, version: integer(version ?? null, "key.version") };
+      const place = { subject, version: read(integer, version ?? null, "key.version") };
       return { type: "schema", schema: value && schemaOf(place, value, timestampMs), ...place };
     }
     case "DELETE_SUBJECT":
-      return value ? { type: "subject deleted", subject, upTo: integer(value["version"], "version") } : undefined;
+      return value ? { type: "subject deleted", subject, upTo: read(integer, value["version"], "version") } : undefined;
     case "CLEAR_SUBJECT":
       return value ? { type: "cleared", scope: subject } : undefined;
     case "CONFIG":
-      return { type: "config", scope: subject, config: value && readConfig(value, "") };
+      return { type: "config", scope: subject, config: value && read(configJson, value) };
     case "MODE":
-      return { type: "mode", scope: subject, mode: value && readMode(value["mode"], "mode") };
+      return { type: "mode", scope: subject, mode: value && read(modeJson, value["mode"], "mode") };
     case "CONTEXT":
-      return { type: "context", context: text(context, "key.context"), exists: value !== null };
+      return { type: "context", context: read(text, context, "key.context"), exists: value !== null };
     case "ASSOC":
       return {
         type: "association",
         key,
-        association: value && { updateTs: timestampMs, ...readAssociation(value, "") },
+        association: value && { updateTs: timestampMs, ...read(associationJson, value) },
       };
     case "NOOP":
-      return value ? { type: "note", note: readNote(value, "") } : undefined;
+      return value ? { type: "note", note: read(noteJson, value) } : undefined;
     default:
       return undefined;
   }
@@ -124,7 +127,7 @@ function schemaOf(
   value: object,
   ts: number | undefined,
 ): RegisteredSchema {
-  const stored = schemaValue(value, "");
+  const stored = read(schemaValueJson, value);
   const { id, md5, schemaType = "AVRO", references = [], metadata, ruleSet, schema, deleted = false } = stored;
   const guid = guidOfMd5(md5) ?? guidOf({ schemaType, references, metadata, ruleSet, schema });
   // Only Karapace writes the type after the text.

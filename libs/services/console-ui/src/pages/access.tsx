@@ -103,7 +103,7 @@ function addAcl(field: Fields): Promise<void> {
 export function AccessPage({ tab }: { tab: string | undefined }) {
   return (
     <>
-      <Heading title="Users and ACLs" note="Accounts for SCRAM logins, and who may do what. Super users need no ACLs.">
+      <Heading title="Users and ACLs" note="SCRAM users and ACLs. Super users need no ACLs.">
         {tab === "acls" ? (
           <Change isMain label="Add ACL" action="Save" submit={addAcl}>
             <div class="fields">
@@ -138,12 +138,12 @@ export function AccessPage({ tab }: { tab: string | undefined }) {
           Users: (
             <List
               name="users"
-              given={{}}
+              params={{}}
               columns={userColumns}
               keyOf={({ user, mechanism }) => `${mechanism} ${user}`}
               empty={
                 <>
-                  No accounts. <code>moldau up --secure</code> starts a cluster with logins.
+                  No accounts. <code>moldau up --secure</code> starts a cluster with authentication.
                 </>
               }
             />
@@ -152,7 +152,7 @@ export function AccessPage({ tab }: { tab: string | undefined }) {
             <List
               name="acls"
               noun="ACLs"
-              given={{}}
+              params={{}}
               columns={aclColumns}
               keyOf={(acl) => JSON.stringify(acl)}
               empty="No ACLs yet."

@@ -93,7 +93,7 @@ export function Configs({ children, ...resource }: ConfigResource & Parent) {
     <List
       name="configs"
       noun="keys"
-      given={resource}
+      params={resource}
       columns={columns}
       keyOf={({ key }) => key}
       empty={`Nothing is set for ${owner}.`}

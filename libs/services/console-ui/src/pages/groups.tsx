@@ -25,7 +25,7 @@ function behindBy({ lag, lagSeconds }: Lag) {
 
 export const groupList: ListProps<"groups"> = {
   name: "groups",
-  given: {},
+  params: {},
   empty: "No groups yet. They appear when a consumer joins or commits.",
   keyOf: ({ id }) => id,
   columns: [
@@ -115,7 +115,7 @@ export function GroupPage({ group, tab }: { group: string; tab: string | undefin
                   <List
                     name="offsets"
                     noun="partitions"
-                    given={{ group }}
+                    params={{ group }}
                     columns={offsetColumns}
                     keyOf={({ topic, partition }) => `${topic}-${partition}`}
                     empty="The group has committed no offsets."
@@ -124,7 +124,7 @@ export function GroupPage({ group, tab }: { group: string; tab: string | undefin
                 Members: (
                   <List
                     name="members"
-                    given={{ group }}
+                    params={{ group }}
                     columns={memberColumns}
                     empty="The group has no members now."
                   />

@@ -20,7 +20,7 @@ function Disk({ process }: NodeRow) {
 
 export const nodeList: ListProps<"nodes"> = {
   name: "nodes",
-  given: {},
+  params: {},
   empty: "No node has registered yet.",
   keyOf: ({ nodeId }) => nodeId,
   columns: [

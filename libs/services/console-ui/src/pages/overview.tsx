@@ -49,14 +49,14 @@ export function OverviewPage() {
 function Top<Name extends ListName>({
   title,
   name,
-  given,
+  params,
   columns,
   keyOf,
   empty,
   only,
   size = 5,
 }: ListProps<Name> & { title: string; only?: string[]; size?: number }) {
-  const loaded = useRead(name, { ...given, size });
+  const loaded = useRead(name, { ...params, size });
   if (loaded.error?.status === 403) return null;
   return (
     <section class="card">

@@ -78,7 +78,7 @@ const columns: Column<QuotaRow>[] = [
 export function QuotasPage() {
   return (
     <>
-      <Heading title="Quotas" note="A client that exceeds its quota is slowed down, not refused.">
+      <Heading title="Quotas" note="A client that exceeds its quota is throttled, not rejected.">
         <Change
           isMain
           label="Add quota"
@@ -105,7 +105,7 @@ export function QuotasPage() {
       </Heading>
       <List
         name="quotas"
-        given={{}}
+        params={{}}
         columns={columns}
         keyOf={({ entity, key }) => JSON.stringify([entity, key])}
         empty="No quotas: clients are not limited."

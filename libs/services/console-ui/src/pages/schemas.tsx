@@ -22,7 +22,7 @@ export function SchemasPage() {
       <Heading title="Schemas" note="The subjects of the schema registry, each with its latest version." />
       <List
         name="subjects"
-        given={{}}
+        params={{}}
         columns={columns}
         keyOf={({ subject }) => subject}
         empty="No schemas yet. They appear when a producer registers one."

@@ -16,7 +16,7 @@ const rate = (value: number | undefined) => (value === 0 ? <span class="muted">i
 
 export const topicList: ListProps<"topics"> = {
   name: "topics",
-  given: {},
+  params: {},
   empty: (
     <>
       No topics yet. <code>moldau topic create orders</code> makes one.
@@ -48,7 +48,7 @@ export function TopicsPage() {
   return (
     <>
       <Heading title="Topics" note="Sizes include all replicas. Rates are of the last ten seconds." />
-      <List {...topicList} given={{ internal }} sort="bytesIn">
+      <List {...topicList} params={{ internal }} sort="bytesIn">
         <label class="check" title="Names that begin with an underscore">
           <input
             type="checkbox"
@@ -105,7 +105,7 @@ export function TopicPage({ topic, tab }: { topic: string; tab: string | undefin
             of={{
               Records: <Records topic={topic} />,
               Partitions: (
-                <List name="partitions" given={{ topic }} columns={partitionColumns} empty="No partitions." />
+                <List name="partitions" params={{ topic }} columns={partitionColumns} empty="No partitions." />
               ),
               Configuration: <Configs type="topic" name={topic} />,
             }}

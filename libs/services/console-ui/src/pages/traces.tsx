@@ -41,7 +41,7 @@ export function TracesPage() {
       </Heading>
       <List
         name="traces"
-        given={{}}
+        params={{}}
         columns={columns}
         keyOf={({ id }) => id}
         empty={

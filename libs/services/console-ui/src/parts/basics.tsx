@@ -86,7 +86,7 @@ export function Tabs({
   );
 }
 
-/** What is absent or closed to a user is no emergency. */
+/** A missing or unauthorized resource is not shown as a failure. */
 export function Problem({ error }: { error: ApiError | undefined }) {
   if (error === undefined) return null;
   const isCalm = error.status === 403 || error.status === 404;

@@ -58,7 +58,7 @@ interface FormProps extends Parent {
   submit: (fields: Fields) => Promise<void>;
 }
 
-/** Keeps what was typed if the server refuses it. */
+/** Keeps the input if the server rejects it. */
 export function Form({ action, isDangerous, submit, children }: FormProps) {
   const [{ isBusy, error }, setState] = useState<{ isBusy?: boolean; error?: ApiError }>({});
   const onSubmit = (event: Event) => {
@@ -136,8 +136,8 @@ export function Choice(props: ComponentProps<typeof Select>) {
 }
 
 /**
- * A button that opens a form for a change. The form keeps what it was opened with, whatever refreshes behind it. In a read-only console the button of
- * a row is left out, and that of a page says why it does nothing.
+ * A button that opens a form for a change. The form keeps its initial values while the page refreshes. In a read-only
+ * console, a row's button is omitted, and a page's button explains why it is disabled.
  */
 export function Change({
   label,

@@ -9,7 +9,7 @@ import { Await, type Parent } from "./basics";
 export interface Column<Row> {
   title: string;
   cell(row: Row): ComponentChildren;
-  /** Classes. number: at the right. minor: left out on narrow screens. long: may wrap anywhere. */
+  /** CSS classes: `number` is right-aligned, `minor` is hidden on narrow screens, and `long` may wrap anywhere. */
   look?: string;
   /** The server's name for the order by this column. */
   sort?: string;
@@ -84,20 +84,20 @@ export function Pager({
   );
 }
 
-export type ListName = { [K in keyof Reads]: Reads[K]["answer"] extends Page<unknown> ? K : never }[keyof Reads];
-export type RowOf<Name extends ListName> = Reads[Name]["answer"]["rows"][number];
+export type ListName = { [K in keyof Reads]: Reads[K]["response"] extends Page<unknown> ? K : never }[keyof Reads];
+export type RowOf<Name extends ListName> = Reads[Name]["response"]["rows"][number];
 
 export interface ListProps<Name extends ListName> extends TableProps<RowOf<Name>> {
   name: Name;
-  given: Reads[Name]["given"];
-  /** What to say if there is nothing. */
+  params: Reads[Name]["request"];
+  /** The text for an empty list. */
   empty: ComponentChildren;
 }
 
 /** One page of a list that the server filters, sorts and cuts. Children are further controls. */
 export function List<Name extends ListName>({
   name,
-  given,
+  params,
   empty,
   children,
   noun = name,
@@ -105,7 +105,7 @@ export function List<Name extends ListName>({
 }: ListProps<Name> & Parent & { noun?: string }) {
   const { q: typed = "", page, sort = table.sort } = useRoute().query;
   const q = useSettled(typed);
-  const loaded = useRead(name, { ...given, q, page, sort });
+  const loaded = useRead(name, { ...params, q, page, sort });
   return (
     <section class="card">
       <div class="toolbar">

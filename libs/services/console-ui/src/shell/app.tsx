@@ -41,7 +41,7 @@ function Shell({ session }: { session: Session }) {
   const [path, name, tab] = useRoute().path;
   const section = sections.find((each) => each.path === path);
   const main = useRef<HTMLElement>(null);
-  // As after loading a page: the keyboard and screen readers start at its top.
+  // The keyboard and screen readers start at the top, as they do after a page load.
   useLayoutEffect(() => {
     main.current!.focus({ preventScroll: true });
     scrollTo(0, 0);

@@ -6,7 +6,7 @@ export function Login() {
   const [byToken, setByToken] = useState(false);
   return (
     <>
-      <p>Log in as a user of this cluster. You will see what your rights allow.</p>
+      <p>Log in as a user of this cluster. You will see what your ACLs allow.</p>
       <Form
         action="Log in"
         submit={(field) =>

@@ -2,11 +2,11 @@ import type { Failure, Login, Reads, SearchProgress, SearchRequest, Session, Wri
 
 const SESSION = "moldau-session";
 
-/** `session`: the login has changed or ended. `changed`: something was written, so what is shown is old. */
+/** `session`: the session has changed or ended. `changed`: something was written, so the displayed data is stale. */
 export const events = new EventTarget();
 
 export class ApiError extends Error {
-  /** `status` is 0 without an answer. */
+  /** `status` is 0 if there was no response. */
   constructor(
     readonly status: number,
     message: string,
@@ -17,7 +17,7 @@ export class ApiError extends Error {
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
-/** With its question mark; empty values are left out. */
+/** Includes the question mark, and omits empty values. */
 export function queryText(query: object): string {
   const pairs = Object.entries(query as Query).flatMap(([name, value]) =>
     value === undefined || value === "" ? [] : [[name, String(value)]],
@@ -25,14 +25,14 @@ export function queryText(query: object): string {
   return pairs.length === 0 ? "" : `?${new URLSearchParams(pairs)}`;
 }
 
-async function ask(path: string, { body, signal }: { body?: object; signal?: AbortSignal } = {}): Promise<Response> {
+async function send(path: string, { body, signal }: { body?: object; signal?: AbortSignal } = {}): Promise<Response> {
   const response = await fetch(`api/${path}`, {
     method: body === undefined ? "GET" : "POST",
     headers: { "content-type": "application/json", [SESSION]: localStorage.getItem(SESSION) ?? "" },
     body: body && JSON.stringify(body),
     signal,
   }).catch(() => {
-    throw new ApiError(0, "the process that serves this console does not answer");
+    throw new ApiError(0, "the process that serves this console does not respond");
   });
   if (response.ok) return response;
   if (response.status === 401 && path !== "login" && path !== "session") events.dispatchEvent(new Event("session"));
@@ -42,36 +42,36 @@ async function ask(path: string, { body, signal }: { body?: object; signal?: Abo
 
 export async function read<Name extends keyof Reads>(
   name: Name,
-  given: Reads[Name]["given"],
+  params: Reads[Name]["request"],
   signal?: AbortSignal,
-): Promise<Reads[Name]["answer"]> {
-  return (await ask(name + queryText(given), { signal })).json();
+): Promise<Reads[Name]["response"]> {
+  return (await send(name + queryText(params), { signal })).json();
 }
 
 export async function write<Name extends keyof Writes>(name: Name, body: Writes[Name]): Promise<void> {
-  await ask(name, { body });
+  await send(name, { body });
   events.dispatchEvent(new Event("changed"));
 }
 
 export async function readSession(): Promise<Session> {
-  return (await ask("session")).json();
+  return (await send("session")).json();
 }
 
 export async function logIn(login: Login): Promise<void> {
-  const { session } = (await (await ask("login", { body: login })).json()) as { session: string };
+  const { session } = (await (await send("login", { body: login })).json()) as { session: string };
   localStorage.setItem(SESSION, session);
   events.dispatchEvent(new Event("session"));
 }
 
 export async function logOut(): Promise<void> {
-  await ask("logout", { body: {} }).catch(() => undefined);
+  await send("logout", { body: {} }).catch(() => undefined);
   localStorage.removeItem(SESSION);
   location.reload();
 }
 
-/** The lines of one answer, as they arrive. */
+/** The lines of one response, as they arrive. */
 export async function* search(body: SearchRequest, signal: AbortSignal): AsyncGenerator<SearchProgress> {
-  const reader = (await ask("search", { body, signal })).body!.pipeThrough(new TextDecoderStream()).getReader();
+  const reader = (await send("search", { body, signal })).body!.pipeThrough(new TextDecoderStream()).getReader();
   let begun = "";
   for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
     const lines = (begun + chunk.value).split("\n");

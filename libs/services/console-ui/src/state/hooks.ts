@@ -8,21 +8,21 @@ const REFRESH_MS = 5_000;
 export const AllowsWrites = createContext(false);
 
 export interface Loaded<T> {
-  /** Stays while the next answer is awaited, and while the cluster is away. */
+  /** Kept while the next response is pending, and while the cluster is unavailable. */
   data?: T;
   error?: ApiError;
-  /** There is no answer to the current parameters yet. */
+  /** There is no response for the current parameters yet. */
   isBusy: boolean;
 }
 
-/** Asks now, after each change, and every few seconds while the page can be seen. */
+/** Loads immediately, after each change, and every few seconds while the page is visible. */
 export function useRead<Name extends keyof Reads>(
   name: Name,
-  given: Reads[Name]["given"],
+  params: Reads[Name]["request"],
   { refreshes = true } = {},
-): Loaded<Reads[Name]["answer"]> {
-  const key = name + queryText(given);
-  const [state, setState] = useState<{ key?: string; data?: Reads[Name]["answer"]; error?: ApiError }>({});
+): Loaded<Reads[Name]["response"]> {
+  const key = name + queryText(params);
+  const [state, setState] = useState<{ key?: string; data?: Reads[Name]["response"]; error?: ApiError }>({});
   const [changes, setChanges] = useState(0);
   useEvent(events, "changed", () => setChanges((count) => count + 1));
   useLayoutEffect(() => {
@@ -32,14 +32,14 @@ export function useRead<Name extends keyof Reads>(
       timer = setTimeout(() => (document.hidden ? later() : void load()), REFRESH_MS);
     };
     const load = async () => {
-      const answer = await read(name, given, ending.signal).then(
+      const outcome = await read(name, params, ending.signal).then(
         (data) => ({ data, error: undefined }),
         (error: ApiError) => ({ error }),
       );
       if (ending.signal.aborted) return;
-      const isRefused = answer.error !== undefined && answer.error.status >= 400 && answer.error.status < 500;
-      setState((before) => ({ data: isRefused || before.key !== key ? undefined : before.data, key, ...answer }));
-      if (refreshes && !isRefused) later();
+      const isRejected = outcome.error !== undefined && outcome.error.status >= 400 && outcome.error.status < 500;
+      setState((before) => ({ data: isRejected || before.key !== key ? undefined : before.data, key, ...outcome }));
+      if (refreshes && !isRejected) later();
     };
     void load();
     return () => {

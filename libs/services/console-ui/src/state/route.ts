@@ -1,4 +1,4 @@
-// The address after `#` says everything that a page shows, so each view can be bookmarked and sent to others.
+// The URL fragment holds the whole state of a page, so each view can be bookmarked and shared.
 import { useState } from "preact/hooks";
 import { type Query, queryText } from "./api";
 import { useEvent } from "./hooks";

@@ -19,7 +19,7 @@ export interface Search {
 
 const fresh: Search = { phase: "running", rows: [], found: 0, passed: 0, offline: [] };
 
-/** Starts anew when the request or `round` changes. */
+/** Restarts when the request or `round` changes. */
 export function useSearch(
   request: Omit<SearchRequest, "limit" | "rest">,
   round: number,
@@ -33,7 +33,7 @@ export function useSearch(
     const goal = from.found + ROWS_A_STEP;
     update({ phase: "running", error: undefined });
     try {
-      // The server ends each answer after a while.
+      // The server limits the duration of each response.
       while (now.found < goal && now.rest?.length !== 0) {
         for await (const { records, passed, rest, offline } of search(
           { ...request, limit: goal - now.found, rest: now.rest },

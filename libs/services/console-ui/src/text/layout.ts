@@ -1,6 +1,6 @@
 // Lays out what others have written. The results are plain strings.
 
-/** Shows control characters, and those that turn the direction of writing, as escapes: they could make a text look like another. */
+/** Shows control characters and bidirectional overrides as escapes, because they could disguise a text. */
 export function visible(text: string): string {
   return text.replace(
     /[\0-\x08\x0b\x0c\x0e-\x1f\x7f\u202a-\u202e\u2066-\u2069]/g,
@@ -12,7 +12,9 @@ export type Token = [text: string, kind?: "name" | "string" | "literal"];
 
 const INDENT_MAX = 20;
 
-/** Indents JSON without parsing it, so that numbers keep all their digits and a text that was cut can still be shown. */
+/**
+ * Indents JSON without parsing it, so that numbers keep all their digits and a text that was cut can still be shown.
+ */
 export function jsonTokens(json: string): Token[] {
   const words = json.match(/"[^"\\]*(?:\\.[^"\\]*)*"?|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g) ?? [];
   let depth = 0;
@@ -30,7 +32,7 @@ export function spacedHex(hex: string): string {
   return hex.replace(/..(?=.)/g, "$& ");
 }
 
-/** As `hexdump -C`. */
+/** The layout of `hexdump -C`. */
 export function hexDump(hex: string): string {
   const lines = (hex.match(/.{1,32}/g) ?? []).map((digits, i) => {
     const letters = digits.replace(/../g, (pair) =>

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TLSSocket } from "node:tls";
 import type { KnownNode } from "@moldau/console-api";
-import { findEntrance } from "./entrance";
+import { chooseConnection } from "./cluster-connection";
 import { guard } from "./guard";
 import { Sessions } from "./sessions";
 
@@ -35,8 +35,8 @@ describe("the listener", () => {
   ];
   const settings = { clientConfig: "", authority: "", requiresLogin: false, subjectClaimOf: (name: string) => name };
 
-  it("is one with logins if there is any", async () => {
-    expect(await findEntrance(settings, gateway(open, closed))).toMatchObject({
+  it("is a SASL listener if there is one", async () => {
+    expect(await chooseConnection(settings, gateway(open, closed))).toMatchObject({
       hasLogins: true,
       subjectClaim: "CLIENTS",
       client: { bootstrap: [closed.address], tls: {} },
@@ -49,7 +49,7 @@ describe("the listener", () => {
     const keystore = join(__dirname, "../../../../drivers/tls/testdata/plain.pem").replaceAll("\\", "/");
     const find = (protocol: string) => {
       writeFileSync(clientConfig, `security.protocol=${protocol}\nssl.keystore.location=${keystore}\n`);
-      return findEntrance({ ...settings, clientConfig }, gateway(closed));
+      return chooseConnection({ ...settings, clientConfig }, gateway(closed));
     };
     try {
       await expect(find("SSL")).rejects.toThrow("every visitor would have the permissions of the certificate");
@@ -59,7 +59,7 @@ describe("the listener", () => {
     }
   });
 
-  it("may come from a file, whose login is not lent to visitors", async () => {
+  it("may come from a file, whose credentials are not lent to users", async () => {
     const folder = mkdtempSync(join(tmpdir(), "moldau-entrance-"));
     const clientConfig = join(folder, "client.properties");
     writeFileSync(
@@ -67,7 +67,7 @@ describe("the listener", () => {
       "\ufeffbootstrap.servers=127.0.0.1:3\r\nsecurity.protocol=SASL_PLAINTEXT\r\nsasl.mechanism=PLAIN\r\nsasl.username=admin\r\nsasl.password=x\r\n",
       "utf16le",
     );
-    const { hasLogins, client } = await findEntrance({ ...settings, clientConfig }, gateway(open)).finally(() =>
+    const { hasLogins, client } = await chooseConnection({ ...settings, clientConfig }, gateway(open)).finally(() =>
       rmSync(folder, { recursive: true }),
     );
     expect([hasLogins, client.bootstrap, client.sasl, client.tls]).toEqual([

@@ -43,7 +43,7 @@ export function guard(
   if (!isKnown)
     throw new HttpError(
       403,
-      `the console is not called ${name}: use its address, or set moldau.console.access=network and add the name to moldau.console.hosts`,
+      `the Host header ${name} is not allowed; use the console's address, or set moldau.console.access=network and add the name to moldau.console.hosts`,
     );
   rejectCrossSiteRequests(request, hosts);
   if (requiresLogin && !(socket instanceof TLSSocket) && !isLoopback(socket.remoteAddress ?? "")) {

@@ -12,13 +12,13 @@ interface Session {
   usedMs: number;
 }
 
-/** Logins by random id, in memory only. The browser keeps the id and never the password. */
+/** Sessions by random id, in memory only. The browser stores the id, never the password. */
 export class Sessions {
   /** Oldest first. */
   private readonly byId = new Map<string, Session>();
 
   open(login: Pick<Session, "principal" | "authorization">, nowMs: number): string {
-    // One user's logins do not push out those of others.
+    // One user's sessions do not evict the sessions of other users.
     const own = [...this.byId].filter(([, { principal }]) => principal === login.principal);
     if (own.length >= PER_USER_MAX) this.end(own[0]![0]);
     if (this.byId.size >= SESSIONS_MAX) this.end(this.byId.keys().next().value!);

@@ -1,8 +1,11 @@
 import { KafkaClientError } from "@moldau/client";
 import type { Health, LoadSample, NodeRow } from "@moldau/console-api";
 import { examineHealth } from "@moldau/inspect";
-import type { Visitor } from "../access/visitor";
-import type { Inside } from "../inside";
+import { validateInput } from "@moldau/services-kit";
+import { Type } from "@moldau/validation";
+import type { UserContext } from "../access/user-context";
+import { nonNegative } from "../input";
+import type { ClusterReports } from "../cluster-reports";
 import { pageOf, type Readers } from "./page";
 
 /** Until all processes have ended a step, its sum would be too low. Reports may be three seconds old. */
@@ -10,18 +13,20 @@ const SETTLE_MS = 4_000;
 /** The threshold of the alert MoldauDiskAlmostFull. */
 const FREE_SHARE_MIN = 0.15;
 
+const loadInput = Type.Object({ node: Type.Optional(nonNegative) });
+
 export const clusterReads: Readers<"health" | "load" | "nodes"> = {
-  health: (_, visitor) =>
-    visitor.recent
-      .get("health", () => healthOf(visitor))
+  health: (_, ctx) =>
+    ctx.cache
+      .get("health", () => healthOf(ctx))
       .catch((error: unknown) => {
         if (!(error instanceof KafkaClientError && error.retriable)) throw error;
-        return { status: "unhealthy", sentence: "The cluster does not answer clients.", others: [error.message] };
+        return { status: "unhealthy", sentence: "The cluster does not respond to clients.", others: [error.message] };
       }),
 
-  async load(given, visitor) {
-    const node = given.has("node") ? given.whole("node") : undefined;
-    const reports = (await (await visitor.inside()).reports("load")).filter(
+  async load(input, ctx) {
+    const { node } = validateInput(loadInput, input);
+    const reports = (await (await ctx.clusterReports()).reports("load")).filter(
       ({ nodeIds }) => node === undefined || nodeIds.includes(node),
     );
     const steps = new Map<number, LoadSample>();
@@ -32,8 +37,8 @@ export const clusterReads: Readers<"health" | "load" | "nodes"> = {
     return [...steps.values()].filter(({ atMs }) => atMs < Date.now() - SETTLE_MS).sort((a, b) => a.atMs - b.atMs);
   },
 
-  nodes: async (given, visitor) =>
-    pageOf(given, await nodeRows(await visitor.inside()), ({ nodeId, roles, rack, state }) =>
+  nodes: async (input, ctx) =>
+    pageOf(input, await nodeRows(await ctx.clusterReports()), ({ nodeId, roles, rack, state }) =>
       [nodeId, ...roles, rack, state].join(" "),
     ),
 };
@@ -50,11 +55,11 @@ function combined(a: LoadSample, b: LoadSample): LoadSample {
   };
 }
 
-async function nodeRows(inside: Inside): Promise<NodeRow[]> {
-  const [nodes, reports] = await Promise.all([inside.nodes(), inside.reports("load")]);
+async function nodeRows(clusterReports: ClusterReports): Promise<NodeRow[]> {
+  const [nodes, reports] = await Promise.all([clusterReports.nodes(), clusterReports.reports("load")]);
   return nodes.map((node) => {
     const report = reports.find(({ nodeIds }) => nodeIds.includes(node.nodeId));
-    // Controllers send no heartbeats; their answer is the only sign of life.
+    // Controllers send no heartbeats, so their report is the only sign that they are running.
     if (report === undefined)
       return { ...node, state: node.roles.join() === "controller" ? "silent" : node.state, process: null };
     const { version, uptimeSeconds, memoryBytes, disk, load } = report;
@@ -71,11 +76,11 @@ async function nodeRows(inside: Inside): Promise<NodeRow[]> {
   });
 }
 
-/** The verdict of `moldau cluster health`, and what only the processes can tell. */
-async function healthOf(visitor: Visitor): Promise<Health> {
+/** The verdict of `moldau cluster health`, plus problems that only the processes report. */
+async function healthOf(ctx: UserContext): Promise<Health> {
   const [health, nodes] = await Promise.all([
-    examineHealth(visitor.admin),
-    visitor.insideIfAllowed().then((inside) => inside && nodeRows(inside)),
+    examineHealth(ctx.admin),
+    ctx.clusterReportsIfAllowed().then((clusterReports) => clusterReports && nodeRows(clusterReports)),
   ]);
   const [worst, ...others] = [...health.problems, ...problemsOf(nodes ?? [])];
   if (worst !== undefined)

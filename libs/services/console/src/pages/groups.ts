@@ -1,29 +1,53 @@
 import type { Admin } from "@moldau/client";
-import type { GroupRow, Lag, ResetQuery, ResetRow } from "@moldau/console-api";
-import { HttpError } from "@moldau/services-kit";
+import type { GroupRow, Lag } from "@moldau/console-api";
+import { HttpError, validateInput } from "@moldau/services-kit";
 import { type GroupLag, partitionName, planReset, readGroupLag, type ResetTarget } from "@moldau/inspect";
-import type { Visitor } from "../access/visitor";
-import type { Given } from "../given";
+import { integerLike, nullable, type Static, stringEnum, Type } from "@moldau/validation";
+import type { UserContext } from "../access/user-context";
+import { nonNegative, text } from "../input";
 import { pageOf, type Readers, sortedPageOf, type Writers } from "./page";
 
 const TOPICS_MAX = 100;
 const ASSIGNMENT_LENGTH_MAX = 500;
 const RESET_PARTITIONS_MAX = 10_000;
 
+const groupsInput = Type.Object({ sort: Type.Optional(stringEnum(["name", "lag"])) });
+const groupInput = Type.Object({ group: text });
+const resetKind = stringEnum(["earliest", "latest", "time", "offset", "shift"]);
+const previewInput = Type.Object({
+  to: resetKind,
+  group: text,
+  topic: Type.Optional(text),
+  partition: Type.Optional(nonNegative),
+});
+const positionInput = Type.Object({ value: nonNegative });
+const shiftInput = Type.Object({ value: integerLike({ minimum: Number.MIN_SAFE_INTEGER }) });
+const resetInput = Type.Object({
+  group: text,
+  offsets: Type.Array(
+    Type.Object({
+      topic: text,
+      partition: integerLike({ maximum: 2 ** 31 - 1 }),
+      before: nullable(nonNegative),
+      after: nonNegative,
+    }),
+  ),
+});
+
 export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "reset-preview"> = {
   /** The coordinators' estimates choose the page; only its groups are examined. */
-  async groups(given, visitor) {
-    const byLag = given.oneOf("sort", ["name", "lag"], "lag") === "lag";
+  async groups(input, ctx) {
+    const byLag = validateInput(groupsInput, input).sort !== "name";
     const [all, estimates] = await Promise.all([
-      visitor.recent.get("groups", () => visitor.admin.listGroups()),
-      byLag ? visitor.insideIfAllowed().then((inside) => inside?.lagSeconds()) : undefined,
+      ctx.cache.get("groups", () => ctx.admin.listGroups()),
+      byLag ? ctx.clusterReportsIfAllowed().then((clusterReports) => clusterReports?.lagSeconds()) : undefined,
     ]);
     const sorted = all.toSorted((a, b) => (estimates?.get(b.groupId) ?? 0) - (estimates?.get(a.groupId) ?? 0));
-    const page = pageOf(given, sorted, ({ groupId }) => groupId);
+    const page = pageOf(input, sorted, ({ groupId }) => groupId);
     const rows = await Promise.all(
       page.rows.map(({ groupId: id, state }) =>
         // A user may be allowed to list a group, but not to describe it.
-        groupOf(visitor, id).then(rowOf, (): GroupRow => ({
+        groupOf(ctx, id).then(rowOf, (): GroupRow => ({
           id,
           state,
           members: null,
@@ -33,23 +57,27 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
         })),
       ),
     );
-    return { ...page, rows: byLag ? rows.sort(furthestBehind) : rows };
+    return { ...page, rows: byLag ? rows.sort(byLargestLag) : rows };
   },
 
-  async group(given, visitor) {
-    const group = await groupOf(visitor, given.text("group"));
+  async group(input, ctx) {
+    const group = await groupOf(ctx, validateInput(groupInput, input).group);
     const rebalances = group.rebalances
       .map(({ members, ...facts }) => ({ ...facts, slowest: members.at(-1) ?? null }))
       .reverse();
     return { ...rowOf(group), type: group.type, assignor: group.protocol, coordinator: group.coordinator, rebalances };
   },
 
-  offsets: async (given, visitor) =>
-    pageOf(given, (await groupOf(visitor, given.text("group"))).partitions.toSorted(furthestBehind), partitionName),
+  offsets: async (input, ctx) =>
+    pageOf(
+      input,
+      (await groupOf(ctx, validateInput(groupInput, input).group)).partitions.toSorted(byLargestLag),
+      partitionName,
+    ),
 
-  async members(given, visitor) {
-    const { members } = await groupOf(visitor, given.text("group"));
-    const page = sortedPageOf(given, members, ({ clientId, memberId, host }) => `${clientId} ${memberId} ${host}`);
+  async members(input, ctx) {
+    const { members } = await groupOf(ctx, validateInput(groupInput, input).group);
+    const page = sortedPageOf(input, members, ({ clientId, memberId, host }) => `${clientId} ${memberId} ${host}`);
     const rows = page.rows.map(({ memberId, instanceId, clientId, host, assignment }) => {
       const text = assignment.map(({ topic, partitions }) => `${topic}: ${partitions.join(", ")}`).join("; ");
       return {
@@ -64,12 +92,13 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
     return { ...page, rows };
   },
 
-  async "reset-preview"(given, visitor) {
-    const target = targetOf(given);
-    const committed = await committedBy(visitor.admin, given.text("group"));
-    const named = given.has("topic") ? await visitor.topic(given.text("topic")) : undefined;
+  async "reset-preview"(input, ctx) {
+    const preview = validateInput(previewInput, input);
+    const target = targetOf(preview.to, input);
+    const committed = await committedBy(ctx.admin, preview.group);
+    const named = preview.topic === undefined ? undefined : await ctx.topic(preview.topic);
     const partitions = (named?.partitions.map(({ partition }) => ({ topic: named.name, partition })) ?? committed)
-      .filter(({ partition }) => partition === given.whole("partition", { absent: partition }))
+      .filter(({ partition }) => partition === (preview.partition ?? partition))
       .sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition);
     if (partitions.length === 0)
       throw new HttpError(400, "there is no such partition, or the group has no committed offsets");
@@ -78,19 +107,19 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
         400,
         `these are more than ${RESET_PARTITIONS_MAX} partitions: choose a topic, or use moldau group reset-offsets`,
       );
-    return planReset(visitor.admin, target, { partitions, committed });
+    return planReset(ctx.admin, target, { partitions, committed });
   },
 };
 
 export const groupWrites: Writers<"reset"> = {
   /** Commits exactly what the preview showed. */
-  async reset(given, { admin }) {
-    const id = given.text("group");
-    const offsets = given.list<ResetRow>("offsets").map((row) => ({
-      topic: row.text("topic"),
-      partition: row.whole("partition", { max: 2 ** 31 - 1 }),
-      before: row.isNull("before") ? undefined : row.whole("before"),
-      offset: row.whole("after"),
+  async reset(input, { admin }) {
+    const { group: id, offsets: rows } = validateInput(resetInput, input);
+    const offsets = rows.map(({ topic, partition, before, after }) => ({
+      topic,
+      partition,
+      before: before ?? undefined,
+      offset: after,
     }));
     const [group] = await admin.describeGroups([id]);
     if (group !== undefined && group.members.length > 0)
@@ -102,8 +131,8 @@ export const groupWrites: Writers<"reset"> = {
   },
 };
 
-async function groupOf({ recent, admin }: Visitor, id: string): Promise<GroupLag> {
-  const group = await recent.get(`group ${id}`, () => readGroupLag(admin, id, Date.now()));
+async function groupOf({ cache, admin }: UserContext, id: string): Promise<GroupLag> {
+  const group = await cache.get(`group ${id}`, () => readGroupLag(admin, id, Date.now()));
   if (group === undefined) throw new HttpError(404, `group ${id} does not exist`);
   return group;
 }
@@ -113,8 +142,8 @@ function rowOf({ groupId, state, members, partitions, lag, lagSeconds }: GroupLa
   return { id: groupId, state, members: members.length, topics, lag, lagSeconds };
 }
 
-/** In whole seconds, so that rows do not change places at each refresh. */
-function furthestBehind(a: Lag, b: Lag): number {
+/** Compares whole seconds, so that rows do not change places at each refresh. */
+function byLargestLag(a: Lag, b: Lag): number {
   return Math.floor(b.lagSeconds ?? -1) - Math.floor(a.lagSeconds ?? -1);
 }
 
@@ -122,9 +151,8 @@ async function committedBy(admin: Admin, id: string) {
   return (await admin.committedOffsets(id)).filter(({ offset }) => offset >= 0);
 }
 
-function targetOf(given: Given<ResetQuery>): ResetTarget {
-  const kind = given.oneOf("to", ["earliest", "latest", "time", "offset", "shift"]);
-  if (kind === "time") return { kind, timestampMs: given.whole("value") };
-  if (kind === "offset") return { kind, offset: given.whole("value") };
-  return kind === "shift" ? { kind, by: given.whole("value", { min: Number.MIN_SAFE_INTEGER }) } : { kind };
+function targetOf(kind: Static<typeof resetKind>, input: unknown): ResetTarget {
+  if (kind === "time") return { kind, timestampMs: validateInput(positionInput, input).value };
+  if (kind === "offset") return { kind, offset: validateInput(positionInput, input).value };
+  return kind === "shift" ? { kind, by: validateInput(shiftInput, input).value } : { kind };
 }

@@ -1,35 +1,35 @@
-import type { Page, PageQuery, Reads, Writes } from "@moldau/console-api";
-import type { Visitor } from "../access/visitor";
-import type { Given } from "../given";
+import type { Page, Reads, Writes } from "@moldau/console-api";
+import { validateInput } from "@moldau/services-kit";
+import { integerLike, Type } from "@moldau/validation";
+import type { UserContext } from "../access/user-context";
+import { text } from "../input";
 
 export type Readers<Name extends keyof Reads = keyof Reads> = {
-  [K in Name]: (given: Given<Reads[K]["given"]>, visitor: Visitor) => Promise<Reads[K]["answer"]>;
+  [K in Name]: (input: unknown, ctx: UserContext) => Promise<Reads[K]["response"]>;
 };
 
 export type Writers<Name extends keyof Writes = keyof Writes> = {
-  [K in Name]: (given: Given<Writes[K]>, visitor: Visitor) => Promise<void>;
+  [K in Name]: (input: unknown, ctx: UserContext) => Promise<void>;
 };
 
+const pageInput = Type.Object({
+  q: Type.Optional(text),
+  size: Type.Optional(integerLike({ minimum: 1, maximum: 100 })),
+  page: Type.Optional(integerLike({ minimum: 1 })),
+});
+
 /** Filters a sorted list and cuts one page out of it. A page beyond the end is the last one, since lists shrink. */
-export function pageOf<Row>(
-  given: Pick<Given<PageQuery>, "text" | "whole">,
-  all: readonly Row[],
-  textOf: (row: Row) => string,
-): Page<Row> {
-  const wanted = given.text("q", "").trim().toLowerCase();
+export function pageOf<Row>(input: unknown, all: readonly Row[], textOf: (row: Row) => string): Page<Row> {
+  const { q = "", size = 25, page: requested = 1 } = validateInput(pageInput, input);
+  const wanted = q.trim().toLowerCase();
   const rows = wanted === "" ? all : all.filter((row) => textOf(row).toLowerCase().includes(wanted));
-  const size = given.whole("size", { min: 1, max: 100, absent: 25 });
-  const page = Math.min(given.whole("page", { min: 1, absent: 1 }), Math.ceil(rows.length / size) || 1);
+  const page = Math.min(requested, Math.ceil(rows.length / size) || 1);
   return { rows: rows.slice((page - 1) * size, page * size), total: rows.length, page, size };
 }
 
 /** The same, sorted by the text. */
-export function sortedPageOf<Row>(
-  given: Parameters<typeof pageOf>[0],
-  all: readonly Row[],
-  textOf: (row: Row) => string,
-): Page<Row> {
+export function sortedPageOf<Row>(input: unknown, all: readonly Row[], textOf: (row: Row) => string): Page<Row> {
   const sorted = all.map((row) => ({ row, text: textOf(row) })).sort((a, b) => (a.text < b.text ? -1 : 1));
-  const page = pageOf(given, sorted, ({ text }) => text);
+  const page = pageOf(input, sorted, ({ text }) => text);
   return { ...page, rows: page.rows.map(({ row }) => row) };
 }

@@ -1,18 +1,18 @@
-import { HttpError } from "@moldau/services-kit";
+import { HttpError, validateInput } from "@moldau/services-kit";
 import type { RegistryClient } from "@moldau/serdes";
-import type { Visitor } from "../access/visitor";
+import { Type } from "@moldau/validation";
+import type { UserContext } from "../access/user-context";
+import { nonNegative, text } from "../input";
 import { type Readers, sortedPageOf } from "./page";
 
 const VERSIONS_MAX = 200;
 
+const schemaInput = Type.Object({ subject: text, version: Type.Optional(nonNegative) });
+
 export const schemaReads: Readers<"subjects" | "schema"> = {
-  async subjects(given, visitor) {
-    const registry = registryOf(visitor);
-    const page = sortedPageOf(
-      given,
-      await visitor.recent.get("subjects", () => registry.subjects()),
-      (subject) => subject,
-    );
+  async subjects(input, ctx) {
+    const registry = registryOf(ctx);
+    const page = sortedPageOf(input, await ctx.cache.get("subjects", () => registry.subjects()), (subject) => subject);
     const rows = page.rows.map(async (subject) => {
       // It may have been deleted just now, or be closed to this user.
       const found = await registry.version(subject).catch(() => null);
@@ -21,11 +21,11 @@ export const schemaReads: Readers<"subjects" | "schema"> = {
     return { ...page, rows: await Promise.all(rows) };
   },
 
-  async schema(given, visitor) {
-    const registry = registryOf(visitor);
-    const subject = given.text("subject");
+  async schema(input, ctx) {
+    const registry = registryOf(ctx);
+    const { subject, version: requested } = validateInput(schemaInput, input);
     const [{ version, id, schemaType, schema, references = [] }, versions, config] = await Promise.all([
-      registry.version(subject, given.has("version") ? given.whole("version") : "latest"),
+      registry.version(subject, requested ?? "latest"),
       registry.versions(subject),
       registry
         .request<{ compatibilityLevel?: string }>("GET", `/config/${encodeURIComponent(subject)}?defaultToGlobal=true`)
@@ -43,7 +43,7 @@ export const schemaReads: Readers<"subjects" | "schema"> = {
   },
 };
 
-function registryOf({ registry }: Visitor): RegistryClient {
+function registryOf({ registry }: UserContext): RegistryClient {
   if (registry === undefined)
     throw new HttpError(404, "this console knows no schema registry: set moldau.console.schema.registry.url");
   return registry;

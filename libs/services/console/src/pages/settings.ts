@@ -1,8 +1,9 @@
 // Configurations, quotas, users and ACLs.
 import type { Acl, AclFilter } from "@moldau/client";
-import { aclOperations, aclResourceTypes, type AclRow, type ConfigResource, type QuotaRow } from "@moldau/console-api";
-import { HttpError } from "@moldau/services-kit";
-import type { Given } from "../given";
+import { aclOperations, aclResourceTypes, type ConfigResource, type QuotaRow } from "@moldau/console-api";
+import { HttpError, validateInput } from "@moldau/services-kit";
+import { nullable, nullish, numeric, stringEnum, Type } from "@moldau/validation";
+import { text } from "../input";
 import { pageOf, type Readers, sortedPageOf, type Writers } from "./page";
 
 /** By `DescribeConfigsResponse.ConfigSource`. */
@@ -15,9 +16,32 @@ const sources: Readonly<Record<number, string>> = {
   8: "group",
 };
 
+const resourceInput = Type.Object({ type: stringEnum(["topic", "broker", "group"]), name: nullish(text) });
+const configInput = Type.Object({ key: text, value: nullable(text) });
+const quotaInput = Type.Object({
+  entity: Type.Object({ user: nullish(text), clientId: nullish(text), ip: nullish(text) }),
+  key: text,
+  value: nullable(numeric),
+});
+const userInput = Type.Object({
+  user: text,
+  mechanism: stringEnum(["SCRAM-SHA-512", "SCRAM-SHA-256"]),
+  password: nullable(text),
+});
+/** Every field is required: in a filter, an absent field would match other ACLs too. */
+const aclInput = Type.Object({
+  principal: text,
+  host: text,
+  permission: stringEnum(["allow", "deny"]),
+  operation: stringEnum(aclOperations),
+  resourceType: stringEnum(aclResourceTypes),
+  patternType: stringEnum(["literal", "prefixed"]),
+  resourceName: text,
+});
+
 export const settingReads: Readers<"configs" | "quotas" | "users" | "acls"> = {
-  async configs(given, { admin }) {
-    const resource = resourceOf(given);
+  async configs(input, { admin }) {
+    const resource = resourceOf(input);
     const own = resource.name === "" ? "all brokers" : resource.type;
     const rows = (await admin.describeConfigs(resource)).map((entry) => ({
       key: entry.name,
@@ -30,55 +54,52 @@ export const settingReads: Readers<"configs" | "quotas" | "users" | "acls"> = {
     }));
     const rankOf = ({ isOwn, source }: (typeof rows)[number]) => (isOwn ? 0 : source === "default" ? 2 : 1);
     return pageOf(
-      given,
+      input,
       rows.sort((a, b) => rankOf(a) - rankOf(b) || (a.key < b.key ? -1 : 1)),
       ({ key }) => key,
     );
   },
 
-  async quotas(given, { admin }) {
+  async quotas(input, { admin }) {
     const rows = (await admin.describeClientQuotas({})).flatMap(({ entity, quotas }) =>
       Object.entries(quotas).map(([key, value]) => ({ entity, key, value })),
     );
-    return sortedPageOf(given, rows, ({ entity, key }) => [entity.user, entity.clientId, entity.ip, key].join(" "));
+    return sortedPageOf(input, rows, ({ entity, key }) => [entity.user, entity.clientId, entity.ip, key].join(" "));
   },
 
-  async users(given, { admin }) {
+  async users(input, { admin }) {
     const rows = (await admin.describeUserScramCredentials()).flatMap(({ user, credentials }) =>
       credentials.map((each) => ({ user, ...each })),
     );
-    return sortedPageOf(given, rows, ({ user, mechanism }) => `${user} ${mechanism}`);
+    return sortedPageOf(input, rows, ({ user, mechanism }) => `${user} ${mechanism}`);
   },
 
-  acls: async (given, { admin }) =>
-    sortedPageOf(given, await admin.describeAcls(), (acl) =>
+  acls: async (input, { admin }) =>
+    sortedPageOf(input, await admin.describeAcls(), (acl) =>
       [acl.principal, acl.resourceType, acl.resourceName, acl.operation, acl.permission, acl.host].join(" "),
     ),
 };
 
 export const settingWrites: Writers<"config" | "quota" | "user" | "add-acl" | "remove-acl"> = {
-  config: (given, { admin }) =>
-    admin.alterConfigs(resourceOf(given), { [given.text("key")]: given.isNull("value") ? null : given.text("value") }),
-
-  quota(given, { admin }) {
-    const named = given.object("entity");
-    const entity: QuotaRow["entity"] = {};
-    for (const part of ["user", "clientId", "ip"] as const)
-      if (named.has(part)) entity[part] = named.isNull(part) ? null : named.text(part);
-    if (Object.keys(entity).length === 0) throw new HttpError(400, "a quota needs a user, a client id or an address");
-    return admin.alterClientQuotas(entity, {
-      [given.text("key")]: given.isNull("value") ? null : given.number("value"),
-    });
+  config(input, { admin }) {
+    const { key, value } = validateInput(configInput, input);
+    return admin.alterConfigs(resourceOf(input), { [key]: value });
   },
 
-  async user(given, { admin }) {
-    const user = given.text("user");
-    const mechanism = given.oneOf("mechanism", ["SCRAM-SHA-512", "SCRAM-SHA-256"]);
-    if (given.isNull("password")) {
+  quota(input, { admin }) {
+    const { entity: named, key, value } = validateInput(quotaInput, input);
+    const entity: QuotaRow["entity"] = {};
+    for (const part of ["user", "clientId", "ip"] as const) if (named[part] !== undefined) entity[part] = named[part];
+    if (Object.keys(entity).length === 0) throw new HttpError(400, "a quota needs a user, a client id or an address");
+    return admin.alterClientQuotas(entity, { [key]: value });
+  },
+
+  async user(input, { admin }) {
+    const { user, mechanism, password } = validateInput(userInput, input);
+    if (password === null) {
       return throwFirst(await admin.alterUserScramCredentials([{ user, mechanism, delete: true }]));
     }
     // The old password must stop working with every mechanism. Kafka accepts one change of a user per request.
-    const password = given.text("password");
     const [account] = await admin.describeUserScramCredentials([user]);
     const others = (account?.credentials ?? []).filter((each) => each.mechanism !== mechanism);
     for (const each of [...others, { mechanism }]) {
@@ -86,28 +107,24 @@ export const settingWrites: Writers<"config" | "quota" | "user" | "add-acl" | "r
     }
   },
 
-  "add-acl": async (given, { admin }) => throwFirst(await admin.createAcls([aclOf(given)])),
+  "add-acl": async (input, { admin }) => throwFirst(await admin.createAcls([aclOf(input)])),
 
-  async "remove-acl"(given, { admin }) {
-    throwFirst((await admin.deleteAcls([aclOf(given)])).flatMap((result) => [result, ...result.matches]));
+  async "remove-acl"(input, { admin }) {
+    throwFirst((await admin.deleteAcls([aclOf(input)])).flatMap((result) => [result, ...result.matches]));
   },
 };
 
-function resourceOf(given: Pick<Given<ConfigResource>, "oneOf" | "text">): ConfigResource {
-  return { type: given.oneOf("type", ["topic", "broker", "group"]), name: given.text("name", "") };
+function resourceOf(input: unknown): ConfigResource {
+  const { type, name } = validateInput(resourceInput, input);
+  return { type, name: name ?? "" };
 }
 
-/** Every field is required: as a filter, one that is absent would match other ACLs too. */
-function aclOf(given: Given<AclRow>): Acl & AclFilter {
-  return {
-    principal: given.text("principal"),
-    host: given.text("host"),
-    permission: given.oneOf("permission", ["allow", "deny"]),
-    operation: given.oneOf("operation", aclOperations),
-    resourceType: given.oneOf("resourceType", aclResourceTypes),
-    patternType: given.oneOf("patternType", ["literal", "prefixed"]),
-    resourceName: given.text("resourceName"),
-  };
+function aclOf(input: unknown): Acl & AclFilter {
+  const { principal, host, permission, operation, resourceType, patternType, resourceName } = validateInput(
+    aclInput,
+    input,
+  );
+  return { principal, host, permission, operation, resourceType, patternType, resourceName };
 }
 
 function throwFirst(results: readonly { error: Error | null }[]): void {

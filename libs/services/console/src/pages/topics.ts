@@ -1,35 +1,43 @@
 import type { Admin, TopicDescription } from "@moldau/client";
 import type { TopicLoad, TopicRow } from "@moldau/console-api";
 import { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName } from "@moldau/inspect";
-import type { Visitor } from "../access/visitor";
+import { validateInput } from "@moldau/services-kit";
+import { stringEnum, Type } from "@moldau/validation";
+import type { UserContext } from "../access/user-context";
+import { flag, topicInput } from "../input";
 import { pageOf, type Readers } from "./page";
 
 type Loads = ReadonlyMap<string, TopicLoad> | undefined;
 const idle: TopicLoad = { recordsIn: 0, bytesIn: 0, bytesOut: 0, sizeBytes: 0 };
 
+const topicsInput = Type.Object({
+  sort: Type.Optional(stringEnum(["name", "partitions", "sizeBytes", "bytesIn", "bytesOut"])),
+  internal: flag,
+});
+
 export const topicReads: Readers<"topics" | "topic" | "partitions"> = {
-  async topics(given, visitor) {
-    const sort = given.oneOf("sort", ["name", "partitions", "sizeBytes", "bytesIn", "bytesOut"], "bytesIn");
-    const [all, loads] = await Promise.all([visitor.admin.describeTopics(), loadsFor(visitor)]);
-    const topics = all.filter(({ name }) => given.flag("internal") || !name.startsWith("_"));
+  async topics(input, ctx) {
+    const { sort = "bytesIn", internal } = validateInput(topicsInput, input);
+    const [all, loads] = await Promise.all([ctx.admin.describeTopics(), loadsFor(ctx)]);
+    const topics = all.filter(({ name }) => internal === "true" || !name.startsWith("_"));
     const loadOf = ({ name }: TopicDescription) => loads?.get(name) ?? idle;
     // They come sorted by name.
     if (sort === "partitions") topics.sort((a, b) => b.partitions.length - a.partitions.length);
     else if (sort !== "name")
       topics.sort((a, b) => loadOf(b)[sort] - loadOf(a)[sort] || loadOf(b).sizeBytes - loadOf(a).sizeBytes);
-    const page = pageOf(given, topics, ({ name }) => name);
-    return { ...page, rows: await rowsOf(visitor.admin, page.rows, loads) };
+    const page = pageOf(input, topics, ({ name }) => name);
+    return { ...page, rows: await rowsOf(ctx.admin, page.rows, loads) };
   },
 
-  async topic(given, visitor) {
-    const [topic, loads] = await Promise.all([visitor.topic(given.text("topic")), loadsFor(visitor)]);
-    return (await rowsOf(visitor.admin, [topic], loads))[0]!;
+  async topic(input, ctx) {
+    const [topic, loads] = await Promise.all([ctx.topic(validateInput(topicInput, input).topic), loadsFor(ctx)]);
+    return (await rowsOf(ctx.admin, [topic], loads))[0]!;
   },
 
-  async partitions(given, visitor) {
-    const topic = await visitor.topic(given.text("topic"));
-    const page = pageOf(given, topic.partitions, ({ partition }) => String(partition));
-    const boundsOf = await readBounds(visitor.admin, [{ ...topic, partitions: page.rows }]);
+  async partitions(input, ctx) {
+    const topic = await ctx.topic(validateInput(topicInput, input).topic);
+    const page = pageOf(input, topic.partitions, ({ partition }) => String(partition));
+    const boundsOf = await readBounds(ctx.admin, [{ ...topic, partitions: page.rows }]);
     return {
       ...page,
       rows: page.rows.map(({ partition, leader, replicas, isr }) => ({
@@ -43,8 +51,8 @@ export const topicReads: Readers<"topics" | "topic" | "partitions"> = {
   },
 };
 
-async function loadsFor(visitor: Visitor): Promise<Loads> {
-  return (await visitor.insideIfAllowed())?.topicLoads();
+async function loadsFor(ctx: UserContext): Promise<Loads> {
+  return (await ctx.clusterReportsIfAllowed())?.topicLoads();
 }
 
 async function rowsOf(admin: Admin, topics: readonly TopicDescription[], loads: Loads): Promise<TopicRow[]> {
@@ -63,7 +71,7 @@ async function rowsOf(admin: Admin, topics: readonly TopicDescription[], loads: 
   }));
 }
 
-/** Partitions without a leader are not asked for: the page would wait for them. */
+/** Partitions without a leader are left out of the request, because the page would wait for them. */
 async function readBounds(admin: Admin, topics: readonly TopicDescription[]) {
   const led = topics.flatMap(({ name, partitions }) =>
     partitions.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic: name, partition })),

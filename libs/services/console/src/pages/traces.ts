@@ -1,24 +1,31 @@
 import type { TraceRow } from "@moldau/console-api";
-import { HttpError } from "@moldau/services-kit";
+import { HttpError, validateInput } from "@moldau/services-kit";
 import { labelOf, placeOf, type Trace, tracesOf, workMs } from "@moldau/inspect";
+import { Type } from "@moldau/validation";
+import { flag, text } from "../input";
 import { pageOf, type Readers } from "./page";
 
 const SAMPLE_MS = 3_000;
 const PARTS_MAX = 200;
 
+const tracesInput = Type.Object({ sample: flag });
+const traceInput = Type.Object({ id: text });
+
 export const traceReads: Readers<"traces" | "trace"> = {
-  async traces(given, visitor) {
-    const spans = await (await visitor.inside()).spans({ sampleMs: given.flag("sample") ? SAMPLE_MS : 0 });
+  async traces(input, ctx) {
+    const { sample } = validateInput(tracesInput, input);
+    const spans = await (await ctx.clusterReports()).spans({ sampleMs: sample === "true" ? SAMPLE_MS : 0 });
     const rows = tracesOf(spans)
       .map(rowOf)
       .sort((a, b) => b.workMs - a.workMs);
-    return pageOf(given, rows, ({ request, subject, clientId, id, error }) =>
+    return pageOf(input, rows, ({ request, subject, clientId, id, error }) =>
       [request, subject, clientId, id, error].join(" "),
     );
   },
 
-  async trace(given, visitor) {
-    const [trace] = tracesOf(await (await visitor.inside()).spans({ traceId: given.text("id") }));
+  async trace(input, ctx) {
+    const { id } = validateInput(traceInput, input);
+    const [trace] = tracesOf(await (await ctx.clusterReports()).spans({ traceId: id }));
     if (trace === undefined)
       throw new HttpError(404, "this trace is gone: each process keeps only its last 4,096 spans");
     const parts = trace.parts.slice(0, PARTS_MAX).map((part) => ({

@@ -3,18 +3,18 @@ import type { IncomingRecord } from "@moldau/client";
 import type { Shown, WantedFormat } from "@moldau/console-api";
 import { namesSchema, printJson, readRecord, type RegistryClient, SchemaRegistryError } from "@moldau/serdes";
 
-/** What a schema made of a key or value. */
+/** A key or value that was decoded with its schema. */
 export type Decoded = Pick<Shown, "format" | "text" | "schemaId"> | { problem: string };
 
 const formats: Readonly<Record<string, Shown["format"]>> = { AVRO: "avro", PROTOBUF: "protobuf", JSON: "json" };
 const PREFIX_BYTES = 5;
-const REFUSALS_MAX = 20;
+const FAILURES_MAX = 20;
 const PREFIXES_MAX = 1_000;
 
 /** Decodes the keys, or the values, of one search. */
 export class Decoder {
   /** Any binary data may begin like a schema's id, such as a number as a key. They must not cost a request each. */
-  private readonly refused = new Map<string, Decoded>();
+  private readonly failed = new Map<string, Decoded>();
   private readonly accepted = new Set<string>();
   private givenUp: Decoded | undefined;
 
@@ -33,8 +33,8 @@ export class Decoder {
   private async bySchema(bytes: Uint8Array, options: Parameters<typeof readRecord>[2]): Promise<Decoded> {
     if (this.registry === undefined) return { problem: "moldau.console.schema.registry.url is not set" };
     const prefix = bufferOf(bytes).toString("hex", 0, PREFIX_BYTES);
-    const refusal = this.accepted.has(prefix) ? undefined : (this.refused.get(prefix) ?? this.givenUp);
-    if (refusal !== undefined) return refusal;
+    const failure = this.accepted.has(prefix) ? undefined : (this.failed.get(prefix) ?? this.givenUp);
+    if (failure !== undefined) return failure;
     try {
       const { value, id, schemaType } = await readRecord(this.registry, bytes, options);
       if (this.accepted.size < PREFIXES_MAX) this.accepted.add(prefix);
@@ -42,15 +42,15 @@ export class Decoder {
     } catch (error) {
       const failed = { problem: (error as Error).message };
       if (error instanceof SchemaRegistryError) {
-        this.refused.set(prefix, failed);
-        if (error.retriable || this.refused.size >= REFUSALS_MAX) this.givenUp = failed;
+        this.failed.set(prefix, failed);
+        if (error.retriable || this.failed.size >= FAILURES_MAX) this.givenUp = failed;
       }
       return failed;
     }
   }
 }
 
-/** What a search looks through. */
+/** The text that a search matches against. */
 export function searchedText(bytes: Uint8Array | null, decoded?: Decoded): string {
   if (decoded !== undefined && "text" in decoded) return decoded.text;
   return bytes === null ? "" : bufferOf(bytes).toString();

@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import type { IncomingRecord } from "@moldau/client";
 import type { Range } from "@moldau/console-api";
 
@@ -41,8 +41,9 @@ const WAITING_MAX = 5_000;
 const STRETCH_MS = 4;
 
 /**
- * Goes through the partitions of a topic together, by timestamp. Logs can only be read forwards, so "newest first" reads windows of offsets from
- * the end. Windows start small, so that a first page costs little, and grow to about a megabyte.
+ * Goes through the partitions of a topic together, by timestamp. Logs can only be read forwards, so "newest first"
+ * reads windows of offsets from the end. Windows start small, so that a first page costs little, and grow to about a
+ * megabyte.
  */
 export class Scan<Row extends Place> {
   private lanes: Lane<Row>[];
@@ -88,14 +89,14 @@ export class Scan<Row extends Place> {
     return timeMs === undefined ? -Infinity : this.options.newestFirst ? -timeMs : timeMs;
   }
 
-  /** Changes the lane only at its end, so that `rest` is right at any time. */
+  /** Updates the lane only at the end, so that `rest` is always correct. */
   private async readWindow(lane: Lane<Row>): Promise<void> {
     const { newestFirst, signal } = this.options;
     const from = newestFirst ? Math.max(lane.from, lane.to - lane.window) : lane.from;
     const to = Math.min(lane.to, from + lane.window);
     const { found, bytes, reachedMs } = await this.matchesIn([lane.partition, from, to]);
     if (signal.aborted) return;
-    // With so many there may be further ones: the next window starts behind the last that was kept.
+    // There may be more matches, so the next window starts after the last one that was kept.
     const last = found.length === this.waitingMax ? found.at(-1) : undefined;
     if (newestFirst) lane.to = last?.offset ?? from;
     else lane.from = last === undefined ? to : last.offset + 1;
@@ -124,7 +125,7 @@ export class Scan<Row extends Place> {
         if (row !== undefined && found.push(row) > this.waitingMax) found.shift();
         if (!newestFirst && found.length === this.waitingMax) return { found, reachedMs, bytes };
         if (performance.now() - sinceMs < STRETCH_MS) continue;
-        await nextTurn();
+        await nextIteration();
         if (signal.aborted) break;
         sinceMs = performance.now();
       }

@@ -1,12 +1,13 @@
 import type { ServerResponse } from "node:http";
 import { KafkaError } from "@moldau/base";
-import type { IncomingRecord } from "@moldau/client";
-import type { Failure, Range, RecordRow, SearchProgress, SearchRequest } from "@moldau/console-api";
-import { HttpError } from "@moldau/services-kit";
+import type { IncomingRecord, TopicDescription } from "@moldau/client";
+import type { Failure, Range, RecordRow, SearchProgress } from "@moldau/console-api";
+import { HttpError, validateInput } from "@moldau/services-kit";
 import { partitionName } from "@moldau/inspect";
-import type { Visitor } from "../access/visitor";
+import { integerLike, nullish, stringEnum, Type } from "@moldau/validation";
+import type { UserContext } from "../access/user-context";
 import { hasCode, httpErrorOf } from "../errors";
-import type { Given } from "../given";
+import { nonNegative, text } from "../input";
 import type { Readers } from "../pages/page";
 import { type Decoded, Decoder, searchedText, show } from "./formats";
 import { Scan, type ScanOptions } from "./scan";
@@ -14,33 +15,56 @@ import { Scan, type ScanOptions } from "./scan";
 const SEARCHES_MAX = 4;
 const ROWS_MAX = 500;
 const PROGRESS_MS = 200;
-/** The admin port ends answers after 30 s. The browser continues a longer search with another request. */
-const ANSWER_MS = 20_000;
+/** The admin port closes responses after 30 s. The browser continues a longer search with another request. */
+const RESPONSE_MS = 20_000;
 const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024;
 const HEADERS_MAX = 100;
 const TEXT_LENGTH_MAX = 1_000;
 /** Characters. */
 const lengthsMax = { row: 300, header: 2_000, detail: 256 * 1024 };
 
+const searchInput = Type.Object({
+  topic: text,
+  text: nullish(text),
+  order: stringEnum(["newest", "oldest"]),
+  limit: integerLike({ minimum: 1, maximum: ROWS_MAX }),
+  rest: Type.Optional(Type.Array(Type.Tuple([nonNegative, nonNegative, nonNegative]))),
+});
+/** Ignored when a search is continued. */
+const startInput = Type.Object({
+  partition: Type.Optional(nonNegative),
+  offset: Type.Optional(nonNegative),
+  timestampMs: Type.Optional(nonNegative),
+});
+const recordInput = Type.Object({
+  topic: text,
+  partition: nonNegative,
+  offset: nonNegative,
+  format: Type.Optional(stringEnum(["auto", "text", "hex"])),
+});
+
 /** Runs searches, a few at a time. A search stops when its connection closes. */
 export class Searches {
   private running = 0;
 
-  /** Answers with lines of `SearchProgress`. */
-  async stream(visitor: Visitor, given: Given<SearchRequest>, response: ServerResponse): Promise<void> {
+  /** Responds with lines of `SearchProgress`. */
+  async stream(ctx: UserContext, input: unknown, response: ServerResponse): Promise<void> {
     if (this.running >= SEARCHES_MAX)
       throw new HttpError(429, `${SEARCHES_MAX} searches are running in this process; try again when one has ended`);
     if (response.destroyed) return;
     this.running++;
     const ending = new AbortController();
-    const late = setTimeout(() => ending.abort(), ANSWER_MS);
+    const late = setTimeout(() => ending.abort(), RESPONSE_MS);
     response.once("close", () => ending.abort());
     try {
-      const limit = given.whole("limit", { min: 1, max: ROWS_MAX });
-      const newestFirst = given.oneOf("order", ["newest", "oldest"]) === "newest";
-      const rowOf = matcherOf(visitor, given.text("text", ""));
-      const { ranges, offline } = await rangesOf(visitor, given);
-      const read = readerOf(visitor, given.text("topic"), ending.signal);
+      const { topic, text: searched, order, limit, rest } = validateInput(searchInput, input);
+      const newestFirst = order === "newest";
+      const rowOf = matcherOf(ctx, searched ?? "");
+      const description = await ctx.topic(topic);
+      const { ranges, offline } = rest
+        ? remainingRanges(description, rest)
+        : await initialRanges(ctx, description, input);
+      const read = readerOf(ctx, topic, ending.signal);
       await report(new Scan({ ranges, limit, newestFirst, read, rowOf, signal: ending.signal }), response, {
         limit,
         offline,
@@ -85,22 +109,31 @@ async function report(
   }
 }
 
-async function rangesOf(
-  visitor: Visitor,
-  given: Given<SearchRequest>,
-): Promise<{ ranges: Range[]; offline: number[] }> {
-  const { name: topic, partitions } = await visitor.topic(given.text("topic"));
-  const existing = { max: partitions.length - 1 };
-  if (given.has("rest")) {
-    const rest = given.list<Range>("rest").slice(0, partitions.length);
-    return { ranges: rest.map((range) => [range.whole(0, existing), range.whole(1), range.whole(2)]), offline: [] };
-  }
-  const wanted = given.has("partition") ? [partitions[given.whole("partition", existing)]!] : partitions;
+interface Ranges {
+  ranges: Range[];
+  offline: number[];
+}
+
+function remainingRanges(topic: TopicDescription, rest: readonly Range[]): Ranges {
+  const ranges = rest.slice(0, topic.partitions.length);
+  for (const [partition] of ranges) partitionOf(topic, partition);
+  return { ranges, offline: [] };
+}
+
+function partitionOf({ partitions }: TopicDescription, partition: number): TopicDescription["partitions"][number] {
+  const found = partitions[partition];
+  if (found === undefined) throw new HttpError(400, `partition must be an integer from 0 to ${partitions.length - 1}`);
+  return found;
+}
+
+async function initialRanges(ctx: UserContext, description: TopicDescription, input: unknown): Promise<Ranges> {
+  const { partition: only, offset: first = 0, timestampMs } = validateInput(startInput, input);
+  const { name: topic, partitions } = description;
+  const wanted = only === undefined ? partitions : [partitionOf(description, only)];
   const led = wanted.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition }));
-  const first = given.whole("offset", { absent: 0 });
   const [starts, ends] = await Promise.all([
-    visitor.admin.listOffsets(led, given.has("timestampMs") ? given.whole("timestampMs") : "earliest"),
-    visitor.admin.listOffsets(led, "latest"),
+    ctx.admin.listOffsets(led, timestampMs ?? "earliest"),
+    ctx.admin.listOffsets(led, "latest"),
   ]);
   return {
     offline: wanted.filter(({ leader }) => leader < 0).map(({ partition }) => partition),
@@ -111,8 +144,8 @@ async function rangesOf(
   };
 }
 
-/** With `signal`, it waits for the user's quota until then. */
-function readerOf({ admin }: Visitor, topic: string, signal?: AbortSignal): ScanOptions<RecordRow>["read"] {
+/** If the user is throttled, it retries until `signal` is aborted. */
+function readerOf({ admin }: UserContext, topic: string, signal?: AbortSignal): ScanOptions<RecordRow>["read"] {
   return async function read(position, bytesMax) {
     const at = { topic, ...position };
     try {
@@ -128,7 +161,7 @@ function readerOf({ admin }: Visitor, topic: string, signal?: AbortSignal): Scan
   };
 }
 
-function matcherOf({ registry }: Visitor, text: string): ScanOptions<RecordRow>["rowOf"] {
+function matcherOf({ registry }: UserContext, text: string): ScanOptions<RecordRow>["rowOf"] {
   if (text.length > TEXT_LENGTH_MAX) throw new HttpError(400, `search for at most ${TEXT_LENGTH_MAX} characters`);
   const wanted = text.toLowerCase();
   const isIn = (searched: string) => searched.toLowerCase().includes(wanted);
@@ -160,18 +193,18 @@ function matcherOf({ registry }: Visitor, text: string): ScanOptions<RecordRow>[
 }
 
 export const recordReads: Readers<"record"> = {
-  async record(given, visitor) {
-    const { name, partitions } = await visitor.topic(given.text("topic"));
-    const at = { partition: given.whole("partition", { max: partitions.length - 1 }), offset: given.whole("offset") };
-    const format = given.oneOf("format", ["auto", "text", "hex"], "auto");
-    const [record] = (await readerOf(visitor, name)(at, 1)).records;
+  async record(input, ctx) {
+    const { topic, partition, offset, format = "auto" } = validateInput(recordInput, input);
+    partitionOf(await ctx.topic(topic), partition);
+    const at = { partition, offset };
+    const [record] = (await readerOf(ctx, topic)(at, 1)).records;
     if (record?.offset !== at.offset)
       throw new HttpError(
         404,
         `there is no record at offset ${at.offset}; retention or compaction may have removed it`,
       );
     const shown = async (part: "key" | "value") => {
-      const decoded = format === "auto" ? await new Decoder(visitor.registry, part).decode(record) : undefined;
+      const decoded = format === "auto" ? await new Decoder(ctx.registry, part).decode(record) : undefined;
       return show(record[part], { lengthMax: lengthsMax.detail, format, decoded });
     };
     const lengthMax = lengthsMax.header;

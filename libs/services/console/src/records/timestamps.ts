@@ -5,7 +5,10 @@ const KNOWN_MAX = 20_000;
 /** A topic may be created again, with other records at the same offsets. */
 const KEEP_MS = 300_000;
 
-/** A lag in seconds costs a fetch for each partition. For a group that stands still, a page that refreshes pays only once. */
+/**
+ * A lag in seconds costs a fetch for each partition. For a group that stands still, a page that refreshes pays only
+ * once.
+ */
 export function rememberingTimestamps(admin: Admin): Admin["recordTimestamps"] {
   let known = new Map<string, number>();
   let sinceMs = performance.now();

@@ -7,13 +7,13 @@ export interface SettingSources {
   /** The content of a properties file. */
   readonly text?: string | undefined;
   readonly env: NodeJS.ProcessEnv;
-  /** What the command line says, by key. */
+  /** Values from the command line, by key. */
   readonly flags?: Readonly<Record<string, string | undefined>>;
-  /** The cluster if the keys name none. Its login is never sent to another one. */
+  /** The cluster to use if the keys name none. Its credentials are never sent to another cluster. */
   readonly client?: ClientOptions;
 }
 
-/** Variables of Confluent's start scripts, and those that Kubernetes sets for a Service of the same name. */
+/** Variables of Confluent's start scripts, and variables that Kubernetes sets for a Service of the same name. */
 const notKeys = /^(?:SERVICE_|PORT_\d|LOG4J_|JMX_|CUB_)|OPTS$/;
 
 /** The keys of a service's properties file. Its methods throw an error that names the key and what it takes. */

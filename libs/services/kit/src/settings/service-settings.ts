@@ -10,7 +10,7 @@ export type Endpoint = Pick<ListenOptions, "host" | "port" | "tls">;
 
 interface ClusterKeys {
   readonly bootstrapKey: string;
-  /** Of the keys for TLS and login. */
+  /** The prefixes of the keys for TLS and SASL. */
   readonly prefix: string;
   readonly otherwise: ClientOptions | undefined;
 }
@@ -36,7 +36,7 @@ export function needsAuthentication(properties: Properties, { sasl, tls }: Clien
   if (method !== undefined) return method !== "none";
   if (sasl === undefined && typeof tls === "object" && (tls.cert ?? tls.key) !== undefined) {
     throw new Error(
-      "every caller would have the rights of the service's certificate; use a SASL listener of the cluster, or allow that with authentication.method=NONE",
+      "every caller would have the permissions of the service's certificate; use a SASL listener of the cluster, or allow this with authentication.method=NONE",
     );
   }
   return sasl !== undefined;
@@ -71,7 +71,7 @@ function tlsOf(properties: Properties): TlsSettings {
   return tlsSettingsOf((key) => keys.get(key));
 }
 
-/** The warning, if any, for a service whose callers log in. */
+/** The warning, if any, for a service whose callers authenticate. */
 export function exposedPasswords(listeners: readonly Endpoint[]): string[] {
   const isExposed = listeners.some(({ host, tls }) => !tls && !isLoopback(host));
   return isExposed ? ["callers send their passwords without TLS; set ssl.keystore.location and an https listener"] : [];

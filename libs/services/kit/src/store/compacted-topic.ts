@@ -90,7 +90,9 @@ export class CompactedTopic {
     }
   }
 
-  /** Resolves when all records that were acknowledged before this call are applied. Concurrent calls share a request. */
+  /**
+   * Resolves when all records that were acknowledged before this call are applied. Concurrent calls share a request.
+   */
   catchUp(): Promise<void> {
     if (this.nextCatchUp !== undefined) return this.nextCatchUp;
     this.nextCatchUp = this.lastCatchUp.then(async () => {

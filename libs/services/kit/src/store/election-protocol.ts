@@ -18,7 +18,9 @@ export interface ElectionProtocol {
   leaderIn(assignment: string): string;
 }
 
-/** The previous leader stays while it is a member. Otherwise the eligible node with the lowest URL becomes the leader. */
+/**
+ * The previous leader stays while it is a member. Otherwise the eligible node with the lowest URL becomes the leader.
+ */
 export const stickyElection: ElectionProtocol = {
   type: "moldau-leader",
   name: "v0",

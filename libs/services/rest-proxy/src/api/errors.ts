@@ -4,13 +4,13 @@ import { HttpError } from "@moldau/services-kit";
 
 /** The first three digits are the HTTP status. Source: Errors of kafka-rest, KafkaExceptionMapper of rest-utils. */
 export const Code = {
-  REFUSED_BY_CLUSTER: 40002,
-  NOT_LOGGED_IN: 40101,
-  NOT_ALLOWED: 40301,
+  REJECTED_BY_CLUSTER: 40002,
+  UNAUTHENTICATED: 40101,
+  UNAUTHORIZED: 40301,
   NO_TOPIC: 40401,
   NO_PARTITION: 40402,
   NO_INSTANCE: 40403,
-  /** In version 3. */
+  /** Version 3 uses one code for both. */
   NO_TOPIC_OR_PARTITION: 40403,
   NO_GROUP: 40405,
   OTHER_FORMAT: 40601,
@@ -22,14 +22,14 @@ export const Code = {
   INVALID_CONSUMER_CONFIG: 42204,
   INVALID_SCHEMA: 42205,
   INVALID_PAYLOAD: 42206,
-  REFUSED_BY_REGISTRY: 42207,
+  REJECTED_BY_REGISTRY: 42207,
   INVALID_BATCH: 42208,
   TOO_MANY: 42901,
   KAFKA: 50002,
   KAFKA_RETRIABLE: 50003,
 } as const;
 
-/** Any failure as the caller hears of it. */
+/** Translates any failure into an error response. */
 export function httpErrorOf(error: unknown, version: "v2" | "v3"): HttpError {
   if (error instanceof HttpError) return error;
   if (error instanceof KafkaClientError) return new HttpError(codeOf(error, version), error.message);
@@ -37,10 +37,10 @@ export function httpErrorOf(error: unknown, version: "v2" | "v3"): HttpError {
 }
 
 function codeOf({ code, retriable }: KafkaClientError, version: "v2" | "v3"): number {
-  if (kafkaErrorName(code).endsWith("AUTHORIZATION_FAILED")) return Code.NOT_ALLOWED;
+  if (kafkaErrorName(code).endsWith("AUTHORIZATION_FAILED")) return Code.UNAUTHORIZED;
   switch (code) {
     case KafkaError.SASL_AUTHENTICATION_FAILED:
-      return Code.NOT_LOGGED_IN;
+      return Code.UNAUTHENTICATED;
     case KafkaError.UNKNOWN_TOPIC_OR_PARTITION:
       return version === "v2" ? Code.NO_TOPIC : Code.NO_TOPIC_OR_PARTITION;
     case KafkaError.MESSAGE_TOO_LARGE:
@@ -58,7 +58,7 @@ function codeOf({ code, retriable }: KafkaClientError, version: "v2" | "v3"): nu
     case KafkaError.UNKNOWN_SERVER_ERROR:
       return Code.KAFKA;
     default:
-      return retriable ? Code.KAFKA_RETRIABLE : Code.REFUSED_BY_CLUSTER;
+      return retriable ? Code.KAFKA_RETRIABLE : Code.REJECTED_BY_CLUSTER;
   }
 }
 

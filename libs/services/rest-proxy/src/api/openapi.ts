@@ -1,20 +1,24 @@
+import { isOptional, Type } from "@moldau/validation";
 import { formats, mediaTypeOf } from "../v2/media-types";
 import { type Operation, statusesOf, versionOf } from "./operation";
-import { integer, object, type Shape, text } from "./shape";
+import { integer, text } from "./fields";
 
-const error = object({ error_code: integer, message: text }, { isOpen: true });
+const error = Type.Object({ error_code: integer, message: text });
 
 /** The OpenAPI description of these operations. */
-export function describe(operations: readonly Operation[], { hasLogins }: { hasLogins: boolean }): object {
+export function describe(
+  operations: readonly Operation[],
+  { requiresAuthentication }: { requiresAuthentication: boolean },
+): object {
   const paths: Record<string, Record<string, object>> = {};
   for (const each of operations) (paths[each.path] ??= {})[each.method.toLowerCase()] = described(each);
   return {
     openapi: "3.1.0",
     info: { title: "Moldau REST proxy", version: "3", description: "Versions 2 and 3 of Confluent's REST API." },
-    security: hasLogins ? [{ password: [] }, { token: [] }] : [],
+    security: requiresAuthentication ? [{ password: [] }, { token: [] }] : [],
     paths,
     components: {
-      schemas: { Error: error.schema },
+      schemas: { Error: error },
       securitySchemes: {
         password: { type: "http", scheme: "basic" },
         token: { type: "http", scheme: "bearer", bearerFormat: "JWT" },
@@ -24,28 +28,28 @@ export function describe(operations: readonly Operation[], { hasLogins }: { hasL
 }
 
 function described(operation: Operation): object {
-  const { path, summary, query = {}, body, answers, formatIn } = operation;
+  const { path, summary, query = {}, body, responseBody, formatIn } = operation;
   const version = versionOf(operation);
-  const content = ({ schema }: Shape, hasFormat = false): object => {
+  const content = (schema: object, hasFormat = false): object => {
     const types = version === "v3" ? ["application/json"] : hasFormat ? formats.map(mediaTypeOf) : [mediaTypeOf()];
     return Object.fromEntries(types.map((type) => [type, { schema }]));
   };
   const success = (status: number): object => ({
     description: "Success",
-    content: status === 204 ? undefined : answers && content(answers, formatIn === "answer"),
+    content: status === 204 ? undefined : responseBody && content(responseBody, formatIn === "response"),
   });
   return {
     operationId: `${version} ${summary}`.replace(/\W+(\w)/g, (_, first: string) => first.toUpperCase()),
     summary,
     tags: [version],
     parameters: [
-      ...[...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => ({ name, in: "path", required: true, ...text })),
-      ...Object.entries(query).map(([name, description]) => ({ name, in: "query", description, ...text })),
+      ...[...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => ({ name, in: "path", required: true, schema: text })),
+      ...Object.entries(query).map(([name, description]) => ({ name, in: "query", description, schema: text })),
     ],
-    requestBody: body && { required: !body.isOptional, content: content(body, formatIn === "request") },
+    requestBody: body && { required: !isOptional(body), content: content(body, formatIn === "request") },
     responses: {
       ...Object.fromEntries(statusesOf(operation).map((status) => [status, success(status)])),
-      default: { description: "Failure", content: content({ schema: { $ref: "#/components/schemas/Error" } }) },
+      default: { description: "Failure", content: content({ $ref: "#/components/schemas/Error" }) },
     },
   };
 }

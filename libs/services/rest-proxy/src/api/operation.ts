@@ -1,14 +1,17 @@
 import type { Exchange, Caller, Method, Reply } from "@moldau/services-kit";
+import type { TSchema } from "@moldau/validation";
 import type { Clients } from "../clients";
 import type { Instances } from "../consumers/instances";
 import type { Limits } from "../options";
 import type { Lease } from "./memory";
-import type { Shape } from "./shape";
+
+/** A schema whose values have the type `T`. */
+export type SchemaOf<T> = TSchema & { static: T };
 
 /** A request whose caller is known and whose body is checked. */
-export interface Asked<Body = unknown> extends Exchange {
+export interface RequestContext<Body = unknown> extends Exchange {
   readonly caller: Caller;
-  /** They act with the caller's login. */
+  /** The clients act with the caller's credentials. */
   readonly clients: Clients;
   readonly instances: Instances;
   readonly limits: Limits;
@@ -20,27 +23,27 @@ export interface Asked<Body = unknown> extends Exchange {
   readonly origin: string;
 }
 
-/** One route, with all that its OpenAPI description says. */
-export interface Operation<Body = unknown, Answer = unknown> {
+/** A route and its OpenAPI description. */
+export interface Operation<Body = unknown, Result = unknown> {
   readonly method: Method;
   /** `/topics/{topic_name}` */
   readonly path: string;
   readonly summary: string;
   /** Parameters and their meaning. */
   readonly query?: Readonly<Record<string, string>>;
-  readonly body?: Shape<Body>;
-  /** The body is a sequence of such values, which `answer` reads itself. */
+  readonly body?: SchemaOf<Body>;
+  /** The body is a sequence of such values, which `handle` reads itself. */
   readonly isStream?: true;
   /** Version 2: the side whose media type names the format of the records. */
-  readonly formatIn?: "request" | "answer";
-  readonly answers?: Shape<Answer>;
-  /** Of success, the usual one first. Default: 200, or 204 without `answers`. */
+  readonly formatIn?: "request" | "response";
+  readonly responseBody?: SchemaOf<Result>;
+  /** The success statuses, with the usual one first. Default: 200, or 204 without `responseBody`. */
   readonly statuses?: readonly number[];
-  handle(asked: Asked<Body>): Promise<NoInfer<Answer> | Reply | void>;
+  handle(ctx: RequestContext<Body>): Promise<NoInfer<Result> | Reply | void>;
 }
 
-/** Holds the handler to the types of `body` and `answers`. */
-export function operation<Body = undefined, Answer = void>(definition: Operation<Body, Answer>): Operation {
+/** Checks the handler against the types of `body` and `responseBody`. */
+export function operation<Body = undefined, Result = void>(definition: Operation<Body, Result>): Operation {
   return definition;
 }
 
@@ -48,6 +51,6 @@ export function versionOf({ path }: Pick<Operation, "path">): "v2" | "v3" {
   return path.startsWith("/v3/") ? "v3" : "v2";
 }
 
-export function statusesOf({ statuses, answers }: Operation): readonly number[] {
-  return statuses ?? [answers === undefined ? 204 : 200];
+export function statusesOf({ statuses, responseBody }: Operation): readonly number[] {
+  return statuses ?? [responseBody === undefined ? 204 : 200];
 }

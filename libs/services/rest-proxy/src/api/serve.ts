@@ -1,16 +1,23 @@
-// What happens around every operation: login, media type, body, errors.
+// The steps around every operation: authentication, media type, body validation and error translation.
 import type { IncomingMessage } from "node:http";
-import { type Exchange, type Authenticator, parseJson, readBody, Reply, type Route } from "@moldau/services-kit";
+import {
+  type Exchange,
+  type Authenticator,
+  parseJson,
+  readBody,
+  Reply,
+  type Route,
+  validateBody,
+} from "@moldau/services-kit";
 import type { ClientPool } from "../clients";
 import type { Instances } from "../consumers/instances";
 import type { Limits } from "../options";
-import { answerTypeFor } from "../v2/media-types";
+import { responseTypeFor } from "../v2/media-types";
 import { found, httpErrorOf } from "./errors";
 import type { Lease, Memory } from "./memory";
-import { type Asked, type Operation, statusesOf, versionOf } from "./operation";
-import { checked } from "./shape";
+import { type RequestContext, type Operation, statusesOf, versionOf } from "./operation";
 
-export interface Parts {
+export interface Dependencies {
   readonly authenticator: Authenticator;
   readonly pool: ClientPool;
   readonly instances: Instances;
@@ -18,7 +25,7 @@ export interface Parts {
   readonly limits: Limits;
 }
 
-export function routeOf(operation: Operation, parts: Parts): Route {
+export function routeOf(operation: Operation, parts: Dependencies): Route {
   return {
     method: operation.method,
     path: operation.path.replaceAll(":", "::").replace(/\{(\w+)\}/g, ":$1"),
@@ -36,11 +43,11 @@ export function routeOf(operation: Operation, parts: Parts): Route {
   };
 }
 
-async function serve(operation: Operation, exchange: Exchange, memory: Lease, parts: Parts): Promise<unknown> {
+async function serve(operation: Operation, exchange: Exchange, memory: Lease, parts: Dependencies): Promise<unknown> {
   const { request, response, params } = exchange;
   const { instances, limits } = parts;
   const caller = await parts.authenticator.authenticate(request);
-  if (versionOf(operation) === "v2") response.setHeader("content-type", answerTypeFor(request.headers.accept));
+  if (versionOf(operation) === "v2") response.setHeader("content-type", responseTypeFor(request.headers.accept));
   const { body, raw } = await bodyOf(operation, () => readBody(request, limits.requestBytesMax, memory.take));
   // The body may have taken any time to arrive.
   await caller.confirm();
@@ -52,15 +59,18 @@ async function serve(operation: Operation, exchange: Exchange, memory: Lease, pa
   });
 }
 
-async function bodyOf(operation: Operation, read: () => Promise<Buffer>): Promise<Pick<Asked, "body" | "raw">> {
-  const shape = operation.isStream ? undefined : operation.body;
-  if (shape === undefined) return { body: undefined, raw: { bytes: Buffer.alloc(0), text: "" } };
+async function bodyOf(
+  operation: Operation,
+  read: () => Promise<Buffer>,
+): Promise<Pick<RequestContext, "body" | "raw">> {
+  const schema = operation.isStream ? undefined : operation.body;
+  if (schema === undefined) return { body: undefined, raw: { bytes: Buffer.alloc(0), text: "" } };
   const raw = { bytes: await read(), text: "" };
   const value = parseJson(raw.bytes, (text) => JSON.parse((raw.text = text)));
-  return { body: checked(shape, value), raw };
+  return { body: validateBody(schema, value), raw };
 }
 
-/** Only for links in the answer to this same caller, so the headers need not be trusted. */
+/** Used only for links in the response to the same caller, so the headers need not be trusted. */
 function originOf({ headers, socket }: IncomingMessage): string {
   const first = (name: string): string | undefined => headers[name]?.toString().split(",")[0];
   const scheme = first("x-forwarded-proto") ?? ("encrypted" in socket ? "https" : "http");

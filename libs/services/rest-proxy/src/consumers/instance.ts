@@ -1,6 +1,8 @@
-// A consumer that is driven by HTTP requests. States: unused → subscribed | assigned → (unsubscribe) unused; any → closed.
-// Between requests it is suspended if its credentials are revoked or replaced; the next request connects it again.
-// Records that were polled are held until an answer has carried them away, and no commit goes beyond the first held record.
+// A consumer that is driven by HTTP requests.
+//
+// States: unused → subscribed | assigned → (unsubscribe) unused; any → closed.
+// Between requests, it is suspended if its credentials are revoked or replaced; the next request reconnects it. Polled
+// records are held until a response has delivered them, and no commit goes beyond the first held record.
 import { timerMs } from "@moldau/base";
 import {
   type Admin,
@@ -60,13 +62,13 @@ export class Instance {
   private suspended: (TopicPartitionName & { offset: number | "committed" })[] | undefined;
   private isChecking = false;
   private held: IncomingRecord[] = [];
-  private turn: Promise<unknown> = Promise.resolve();
+  private lastRequest: Promise<unknown> = Promise.resolve();
   private requests = 0;
   private readonly idle: NodeJS.Timeout;
   private closed: Promise<void> | undefined;
 
   constructor(
-    /** Of the owner's latest request, whose credentials are the most recent. */
+    /** The clients of the owner's latest request, whose credentials are the most recent. */
     private owner: Caller,
     readonly settings: InstanceSettings,
     private readonly life: InstanceLife,
@@ -93,21 +95,21 @@ export class Instance {
     } catch (error) {
       if (!(error instanceof HttpError && error.status === 401) || owner.key !== this.owner.key) return;
       this.suspend();
-      await this.turn;
+      await this.lastRequest;
     } finally {
       this.isChecking = false;
     }
   }
 
   /** Runs a request after the earlier ones. */
-  inTurn<T>(work: () => Promise<T>): Promise<T> {
+  enqueue<T>(work: () => Promise<T>): Promise<T> {
     this.requests++;
-    const result = this.turn.then(async () => {
+    const result = this.lastRequest.then(async () => {
       if (this.closed !== undefined) throw new HttpError(Code.NO_INSTANCE, "the consumer instance was deleted");
       if (this.suspended !== undefined) await this.resume(this.suspended);
       return work();
     });
-    this.turn = result.catch(() => undefined);
+    this.lastRequest = result.catch(() => undefined);
     return result.finally(() => {
       this.requests--;
       this.idle.refresh();
@@ -167,7 +169,7 @@ export class Instance {
     if (changed.length > 0) await this.consumer.commit(changed);
   }
 
-  /** The next records. They come again with the next read, except for as many as `delivered` is told. */
+  /** The next records. The next read returns them again, except for the number that is passed to `delivered`. */
   async read(read: Read): Promise<{ records: IncomingRecord[]; delivered: (count: number) => void }> {
     if (this.topics === undefined && this.assignment().length === 0) {
       throw new HttpError(Code.ILLEGAL_STATE, "this instance has nothing to read; subscribe, or assign partitions");
@@ -189,7 +191,7 @@ export class Instance {
     if (this.closed === undefined) {
       clearTimeout(this.idle);
       this.life.onClosing();
-      this.closed = this.turn.then(() => this.leave()).catch(this.life.onProblem);
+      this.closed = this.lastRequest.then(() => this.leave()).catch(this.life.onProblem);
     }
     return this.closed;
   }
@@ -212,7 +214,7 @@ export class Instance {
     }
   }
 
-  /** Of each partition, the offset of the next record that the caller gets. */
+  /** For each partition, the offset of the next record that the caller receives. */
   private positions(): (Position & { committed: number })[] {
     const first = this.firstHeld();
     return this.consumer.assignment().flatMap(({ topic, partition, position, committed }) => {
@@ -245,7 +247,7 @@ export class Instance {
       }));
       await this.leave().finally(() => (this.suspended = from));
     };
-    this.turn = this.turn.then(suspend).catch(this.life.onProblem);
+    this.lastRequest = this.lastRequest.then(suspend).catch(this.life.onProblem);
   }
 
   private async resume(from: NonNullable<Instance["suspended"]>): Promise<void> {

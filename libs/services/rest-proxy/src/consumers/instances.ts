@@ -2,12 +2,12 @@ import { type Exchange, type Caller, HttpError, isForwarded } from "@moldau/serv
 import { Code } from "../api/errors";
 import type { Limits, RestProxyOptions } from "../options";
 import { Instance, type InstanceSettings } from "./instance";
-import type { Peers } from "./peers";
+import type { PeerProxies } from "./peers";
 
 /** A check costs nothing while the last authentication of the owner is recent. */
 const CHECK_MS = 1_000;
 
-/** The consumer instances of this proxy, and the way to those of the others. */
+/** The consumer instances of this proxy, and forwarding to the instances of other proxies. */
 export class Instances {
   delivered = 0;
   forwarded = 0;
@@ -18,7 +18,7 @@ export class Instances {
   constructor(
     private readonly options: RestProxyOptions,
     private readonly limits: Limits,
-    private readonly peers: Peers | undefined,
+    private readonly peers: PeerProxies | undefined,
   ) {}
 
   get size(): number {
@@ -31,13 +31,14 @@ export class Instances {
 
   async create(caller: Caller, settings: InstanceSettings): Promise<void> {
     const { group, name } = settings;
-    if (group === this.peers?.groupId) throw new HttpError(Code.NOT_ALLOWED, `${group} is the proxies' own group`);
+    if (group === this.peers?.groupId) throw new HttpError(Code.UNAUTHORIZED, `${group} is the proxies' own group`);
     const key = await this.keyOf(caller, settings);
     await this.peers?.join();
     if (this.own.has(key)) throw exists(settings);
     const instance = this.add(key, caller, settings);
     try {
-      // It is added before the others are asked: of two proxies that create one name at once, at least one sees the other.
+      // The instance is added before the peers are queried, so that if two proxies create the same name at once, at
+      // least one sees the other.
       if ((await this.peers?.search(key))?.owner !== undefined) throw exists({ group, name });
     } catch (error) {
       await instance.close();
@@ -45,19 +46,19 @@ export class Instances {
     }
   }
 
-  /** Does the work if the instance is here; otherwise its owner answers the request. */
+  /** Runs the work if this proxy owns the instance, and otherwise forwards the request to the owner. */
   async atOwner<T>(
-    asked: Exchange & { caller: Caller; raw: { bytes: Buffer } },
+    ctx: Exchange & { caller: Caller; raw: { bytes: Buffer } },
     work: (instance: Instance) => Promise<T>,
   ): Promise<T | undefined> {
-    const { caller, params, request } = asked;
+    const { caller, params, request } = ctx;
     const key = await this.keyOf(caller, { group: params.group!, name: params.instance! });
     const instance = this.own.get(key);
     if (instance !== undefined) {
       instance.actAs(caller);
       return work(instance);
     }
-    if (!isForwarded(request) && (await this.peers?.forward(key, asked, asked.raw.bytes))) {
+    if (!isForwarded(request) && (await this.peers?.forward(key, ctx, ctx.raw.bytes))) {
       this.forwarded++;
       return undefined;
     }

@@ -1,8 +1,9 @@
-// How a proxy finds the owner of a consumer instance. Callers choose the names of instances, so a name cannot tell.
+// Finds the proxy that owns a consumer instance. Callers choose instance names, so a name cannot identify the owner.
 //
-// A proxy with instances is a member of a group, with its URL as client id. Others read the members, and ask each whether it has the
-// instance. A forwarded request carries the caller's password, and many users may join any group; therefore a URL counts only if it is
-// signed with the proxies' secret, and the owner proves again that it knows the secret before it gets the request.
+// A proxy with instances joins a group, with its URL as the client id. Other proxies list the members and query each
+// for the instance. A forwarded request carries the caller's password, and many users may join any group. A URL is
+// therefore used only if it is signed with the proxies' secret, and the owner proves again that it knows the secret
+// before it receives the request.
 import { createHmac, randomUUID, scrypt, timingSafeEqual } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -13,32 +14,32 @@ import type { PeerOptions } from "../options";
 import { READ_WAIT_MS_MAX } from "./instance";
 
 export const OWNER_PATH = "/internal/instances";
-/** A proxy that has died is asked in vain for this long. */
+/** How long a query waits for a proxy that has failed. */
 const SESSION_MS = 10_000;
-const ASK_MS = 3_000;
+const PEER_TIMEOUT_MS = 3_000;
 const JOIN_MS = 30_000;
 const RETRY_MS = 1_000;
 const OWNERS_MAX = 10_000;
 
-interface Means {
-  /** With the proxy's own login. */
+interface PeerDependencies {
+  /** Uses the proxy's own credentials. */
   readonly client: ClientOptions;
   readonly admin: Admin;
   readonly forwarder: Forwarder;
 }
 
-export class Peers {
+export class PeerProxies {
   readonly groupId: string;
   private key: Promise<Buffer> | undefined;
   private member: Consumer | undefined;
   private memberFailure: Error | undefined;
-  /** Where an instance was last; that proxy is asked first. */
+  /** The last known owner of each instance, which is queried first. */
   private readonly owners = new Map<string, string>();
   private isClosed = false;
 
   constructor(
     private readonly options: PeerOptions & { secret: string },
-    private readonly means: Means,
+    private readonly means: PeerDependencies,
   ) {
     this.groupId = options.groupId ?? "moldau-rest-proxy";
   }
@@ -49,7 +50,7 @@ export class Peers {
     return createHmac("sha256", key).update(message).digest("base64url");
   }
 
-  /** The answer to a peer that asks for an instance of this proxy. */
+  /** The response to a peer that looks for an instance of this proxy. */
   proof(nonce: string): Promise<string> {
     return this.sign("owner", this.options.url, nonce);
   }
@@ -68,18 +69,18 @@ export class Peers {
     }
   }
 
-  /** Asks all other proxies. `failure`: why one of them could not be asked. */
+  /** Queries all other proxies. `failure` is the reason why one of them could not be queried. */
   async search(key: string): Promise<{ owner?: string; failure?: Error }> {
     const others = (await this.members()).filter((url) => url !== this.options.url);
     let failure: Error | undefined;
     return new Promise((resolve) => {
-      const asked = others.map((url) =>
+      const ctx = others.map((url) =>
         this.has(url, key).then(
           (isOwner) => isOwner && resolve({ owner: url }),
           (error: Error) => (failure = error),
         ),
       );
-      void Promise.all(asked).then(() => resolve({ failure }));
+      void Promise.all(ctx).then(() => resolve({ failure }));
     });
   }
 
@@ -90,7 +91,7 @@ export class Peers {
     const { owner, failure } = isStillThere ? { owner: last, failure: undefined } : await this.search(key);
     this.owners.delete(key);
     if (failure !== undefined) {
-      const message = `a proxy that may have this instance does not answer: ${failure.message}`;
+      const message = `a proxy that may own this instance does not respond: ${failure.message}`;
       throw new HttpError(503, message, { "retry-after": "2" });
     }
     if (owner === undefined) return false;
@@ -108,10 +109,13 @@ export class Peers {
 
   private async has(url: string, key: string): Promise<boolean> {
     const nonce = randomUUID();
-    const { status, text } = await this.means.forwarder.get(`${url}${OWNER_PATH}/${key}?nonce=${nonce}`, ASK_MS);
+    const { status, text } = await this.means.forwarder.get(
+      `${url}${OWNER_PATH}/${key}?nonce=${nonce}`,
+      PEER_TIMEOUT_MS,
+    );
     if (status === 204) return false;
     if (status === 200 && isSame(text, await this.sign("owner", url, nonce))) return true;
-    throw new Error(`${url} answers with ${status}, and not as the proxy that advertises this address`);
+    throw new Error(`${url} responds with ${status}, and is not the proxy that advertises this address`);
   }
 
   private async members(): Promise<string[]> {
@@ -153,7 +157,7 @@ export class Peers {
     }
   }
 
-  /** Not 401 or 403: the caller's own login is in order. */
+  /** Not 401 or 403, because the caller's own credentials are valid. */
   private unusable(cause: Error | undefined): HttpError {
     const isDenied = cause instanceof KafkaClientError && cause.code === KafkaError.GROUP_AUTHORIZATION_FAILED;
     const remedy = "allow its user to read that group, or set moldau.peers.enable=false for a single proxy";

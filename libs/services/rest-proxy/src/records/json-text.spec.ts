@@ -33,7 +33,7 @@ it("finds the objects of a stream however it is cut", () => {
   fc.assert(property, seeded);
 });
 
-it("refuses an array, and an object that does not end", () => {
+it("rejects an array, and an object that does not end", () => {
   expect(() => [...new ObjectSplitter(9).push("[{}]")]).toThrow(/one after another/);
   expect(() => [...new ObjectSplitter(9).push('{"a":"long text')]).toThrow(/larger than 9/);
 });

@@ -1,7 +1,7 @@
-// Takes valid JSON apart as text. Keys and values never become JavaScript values on their way through the proxy: that would round
-// integers beyond 2^53, turn 1.0 into 1, and reorder fields with numeric names.
+// Splits valid JSON into the texts of its parts. Keys and values never become JavaScript values in the proxy, because
+// that would round integers beyond 2^53, change 1.0 to 1, and reorder fields with numeric names.
 
-/** The texts of an array's elements; of an object, names and values in turn. */
+/** The texts of an array's elements, or of an object's alternating names and values. */
 export function partsOf(json: string): string[] {
   const parts: string[] = [];
   let depth = 0;

@@ -1,4 +1,5 @@
-// Keys and values in Avro, JSON Schema and Protobuf. Avro is written in its own JSON encoding, as with Confluent's proxy.
+// Keys and values in Avro, JSON Schema and Protobuf. Avro is written in its own JSON encoding, as with Confluent's
+// proxy.
 import type { IncomingRecord } from "@moldau/client";
 import { ANONYMOUS, type Caller, HttpError } from "@moldau/services-kit";
 import type * as Serdes from "@moldau/serdes";
@@ -34,7 +35,7 @@ const LATEST_TTL_MS = 5_000;
 const OUTAGE_MS = 2_000;
 const CACHE_BYTES_MAX = 16 * 1024 * 1024;
 
-/** The schemas that one login may use. The serializers are loaded at the first use. */
+/** The schemas that one caller may use. The serializers are loaded at their first use. */
 export class Schemas {
   private opened: Promise<{ serdes: typeof Serdes; registry: Serdes.RegistryClient }> | undefined;
   private outage: { choice: string; error: HttpError; untilMs: number } | undefined;
@@ -44,7 +45,9 @@ export class Schemas {
     private readonly caller: Caller,
   ) {}
 
-  /** While the registry is away, the records of a batch fail together; otherwise each would wait for it in turn. */
+  /**
+   * While the registry is unavailable, the records of a batch fail together instead of timing out one after another.
+   */
   async writer(choice: SchemaChoice): Promise<Writer> {
     const { outage } = this;
     if (outage && performance.now() < outage.untilMs && outage.choice === JSON.stringify(choice)) throw outage.error;
@@ -58,7 +61,7 @@ export class Schemas {
     }
   }
 
-  /** As JSON text. */
+  /** Decodes a key or value to JSON text. */
   async read(record: IncomingRecord, part: Part): Promise<string> {
     const { serdes, registry } = await this.open();
     const options = { topic: record.topic, headers: record.headers, isKey: part === "key", form: "avro-json" } as const;
@@ -86,7 +89,7 @@ export class Schemas {
         throw translated(
           serdes,
           error,
-          error instanceof serdes.CodecError ? Code.INVALID_SCHEMA : Code.REFUSED_BY_REGISTRY,
+          error instanceof serdes.CodecError ? Code.INVALID_SCHEMA : Code.REJECTED_BY_REGISTRY,
         );
       });
     const { id, subject, version, schemaType } = writer;
@@ -96,7 +99,7 @@ export class Schemas {
     }
     // Otherwise an id would get around the subject's compatibility rules.
     if (version === undefined) {
-      throw new HttpError(Code.REFUSED_BY_REGISTRY, `schema ${id} is no version of ${subject}; register it there`);
+      throw new HttpError(Code.REJECTED_BY_REGISTRY, `schema ${id} is no version of ${subject}; register it there`);
     }
     const encode: Encode = (json) => {
       try {
@@ -111,8 +114,8 @@ export class Schemas {
   private open(): NonNullable<Schemas["opened"]> {
     const { access, caller } = this;
     if (access === undefined) {
-      const remedy = "give the type BINARY, JSON or STRING, or start the proxy with schema.registry.url";
-      throw new HttpError(Code.REFUSED_BY_REGISTRY, `this proxy has no schema registry; ${remedy}`);
+      const remedy = "specify the type BINARY, JSON or STRING, or start the proxy with schema.registry.url";
+      throw new HttpError(Code.REJECTED_BY_REGISTRY, `this proxy has no schema registry; ${remedy}`);
     }
     return (this.opened ??= import("@moldau/serdes").then((serdes) => ({
       serdes,
@@ -133,5 +136,5 @@ function translated(serdes: typeof Serdes, error: unknown, code: number): unknow
   if (!(error instanceof serdes.SchemaRegistryError)) return error;
   const message = `schema registry: ${error.message}`;
   if (error.retriable || error.status === 0) return new HttpError(503, message);
-  return new HttpError(error.status === 401 || error.status === 403 ? Code.NOT_ALLOWED : code, message);
+  return new HttpError(error.status === 401 || error.status === 403 ? Code.UNAUTHORIZED : code, message);
 }

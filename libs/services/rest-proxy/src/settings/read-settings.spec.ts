@@ -23,7 +23,7 @@ it("reads a file, then variables, then flags, and names what it ignores", async 
   expect(warnings).toEqual(["id has no effect here"]);
 });
 
-it("sends logins neither to another cluster nor to a registry that was not named", async () => {
+it("sends credentials neither to another cluster nor to a registry that was not named", async () => {
   const client = { bootstrap: ["a:1"], sasl: { mechanism: "PLAIN", username: "u", password: "p" } } as const;
   const read = async (text: string) => (await readSettings({ text, env: {}, client })).options;
   expect(await read("")).toMatchObject({ client, authentication: { required: true }, registry: undefined });

@@ -68,10 +68,10 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
 async function registryOf(
   properties: Properties,
   client: ClientOptions,
-  hasLogins: boolean,
+  requiresAuthentication: boolean,
 ): Promise<StartOptions["registry"]> {
   // Callers' passwords go only to a registry that was named.
-  const url = properties.text("schema.registry.url") ?? (hasLogins ? "" : "http://127.0.0.1:8081");
+  const url = properties.text("schema.registry.url") ?? (requiresAuthentication ? "" : "http://127.0.0.1:8081");
   const keys = new Map(["client.", "schema.registry."].flatMap((prefix) => properties.under(prefix, /^basic\.auth\./)));
   const [, username, password = ""] = /^([^:]+):(.*)$/.exec(keys.get("basic.auth.user.info") ?? "") ?? [];
   const ssl = properties.under("schema.registry.", /^ssl\./);

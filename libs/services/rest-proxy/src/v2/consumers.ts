@@ -3,10 +3,11 @@ import { randomUUID } from "node:crypto";
 import type { TopicPartitionName } from "@moldau/client";
 import { HttpError, type Reply } from "@moldau/services-kit";
 import { partitionName } from "@moldau/inspect";
+import { nullish, strictObject, stringEnum, Type } from "@moldau/validation";
 import { Code } from "../api/errors";
 import { findTopic } from "../api/look-up";
-import { type Asked, type Operation, operation } from "../api/operation";
-import { anything, index, integer, list, name, object, offset, oneOf, optional, text } from "../api/shape";
+import { type RequestContext, type Operation, operation } from "../api/operation";
+import { anything, index, integer, name, offset, text } from "../api/fields";
 import type { Instance, Position } from "../consumers/instance";
 import { timeOf } from "../records/formats";
 import { instanceRequest, settingsOf } from "./instance-settings";
@@ -15,20 +16,20 @@ import { sendRecords } from "./send-records";
 const TOPICS_MAX = 1_000;
 
 const place = { topic: name, partition: index };
-const partitions = object({ partitions: list(object(place, { isOpen: true })) });
+const partitions = strictObject({ partitions: Type.Array(Type.Object(place)) });
 /** Open, so that a caller can send back a record as it got it. */
-const offsets = list(object({ ...place, offset, metadata: optional(text) }, { isOpen: true }));
-const timestamps = list(object({ ...place, timestamp: text }, { isOpen: true }));
+const offsets = Type.Array(Type.Object({ ...place, offset, metadata: nullish(text) }));
+const timestamps = Type.Array(Type.Object({ ...place, timestamp: text }));
 
 /** An operation that runs at the proxy which has the instance, after the instance's earlier requests. */
-function onInstance<Body = undefined, Answer = void>(
-  definition: Omit<Operation<Body, Answer>, "handle">,
-  work: (instance: Instance, asked: Asked<Body>) => Promise<NoInfer<Answer> | Reply | void> | NoInfer<Answer>,
+function onInstance<Body = undefined, Result = void>(
+  definition: Omit<Operation<Body, Result>, "handle">,
+  work: (instance: Instance, ctx: RequestContext<Body>) => Promise<NoInfer<Result> | Reply | void> | NoInfer<Result>,
 ): Operation {
-  return operation<Body, Answer>({
+  return operation<Body, Result>({
     ...definition,
     path: `/consumers/{group}/instances/{instance}/${definition.path}`,
-    handle: (asked) => asked.instances.atOwner(asked, (instance) => instance.inTurn(async () => work(instance, asked))),
+    handle: (ctx) => ctx.instances.atOwner(ctx, (instance) => instance.enqueue(async () => work(instance, ctx))),
   });
 }
 
@@ -37,8 +38,8 @@ export const consumerOperations = [
     method: "POST",
     path: "/consumers/{group}",
     summary: "Create a consumer instance",
-    body: optional(instanceRequest),
-    answers: object({ instance_id: text, base_uri: text }),
+    body: nullish(instanceRequest),
+    responseBody: strictObject({ instance_id: text, base_uri: text }),
     async handle({ instances, caller, params, body, origin }) {
       const group = params.group!;
       const id = body?.id ?? body?.name ?? `rest-consumer-${randomUUID()}`;
@@ -51,26 +52,31 @@ export const consumerOperations = [
     method: "DELETE",
     path: "/consumers/{group}/instances/{instance}",
     summary: "Delete a consumer instance",
-    handle: (asked) => asked.instances.atOwner(asked, (instance) => instance.close()),
+    handle: (ctx) => ctx.instances.atOwner(ctx, (instance) => instance.close()),
   }),
   onInstance(
     {
       method: "POST",
       path: "subscription",
       summary: "Subscribe",
-      body: object({ topics: optional(list(name, { maxItems: TOPICS_MAX })), topic_pattern: optional(name) }),
+      body: strictObject({ topics: nullish(Type.Array(name, { maxItems: TOPICS_MAX })), topic_pattern: nullish(name) }),
     },
     async (instance, { body: { topics, topic_pattern: pattern }, clients }) => {
-      if (topics && pattern) throw new HttpError(Code.ILLEGAL_STATE, "give topics or topic_pattern, not both");
+      if (topics && pattern) throw new HttpError(Code.ILLEGAL_STATE, "specify topics or topic_pattern, not both");
       if (pattern) return instance.subscribeToPattern(pattern, clients.admin);
-      if (!topics) throw new HttpError(422, "give topics or topic_pattern");
-      // A topic may come later. One that the caller may not see would look empty for ever.
+      if (!topics) throw new HttpError(422, "specify topics or topic_pattern");
+      // A topic may be created later. An unauthorized topic, however, would appear empty forever.
       await Promise.all(topics.map((topic) => findTopic(clients.admin, topic)));
       return topics.length === 0 ? instance.unsubscribe() : instance.subscribe(topics);
     },
   ),
   onInstance(
-    { method: "GET", path: "subscription", summary: "Get the subscription", answers: object({ topics: list(text) }) },
+    {
+      method: "GET",
+      path: "subscription",
+      summary: "Get the subscription",
+      responseBody: strictObject({ topics: Type.Array(text) }),
+    },
     (instance) => ({ topics: instance.topics ?? [] }),
   ),
   onInstance({ method: "DELETE", path: "subscription", summary: "Unsubscribe" }, (instance) => instance.unsubscribe()),
@@ -79,7 +85,7 @@ export const consumerOperations = [
     (instance, { body }) => instance.assign(body.partitions),
   ),
   onInstance(
-    { method: "GET", path: "assignments", summary: "Get the assigned partitions", answers: partitions },
+    { method: "GET", path: "assignments", summary: "Get the assigned partitions", responseBody: partitions },
     (instance) => ({ partitions: instance.assignment() }),
   ),
   onInstance(
@@ -91,14 +97,14 @@ export const consumerOperations = [
         timeout: "How long to wait for records, in ms.",
         max_bytes: "Limit for keys and values together. A larger record comes alone.",
       },
-      formatIn: "answer",
-      answers: list(
-        object({
+      formatIn: "response",
+      responseBody: Type.Array(
+        strictObject({
           ...place,
           offset,
           timestamp: integer,
           key: anything,
-          key_format: optional(oneOf(["binary"])),
+          key_format: nullish(stringEnum(["binary"])),
           value: anything,
         }),
       ),
@@ -110,8 +116,8 @@ export const consumerOperations = [
       method: "POST",
       path: "offsets",
       summary: "Commit offsets",
-      body: optional(object({ offsets: optional(offsets) })),
-      answers: list(anything, { maxItems: 0 }),
+      body: nullish(strictObject({ offsets: nullish(offsets) })),
+      responseBody: Type.Array(anything, { maxItems: 0 }),
     },
     async (instance, { body }) => {
       // The caller names the last record that it has handled; Kafka keeps the next one.
@@ -128,8 +134,8 @@ export const consumerOperations = [
       path: "offsets",
       summary: "Get committed offsets",
       // Many HTTP clients cannot send a body with GET; they get all of the group's offsets.
-      body: optional(partitions),
-      answers: object({ offsets }),
+      body: nullish(partitions),
+      responseBody: strictObject({ offsets }),
     },
     async (_instance, { body, clients, params }) => {
       const wanted = body && new Set(body.partitions.map(partitionName));
@@ -145,13 +151,13 @@ export const consumerOperations = [
       method: "POST",
       path: "positions",
       summary: "Seek to offsets or times",
-      body: object({ offsets: optional(offsets), timestamps: optional(timestamps) }),
+      body: strictObject({ offsets: nullish(offsets), timestamps: nullish(timestamps) }),
     },
-    async (instance, asked) => {
-      const positions: Position[] = [...(asked.body.offsets ?? [])];
-      for (const each of asked.body.timestamps ?? []) {
-        const [at] = await positionsAt(timeOf(each.timestamp), [each], instance, asked);
-        positions.push(...(at!.offset >= 0 ? [at!] : await positionsAt("latest", [each], instance, asked)));
+    async (instance, ctx) => {
+      const positions: Position[] = [...(ctx.body.offsets ?? [])];
+      for (const each of ctx.body.timestamps ?? []) {
+        const [at] = await positionsAt(timeOf(each.timestamp), [each], instance, ctx);
+        positions.push(...(at!.offset >= 0 ? [at!] : await positionsAt("latest", [each], instance, ctx)));
       }
       instance.seek(positions);
     },
@@ -159,9 +165,9 @@ export const consumerOperations = [
   ...(["beginning", "end"] as const).map((edge) =>
     onInstance(
       { method: "POST", path: `positions/${edge}`, summary: `Seek to the ${edge}`, body: partitions },
-      async (instance, asked) => {
-        const wanted = asked.body.partitions.length > 0 ? asked.body.partitions : instance.assignment();
-        instance.seek(await positionsAt(edge === "end" ? "latest" : "earliest", wanted, instance, asked));
+      async (instance, ctx) => {
+        const wanted = ctx.body.partitions.length > 0 ? ctx.body.partitions : instance.assignment();
+        instance.seek(await positionsAt(edge === "end" ? "latest" : "earliest", wanted, instance, ctx));
       },
     ),
   ),
@@ -172,7 +178,7 @@ async function positionsAt(
   time: number | "earliest" | "latest",
   wanted: readonly TopicPartitionName[],
   instance: Instance,
-  { clients }: Asked,
+  { clients }: RequestContext,
 ): Promise<Position[]> {
   instance.checkAssigned(wanted);
   const at = await clients.admin.listOffsets(wanted, time, { isolation: instance.settings.isolation });

@@ -1,26 +1,24 @@
 import { HttpError } from "@moldau/services-kit";
+import { nullish, type Static, Type } from "@moldau/validation";
 import { Code } from "../api/errors";
-import { name, object, optional, setting, text, type ValueOf } from "../api/shape";
+import { configValue, name, text } from "../api/fields";
 import type { InstanceSettings } from "../consumers/instance";
 import { formats } from "./media-types";
 
 /** Open, since clients send the keys of other proxies too. Source: CreateConsumerInstanceRequest. */
-export const instanceRequest = object(
-  {
-    id: optional(name),
-    name: optional(name),
-    format: optional(text),
-    "auto.offset.reset": optional(text),
-    "auto.commit.enable": optional(setting),
-    "enable.auto.commit": optional(setting),
-    "isolation.level": optional(text),
-    "fetch.min.bytes": optional(setting),
-    "consumer.request.timeout.ms": optional(setting),
-  },
-  { isOpen: true },
-);
+export const instanceRequest = Type.Object({
+  id: nullish(name),
+  name: nullish(name),
+  format: nullish(text),
+  "auto.offset.reset": nullish(text),
+  "auto.commit.enable": nullish(configValue),
+  "enable.auto.commit": nullish(configValue),
+  "isolation.level": nullish(text),
+  "fetch.min.bytes": nullish(configValue),
+  "consumer.request.timeout.ms": nullish(configValue),
+});
 
-type Request = ValueOf<typeof instanceRequest>;
+type Request = Static<typeof instanceRequest>;
 
 const resets = {
   earliest: "earliest",

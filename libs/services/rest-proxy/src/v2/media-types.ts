@@ -20,13 +20,13 @@ export function formatOf(contentType: string | undefined): Format {
   throw new HttpError(415, message);
 }
 
-export function answerTypeFor(accept: string | undefined): string {
+export function responseTypeFor(accept: string | undefined): string {
   const type = typesIn(accept).find((each) => own.test(each) || general.test(each));
   if (type === undefined) throw new HttpError(406, `Accept must allow ${mediaTypeOf()} or application/json`);
   return type === "application/json" ? type : mediaTypeOf();
 }
 
-/** False if the caller asks for records in other formats only. */
+/** False if the caller accepts records only in other formats. */
 export function accepts(accept: string | undefined, format: Format): boolean {
   const named = typesIn(accept).flatMap((type) => formatIn(type) ?? []);
   return named.length === 0 || named.includes(format);

@@ -1,15 +1,16 @@
 // Version 2: brokers, topics and partitions. Source: BrokersResource, TopicsResource, PartitionsResource.
+import { nullish, type Static, strictObject, Type } from "@moldau/validation";
 import { offsetRangeOf, type Partition, partitionOf, partitionsOf, topicOf } from "../api/look-up";
 import { operation } from "../api/operation";
-import { flag, integer, list, map, object, optional, text, type ValueOf } from "../api/shape";
+import { flag, integer, mapOf, text } from "../api/fields";
 
-const partitionShape = object({
+const partitionSchema = strictObject({
   partition: integer,
   leader: integer,
-  replicas: list(object({ broker: integer, leader: flag, in_sync: flag })),
+  replicas: Type.Array(strictObject({ broker: integer, leader: flag, in_sync: flag })),
 });
 
-function shown({ partition, leader, replicas, isr }: Partition): ValueOf<typeof partitionShape> {
+function shown({ partition, leader, replicas, isr }: Partition): Static<typeof partitionSchema> {
   return {
     partition,
     leader,
@@ -22,7 +23,7 @@ export const metadataOperations = [
     method: "GET",
     path: "/brokers",
     summary: "List brokers",
-    answers: object({ brokers: list(integer) }),
+    responseBody: strictObject({ brokers: Type.Array(integer) }),
     async handle({ clients }) {
       const { nodes } = await clients.admin.describeCluster();
       return { brokers: nodes.map(({ nodeId }) => nodeId) };
@@ -32,7 +33,7 @@ export const metadataOperations = [
     method: "GET",
     path: "/topics",
     summary: "List topics",
-    answers: list(text),
+    responseBody: Type.Array(text),
     async handle({ clients }) {
       const topics = await clients.admin.listTopics();
       return topics.filter(({ internal }) => !internal).map(({ name }) => name);
@@ -42,10 +43,10 @@ export const metadataOperations = [
     method: "GET",
     path: "/topics/{topic_name}",
     summary: "Get a topic",
-    answers: object({ name: text, configs: map(optional(text)), partitions: list(partitionShape) }),
-    async handle(asked) {
-      const topic = await topicOf(asked);
-      const entries = await asked.clients.admin.describeConfigs({ type: "topic", name: topic.name });
+    responseBody: strictObject({ name: text, configs: mapOf(nullish(text)), partitions: Type.Array(partitionSchema) }),
+    async handle(ctx) {
+      const topic = await topicOf(ctx);
+      const entries = await ctx.clients.admin.describeConfigs({ type: "topic", name: topic.name });
       const configs = Object.fromEntries(entries.map(({ name, value }) => [name, value]));
       return { name: topic.name, configs, partitions: partitionsOf(topic).map(shown) };
     },
@@ -54,23 +55,23 @@ export const metadataOperations = [
     method: "GET",
     path: "/topics/{topic_name}/partitions",
     summary: "List partitions",
-    answers: list(partitionShape),
-    handle: async (asked) => partitionsOf(await topicOf(asked)).map(shown),
+    responseBody: Type.Array(partitionSchema),
+    handle: async (ctx) => partitionsOf(await topicOf(ctx)).map(shown),
   }),
   operation({
     method: "GET",
     path: "/topics/{topic_name}/partitions/{partition_id}",
     summary: "Get a partition",
-    answers: partitionShape,
-    handle: async (asked) => shown(await partitionOf(asked)),
+    responseBody: partitionSchema,
+    handle: async (ctx) => shown(await partitionOf(ctx)),
   }),
   operation({
     method: "GET",
     path: "/topics/{topic_name}/partitions/{partition_id}/offsets",
     summary: "Get the offsets of a partition",
-    answers: object({ beginning_offset: integer, end_offset: integer }),
-    async handle(asked) {
-      const [start, end] = await offsetRangeOf(asked, await partitionOf(asked));
+    responseBody: strictObject({ beginning_offset: integer, end_offset: integer }),
+    async handle(ctx) {
+      const [start, end] = await offsetRangeOf(ctx, await partitionOf(ctx));
       return { beginning_offset: start, end_offset: end };
     },
   }),

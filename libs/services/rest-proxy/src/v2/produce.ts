@@ -1,39 +1,40 @@
-// Version 2: produce. Source: AbstractProduceAction, which answers 200 even if no record was written.
+// Version 2: produce. Source: AbstractProduceAction, which returns 200 even if no record was written.
 import { HttpError, Reply } from "@moldau/services-kit";
+import { nullish, type Static, strictObject, Type } from "@moldau/validation";
 import { Code, httpErrorOf } from "../api/errors";
 import { numberIn, topicOf } from "../api/look-up";
-import { type Asked, operation } from "../api/operation";
-import { anything, index, integer, list, object, optional, type Shape, text, type ValueOf } from "../api/shape";
+import { type RequestContext, operation } from "../api/operation";
+import { anything, index, integer, text } from "../api/fields";
 import { type Encode, encoded, type Part, plainEncoders } from "../records/formats";
 import { fieldsOf, partsOf } from "../records/json-text";
 import { formatOf } from "./media-types";
 
 const RECORDS_MAX = 50_000;
 
-const schemaId: Shape<number | string> = { schema: { type: ["integer", "string"], minimum: 0, pattern: "^\\d+$" } };
-const body = object({
-  records: list(object({ key: optional(anything), value: optional(anything), partition: optional(index) }), {
+const schemaId = Type.Unsafe<number | string>({ type: ["integer", "string"], minimum: 0, pattern: "^\\d+$" });
+const body = strictObject({
+  records: Type.Array(strictObject({ key: nullish(anything), value: nullish(anything), partition: nullish(index) }), {
     minItems: 1,
     maxItems: RECORDS_MAX,
   }),
-  key_schema: optional(text),
-  key_schema_id: optional(schemaId),
-  value_schema: optional(text),
-  value_schema_id: optional(schemaId),
+  key_schema: nullish(text),
+  key_schema_id: nullish(schemaId),
+  value_schema: nullish(text),
+  value_schema_id: nullish(schemaId),
 });
-const outcome = object({
-  partition: optional(integer),
-  offset: optional(integer),
-  error_code: optional(integer),
-  error: optional(text),
+const outcome = strictObject({
+  partition: nullish(integer),
+  offset: nullish(integer),
+  error_code: nullish(integer),
+  error: nullish(text),
 });
-const answers = object({
-  offsets: list(outcome),
-  key_schema_id: optional(integer),
-  value_schema_id: optional(integer),
+const responseBody = strictObject({
+  offsets: Type.Array(outcome),
+  key_schema_id: nullish(integer),
+  value_schema_id: nullish(integer),
 });
 
-type Request = Asked<ValueOf<typeof body>>;
+type Request = RequestContext<Static<typeof body>>;
 
 export const produceOperations = [
   operation({
@@ -42,8 +43,8 @@ export const produceOperations = [
     summary: "Produce to a topic",
     formatIn: "request",
     body,
-    answers,
-    handle: (asked) => produce(asked),
+    responseBody,
+    handle: (ctx) => produce(ctx),
   }),
   operation({
     method: "POST",
@@ -51,25 +52,25 @@ export const produceOperations = [
     summary: "Produce to a partition",
     formatIn: "request",
     body,
-    answers,
-    handle: (asked) => produce(asked, numberIn(asked, "partition_id")),
+    responseBody,
+    handle: (ctx) => produce(ctx, numberIn(ctx, "partition_id")),
   }),
 ];
 
-async function produce(asked: Request, partition?: number): Promise<ValueOf<typeof answers> | Reply> {
-  const keys = await writerOf(asked, "key");
-  const values = await writerOf(asked, "value");
+async function produce(ctx: Request, partition?: number): Promise<Static<typeof responseBody> | Reply> {
+  const keys = await writerOf(ctx, "key");
+  const values = await writerOf(ctx, "value");
   // All are encoded before one is sent: a request with a mistake writes nothing.
-  const records = partsOf(fieldsOf(asked.raw.text).get("records")!).map((json, i) => {
+  const records = partsOf(fieldsOf(ctx.raw.text).get("records")!).map((json, i) => {
     const fields = fieldsOf(json);
     return {
-      topic: asked.params.topic_name!,
-      partition: asked.body.records[i]!.partition ?? partition,
+      topic: ctx.params.topic_name!,
+      partition: ctx.body.records[i]!.partition ?? partition,
       key: encoded(fields.get("key"), keys.encode, `records/${i}/key`),
       value: encoded(fields.get("value"), values.encode, `records/${i}/value`),
     };
   });
-  const ends = await Promise.allSettled(records.map((record) => asked.clients.send(record)));
+  const ends = await Promise.allSettled(records.map((record) => ctx.clients.send(record)));
   const failures: HttpError[] = [];
   const offsets = ends.map((end) => {
     if (end.status === "fulfilled") return { ...end.value, error_code: null, error: null };
@@ -81,7 +82,7 @@ async function produce(asked: Request, partition?: number): Promise<ValueOf<type
   const [first] = failures;
   if (first === undefined) return result;
   // Kafka has one error for both.
-  const lacksPartition = first.code === Code.NO_TOPIC && (await topicOf(asked).catch(() => undefined)) !== undefined;
+  const lacksPartition = first.code === Code.NO_TOPIC && (await topicOf(ctx).catch(() => undefined)) !== undefined;
   return Reply.json(first.status, {
     error_code: lacksPartition ? Code.NO_PARTITION : first.code,
     message: `${failures.length} of ${records.length} records failed, the first with: ${first.message}`,
@@ -91,18 +92,18 @@ async function produce(asked: Request, partition?: number): Promise<ValueOf<type
 
 /** Clients know four codes for a single record. */
 function recordCodeOf({ code }: HttpError): number {
-  return [Code.NOT_LOGGED_IN, Code.NOT_ALLOWED, Code.KAFKA_RETRIABLE].find((each) => each === code) ?? Code.KAFKA;
+  return [Code.UNAUTHENTICATED, Code.UNAUTHORIZED, Code.KAFKA_RETRIABLE].find((each) => each === code) ?? Code.KAFKA;
 }
 
-async function writerOf(asked: Request, part: Part): Promise<{ encode: Encode; id?: number }> {
-  const format = formatOf(asked.request.headers["content-type"]);
+async function writerOf(ctx: Request, part: Part): Promise<{ encode: Encode; id?: number }> {
+  const format = formatOf(ctx.request.headers["content-type"]);
   const type = format.toUpperCase() as Uppercase<typeof format>;
   if (type === "BINARY" || type === "JSON") return { encode: plainEncoders[type] };
-  const id = asked.body[`${part}_schema_id`] ?? undefined;
-  const schema = asked.body[`${part}_schema`] ?? undefined;
-  const place = { topic: asked.params.topic_name!, part };
-  if (id !== undefined) return asked.clients.schemas.writer({ id: Number(id), ...place });
-  if (schema !== undefined) return asked.clients.schemas.writer({ schema, type, ...place });
+  const id = ctx.body[`${part}_schema_id`] ?? undefined;
+  const schema = ctx.body[`${part}_schema`] ?? undefined;
+  const place = { topic: ctx.params.topic_name!, part };
+  if (id !== undefined) return ctx.clients.schemas.writer({ id: Number(id), ...place });
+  if (schema !== undefined) return ctx.clients.schemas.writer({ schema, type, ...place });
   return {
     encode() {
       const code = part === "key" ? Code.KEY_SCHEMA_MISSING : Code.VALUE_SCHEMA_MISSING;

@@ -1,22 +1,22 @@
-// The answer to a consumer's read.
+// The response to a consumer's read.
 import type { ServerResponse } from "node:http";
 import type { IncomingRecord } from "@moldau/client";
 import { HttpError } from "@moldau/services-kit";
 import { partitionName } from "@moldau/inspect";
 import { Code } from "../api/errors";
-import type { Asked } from "../api/operation";
+import type { RequestContext } from "../api/operation";
 import { type Instance, READ_WAIT_MS_MAX } from "../consumers/instance";
 import { asBase64, asJson, type Part } from "../records/formats";
 import type { Schemas } from "../records/schemas";
 import { accepts, type Format, mediaTypeOf } from "./media-types";
 
-/** A caller that takes no bytes of its answer for this long is gone. */
+/** A caller that reads nothing of its response for this long is considered disconnected. */
 const STALL_MS = 30_000;
 /** JSON repeats the names of fields, so it can be much larger than the records. */
 const EXPANSION_MAX = 4;
 
-export async function sendRecords(instance: Instance, asked: Asked): Promise<void> {
-  const { request, response, query, limits, clients } = asked;
+export async function sendRecords(instance: Instance, ctx: RequestContext): Promise<void> {
+  const { request, response, query, limits, clients } = ctx;
   const { format, waitMs = limits.readWaitMs } = instance.settings;
   if (request.method === "HEAD") throw new HttpError(405, "HEAD would skip records", { allow: "GET" });
   if (!accepts(request.headers.accept, format)) {
@@ -29,7 +29,7 @@ export async function sendRecords(instance: Instance, asked: Asked): Promise<voi
     admin: clients.admin,
   });
   // The read may have waited for minutes.
-  await asked.caller.confirm();
+  await ctx.caller.confirm();
   const texts: string[] = [];
   let length = 0;
   try {
@@ -46,7 +46,7 @@ export async function sendRecords(instance: Instance, asked: Asked): Promise<voi
   if (await isSent(response, `[${texts.join(",")}]`)) delivered(texts.length);
 }
 
-/** Whether the whole answer was handed to an open connection. */
+/** Whether the whole response was written to an open connection. */
 function isSent(response: ServerResponse, body: string): Promise<boolean> {
   const { socket } = response.req;
   if (!socket.writable) return Promise.resolve(false);

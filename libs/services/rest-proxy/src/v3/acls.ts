@@ -1,8 +1,9 @@
 // Version 3: ACLs.
 import type { Acl, AclFilter } from "@moldau/client";
-import { HttpError } from "@moldau/services-kit";
-import { type Asked, operation } from "../api/operation";
-import { checked, list, name, object, oneOf, optional, text, type ValueOf } from "../api/shape";
+import { HttpError, validateBody } from "@moldau/services-kit";
+import { nullish, type Static, strictObject, stringEnum, Type } from "@moldau/validation";
+import { type RequestContext, operation } from "../api/operation";
+import { name, text } from "../api/fields";
 import { CLUSTER, constantOf, resource } from "./resource";
 
 const resourceTypes = ["TOPIC", "GROUP", "CLUSTER", "TRANSACTIONAL_ID", "DELEGATION_TOKEN", "USER"];
@@ -26,24 +27,24 @@ const operations = [
 ];
 
 const fields = {
-  resource_type: oneOf(resourceTypes),
+  resource_type: stringEnum(resourceTypes),
   resource_name: name,
-  pattern_type: oneOf(patternTypes),
+  pattern_type: stringEnum(patternTypes),
   principal: name,
   host: name,
-  operation: oneOf(operations),
-  permission: oneOf(permissions),
+  operation: stringEnum(operations),
+  permission: stringEnum(permissions),
 };
-const newAcl = object(fields);
+const newAcl = strictObject(fields);
 /** Not open: a misspelt parameter would delete more than was meant. */
-const filter = object({
-  resource_type: optional(oneOf([...resourceTypes, "ANY"])),
-  resource_name: optional(text),
-  pattern_type: optional(oneOf([...patternTypes, "MATCH", "ANY"])),
-  principal: optional(text),
-  host: optional(text),
-  operation: optional(oneOf([...operations, "ANY"])),
-  permission: optional(oneOf([...permissions, "ANY"])),
+const filter = strictObject({
+  resource_type: nullish(stringEnum([...resourceTypes, "ANY"])),
+  resource_name: nullish(text),
+  pattern_type: nullish(stringEnum([...patternTypes, "MATCH", "ANY"])),
+  principal: nullish(text),
+  host: nullish(text),
+  operation: nullish(stringEnum([...operations, "ANY"])),
+  permission: nullish(stringEnum([...permissions, "ANY"])),
 });
 const constants = ["resource_type", "pattern_type", "operation", "permission"];
 const query = Object.fromEntries(Object.keys(fields).map((key) => [key, `Only ACLs with this ${key}.`]));
@@ -64,50 +65,50 @@ const acls = resource("KafkaAcl", fields, (acl: Acl, cluster) => {
 const path = `${CLUSTER}/acls`;
 
 export const aclOperations = [
-  acls.list({ path, summary: "Search ACLs", query }, (asked) => asked.clients.admin.describeAcls(filterOf(asked))),
+  acls.list({ path, summary: "Search ACLs", query }, (ctx) => ctx.clients.admin.describeAcls(filterOf(ctx))),
   operation({
     method: "POST",
     path,
     summary: "Create an ACL",
     body: newAcl,
     statuses: [201],
-    handle: (asked) => create(asked, [asked.body]),
+    handle: (ctx) => create(ctx, [ctx.body]),
   }),
   operation({
     method: "POST",
     path: `${path}:batch`,
     summary: "Create several ACLs",
-    body: object({ data: list(newAcl, { minItems: 1 }) }, { isOpen: true }),
+    body: Type.Object({ data: Type.Array(newAcl, { minItems: 1 }) }),
     statuses: [201],
-    handle: (asked) => create(asked, asked.body.data),
+    handle: (ctx) => create(ctx, ctx.body.data),
   }),
   operation({
     method: "DELETE",
     path,
     summary: "Delete ACLs",
     query,
-    answers: object({ data: list(acls.shape) }),
-    async handle(asked) {
-      const missing = constants.filter((key) => !asked.query.has(key));
+    responseBody: strictObject({ data: Type.Array(acls.schema) }),
+    async handle(ctx) {
+      const missing = constants.filter((key) => !ctx.query.has(key));
       if (missing.length > 0) throw new HttpError(400, `deleting needs ${missing.join(", ")}; ANY matches all`);
-      const result = (await asked.clients.admin.deleteAcls([filterOf(asked)]))[0]!;
+      const result = (await ctx.clients.admin.deleteAcls([filterOf(ctx)]))[0]!;
       for (const { error } of [result, ...result.matches]) if (error !== null) throw error;
-      return { data: result.matches.map(({ acl }) => acls.show(asked, acl)) };
+      return { data: result.matches.map(({ acl }) => acls.show(ctx, acl)) };
     },
   }),
 ];
 
-async function create({ clients }: Asked, given: readonly ValueOf<typeof newAcl>[]): Promise<void> {
+async function create({ clients }: RequestContext, given: readonly Static<typeof newAcl>[]): Promise<void> {
   for (const { error } of await clients.admin.createAcls(given.map(forClient) as Acl[]))
     if (error !== null) throw error;
 }
 
-function filterOf(asked: Asked): AclFilter {
-  const given = [...asked.query].map(([key, value]) => [key, constants.includes(key) ? value.toUpperCase() : value]);
-  return forClient(checked(filter, Object.fromEntries(given)));
+function filterOf(ctx: RequestContext): AclFilter {
+  const given = [...ctx.query].map(([key, value]) => [key, constants.includes(key) ? value.toUpperCase() : value]);
+  return forClient(validateBody(filter, Object.fromEntries(given)));
 }
 
-function forClient(given: ValueOf<typeof filter>): AclFilter {
+function forClient(given: Static<typeof filter>): AclFilter {
   const word = (constant?: string | null) =>
     constant === "ANY" ? undefined : constant?.toLowerCase().replaceAll("_", "-");
   return {

@@ -1,9 +1,10 @@
 // Version 3: the cluster and its brokers.
 import type { Admin } from "@moldau/client";
+import { nullish } from "@moldau/validation";
 import { found } from "../api/errors";
 import { numberIn } from "../api/look-up";
-import type { Asked } from "../api/operation";
-import { integer, optional, text } from "../api/shape";
+import type { RequestContext } from "../api/operation";
+import { integer, text } from "../api/fields";
 import { Address, BROKER, CLUSTER, link, resource } from "./resource";
 
 type Cluster = Awaited<ReturnType<Admin["describeCluster"]>>;
@@ -12,7 +13,7 @@ type Broker = Cluster["nodes"][number];
 const clusters = resource(
   "KafkaCluster",
   {
-    controller: optional(link),
+    controller: nullish(link),
     acls: link,
     brokers: link,
     broker_configs: link,
@@ -20,8 +21,8 @@ const clusters = resource(
     topics: link,
     partition_reassignments: link,
   },
-  ({ clusterId, controllerId }: Cluster, _cluster, asked) => {
-    const at = Address.ofCluster(asked, clusterId);
+  ({ clusterId, controllerId }: Cluster, _cluster, ctx) => {
+    const at = Address.ofCluster(ctx, clusterId);
     return {
       at,
       controller: controllerId < 0 ? undefined : at.child("broker", controllerId).link(),
@@ -37,7 +38,7 @@ const clusters = resource(
 
 const brokers = resource(
   "KafkaBroker",
-  { broker_id: integer, host: text, port: integer, rack: optional(text), configs: link, partition_replicas: link },
+  { broker_id: integer, host: text, port: integer, rack: nullish(text), configs: link, partition_replicas: link },
   ({ nodeId, host, port, rack }: Broker, cluster) => {
     const at = cluster.child("broker", nodeId);
     const links = { configs: at.link("configs"), partition_replicas: at.link("partition-replicas") };
@@ -45,22 +46,22 @@ const brokers = resource(
   },
 );
 
-function clusterOf({ clients }: Asked): Promise<Cluster> {
+function clusterOf({ clients }: RequestContext): Promise<Cluster> {
   return clients.admin.describeCluster();
 }
 
-export async function brokersOf(asked: Asked): Promise<Broker[]> {
-  return (await clusterOf(asked)).nodes.toSorted((a, b) => a.nodeId - b.nodeId);
+export async function brokersOf(ctx: RequestContext): Promise<Broker[]> {
+  return (await clusterOf(ctx)).nodes.toSorted((a, b) => a.nodeId - b.nodeId);
 }
 
-export async function brokerOf(asked: Asked): Promise<Broker> {
-  const id = numberIn(asked, "broker_id");
-  const broker = (await brokersOf(asked)).find(({ nodeId }) => nodeId === id);
+export async function brokerOf(ctx: RequestContext): Promise<Broker> {
+  const id = numberIn(ctx, "broker_id");
+  const broker = (await brokersOf(ctx)).find(({ nodeId }) => nodeId === id);
   return found(broker, `Broker ${id}`);
 }
 
 export const clusterOperations = [
-  clusters.list({ path: "/v3/clusters", summary: "List clusters" }, async (asked) => [await clusterOf(asked)]),
+  clusters.list({ path: "/v3/clusters", summary: "List clusters" }, async (ctx) => [await clusterOf(ctx)]),
   clusters.get({ path: CLUSTER, summary: "Get the cluster" }, clusterOf),
   brokers.list({ path: `${CLUSTER}/brokers`, summary: "List brokers" }, brokersOf),
   brokers.get({ path: BROKER, summary: "Get a broker" }, brokerOf),

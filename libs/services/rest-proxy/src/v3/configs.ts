@@ -1,9 +1,10 @@
 // Version 3: the configuration of a topic, of a broker, and of all brokers. The three have the same operations.
 import type { ConfigEntry, ConfigResourceName } from "@moldau/client";
 import { HttpError, Reply } from "@moldau/services-kit";
+import { nullish, type Static, strictObject, stringEnum, Type } from "@moldau/validation";
 import { found, httpErrorOf } from "../api/errors";
-import { type Asked, type Operation, operation } from "../api/operation";
-import { flag, integer, list, name, object, oneOf, optional, setting, text, type ValueOf } from "../api/shape";
+import { type RequestContext, type Operation, operation } from "../api/operation";
+import { configValue, flag, integer, name, text } from "../api/fields";
 import { brokerOf, brokersOf } from "./clusters";
 import { BROKER, CLUSTER, type Resource, resource, TOPIC } from "./resource";
 
@@ -21,13 +22,13 @@ const sources = [
 ];
 const PARALLEL_MAX = 32;
 
-const synonym = { name: text, value: optional(text), source: oneOf(sources) };
+const synonym = { name: text, value: nullish(text), source: stringEnum(sources) };
 const fields = {
   ...synonym,
   is_default: flag,
   is_read_only: flag,
   is_sensitive: flag,
-  synonyms: list(object(synonym)),
+  synonyms: Type.Array(strictObject(synonym)),
 };
 
 function synonymOf({ name, value, source }: ConfigEntry["synonyms"][number]) {
@@ -60,10 +61,10 @@ const ofCluster = resource("KafkaClusterConfig", { config_type: text, ...fields 
   ...fieldsOf(entry),
 }));
 
-const change = object({ name, value: optional(setting), operation: optional(oneOf(["SET", "DELETE"])) });
-const changesOfTopics = object({
-  data: list(object({ topic_name: name, configs: list(change) })),
-  validate_only: optional(flag),
+const change = strictObject({ name, value: nullish(configValue), operation: nullish(stringEnum(["SET", "DELETE"])) });
+const changesOfTopics = strictObject({
+  data: Type.Array(strictObject({ topic_name: name, configs: Type.Array(change) })),
+  validate_only: nullish(flag),
 });
 
 export const configOperations = [
@@ -72,7 +73,9 @@ export const configOperations = [
     path: `${CLUSTER}/topics/-/configs:alter`,
     summary: "Change the configs of several topics",
     body: changesOfTopics,
-    answers: object({ failures: list(object({ topic_name: text, error_code: integer, message: text })) }),
+    responseBody: strictObject({
+      failures: Type.Array(strictObject({ topic_name: text, error_code: integer, message: text })),
+    }),
     statuses: [204, 207],
     handle: alterTopics,
   }),
@@ -80,18 +83,18 @@ export const configOperations = [
     type: "topic",
     name: params.topic_name!,
   })),
-  ...operationsOf(ofBroker, { path: `${BROKER}/configs`, title: "broker" }, async (asked) => ({
+  ...operationsOf(ofBroker, { path: `${BROKER}/configs`, title: "broker" }, async (ctx) => ({
     type: "broker",
-    name: String((await brokerOf(asked)).nodeId),
+    name: String((await brokerOf(ctx)).nodeId),
   })),
   ...operationsOf(ofCluster, { path: `${CLUSTER}/broker-configs`, title: "cluster" }, async () => ({
     type: "broker",
     name: "",
   })),
   ofTopic.list({ path: `${CLUSTER}/topics/-/configs`, summary: "List the configs of all topics" }, entriesOfAllTopics),
-  ofBroker.list({ path: `${CLUSTER}/brokers/-/configs`, summary: "List the configs of all brokers" }, async (asked) => {
-    const brokers = await brokersOf(asked);
-    const each = brokers.map(({ nodeId }) => entriesOf(asked, { type: "broker", name: String(nodeId) }));
+  ofBroker.list({ path: `${CLUSTER}/brokers/-/configs`, summary: "List the configs of all brokers" }, async (ctx) => {
+    const brokers = await brokersOf(ctx);
+    const each = brokers.map(({ nodeId }) => entriesOf(ctx, { type: "broker", name: String(nodeId) }));
     return (await Promise.all(each)).flat();
   }),
 ];
@@ -99,42 +102,45 @@ export const configOperations = [
 function operationsOf(
   configs: Resource<Entry>,
   { path, title }: { path: string; title: string },
-  ownerOf: (asked: Asked) => Promise<ConfigResourceName>,
+  ownerOf: (ctx: RequestContext) => Promise<ConfigResourceName>,
 ): Operation[] {
-  const all = async (asked: Asked): Promise<Entry[]> => entriesOf(asked, await ownerOf(asked));
-  const alter = async (asked: Asked, changes: Record<string, string | null>, validateOnly = false): Promise<void> =>
-    asked.clients.admin.alterConfigs(await ownerOf(asked), changes, { validateOnly });
+  const all = async (ctx: RequestContext): Promise<Entry[]> => entriesOf(ctx, await ownerOf(ctx));
+  const alter = async (
+    ctx: RequestContext,
+    changes: Record<string, string | null>,
+    validateOnly = false,
+  ): Promise<void> => ctx.clients.admin.alterConfigs(await ownerOf(ctx), changes, { validateOnly });
   return [
     configs.list({ path, summary: `List ${title} configs` }, all),
-    configs.get({ path: `${path}/{name}`, summary: `Get a ${title} config` }, async (asked) => {
-      const entry = (await all(asked)).find((each) => each.name === asked.params.name);
-      return found(entry, `Config ${asked.params.name}`);
+    configs.get({ path: `${path}/{name}`, summary: `Get a ${title} config` }, async (ctx) => {
+      const entry = (await all(ctx)).find((each) => each.name === ctx.params.name);
+      return found(entry, `Config ${ctx.params.name}`);
     }),
     operation({
       method: "PUT",
       path: `${path}/{name}`,
       summary: `Set a ${title} config`,
-      body: object({ value: setting }),
-      handle: (asked) => alter(asked, { [asked.params.name!]: String(asked.body.value) }),
+      body: strictObject({ value: configValue }),
+      handle: (ctx) => alter(ctx, { [ctx.params.name!]: String(ctx.body.value) }),
     }),
     operation({
       method: "DELETE",
       path: `${path}/{name}`,
       summary: `Reset a ${title} config`,
-      handle: (asked) => alter(asked, { [asked.params.name!]: null }),
+      handle: (ctx) => alter(ctx, { [ctx.params.name!]: null }),
     }),
     operation({
       method: "POST",
       path: `${path}:alter`,
       summary: `Change several ${title} configs`,
-      body: object({ data: list(change), validate_only: optional(flag) }),
-      handle: (asked) => alter(asked, changesOf(asked.body.data), asked.body.validate_only ?? false),
+      body: strictObject({ data: Type.Array(change), validate_only: nullish(flag) }),
+      handle: (ctx) => alter(ctx, changesOf(ctx.body.data), ctx.body.validate_only ?? false),
     }),
   ];
 }
 
 /** Null resets a key. */
-function changesOf(changes: readonly ValueOf<typeof change>[]): Record<string, string | null> {
+function changesOf(changes: readonly Static<typeof change>[]): Record<string, string | null> {
   return Object.fromEntries(
     changes.map(({ name: key, value = null, operation: kind }) => {
       if (kind === "DELETE") return [key, null];
@@ -145,9 +151,10 @@ function changesOf(changes: readonly ValueOf<typeof change>[]): Record<string, s
 }
 
 /** A mistake in the request changes nothing. After that, each topic succeeds or fails on its own. */
-async function alterTopics({ clients, body }: Asked<ValueOf<typeof changesOfTopics>>): Promise<Reply | void> {
+async function alterTopics({ clients, body }: RequestContext<Static<typeof changesOfTopics>>): Promise<Reply | void> {
   const wanted = new Map(body.data.map(({ topic_name, configs }) => [topic_name, changesOf(configs)]));
-  if (wanted.size < body.data.length) throw new HttpError(400, "a topic is named twice; give its configs in one entry");
+  if (wanted.size < body.data.length)
+    throw new HttpError(400, "a topic is named twice; specify its configs in one entry");
   const options = { validateOnly: body.validate_only ?? false };
   const failures = await fewAtATime([...wanted], async ([topic, changes]) => {
     try {
@@ -161,28 +168,28 @@ async function alterTopics({ clients, body }: Asked<ValueOf<typeof changesOfTopi
   return failures.length === 0 ? undefined : Reply.json(207, { failures });
 }
 
-async function entriesOf({ clients }: Asked, owner: ConfigResourceName): Promise<Entry[]> {
+async function entriesOf({ clients }: RequestContext, owner: ConfigResourceName): Promise<Entry[]> {
   const entries = await clients.admin.describeConfigs(owner);
   return entries.map((entry) => ({ owner: owner.name, ...entry })).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /** Without topics that are deleted meanwhile, or whose configuration the caller may not see. */
-async function entriesOfAllTopics(asked: Asked): Promise<Entry[]> {
-  const topics = (await asked.clients.admin.listTopics()).filter(({ internal }) => !internal);
+async function entriesOfAllTopics(ctx: RequestContext): Promise<Entry[]> {
+  const topics = (await ctx.clients.admin.listTopics()).filter(({ internal }) => !internal);
   const skip = (error: unknown): Entry[] => {
     if ([403, 404].includes(httpErrorOf(error, "v3").status)) return [];
     throw error;
   };
-  return fewAtATime(topics, ({ name }) => entriesOf(asked, { type: "topic", name }).catch(skip));
+  return fewAtATime(topics, ({ name }) => entriesOf(ctx, { type: "topic", name }).catch(skip));
 }
 
 async function fewAtATime<Item, Found>(
   items: readonly Item[],
   ask: (item: Item) => Promise<Found[]>,
 ): Promise<Found[]> {
-  const answers: Found[][] = [];
+  const responseBody: Found[][] = [];
   for (let at = 0; at < items.length; at += PARALLEL_MAX) {
-    answers.push(...(await Promise.all(items.slice(at, at + PARALLEL_MAX).map(ask))));
+    responseBody.push(...(await Promise.all(items.slice(at, at + PARALLEL_MAX).map(ask))));
   }
-  return answers.flat();
+  return responseBody.flat();
 }

@@ -1,10 +1,11 @@
 // Version 3: consumer groups, their members, and their lag.
 import type { GroupDescription, TopicPartitionName } from "@moldau/client";
 import { firstOffsetsWhereKnown, partitionName } from "@moldau/inspect";
+import { nullish } from "@moldau/validation";
 import { Code, found } from "../api/errors";
 import { numberIn } from "../api/look-up";
-import type { Asked } from "../api/operation";
-import { flag, integer, optional, text } from "../api/shape";
+import type { RequestContext } from "../api/operation";
+import { flag, integer, text } from "../api/fields";
 import { place, placeOf } from "./partitions";
 import { CLUSTER, constantOf, link, resource } from "./resource";
 
@@ -16,7 +17,7 @@ const GROUP = `${CLUSTER}/consumer-groups/{consumer_group_id}`;
 const MEMBER = `${GROUP}/consumers/{consumer_id}`;
 const OF_PARTITION = "{topic_name}/partitions/{partition_id}";
 
-const identity = { consumer_group_id: text, consumer_id: text, instance_id: optional(text), client_id: text };
+const identity = { consumer_group_id: text, consumer_id: text, instance_id: nullish(text), client_id: text };
 
 function identityOf({ groupId, memberId, instanceId, clientId }: Member) {
   return { consumer_group_id: groupId, consumer_id: memberId, instance_id: instanceId, client_id: clientId };
@@ -92,7 +93,7 @@ const summaries = resource(
   {
     consumer_group_id: text,
     max_lag_consumer_id: text,
-    max_lag_instance_id: optional(text),
+    max_lag_instance_id: nullish(text),
     max_lag_client_id: text,
     max_lag_topic_name: text,
     max_lag_partition_id: integer,
@@ -129,33 +130,33 @@ export const groupOperations = [
   groups.get({ path: GROUP, summary: "Get a consumer group" }, groupOf),
   members.list({ path: `${GROUP}/consumers`, summary: "List consumers" }, membersOf),
   members.get({ path: MEMBER, summary: "Get a consumer" }, memberOf),
-  assignments.list({ path: `${MEMBER}/assignments`, summary: "List assignments" }, async (asked) =>
-    assignmentsOf(await memberOf(asked)),
+  assignments.list({ path: `${MEMBER}/assignments`, summary: "List assignments" }, async (ctx) =>
+    assignmentsOf(await memberOf(ctx)),
   ),
-  assignments.get({ path: `${MEMBER}/assignments/${OF_PARTITION}`, summary: "Get an assignment" }, async (asked) =>
-    namedBy(asked, assignmentsOf(await memberOf(asked)), "Assignment"),
+  assignments.get({ path: `${MEMBER}/assignments/${OF_PARTITION}`, summary: "Get an assignment" }, async (ctx) =>
+    namedBy(ctx, assignmentsOf(await memberOf(ctx)), "Assignment"),
   ),
   lags.list({ path: `${GROUP}/lags`, summary: "List lags" }, lagsOf),
-  lags.get({ path: `${GROUP}/lags/${OF_PARTITION}`, summary: "Get a lag" }, async (asked) =>
-    namedBy(asked, await lagsOf(asked), "Committed offset"),
+  lags.get({ path: `${GROUP}/lags/${OF_PARTITION}`, summary: "Get a lag" }, async (ctx) =>
+    namedBy(ctx, await lagsOf(ctx), "Committed offset"),
   ),
   summaries.get({ path: `${GROUP}/lag-summary`, summary: "Get the lag summary" }, lagsOf),
 ];
 
-async function groupOf({ clients, params }: Asked): Promise<GroupDescription> {
+async function groupOf({ clients, params }: RequestContext): Promise<GroupDescription> {
   const id = params.consumer_group_id!;
   const group = (await clients.admin.describeGroups([id])).find(({ state }) => state !== "Dead");
   return found(group, `Consumer group ${id}`, Code.NO_GROUP);
 }
 
-async function membersOf(asked: Asked): Promise<Member[]> {
-  const group = await groupOf(asked);
+async function membersOf(ctx: RequestContext): Promise<Member[]> {
+  const group = await groupOf(ctx);
   return group.members.map((member) => ({ groupId: group.groupId, ...member }));
 }
 
-async function memberOf(asked: Asked): Promise<Member> {
-  const member = (await membersOf(asked)).find(({ memberId }) => memberId === asked.params.consumer_id);
-  return found(member, `Consumer ${asked.params.consumer_id}`);
+async function memberOf(ctx: RequestContext): Promise<Member> {
+  const member = (await membersOf(ctx)).find(({ memberId }) => memberId === ctx.params.consumer_id);
+  return found(member, `Consumer ${ctx.params.consumer_id}`);
 }
 
 function assignmentsOf(member: Member): Assignment[] {
@@ -165,13 +166,14 @@ function assignmentsOf(member: Member): Assignment[] {
 }
 
 /**
- * Of all partitions that are assigned or have a committed offset, the largest lag first. One without a consumer has empty
- * ids. One without a committed offset counts from its log start offset, as in the CLI and the metrics.
+ * The lag of all partitions that are assigned or have a committed offset, largest first. A partition without a consumer
+ * has empty ids. A partition without a committed offset counts from its log start offset, as in the CLI and the
+ * metrics.
  */
-async function lagsOf(asked: Asked): Promise<Lag[]> {
-  const { admin } = asked.clients;
-  const groupId = asked.params.consumer_group_id!;
-  const assigned = (await membersOf(asked)).flatMap(assignmentsOf);
+async function lagsOf(ctx: RequestContext): Promise<Lag[]> {
+  const { admin } = ctx.clients;
+  const groupId = ctx.params.consumer_group_id!;
+  const assigned = (await membersOf(ctx)).flatMap(assignmentsOf);
   const owners = new Map(assigned.map((each) => [partitionName(each), each.member]));
   const none = { groupId, memberId: "", instanceId: null, clientId: "", host: "", assignment: [] };
   const committed = (await admin.committedOffsets(groupId)).filter(({ offset }) => offset >= 0);
@@ -196,8 +198,8 @@ async function lagsOf(asked: Asked): Promise<Lag[]> {
   return all.sort((a, b) => b.lag - a.lag);
 }
 
-function namedBy<T extends TopicPartitionName>(asked: Asked, all: readonly T[], what: string): T {
-  const name = partitionName({ topic: asked.params.topic_name!, partition: numberIn(asked, "partition_id") });
+function namedBy<T extends TopicPartitionName>(ctx: RequestContext, all: readonly T[], what: string): T {
+  const name = partitionName({ topic: ctx.params.topic_name!, partition: numberIn(ctx, "partition_id") });
   const item = all.find((each) => partitionName(each) === name);
   return found(item, `${what} of ${name}`);
 }

@@ -1,9 +1,10 @@
 // Version 3: partitions, their replicas, and reassignments.
 import type { Reassignment } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";
+import { nullish, Type } from "@moldau/validation";
 import { found } from "../api/errors";
 import { numberIn, offsetRangeOf, type Partition, partitionOf, partitionsOf, topicOf } from "../api/look-up";
-import { flag, integer, list, optional, text } from "../api/shape";
+import { flag, integer, text } from "../api/fields";
 import { brokerOf } from "./clusters";
 import { BROKER, CLUSTER, link, PARTITION, resource, TOPIC } from "./resource";
 
@@ -17,7 +18,7 @@ export function placeOf({ topic, partition }: { topic: string; partition: number
 
 const partitions = resource(
   "KafkaPartition",
-  { ...place, leader: optional(link), replicas: link, reassignment: link },
+  { ...place, leader: nullish(link), replicas: link, reassignment: link },
   (partition: Partition, cluster) => {
     const at = cluster.partition(partition);
     const leader = partition.leader < 0 ? undefined : at.child("replica", partition.leader).link();
@@ -51,7 +52,7 @@ const replicas = resource(
 
 const reassignments = resource(
   "KafkaReassignment",
-  { ...place, adding_replicas: list(integer), removing_replicas: list(integer), replicas: link },
+  { ...place, adding_replicas: Type.Array(integer), removing_replicas: Type.Array(integer), replicas: link },
   (move: Reassignment, cluster) => ({
     at: cluster.partition(move).part("reassignment"),
     ...placeOf(move),
@@ -66,25 +67,25 @@ function replicasOf(partition: Partition): Replica[] {
 }
 
 export const partitionOperations = [
-  partitions.list({ path: `${TOPIC}/partitions`, summary: "List partitions" }, async (asked) =>
-    partitionsOf(await topicOf(asked)),
+  partitions.list({ path: `${TOPIC}/partitions`, summary: "List partitions" }, async (ctx) =>
+    partitionsOf(await topicOf(ctx)),
   ),
   partitions.get({ path: PARTITION, summary: "Get a partition" }, partitionOf),
-  offsets.get({ path: `${PARTITION}/offset`, summary: "Get the offsets of a partition" }, async (asked) => {
-    const partition = await partitionOf(asked);
-    return { range: await offsetRangeOf(asked, partition), ...partition };
+  offsets.get({ path: `${PARTITION}/offset`, summary: "Get the offsets of a partition" }, async (ctx) => {
+    const partition = await partitionOf(ctx);
+    return { range: await offsetRangeOf(ctx, partition), ...partition };
   }),
-  replicas.list({ path: `${PARTITION}/replicas`, summary: "List the replicas of a partition" }, async (asked) =>
-    replicasOf(await partitionOf(asked)),
+  replicas.list({ path: `${PARTITION}/replicas`, summary: "List the replicas of a partition" }, async (ctx) =>
+    replicasOf(await partitionOf(ctx)),
   ),
-  replicas.get({ path: `${PARTITION}/replicas/{broker_id}`, summary: "Get a replica" }, async (asked) => {
-    const id = numberIn(asked, "broker_id");
-    const replica = replicasOf(await partitionOf(asked)).find(({ broker }) => broker === id);
+  replicas.get({ path: `${PARTITION}/replicas/{broker_id}`, summary: "Get a replica" }, async (ctx) => {
+    const id = numberIn(ctx, "broker_id");
+    const replica = replicasOf(await partitionOf(ctx)).find(({ broker }) => broker === id);
     return found(replica, `Replica on broker ${id}`);
   }),
-  replicas.list({ path: `${BROKER}/partition-replicas`, summary: "List the replicas of a broker" }, async (asked) => {
-    const { nodeId } = await brokerOf(asked);
-    const all = (await asked.clients.admin.describeTopics()).flatMap(partitionsOf);
+  replicas.list({ path: `${BROKER}/partition-replicas`, summary: "List the replicas of a broker" }, async (ctx) => {
+    const { nodeId } = await brokerOf(ctx);
+    const all = (await ctx.clients.admin.describeTopics()).flatMap(partitionsOf);
     return all.flatMap(replicasOf).filter(({ broker }) => broker === nodeId);
   }),
   reassignments.list(
@@ -96,9 +97,9 @@ export const partitionOperations = [
     async ({ clients, params }) =>
       (await clients.admin.listReassignments()).filter(({ topic }) => topic === params.topic_name),
   ),
-  reassignments.get({ path: `${PARTITION}/reassignment`, summary: "Get a reassignment" }, async (asked) => {
-    const name = partitionName(await partitionOf(asked));
-    const move = (await asked.clients.admin.listReassignments()).find((each) => partitionName(each) === name);
+  reassignments.get({ path: `${PARTITION}/reassignment`, summary: "Get a reassignment" }, async (ctx) => {
+    const name = partitionName(await partitionOf(ctx));
+    const move = (await ctx.clients.admin.listReassignments()).find((each) => partitionName(each) === name);
     return found(move, `Reassignment of ${name}`);
   }),
 ];

@@ -18,8 +18,8 @@ it("stops reading while the cluster is silent, and while the caller does not rea
   const listener = await listen({
     host: "127.0.0.1",
     port: 0,
-    handle: (asked, response) =>
-      void (served = produceStream({ request: asked, response, limits, memory: memory.lease(), caller }, submit)),
+    handle: (received, response) =>
+      void (served = produceStream({ request: received, response, limits, memory: memory.lease(), caller }, submit)),
   });
   const settled = async (): Promise<number> => {
     for (let before = -1; before !== submitted || submitted === 0; await delay(100)) before = submitted;

@@ -1,14 +1,14 @@
-// A request of any number of records, and an answer with a line for each, in their order. Reading pauses while too many records wait for
-// the cluster, or their lines for the caller; TCP then slows the caller down.
+// A request with any number of records, and a response with one line for each, in order. Reading pauses while too many
+// records are waiting for the cluster, or too many lines for the caller; TCP then slows the caller down.
 import type { ServerResponse } from "node:http";
 import { TextDecoder } from "node:util";
 import { encodingOf, HttpError } from "@moldau/services-kit";
-import type { Asked } from "../api/operation";
+import type { RequestContext } from "../api/operation";
 import { ObjectSplitter } from "../records/object-splitter";
 import type { Outcome } from "./record";
 
-type Stream = Pick<Asked, "request" | "response" | "memory" | "limits"> & {
-  readonly caller: Pick<Asked["caller"], "confirm">;
+type Stream = Pick<RequestContext, "request" | "response" | "memory" | "limits"> & {
+  readonly caller: Pick<RequestContext["caller"], "confirm">;
 };
 
 const WINDOW_RECORDS = 2_000;
@@ -65,8 +65,8 @@ async function* recordsOf({ request, memory, limits, caller }: Stream): AsyncGen
 }
 
 /**
- * The status is that of the first failure, as far as it can be known: a request of known length is answered as a whole, but an open stream
- * needs its first line at once.
+ * The status is that of the first failure, as far as it can be known: a request of known length gets one complete
+ * response, but an open stream needs its first line immediately.
  */
 class Lines {
   private held = "";

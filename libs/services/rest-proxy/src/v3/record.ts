@@ -1,48 +1,36 @@
 // Version 3: one record, from its JSON to its receipt. Source: ProduceAction, ProduceRequest.
-import { HttpError } from "@moldau/services-kit";
+import { HttpError, validateBody } from "@moldau/services-kit";
+import { nullish, type Static, strictObject, stringEnum, type TObject, Type } from "@moldau/validation";
 import { httpErrorOf } from "../api/errors";
-import type { Asked } from "../api/operation";
-import {
-  anything,
-  checked,
-  index,
-  integer,
-  list,
-  object,
-  type ObjectOf,
-  oneOf,
-  optional,
-  type Shape,
-  text,
-  type ValueOf,
-} from "../api/shape";
+import type { RequestContext, SchemaOf } from "../api/operation";
+import { anything, index, integer, text } from "../api/fields";
 import { encoded, type Part, plainEncoders, timeOf } from "../records/formats";
 import { fieldsOf } from "../records/json-text";
 import { strategies, type Writer } from "../records/schemas";
 
-const data = object({
-  type: optional(oneOf(["BINARY", "JSON", "STRING", "AVRO", "JSONSCHEMA", "PROTOBUF"])),
-  subject: optional(text),
-  subject_name_strategy: optional(oneOf(strategies)),
-  schema_id: optional(index),
-  schema_version: optional(index),
-  schema: optional(text),
-  data: optional(anything),
+const data = strictObject({
+  type: nullish(stringEnum(["BINARY", "JSON", "STRING", "AVRO", "JSONSCHEMA", "PROTOBUF"])),
+  subject: nullish(text),
+  subject_name_strategy: nullish(stringEnum(strategies)),
+  schema_id: nullish(index),
+  schema_version: nullish(index),
+  schema: nullish(text),
+  data: nullish(anything),
 });
 
 export const recordFields = {
-  partition_id: optional(index),
-  headers: optional(list(object({ name: text, value: optional(text) }))),
-  key: optional(data),
-  value: optional(data),
-  timestamp: optional(text),
+  partition_id: nullish(index),
+  headers: nullish(Type.Array(strictObject({ name: text, value: nullish(text) }))),
+  key: nullish(data),
+  value: nullish(data),
+  timestamp: nullish(text),
 };
 
-const written = object({
+const written = strictObject({
   type: text,
-  subject: optional(text),
-  schema_id: optional(integer),
-  schema_version: optional(integer),
+  subject: nullish(text),
+  schema_id: nullish(integer),
+  schema_version: nullish(integer),
   size: integer,
 });
 
@@ -52,29 +40,29 @@ export const receiptFields = {
   partition_id: integer,
   offset: integer,
   timestamp: text,
-  key: optional(written),
-  value: optional(written),
+  key: nullish(written),
+  value: nullish(written),
 };
 
-export type Outcome = ObjectOf<typeof receiptFields> | HttpError;
+export type Outcome = Static<TObject<typeof receiptFields>> | HttpError;
 
 /**
- * Resolves when the producer has the record, so that a caller who awaits each keeps their order; `outcome` follows when the cluster has
- * answered. Neither rejects.
+ * Resolves when the producer has accepted the record, so that awaiting each call preserves the order. `outcome`
+ * resolves when the cluster has responded. Neither promise rejects.
  */
 export async function submit(
-  asked: Asked,
+  ctx: RequestContext,
   json: string,
-  shape: Shape<ObjectOf<typeof recordFields>>,
+  schema: SchemaOf<Static<TObject<typeof recordFields>>>,
 ): Promise<{ outcome: Promise<Outcome> }> {
   try {
-    const record = checked(shape, parsed(json));
+    const record = validateBody(schema, parsed(json));
     const fields = fieldsOf(json);
-    const key = record.key ? await partOf(asked, "key", record.key, fields) : undefined;
-    const value = record.value ? await partOf(asked, "value", record.value, fields) : undefined;
+    const key = record.key ? await partOf(ctx, "key", record.key, fields) : undefined;
+    const value = record.value ? await partOf(ctx, "value", record.value, fields) : undefined;
     const timestampMs = record.timestamp ? timeOf(record.timestamp) : Date.now();
-    const sent = asked.clients.send({
-      topic: asked.params.topic_name!,
+    const sent = ctx.clients.send({
+      topic: ctx.params.topic_name!,
       partition: record.partition_id ?? undefined,
       key: key?.bytes ?? null,
       value: value?.bytes ?? null,
@@ -85,8 +73,8 @@ export async function submit(
       timestampMs,
     });
     const receipt = sent.then(({ partition, offset }) => ({
-      cluster_id: asked.params.cluster_id!,
-      topic_name: asked.params.topic_name!,
+      cluster_id: ctx.params.cluster_id!,
+      topic_name: ctx.params.topic_name!,
       partition_id: partition,
       offset,
       timestamp: new Date(timestampMs).toISOString(),
@@ -107,13 +95,22 @@ function parsed(json: string): unknown {
   }
 }
 
-async function partOf(asked: Asked, part: Part, given: ValueOf<typeof data>, fields: ReadonlyMap<string, string>) {
-  const { encode, type, subject, id, version } = await writerOf(asked, part, given);
+async function partOf(
+  ctx: RequestContext,
+  part: Part,
+  given: Static<typeof data>,
+  fields: ReadonlyMap<string, string>,
+) {
+  const { encode, type, subject, id, version } = await writerOf(ctx, part, given);
   const bytes = encoded(fieldsOf(fields.get(part)!).get("data"), encode, `${part}/data`);
   return { bytes, written: { type, subject, schema_id: id, schema_version: version, size: bytes?.length ?? 0 } };
 }
 
-function writerOf({ clients, params }: Asked, part: Part, given: ValueOf<typeof data>): Writer | Promise<Writer> {
+function writerOf(
+  { clients, params }: RequestContext,
+  part: Part,
+  given: Static<typeof data>,
+): Writer | Promise<Writer> {
   const type = given.type ?? undefined;
   const choice = {
     id: given.schema_id ?? undefined,
@@ -122,13 +119,13 @@ function writerOf({ clients, params }: Asked, part: Part, given: ValueOf<typeof 
   };
   const naming = { subject: given.subject ?? undefined, strategy: given.subject_name_strategy ?? undefined };
   const count = (values: object): number => Object.values(values).filter((each) => each !== undefined).length;
-  const refuse = (problem: string) => new HttpError(400, `${part}: ${problem}`);
+  const invalid = (problem: string) => new HttpError(400, `${part}: ${problem}`);
   if (type === "BINARY" || type === "JSON" || type === "STRING") {
-    if (count(choice) + count(naming) > 0) throw refuse(`the type ${type} has no schema and no subject`);
+    if (count(choice) + count(naming) > 0) throw invalid(`the type ${type} has no schema and no subject`);
     return { type, encode: plainEncoders[type] };
   }
-  if (count(choice) > 1) throw refuse("give only one of schema_id, schema_version and schema");
-  if (count(naming) > 1) throw refuse("give subject or subject_name_strategy, not both");
-  if (choice.schema !== undefined && type === undefined) throw refuse("schema needs a type");
+  if (count(choice) > 1) throw invalid("specify only one of schema_id, schema_version and schema");
+  if (count(naming) > 1) throw invalid("specify subject or subject_name_strategy, not both");
+  if (choice.schema !== undefined && type === undefined) throw invalid("schema needs a type");
   return clients.schemas.writer({ topic: params.topic_name!, part, type, ...choice, ...naming });
 }

@@ -1,13 +1,22 @@
-// What all answers of version 3 have in common: a kind, their own URL, a resource name (CRN), and links.
-import { type Asked, type Operation, operation } from "../api/operation";
-import { type Fields, list, object, type ObjectOf, oneOf, optional, type Shape, text } from "../api/shape";
+// The fields that all responses of version 3 share: a kind, their own URL, a resource name (CRN), and links.
+import {
+  nullish,
+  type Static,
+  strictObject,
+  stringEnum,
+  type TObject,
+  type TProperties,
+  Type,
+} from "@moldau/validation";
+import { type RequestContext, type Operation, operation, type SchemaOf } from "../api/operation";
+import { text } from "../api/fields";
 
 export const CLUSTER = "/v3/clusters/{cluster_id}";
 export const TOPIC = `${CLUSTER}/topics/{topic_name}`;
 export const PARTITION = `${TOPIC}/partitions/{partition_id}`;
 export const BROKER = `${CLUSTER}/brokers/{broker_id}`;
 
-export const link = object({ related: text });
+export const link = strictObject({ related: text });
 
 /** Where a resource is. */
 export class Address {
@@ -17,7 +26,7 @@ export class Address {
     readonly crn: string | undefined,
   ) {}
 
-  static ofCluster({ origin, params }: Asked, clusterId = params.cluster_id!): Address {
+  static ofCluster({ origin, params }: RequestContext, clusterId = params.cluster_id!): Address {
     return new Address(
       clusterId,
       `${origin}/v3/clusters/${encodeURIComponent(clusterId)}`,
@@ -53,44 +62,44 @@ type Where = Pick<Operation, "path" | "summary" | "query">;
 
 /** A kind of resource, which shows a `T` of the client library. */
 export interface Resource<T> {
-  readonly shape: Shape<object>;
-  show(asked: Asked, item: T): object;
-  /** The operation that answers with one. */
-  get(where: Where, find: (asked: Asked) => Promise<T>): Operation;
-  /** The operation that answers with a list. */
-  list(where: Where, find: (asked: Asked) => Promise<T[]>): Operation;
+  readonly schema: SchemaOf<object>;
+  show(ctx: RequestContext, item: T): object;
+  /** The operation that returns one resource. */
+  get(where: Where, find: (ctx: RequestContext) => Promise<T>): Operation;
+  /** The operation that returns a list of resources. */
+  list(where: Where, find: (ctx: RequestContext) => Promise<T[]>): Operation;
 }
 
-export function resource<F extends Fields, T>(
+export function resource<F extends TProperties, T>(
   kind: string,
   fields: F,
-  view: (item: T, cluster: Address, asked: Asked) => { at: Address } & NoInfer<ObjectOf<F>>,
+  view: (item: T, cluster: Address, ctx: RequestContext) => { at: Address } & NoInfer<Static<TObject<F>>>,
 ): Resource<T> {
-  const metadata = object({ self: text, resource_name: optional(text) });
-  const shape = object<Fields>({ kind: oneOf([kind]), metadata, cluster_id: text, ...fields });
-  const show = (asked: Asked, item: T) => {
-    const { at, ...rest } = view(item, Address.ofCluster(asked), asked);
+  const metadata = strictObject({ self: text, resource_name: nullish(text) });
+  const schema = strictObject<TProperties>({ kind: stringEnum([kind]), metadata, cluster_id: text, ...fields });
+  const show = (ctx: RequestContext, item: T) => {
+    const { at, ...rest } = view(item, Address.ofCluster(ctx), ctx);
     return { kind, metadata: { self: at.url, resource_name: at.crn }, cluster_id: at.clusterId, ...rest };
   };
   const listKind: string = `${kind}List`;
   return {
-    shape,
+    schema,
     show,
     get: (where, find) =>
-      operation({ method: "GET", ...where, answers: shape, handle: async (asked) => show(asked, await find(asked)) }),
+      operation({ method: "GET", ...where, responseBody: schema, handle: async (ctx) => show(ctx, await find(ctx)) }),
     list: (where, find) =>
       operation({
         method: "GET",
         ...where,
-        answers: object({
-          kind: oneOf([listKind]),
-          metadata: object({ self: text, next: optional(text) }),
-          data: list(shape),
+        responseBody: strictObject({
+          kind: stringEnum([listKind]),
+          metadata: strictObject({ self: text, next: nullish(text) }),
+          data: Type.Array(schema),
         }),
-        handle: async (asked) => ({
+        handle: async (ctx) => ({
           kind: listKind,
-          metadata: { self: `${asked.origin}${asked.request.url}`, next: null },
-          data: (await find(asked)).map((item) => show(asked, item)),
+          metadata: { self: `${ctx.origin}${ctx.request.url}`, next: null },
+          data: (await find(ctx)).map((item) => show(ctx, item)),
         }),
       }),
   };

@@ -2,10 +2,10 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { TopicDescription } from "@moldau/client";
 import { HttpError, Reply } from "@moldau/services-kit";
+import { nullish, type Static, strictObject, Type } from "@moldau/validation";
 import { topicOf } from "../api/look-up";
-import { type Asked, operation } from "../api/operation";
-import { between, flag, index, integer, list, map, name, object, optional, setting, text } from "../api/shape";
-import type { ValueOf } from "../api/shape";
+import { type RequestContext, operation } from "../api/operation";
+import { configValue, flag, index, integer, mapOf, name, text } from "../api/fields";
 import { Address, CLUSTER, constantOf, link, resource, TOPIC } from "./resource";
 
 interface Topic {
@@ -18,7 +18,7 @@ interface Topic {
 
 const LOOK_AGAIN_MS = 50;
 const LOOKS_MAX = 10;
-const ADDS_RIGHTS = "true adds the caller's rights.";
+const AUTHORIZED_OPERATIONS_QUERY = "true adds the caller's authorized operations.";
 
 const topics = resource(
   "KafkaTopic",
@@ -30,7 +30,7 @@ const topics = resource(
     partitions: link,
     configs: link,
     partition_reassignments: link,
-    authorized_operations: list(text),
+    authorized_operations: Type.Array(text),
   },
   (topic: Topic, cluster) => {
     const at = cluster.child("topic", topic.name);
@@ -48,35 +48,38 @@ const topics = resource(
   },
 );
 
-const brokerIds = list(index, { minItems: 1 });
-const newTopic = object({
+const brokerIds = Type.Array(index, { minItems: 1 });
+const newTopic = strictObject({
   topic_name: name,
-  partitions_count: optional(between(-1, 2 ** 31 - 1)),
-  replication_factor: optional(between(-1, 2 ** 15 - 1)),
-  replicas_assignments: optional(map(brokerIds)),
-  configs: optional(list(object({ name, value: optional(setting) }))),
-  validate_only: optional(flag),
+  partitions_count: nullish(Type.Integer({ minimum: -1, maximum: 2 ** 31 - 1 })),
+  replication_factor: nullish(Type.Integer({ minimum: -1, maximum: 2 ** 15 - 1 })),
+  replicas_assignments: nullish(mapOf(brokerIds)),
+  configs: nullish(Type.Array(strictObject({ name, value: nullish(configValue) }))),
+  validate_only: nullish(flag),
 });
 
 export const topicOperations = [
   topics.list(
-    { path: `${CLUSTER}/topics`, summary: "List topics", query: { includeAuthorizedOperations: ADDS_RIGHTS } },
-    async (asked) => {
-      const all = (await asked.clients.admin.describeTopics()).filter(({ internal }) => !internal);
-      return withRightsIf("includeAuthorizedOperations", asked, all.map(summaryOf));
+    {
+      path: `${CLUSTER}/topics`,
+      summary: "List topics",
+      query: { includeAuthorizedOperations: AUTHORIZED_OPERATIONS_QUERY },
+    },
+    async (ctx) => {
+      const all = (await ctx.clients.admin.describeTopics()).filter(({ internal }) => !internal);
+      return withOperationsIf("includeAuthorizedOperations", ctx, all.map(summaryOf));
     },
   ),
   topics.get(
-    { path: TOPIC, summary: "Get a topic", query: { include_authorized_operations: ADDS_RIGHTS } },
-    async (asked) =>
-      (await withRightsIf("include_authorized_operations", asked, [summaryOf(await topicOf(asked))]))[0]!,
+    { path: TOPIC, summary: "Get a topic", query: { include_authorized_operations: AUTHORIZED_OPERATIONS_QUERY } },
+    async (ctx) => (await withOperationsIf("include_authorized_operations", ctx, [summaryOf(await topicOf(ctx))]))[0]!,
   ),
   operation({
     method: "POST",
     path: `${CLUSTER}/topics`,
     summary: "Create a topic",
     body: newTopic,
-    answers: topics.shape,
+    responseBody: topics.schema,
     statuses: [201, 200],
     handle: create,
   }),
@@ -84,12 +87,12 @@ export const topicOperations = [
     method: "PATCH",
     path: TOPIC,
     summary: "Add partitions",
-    body: object({ partitions_count: index }),
-    answers: topics.shape,
-    async handle(asked) {
-      const expected = { ...summaryOf(await topicOf(asked)), partitions: asked.body.partitions_count };
-      await asked.clients.admin.createPartitions(expected.name, expected.partitions);
-      return topics.show(asked, await onceKnown(asked, expected));
+    body: strictObject({ partitions_count: index }),
+    responseBody: topics.schema,
+    async handle(ctx) {
+      const expected = { ...summaryOf(await topicOf(ctx)), partitions: ctx.body.partitions_count };
+      await ctx.clients.admin.createPartitions(expected.name, expected.partitions);
+      return topics.show(ctx, await onceKnown(ctx, expected));
     },
   }),
   operation({
@@ -101,19 +104,19 @@ export const topicOperations = [
 ];
 
 /** Confluent's API spells the parameter in two ways, for the list and for one topic. */
-async function withRightsIf(parameter: string, { query, clients }: Asked, all: Topic[]): Promise<Topic[]> {
+async function withOperationsIf(parameter: string, { query, clients }: RequestContext, all: Topic[]): Promise<Topic[]> {
   if (query.get(parameter)?.toLowerCase() !== "true") return all;
-  const rights = await clients.admin.authorizedOperations(all.map((topic) => topic.name));
-  return all.map((topic) => ({ allowed: rights.topics.get(topic.name), ...topic }));
+  const authorized = await clients.admin.authorizedOperations(all.map((topic) => topic.name));
+  return all.map((topic) => ({ allowed: authorized.topics.get(topic.name), ...topic }));
 }
 
-async function create(asked: Asked<ValueOf<typeof newTopic>>): Promise<Reply> {
-  const { body } = asked;
+async function create(ctx: RequestContext<Static<typeof newTopic>>): Promise<Reply> {
+  const { body } = ctx;
   const assignments = assignmentsOf(body);
   const configs = (body.configs ?? []).flatMap(({ name: key, value = null }) =>
     value === null ? [] : [[key, `${value}`]],
   );
-  await asked.clients.admin.createTopic({
+  await ctx.clients.admin.createTopic({
     name: body.topic_name,
     partitions: body.partitions_count ?? undefined,
     replicationFactor: body.replication_factor ?? undefined,
@@ -127,12 +130,12 @@ async function create(asked: Asked<ValueOf<typeof newTopic>>): Promise<Reply> {
     partitions: body.partitions_count ?? assignments.length,
     replicas: body.replication_factor ?? assignments[0]?.length ?? 0,
   };
-  if (body.validate_only) return Reply.json(200, topics.show(asked, expected));
-  const location = Address.ofCluster(asked).child("topic", expected.name).url;
-  return Reply.json(201, topics.show(asked, await onceKnown(asked, expected)), { location });
+  if (body.validate_only) return Reply.json(200, topics.show(ctx, expected));
+  const location = Address.ofCluster(ctx).child("topic", expected.name).url;
+  return Reply.json(201, topics.show(ctx, await onceKnown(ctx, expected)), { location });
 }
 
-function assignmentsOf(body: ValueOf<typeof newTopic>): number[][] {
+function assignmentsOf(body: Static<typeof newTopic>): number[][] {
   const entries = Object.entries(body.replicas_assignments ?? {});
   if (entries.length > 0 && (body.partitions_count || body.replication_factor)) {
     throw new HttpError(400, "replicas_assignments takes the place of partitions_count and replication_factor");
@@ -142,10 +145,13 @@ function assignmentsOf(body: ValueOf<typeof newTopic>): number[][] {
   throw new HttpError(400, "replicas_assignments must number the partitions from 0 on, without a gap");
 }
 
-/** Brokers hear of a change a moment after the controller. It has happened even if the caller may not see the topic. */
-async function onceKnown(asked: Asked, expected: Topic): Promise<Topic> {
+/**
+ * Brokers learn of a change shortly after the controller. The change has succeeded even if the caller may not describe
+ * the topic.
+ */
+async function onceKnown(ctx: RequestContext, expected: Topic): Promise<Topic> {
   for (let look = 0; look < LOOKS_MAX; look++) {
-    const topic = await topicOf(asked, expected.name).catch((error: Error) => error);
+    const topic = await topicOf(ctx, expected.name).catch((error: Error) => error);
     if (!(topic instanceof Error) && topic.partitions.length >= expected.partitions) return summaryOf(topic);
     if (topic instanceof Error && !(topic instanceof HttpError)) break;
     await delay(LOOK_AGAIN_MS);

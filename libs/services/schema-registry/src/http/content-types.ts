@@ -9,7 +9,7 @@ const understood = [...offered, "", "application/octet-stream", "application/x-w
 
 const essenceOf = (type: string): string => type.split(";", 1)[0]!.trim().toLowerCase().replace(/^\*.*/, "*");
 
-/** The content type of the answer. @throws HttpError 406 or 415 */
+/** The content type of the response. @throws HttpError 406 or 415 */
 export function negotiate({ method, headers }: IncomingMessage): string {
   if ((method === "POST" || method === "PUT") && !understood.includes(essenceOf(headers["content-type"] ?? ""))) {
     throw new HttpError(415, "HTTP 415 Unsupported Media Type", { accept: offered.join(", ") });

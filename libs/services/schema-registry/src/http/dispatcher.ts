@@ -10,21 +10,21 @@ import {
 } from "@moldau/services-kit";
 import { RegistryError } from "@moldau/schemas";
 import { createError, type RegistryStore } from "../store";
-import { Asked, type RegistryRoute } from "./asked";
+import { RequestContext, type RegistryRoute } from "./request-context";
 import { negotiate } from "./content-types";
-import { allRights, ClusterRights, type Rights } from "./rights";
+import { allowAll, PermissionCache, type Permissions } from "./permissions";
 
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
-/** Of all requests that are being answered. */
+/** The limit for the bodies of all requests in progress. */
 const HELD_BYTES_MAX = 128 * 1024 * 1024;
 /** Always taken: the number of connections bounds these, and large ones must not keep them out. */
 const SMALL_BODY_BYTES = 16 * 1024;
 
-/** Takes a request through login and rights to its route, or to the leader. */
+/** Authenticates and authorizes a request, and passes it to its route or to the leader. */
 export class Dispatcher {
   readonly leader: LeaderForwarder;
   private readonly authenticator: Authenticator;
-  private readonly rights = new ClusterRights();
+  private readonly permissions = new PermissionCache();
   private heldBytes = 0;
 
   constructor(
@@ -49,8 +49,9 @@ export class Dispatcher {
     const { request, response } = exchange;
     response.setHeader("content-type", negotiate(request));
     const caller = await this.authenticator.authenticate(request);
-    const rights = this.authenticator.required ? this.rights.of(caller) : allRights;
-    const handle = (body?: Buffer) => this.leader.serve(exchange, body, () => this.here(route, exchange, rights, body));
+    const permissions = this.authenticator.required ? this.permissions.of(caller) : allowAll;
+    const handle = (body?: Buffer) =>
+      this.leader.serve(exchange, body, () => this.handleLocally(route, exchange, permissions, body));
     if (route.method !== "POST" && route.method !== "PUT") return handle();
     return this.withBody(request, async (body) => {
       // The body may have taken minutes to arrive.
@@ -59,16 +60,16 @@ export class Dispatcher {
     });
   }
 
-  private async here(
+  private async handleLocally(
     route: RegistryRoute,
     exchange: Exchange,
-    rights: Rights,
+    permissions: Permissions,
     body: Buffer | undefined,
   ): Promise<unknown> {
     const handle = async (): Promise<unknown> => {
-      const asked = new Asked(this.store, rights, exchange, body, route.alias);
-      if (route.right !== "login") await rights.require(route.right, [asked.subject]);
-      return route.handle(asked);
+      const ctx = new RequestContext(this.store, permissions, exchange, body, route.alias);
+      if (route.permission !== "authenticated") await permissions.require(route.permission, [ctx.subject]);
+      return route.handle(ctx);
     };
     if (route.isImmutable) {
       try {

@@ -1,4 +1,4 @@
-// Serializers ask here for the subject of a topic before they fall back to its name. Source: AssociationsResource.java.
+// Serializers look up the subject of a topic here before they fall back to its name. Source: AssociationsResource.java.
 import { randomUUID } from "node:crypto";
 import { HttpError, Reply } from "@moldau/services-kit";
 import {
@@ -7,147 +7,154 @@ import {
   type Association,
   type AssociationFilter,
   type AssociationRequest,
-  type AssociationWish,
+  type AssociationEntry,
   Code,
   dissociate,
   LATEST,
   plannedAssociation,
-  readAssociationFilter,
-  readAssociationRequest,
+  associationFilterJson,
+  associationRequestJson,
   RegistryError,
   requireCompatibleAssociations,
-  shapes,
+  json,
+  read,
 } from "@moldau/schemas";
-import { type Asked, route, scopeNamed } from "../http/asked";
+import { type RequestContext, route, scopeNamed } from "../http/request-context";
 import type { Commit } from "../store";
 import { plainEntityOf, requireReferences, unlessEmpty } from "./entities";
 
 const RESOURCE = "/associations/resources/:resource";
 const BATCH_MAX = 1_000;
-const readBatch = shapes.object({ requests: shapes.list(shapes.fieldsOf) }, ["requests"], Code.invalidAssociation);
+const batchJson = json.object({ requests: json.list(json.anyObject) }, ["requests"], Code.invalidAssociation);
 
 export const associationRoutes = [
-  route("GET /associations/subjects/:subject", "describe", (asked) => list(asked, { subject: asked.subject })),
-  route(`GET ${RESOURCE}`, "login", (asked) => list(asked, { resourceId: asked.params["resource"] })),
-  route(`GET ${RESOURCE}/:name`, "login", (asked) =>
-    list(asked, { resourceNamespace: asked.params["resource"], resourceName: asked.params["name"] }),
+  route("GET /associations/subjects/:subject", "describe", (ctx) => list(ctx, { subject: ctx.subject })),
+  route(`GET ${RESOURCE}`, "authenticated", (ctx) => list(ctx, { resourceId: ctx.params["resource"] })),
+  route(`GET ${RESOURCE}/:name`, "authenticated", (ctx) =>
+    list(ctx, { resourceNamespace: ctx.params["resource"], resourceName: ctx.params["name"] }),
   ),
-  route("POST /associations", "login", (asked) => putAll(asked, readAssociationRequest(asked.body(), ""), true)),
-  route(`PUT ${RESOURCE}`, "login", (asked) => {
-    const resource = { resourceId: asked.params["resource"], ...readAssociationRequest(asked.body(), "") };
-    if (resource.resourceId !== asked.params["resource"]) throw invalid("path and body name different resources");
-    return putAll(asked, resource, false);
+  route("POST /associations", "authenticated", (ctx) => putAll(ctx, read(associationRequestJson, ctx.body()), true)),
+  route(`PUT ${RESOURCE}`, "authenticated", (ctx) => {
+    const resource = { resourceId: ctx.params["resource"], ...read(associationRequestJson, ctx.body()) };
+    if (resource.resourceId !== ctx.params["resource"]) throw invalid("path and body name different resources");
+    return putAll(ctx, resource, false);
   }),
-  route(`DELETE ${RESOURCE}`, "login", (asked) =>
-    asked.store.exclusively((commit) => {
-      const going = asked.schemas.associations({ resourceId: asked.params["resource"], ...filterOf(asked) });
+  route(`DELETE ${RESOURCE}`, "authenticated", (ctx) =>
+    ctx.store.exclusively((commit) => {
+      const going = ctx.schemas.associations({ resourceId: ctx.params["resource"], ...filterOf(ctx) });
       if (going.length === 0)
         throw new RegistryError(Code.associationNotFound, "this resource has no such association");
-      return remove(asked, commit, going, asked.flag("cascadeLifecycle"));
+      return remove(ctx, commit, going, ctx.flag("cascadeLifecycle"));
     }),
   ),
-  route("POST /associations::batchGet", "login", (asked) => batch(asked, (request) => get(asked, request))),
-  route("POST /associations::batchMutate", "login", (asked) =>
-    asked.store.exclusively((commit) => batch(asked, (request) => mutate(asked, commit, request))),
+  route("POST /associations::batchGet", "authenticated", (ctx) => batch(ctx, (request) => get(ctx, request))),
+  route("POST /associations::batchMutate", "authenticated", (ctx) =>
+    ctx.store.exclusively((commit) => batch(ctx, (request) => mutate(ctx, commit, request))),
   ),
 ];
 
 export const associationEntityOf = (association: Association) => ({ ...association, tenant: undefined });
 
-/** The subject that has the rights of the association's topic. */
+/** A subject with the same permissions as the association's topic. */
 const topicSubjectOf = ({ resourceName, associationType }: Association): string => `${resourceName}-${associationType}`;
 
-function filterOf({ query }: Asked): AssociationFilter {
+function filterOf({ query }: RequestContext): AssociationFilter {
   const [resourceType, lifecycle] = [query.get("resourceType"), query.get("lifecycle")];
-  return readAssociationFilter({ resourceType, lifecycle, associationTypes: query.getAll("associationType") }, "");
+  return read(associationFilterJson, { resourceType, lifecycle, associationTypes: query.getAll("associationType") });
 }
 
-/** By the topic's rights, not the subject's: a producer from which one were hidden would silently use another subject. */
-async function visible({ schemas, rights }: Asked, filter: AssociationFilter): Promise<Association[]> {
+/**
+ * Filters by the topic's permissions instead of the subject's: a producer that cannot see an association would silently
+ * use another subject.
+ */
+async function visible({ schemas, permissions }: RequestContext, filter: AssociationFilter): Promise<Association[]> {
   const all = schemas.associations(filter);
-  const allowed = new Set(await rights.visible(all.map(topicSubjectOf)));
+  const allowed = new Set(await permissions.visible(all.map(topicSubjectOf)));
   return all.filter((each) => allowed.has(topicSubjectOf(each)));
 }
 
-async function list(asked: Asked, filter: AssociationFilter) {
-  return asked.page(await visible(asked, { ...filterOf(asked), ...filter })).map(associationEntityOf);
+async function list(ctx: RequestContext, filter: AssociationFilter) {
+  return ctx.page(await visible(ctx, { ...filterOf(ctx), ...filter })).map(associationEntityOf);
 }
 
-async function get(asked: Asked, request: unknown) {
-  const filter = readAssociationFilter(request, "");
+async function get(ctx: RequestContext, request: unknown) {
+  const filter = read(associationFilterJson, request);
   if (!(filter.resourceId ?? filter.resourceName)) throw invalid("resourceId or resourceName must be given");
-  const found = await visible(asked, filter);
-  const withSchemas = asked.flag("includeSchemas");
+  const found = await visible(ctx, filter);
+  const withSchemas = ctx.flag("includeSchemas");
   if (withSchemas)
-    await asked.rights.require(
+    await ctx.permissions.require(
       "describe",
       found.map(({ subject }) => subject),
     );
-  const schemaOf = ({ subject }: Association) => (withSchemas ? asked.schemas.get(subject, LATEST) : undefined);
+  const schemaOf = ({ subject }: Association) => (withSchemas ? ctx.schemas.get(subject, LATEST) : undefined);
   return responseOf(
     { ...found[0], ...filter },
     found.map((association) => ({ association, schema: schemaOf(association) })),
   );
 }
 
-async function putAll(asked: Asked, resource: AssociationRequest, isCreate: boolean) {
-  const made = await asked.store.exclusively((commit) =>
-    put(asked, commit, { resource, isCreate }, resource.associations),
-  );
+async function putAll(ctx: RequestContext, resource: AssociationRequest, isCreate: boolean) {
+  const made = await ctx.store.exclusively((commit) => put(ctx, commit, { resource, isCreate }, resource.associations));
   return responseOf(resource, made);
 }
 
-/** Checks all wishes before it writes the first. */
+/** Checks all entries before it writes the first. */
 async function put(
-  asked: Asked,
+  ctx: RequestContext,
   commit: Commit,
   request: { resource: AssociationRequest; isCreate: boolean },
-  wishes: readonly AssociationWish[],
+  entries: readonly AssociationEntry[],
 ): Promise<Associated[]> {
-  const { schemas, rights, query } = asked;
-  if (request.resource.resourceId === undefined && !asked.flag("dryRun")) throw invalid("resourceId must be given");
-  if (wishes.length > 2) throw invalid("a topic has at most two, for keys and for values");
-  const scope = asked.scope || scopeNamed(query.get("context") ?? ".");
-  const orders = wishes.map((wish) => ({ wish, scope, guid: randomUUID(), ...request }));
+  const { schemas, permissions, query } = ctx;
+  if (request.resource.resourceId === undefined && !ctx.flag("dryRun")) throw invalid("resourceId must be given");
+  if (entries.length > 2) throw invalid("a topic has at most two, for keys and for values");
+  const scope = ctx.scope || scopeNamed(query.get("context") ?? ".");
+  const orders = entries.map((entry) => ({ entry, scope, guid: randomUUID(), ...request }));
   const planned = orders.map((order) => plannedAssociation(schemas, order).next);
   requireCompatibleAssociations(planned);
-  await rights.require("alter-configs", planned.map(topicSubjectOf));
-  await rights.require(
+  await permissions.require("alter-configs", planned.map(topicSubjectOf));
+  await permissions.require(
     "write",
     planned.map(({ subject }) => subject),
   );
   for (const [i, order] of orders.entries()) {
-    await requireReferences(asked, { subject: planned[i]!.subject, references: order.wish.schema?.references });
+    await requireReferences(ctx, { subject: planned[i]!.subject, references: order.entry.schema?.references });
     associate(schemas, order);
   }
   const made: Associated[] = [];
-  if (!asked.flag("dryRun")) for (const order of orders) made.push(await commit(associate(schemas, order)));
+  if (!ctx.flag("dryRun")) for (const order of orders) made.push(await commit(associate(schemas, order)));
   return made;
 }
 
-async function remove(asked: Asked, commit: Commit, going: readonly Association[], cascade: boolean): Promise<void> {
-  const { schemas, rights } = asked;
-  await rights.require("alter-configs", going.map(topicSubjectOf));
-  await rights.require(
+async function remove(
+  ctx: RequestContext,
+  commit: Commit,
+  going: readonly Association[],
+  cascade: boolean,
+): Promise<void> {
+  const { schemas, permissions } = ctx;
+  await permissions.require("alter-configs", going.map(topicSubjectOf));
+  await permissions.require(
     "delete",
     going.flatMap(({ lifecycle, subject }) => (cascade && lifecycle === "STRONG" ? subject : [])),
   );
   for (const each of going) dissociate(schemas, each, cascade);
-  if (!asked.flag("dryRun")) for (const each of going) await commit(dissociate(schemas, each, cascade));
+  if (!ctx.flag("dryRun")) for (const each of going) await commit(dissociate(schemas, each, cascade));
 }
 
-async function mutate(asked: Asked, commit: Commit, request: unknown) {
-  const resource = readAssociationRequest(request, "");
+async function mutate(ctx: RequestContext, commit: Commit, request: unknown) {
+  const resource = read(associationRequestJson, request);
   const { resourceId = "" } = resource;
   if (resource.associations.some(({ opType }) => opType === undefined)) throw invalid("opType must be given");
   const made: Associated[] = [];
-  for (const wish of resource.associations) {
-    if (wish.opType === "DELETE") {
-      const going = asked.schemas.associations({ resourceId, associationTypes: [wish.associationType ?? "value"] });
-      await remove(asked, commit, going, wish.cascadeLifecycle ?? false);
-    } else made.push(...(await put(asked, commit, { resource, isCreate: wish.opType === "CREATE" }, [wish])));
+  for (const entry of resource.associations) {
+    if (entry.opType === "DELETE") {
+      const going = ctx.schemas.associations({ resourceId, associationTypes: [entry.associationType ?? "value"] });
+      await remove(ctx, commit, going, entry.cascadeLifecycle ?? false);
+    } else made.push(...(await put(ctx, commit, { resource, isCreate: entry.opType === "CREATE" }, [entry])));
   }
-  const now = asked.flag("dryRun") ? [] : await visible(asked, { resourceId });
+  const now = ctx.flag("dryRun") ? [] : await visible(ctx, { resourceId });
   const schemaOf = ({ guid }: Association) => made.findLast((each) => each.association.guid === guid)?.schema;
   return responseOf(
     resource,
@@ -156,8 +163,8 @@ async function mutate(asked: Asked, commit: Commit, request: unknown) {
 }
 
 /** Each request succeeds or fails on its own. */
-async function batch(asked: Asked, handle: (request: unknown) => Promise<unknown>): Promise<Reply> {
-  const { requests } = readBatch(asked.body(), "");
+async function batch(ctx: RequestContext, handle: (request: unknown) => Promise<unknown>): Promise<Reply> {
+  const { requests } = read(batchJson, ctx.body());
   if (requests.length > BATCH_MAX) throw invalid(`a batch has at most ${BATCH_MAX} requests`);
   const results: unknown[] = [];
   for (const request of requests) {

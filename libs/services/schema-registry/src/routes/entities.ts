@@ -2,20 +2,21 @@ import { Reply } from "@moldau/services-kit";
 import {
   formatted,
   qualify,
-  readSchemaRequest,
+  schemaRequestJson,
   type RegisteredSchema,
   type SchemaRequest,
   tagsIn,
+  read,
 } from "@moldau/schemas";
-import type { Asked } from "../http/asked";
+import type { RequestContext } from "../http/request-context";
 
-/** A version as it is answered, by the parameters `format`, `referenceFormat` and `findTags`. */
-export async function entityOf(asked: Asked, known: RegisteredSchema) {
-  const { schemas, query } = asked;
+/** The representation of a version, according to the parameters `format`, `referenceFormat` and `findTags`. */
+export async function entityOf(ctx: RequestContext, known: RegisteredSchema) {
+  const { schemas, query } = ctx;
   const entity = plainEntityOf(known);
   const format = query.get("format")?.trim();
   if (format) {
-    if (format.toLowerCase() === "resolved") await requireReferences(asked, known);
+    if (format.toLowerCase() === "resolved") await requireReferences(ctx, known);
     entity.schema = formatted(schemas.parsed(known), format);
   }
   if (query.get("referenceFormat") === "qualified") {
@@ -35,26 +36,26 @@ export function plainEntityOf(known: RegisteredSchema) {
   return { subject, version, id, guid, schemaType, references, metadata, ruleSet, schema, ts, deleted };
 }
 
-export async function textOf(asked: Asked, known: RegisteredSchema): Promise<Reply> {
-  return new Reply(200, (await entityOf(asked, known)).schema);
+export async function textOf(ctx: RequestContext, known: RegisteredSchema): Promise<Reply> {
+  return new Reply(200, (await entityOf(ctx, known)).schema);
 }
 
-export async function schemaRequestOf(asked: Asked): Promise<SchemaRequest> {
+export async function schemaRequestOf(ctx: RequestContext): Promise<SchemaRequest> {
   const request = {
-    subject: asked.subject,
-    normalize: asked.flag("normalize"),
-    ...readSchemaRequest(asked.body(), ""),
+    subject: ctx.subject,
+    normalize: ctx.flag("normalize"),
+    ...read(schemaRequestJson, ctx.body()),
   };
-  await requireReferences(asked, request);
+  await requireReferences(ctx, request);
   return request;
 }
 
 /** A reference shows what it names, in messages and in resolved schemas, and keeps it from being deleted. */
 export function requireReferences(
-  { rights }: Asked,
+  { permissions }: RequestContext,
   { subject, references = [] }: Pick<SchemaRequest, "subject" | "references">,
 ): Promise<void> {
-  return rights.require(
+  return permissions.require(
     "describe",
     references.map((used) => qualify(used.subject, subject)),
   );

@@ -1,4 +1,4 @@
-import { type RegistryRoute, route } from "../http/asked";
+import { type RegistryRoute, route } from "../http/request-context";
 import { associationRoutes } from "./associations";
 import { keyRoutes } from "./keys";
 import { schemaRoutes } from "./schemas";
@@ -9,11 +9,11 @@ import { subjectRoutes } from "./subjects";
 const INTERFACE_VERSION = "8.3.0";
 
 const serverRoutes = [
-  route("GET /", "login", () => ({}), { isImmutable: true }),
-  route("POST /", "login", () => ({})),
-  route("GET /v1/metadata/version", "login", () => ({ version: INTERFACE_VERSION, commitId: "moldau" })),
-  route("GET /v1/metadata/deployment", "login", () => ({ attributes: [] })),
-  route("GET /v1/metadata/id", "login", async ({ store }) => {
+  route("GET /", "authenticated", () => ({}), { isImmutable: true }),
+  route("POST /", "authenticated", () => ({})),
+  route("GET /v1/metadata/version", "authenticated", () => ({ version: INTERFACE_VERSION, commitId: "moldau" })),
+  route("GET /v1/metadata/deployment", "authenticated", () => ({ attributes: [] })),
+  route("GET /v1/metadata/id", "authenticated", async ({ store }) => {
     const { clusterId } = await store.admin.describeCluster();
     const clusters = { "kafka-cluster": clusterId, "schema-registry-cluster": store.settings.groupId };
     return { scope: { path: [], clusters } };

@@ -9,15 +9,16 @@ import {
   hasPrefix,
   needsKms,
   qualify,
-  readAlgorithm,
+  algorithmJson,
   readDek,
   readKek,
   type RegisteredKeys,
   undeleteDeks,
   undeleteKek,
   updateKek,
+  read,
 } from "@moldau/schemas";
-import { type Asked, type RegistryRoute, route } from "../http/asked";
+import { type RequestContext, type RegistryRoute, route } from "../http/request-context";
 import { distinct } from "./entities";
 
 const KEKS = "/dek-registry/v1/keks";
@@ -25,46 +26,42 @@ const KEK = `${KEKS}/:name`;
 const DEK = `${KEK}/deks/:subject`;
 
 const routes = [
-  route(`GET ${KEKS}`, "login", listKeks),
-  route(`POST ${KEKS}`, "alter-configs", async (asked) => {
-    const kek = readKek(asked.body());
-    await change(asked, (keys) => createKek(keys, kek));
-    return asked.store.keys.keks.get(kek.name);
+  route(`GET ${KEKS}`, "authenticated", listKeks),
+  route(`POST ${KEKS}`, "alter-configs", async (ctx) => {
+    const kek = readKek(ctx.body());
+    await change(ctx, (keys) => createKek(keys, kek));
+    return ctx.store.keys.keks.get(kek.name);
   }),
-  route(`GET ${KEK}`, "login", kekOf),
-  route(`PUT ${KEK}`, "alter-configs", async (asked) => {
-    await change(asked, (keys) => updateKek(keys, nameOf(asked), asked.body()));
-    return kekOf(asked);
+  route(`GET ${KEK}`, "authenticated", kekOf),
+  route(`PUT ${KEK}`, "alter-configs", async (ctx) => {
+    await change(ctx, (keys) => updateKek(keys, nameOf(ctx), ctx.body()));
+    return kekOf(ctx);
   }),
-  route(`DELETE ${KEK}`, "alter-configs", (asked) =>
-    change(asked, (keys) => deleteKek(keys, nameOf(asked), asked.flag("permanent"))),
+  route(`DELETE ${KEK}`, "alter-configs", (ctx) =>
+    change(ctx, (keys) => deleteKek(keys, nameOf(ctx), ctx.flag("permanent"))),
   ),
-  route(`POST ${KEK}/undelete`, "alter-configs", (asked) => change(asked, (keys) => undeleteKek(keys, nameOf(asked)))),
-  route(`POST ${KEK}/test`, "login", (asked) => {
-    throw needsKms(`a test of ${kekOf(asked).name}`);
+  route(`POST ${KEK}/undelete`, "alter-configs", (ctx) => change(ctx, (keys) => undeleteKek(keys, nameOf(ctx)))),
+  route(`POST ${KEK}/test`, "authenticated", (ctx) => {
+    throw needsKms(`a test of ${kekOf(ctx).name}`);
   }),
-  route(`GET ${KEK}/deks`, "login", async (asked) => {
-    const deks = await asked.rights.visible(asked.store.keys.deksUnder(kekOf(asked).name, asked));
-    return asked.page(distinct(deks.map(({ subject }) => subject)).sort());
+  route(`GET ${KEK}/deks`, "authenticated", async (ctx) => {
+    const deks = await ctx.permissions.visible(ctx.store.keys.deksUnder(kekOf(ctx).name, ctx));
+    return ctx.page(distinct(deks.map(({ subject }) => subject)).sort());
   }),
-  route(`POST ${KEK}/deks`, "login", postDek),
+  route(`POST ${KEK}/deks`, "authenticated", postDek),
   route(`POST ${DEK}`, "write", postDek),
-  route(`GET ${DEK}/versions`, "describe", (asked) => {
-    kekOf(asked);
-    return asked.page(asked.store.keys.deksOf(filterOf(asked)).map(({ version }) => version));
+  route(`GET ${DEK}/versions`, "describe", (ctx) => {
+    kekOf(ctx);
+    return ctx.page(ctx.store.keys.deksOf(filterOf(ctx)).map(({ version }) => version));
   }),
   ...["", "/versions/:version"].flatMap((version) => [
     // Without a version it is the first: records that were encrypted without rotation name none.
-    route(
-      `GET ${DEK}${version}`,
-      "describe",
-      (asked) => asked.store.keys.findDeks({ version: 1, ...filterOf(asked) })[0],
+    route(`GET ${DEK}${version}`, "describe", (ctx) => ctx.store.keys.findDeks({ version: 1, ...filterOf(ctx) })[0]),
+    route(`DELETE ${DEK}${version}`, "delete", (ctx) =>
+      change(ctx, (keys) => deleteDeks(keys, filterOf(ctx), ctx.flag("permanent"))),
     ),
-    route(`DELETE ${DEK}${version}`, "delete", (asked) =>
-      change(asked, (keys) => deleteDeks(keys, filterOf(asked), asked.flag("permanent"))),
-    ),
-    route(`POST ${DEK}${version}/undelete`, "delete", (asked) =>
-      change(asked, (keys) => undeleteDeks(keys, filterOf(asked))),
+    route(`POST ${DEK}${version}/undelete`, "delete", (ctx) =>
+      change(ctx, (keys) => undeleteDeks(keys, filterOf(ctx))),
     ),
   ]),
 ];
@@ -72,48 +69,48 @@ const routes = [
 export const keyRoutes = routes.map((each): RegistryRoute => ({
   ...each,
   alias: "deks",
-  async handle(asked) {
-    await asked.store.refresh("keys");
-    return each.handle(asked);
+  async handle(ctx) {
+    await ctx.store.refresh("keys");
+    return each.handle(ctx);
   },
 }));
 
-const nameOf = ({ params }: Asked): string => params["name"]!;
+const nameOf = ({ params }: RequestContext): string => params["name"]!;
 
-function kekOf(asked: Asked) {
-  return asked.store.keys.kek(nameOf(asked), asked);
+function kekOf(ctx: RequestContext) {
+  return ctx.store.keys.kek(nameOf(ctx), ctx);
 }
 
-function change({ store }: Asked, decide: (keys: RegisteredKeys) => Decision<undefined>): Promise<undefined> {
+function change({ store }: RequestContext, decide: (keys: RegisteredKeys) => Decision<undefined>): Promise<undefined> {
   return store.change(() => decide(store.keys), "keys");
 }
 
-function filterOf(asked: Asked): DekFilter {
-  const algorithm = asked.query.get("algorithm");
+function filterOf(ctx: RequestContext): DekFilter {
+  const algorithm = ctx.query.get("algorithm");
   return {
-    kekName: nameOf(asked),
-    subject: asked.subject,
-    deleted: asked.deleted,
-    algorithm: algorithm ? readAlgorithm(algorithm, "algorithm") : undefined,
-    ...(asked.params["version"] !== undefined && { version: asked.version }),
+    kekName: nameOf(ctx),
+    subject: ctx.subject,
+    deleted: ctx.deleted,
+    algorithm: algorithm ? read(algorithmJson, algorithm, "algorithm") : undefined,
+    ...(ctx.params["version"] !== undefined && { version: ctx.version }),
   };
 }
 
-function listKeks(asked: Asked): string[] {
-  const { keys } = asked.store;
-  const prefixes = asked.query.getAll("subjectPrefix").map((prefix) => qualify(prefix, asked.scope));
+function listKeks(ctx: RequestContext): string[] {
+  const { keys } = ctx.store;
+  const prefixes = ctx.query.getAll("subjectPrefix").map((prefix) => qualify(prefix, ctx.scope));
   const isUsed = (name: string): boolean =>
-    keys.deksUnder(name, asked).some(({ subject }) => prefixes.some((prefix) => hasPrefix(subject, prefix)));
-  const names = [...keys.keks.values()].flatMap(({ name, deleted }) => (deleted && !asked.deleted ? [] : name));
-  return asked.page(names.filter((name) => prefixes.length === 0 || isUsed(name)).sort());
+    keys.deksUnder(name, ctx).some(({ subject }) => prefixes.some((prefix) => hasPrefix(subject, prefix)));
+  const names = [...keys.keks.values()].flatMap(({ name, deleted }) => (deleted && !ctx.deleted ? [] : name));
+  return ctx.page(names.filter((name) => prefixes.length === 0 || isUsed(name)).sort());
 }
 
-async function postDek(asked: Asked) {
-  const body = asked.body();
-  const dek = readDek({ ...body, kekName: nameOf(asked), subject: asked.params["subject"] ?? body["subject"] });
-  dek.subject = asked.subjectNamed(dek.subject);
+async function postDek(ctx: RequestContext) {
+  const body = ctx.body();
+  const dek = readDek({ ...body, kekName: nameOf(ctx), subject: ctx.params["subject"] ?? body["subject"] });
+  dek.subject = ctx.subjectNamed(dek.subject);
   // A wrong key in place of an existing one makes records unreadable, as a deletion does.
-  await asked.rights.require(asked.flag("rewrap") ? "delete" : "write", [dek.subject]);
-  await change(asked, (keys) => createDek(keys, dek, asked.flag("rewrap")));
-  return asked.store.keys.deksOf(dek)[0];
+  await ctx.permissions.require(ctx.flag("rewrap") ? "delete" : "write", [dek.subject]);
+  await change(ctx, (keys) => createDek(keys, dek, ctx.flag("rewrap")));
+  return ctx.store.keys.deksOf(dek)[0];
 }

@@ -9,30 +9,31 @@ import {
   ownConfig,
   ownMode,
   qualify,
-  readMode,
+  modeJson,
   RegistryError,
   setMode,
-  shapes,
+  json,
   updateConfig,
+  read,
 } from "@moldau/schemas";
-import { type Asked, route } from "../http/asked";
-import { WHOLE_REGISTRY } from "../http/rights";
+import { type RequestContext, route } from "../http/request-context";
+import { WHOLE_REGISTRY } from "../http/permissions";
 
 const own = { alias: "own" } as const;
-const readModeRequest = shapes.object({ mode: readMode });
+const modeRequestJson = json.object({ mode: modeJson });
 
 export const settingRoutes = ["", "/:subject"].flatMap((scope) => [
-  route(`GET /config${scope}`, "login", getConfig, own),
+  route(`GET /config${scope}`, "authenticated", getConfig, own),
   route(`PUT /config${scope}`, "alter-configs", putConfig, own),
   route(`DELETE /config${scope}`, "alter-configs", removeConfig, own),
-  route(`GET /mode${scope}`, "login", getMode, own),
+  route(`GET /mode${scope}`, "authenticated", getMode, own),
   route(`PUT /mode${scope}`, "alter-configs", putMode, own),
   route(`DELETE /mode${scope}`, "alter-configs", removeMode, own),
 ]);
 
 export const contextRoutes = [
-  route("GET /contexts", "login", (asked) =>
-    asked.page(asked.schemas.contextNames().filter((name) => name.startsWith(asked.query.get("contextPrefix") ?? ""))),
+  route("GET /contexts", "authenticated", (ctx) =>
+    ctx.page(ctx.schemas.contextNames().filter((name) => name.startsWith(ctx.query.get("contextPrefix") ?? ""))),
   ),
   route(
     "DELETE /contexts/:context",
@@ -43,14 +44,14 @@ export const contextRoutes = [
 ];
 
 /** All users may read the settings of contexts: their subjects inherit them. */
-async function requireReadable({ rights, subject }: Asked): Promise<void> {
-  if (!isContext(subject)) await rights.require("describe", [subject]);
+async function requireReadable({ permissions, subject }: RequestContext): Promise<void> {
+  if (!isContext(subject)) await permissions.require("describe", [subject]);
 }
 
-async function getConfig(asked: Asked) {
-  const { schemas, subject } = asked;
-  await requireReadable(asked);
-  const config = asked.flag("defaultToGlobal") ? schemas.settings.configFor(subject) : ownConfig(schemas, subject);
+async function getConfig(ctx: RequestContext) {
+  const { schemas, subject } = ctx;
+  await requireReadable(ctx);
+  const config = ctx.flag("defaultToGlobal") ? schemas.settings.configFor(subject) : ownConfig(schemas, subject);
   if (config !== undefined) return config;
   throw new RegistryError(
     Code.noCompatibilityOfSubject,
@@ -59,15 +60,15 @@ async function getConfig(asked: Asked) {
 }
 
 /** The level is called `compatibility` here, and `compatibilityLevel` everywhere else. */
-async function putConfig(asked: Asked) {
-  const { store, schemas, subject } = asked;
-  const { compatibility, ...update } = asked.body();
+async function putConfig(ctx: RequestContext) {
+  const { store, schemas, subject } = ctx;
+  const { compatibility, ...update } = ctx.body();
   if (compatibility !== undefined) update["compatibilityLevel"] = compatibility;
   // Requests of other users for this subject will act on the alias.
   const aliases = [update["alias"], update["aliasForDeks"]].flatMap((alias) =>
-    alias ? shapes.text(alias, "alias") : [],
+    alias ? read(json.text, alias, "alias") : [],
   );
-  await asked.rights.require(
+  await ctx.permissions.require(
     "alter-configs",
     aliases.map((alias) => qualify(alias, subject)),
   );
@@ -75,32 +76,32 @@ async function putConfig(asked: Asked) {
   return { compatibility: compatibilityLevel, ...rest };
 }
 
-function removeConfig({ store, schemas, subject }: Asked) {
+function removeConfig({ store, schemas, subject }: RequestContext) {
   return store.change(() => deleteConfig(schemas, subject));
 }
 
-async function getMode(asked: Asked) {
-  const { schemas, subject } = asked;
-  await requireReadable(asked);
-  const mode = asked.flag("defaultToGlobal") ? schemas.settings.modeFor(subject) : ownMode(schemas, subject);
+async function getMode(ctx: RequestContext) {
+  const { schemas, subject } = ctx;
+  await requireReadable(ctx);
+  const mode = ctx.flag("defaultToGlobal") ? schemas.settings.modeFor(subject) : ownMode(schemas, subject);
   if (mode !== undefined) return { mode };
   throw new RegistryError(Code.noModeOfSubject, `Subject '${subject}' does not have subject-level mode configured`);
 }
 
-async function putMode(asked: Asked) {
-  const { mode } = readModeRequest(asked.body(), "");
-  requireMutable(asked);
+async function putMode(ctx: RequestContext) {
+  const { mode } = read(modeRequestJson, ctx.body());
+  requireMutable(ctx);
   // An import chooses ids, which all subjects share.
-  if (mode === "IMPORT") await asked.rights.require("alter-configs", [WHOLE_REGISTRY]);
-  return asked.store.change(() => setMode(asked.schemas, asked.subject, mode, asked.flag("force")));
+  if (mode === "IMPORT") await ctx.permissions.require("alter-configs", [WHOLE_REGISTRY]);
+  return ctx.store.change(() => setMode(ctx.schemas, ctx.subject, mode, ctx.flag("force")));
 }
 
-function removeMode(asked: Asked) {
-  requireMutable(asked);
-  return asked.store.change(() => deleteMode(asked.schemas, asked.subject, asked.flag("recursive")));
+function removeMode(ctx: RequestContext) {
+  requireMutable(ctx);
+  return ctx.store.change(() => deleteMode(ctx.schemas, ctx.subject, ctx.flag("recursive")));
 }
 
-function requireMutable({ store }: Asked): void {
+function requireMutable({ store }: RequestContext): void {
   if (!store.settings.isModeMutable)
     throw new RegistryError(Code.notPermitted, "modes cannot be changed: mode.mutability is false");
 }

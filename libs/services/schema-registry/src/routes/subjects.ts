@@ -9,7 +9,7 @@ import {
   hasPrefix,
   LATEST,
   lookUp,
-  readTagRequest,
+  tagRequestJson,
   register,
   type RegisteredSchema,
   RegistryError,
@@ -17,102 +17,102 @@ import {
   schemaNotFound,
   subjectNotFound,
   versionNotFound,
+  read,
 } from "@moldau/schemas";
-import { type Asked, route } from "../http/asked";
+import { type RequestContext, route } from "../http/request-context";
 import { distinct, entityOf, schemaRequestOf, textOf } from "./entities";
 
 const SUBJECT = "/subjects/:subject";
 const VERSION = `${SUBJECT}/versions/:version`;
 
 export const subjectRoutes = [
-  route("GET /subjects", "login", listSubjects),
-  route(`POST ${SUBJECT}`, "describe", async (asked) => {
-    const options = { deleted: asked.deleted, subjects: await placesOf(asked) };
-    return entityOf(asked, lookUp(asked.schemas, await schemaRequestOf(asked), options));
+  route("GET /subjects", "authenticated", listSubjects),
+  route(`POST ${SUBJECT}`, "describe", async (ctx) => {
+    const options = { deleted: ctx.deleted, subjects: await placesOf(ctx) };
+    return entityOf(ctx, lookUp(ctx.schemas, await schemaRequestOf(ctx), options));
   }),
-  route(`DELETE ${SUBJECT}`, "delete", (asked) =>
-    asked.store.change(() => deleteSubject(asked.schemas, asked.subject, asked.flag("permanent"))),
+  route(`DELETE ${SUBJECT}`, "delete", (ctx) =>
+    ctx.store.change(() => deleteSubject(ctx.schemas, ctx.subject, ctx.flag("permanent"))),
   ),
   route(`GET ${SUBJECT}/metadata`, "describe", latestWithMetadata),
   route(`GET ${SUBJECT}/versions`, "describe", listVersions),
-  route(`POST ${SUBJECT}/versions`, "write", async (asked) => {
-    const { store, schemas } = asked;
-    const request = await schemaRequestOf(asked);
-    return entityOf(
-      asked,
-      alreadyRegistered(schemas, request) ?? (await store.change(() => register(schemas, request))),
-    );
+  route(`POST ${SUBJECT}/versions`, "write", async (ctx) => {
+    const { store, schemas } = ctx;
+    const request = await schemaRequestOf(ctx);
+    return entityOf(ctx, alreadyRegistered(schemas, request) ?? (await store.change(() => register(schemas, request))));
   }),
-  route(`GET ${VERSION}`, "describe", async (asked) => entityOf(asked, await findVersion(asked))),
-  route(`GET ${VERSION}/schema`, "describe", async (asked) => textOf(asked, await findVersion(asked))),
-  route(`GET ${VERSION}/referencedby`, "describe", async (asked) => {
-    const users = asked.schemas.usersOf(await findVersion(asked, true), asked);
-    return asked.page(distinct(users.map(({ id }) => id)).sort((a, b) => a - b));
+  route(`GET ${VERSION}`, "describe", async (ctx) => entityOf(ctx, await findVersion(ctx))),
+  route(`GET ${VERSION}/schema`, "describe", async (ctx) => textOf(ctx, await findVersion(ctx))),
+  route(`GET ${VERSION}/referencedby`, "describe", async (ctx) => {
+    const users = ctx.schemas.usersOf(await findVersion(ctx, true), ctx);
+    return ctx.page(distinct(users.map(({ id }) => id)).sort((a, b) => a - b));
   }),
-  route(`DELETE ${VERSION}`, "delete", (asked) =>
-    asked.store.change(() => deleteVersion(asked.schemas, asked.subject, asked.version, asked.flag("permanent"))),
+  route(`DELETE ${VERSION}`, "delete", (ctx) =>
+    ctx.store.change(() => deleteVersion(ctx.schemas, ctx.subject, ctx.version, ctx.flag("permanent"))),
   ),
-  route(`POST ${VERSION}/tags`, "write", async (asked) => {
-    const { store, schemas, subject, version } = asked;
-    const request = readTagRequest(asked.body(), "");
-    return entityOf(asked, await store.change(() => retag(schemas, schemas.find(subject, version), request)));
+  route(`POST ${VERSION}/tags`, "write", async (ctx) => {
+    const { store, schemas, subject, version } = ctx;
+    const request = read(tagRequestJson, ctx.body());
+    return entityOf(ctx, await store.change(() => retag(schemas, schemas.find(subject, version), request)));
   }),
-  route(`POST /compatibility${SUBJECT}/versions`, "describe", (asked) =>
-    testCompatibility(asked, asked.schemas.versionsOf(asked.subject)),
+  route(`POST /compatibility${SUBJECT}/versions`, "describe", (ctx) =>
+    testCompatibility(ctx, ctx.schemas.versionsOf(ctx.subject)),
   ),
-  route(`POST /compatibility${VERSION}`, "describe", (asked) => {
-    const known = asked.schemas.get(asked.subject, asked.version);
-    if (known === undefined && asked.version !== LATEST) throw versionNotFound(asked.version);
-    return testCompatibility(asked, known === undefined ? [] : [known]);
+  route(`POST /compatibility${VERSION}`, "describe", (ctx) => {
+    const known = ctx.schemas.get(ctx.subject, ctx.version);
+    if (known === undefined && ctx.version !== LATEST) throw versionNotFound(ctx.version);
+    return testCompatibility(ctx, known === undefined ? [] : [known]);
   }),
 ];
 
-async function listSubjects(asked: Asked): Promise<string[]> {
-  const { schemas } = asked;
-  const deletedOnly = asked.flag("deletedOnly");
-  const prefix = asked.prefix(ANY_CONTEXT);
+async function listSubjects(ctx: RequestContext): Promise<string[]> {
+  const { schemas } = ctx;
+  const deletedOnly = ctx.flag("deletedOnly");
+  const prefix = ctx.prefix(ANY_CONTEXT);
   const names = schemas
-    .subjectNames({ deleted: deletedOnly || asked.deleted })
+    .subjectNames({ deleted: deletedOnly || ctx.deleted })
     .filter((subject) => hasPrefix(subject, prefix) && !(deletedOnly && schemas.has(subject)));
-  return asked.page(await asked.rights.visible(names));
+  return ctx.page(await ctx.permissions.visible(names));
 }
 
-function listVersions(asked: Asked): number[] {
-  const [deletedOnly, asNegative] = [asked.flag("deletedOnly"), asked.flag("deletedAsNegative")];
-  const all = asked.schemas.versionsOf(asked.subject, { deleted: asked.deleted || deletedOnly || asNegative });
-  if (all.length === 0) throw subjectNotFound(asked.subject);
+function listVersions(ctx: RequestContext): number[] {
+  const [deletedOnly, asNegative] = [ctx.flag("deletedOnly"), ctx.flag("deletedAsNegative")];
+  const all = ctx.schemas.versionsOf(ctx.subject, { deleted: ctx.deleted || deletedOnly || asNegative });
+  if (all.length === 0) throw subjectNotFound(ctx.subject);
   const chosen = all.filter(({ deleted }) => deleted || asNegative || !deletedOnly);
-  return asked.page(chosen.map(({ version, deleted }) => (deleted && asNegative ? -version : version)));
+  return ctx.page(chosen.map(({ version, deleted }) => (deleted && asNegative ? -version : version)));
 }
 
-function latestWithMetadata(asked: Asked) {
-  const values = asked.query.getAll("value");
-  const keys = asked.query.getAll("key").slice(0, values.length);
-  const versions = asked.schemas.versionsOf(asked.subject, asked);
+function latestWithMetadata(ctx: RequestContext) {
+  const values = ctx.query.getAll("value");
+  const keys = ctx.query.getAll("key").slice(0, values.length);
+  const versions = ctx.schemas.versionsOf(ctx.subject, ctx);
   const found = versions.findLast(
     ({ metadata }) => metadata && keys.every((key, i) => metadata.properties?.[key] === values[i]),
   );
-  if (found === undefined) throw versions.length === 0 ? subjectNotFound(asked.subject) : schemaNotFound();
-  return entityOf(asked, found);
+  if (found === undefined) throw versions.length === 0 ? subjectNotFound(ctx.subject) : schemaNotFound();
+  return entityOf(ctx, found);
 }
 
 /** The subject, and its namesakes in other contexts that the caller may see. */
-async function placesOf({ schemas, rights, subject }: Asked): Promise<string[]> {
+async function placesOf({ schemas, permissions, subject }: RequestContext): Promise<string[]> {
   return [
-    ...(await rights.visible(schemas.candidatesFor(subject).filter((each) => schemas.has(each, { deleted: true })))),
+    ...(await permissions.visible(
+      schemas.candidatesFor(subject).filter((each) => schemas.has(each, { deleted: true })),
+    )),
   ];
 }
 
-async function findVersion(asked: Asked, deleted = asked.deleted): Promise<RegisteredSchema> {
-  const { schemas, subject, version } = asked;
-  const place = (await placesOf(asked)).find((each) => schemas.get(each, version, { deleted }));
+async function findVersion(ctx: RequestContext, deleted = ctx.deleted): Promise<RegisteredSchema> {
+  const { schemas, subject, version } = ctx;
+  const place = (await placesOf(ctx)).find((each) => schemas.get(each, version, { deleted }));
   return schemas.find(place ?? subject, version, { deleted });
 }
 
-async function testCompatibility(asked: Asked, versions: readonly RegisteredSchema[]) {
-  const verbose = asked.flag("verbose");
+async function testCompatibility(ctx: RequestContext, versions: readonly RegisteredSchema[]) {
+  const verbose = ctx.flag("verbose");
   try {
-    const messages = compare(asked.schemas, await schemaRequestOf(asked), versions);
+    const messages = compare(ctx.schemas, await schemaRequestOf(ctx), versions);
     return { is_compatible: messages.length === 0, messages: verbose ? messages : undefined };
   } catch (error) {
     if (!verbose || !(error instanceof RegistryError) || error.code !== Code.invalidSchema) throw error;

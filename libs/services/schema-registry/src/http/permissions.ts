@@ -1,75 +1,76 @@
-// Kafka's ACLs have no resource type for subjects, so a subject has the rights of its topic. The cluster is asked with the caller's own login
-// (KIP-430): super users, prefixes and any authorizer apply as they do for records, and the registry needs no right to read ACLs.
+// Kafka's ACLs have no resource type for subjects, so a subject has the permissions of its topic. They are requested
+// with the caller's own credentials (KIP-430). Super users, prefixes and any authorizer therefore apply as they do for
+// records, and the registry needs no permission to read ACLs.
 import { KafkaError } from "@moldau/base";
 import { type AclOperation, createAdmin, KafkaClientError } from "@moldau/client";
 import { type Caller, HttpError } from "@moldau/services-kit";
 import { Code, isContext } from "@moldau/schemas";
 
-/** Stands for the cluster; so does any other context. */
+/** The default context. Like every other context, it is authorized as the cluster resource. */
 export const WHOLE_REGISTRY = "";
 
-export interface Rights {
-  /** Rejects with 40301 unless the caller has the right on all of them. */
+export interface Permissions {
+  /** Rejects with 40301 unless the caller has the permission on all of the subjects. */
   require(operation: AclOperation, subjects: readonly string[]): Promise<void>;
-  /** Those whose subject the caller may describe. */
+  /** The items whose subject the caller may describe. */
   visible<Item extends string | { readonly subject: string }>(items: readonly Item[]): Promise<readonly Item[]>;
 }
 
-export const allRights: Rights = { require: () => Promise.resolve(), visible: (items) => Promise.resolve(items) };
+export const allowAll: Permissions = { require: () => Promise.resolve(), visible: (items) => Promise.resolve(items) };
 
-/** How long the cluster's answers are believed. */
+/** How long permissions are cached. */
 const VALID_MS = 5_000;
 const CALLERS_MAX = 1_000;
-/** Of the names that are remembered for all callers together. Unit: characters. */
-const REMEMBERED_LENGTH_MAX = 8_000_000;
+/** The limit for the cached topic names of all callers together. Unit: characters. */
+const CACHED_LENGTH_MAX = 8_000_000;
 
 const topicOf = (subject: string): string =>
   isContext(subject) ? WHOLE_REGISTRY : subject.replace(/(?<=.)-(?:key|value)$/, "");
 
-export class ClusterRights {
-  private readonly callers = new Map<string, CallerRights>();
+export class PermissionCache {
+  private readonly callers = new Map<string, CallerPermissions>();
   private untilMs = 0;
-  private rememberedLength = 0;
+  private cachedLength = 0;
 
-  of(caller: Caller): Rights {
+  of(caller: Caller): Permissions {
     const nowMs = performance.now();
-    if (nowMs > this.untilMs || this.callers.size >= CALLERS_MAX || this.rememberedLength > REMEMBERED_LENGTH_MAX) {
+    if (nowMs > this.untilMs || this.callers.size >= CALLERS_MAX || this.cachedLength > CACHED_LENGTH_MAX) {
       this.callers.clear();
-      this.rememberedLength = 0;
+      this.cachedLength = 0;
       this.untilMs = nowMs + VALID_MS;
     }
-    const rights =
-      this.callers.get(caller.key) ?? new CallerRights(caller, (topic) => (this.rememberedLength += topic.length));
-    this.callers.set(caller.key, rights);
-    return rights;
+    const permissions =
+      this.callers.get(caller.key) ?? new CallerPermissions(caller, (topic) => (this.cachedLength += topic.length));
+    this.callers.set(caller.key, permissions);
+    return permissions;
   }
 }
 
-class CallerRights implements Rights {
+class CallerPermissions implements Permissions {
   private readonly known = new Map<string, readonly AclOperation[]>();
   private readonly wanted = new Set<string>();
-  private asking: Promise<unknown> = Promise.resolve();
+  private lastLookup: Promise<unknown> = Promise.resolve();
   private next: Promise<void> | undefined;
 
   constructor(
     private readonly caller: Caller,
-    private readonly onRemembered: (topic: string) => void,
+    private readonly onCached: (topic: string) => void,
   ) {}
 
   async require(operation: AclOperation, subjects: readonly string[]): Promise<void> {
     const topics = subjects.map(topicOf);
-    await this.learn(topics);
+    await this.load(topics);
     const denied = topics.find((topic) => !this.may(operation, topic));
     if (denied === undefined) return;
     const resource = denied === WHOLE_REGISTRY ? "the cluster" : `the topic ${denied}`;
-    // Without the right to describe a resource, the cluster tells none of the others.
-    const needed = operation === "alter-configs" ? "rights describe and alter-configs" : `right ${operation}`;
+    // The cluster reports no operations at all for a resource that the caller may not describe.
+    const needed = operation === "alter-configs" ? "describe and alter-configs permissions" : `${operation} permission`;
     throw new HttpError(Code.forbidden, `${this.caller.principal} needs the ${needed} on ${resource}`);
   }
 
   async visible<Item extends string | { readonly subject: string }>(items: readonly Item[]): Promise<Item[]> {
     const topics = items.map((item) => topicOf(typeof item === "string" ? item : item.subject));
-    await this.learn(topics);
+    await this.load(topics);
     return items.filter((_, i) => this.may("describe", topics[i]!));
   }
 
@@ -77,17 +78,17 @@ class CallerRights implements Rights {
     return this.known.get(topic)?.includes(operation) ?? false;
   }
 
-  /** One connection at a time asks for everything that the caller's requests wait for. */
-  private async learn(topics: readonly string[]): Promise<void> {
+  /** One request at a time looks up all topics that the caller's requests are waiting for. */
+  private async load(topics: readonly string[]): Promise<void> {
     const unknown = topics.filter((topic) => !this.known.has(topic));
     if (unknown.length === 0) return;
     for (const topic of unknown) this.wanted.add(topic);
-    this.next ??= this.asking.then(() => this.ask());
-    this.asking = this.next.catch(() => undefined);
+    this.next ??= this.lastLookup.then(() => this.lookUp());
+    this.lastLookup = this.next.catch(() => undefined);
     await this.next;
   }
 
-  private async ask(): Promise<void> {
+  private async lookUp(): Promise<void> {
     const topics = [...this.wanted].filter((topic) => !this.known.has(topic));
     this.wanted.clear();
     this.next = undefined;
@@ -97,14 +98,15 @@ class CallerRights implements Rights {
       const reported = await admin.authorizedOperations(topics.filter((topic) => topic !== WHOLE_REGISTRY));
       for (const topic of topics) {
         this.known.set(topic, reported.topics.get(topic) ?? []);
-        this.onRemembered(topic);
+        this.onCached(topic);
       }
       this.known.set(WHOLE_REGISTRY, reported.cluster);
     } catch (error) {
-      const isRefused = error instanceof KafkaClientError && error.code === KafkaError.SASL_AUTHENTICATION_FAILED;
+      const isUnauthenticated =
+        error instanceof KafkaClientError && error.code === KafkaError.SASL_AUTHENTICATION_FAILED;
       throw new HttpError(
-        isRefused ? 40101 : 503,
-        `the cluster does not tell the caller's rights: ${(error as Error).message}`,
+        isUnauthenticated ? 40101 : 503,
+        `cannot get the caller's permissions from the cluster: ${(error as Error).message}`,
       );
     } finally {
       await admin.close();

@@ -4,26 +4,26 @@ import type { ConsoleSettings } from "@moldau/console-api";
 import { type Caller, HttpError } from "@moldau/services-kit";
 import { createRegistryClient, type RegistryClient } from "@moldau/serdes";
 import { hasCode } from "../errors";
-import type { Inside } from "../inside";
-import { Recent } from "../recent";
+import type { ClusterReports } from "../cluster-reports";
+import { TtlCache } from "../ttl-cache";
 import { rememberingTimestamps } from "../records/timestamps";
 
 const REGISTRY_TIMEOUT_MS = 8_000;
 const SCHEMA_BYTES_MAX = 8 * 1024 * 1024;
 
 /** One user's clients of the cluster and the registry. Nothing that they fetch is shared with other users. */
-export class Visitor {
+export class UserContext {
   readonly principal: string;
   readonly admin: Admin;
   readonly registry: RegistryClient | undefined;
-  readonly recent = new Recent();
+  readonly cache = new TtlCache();
 
   constructor(
     private readonly parts: {
       caller: Caller;
       authorization: string | undefined;
       settings: ConsoleSettings;
-      inside: Inside;
+      clusterReports: ClusterReports;
     },
   ) {
     const { caller, authorization, settings } = parts;
@@ -32,7 +32,7 @@ export class Visitor {
     this.admin = {
       ...admin,
       describeTopics: (names) =>
-        names === undefined ? this.recent.get("topics", () => admin.describeTopics()) : admin.describeTopics(names),
+        names === undefined ? this.cache.get("topics", () => admin.describeTopics()) : admin.describeTopics(names),
       recordTimestamps: rememberingTimestamps(admin),
     };
     this.registry =
@@ -51,18 +51,21 @@ export class Visitor {
     return (await this.admin.describeTopics([name]))[0]!;
   }
 
-  /** Load, nodes and traces need Describe on the cluster, as Kafka's DescribeLogDirs does. Rejects with 403 without it. */
-  async inside(): Promise<Inside> {
-    const inside = await this.insideIfAllowed();
-    if (inside === undefined) throw new HttpError(403, "load, nodes and traces need the right Describe on the cluster");
-    return inside;
+  /**
+   * Load, nodes and traces need Describe on the cluster, as Kafka's DescribeLogDirs does. Rejects with 403 without it.
+   */
+  async clusterReports(): Promise<ClusterReports> {
+    const clusterReports = await this.clusterReportsIfAllowed();
+    if (clusterReports === undefined)
+      throw new HttpError(403, "load, nodes and traces require the Describe permission on the cluster");
+    return clusterReports;
   }
 
-  async insideIfAllowed(): Promise<Inside | undefined> {
-    const { caller, settings, inside } = this.parts;
-    // An open cluster need not be asked, so its nodes can be seen while its gateways are down.
-    if (!settings.hasAuthorizer && caller.client.sasl === undefined) return inside;
-    return (await this.recent.get("right", () => this.mayDescribeCluster())) ? inside : undefined;
+  async clusterReportsIfAllowed(): Promise<ClusterReports | undefined> {
+    const { caller, settings, clusterReports } = this.parts;
+    // A cluster without security needs no check, so its nodes are visible while its gateways are down.
+    if (!settings.hasAuthorizer && caller.client.sasl === undefined) return clusterReports;
+    return (await this.cache.get("right", () => this.mayDescribeCluster())) ? clusterReports : undefined;
   }
 
   close(): Promise<void> {
@@ -70,7 +73,7 @@ export class Visitor {
     return this.admin.close();
   }
 
-  /** Tries a small request that needs this right, and that a gateway answers without the controllers. */
+  /** Sends a small request that needs this permission, and that a gateway serves without the controllers. */
   private async mayDescribeCluster(): Promise<boolean> {
     try {
       await this.admin.describeAcls({ resourceType: "cluster", principal: this.principal });

@@ -7,21 +7,24 @@ import type { ConsoleSettings, KnownNode } from "@moldau/console-api";
 import { HttpError } from "@moldau/services-kit";
 
 /** How the console's clients reach the cluster. */
-export interface Entrance {
+export interface ClusterConnection {
   client: ClientOptions;
   hasLogins: boolean;
   /** The claim of a token that names the user. */
   subjectClaim: string | undefined;
 }
 
-/** A person waits for the answer. */
+/** Short, because a person is waiting for the response. */
 const TIMEOUT_MS = 8_000;
 
-/** Prefers a listener with logins, so that an open one beside it does not make the console open too. @throws HttpError */
-export async function findEntrance(
+/**
+ * Prefers a SASL listener, so that an unauthenticated listener does not leave the console open too.
+ * @throws HttpError
+ */
+export async function chooseConnection(
   settings: Pick<ConsoleSettings, "clientConfig" | "authority" | "requiresLogin" | "subjectClaimOf">,
   nodes: readonly KnownNode[],
-): Promise<Entrance> {
+): Promise<ClusterConnection> {
   const listeners = nodes
     .filter(({ roles }) => roles.includes("gateway"))
     .sort((a, b) => Number(b.state === "up") - Number(a.state === "up"))
@@ -29,31 +32,31 @@ export async function findEntrance(
   const chosen =
     listeners.find(({ hasLogins }) => hasLogins) ?? listeners.find(({ hasTls }) => !hasTls) ?? listeners[0];
   if (chosen === undefined)
-    throw new HttpError(503, "no gateway is known yet; /readyz says what this process waits for");
-  const given = await readProperties(settings.clientConfig);
-  const protocol = given.get("security.protocol")?.trim().toUpperCase();
+    throw new HttpError(503, "no gateway is known yet; /readyz reports what this process is waiting for");
+  const properties = await readProperties(settings.clientConfig);
+  const protocol = properties.get("security.protocol")?.trim().toUpperCase();
   const hasLogins = protocol?.startsWith("SASL") ?? chosen.hasLogins;
   if (settings.requiresLogin && !hasLogins) {
     throw new HttpError(
       403,
-      "moldau.console.access=network needs a listener with logins (SASL); in a network where you trust everybody, set moldau.cluster.insecure=true instead",
+      "moldau.console.access=network needs a SASL listener; in a fully trusted network, set moldau.cluster.insecure=true instead",
     );
   }
-  // A login in the file is ignored: each visitor has their own.
-  given.set("security.protocol", (protocol?.endsWith("SSL") ?? chosen.hasTls) ? "SSL" : "PLAINTEXT");
-  const { bootstrap, tls } = await optionsFromProperties(given);
+  // Credentials in the file are ignored, because each user authenticates individually.
+  properties.set("security.protocol", (protocol?.endsWith("SSL") ?? chosen.hasTls) ? "SSL" : "PLAINTEXT");
+  const { bootstrap, tls } = await optionsFromProperties(properties);
   const trusted = settings.authority === "" ? undefined : [settings.authority, rootCertificates.join("\n")];
   const own = typeof tls === "object" ? tls : {};
-  // With SASL the visitor is the principal, and a certificate only opens the connection.
+  // With SASL, the user is the principal, and a certificate only establishes the connection.
   if (!hasLogins && (own.cert ?? own.key) !== undefined) {
     throw new HttpError(
       403,
-      "every visitor would have the permissions of the certificate in moldau.console.client.config; use a SASL listener, or remove the key store from that file",
+      "every user would have the permissions of the certificate in moldau.console.client.config; use a SASL listener, or remove the key store from that file",
     );
   }
   return {
     hasLogins,
-    subjectClaim: given.get("sasl.oauthbearer.sub.claim.name")?.trim() || settings.subjectClaimOf(chosen.name),
+    subjectClaim: properties.get("sasl.oauthbearer.sub.claim.name")?.trim() || settings.subjectClaimOf(chosen.name),
     client: {
       bootstrap: bootstrap ?? listeners.filter(({ name }) => name === chosen.name).map(({ address }) => address),
       tls: tls && { ...own, ca: own.ca ?? trusted },

@@ -7,22 +7,25 @@ import type {
   TopicLoad,
 } from "@moldau/console-api";
 import type { Span } from "@moldau/inspect";
-import { Recent } from "./recent";
+import { TtlCache } from "./ttl-cache";
 
 export type Options = ConsoleOptions<Span>;
 
-/** What the processes tell apart from Kafka's protocol, for all visitors alike. The cluster checks no rights here: see `Visitor.inside`. */
-export class Inside {
-  private readonly recent = new Recent();
+/**
+ * The reports that processes provide outside Kafka's protocol, shared by all users. The cluster does not authorize
+ * access to them; `UserContext.clusterReports` does.
+ */
+export class ClusterReports {
+  private readonly cache = new TtlCache();
 
   constructor(private readonly source: ClusterSource<Span>) {}
 
   nodes(): Promise<KnownNode[]> {
-    return this.recent.get("nodes", () => this.source.nodes());
+    return this.cache.get("nodes", () => this.source.nodes());
   }
 
   reports(part: ReportPart): Promise<ProcessReport[]> {
-    return this.recent.get(part, () => this.source.reports(part));
+    return this.cache.get(part, () => this.source.reports(part));
   }
 
   spans({ sampleMs = 0, traceId = "" }): Promise<Span[]> {
@@ -40,7 +43,7 @@ export class Inside {
     return loads;
   }
 
-  /** As the coordinators estimate it without reading records. */
+  /** The coordinators estimate the lag without reading records. */
   async lagSeconds(): Promise<Map<string, number>> {
     return new Map((await this.reports("groups")).flatMap(({ groups }) => groups));
   }

@@ -1,33 +1,35 @@
 import type { AclOperation } from "@moldau/client";
 import { type Exchange, HttpError, type Method, parseJson } from "@moldau/services-kit";
-import { ANY_CONTEXT, Code, LATEST, qualify, type RegisteredSchemas, scopeOf, shapes } from "@moldau/schemas";
+import { ANY_CONTEXT, Code, LATEST, qualify, type RegisteredSchemas, scopeOf, json, read } from "@moldau/schemas";
 import type { RegistryStore } from "../store";
-import type { Rights } from "./rights";
+import type { Permissions } from "./permissions";
 
 export interface RegistryRoute {
   readonly method: Method;
   readonly path: string;
-  /** Required on the path's subject, or else on the cluster. `login`: the route itself checks or filters what needs more. */
-  readonly right: AclOperation | "login";
-  /** Its answer never changes, so a follower asks the cluster for news only before it refuses. */
+  /**
+   * Required on the path's subject, or else on the cluster. With `authenticated`, the route does its own authorization.
+   */
+  readonly permission: AclOperation | "authenticated";
+  /** The response never changes, so a follower refreshes its state only before it returns an error. */
   readonly isImmutable?: true;
-  /** `own`: the path's subject does not stand for its alias. `deks`: `aliasForDeks` comes first. */
+  /** `own`: the path's subject is not replaced by its alias. `deks`: `aliasForDeks` takes precedence. */
   readonly alias?: "own" | "deks";
-  handle(asked: Asked): unknown;
+  handle(ctx: RequestContext): unknown;
 }
 
 export const route = (
   methodAndPath: `${Method} /${string}`,
-  right: RegistryRoute["right"],
+  permission: RegistryRoute["permission"],
   handle: RegistryRoute["handle"],
   more: Pick<RegistryRoute, "isImmutable" | "alias"> = {},
 ): RegistryRoute => {
   const [method, path] = methodAndPath.split(" ") as [Method, string];
-  return { method, path, right, handle, ...more };
+  return { method, path, permission, handle, ...more };
 };
 
 /** A request, in the registry's terms. */
-export class Asked {
+export class RequestContext {
   readonly schemas: RegisteredSchemas;
   readonly params: Exchange["params"];
   readonly query: URLSearchParams;
@@ -38,7 +40,7 @@ export class Asked {
 
   constructor(
     readonly store: RegistryStore,
-    readonly rights: Rights,
+    readonly permissions: Permissions,
     { params, query }: Exchange,
     private readonly bytes: Buffer | undefined,
     private readonly alias: RegistryRoute["alias"],
@@ -58,7 +60,7 @@ export class Asked {
   get version(): number {
     const given = (this.params["version"] ?? "").trim();
     if (given.toLowerCase() === "latest" || given === "-1") return LATEST;
-    if (/^\d+$/.test(given) && Number(given) >= 1 && Number(given) <= shapes.INT_MAX) return Number(given);
+    if (/^\d+$/.test(given) && Number(given) >= 1 && Number(given) <= json.INT_MAX) return Number(given);
     throw new HttpError(
       Code.invalidVersion,
       `The specified version '${given}' is not a valid version id. Allowed values are between [1, 2^31-1] and the string "latest"`,
@@ -81,14 +83,14 @@ export class Asked {
   }
 
   body(): Record<string, unknown> {
-    const json = this.bytes && parseJson(this.bytes);
-    if (json === undefined || json === null) throw new HttpError(422, "the request needs a JSON object as its body");
-    return shapes.fieldsOf(json);
+    const value = this.bytes && parseJson(this.bytes);
+    if (value === undefined || value === null) throw new HttpError(422, "the request needs a JSON object as its body");
+    return read(json.anyObject, value);
   }
 
   /** The part that `offset` and `limit` choose. */
   page<Item>(items: readonly Item[], usualLimit = Infinity): Item[] {
-    const number = (name: string): number => Math.max(0, shapes.integer(this.query.get(name) || 0, name));
+    const number = (name: string): number => Math.max(0, read(json.integer, this.query.get(name) || 0, name));
     return items.slice(number("offset"), number("offset") + (number("limit") || usualLimit));
   }
 }

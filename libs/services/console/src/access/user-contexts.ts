@@ -1,0 +1,135 @@
+import type { IncomingMessage } from "node:http";
+import type { ConsoleSettings, Session } from "@moldau/console-api";
+import { type Caller, createAuthenticator, HttpError, type Authenticator, validateInput } from "@moldau/services-kit";
+import { Type } from "@moldau/validation";
+import { text } from "../input";
+import type { ClusterReports } from "../cluster-reports";
+import { TtlCache } from "../ttl-cache";
+import { chooseConnection } from "./cluster-connection";
+import { Sessions } from "./sessions";
+import { UserContext } from "./user-context";
+
+const CONTEXTS_MAX = 32;
+/** A user's connections are closed after this idle time, which is longer than any request. */
+const IDLE_MS = 60_000;
+
+const tokenInput = Type.Object({ token: Type.Optional(text) });
+const passwordInput = Type.Object({ user: text, password: text });
+
+/** Finds out who sends a request, and keeps a client for each user who is looking. */
+export class UserContexts {
+  private readonly sessions = new Sessions();
+  private readonly cache = new TtlCache();
+  /** Least recently used first. */
+  private readonly active = new Map<string, { ctx: UserContext; usedMs: number }>();
+  private readonly sweeping = setInterval(() => this.sweep(), IDLE_MS).unref();
+  private current: { connection: string; authenticator: Authenticator } | undefined;
+  private isClosed = false;
+
+  constructor(
+    private readonly settings: ConsoleSettings,
+    private readonly clusterReports: ClusterReports,
+  ) {}
+
+  /** Rejects with 401 if authentication is required and the request has no valid session. */
+  async of(request: IncomingMessage): Promise<UserContext> {
+    const authorization = this.sessions.use(sessionIdOf(request), performance.now());
+    const caller = await this.verify(request, authorization);
+    if (this.isClosed) throw new HttpError(503, "this process is stopping");
+    const key = `${caller.key} ${caller.client.bootstrap.join()}`;
+    const ctx =
+      this.active.get(key)?.ctx ??
+      new UserContext({ caller, authorization, settings: this.settings, clusterReports: this.clusterReports });
+    this.active.delete(key);
+    this.active.set(key, { ctx, usedMs: performance.now() });
+    if (this.active.size > CONTEXTS_MAX) void this.evict(this.active.keys().next().value!);
+    return ctx;
+  }
+
+  async sessionOf(request: IncomingMessage): Promise<Session> {
+    const ctx = await this.of(request).catch((error: unknown) => {
+      if (!isUnauthorized(error)) throw error;
+    });
+    return {
+      hasLogins: (await this.authenticator()).required,
+      user: ctx?.principal.replace(/^User:/, "") ?? null,
+      allowsWrites: this.settings.allowsWrites,
+    };
+  }
+
+  async logIn(request: IncomingMessage, input: unknown): Promise<{ session: string }> {
+    if (!(await this.authenticator()).required) throw new HttpError(400, "this cluster does not use authentication");
+    const authorization = authorizationOf(input);
+    const { principal } = await this.verify(request, authorization);
+    return { session: this.sessions.open({ principal, authorization }, performance.now()) };
+  }
+
+  logOut(request: IncomingMessage): void {
+    this.sessions.end(sessionIdOf(request));
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    clearInterval(this.sweeping);
+    await Promise.all([...this.active.keys()].map((key) => this.evict(key)));
+  }
+
+  /** The credentials are verified again every minute, so a removed user or a changed password ends the session. */
+  private async verify(request: IncomingMessage, authorization: string | undefined): Promise<Caller> {
+    try {
+      return await (
+        await this.authenticator()
+      ).authenticateHeader({ authorization, from: request.socket.remoteAddress ?? "" });
+    } catch (error) {
+      if (!isUnauthorized(error)) throw error;
+      this.logOut(request);
+      // Without WWW-Authenticate, which would open the browser's own dialog.
+      throw new HttpError(401, authorization === undefined ? "log in first" : error.message);
+    }
+  }
+
+  /** Follows the gateways as they come and go. */
+  private authenticator(): Promise<Authenticator> {
+    return this.cache.get("logins", async () => {
+      const { client, hasLogins, subjectClaim } = await chooseConnection(
+        this.settings,
+        await this.clusterReports.nodes(),
+      );
+      const connection = JSON.stringify([client, hasLogins, subjectClaim]);
+      if (this.current?.connection !== connection)
+        this.current = {
+          connection,
+          authenticator: createAuthenticator({ client, required: hasLogins, subjectClaim }),
+        };
+      return this.current.authenticator;
+    });
+  }
+
+  private sweep(): void {
+    const nowMs = performance.now();
+    this.sessions.expire(nowMs);
+    for (const [key, { usedMs }] of this.active) if (nowMs - usedMs > IDLE_MS) void this.evict(key);
+  }
+
+  private async evict(key: string): Promise<void> {
+    const known = this.active.get(key);
+    this.active.delete(key);
+    await known?.ctx.close();
+  }
+}
+
+function authorizationOf(input: unknown): string {
+  const { token } = validateInput(tokenInput, input);
+  if (token !== undefined) return `Bearer ${token.trim()}`;
+  const { user, password } = validateInput(passwordInput, input);
+  return `Basic ${Buffer.from(`${user}:${password}`).toString("base64")}`;
+}
+
+/** A header and no cookie: browsers send cookies to all ports of a host. */
+function sessionIdOf({ headers }: IncomingMessage): string {
+  return String(headers["moldau-session"] ?? "");
+}
+
+function isUnauthorized(error: unknown): error is HttpError {
+  return error instanceof HttpError && error.status === 401;
+}
