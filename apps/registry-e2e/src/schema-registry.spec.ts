@@ -320,7 +320,7 @@ it("a topic whose old records would be deleted is rejected", async () => {
   const setPolicy = (value: string) =>
     admin.alterConfigs({ type: "topic", name: "_schemas" }, { "cleanup.policy": value });
   await setPolicy("delete");
-  await expect(start()).rejects.toThrow(/cleanup.policy=delete; it needs one partition, and compact/);
+  await expect(start()).rejects.toThrow(/cleanup.policy=delete; it needs one partition and cleanup.policy=compact/);
   await setPolicy("compact");
   await admin.close();
 });

@@ -53,7 +53,7 @@ async function ok<T = Row>(...sent: Parameters<Ask>): Promise<T> {
   return body;
 }
 
-async function refusal(...sent: Parameters<Ask>): Promise<string> {
+async function rejection(...sent: Parameters<Ask>): Promise<string> {
   const { status, body } = await send<{ error_code: number; message: string }>(...sent);
   expect(String(body.error_code).slice(0, 3)).toBe(String(status));
   return `${body.error_code} ${body.message}`;
@@ -103,18 +103,18 @@ describe("version 2", () => {
 
   it("writes nothing of an invalid request, and never returns 200 for a failed record", async () => {
     await create("strict", { configs: [{ name: "max.message.bytes", value: 1000 }] });
-    const send = (format: string, body: object) => refusal("POST /topics/strict", body, as(format));
+    const reject = (format: string, body: object) => rejection("POST /topics/strict", body, as(format));
     const records = [{ value: "AA==" }, { value: 1 }];
-    expect(await send("binary", { records })).toMatch(/^400 records\/1\/value/);
-    expect(await send("binary", { records: [{ value: "a b" }] })).toMatch(/^400 .*base64/);
-    expect(await send("json", { records: [{ valeu: 1 }] })).toMatch(/^422 .*unknown field valeu/);
-    expect(await send("xml", { records })).toMatch(/^415/);
-    expect(await send("avro", { records })).toMatch(/^42202/);
-    expect(await send("avro", { records, value_schema: '"string"' })).toMatch(/^400 records\/1/);
-    expect(await send("avro", { records, value_schema: '"strong"' })).toMatch(/^42205/);
-    expect(await send("avro", { records, value_schema: '"int"' })).toMatch(/^42207/);
-    expect(await send("json", { records: [{ value: "x".repeat(2000) }] })).toMatch(/^413 1 of 1 records failed/);
-    expect(await refusal("POST /topics/absent", { records }, as("json"))).toMatch(/^40401/);
+    expect(await reject("binary", { records })).toMatch(/^400 records\/1\/value/);
+    expect(await reject("binary", { records: [{ value: "a b" }] })).toMatch(/^400 .*base64/);
+    expect(await reject("json", { records: [{ valeu: 1 }] })).toMatch(/^422 .*unknown field valeu/);
+    expect(await reject("xml", { records })).toMatch(/^415/);
+    expect(await reject("avro", { records })).toMatch(/^42202/);
+    expect(await reject("avro", { records, value_schema: '"string"' })).toMatch(/^400 records\/1/);
+    expect(await reject("avro", { records, value_schema: '"strong"' })).toMatch(/^42205/);
+    expect(await reject("avro", { records, value_schema: '"int"' })).toMatch(/^42207/);
+    expect(await reject("json", { records: [{ value: "x".repeat(2000) }] })).toMatch(/^413 1 of 1 records failed/);
+    expect(await rejection("POST /topics/absent", { records }, as("json"))).toMatch(/^40401/);
     expect(await ok("GET /topics/strict/partitions/0/offsets")).toEqual({ beginning_offset: 0, end_offset: 0 });
     expect(await send("POST /topics/strict", { records: [{ partition: 0 }, { partition: 7 }] })).toMatchObject({
       status: 404,
@@ -130,7 +130,7 @@ describe("version 2", () => {
     expect(await ok("GET /topics/shown")).toMatchObject({ configs: { "cleanup.policy": "delete" } });
     expect(await ok("GET /topics/shown/partitions")).toEqual([partition]);
     expect(await ok("GET /topics/shown/partitions/0")).toEqual(partition);
-    expect(await refusal("GET /topics/shown/partitions/1")).toMatch(/^40402/);
+    expect(await rejection("GET /topics/shown/partitions/1")).toMatch(/^40402/);
     expect((await callerOf(cluster.restUrl!)("GET /readyz")).status).toBe(200);
     for (const line of ["GET /", "POST /"]) expect((await callerOf(cluster.restUrl!)(line)).text).toBe("{}");
   });
@@ -141,16 +141,16 @@ describe("consumer instances", () => {
     await create("named");
     await produce("named", 1, 2, 3, 4);
     const at = await instance("named", { name: "my/name" });
-    for (let i = 0; i < 2; i++) expect(await refusal("POST /consumers/named", { name: "my/name" })).toMatch(/^40902/);
-    expect(await refusal(`GET ${at}/records`)).toMatch(/^40903/);
+    for (let i = 0; i < 2; i++) expect(await rejection("POST /consumers/named", { name: "my/name" })).toMatch(/^40902/);
+    expect(await rejection(`GET ${at}/records`)).toMatch(/^40903/);
     await ok(`POST ${at}/subscription`, { topic_pattern: "nam.d" });
     expect(await ok(`GET ${at}/subscription`)).toEqual({ topics: ["named"] });
-    expect(await refusal(`GET ${at}/records`, "", { accept: as("avro")["content-type"] })).toMatch(/^40601/);
+    expect(await rejection(`GET ${at}/records`, "", { accept: as("avro")["content-type"] })).toMatch(/^40601/);
     expect([await values(at, "max_bytes=1"), await values(at, "max_bytes=2")]).toEqual([[1], [2, 3]]);
     expect(await committed("named")).toEqual([1]);
     await ok(`DELETE ${at}`);
     expect(await committed("named")).toEqual([3]);
-    for (let i = 0; i < 2; i++) expect(await refusal(`GET ${at}/records`)).toMatch(/^40403/);
+    for (let i = 0; i < 2; i++) expect(await rejection(`GET ${at}/records`)).toMatch(/^40403/);
     const metrics = await Promise.all(proxies.map(({ url }) => callerOf(url)("GET /metrics")));
     expect(metrics.map(({ text }) => text).join()).toMatch(/^moldau_rest_forwarded_total [1-9]/m);
   });
@@ -162,7 +162,7 @@ describe("consumer instances", () => {
     const place = { topic: "manual", partition: 0 };
     const partitions = { partitions: [place] };
     expect(await ok(`GET ${at}/assignments`)).toEqual(partitions);
-    expect(await refusal(`POST ${at}/subscription`, { topics: ["manual"] })).toMatch(/^40903/);
+    expect(await rejection(`POST ${at}/subscription`, { topics: ["manual"] })).toMatch(/^40903/);
     await ok(`POST ${at}/offsets`, { offsets: await read(at, "max_bytes=1") });
     expect(await ok(`GET ${at}/offsets`, partitions)).toEqual({ offsets: [{ ...place, offset: 1, metadata: "" }] });
     await ok(`POST ${at}/positions`, { offsets: [{ ...place, offset: 2 }] });
@@ -184,7 +184,7 @@ describe("consumer instances", () => {
     await ok("POST /topics/mixed", { records: ["1", "no", "3"].map((each) => ({ key: "/w==", value: btoa(each) })) });
     const at = await reader("mixed");
     expect(await read(at)).toMatchObject([{ key: "/w==", key_format: "binary", value: 1 }]);
-    for (let i = 0; i < 2; i++) expect(await refusal(`GET ${at}/records`)).toMatch(/^42203 .*seek to offset 2/);
+    for (let i = 0; i < 2; i++) expect(await rejection(`GET ${at}/records`)).toMatch(/^42203 .*seek to offset 2/);
     await ok(`POST ${at}/positions`, { offsets: [{ topic: "mixed", partition: 0, offset: 2 }] });
     expect(await values(at)).toEqual([3]);
   });
@@ -278,7 +278,7 @@ describe("version 3", () => {
     for (const choice of [{ schema_id: value.schema_id }, { schema_version: 1 }, { subject: "typed-value" }, {}]) {
       expect((await ok(line, { value: { data: false, ...choice } })).value).toEqual(value);
     }
-    expect(await refusal(line, { key: { schema_id: value.schema_id, data: true } })).toMatch(/^42207 .*typed-key/);
+    expect(await rejection(line, { key: { schema_id: value.schema_id, data: true } })).toMatch(/^42207 .*typed-key/);
     const consumer = createConsumer({ bootstrap: cluster.bootstrap });
     await consumer.assign([{ topic: "typed", partition: 0, offset: 0 }]);
     const [{ key, headers, timestampMs }] = (await consumer.poll(20_000).finally(() => consumer.close())) as [
@@ -295,9 +295,9 @@ describe("version 3", () => {
   it("creates, widens and deletes topics", async () => {
     const topic = `${v3}/topics/wide`;
     await create("wide", { validate_only: true });
-    expect(await refusal(`GET ${topic}`)).toMatch(/^40403/);
+    expect(await rejection(`GET ${topic}`)).toMatch(/^40403/);
     expect(await create("wide")).toMatchObject({ partitions_count: 1, replication_factor: 1 });
-    expect(await refusal(`POST ${v3}/topics`, { topic_name: "wide" })).toMatch(/^40002/);
+    expect(await rejection(`POST ${v3}/topics`, { topic_name: "wide" })).toMatch(/^40002/);
     for (const data of [1, 2]) await produce("wide", data);
     expect(await ok(`PATCH ${topic}`, { partitions_count: 3 })).toMatchObject({ partitions_count: 3 });
     expect(await ok(`POST ${topic}/records`, record(1, { partition_id: 2 }))).toMatchObject({ partition_id: 2 });
@@ -309,7 +309,7 @@ describe("version 3", () => {
     expect(listed?.authorized_operations).toContain("ALTER_CONFIGS");
     await ok(`DELETE ${topic}`);
     await eventually(async () => expect((await send(`GET ${topic}`)).status).toBe(404));
-    expect(await refusal("GET /v3/clusters/other/topics")).toMatch(/^404 Cluster other/);
+    expect(await rejection("GET /v3/clusters/other/topics")).toMatch(/^404 Cluster other/);
   });
 
   it.each([
@@ -325,7 +325,7 @@ describe("version 3", () => {
     await has("8000000");
     const count = async (at: string) => (await rows(at)).filter(({ value }) => value === "8000000").length;
     expect(await count(ofAll)).toBe(1);
-    expect(await refusal(`PUT ${v3}/${path}/${name}`, { value: "long" })).toMatch(/^40002/);
+    expect(await rejection(`PUT ${v3}/${path}/${name}`, { value: "long" })).toMatch(/^40002/);
     await ok(`DELETE ${v3}/${path}/${name}`);
     await eventually(async () => expect(await count(path)).toBe(0));
   });
@@ -343,8 +343,12 @@ describe("version 3", () => {
     await have("1000", "2000");
 
     await ok(line, { data: [set("left", "3")], validate_only: true });
-    expect(await refusal(line, { data: [set("left", "4"), set("right")] })).toMatch(/^400 retention.ms needs a value/);
-    expect(await refusal(line, { data: [set("left", "5"), set("left", "6")] })).toMatch(/^400 a topic is named twice/);
+    expect(await rejection(line, { data: [set("left", "4"), set("right")] })).toMatch(
+      /^400 retention.ms needs a value/,
+    );
+    expect(await rejection(line, { data: [set("left", "5"), set("left", "6")] })).toMatch(
+      /^400 a topic is named twice/,
+    );
     expect(await send(line, { data: [set("left", "long"), set("absent", "7"), set("right", "8000")] })).toMatchObject({
       status: 207,
       body: {
@@ -364,8 +368,8 @@ describe("version 3", () => {
     await ok(`POST ${v3}/acls:batch`, { data: [{ ...acl, principal: "User:bob" }] });
     await eventually(async () => expect(await rows("acls?resource_name=ab&pattern_type=match")).toHaveLength(2));
     const all = `DELETE ${v3}/acls?resource_type=ANY&pattern_type=ANY&operation=ANY&permission=ANY`;
-    expect(await refusal(`DELETE ${v3}/acls`)).toMatch(/^400/);
-    expect(await refusal(`${all}&principle=User:ann`)).toMatch(/^422/);
+    expect(await rejection(`DELETE ${v3}/acls`)).toMatch(/^400/);
+    expect(await rejection(`${all}&principle=User:ann`)).toMatch(/^422/);
     expect(await ok(`${all}&principal=User:ann`)).toMatchObject({ data: [acl] });
   });
 
@@ -383,7 +387,7 @@ describe("version 3", () => {
     expect(await ok(`GET ${v3}/${group}`)).toMatchObject({ state: "STABLE", type: "CLASSIC", is_simple: false });
     expect(await rows(`${group}/lags`)).toMatchObject([lag]);
     expect(await ok(`GET ${v3}/${group}/lag-summary`)).toMatchObject({ total_lag: 2, max_lag_consumer_id: id });
-    expect(await refusal(`GET ${v3}/consumer-groups/absent`)).toMatch(/^40405/);
+    expect(await rejection(`GET ${v3}/consumer-groups/absent`)).toMatch(/^40405/);
     await followLinks(`${v3}/${group}`, /consumer-groups/);
   });
 
@@ -406,6 +410,26 @@ async function followLinks(start: string, wanted: RegExp): Promise<void> {
     for (const [, link] of links) if (wanted.test(link!)) paths.add(link!);
   }
 }
+
+it("creates a topic with explicit replica assignments, and rejects contradictory ones", async () => {
+  const [first, second] = (await ok<{ brokers: number[] }>("GET /brokers")).brokers;
+  await create("assigned-replicas", { replicas_assignments: { 1: [first], 0: [second] } });
+  const [topic] = await admin.describeTopics(["assigned-replicas"]);
+  expect(topic!.partitions.map(({ replicas }) => replicas)).toEqual([[second], [first]]);
+  const rejected = (more: object) => rejection(`POST ${v3}/topics`, { topic_name: "contradictory", ...more });
+  expect(await rejected({ replicas_assignments: { 1: [first] } })).toMatch(/^400 .* without a gap/);
+  expect(await rejected({ replicas_assignments: { 0: [first] }, partitions_count: 2 })).toMatch(
+    /^400 .* takes the place/,
+  );
+});
+
+it.each([
+  [{ format: "xml" }, /^42204 format must be one of/],
+  [{ "fetch.min.bytes": -2 }, /^42204 fetch.min.bytes must be/],
+  [{ name: 1 }, /^400 name must be string/],
+])("rejects the consumer settings %j", async (settings, expected) => {
+  expect(await rejection("POST /consumers/invalid", settings)).toMatch(expected);
+});
 
 it("has returned a described response for every operation of its OpenAPI description", () => {
   expect([...unused]).toEqual([]);

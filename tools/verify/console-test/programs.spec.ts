@@ -101,7 +101,7 @@ it.each(["reset", "config", "quota", "user", "add-acl", "remove-acl"])("refuses 
 });
 
 it("is not opened to the network without logins", async () => {
-  expect((await read("broker", "nodes")).message).toContain("needs a listener with logins");
+  expect((await read("broker", "nodes")).message).toContain("needs a SASL listener");
 });
 
 it("refuses other sites, forms, and files that are not its own", async () => {
@@ -113,7 +113,7 @@ it("refuses other sites, forms, and files that are not its own", async () => {
 });
 
 it.each([
-  ["topics", "size=100000", "size must be a whole number from 1 to 100"],
+  ["topics", "size=100000", "size must be an integer from 1 to 100"],
   ["topics", "sort=age", "sort must be one of"],
   ["topic", "topic=absent", "unknown topic"],
   ["record", "topic=orders&partition=1&offset=0", "partition must be"],

@@ -31,7 +31,7 @@ export async function checkRights(tester: Tester): Promise<void> {
     for (const route of ["health", "load", "topics", "traces", "users"]) assert.equal(await statusOf(api + route), 401);
     await tester.open(cluster, "");
     await logIn("admin", "wrong");
-    await tester.sees("refused this login");
+    await tester.sees("authentication failed");
     await tester.look("login");
   });
 

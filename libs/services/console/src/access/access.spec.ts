@@ -52,7 +52,7 @@ describe("the listener", () => {
       return chooseConnection({ ...settings, clientConfig }, gateway(closed));
     };
     try {
-      await expect(find("SSL")).rejects.toThrow("every visitor would have the permissions of the certificate");
+      await expect(find("SSL")).rejects.toThrow("every user would have the permissions of the certificate");
       expect(await find("SASL_SSL")).toMatchObject({ hasLogins: true, client: { tls: { cert: keystore } } });
     } finally {
       rmSync(folder, { recursive: true });

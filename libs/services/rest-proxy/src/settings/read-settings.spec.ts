@@ -37,7 +37,7 @@ it.each([
   ["api.endpoints.blocklist=api.v3.acls.*", /not supported/],
   ["api.v3.enable=false", /not supported/],
   ["ssl.client.authentication=yes", /expected none or requested or required/],
-  ["client.security.protocol=SSL\nclient.ssl.keystore.location=own.p12", /rights of the service's certificate/],
+  ["client.security.protocol=SSL\nclient.ssl.keystore.location=own.p12", /permissions of the service's certificate/],
 ])("refuses %s", async (text, message) => {
   await expect(readSettings({ text, env: {} })).rejects.toThrow(message);
 });

@@ -1,0 +1,29 @@
+import { KafkaError } from "@moldau/base";
+import { type Admin, KafkaClientError } from "@moldau/client";
+import type { Snapshot } from "../format/snapshot";
+import type { StoredFiles } from "../format/stored-files";
+import { checkRestore } from "./plan";
+
+const empty = { clusterId: "source", number: 1, topics: [], groups: [], acls: [], configs: [] };
+const check = (plan: object, admin: object) =>
+  checkRestore(
+    { listTopics: () => Promise.resolve([]), ...admin } as unknown as Admin,
+    {} as StoredFiles,
+    { ...empty, ...plan } as unknown as Snapshot,
+    {},
+  );
+
+it("rejects offsets for a group with members, but not for an empty one", async () => {
+  const states = { active: "Stable", idle: "Empty", unrelated: "Stable" };
+  const admin = {
+    listGroups: () => Promise.resolve(Object.entries(states).map(([groupId, state]) => ({ groupId, state }))),
+  };
+  const groups = (...ids: string[]) => ({ groups: ids.map((groupId) => ({ groupId, offsets: [] })) });
+  await expect(check(groups("active", "idle"), admin)).rejects.toThrow("cannot get offsets: active; stop them");
+  expect(await check(groups("idle"), admin)).toEqual({ hasBegun: false, missing: [] });
+});
+
+it("rejects ACLs that the cluster would not enforce", async () => {
+  const admin = { describeAcls: () => Promise.reject(new KafkaClientError("off", KafkaError.SECURITY_DISABLED)) };
+  await expect(check({ acls: [{}] }, admin)).rejects.toThrow("set authorizer.class.name, or pass --without acls");
+});
