@@ -178,7 +178,7 @@ export const speed: Check = {
 };
 
 /** The test tools lie in the folder above the project, so that they do not count as installed with the package. */
-const tool = (path: string) => join("..", "node_modules", path);
+export const tool = (path: string) => join("..", "node_modules", path);
 
 export function tsc(place: Place, ...args: string[]): Promise<string> {
   const shared = ["--strict", "--target", "es2022", "--types", "node"];

@@ -12,7 +12,7 @@ export const nestPackages = [
 ];
 
 /** A program that runs until it is asked to end. */
-class Running extends Program {
+export class Running extends Program {
   constructor(place: Place, name: string, variables: Record<string, string>) {
     super(start(place, "node", [`examples/out/${name}.js`], variables));
   }
@@ -23,10 +23,20 @@ class Running extends Program {
   }
 }
 
-async function compile(place: Place, ...names: string[]): Promise<void> {
+export async function compile(place: Place, ...names: string[]): Promise<void> {
   const decorators = ["--experimentalDecorators", "--emitDecoratorMetadata"];
   const files = names.map((name) => `examples/${name}.ts`);
-  await tsc(place, "--module", "nodenext", ...decorators, "--outDir", "examples/out", ...files);
+  await tsc(
+    place,
+    "--module",
+    "nodenext",
+    ...decorators,
+    "--rootDir",
+    "examples",
+    "--outDir",
+    "examples/out",
+    ...files,
+  );
 }
 
 async function withService<T>(place: Place, KAFKA: string, use: (url: string) => Promise<T>): Promise<T> {

@@ -22,6 +22,7 @@ import {
 import { endAll, type Place, run } from "./command";
 import { nestExample, nestPackages, serviceExamples } from "./examples";
 import { toolchain, withBun, withNpm, withPnpm } from "./installers";
+import { compileStreamsExamples, ordersExample, testDriver, wordCountExample } from "./streams";
 
 const help = `Packs this repository, installs it into empty projects, and uses it there: the command, the client from programs of both module
 systems, the declarations, and a cluster in a test.
@@ -113,7 +114,8 @@ async function fromTarball(): Promise<void> {
   await run(here, "npm", ["install", ...testTools, ...(values.brief ? [] : nestPackages)]);
 
   const all = [size, lateModules, commands, programs, serdes, types, jest, vitest, bundledClient, bundledTestkit];
-  const once = values.brief ? [speed, serviceExamples] : [speed, serviceExamples, nestExample, processes, olderTypes];
+  const once = [speed, serviceExamples, compileStreamsExamples, wordCountExample, ordersExample];
+  if (!values.brief) once.push(testDriver, nestExample, processes, olderTypes);
   for (const version of values.brief ? [ownVersion] : values.node.split(",")) {
     const node = await nodeOf(version);
     if (node === undefined) continue;

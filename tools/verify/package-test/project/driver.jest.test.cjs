@@ -1,0 +1,3 @@
+const { defineTests } = require("./driver-tests.cjs");
+
+defineTests({ test, expect }, require("moldau/streams"));

@@ -1,0 +1,5 @@
+import * as streams from "moldau/streams";
+import { expect, test } from "vitest";
+import { defineTests } from "./driver-tests.cjs";
+
+defineTests({ test, expect }, streams);
