@@ -36,7 +36,7 @@ export class PartitionReplica {
   #settings: PartitionSettings;
   #state: ReplicaState = { role: "offline", leaderEpoch: -1, error: KafkaError.NOT_LEADER_OR_FOLLOWER };
   #partitionEpoch = -1;
-  /** Offline for good. */
+  /** Permanently offline. */
   #isClosed = false;
   #replicas: readonly NodeId[] = [];
   /** Of a follower: the leader's last high watermark. */
@@ -310,7 +310,7 @@ export class PartitionReplica {
     this.#log.cancelWait(waitId);
   }
 
-  /** A new owner claims this coordinator shard. Older ones are refused from now on. */
+  /** A new owner claims this coordinator shard. Earlier owners are fenced from this point. */
   claim(ownerEpoch: number): KafkaErrorCode {
     return this.#producerState.owners.claim(ownerEpoch) ? KafkaError.NONE : KafkaError.NOT_COORDINATOR;
   }
@@ -376,9 +376,10 @@ export class PartitionReplica {
   }
 
   /**
-   * Handles the controller's answer to a proposal. After a refusal the previous ISR applies, and the change is proposed again
-   * when it is due. If the outcome is unknown, the maximal ISR stays: the controller may have accepted the proposal and may elect
-   * the joining replica, so nothing that this replica lacks may be committed. Answers for an older epoch are ignored.
+   * Handles the controller's response to a proposal. After a rejection the previous ISR applies, and the change is
+   * proposed again when it is due. If the outcome is unknown, the maximal ISR stays: the controller may have accepted
+   * the proposal and may elect the joining replica, so nothing that this replica lacks may be committed. Responses for
+   * an older epoch are ignored.
    */
   onIsrResponse(proposal: IsrProposal, answer: IsrResponse, nowMs: number): void {
     const state = this.#state;
@@ -408,7 +409,7 @@ export class PartitionReplica {
     nowMs: number,
   ): { aborted?: AbortedTransaction } | undefined {
     if (this.#state.role !== "follower" || header.baseOffset < this.#log.assignedEnd) return undefined;
-    // The leader lost its leadership while it answered: the log that was read has changed since (KAFKA-18723).
+    // The leader lost its leadership while it was responding: the log that was read has changed since (KAFKA-18723).
     if (header.partitionLeaderEpoch > this.#state.leaderEpoch) return undefined;
     this.#log.assign(header);
     return { aborted: this.#producerState.apply(header, marker, nowMs) };

@@ -34,7 +34,7 @@ export interface KafkaServerOptions<D> {
   blocked?(localPort: number, connections: number): void;
   /** A connection has ended. The reason is for the log, `endedBy` for counters. */
   closed?(connection: Connection<D>, reason: string, endedBy: EndedBy): void;
-  /** A connection was closed before it was accepted. `label` is that of the port, given if a TLS handshake has failed. */
+  /** A connection was closed before it was accepted. `label` is the port's label, set if a TLS handshake has failed. */
   refused?(remoteAddress: string, localPort: number, reason: string, refusedFor: RejectionReason, label?: string): void;
   /** Milliseconds since any fixed moment. Default: performance.now. */
   monotonicMs?(): number;
@@ -71,15 +71,17 @@ export interface ConnectionSource {
 export interface KafkaServer<D> {
   /** Opens a port and returns its number. Rejects with an error that names host and port if that fails. */
   listen(options: ListenOptions): Promise<number>;
-  /** Closes a port and ends its connections; those that do not finish within `graceMs` are cut off. */
+  /** Closes a port and ends its connections; connections that do not finish within `graceMs` are cut off. */
   unlisten(port: number, graceMs?: number): Promise<void>;
   /** Closes every port, lets requests under way finish for at most `graceMs`, then cuts off. */
   close(graceMs: number): Promise<void>;
-  /** Changes the limits. If more connections are open than `maxConnections`, those silent for longest are closed. */
+  /**
+   * Changes the limits. If more connections are open than `maxConnections`, the longest idle connections are closed.
+   */
   limit(connections: ConnectionLimits): void;
   readonly ports: readonly number[];
   readonly connections: ReadonlySet<Connection<D>>;
-  /** Memory held by requests and unread answers, out of `maxQueuedBytes`. */
+  /** Memory held by requests and unread responses, out of `maxQueuedBytes`. */
   readonly queuedBytes: number;
 }
 

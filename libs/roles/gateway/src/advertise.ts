@@ -6,7 +6,7 @@ export type AdvertisePolicy =
   /** Each broker process is its own gateway: a node is reached at the listener that it registered. */
   { kind: "self"; listener: string } | GatewayPolicy;
 
-/** Gateways run apart from the nodes, and each answers for every node. */
+/** Standalone gateways, each of which serves requests for every node. */
 export type GatewayPolicy = {
   listener: string;
   own: Address;
@@ -62,7 +62,7 @@ export interface AdvertisedEndpoint {
 export interface AdvertisedEndpoints {
   /** The nodes that Metadata lists, ascending by node id. */
   all(): readonly AdvertisedEndpoint[];
-  /** The fenced brokers with an address, ascending by node id. Clients hear of them only if they ask (KIP-1073). */
+  /** The fenced brokers with an address, ascending by node id. Clients receive them only on request (KIP-1073). */
   fenced(): readonly AdvertisedEndpoint[];
   /** The endpoint of a node; undefined if the node is unknown, is a dead broker, or has no address under this policy. */
   of(nodeId: NodeId): AdvertisedEndpoint | undefined;
@@ -79,12 +79,14 @@ export interface AdvertisedEndpoints {
 }
 
 /**
- * Turns the registered nodes and a policy into addresses. Pure; computed anew for each metadata image. Serves all responses that
- * carry an address: Metadata, DescribeCluster, FindCoordinator, and the leader hints of Produce and Fetch (KIP-951).
+ * Turns the registered nodes and a policy into addresses. Pure; recomputed for each metadata image. Serves all
+ * responses that carry an address: Metadata, DescribeCluster, FindCoordinator, and the leader hints of Produce and
+ * Fetch (KIP-951).
  *
- * Under `ports` and `sni` all gateways give a client the same address for a node, at one of the live gateways. Otherwise every address would
- * change for a client that asks another gateway, and a client that knows the nodes' addresses only would lose all of them with
- * one gateway. As in Kafka, only live brokers are listed: tools expect that every listed node can hold replicas.
+ * Under `ports` and `sni` all gateways give a client the same address for a node, at one of the live gateways.
+ * Otherwise every address would change for a client that requests metadata from another gateway, and a client that
+ * knows the nodes' addresses only would lose all of them with one gateway. As in Kafka, only live brokers are listed:
+ * tools expect that every listed node can hold replicas.
  */
 export function advertise(nodes: Iterable<AdvertisedNode>, policy: AdvertisePolicy): AdvertisedEndpoints {
   const endpoints = new Map<NodeId, AdvertisedEndpoint>();

@@ -7,7 +7,7 @@ import { Authenticator, type ClientSession } from "./connections/authenticator";
 import { Gateway } from "./gateway";
 import { dispatch, type Origin } from "./requests/dispatch";
 import { CloseConnection } from "./requests/call";
-import { answerControllerVersions } from "./requests/controller-apis";
+import { handleControllerVersions } from "./requests/controller-apis";
 import { RequestMetrics } from "./requests/request-metrics";
 
 const STOP_GRACE_MS = 1_500;
@@ -44,7 +44,7 @@ export async function startControllerGateway(
   const authenticator = new Authenticator({
     context,
     gateway: () => gateway,
-    answerVersions: answerControllerVersions,
+    answerVersions: handleControllerVersions,
   });
   const listeners = new ClientListeners(server, telemetry.log, sharedPort, (name) => authenticator.open(name));
   const [first] = controllers;

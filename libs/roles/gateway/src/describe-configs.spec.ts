@@ -25,7 +25,7 @@ import { anonymousAt } from "./connections/identity";
 import { describeConfigs } from "./apis/32-describe-configs";
 import { incrementalAlterConfigs } from "./apis/44-incremental-alter-configs";
 import { listConfigResources } from "./apis/74-list-config-resources";
-import type { Answer, Call } from "./requests/call";
+import type { ResponseFrame, Call } from "./requests/call";
 import { Gateway } from "./gateway";
 
 interface Change {
@@ -129,7 +129,7 @@ function start(records: MetadataRecord[] = []) {
       workMs: 0,
     }) as Call;
   /** A flexible response header is the correlation id and one byte of tags. */
-  const body = (answer: Answer) => new Reader(Buffer.concat(chunksOf(answer!)).subarray(5));
+  const body = (answer: ResponseFrame) => new Reader(Buffer.concat(chunksOf(answer!)).subarray(5));
   return {
     asked,
     altered,

@@ -40,7 +40,7 @@ import { type NodeAddresses, nodeAddresses, type OpenListener } from "./connecti
 import type { NodePorts } from "./connections/node-ports";
 import { startupGate, type StartupGate } from "./connections/startup-gate";
 import { RequestMetrics } from "./requests/request-metrics";
-import { answerApiVersions, pipelineOf } from "./requests/served-apis";
+import { handleApiVersions, pipelineOf } from "./requests/served-apis";
 
 /** How long requests may take to finish when the role stops. */
 const stopGraceMs = 1_500;
@@ -119,7 +119,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
 
   const stopChecks = config.onProposal((next) => checkListenerChange(config, next));
 
-  const authenticator = new Authenticator({ context, gateway: () => gateway, answerVersions: answerApiVersions });
+  const authenticator = new Authenticator({ context, gateway: () => gateway, answerVersions: handleApiVersions });
   const listeners = new ClientListeners(server, telemetry.log, context.sharedPort, (name) => authenticator.open(name));
   const bound = await listeners.open(listener);
   const endpoint = advertisedEndpoints(context).find(({ name }) => name === listener.name)!;

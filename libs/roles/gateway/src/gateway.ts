@@ -4,7 +4,7 @@ import { type ProducerIds, type RoleContext, startProducerIds } from "@moldau/ho
 import type { MetadataImage } from "@moldau/metadata";
 import type { Access } from "@moldau/security";
 import { type Address, type AdvertisePolicy, advertise, type AdvertisedEndpoints } from "./advertise";
-import type { Answer, Call } from "./requests/call";
+import type { ResponseFrame, Call } from "./requests/call";
 import type { ClientMetrics } from "./client-metrics/client-metrics";
 import { gatewayClientMetrics } from "./client-metrics/gateway-client-metrics";
 import type { Cell } from "@moldau/telemetry";
@@ -123,4 +123,4 @@ export class Gateway {
 }
 
 /** One API. A rejection closes the client's connection, so handlers turn failures into error codes. */
-export type Handler = (call: Call, gateway: Gateway) => Promise<Answer> | Answer;
+export type Handler = (call: Call, gateway: Gateway) => Promise<ResponseFrame> | ResponseFrame;

@@ -13,7 +13,7 @@ import {
 } from "@moldau/protocol";
 import { buildBatch } from "@moldau/record-batch";
 import { PeerUnavailable } from "@moldau/rpc";
-import type { Answer } from "./requests/call";
+import type { ResponseFrame } from "./requests/call";
 import { noMemory, type Brokers, appended, image, produceTo, read, startGateway, topicId } from "./testing/one-gateway";
 
 describe("produce", () => {
@@ -252,7 +252,7 @@ describe("produce", () => {
         9,
       ),
     );
-    const codeOf = (answer: Answer) =>
+    const codeOf = (answer: ResponseFrame) =>
       read(answer, true, readProduceResponse, 9).responses[0]!.partitionResponses[0]!.errorCode;
     expect(codeOf(internal)).toBe(KafkaError.INVALID_TOPIC_EXCEPTION);
     expect(codeOf(await send(ApiKey.Produce, 9, produceTo([0], 2)(9)))).toBe(KafkaError.INVALID_REQUIRED_ACKS);

@@ -1,5 +1,5 @@
 import { ApiKey, Reader, readMetadataResponse, readResponseHeader, writeMetadataResponse } from "@moldau/protocol";
-import { answer, type Call } from "./requests/call";
+import { encodeResponse, type Call } from "./requests/call";
 import { respondInSlices } from "./slices";
 
 const partition = {
@@ -37,7 +37,7 @@ it.each([
     describe: topic,
     messageWith,
   });
-  const whole = answer(call(version), writeMetadataResponse, messageWith(items.map(topic)));
+  const whole = encodeResponse(call(version), writeMetadataResponse, messageWith(items.map(topic)));
   expect(Buffer.concat(chunks).equals(Buffer.concat(whole))).toBe(true);
   const reader = new Reader(Buffer.concat(chunks));
   readResponseHeader(reader, ApiKey.Metadata, version);

@@ -1,12 +1,12 @@
 import type { ClientEvent, ClientOptions } from "./api";
 
-/** What `logEvents` needs of a logger; `console` has it, and so do pino, winston and bunyan. */
+/** The logger methods that `logEvents` needs. `console`, pino, winston and bunyan all provide them. */
 export interface EventLog {
   info(message: string): void;
   warn(message: string): void;
 }
 
-/** For the option `onEvent`: writes what a client notices to a log, a line each. Trouble is a warning. */
+/** Returns an `onEvent` callback that logs one line for each client event. Problems are logged as warnings. */
 export function logEvents(log: EventLog): NonNullable<ClientOptions["onEvent"]> {
   return (event) => {
     const [isTrouble, line] = lineOf(event);

@@ -14,7 +14,7 @@ import { KafkaClientError } from "./client-error";
 import { plainRecord, readHeaders } from "./producer/read-record";
 import { partitionName } from "./topic-partition";
 
-/** UTF-8, as Java's StringSerializer. */
+/** UTF-8, like Java's StringSerializer. */
 export const text: Serde<string | null> = {
   serialize: (value) => value,
   deserialize: (bytes) =>
@@ -31,7 +31,7 @@ export function json<T>(): Serde<T> {
 
 const bytes: Serde<Uint8Array | null> = { serialize: (value) => value, deserialize: (value) => value };
 
-/** A handler for `each` that gets keys and values of these types. */
+/** Wraps a handler for `each`, so that it receives deserialized keys and values. */
 export function typed<K = Uint8Array | null, V = Uint8Array | null>(
   serdes: Serdes<K, V>,
   handle: (record: TypedRecord<K, V>, context: HandlerContext) => void | Promise<void>,
@@ -46,7 +46,7 @@ export function typed<K = Uint8Array | null, V = Uint8Array | null>(
   };
 }
 
-/** A producer of typed records, on top of one for bytes, which it leaves open. */
+/** Wraps a producer so that it sends typed records. The wrapped producer is not closed. */
 export function typedProducer<K = Uint8Array | string | null, V = Uint8Array | string | null>(
   producer: RecordSink,
   serdes: Serdes<K, V> & { topic?: string },

@@ -1,8 +1,8 @@
 let shared: AbortSignal | undefined;
 
 /**
- * Aborted when the process is asked to end, by SIGTERM or Ctrl-C (SIGINT). From the first call on these signals no longer end the process at
- * once: a second one does.
+ * Returns a signal that aborts on SIGTERM or Ctrl-C (SIGINT). Once this function has been called, the first such signal
+ * no longer terminates the process; a second one does.
  */
 export function terminationSignal(): AbortSignal {
   if (shared !== undefined) return shared;

@@ -95,7 +95,7 @@ export function changePartition(change: PartitionChange): PartitionChangeRecord 
     target.replicas !== partition.replicas &&
     !partition.replicas.every((each) => target.replicas.includes(each))
   ) {
-    // Naming the leader starts a new leader epoch, so that late requests of the removed replica are refused.
+    // Naming the leader starts a new leader epoch, so that late requests of the removed replica are rejected.
     value.leader = partition.leader;
   }
   if (isr.length === 0 && !elrEnabled) isr = partition.isr;

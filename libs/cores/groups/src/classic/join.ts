@@ -86,7 +86,8 @@ function joinAgain(state: GroupState, group: ClassicGroup, call: CallId, ask: As
     case "PreparingRebalance":
       return rejoin(`member ${memberId} joins again`);
     case "CompletingRebalance":
-      // With the same metadata, it missed the answer. With other metadata, the leader's assignment would be outdated.
+      // With the same metadata, the member missed the response. With different metadata, the leader's assignment would
+      // be outdated.
       if (!sameProtocols(member.protocols, body.protocols)) return rejoin(`member ${memberId} changed its metadata`);
       return step.answer("join", call, joinReply(group, memberId));
     case "Stable":
@@ -211,7 +212,10 @@ function replaceStaticMember(
   }
 }
 
-/** During the join phase only members that have joined count, so the last ones are refused; otherwise all members of the generation. */
+/**
+ * During the join phase only members that have joined count, so the last to join are rejected. Otherwise all members of
+ * the generation count.
+ */
 function hasRoom(group: ClassicGroup, memberId: string, groupMaxSize: number): boolean {
   const member = group.members.get(memberId);
   switch (group.state) {

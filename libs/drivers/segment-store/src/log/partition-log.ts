@@ -29,8 +29,9 @@ export class PartitionLog {
   readonly topic: string;
   readonly partition: number;
   /**
-   * Called when a segment was closed: the owner writes a producer snapshot, unless it did so before, when `wouldRoll` returned true.
-   * Retention waits for the returned promise, since later segments do not tell which transactions were open at the segment's end.
+   * Called when a segment was closed: the owner writes a producer snapshot, unless it did so before, when `wouldRoll`
+   * returned true. Retention waits for the returned promise, since later segments do not record which transactions were
+   * open at the segment's end.
    */
   onRoll: ((baseOffset: number) => void | Promise<void>) | undefined;
   config: LogConfig;

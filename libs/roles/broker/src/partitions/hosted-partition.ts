@@ -108,7 +108,7 @@ export class HostedPartition {
   get log(): PartitionLog {
     return this.#log;
   }
-  /** Its log is being replaced by a copy in another directory. Both have the same records, so reads go on. */
+  /** Its log is being replaced by a copy in another directory. Both have the same records, so reads continue. */
   get isMoving(): boolean {
     return this.#isMoving;
   }
@@ -117,7 +117,7 @@ export class HostedPartition {
     return this.#removed;
   }
 
-  /** Calls `done` when the append is replicated as its acks ask, or has failed. */
+  /** Calls `done` when the append is replicated as its acks setting requires, or has failed. */
   onAppendOver(waitId: number, done: (error: KafkaErrorCode) => void): void {
     this.#appendWaits.set(waitId, done);
   }

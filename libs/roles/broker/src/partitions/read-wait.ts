@@ -7,8 +7,9 @@ export type ReadEvents = "written" | "committed" | "stable";
 const NO_WAITS: readonly ReadWait[] = [];
 
 /**
- * The reads that wait on a partition, by the event that may end them; only a new role or epoch ends those under `changes`. The sets
- * are made on first use: a broker may have thousands of idle partitions.
+ * The reads that are waiting on a partition, grouped by the event that may complete them. The reads in `changes`
+ * complete only on a new role or epoch. The sets are created on first use, because a broker may have thousands of idle
+ * partitions.
  */
 export class WaitLists {
   readonly #waits: Record<ReadEvents | "changes", InFlightSet<ReadWait> | undefined> = {

@@ -32,9 +32,9 @@ export interface Following {
   lastRecordsMs: number;
   /** It is not fetched before this time (monotonic ms). */
   notBeforeMs: number;
-  /** How often the leader has refused it. */
+  /** How often the leader has rejected a fetch of this partition. */
   refusals: number;
-  /** At the last answer it had all records that the leader had committed. */
+  /** At the last response, this replica had all records that the leader had committed. */
   inSync: boolean;
 }
 
@@ -48,8 +48,8 @@ export interface FetchOptions {
 }
 
 /**
- * Fetches some partitions from one leader, round after round. Each round is one Read with this node's id, which tells the leader how far
- * this broker's logs reach. Source: KIP-101, KIP-320, KIP-595, KIP-903.
+ * Fetches some partitions from one leader, in a loop. Each round is one Read with this node's id, which tells the
+ * leader how far this broker's logs reach. Source: KIP-101, KIP-320, KIP-595, KIP-903.
  */
 export class FetchLoop {
   readonly #context: RoleContext;
@@ -122,7 +122,7 @@ export class FetchLoop {
   }
 
   async #run(): Promise<void> {
-    // Partitions that are added in the same turn of the event loop share the first round.
+    // Partitions that are added in the same event-loop iteration share the first round.
     await Promise.resolve();
     while (!this.#stopped) {
       const asked = this.#due();
@@ -205,11 +205,11 @@ export class FetchLoop {
       this.maxLag = lag;
       await Promise.all(writes);
       this.#onRound(received);
-      // A leader in the same process answers within the microtask queue. If no answer could be used because an append is still being
-      // written, that write needs a turn of the event loop.
+      // A leader in the same process responds within the microtask queue. If no response could be used because an
+      // append is still being written, yield to the event loop so that the write can finish.
       if (taken === 0) await new Promise((resolve) => setImmediate(resolve));
     } finally {
-      // The writes use the memory of the answer until all of them are settled.
+      // The writes use the memory of the response until all of them are settled.
       await Promise.allSettled(writes);
       lent.giveBack();
     }
@@ -253,7 +253,7 @@ export class FetchLoop {
     };
   }
 
-  /** Handles one partition's answer; resolves when its records are written. */
+  /** Handles one partition's response; resolves when its records are written. */
   #take(following: Following, result: ReadResult): Promise<void> | undefined {
     const { hosted } = following;
     switch (result.errorCode) {
@@ -264,7 +264,7 @@ export class FetchLoop {
         }
         if (result.records.length === 0 || hasSpaceFor(hosted.log, "replica", this.#schemaTopic))
           return this.#append(following, result);
-        // Fetching goes on slowly on a full disk, because the leader's log start offset may free space here.
+        // Fetching continues slowly on a full disk, because the leader's log start offset may free space here.
         following.notBeforeMs = this.#context.clock.monotonicMs() + this.#settings.backoffMs;
         return this.#append(following, { ...result, records: [] });
       case KafkaError.OFFSET_OUT_OF_RANGE:
@@ -330,7 +330,7 @@ export class FetchLoop {
     hosted.settle();
     if (result.logStartOffset > replica.logStartOffset) this.#raiseLogStart(hosted, result.logStartOffset);
     if (endOffset < 0) return undefined;
-    // Even if the last append is refused at once, earlier ones may still use the memory of the answer.
+    // Even if the last append is rejected immediately, earlier appends may still use the memory of the response.
     const settled = earlier.length === 0 ? undefined : Promise.all(earlier).then(() => undefined);
     cells.replicationBytesIn.value += sizeBytes;
     const { telemetry, nodeId } = this.#context;

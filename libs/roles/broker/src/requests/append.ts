@@ -56,12 +56,19 @@ interface Outcome {
 }
 
 /**
- * Appends batches in these steps: validate, and recompress if the topic has a codec of its own; `replica` decides and assigns offsets;
- * patch base offset and leader epoch in place; write; report the write to `replica`; answer when enough replicas have it. For small
- * batches everything before the write is synchronous, so that batches of one producer keep their order.
+ * Appends a batch in these steps:
+ * 1. Validate it, and recompress it if the topic sets a codec.
+ * 2. `replica` accepts it and assigns offsets; the base offset and leader epoch are patched in place.
+ * 3. Write it, and report the write to `replica`.
+ * 4. Respond when enough replicas have it.
+ *
+ * For small batches everything before the write is synchronous, so that the batches of one producer keep their order.
  */
 export function createAppend(core: BrokerCore): (request: AppendRequest, call: CallContext) => Promise<AppendReply> {
-  /** Set while a log's write queue is full. All appends wait then, in order, since slow logs usually share a disk with the others. */
+  /**
+   * Set while a log's write queue is full. All appends then wait in order, since a slow log usually shares its disk
+   * with other logs.
+   */
   let turn: Promise<void> | undefined;
 
   return async (request, call) => {
@@ -257,8 +264,8 @@ function appendOne(
   return cancel;
 }
 
-/** Why the partition accepts no append now; undefined if it does. */
-function refusalNow(hosted: HostedPartition, { leaderEpoch }: AppendPartition): Outcome | undefined {
+/** Why the partition currently rejects appends; undefined if it accepts them. */
+function currentRejection(hosted: HostedPartition, { leaderEpoch }: AppendPartition): Outcome | undefined {
   if (hosted.isBusy || hosted.isRemoved) {
     return { error: KafkaError.NOT_LEADER_OR_FOLLOWER, message: "the partition's leader is changing" };
   }
@@ -280,7 +287,10 @@ function diskFull(
   };
 }
 
-/** Large batches, and those that need a schema, are validated in a worker thread; the partition's later appends wait meanwhile. */
+/**
+ * Large batches, and batches that need a schema, are validated in a worker thread; the partition's later appends wait
+ * meanwhile.
+ */
 function prepareAndAppend(
   core: BrokerCore,
   hosted: HostedPartition,
@@ -288,7 +298,7 @@ function prepareAndAppend(
   terms: AppendTerms,
   finish: (outcome: Outcome) => void,
 ): (() => void) | undefined {
-  const refusal = refusalNow(hosted, asked) ?? diskFull(core, hosted, terms);
+  const refusal = currentRejection(hosted, asked) ?? diskFull(core, hosted, terms);
   if (refusal) {
     finish(refusal);
     return undefined;
@@ -301,7 +311,7 @@ function prepareAndAppend(
   if (!(prepared instanceof Promise)) validation?.end();
   if (!(prepared instanceof Promise)) return appendPrepared(core, hosted, asked, prepared, terms, finish);
   const { begin, cancel } = postponed((batch: PreparedBatch) => {
-    const refusal = refusalNow(hosted, asked);
+    const refusal = currentRejection(hosted, asked);
     if (!refusal) return appendPrepared(core, hosted, asked, batch, { ...terms, nowMs: core.clock.nowMs() }, finish);
     finish(refusal);
     return undefined;
@@ -371,7 +381,7 @@ export function appendBatch(
     finish(refusalOf(error));
     return undefined;
   }
-  const tooLarge = terms.internal ? undefined : sizeRefusal(bytes.length, settings);
+  const tooLarge = terms.internal ? undefined : sizeRejection(bytes.length, settings);
   if (tooLarge) {
     finish(tooLarge);
     return undefined;
@@ -436,8 +446,8 @@ export function appendBatch(
   return () => hosted.cancelAppendWait(waitId);
 }
 
-/** Refuses a batch that is too large in the topic's codec, or larger than a segment. Source: UnifiedLog.append. */
-function sizeRefusal(sizeBytes: number, { maxMessageBytes, log }: TopicSettings): Outcome | undefined {
+/** Rejects a batch that is too large in the topic's codec, or larger than a segment. Source: UnifiedLog.append. */
+function sizeRejection(sizeBytes: number, { maxMessageBytes, log }: TopicSettings): Outcome | undefined {
   if (sizeBytes > maxMessageBytes) {
     const message = `the batch is ${sizeBytes} bytes in the topic's codec; max.message.bytes is ${maxMessageBytes}`;
     return { error: KafkaError.MESSAGE_TOO_LARGE, message };

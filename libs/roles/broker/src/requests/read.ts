@@ -29,10 +29,13 @@ const COORDINATOR = -2;
 interface ReadPass {
   results: LocalReadResult[];
   bytes: number;
-  /** As the reader asked, but no more than there is memory for. */
+  /** The reader's requested maximum, limited by the available memory. */
   maxBytes: number;
   minBytes: number;
-  /** The answer must not wait: it has an error, a divergence, older records, or a high watermark that the reader does not know. */
+  /**
+   * The response must not wait: it has an error, a divergence, older records, or a high watermark that the reader does
+   * not know.
+   */
   urgent: boolean;
   /** Partitions whose records the replication throttle holds back from this follower. */
   throttled: HostedPartition[];
@@ -52,7 +55,7 @@ interface ReadPass {
  */
 export function createRead(core: BrokerCore): (request: ReadRequest, call: CallContext) => Promise<ReadReply> {
   return async (request, call) => {
-    // A follower asks again soon, and its other partitions must not wait for one that is being opened.
+    // A follower fetches again soon, and its other partitions must not wait for one that is being opened.
     const waiting = request.replicaId >= 0 ? undefined : core.partitions.whenReady(request.partitions);
     if (waiting) await waiting;
     const span = startChildSpan(core.tracing, "broker read", call.traceparent);
@@ -138,7 +141,7 @@ async function readAll(core: BrokerCore, request: ReadRequest, call: CallContext
   return pass;
 }
 
-/** One partition of a read request, with its answer so far. */
+/** One partition of a read request, with its response so far. */
 interface PartitionRead {
   readonly core: BrokerCore;
   readonly request: ReadRequest;
@@ -148,8 +151,8 @@ interface PartitionRead {
   readonly hosted: HostedPartition;
 }
 
-/** What a step returns if it completes the answer; undefined if the next step has to go on. */
-type Answer = LocalReadResult | undefined;
+/** A step returns a result if it completes the response, or undefined to continue with the next step. */
+type StepResult = LocalReadResult | undefined;
 
 function readOne(
   core: BrokerCore,
@@ -177,7 +180,7 @@ function refuse(
 }
 
 /** Whether this broker may serve the reader, in the leader epoch that the reader knows. */
-function checkRole(one: PartitionRead): Answer {
+function checkRole(one: PartitionRead): StepResult {
   const { hosted } = one;
   if (hosted.isBusy && !hosted.isMoving) return refuse(one, KafkaError.NOT_LEADER_OR_FOLLOWER);
   const error = epochError(one);
@@ -197,7 +200,7 @@ function mayReadFromFollower({ replicaId, rackId }: ReadRequest): boolean {
 }
 
 /** Whether the log has the offset, and a follower's log is the same as this one up to there. */
-function checkOffset(one: PartitionRead): Answer {
+function checkOffset(one: PartitionRead): StepResult {
   const { asked, pass, result, hosted } = one;
   const { replica, log } = hosted;
   const { fetchOffset } = asked;
@@ -225,7 +228,7 @@ function setBounds({ result, hosted: { replica } }: PartitionRead): void {
 }
 
 /** Names a replica in the consumer's rack, if there is one; the consumer reads the records there. */
-function redirectToRack({ core, request, asked, pass, result, hosted }: PartitionRead): Answer {
+function redirectToRack({ core, request, asked, pass, result, hosted }: PartitionRead): StepResult {
   if (!mayReadFromFollower(request) || !core.readsFromClosest) return undefined;
   result.preferredReadReplica = closestReplica(core, hosted, request.rackId, asked.fetchOffset);
   if (result.preferredReadReplica < 0) return undefined;
@@ -234,7 +237,7 @@ function redirectToRack({ core, request, asked, pass, result, hosted }: Partitio
 }
 
 /** A follower's read also reports how far its log reaches. The replication throttle may hold its records back. */
-function noteFollower(one: PartitionRead): Answer {
+function noteFollower(one: PartitionRead): StepResult {
   const { core, request, asked, pass, result, hosted } = one;
   const { replicaId, replicaEpoch } = request;
   if (replicaId < 0) return undefined;

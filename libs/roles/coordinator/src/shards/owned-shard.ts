@@ -56,14 +56,17 @@ export interface OwnedShardContext<Event> {
   onClosed(error: Error | undefined): void;
 }
 
-/** The call was not decided; the client gets this error code. */
+/** The call was rejected before the state machine handled it; the client receives this error code. */
 export interface Refusal {
   readonly refused: KafkaErrorCode;
 }
 export type Answer<T> = { readonly reply: T } | Refusal;
 
 const BATCH_BYTES_MAX = 900_000;
-/** A larger batch is encoded in a turn of its own, because the step that decided it may have taken time, too. */
+/**
+ * A larger batch is encoded in a separate event-loop iteration, because the step that decided it may have taken time,
+ * too.
+ */
 const LARGE_BATCH_BYTES = 200_000;
 const WAITING_BYTES_MAX = 32 * 1024 * 1024;
 const REFUSED_PAUSE_MS = 500;
@@ -86,9 +89,9 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
   private loadStartedAtMs = 0;
   private openedAtMs = 0;
   private appendStartedAtMs = 0;
-  /** While the answers leave that an append has committed. */
+  /** True while the responses that an append has committed are being sent. */
   private isCommitting = false;
-  /** The sampled calls that wait for an answer. */
+  /** The sampled calls that are waiting for a response. */
   private readonly sampled = new Map<CallId, Span>();
   /** The append in progress, if it is recorded: below the newest sampled call, which as a rule caused it. */
   private appending: { readonly call: CallId; readonly span: Span } | undefined;
@@ -146,7 +149,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
     this.loadWait.begin();
   }
 
-  /** Resolves when the answer is committed. Rejects only if `signal` is aborted. */
+  /** Resolves when the response is committed. Rejects only if `signal` is aborted. */
   ask<K extends keyof C>(call: K, ask: C[K]["ask"], signal?: AbortSignal, span?: Span): Promise<Answer<C[K]["reply"]>> {
     const askedAtMs = span === undefined ? 0 : this.context.monotonicMs();
     const submit = () => this.submit(call, ask, askedAtMs, signal, span);
@@ -180,7 +183,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
     });
   }
 
-  /** Records below `span` what a call has waited for, now that it is answered. */
+  /** Records, as children of `span`, what a completed call waited for. */
   private recordParts(id: CallId, span: Span, call: string, askedAtMs: number): void {
     this.sampled.delete(id);
     const record = (name: string, startMs: number, endMs: number): void => {

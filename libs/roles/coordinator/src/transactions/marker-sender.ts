@@ -54,7 +54,7 @@ interface MarkerQueue {
 
 /** Limit per request. */
 const MARKERS_PER_REQUEST = 1_000;
-/** Markers that are queued in one turn of the event loop. */
+/** The maximum number of markers queued in one event-loop iteration. */
 const ROUTED_PER_TURN = 5_000;
 const WRITE_TIMEOUT_MS = 5_000;
 const RETRY_MS_MIN = 5;
@@ -111,7 +111,7 @@ export class MarkerSender {
     queue.waiting.push(marker);
     if (!queue.underWay) {
       queue.underWay = true;
-      // Includes markers that are added in the same turn.
+      // Includes markers that are added in the same event-loop iteration.
       queueMicrotask(() => void this.sendAll(key, queue));
     }
   }

@@ -16,10 +16,10 @@ import { type ProduceRequest, readProduceRequest, writeProduceResponse } from "@
 import { isTransactional, Layout } from "@moldau/record-batch";
 import { AclOperation } from "@moldau/security";
 import type { Gateway } from "../gateway";
-import { type Answer, answer, type Call, decode, nodeEndpoints } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode, nodeEndpoints } from "../requests/call";
 import { joinProducerTrace } from "../requests/record-traces";
 import { noteFailure } from "../requests/request-trace";
-import { mayUse, TOPIC_DENIED, TRANSACTIONAL_ID } from "../requests/rights";
+import { mayUse, TOPIC_DENIED, TRANSACTIONAL_ID } from "../requests/authorization";
 import { givesTopicIds } from "../requests/visible-error";
 import { AppendOrder } from "../routing/append-order";
 import { hasFailed, type PartitionAppend, PartitionAppends } from "../routing/partition-appends";
@@ -40,7 +40,7 @@ const NO_LEADER = { topicId: ZERO_UUID, leaderId: -1, leaderEpoch: -1 };
  */
 const beingSplit = new WeakMap<object, Promise<void>>();
 
-export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
+export async function produce(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readProduceRequest);
   const bandwidthThrottleMs = gateway.quotas.countProduce(call);
   joinProducerTrace(call, gateway.context, request);
@@ -51,7 +51,7 @@ export async function produce(call: Call, gateway: Gateway): Promise<Answer> {
   const describe = (item: PartitionAppend) => partitionResponse(call, item);
   const partitions =
     items.length > PARTITIONS_AT_ONCE ? await mapInTurns(gateway.clock, items, describe) : items.map(describe);
-  return answer(call, writeProduceResponse, {
+  return encodeResponse(call, writeProduceResponse, {
     throttleTimeMs: gateway.quotas.produceThrottleMs(call, bandwidthThrottleMs),
     responses: groupByTopic(request, partitions),
     nodeEndpoints: failed === undefined ? [] : hintedEndpoints(call, gateway, items),

@@ -1,9 +1,10 @@
 /**
- * Fetch, versions 4–18. Resolves the fetch session, splits by leader, joins the answers; the broker waits for the minimum of
- * bytes. Records are passed on as the slices that the log returned, without a copy, or sent straight from its files if the log is
- * in this process. Quota: the bytes of the answer and the work; above either, the answer is empty. A debugging consumer (replica
- * id -2) reads the replica of the node that it is connected to. Needs Read on each topic. KIPs: 13, 124 (quotas), 227 (sessions), 320 (epochs), 392
- * (closest replica), 516 (topic ids, v13), 595 (divergence), 951 (leader hints, v16).
+ * Fetch, versions 4–18. Resolves the fetch session, splits the request by leader, and merges the responses; the broker
+ * waits for the minimum number of bytes. Records are passed on without a copy, or sent directly from the log's files if
+ * the log is in this process. Quotas apply to the response's bytes and to the request time; above either quota, the
+ * response is empty. A debugging consumer (replica id -2) reads the replica on the node that it is connected to. Needs
+ * Read on each topic. KIPs: 13, 124 (quotas), 227 (sessions), 320 (epochs), 392 (closest replica), 516 (topic ids,
+ * v13), 595 (divergence), 951 (leader hints, v16).
  */
 import { KafkaError, type NodeId, type Piece } from "@moldau/base";
 import type { LocalReadResult } from "@moldau/contracts";
@@ -16,8 +17,15 @@ import {
   writeFetchResponse,
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { type Answer, answer, answerWithFiles, type Call, decode, nodeEndpoints } from "../requests/call";
-import { mayUse, mayUseCluster } from "../requests/rights";
+import {
+  type ResponseFrame,
+  encodeResponse,
+  encodeResponseWithFiles,
+  type Call,
+  decode,
+  nodeEndpoints,
+} from "../requests/call";
+import { mayUse, mayUseCluster } from "../requests/authorization";
 import { type FetchedPartition, linkProducers } from "../requests/record-traces";
 import { noteFailure } from "../requests/request-trace";
 import { givesTopicIds } from "../requests/visible-error";
@@ -30,10 +38,10 @@ const leaderHintVersion = 16;
 const divergenceVersion = 12;
 const replicaStateVersion = 15;
 const readCommitted = 1;
-/** The log's offsets in an answer with an error. */
+/** The log's offsets in a response with an error. */
 const unknownOffsets = { highWatermark: -1, lastStableOffset: -1, logStartOffset: -1 };
 
-export async function fetch(call: Call, gateway: Gateway): Promise<Answer> {
+export async function fetch(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readFetchRequest);
   const { image, quotas } = gateway;
   call.requestedWaitMs = request.maxWaitMs;
@@ -77,8 +85,8 @@ export async function fetch(call: Call, gateway: Gateway): Promise<Answer> {
 }
 
 /**
- * Whether the client may read a topic. Whoever claims to be a replica needs ClusterAction instead. Of the partitions of a topic, the first
- * one asks.
+ * Returns a check of whether the client may read a topic. A client that claims to be a replica needs ClusterAction
+ * instead. Each topic is authorized once, for its first partition.
  */
 function topicAuthorizer(call: Call, gateway: Gateway, replicaId: NodeId): (topic: string) => boolean {
   if (replicaId >= 0) {
@@ -140,14 +148,14 @@ function sessionRequest(
   };
 }
 
-function emptyAnswer(call: Call, throttleTimeMs: number, errorCode: number, sessionId: number): Answer {
-  return answer(call, writeFetchResponse, { throttleTimeMs, errorCode, sessionId, responses: [] });
+function emptyAnswer(call: Call, throttleTimeMs: number, errorCode: number, sessionId: number): ResponseFrame {
+  return encodeResponse(call, writeFetchResponse, { throttleTimeMs, errorCode, sessionId, responses: [] });
 }
 
-/** Collects the partitions of an answer by topic, without those that the session may omit. */
+/** Collects the partitions of a response by topic, except the partitions that the session may omit. */
 class FetchResponseBuilder {
   readonly #endpoints: AdvertisedEndpoints;
-  /** The leaders that the answer names. */
+  /** The leaders that the response names. */
   readonly #hinted: NodeId[] = [];
   readonly #topics = new Map<
     string,
@@ -183,7 +191,7 @@ class FetchResponseBuilder {
   }
 
   build(throttleTimeMs: number): Piece[] {
-    return answerWithFiles(this.call, writeFetchResponse, {
+    return encodeResponseWithFiles(this.call, writeFetchResponse, {
       throttleTimeMs,
       errorCode: 0,
       sessionId: this.session.sessionId,

@@ -12,9 +12,9 @@ import {
   writeListOffsetsResponse,
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { type Answer, answer, type Call, decode } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import type { Gateway } from "../gateway";
-import { mayUse, TOPIC_DENIED } from "../requests/rights";
+import { mayUse, TOPIC_DENIED } from "../requests/authorization";
 import { perLeader } from "../routing/per-leader";
 
 const leaderEpochVersion = 4;
@@ -43,7 +43,7 @@ function isServed(version: number, timestamp: number): boolean {
   return timestamp >= 0 || version >= (specialSince.get(timestamp) ?? Infinity);
 }
 
-export async function listOffsets(call: Call, gateway: Gateway): Promise<Answer> {
+export async function listOffsets(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readListOffsetsRequest);
   const timeoutMs = request.timeoutMs > 0 ? request.timeoutMs : defaultTimeoutMs;
   const turn = new LoopTurn(gateway.clock);
@@ -108,7 +108,7 @@ export async function listOffsets(call: Call, gateway: Gateway): Promise<Answer>
     }
     answered.push({ name, partitions });
   }
-  return answer(call, writeListOffsetsResponse, { throttleTimeMs: 0, topics: answered });
+  return encodeResponse(call, writeListOffsetsResponse, { throttleTimeMs: 0, topics: answered });
 }
 
 function answerTo(version: number, { partition: partitionIndex, refusal, result }: Item) {

@@ -9,8 +9,8 @@ import { GROUP_METADATA_TOPIC, isInternalTopic, type MetadataImage, type TopicIm
 import { type MetadataRequest, readMetadataRequest, writeMetadataResponse } from "@moldau/protocol";
 import { LoopTurn } from "@moldau/host";
 import { AclOperation } from "@moldau/security";
-import { type Answer, answer, type Call, decode } from "../requests/call";
-import { mayUse, mayUseCluster, TOPIC, TOPIC_DENIED } from "../requests/rights";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
+import { mayUse, mayUseCluster, TOPIC, TOPIC_DENIED } from "../requests/authorization";
 import type { Gateway } from "../gateway";
 import { respondInSlices } from "../slices";
 import type { AdvertisedEndpoints } from "../advertise";
@@ -28,7 +28,7 @@ const createdAtOnce = 100;
 
 type WantedTopic = NonNullable<MetadataRequest["topics"]>[number];
 
-export async function metadata(call: Call, gateway: Gateway): Promise<Answer> {
+export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readMetadataRequest);
   const all = request.topics === null || (call.version === 0 && request.topics.length === 0);
   const mayCreate =
@@ -36,7 +36,7 @@ export async function metadata(call: Call, gateway: Gateway): Promise<Answer> {
 
   const asked = request.topics ?? [];
   if (call.version < idsSince && asked.some(({ name, topicId }) => name === null || topicId !== ZERO_UUID)) {
-    return answer(call, writeMetadataResponse, {
+    return encodeResponse(call, writeMetadataResponse, {
       controllerId: -1,
       topics: asked.map(({ name, topicId }) => missing(KafkaError.INVALID_REQUEST, name ?? "", topicId)),
     });

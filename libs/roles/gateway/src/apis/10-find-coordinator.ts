@@ -10,8 +10,8 @@ import { GROUP_METADATA_TOPIC, type MetadataImage, TRANSACTION_STATE_TOPIC } fro
 import { readFindCoordinatorRequest, writeFindCoordinatorResponse } from "@moldau/protocol";
 import { AclOperation, denialFor } from "@moldau/security";
 import type { AdvertisedEndpoint } from "../advertise";
-import { type Answer, answer, type Call, decode } from "../requests/call";
-import { GROUP, TRANSACTIONAL_ID } from "../requests/rights";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
+import { GROUP, TRANSACTIONAL_ID } from "../requests/authorization";
 import type { Gateway } from "../gateway";
 import { ensureShardTopic } from "../internal-topics";
 import { keepsAddresses } from "../handover/client-families";
@@ -34,7 +34,7 @@ interface Found {
   errorMessage: string | null;
 }
 
-export async function findCoordinator(call: Call, gateway: Gateway): Promise<Answer> {
+export async function findCoordinator(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readFindCoordinatorRequest);
   const { shardTopic, resource } = kinds.get(request.keyType) ?? {};
   const mayFind = (key: string) =>
@@ -58,7 +58,7 @@ export async function findCoordinator(call: Call, gateway: Gateway): Promise<Ans
           call.version < batchVersion ? denialFor[resource].errorMessage : null,
         );
   if (call.version < batchVersion) {
-    return answer(call, writeFindCoordinatorResponse, { throttleTimeMs: 0, ...describe(request.key) });
+    return encodeResponse(call, writeFindCoordinatorResponse, { throttleTimeMs: 0, ...describe(request.key) });
   }
   return respondInSlices(call, gateway.clock, writeFindCoordinatorResponse, {
     items: request.coordinatorKeys,

@@ -5,12 +5,12 @@
  */
 import { KafkaError } from "@moldau/base";
 import { Reader, readListGroupsResponse, writeListGroupsResponse } from "@moldau/protocol";
-import { type Answer, answer, type Call, relay } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, relay } from "../requests/call";
 import { coordinatorsAtPort } from "../routing/coordinators-at-port";
 import { askCoordinator, kafkaCall } from "../routing/forward";
 import type { Gateway } from "../gateway";
 
-export async function listGroups(call: Call, gateway: Gateway): Promise<Answer> {
+export async function listGroups(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const owners = coordinatorsAtPort(call, gateway);
   const replies = await Promise.all(owners.map((ownerId) => askCoordinator(call, gateway, ownerId, kafkaCall(call))));
   // A single answer is passed on as it is: the coordinator wrote it in the client's version.
@@ -26,5 +26,5 @@ export async function listGroups(call: Call, gateway: Gateway): Promise<Answer> 
     if (answered.errorCode !== 0) errorCode = answered.errorCode;
     return answered.groups;
   });
-  return answer(call, writeListGroupsResponse, { errorCode, groups });
+  return encodeResponse(call, writeListGroupsResponse, { errorCode, groups });
 }

@@ -4,14 +4,14 @@
  */
 import { KafkaError } from "@moldau/base";
 import { writeSaslAuthenticateResponse, writeSaslHandshakeResponse } from "@moldau/protocol";
-import { answer } from "../requests/call";
+import { encodeResponse } from "../requests/call";
 import type { Handler } from "../gateway";
 
 export const saslHandshake: Handler = (call) =>
-  answer(call, writeSaslHandshakeResponse, { errorCode: KafkaError.ILLEGAL_SASL_STATE, mechanisms: [] });
+  encodeResponse(call, writeSaslHandshakeResponse, { errorCode: KafkaError.ILLEGAL_SASL_STATE, mechanisms: [] });
 
 export const saslAuthenticate: Handler = (call) =>
-  answer(call, writeSaslAuthenticateResponse, {
+  encodeResponse(call, writeSaslAuthenticateResponse, {
     errorCode: KafkaError.ILLEGAL_SASL_STATE,
     errorMessage: "this listener does not use SASL; set security.protocol to PLAINTEXT, or to SSL if it is encrypted",
   });

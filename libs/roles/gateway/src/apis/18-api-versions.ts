@@ -12,7 +12,7 @@ import {
   writeApiVersionsResponse,
   writeResponseHeader,
 } from "@moldau/protocol";
-import { type Answer, answer, type Call, decode, relay, type Request } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode, relay, type Request } from "../requests/call";
 import type { Gateway } from "../gateway";
 
 const softwareVersion = 3;
@@ -36,13 +36,13 @@ export function apiVersions(
   gateway: Gateway,
   advertised: () => AdvertisedApi[],
   endpoint: Endpoint = "brokers",
-): Answer {
+): ResponseFrame {
   const request = decode(call, readApiVersionsRequest);
   if (
     call.version >= softwareVersion &&
     !(software.test(request.clientSoftwareName) && software.test(request.clientSoftwareVersion))
   ) {
-    return answer(call, writeApiVersionsResponse, { errorCode: KafkaError.INVALID_REQUEST });
+    return encodeResponse(call, writeApiVersionsResponse, { errorCode: KafkaError.INVALID_REQUEST });
   }
   if (call.version >= softwareVersion) {
     call.client.softwareName = request.clientSoftwareName;

@@ -5,11 +5,11 @@
 import { KafkaError } from "@moldau/base";
 import { readDeleteRecordsRequest, writeDeleteRecordsResponse } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { type Answer, answer, type Call, decode } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import type { Gateway } from "../gateway";
 import { perLeader } from "../routing/per-leader";
 
-export async function deleteRecords(call: Call, gateway: Gateway): Promise<Answer> {
+export async function deleteRecords(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readDeleteRecordsRequest);
   const addressed = gateway.addressedNode(call);
   const results = await perLeader(call, gateway, request.timeoutMs, {
@@ -32,7 +32,7 @@ export async function deleteRecords(call: Call, gateway: Gateway): Promise<Answe
     failed: (_item, errorCode) => ({ topicId: "", partition: -1, errorCode, lowWatermark: -1 }),
   });
   let next = 0;
-  return answer(call, writeDeleteRecordsResponse, {
+  return encodeResponse(call, writeDeleteRecordsResponse, {
     topics: request.topics.map((topic) => ({
       name: topic.name,
       partitions: topic.partitions.map(({ partitionIndex }) => {

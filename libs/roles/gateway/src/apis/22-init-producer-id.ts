@@ -7,17 +7,17 @@ import { TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
 import { readInitProducerIdRequest, writeInitProducerIdResponse } from "@moldau/protocol";
 import { rateLimited } from "@moldau/telemetry";
 import { AclOperation } from "@moldau/security";
-import { type Answer, answer, type Call, decode } from "../requests/call";
-import { CLUSTER_DENIED, mayUseCluster, TOPIC } from "../requests/rights";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
+import { CLUSTER_DENIED, mayUseCluster, TOPIC } from "../requests/authorization";
 import { relayToOwner } from "../routing/forward";
 import type { Gateway } from "../gateway";
 
-export async function initProducerId(call: Call, gateway: Gateway): Promise<Answer> {
+export async function initProducerId(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readInitProducerIdRequest);
   if (request.transactionalId !== null) {
     const shard = { shardTopic: TRANSACTION_STATE_TOPIC, id: request.transactionalId };
     return relayToOwner(call, gateway, shard, (errorCode) =>
-      answer(call, writeInitProducerIdResponse, { errorCode, producerId: -1, producerEpoch: -1 }),
+      encodeResponse(call, writeInitProducerIdResponse, { errorCode, producerId: -1, producerEpoch: -1 }),
     );
   }
   const { access } = gateway;
@@ -26,10 +26,14 @@ export async function initProducerId(call: Call, gateway: Gateway): Promise<Answ
     access.allowsAny(call.requester, AclOperation.WRITE, TOPIC) ||
     mayUseCluster(call, gateway, AclOperation.IDEMPOTENT_WRITE);
   if (!mayProduce) {
-    return answer(call, writeInitProducerIdResponse, { errorCode: CLUSTER_DENIED, producerId: -1, producerEpoch: -1 });
+    return encodeResponse(call, writeInitProducerIdResponse, {
+      errorCode: CLUSTER_DENIED,
+      producerId: -1,
+      producerEpoch: -1,
+    });
   }
   try {
-    return answer(call, writeInitProducerIdResponse, {
+    return encodeResponse(call, writeInitProducerIdResponse, {
       errorCode: 0,
       producerId: await gateway.producerIds.take(),
       producerEpoch: 0,
@@ -39,7 +43,7 @@ export async function initProducerId(call: Call, gateway: Gateway): Promise<Answ
       { err: error },
       "no producer id: the controller did not return a block of ids",
     );
-    return answer(call, writeInitProducerIdResponse, {
+    return encodeResponse(call, writeInitProducerIdResponse, {
       errorCode: KafkaError.COORDINATOR_NOT_AVAILABLE,
       producerId: -1,
       producerEpoch: -1,

@@ -4,14 +4,14 @@
  */
 import { readOffsetForLeaderEpochRequest, writeOffsetForLeaderEpochResponse } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { type Answer, answer, type Call, decode } from "../requests/call";
-import { mayUseCluster } from "../requests/rights";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
+import { mayUseCluster } from "../requests/authorization";
 import type { Gateway } from "../gateway";
 import { perLeader } from "../routing/per-leader";
 
 const timeoutMs = 30_000;
 
-export async function offsetForLeaderEpoch(call: Call, gateway: Gateway): Promise<Answer> {
+export async function offsetForLeaderEpoch(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readOffsetForLeaderEpochRequest);
   const isReplica = gateway.access.isOn && mayUseCluster(call, gateway, AclOperation.CLUSTER_ACTION, { quiet: true });
   const results = await perLeader(call, gateway, timeoutMs, {
@@ -22,7 +22,7 @@ export async function offsetForLeaderEpoch(call: Call, gateway: Gateway): Promis
     failed: ({ partition }, errorCode) => ({ topicId: "", partition, errorCode, leaderEpoch: -1, endOffset: -1 }),
   });
   let next = 0;
-  return answer(call, writeOffsetForLeaderEpochResponse, {
+  return encodeResponse(call, writeOffsetForLeaderEpochResponse, {
     throttleTimeMs: 0,
     topics: request.topics.map(({ topic, partitions }) => ({
       topic,

@@ -8,8 +8,8 @@ import type { TransactionMarker } from "@moldau/contracts";
 import { GROUP_METADATA_TOPIC, type MetadataImage } from "@moldau/metadata";
 import { readWriteTxnMarkersRequest, writeWriteTxnMarkersResponse } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { type Answer, answer, type Call, decode, callContext } from "../requests/call";
-import { CLUSTER_DENIED, mayUseCluster } from "../requests/rights";
+import { type ResponseFrame, encodeResponse, type Call, decode, callContext } from "../requests/call";
+import { CLUSTER_DENIED, mayUseCluster } from "../requests/authorization";
 import { visibleError } from "../requests/visible-error";
 import { deadlineFor, unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
@@ -26,7 +26,7 @@ interface Errand {
   errorCode: number;
 }
 
-export async function writeTxnMarkers(call: Call, gateway: Gateway): Promise<Answer> {
+export async function writeTxnMarkers(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readWriteTxnMarkersRequest);
   const isDenied =
     !mayUseCluster(call, gateway, AclOperation.ALTER, { quiet: true }) &&
@@ -55,7 +55,7 @@ export async function writeTxnMarkers(call: Call, gateway: Gateway): Promise<Ans
       ),
     ].map(([nodeId, items]) => write(call, gateway, items, `broker ${nodeId}`, gateway.context.peers.broker(nodeId))),
   ]);
-  return answer(call, writeWriteTxnMarkersResponse, {
+  return encodeResponse(call, writeWriteTxnMarkersResponse, {
     markers: request.markers.map(({ producerId, topics }, at) => {
       let next = 0;
       return {

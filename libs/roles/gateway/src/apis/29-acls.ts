@@ -14,8 +14,8 @@ import {
   writeDescribeAclsResponse,
 } from "@moldau/protocol";
 import { AclOperation, matchesFilter, denialFor } from "@moldau/security";
-import { type Answer, answer, type Call, CloseConnection, decode } from "../requests/call";
-import { CLUSTER, mayUseCluster } from "../requests/rights";
+import { type ResponseFrame, encodeResponse, type Call, CloseConnection, decode } from "../requests/call";
+import { CLUSTER, mayUseCluster } from "../requests/authorization";
 import type { Gateway, Handler } from "../gateway";
 import { respondInSlices } from "../slices";
 import { changeAccounts } from "./51-alter-user-scram-credentials";
@@ -25,12 +25,12 @@ const ACLS_AT_ONCE = 100;
 
 const noAuthorizer = (errorMessage: string) => ({ errorCode: KafkaError.SECURITY_DISABLED, errorMessage });
 
-export async function describeAcls(call: Call, gateway: Gateway): Promise<Answer> {
+export async function describeAcls(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readDescribeAclsRequest);
   const { resourceTypeFilter, patternTypeFilter, operation, permissionType } = request;
   refuseUnknown("DescribeAcls", [resourceTypeFilter, patternTypeFilter, operation, permissionType]);
   const refuse = (error: { errorCode: KafkaErrorCode; errorMessage: string }) =>
-    answer(call, writeDescribeAclsResponse, { ...error, resources: [] });
+    encodeResponse(call, writeDescribeAclsResponse, { ...error, resources: [] });
   if (!mayUseCluster(call, gateway, AclOperation.DESCRIBE)) return refuse(denialFor[CLUSTER]);
   if (!gateway.access.isOn) return refuse(noAuthorizer("No Authorizer is configured on the broker"));
   const filter = {
@@ -75,7 +75,7 @@ export const createAcls: Handler = (call, gateway) => {
     refuseUnknown("CreateAcls", [resourceType, resourcePatternType, operation, permissionType]);
   }
   const refuse = (error: { errorCode: KafkaErrorCode; errorMessage: string }) =>
-    answer(call, writeCreateAclsResponse, { results: creations.map(() => error) });
+    encodeResponse(call, writeCreateAclsResponse, { results: creations.map(() => error) });
   if (!gateway.access.isOn) return refuse(noAuthorizer("No Authorizer is configured."));
   return changeAccounts(call, gateway, refuse);
 };
@@ -86,7 +86,9 @@ export const deleteAcls: Handler = (call, gateway) => {
     refuseUnknown("DeleteAcls", [resourceTypeFilter, patternTypeFilter, operation, permissionType]);
   }
   const refuse = (error: { errorCode: KafkaErrorCode; errorMessage: string }) =>
-    answer(call, writeDeleteAclsResponse, { filterResults: filters.map(() => ({ matchingAcls: [], ...error })) });
+    encodeResponse(call, writeDeleteAclsResponse, {
+      filterResults: filters.map(() => ({ matchingAcls: [], ...error })),
+    });
   if (!gateway.access.isOn) return refuse(noAuthorizer("No Authorizer is configured."));
   return changeAccounts(call, gateway, refuse);
 };

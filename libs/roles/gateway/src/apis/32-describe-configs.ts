@@ -24,8 +24,8 @@ import {
   writeDescribeConfigsResponse,
 } from "@moldau/protocol";
 import { AclOperation, CLUSTER_NAME, denialFor } from "@moldau/security";
-import { type Answer, type Call, decode } from "../requests/call";
-import { CLUSTER, GROUP, TOPIC } from "../requests/rights";
+import { type ResponseFrame, type Call, decode } from "../requests/call";
+import { CLUSTER, GROUP, TOPIC } from "../requests/authorization";
 import { unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
 import { describeNode } from "../node-descriptions";
@@ -34,7 +34,7 @@ import { respondInSlices } from "../slices";
 type Wanted = DescribeConfigsRequest["resources"][number];
 type Described = { configs: ConfigEntry[] } | { errorCode: number; errorMessage: string | null };
 
-export async function describeConfigs(call: Call, gateway: Gateway): Promise<Answer> {
+export async function describeConfigs(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readDescribeConfigsRequest);
   const resources = await withoutDuplicates(request.resources, gateway);
   const { image } = gateway;

@@ -9,11 +9,11 @@ import {
   writeAlterConfigsResponse,
 } from "@moldau/protocol";
 import type { Gateway } from "../gateway";
-import { type Answer, type Call, decode } from "../requests/call";
+import { type ResponseFrame, type Call, decode } from "../requests/call";
 import { rejectedBrokerConfigs } from "../routing/broker-config-checks";
 import { forwardConfigs } from "../routing/forward-configs";
 
-export async function alterConfigs(call: Call, gateway: Gateway): Promise<Answer> {
+export async function alterConfigs(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readAlterConfigsRequest);
   const settled = await rejectedBrokerConfigs(call, gateway, { resources: request.resources, isIncremental: false });
   return forwardConfigs(call, gateway, {

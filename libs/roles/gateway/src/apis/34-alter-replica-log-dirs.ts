@@ -11,8 +11,8 @@ import {
   writeAlterReplicaLogDirsResponse,
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { type Answer, type Call, decode, callContext } from "../requests/call";
-import { CLUSTER_DENIED, mayUseCluster } from "../requests/rights";
+import { type ResponseFrame, type Call, decode, callContext } from "../requests/call";
+import { CLUSTER_DENIED, mayUseCluster } from "../requests/authorization";
 import { unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
 import { respondInSlices } from "../slices";
@@ -21,7 +21,7 @@ const timeoutMs = 30_000;
 /** The most replicas in one call, so that gateway and broker can do other work in between. */
 const askedAtOnce = 1_000;
 
-export async function alterReplicaLogDirs(call: Call, gateway: Gateway): Promise<Answer> {
+export async function alterReplicaLogDirs(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const { dirs } = decode(call, readAlterReplicaLogDirsRequest);
   const nodeId = call.targetNode ?? gateway.homeNode();
   const turn = new LoopTurn(gateway.clock);

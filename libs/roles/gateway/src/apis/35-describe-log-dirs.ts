@@ -12,30 +12,30 @@ import {
   writeDescribeLogDirsResponse,
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { type Answer, answer, type Call, decode, callContext } from "../requests/call";
-import { CLUSTER_DENIED, mayUseCluster } from "../requests/rights";
+import { type ResponseFrame, encodeResponse, type Call, decode, callContext } from "../requests/call";
+import { CLUSTER_DENIED, mayUseCluster } from "../requests/authorization";
 import { unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
 
 const timeoutMs = 30_000;
 
-export async function describeLogDirs(call: Call, gateway: Gateway): Promise<Answer> {
+export async function describeLogDirs(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readDescribeLogDirsRequest);
   if (!mayUseCluster(call, gateway, AclOperation.DESCRIBE)) {
-    return answer(call, writeDescribeLogDirsResponse, { errorCode: CLUSTER_DENIED, results: [] });
+    return encodeResponse(call, writeDescribeLogDirsResponse, { errorCode: CLUSTER_DENIED, results: [] });
   }
   const nodeId = call.targetNode ?? gateway.homeNode();
   const { image } = gateway;
   // Tools ask every node, also coordinators in processes of their own, which store nothing.
   if (image.brokers.get(nodeId)?.roles.includes("broker") === false) {
-    return answer(call, writeDescribeLogDirsResponse, { errorCode: 0, results: [] });
+    return encodeResponse(call, writeDescribeLogDirsResponse, { errorCode: 0, results: [] });
   }
   const wanted = request.topics === null ? undefined : partitionsById(image, request.topics);
   try {
     const reply = await gateway.context.peers
       .broker(nodeId)
       .describeLogDirs({ topicIds: [...(wanted?.keys() ?? [])] }, callContext(call, gateway, timeoutMs));
-    return answer(call, writeDescribeLogDirsResponse, {
+    return encodeResponse(call, writeDescribeLogDirsResponse, {
       errorCode: 0,
       results: reply.dirs.map(({ errorCode, path, replicas, totalBytes, usableBytes }) => ({
         errorCode,
@@ -48,7 +48,7 @@ export async function describeLogDirs(call: Call, gateway: Gateway): Promise<Ans
   } catch (error) {
     const trouble = unavailabilityOf(call, gateway, error, `broker ${nodeId}`);
     const errorCode = trouble ? KafkaError.BROKER_NOT_AVAILABLE : KafkaError.UNKNOWN_SERVER_ERROR;
-    return answer(call, writeDescribeLogDirsResponse, { errorCode, results: [] });
+    return encodeResponse(call, writeDescribeLogDirsResponse, { errorCode, results: [] });
   }
 }
 

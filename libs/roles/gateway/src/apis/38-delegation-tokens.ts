@@ -18,7 +18,7 @@ import {
 } from "@moldau/protocol";
 import { tokenHmac } from "@moldau/sasl";
 import { AclOperation, AclResourceType } from "@moldau/security";
-import { type Answer, answer, type Call, decode } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import type { Gateway, Handler } from "../gateway";
 import { respondInSlices } from "../slices";
 import { changeAccounts } from "./51-alter-user-scram-credentials";
@@ -40,7 +40,7 @@ export const createDelegationToken: Handler = (call, gateway) => {
   const { principal } = call.requester;
   const owner = ownerPrincipalName ? `${ownerPrincipalType}:${ownerPrincipalName}` : principal;
   const refuse = ({ errorCode }: { errorCode: KafkaErrorCode }) =>
-    answer(call, writeCreateDelegationTokenResponse, {
+    encodeResponse(call, writeCreateDelegationTokenResponse, {
       errorCode,
       ...principalOf(owner),
       ...(call.version >= requestersSince && requesterOf(principal)),
@@ -54,19 +54,19 @@ export const createDelegationToken: Handler = (call, gateway) => {
 export const renewDelegationToken: Handler = (call, gateway) => {
   decode(call, readRenewDelegationTokenRequest);
   const refuse = ({ errorCode }: { errorCode: KafkaErrorCode }) =>
-    answer(call, writeRenewDelegationTokenResponse, { errorCode, expiryTimestampMs: NEVER });
+    encodeResponse(call, writeRenewDelegationTokenResponse, { errorCode, expiryTimestampMs: NEVER });
   return mayHaveTokens(call, gateway) ? changeAccounts(call, gateway, refuse) : refuse(notAllowed);
 };
 
 export const expireDelegationToken: Handler = (call, gateway) => {
   decode(call, readExpireDelegationTokenRequest);
   const refuse = ({ errorCode }: { errorCode: KafkaErrorCode }) =>
-    answer(call, writeExpireDelegationTokenResponse, { errorCode, expiryTimestampMs: NEVER });
+    encodeResponse(call, writeExpireDelegationTokenResponse, { errorCode, expiryTimestampMs: NEVER });
   return mayHaveTokens(call, gateway) ? changeAccounts(call, gateway, refuse) : refuse(notAllowed);
 };
 
 /** Lists tokens with their HMACs: those that the requester has to do with, and those that it has the right to see. */
-export async function describeDelegationTokens(call: Call, gateway: Gateway): Promise<Answer> {
+export async function describeDelegationTokens(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const { owners } = decode(call, readDescribeDelegationTokenRequest);
   const secretKey = gateway.config.string("delegation.token.secret.key");
   const allowed = mayHaveTokens(call, gateway);

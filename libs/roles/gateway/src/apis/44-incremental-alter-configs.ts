@@ -14,8 +14,8 @@ import {
   writeIncrementalAlterConfigsResponse,
 } from "@moldau/protocol";
 import { AclOperation, denialFor } from "@moldau/security";
-import { type Answer, type Call, decode, callContext } from "../requests/call";
-import { CLUSTER, mayUseCluster } from "../requests/rights";
+import { type ResponseFrame, type Call, decode, callContext } from "../requests/call";
+import { CLUSTER, mayUseCluster } from "../requests/authorization";
 import { ConfigOperation, type ConfigOutcome, rejectedBrokerConfigs } from "../routing/broker-config-checks";
 import { unavailabilityOf } from "../routing/forward";
 import { forwardConfigs } from "../routing/forward-configs";
@@ -25,7 +25,7 @@ const timeoutMs = 30_000;
 
 type Resource = IncrementalAlterConfigsRequest["resources"][number];
 
-export async function incrementalAlterConfigs(call: Call, gateway: Gateway): Promise<Answer> {
+export async function incrementalAlterConfigs(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readIncrementalAlterConfigsRequest);
   const { resources } = request;
   const outcomes = await rejectedBrokerConfigs(call, gateway, { resources, isIncremental: true });

@@ -6,20 +6,20 @@ import { readDescribeClientQuotasRequest, writeDescribeClientQuotasResponse } fr
 import { quotaEntityParts } from "@moldau/metadata";
 import { filterQuotas } from "@moldau/quotas";
 import { AclOperation, denialFor } from "@moldau/security";
-import { type Answer, answer, type Call, decode } from "../requests/call";
-import { CLUSTER, mayUseCluster } from "../requests/rights";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
+import { CLUSTER, mayUseCluster } from "../requests/authorization";
 import type { Gateway } from "../gateway";
 
-export function describeClientQuotas(call: Call, gateway: Gateway): Answer {
+export function describeClientQuotas(call: Call, gateway: Gateway): ResponseFrame {
   const filter = decode(call, readDescribeClientQuotasRequest);
   if (!mayUseCluster(call, gateway, AclOperation.DESCRIBE_CONFIGS)) {
-    return answer(call, writeDescribeClientQuotasResponse, { ...denialFor[CLUSTER], entries: null });
+    return encodeResponse(call, writeDescribeClientQuotasResponse, { ...denialFor[CLUSTER], entries: null });
   }
   const found = filterQuotas(gateway.image.clientQuotas.values(), filter);
   if (!("entries" in found)) {
-    return answer(call, writeDescribeClientQuotasResponse, { ...found, entries: null });
+    return encodeResponse(call, writeDescribeClientQuotasResponse, { ...found, entries: null });
   }
-  return answer(call, writeDescribeClientQuotasResponse, {
+  return encodeResponse(call, writeDescribeClientQuotasResponse, {
     errorCode: 0,
     errorMessage: null,
     entries: found.entries.map(({ entity, values }) => ({

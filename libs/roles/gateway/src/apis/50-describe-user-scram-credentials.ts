@@ -6,16 +6,16 @@ import { KafkaError } from "@moldau/base";
 import type { MetadataImage } from "@moldau/metadata";
 import { readDescribeUserScramCredentialsRequest, writeDescribeUserScramCredentialsResponse } from "@moldau/protocol";
 import { AclOperation, denialFor } from "@moldau/security";
-import { type Answer, answer, type Call, decode } from "../requests/call";
-import { CLUSTER, mayUseCluster } from "../requests/rights";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
+import { CLUSTER, mayUseCluster } from "../requests/authorization";
 import type { Gateway } from "../gateway";
 import { respondInSlices } from "../slices";
 
-export async function describeUserScramCredentials(call: Call, gateway: Gateway): Promise<Answer> {
+export async function describeUserScramCredentials(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const asked = decode(call, readDescribeUserScramCredentialsRequest).users ?? [];
   const { image, clock } = gateway;
   if (!mayUseCluster(call, gateway, AclOperation.DESCRIBE)) {
-    return answer(call, writeDescribeUserScramCredentialsResponse, { ...denialFor[CLUSTER], results: [] });
+    return encodeResponse(call, writeDescribeUserScramCredentialsResponse, { ...denialFor[CLUSTER], results: [] });
   }
   const counts = new Map<string, number>();
   for (const { name } of asked) counts.set(name, (counts.get(name) ?? 0) + 1);

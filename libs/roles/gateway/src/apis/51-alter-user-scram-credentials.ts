@@ -2,7 +2,7 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { accountsProblem } from "@moldau/metadata";
 import { readAlterUserScramCredentialsRequest, writeAlterUserScramCredentialsResponse } from "@moldau/protocol";
-import { type Answer, answer, type Call, decode } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import type { Gateway, Handler } from "../gateway";
 import { defaultTimeoutMs, errorMessage, toController } from "./controller-requests";
 
@@ -10,7 +10,9 @@ export const alterUserScramCredentials: Handler = (call, gateway) => {
   const { deletions, upsertions } = decode(call, readAlterUserScramCredentialsRequest);
   const users = new Set([...deletions, ...upsertions].map(({ name }) => name));
   return changeAccounts(call, gateway, (error) =>
-    answer(call, writeAlterUserScramCredentialsResponse, { results: [...users].map((user) => ({ user, ...error })) }),
+    encodeResponse(call, writeAlterUserScramCredentialsResponse, {
+      results: [...users].map((user) => ({ user, ...error })),
+    }),
   );
 };
 
@@ -22,7 +24,7 @@ export function changeAccounts(
   call: Call,
   gateway: Gateway,
   refuse: (error: { errorCode: KafkaErrorCode; errorMessage: string }) => Uint8Array[],
-): Promise<Answer> | Answer {
+): Promise<ResponseFrame> | ResponseFrame {
   const problem = gateway.image.offset < 0 ? undefined : accountsProblem(gateway.image);
   if (problem !== undefined) return refuse({ errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage: problem });
   return toController(call, gateway, defaultTimeoutMs, (errorCode) => refuse({ errorCode, errorMessage }));

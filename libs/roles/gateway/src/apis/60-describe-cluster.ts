@@ -11,8 +11,8 @@ import {
   writeDescribeClusterResponse,
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { mayUseCluster } from "../requests/rights";
-import { type Answer, answer, type Call, decode } from "../requests/call";
+import { mayUseCluster } from "../requests/authorization";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import type { AdvertisedEndpoint } from "../advertise";
 import { clusterOperations, noOperations } from "../authorized-operations";
 import type { Gateway } from "../gateway";
@@ -21,10 +21,10 @@ import { controllerNodeId } from "./03-metadata";
 const brokersEndpoint = 1;
 const controllersEndpoint = 2;
 
-export function describeCluster(call: Call, gateway: Gateway): Answer {
+export function describeCluster(call: Call, gateway: Gateway): ResponseFrame {
   const request = decode(call, readDescribeClusterRequest);
   if (call.version >= 1 && request.endpointType !== brokersEndpoint) {
-    return answer(call, writeDescribeClusterResponse, {
+    return encodeResponse(call, writeDescribeClusterResponse, {
       ...(request.endpointType === controllersEndpoint
         ? {
             errorCode: KafkaError.MISMATCHED_ENDPOINT_TYPE,
@@ -42,7 +42,7 @@ export function describeCluster(call: Call, gateway: Gateway): Answer {
   const endpoints = gateway.endpointsForClient(call);
   const hasNodes =
     wantsNodes(request.unknownTags) && mayUseCluster(call, gateway, AclOperation.DESCRIBE, { quiet: true });
-  return answer(call, writeDescribeClusterResponse, {
+  return encodeResponse(call, writeDescribeClusterResponse, {
     errorCode: 0,
     endpointType: brokersEndpoint,
     clusterId: image.clusterId,

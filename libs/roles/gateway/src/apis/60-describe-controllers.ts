@@ -15,8 +15,8 @@ import {
 import { AclOperation, NODE_PRINCIPAL, denialFor } from "@moldau/security";
 import { clusterOperations, noOperations } from "../authorized-operations";
 import type { Gateway } from "../gateway";
-import { type Answer, answer, type Call, decode } from "../requests/call";
-import { CLUSTER, mayUseCluster } from "../requests/rights";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
+import { CLUSTER, mayUseCluster } from "../requests/authorization";
 import { askController } from "../routing/forward";
 
 const BROKERS = 1;
@@ -25,14 +25,14 @@ const TIMEOUT_MS = 5_000;
 /** The first version of DescribeQuorum whose answer has addresses. */
 const QUORUM_VERSION = 2;
 
-export async function describeControllers(call: Call, gateway: Gateway): Promise<Answer> {
+export async function describeControllers(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readDescribeClusterRequest);
   if (!mayUseCluster(call, gateway, AclOperation.ALTER)) {
-    return answer(call, writeDescribeClusterResponse, { ...denialFor[CLUSTER], endpointType: CONTROLLERS });
+    return encodeResponse(call, writeDescribeClusterResponse, { ...denialFor[CLUSTER], endpointType: CONTROLLERS });
   }
   if (call.version >= 1 && request.endpointType !== CONTROLLERS) {
     const isKnown = request.endpointType === BROKERS;
-    return answer(call, writeDescribeClusterResponse, {
+    return encodeResponse(call, writeDescribeClusterResponse, {
       errorCode: isKnown ? KafkaError.MISMATCHED_ENDPOINT_TYPE : KafkaError.UNSUPPORTED_ENDPOINT_TYPE,
       errorMessage: isKnown
         ? "The request was sent to an endpoint of type CONTROLLER, but we wanted an endpoint of type BROKER"
@@ -41,7 +41,7 @@ export async function describeControllers(call: Call, gateway: Gateway): Promise
     });
   }
   const { leaderId, nodes } = await controllersOf(call, gateway);
-  return answer(call, writeDescribeClusterResponse, {
+  return encodeResponse(call, writeDescribeClusterResponse, {
     errorCode: 0,
     endpointType: CONTROLLERS,
     clusterId: gateway.image.clusterId,

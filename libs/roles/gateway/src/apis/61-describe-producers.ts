@@ -2,14 +2,14 @@
 import { KafkaError, topicNameProblem } from "@moldau/base";
 import { readDescribeProducersRequest, writeDescribeProducersResponse } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { type Answer, type Call, decode } from "../requests/call";
+import { type ResponseFrame, type Call, decode } from "../requests/call";
 import type { Gateway } from "../gateway";
 import { perLeader } from "../routing/per-leader";
 import { respondInSlices } from "../slices";
 
 const timeoutMs = 30_000;
 
-export async function describeProducers(call: Call, gateway: Gateway): Promise<Answer> {
+export async function describeProducers(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readDescribeProducersRequest);
   const results = await perLeader(call, gateway, timeoutMs, {
     items: request.topics.flatMap((topic) =>

@@ -6,11 +6,11 @@ import {
   writeDescribeTransactionsRequest,
   writeDescribeTransactionsResponse,
 } from "@moldau/protocol";
-import { type Answer, answer, type Call, decode } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import type { Gateway } from "../gateway";
 import { perOwner } from "../routing/per-owner";
 
-export async function describeTransactions(call: Call, gateway: Gateway): Promise<Answer> {
+export async function describeTransactions(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const { transactionalIds } = decode(call, readDescribeTransactionsRequest);
   const transactionStates = await perOwner(
     call,
@@ -35,5 +35,5 @@ export async function describeTransactions(call: Call, gateway: Gateway): Promis
       keyOf: (result) => result.transactionalId,
     },
   );
-  return answer(call, writeDescribeTransactionsResponse, { transactionStates });
+  return encodeResponse(call, writeDescribeTransactionsResponse, { transactionStates });
 }

@@ -4,12 +4,12 @@
  */
 import { KafkaError } from "@moldau/base";
 import { Reader, readListTransactionsResponse, writeListTransactionsResponse } from "@moldau/protocol";
-import { type Answer, answer, type Call, relay } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, relay } from "../requests/call";
 import { coordinatorsAtPort } from "../routing/coordinators-at-port";
 import { askCoordinator, kafkaCall } from "../routing/forward";
 import type { Gateway } from "../gateway";
 
-export async function listTransactions(call: Call, gateway: Gateway): Promise<Answer> {
+export async function listTransactions(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const owners = coordinatorsAtPort(call, gateway);
   const replies = await Promise.all(owners.map((ownerId) => askCoordinator(call, gateway, ownerId, kafkaCall(call))));
   // A single answer is passed on as it is: the coordinator wrote it in the client's version.
@@ -27,7 +27,7 @@ export async function listTransactions(call: Call, gateway: Gateway): Promise<An
     for (const filter of answered.unknownStateFilters) unknownStateFilters.add(filter);
     return answered.transactionStates;
   });
-  return answer(call, writeListTransactionsResponse, {
+  return encodeResponse(call, writeListTransactionsResponse, {
     errorCode,
     unknownStateFilters: [...unknownStateFilters],
     transactionStates,

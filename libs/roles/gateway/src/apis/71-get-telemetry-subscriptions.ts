@@ -4,18 +4,18 @@
  */
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { readGetTelemetrySubscriptionsRequest, writeGetTelemetrySubscriptionsResponse } from "@moldau/protocol";
-import { type Answer, answer, type Call, decode } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import { reportingClient } from "../client-metrics/gateway-client-metrics";
 import type { Gateway } from "../gateway";
 
-export function getTelemetrySubscriptions(call: Call, gateway: Gateway): Answer {
+export function getTelemetrySubscriptions(call: Call, gateway: Gateway): ResponseFrame {
   const { clientInstanceId } = decode(call, readGetTelemetrySubscriptionsRequest);
   const refuse = (errorCode: KafkaErrorCode) =>
-    answer(call, writeGetTelemetrySubscriptionsResponse, { errorCode, clientInstanceId });
+    encodeResponse(call, writeGetTelemetrySubscriptionsResponse, { errorCode, clientInstanceId });
   const told = gateway.clientMetrics?.get(clientInstanceId, reportingClient(call));
   if (told === undefined) return refuse(KafkaError.UNSUPPORTED_VERSION);
   if (told.error !== undefined) return refuse(told.error);
-  return answer(call, writeGetTelemetrySubscriptionsResponse, {
+  return encodeResponse(call, writeGetTelemetrySubscriptionsResponse, {
     errorCode: 0,
     clientInstanceId: told.clientInstanceId,
     subscriptionId: told.subscriptionId,

@@ -4,12 +4,12 @@
  */
 import { KafkaError } from "@moldau/base";
 import { readPushTelemetryRequest, writePushTelemetryResponse } from "@moldau/protocol";
-import { type Answer, answer, type Call, decode } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import { reportingClient } from "../client-metrics/gateway-client-metrics";
 import type { Gateway } from "../gateway";
 
-export async function pushTelemetry(call: Call, gateway: Gateway): Promise<Answer> {
+export async function pushTelemetry(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const push = decode(call, readPushTelemetryRequest);
   const errorCode = (await gateway.clientMetrics?.push(push, reportingClient(call))) ?? KafkaError.UNSUPPORTED_VERSION;
-  return answer(call, writePushTelemetryResponse, { errorCode });
+  return encodeResponse(call, writePushTelemetryResponse, { errorCode });
 }

@@ -7,24 +7,24 @@ import { KafkaError } from "@moldau/base";
 import { ConfigResourceType } from "@moldau/metadata";
 import { readListConfigResourcesRequest, writeListConfigResourcesResponse } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { type Answer, answer, type Call, decode } from "../requests/call";
-import { CLUSTER_DENIED, mayUseCluster } from "../requests/rights";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
+import { CLUSTER_DENIED, mayUseCluster } from "../requests/authorization";
 import type { Gateway } from "../gateway";
 
 const { TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP } = ConfigResourceType;
 const listable: readonly number[] = [GROUP, CLIENT_METRICS, BROKER_LOGGER, BROKER, TOPIC];
 
-export function listConfigResources(call: Call, gateway: Gateway): Answer {
+export function listConfigResources(call: Call, gateway: Gateway): ResponseFrame {
   const { resourceTypes } = decode(call, readListConfigResourcesRequest);
   if (!mayUseCluster(call, gateway, AclOperation.DESCRIBE_CONFIGS)) {
-    return answer(call, writeListConfigResourcesResponse, { errorCode: CLUSTER_DENIED });
+    return encodeResponse(call, writeListConfigResourcesResponse, { errorCode: CLUSTER_DENIED });
   }
   const wanted =
     call.version === 0 ? [CLIENT_METRICS] : resourceTypes.length === 0 ? listable : [...new Set(resourceTypes)];
   if (wanted.some((type) => !listable.includes(type))) {
-    return answer(call, writeListConfigResourcesResponse, { errorCode: KafkaError.UNSUPPORTED_VERSION });
+    return encodeResponse(call, writeListConfigResourcesResponse, { errorCode: KafkaError.UNSUPPORTED_VERSION });
   }
-  return answer(call, writeListConfigResourcesResponse, {
+  return encodeResponse(call, writeListConfigResourcesResponse, {
     configResources: wanted.flatMap((resourceType) =>
       namesOf(gateway, resourceType).map((resourceName) => ({ resourceName, resourceType })),
     ),

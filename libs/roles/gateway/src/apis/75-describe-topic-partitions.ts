@@ -8,10 +8,10 @@ import {
   writeDescribeTopicPartitionsResponse,
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { type Answer, type Call, decode } from "../requests/call";
+import { type ResponseFrame, type Call, decode } from "../requests/call";
 import type { AdvertisedEndpoints } from "../advertise";
 import { topicOperations } from "../authorized-operations";
-import { TOPIC, TOPIC_DENIED } from "../requests/rights";
+import { TOPIC, TOPIC_DENIED } from "../requests/authorization";
 import type { Gateway } from "../gateway";
 import { offlineReplicas } from "../offline-replicas";
 import { respondInSlices } from "../slices";
@@ -28,7 +28,7 @@ interface Shown {
 const orderOf = new WeakMap<MetadataImage, readonly string[]>();
 
 /** The cursor tells where the last page ended. If it is in none of the requested topics, each gets INVALID_REQUEST. */
-export async function describeTopicPartitions(call: Call, gateway: Gateway): Promise<Answer> {
+export async function describeTopicPartitions(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readDescribeTopicPartitionsRequest);
   const { image, clock } = gateway;
   const endpoints = gateway.endpointsForClient(call);

@@ -32,7 +32,7 @@ import {
   writeUnregisterBrokerResponse,
   writeUpdateFeaturesResponse,
 } from "@moldau/protocol";
-import { type Answer, answer, type Call, decode, relay } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode, relay } from "../requests/call";
 import { askController } from "../routing/forward";
 import type { Gateway, Handler } from "../gateway";
 
@@ -46,7 +46,7 @@ export async function toController(
   gateway: Gateway,
   timeoutMs: number,
   refuse: (error: KafkaErrorCode) => Uint8Array[],
-): Promise<Answer> {
+): Promise<ResponseFrame> {
   const reply = await askController(call, gateway, timeoutMs);
   return reply.error === undefined ? relay(call, reply.body) : refuse(reply.error);
 }
@@ -54,7 +54,7 @@ export async function toController(
 export const createTopics: Handler = (call, gateway) => {
   const request = decode(call, readCreateTopicsRequest);
   return toController(call, gateway, request.timeoutMs, (errorCode) =>
-    answer(call, writeCreateTopicsResponse, {
+    encodeResponse(call, writeCreateTopicsResponse, {
       topics: request.topics.map(({ name }) => ({ name, errorCode, errorMessage })),
     }),
   );
@@ -67,7 +67,7 @@ export const deleteTopics: Handler = (call, gateway) => {
     ...request.topics.map(({ name, topicId }) => ({ name, topicId })),
   ];
   return toController(call, gateway, request.timeoutMs, (errorCode) =>
-    answer(call, writeDeleteTopicsResponse, {
+    encodeResponse(call, writeDeleteTopicsResponse, {
       responses: named.map((topic) => ({ ...topic, errorCode, errorMessage })),
     }),
   );
@@ -76,7 +76,7 @@ export const deleteTopics: Handler = (call, gateway) => {
 export const createPartitions: Handler = (call, gateway) => {
   const request = decode(call, readCreatePartitionsRequest);
   return toController(call, gateway, request.timeoutMs, (errorCode) =>
-    answer(call, writeCreatePartitionsResponse, {
+    encodeResponse(call, writeCreatePartitionsResponse, {
       results: request.topics.map(({ name }) => ({ name, errorCode, errorMessage })),
     }),
   );
@@ -85,7 +85,7 @@ export const createPartitions: Handler = (call, gateway) => {
 export const electLeaders: Handler = (call, gateway) => {
   const request = decode(call, readElectLeadersRequest);
   return toController(call, gateway, request.timeoutMs, (errorCode) =>
-    answer(call, writeElectLeadersResponse, {
+    encodeResponse(call, writeElectLeadersResponse, {
       errorCode,
       replicaElectionResults: (request.topicPartitions ?? []).map(({ topic, partitions }) => ({
         topic,
@@ -98,21 +98,21 @@ export const electLeaders: Handler = (call, gateway) => {
 export const alterPartitionReassignments: Handler = (call, gateway) => {
   const request = decode(call, readAlterPartitionReassignmentsRequest);
   return toController(call, gateway, request.timeoutMs, (errorCode) =>
-    answer(call, writeAlterPartitionReassignmentsResponse, { errorCode, errorMessage }),
+    encodeResponse(call, writeAlterPartitionReassignmentsResponse, { errorCode, errorMessage }),
   );
 };
 
 export const listPartitionReassignments: Handler = (call, gateway) => {
   const request = decode(call, readListPartitionReassignmentsRequest);
   return toController(call, gateway, request.timeoutMs, (errorCode) =>
-    answer(call, writeListPartitionReassignmentsResponse, { errorCode, errorMessage }),
+    encodeResponse(call, writeListPartitionReassignmentsResponse, { errorCode, errorMessage }),
   );
 };
 
 export const alterClientQuotas: Handler = (call, gateway) => {
   const request = decode(call, readAlterClientQuotasRequest);
   return toController(call, gateway, defaultTimeoutMs, (errorCode) =>
-    answer(call, writeAlterClientQuotasResponse, {
+    encodeResponse(call, writeAlterClientQuotasResponse, {
       entries: request.entries.map(({ entity }) => ({ entity, errorCode, errorMessage })),
     }),
   );
@@ -122,34 +122,34 @@ export const addRaftVoter: Handler = (call, gateway) => {
   const request = decode(call, readAddRaftVoterRequest);
   // The controller waits for the new voter to catch up, and then for the commit.
   return toController(call, gateway, 2 * request.timeoutMs + defaultTimeoutMs, (errorCode) =>
-    answer(call, writeAddRaftVoterResponse, { errorCode, errorMessage }),
+    encodeResponse(call, writeAddRaftVoterResponse, { errorCode, errorMessage }),
   );
 };
 
 export const removeRaftVoter: Handler = (call, gateway) => {
   decode(call, readRemoveRaftVoterRequest);
   return toController(call, gateway, defaultTimeoutMs, (errorCode) =>
-    answer(call, writeRemoveRaftVoterResponse, { errorCode, errorMessage }),
+    encodeResponse(call, writeRemoveRaftVoterResponse, { errorCode, errorMessage }),
   );
 };
 
 export const describeQuorum: Handler = (call, gateway) => {
   decode(call, readDescribeQuorumRequest);
   return toController(call, gateway, defaultTimeoutMs, (errorCode) =>
-    answer(call, writeDescribeQuorumResponse, { errorCode }),
+    encodeResponse(call, writeDescribeQuorumResponse, { errorCode }),
   );
 };
 
 export const updateFeatures: Handler = (call, gateway) => {
   const request = decode(call, readUpdateFeaturesRequest);
   return toController(call, gateway, request.timeoutMs, (errorCode) =>
-    answer(call, writeUpdateFeaturesResponse, { errorCode, errorMessage }),
+    encodeResponse(call, writeUpdateFeaturesResponse, { errorCode, errorMessage }),
   );
 };
 
 export const unregisterBroker: Handler = (call, gateway) => {
   decode(call, readUnregisterBrokerRequest);
   return toController(call, gateway, defaultTimeoutMs, (errorCode) =>
-    answer(call, writeUnregisterBrokerResponse, { errorCode, errorMessage }),
+    encodeResponse(call, writeUnregisterBrokerResponse, { errorCode, errorMessage }),
   );
 };

@@ -24,7 +24,7 @@ import {
   writeOffsetFetchRequest,
   writeOffsetFetchResponse,
 } from "@moldau/protocol";
-import { type Answer, answer, type Call, decode, relay } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode, relay } from "../requests/call";
 import { askCoordinator, kafkaCall } from "../routing/forward";
 import type { Gateway } from "../gateway";
 import { perOwner } from "../routing/per-owner";
@@ -33,7 +33,7 @@ import { respondInSlices } from "../slices";
 
 const offsetFetchBatchVersion = 8;
 
-export async function offsetFetch(call: Call, gateway: Gateway): Promise<Answer> {
+export async function offsetFetch(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readOffsetFetchRequest);
   if (call.version < offsetFetchBatchVersion) return offsetFetchOfOneGroup(call, gateway, request);
   type Group = OffsetFetchRequest["groups"][number];
@@ -52,12 +52,16 @@ export async function offsetFetch(call: Call, gateway: Gateway): Promise<Answer>
 }
 
 /** Up to v7 a request names one group. Before v2 an error can only be given for each partition. */
-async function offsetFetchOfOneGroup(call: Call, gateway: Gateway, request: OffsetFetchRequest): Promise<Answer> {
+async function offsetFetchOfOneGroup(
+  call: Call,
+  gateway: Gateway,
+  request: OffsetFetchRequest,
+): Promise<ResponseFrame> {
   const route = routeToOwner(gateway.image, GROUP_METADATA_TOPIC, request.groupId);
   const reply = route.error !== undefined ? route : await askCoordinator(call, gateway, route.ownerId, kafkaCall(call));
   if (reply.error === undefined && "body" in reply) return relay(call, reply.body);
   const errorCode = offsetFetchErrorOf(reply.error!);
-  return answer(call, writeOffsetFetchResponse, {
+  return encodeResponse(call, writeOffsetFetchResponse, {
     errorCode,
     topics: (request.topics ?? []).map((topic) => ({
       name: topic.name,
@@ -80,7 +84,7 @@ function offsetFetchErrorOf(error: KafkaErrorCode): KafkaErrorCode {
   return error === KafkaError.COORDINATOR_NOT_AVAILABLE ? KafkaError.NOT_COORDINATOR : error;
 }
 
-export async function describeGroups(call: Call, gateway: Gateway): Promise<Answer> {
+export async function describeGroups(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readDescribeGroupsRequest);
   const groups = await perOwner(call, gateway, GROUP_METADATA_TOPIC, request.groups, (group: string) => group, {
     write: (writer, wanted, version) => writeDescribeGroupsRequest(writer, { ...request, groups: wanted }, version),
@@ -104,7 +108,7 @@ export async function describeGroups(call: Call, gateway: Gateway): Promise<Answ
   });
 }
 
-export async function consumerGroupDescribe(call: Call, gateway: Gateway): Promise<Answer> {
+export async function consumerGroupDescribe(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readConsumerGroupDescribeRequest);
   const groups = await perOwner(call, gateway, GROUP_METADATA_TOPIC, request.groupIds, (group: string) => group, {
     write: (writer, groupIds, version) => writeConsumerGroupDescribeRequest(writer, { ...request, groupIds }, version),
@@ -129,7 +133,7 @@ export async function consumerGroupDescribe(call: Call, gateway: Gateway): Promi
   });
 }
 
-export async function deleteGroups(call: Call, gateway: Gateway): Promise<Answer> {
+export async function deleteGroups(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readDeleteGroupsRequest);
   const results = await perOwner(call, gateway, GROUP_METADATA_TOPIC, request.groupsNames, (group: string) => group, {
     write: (writer, wanted, version) => writeDeleteGroupsRequest(writer, { groupsNames: wanted }, version),

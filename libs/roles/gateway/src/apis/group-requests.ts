@@ -1,7 +1,7 @@
 /**
- * Group requests that name one group: OffsetCommit (8), JoinGroup (11), Heartbeat (12), LeaveGroup (13), SyncGroup (14),
- * TxnOffsetCommit (28), OffsetDelete (47), ConsumerGroupHeartbeat (68). The gateway reads the group id, the coordinator that
- * owns its shard answers in the client's version.
+ * Group requests that name one group: OffsetCommit (8), JoinGroup (11), Heartbeat (12), LeaveGroup (13), SyncGroup
+ * (14), TxnOffsetCommit (28), OffsetDelete (47), ConsumerGroupHeartbeat (68). The gateway reads the group id, and the
+ * coordinator that owns the group's shard responds in the client's version.
  */
 import type { KafkaErrorCode } from "@moldau/base";
 import { GROUP_METADATA_TOPIC } from "@moldau/metadata";
@@ -23,7 +23,7 @@ import {
   writeSyncGroupResponse,
   writeTxnOffsetCommitResponse,
 } from "@moldau/protocol";
-import { type Answer, answer, type Call, decode } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import { relayToOwner } from "../routing/forward";
 import type { Gateway, Handler } from "../gateway";
 
@@ -32,7 +32,7 @@ function toOwner(
   gateway: Gateway,
   groupId: string,
   refuse: (error: KafkaErrorCode) => Uint8Array[],
-): Promise<Answer> {
+): Promise<ResponseFrame> {
   return relayToOwner(call, gateway, { shardTopic: GROUP_METADATA_TOPIC, id: groupId }, refuse);
 }
 
@@ -40,37 +40,37 @@ export const joinGroup: Handler = (call, gateway) => {
   const { groupId } = decode(call, readJoinGroupRequest);
   call.requestedWaitMs = Infinity;
   return toOwner(call, gateway, groupId, (errorCode) =>
-    answer(call, writeJoinGroupResponse, { errorCode, generationId: -1 }),
+    encodeResponse(call, writeJoinGroupResponse, { errorCode, generationId: -1 }),
   );
 };
 
 export const syncGroup: Handler = (call, gateway) => {
   const { groupId } = decode(call, readSyncGroupRequest);
   call.requestedWaitMs = Infinity;
-  return toOwner(call, gateway, groupId, (errorCode) => answer(call, writeSyncGroupResponse, { errorCode }));
+  return toOwner(call, gateway, groupId, (errorCode) => encodeResponse(call, writeSyncGroupResponse, { errorCode }));
 };
 
 export const heartbeat: Handler = (call, gateway) => {
   const { groupId } = decode(call, readHeartbeatRequest);
-  return toOwner(call, gateway, groupId, (errorCode) => answer(call, writeHeartbeatResponse, { errorCode }));
+  return toOwner(call, gateway, groupId, (errorCode) => encodeResponse(call, writeHeartbeatResponse, { errorCode }));
 };
 
 export const consumerGroupHeartbeat: Handler = (call, gateway) => {
   const { groupId } = decode(call, readConsumerGroupHeartbeatRequest);
   return toOwner(call, gateway, groupId, (errorCode) =>
-    answer(call, writeConsumerGroupHeartbeatResponse, { errorCode }),
+    encodeResponse(call, writeConsumerGroupHeartbeatResponse, { errorCode }),
   );
 };
 
 export const leaveGroup: Handler = (call, gateway) => {
   const { groupId } = decode(call, readLeaveGroupRequest);
-  return toOwner(call, gateway, groupId, (errorCode) => answer(call, writeLeaveGroupResponse, { errorCode }));
+  return toOwner(call, gateway, groupId, (errorCode) => encodeResponse(call, writeLeaveGroupResponse, { errorCode }));
 };
 
 export const offsetCommit: Handler = (call, gateway) => {
   const request = decode(call, readOffsetCommitRequest);
   return toOwner(call, gateway, request.groupId, (errorCode) =>
-    answer(call, writeOffsetCommitResponse, {
+    encodeResponse(call, writeOffsetCommitResponse, {
       topics: request.topics.map((topic) => ({
         name: topic.name,
         topicId: topic.topicId,
@@ -82,13 +82,13 @@ export const offsetCommit: Handler = (call, gateway) => {
 
 export const offsetDelete: Handler = (call, gateway) => {
   const { groupId } = decode(call, readOffsetDeleteRequest);
-  return toOwner(call, gateway, groupId, (errorCode) => answer(call, writeOffsetDeleteResponse, { errorCode }));
+  return toOwner(call, gateway, groupId, (errorCode) => encodeResponse(call, writeOffsetDeleteResponse, { errorCode }));
 };
 
 export const txnOffsetCommit: Handler = (call, gateway) => {
   const request = decode(call, readTxnOffsetCommitRequest);
   return toOwner(call, gateway, request.groupId, (errorCode) =>
-    answer(call, writeTxnOffsetCommitResponse, {
+    encodeResponse(call, writeTxnOffsetCommitResponse, {
       topics: request.topics.map(({ name, partitions }) => ({
         name,
         partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),

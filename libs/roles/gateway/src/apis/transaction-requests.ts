@@ -16,8 +16,8 @@ import {
   writeEndTxnResponse,
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { type Answer, answer, type Call, decode } from "../requests/call";
-import { CLUSTER_DENIED, mayUseCluster } from "../requests/rights";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
+import { CLUSTER_DENIED, mayUseCluster } from "../requests/authorization";
 import { relayToOwner } from "../routing/forward";
 import type { Gateway, Handler } from "../gateway";
 import { perOwner } from "../routing/per-owner";
@@ -27,18 +27,18 @@ const batchVersion = 4;
 
 type Transaction = AddPartitionsToTxnRequest["transactions"][number];
 
-export async function addPartitionsToTxn(call: Call, gateway: Gateway): Promise<Answer> {
+export async function addPartitionsToTxn(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readAddPartitionsToTxnRequest);
   if (call.version < batchVersion) {
     const shard = { shardTopic: TRANSACTION_STATE_TOPIC, id: request.v3AndBelowTransactionalId };
     return relayToOwner(call, gateway, shard, (errorCode) =>
-      answer(call, writeAddPartitionsToTxnResponse, {
+      encodeResponse(call, writeAddPartitionsToTxnResponse, {
         resultsByTopicV3AndBelow: topicResults(request.v3AndBelowTopics, errorCode),
       }),
     );
   }
   if (!mayUseCluster(call, gateway, AclOperation.CLUSTER_ACTION)) {
-    return answer(call, writeAddPartitionsToTxnResponse, { errorCode: CLUSTER_DENIED });
+    return encodeResponse(call, writeAddPartitionsToTxnResponse, { errorCode: CLUSTER_DENIED });
   }
   const resultsByTransaction = await perOwner(
     call,
@@ -56,7 +56,7 @@ export async function addPartitionsToTxn(call: Call, gateway: Gateway): Promise<
       keyOf: (result) => result.transactionalId,
     },
   );
-  return answer(call, writeAddPartitionsToTxnResponse, { resultsByTransaction });
+  return encodeResponse(call, writeAddPartitionsToTxnResponse, { resultsByTransaction });
 }
 
 function topicResults(topics: Transaction["topics"], partitionErrorCode: KafkaErrorCode) {
@@ -69,13 +69,13 @@ function topicResults(topics: Transaction["topics"], partitionErrorCode: KafkaEr
 export const addOffsetsToTxn: Handler = (call, gateway) => {
   const { transactionalId } = decode(call, readAddOffsetsToTxnRequest);
   return relayToOwner(call, gateway, { shardTopic: TRANSACTION_STATE_TOPIC, id: transactionalId }, (errorCode) =>
-    answer(call, writeAddOffsetsToTxnResponse, { errorCode }),
+    encodeResponse(call, writeAddOffsetsToTxnResponse, { errorCode }),
   );
 };
 
 export const endTxn: Handler = (call, gateway) => {
   const { transactionalId } = decode(call, readEndTxnRequest);
   return relayToOwner(call, gateway, { shardTopic: TRANSACTION_STATE_TOPIC, id: transactionalId }, (errorCode) =>
-    answer(call, writeEndTxnResponse, { errorCode }),
+    encodeResponse(call, writeEndTxnResponse, { errorCode }),
   );
 };

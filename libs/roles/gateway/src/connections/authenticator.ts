@@ -2,7 +2,7 @@ import type { AuditEvent, AuditLog, RoleContext } from "@moldau/host";
 import type { Connection } from "@moldau/net";
 import type { Login } from "../logins/login";
 import { Logins, type LoginsOptions } from "../logins/logins";
-import { type Answer, type ClientInformation, CloseConnection } from "../requests/call";
+import { type ResponseFrame, type ClientInformation, CloseConnection } from "../requests/call";
 import { anonymousAt, type Identity } from "./identity";
 import { type ListenerTransport, SecuredListeners } from "./secured-listeners";
 
@@ -73,7 +73,7 @@ export class Authenticator {
   }
 
   /** @throws CloseConnection */
-  receive(frame: Uint8Array, connection: Connection<ClientSession>): Promise<Answer> {
+  receive(frame: Uint8Array, connection: Connection<ClientSession>): Promise<ResponseFrame> {
     const { login, refusal, isOutdated } = connection.data;
     if (isOutdated?.())
       throw new CloseConnection("the TLS handshake took place before the listener's stored TLS settings were loaded");

@@ -8,7 +8,7 @@ import {
   writeProduceRequest,
   Writer,
 } from "@moldau/protocol";
-import type { Answer, Call, ClientInformation } from "../requests/call";
+import type { ResponseFrame, Call, ClientInformation } from "../requests/call";
 import { read } from "../testing/one-gateway";
 import { handOverClients } from "./hand-over-clients";
 import { Redirects } from "./redirects";
@@ -16,7 +16,7 @@ import { Redirects } from "./redirects";
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-const SERVED: Answer = [];
+const SERVED: ResponseFrame = [];
 const VERSION = 3;
 const clock = { monotonicMs: () => Date.now() };
 
@@ -29,7 +29,7 @@ function setUp() {
     const send = async (
       apiKey: number,
       write?: (writer: Writer) => void,
-      response: Promise<Answer> | Answer = SERVED,
+      response: Promise<ResponseFrame> | ResponseFrame = SERVED,
     ) => {
       const writer = new Writer();
       write?.(writer);

@@ -9,15 +9,15 @@ import {
   writeJoinGroupResponse,
   writeProduceResponse,
 } from "@moldau/protocol";
-import { type Answer, answer, type Call, decode } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 
 const { NOT_LEADER_OR_FOLLOWER, NOT_COORDINATOR } = KafkaError;
 
 /** Undefined for acks=0: the producer would not learn that its records were rejected. */
-export function redirectProduce(call: Call): Answer | undefined {
+export function redirectProduce(call: Call): ResponseFrame | undefined {
   const { acks, topicData } = decode(call, readProduceRequest);
   if (acks === 0) return undefined;
-  return answer(call, writeProduceResponse, {
+  return encodeResponse(call, writeProduceResponse, {
     responses: topicData.map(({ name, topicId, partitionData }) => ({
       name,
       topicId,
@@ -30,11 +30,12 @@ export function redirectProduce(call: Call): Answer | undefined {
   });
 }
 
-export function redirectFetch(call: Call): Answer {
+export function redirectFetch(call: Call): ResponseFrame {
   const { sessionEpoch, topics } = decode(call, readFetchRequest);
   // An incremental fetch does not name its partitions. The consumer repeats it as a full one (KIP-227).
-  if (sessionEpoch > 0) return answer(call, writeFetchResponse, { errorCode: KafkaError.FETCH_SESSION_ID_NOT_FOUND });
-  return answer(call, writeFetchResponse, {
+  if (sessionEpoch > 0)
+    return encodeResponse(call, writeFetchResponse, { errorCode: KafkaError.FETCH_SESSION_ID_NOT_FOUND });
+  return encodeResponse(call, writeFetchResponse, {
     responses: topics.map(({ topic, topicId, partitions }) => ({
       topic,
       topicId,
@@ -48,10 +49,10 @@ export function redirectFetch(call: Call): Answer {
   });
 }
 
-export function redirectHeartbeat(call: Call): Answer {
-  return answer(call, writeHeartbeatResponse, { errorCode: NOT_COORDINATOR });
+export function redirectHeartbeat(call: Call): ResponseFrame {
+  return encodeResponse(call, writeHeartbeatResponse, { errorCode: NOT_COORDINATOR });
 }
 
-export function redirectJoinGroup(call: Call): Answer {
-  return answer(call, writeJoinGroupResponse, { errorCode: NOT_COORDINATOR, generationId: -1 });
+export function redirectJoinGroup(call: Call): ResponseFrame {
+  return encodeResponse(call, writeJoinGroupResponse, { errorCode: NOT_COORDINATOR, generationId: -1 });
 }

@@ -1,6 +1,6 @@
 import { type Clock, InFlightSet } from "@moldau/base";
 import { ApiKey } from "@moldau/protocol";
-import type { Answer, Call, ClientInformation } from "../requests/call";
+import type { ResponseFrame, Call, ClientInformation } from "../requests/call";
 import { isLibrdkafka, keepsAddresses } from "./client-families";
 import { ConnectionPairs } from "./connection-pairs";
 import { redirectFetch, redirectHeartbeat, redirectJoinGroup, redirectProduce } from "./redirect-responses";
@@ -42,8 +42,8 @@ export class Redirects {
   serve<G>(
     call: Call,
     gateway: G,
-    handler: (call: Call, gateway: G) => Promise<Answer> | Answer,
-  ): Promise<Answer> | Answer {
+    handler: (call: Call, gateway: G) => Promise<ResponseFrame> | ResponseFrame,
+  ): Promise<ResponseFrame> | ResponseFrame {
     switch (call.apiKey) {
       case ApiKey.Produce:
         return (this.rejectsRecords(call) && redirectProduce(call)) || handler(call, gateway);
@@ -99,7 +99,7 @@ export class Redirects {
   }
 
   /** The client's name is known only after the handler has run. */
-  private async inPairs(call: Call, handled: Promise<Answer> | Answer): Promise<Answer> {
+  private async inPairs(call: Call, handled: Promise<ResponseFrame> | ResponseFrame): Promise<ResponseFrame> {
     const response = await handled;
     if (!isLibrdkafka(call.client)) return response;
     this.rejectedMs = this.clock.monotonicMs();
@@ -107,7 +107,7 @@ export class Redirects {
     return response;
   }
 
-  private untilRejected(call: Call, fetching: Promise<Answer> | Answer): Promise<Answer> {
+  private untilRejected(call: Call, fetching: Promise<ResponseFrame> | ResponseFrame): Promise<ResponseFrame> {
     return new Promise((resolve, reject) => {
       const check = () => {
         if (this.rejectsRecords(call) && this.waitingFetches.delete(check)) resolve(redirectFetch(call));

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { KafkaError } from "@moldau/base";
 import { apis, ApiKey, Reader, readResponseHeader, UNLIMITED, Writer, writeRequestHeader } from "@moldau/protocol";
 import { type Account, oauthServer, plainServer, refused, type SaslServer } from "@moldau/sasl";
-import type { Answer } from "../requests/call";
+import type { ResponseFrame } from "../requests/call";
 import { Login, type LoginRules, type Reply, SessionEnded, UnexpectedRequest } from "./login";
 
 const ACCOUNTS = new Map([
@@ -40,7 +40,7 @@ function connect({ maxSessionMs = 0, expiresAtMs }: { maxSessionMs?: number; exp
     apis.get(apiKey)!.writeRequest(writer, message, version);
     return writer.toBytes();
   };
-  const read = <T>(apiKey: number, version: number, answer: Answer): T => {
+  const read = <T>(apiKey: number, version: number, answer: ResponseFrame): T => {
     const reader = new Reader(Buffer.concat(answer as Uint8Array[]));
     expect(readResponseHeader(reader, apiKey, version).correlationId).toBe(5);
     return apis.get(apiKey)!.readResponse(reader, version) as T;

@@ -22,7 +22,14 @@ import {
 } from "@moldau/protocol";
 import { type Account, type Refused, refused, type SaslServer, type ServerStep } from "@moldau/sasl";
 import { unsupportedApiVersions, type VersionsCall } from "../apis/18-api-versions";
-import { type Answer, answer, type ClientInformation, CloseConnection, decode, type Request } from "../requests/call";
+import {
+  type ResponseFrame,
+  encodeResponse,
+  type ClientInformation,
+  CloseConnection,
+  decode,
+  type Request,
+} from "../requests/call";
 
 /** What a connection's listener decides. */
 export interface LoginRules {
@@ -32,14 +39,14 @@ export interface LoginRules {
   begin(mechanism: string, host: string): SaslServer;
   /** How long a login is valid (connections.max.reauth.ms); 0 for ever. */
   maxSessionMs(mechanism: string): number;
-  answerVersions(call: VersionsCall): Answer;
+  answerVersions(call: VersionsCall): ResponseFrame;
   budgetOf(apiKey: number): ReadBudget;
   nowMs(): number;
   monotonicMs(): number;
 }
 
 export interface Reply {
-  readonly answer: Answer;
+  readonly answer: ResponseFrame;
   /** The connection ends with this answer. */
   readonly ends?: true;
   /** For the operator. */
@@ -163,8 +170,8 @@ export class Login {
     const { mechanism } = decode(request, readSaslHandshakeRequest);
     const { mechanisms } = rules;
     const nowMs = rules.monotonicMs();
-    const reply = (errorCode: number): Answer =>
-      answer(request, writeSaslHandshakeResponse, { errorCode, mechanisms: [...mechanisms] });
+    const reply = (errorCode: number): ResponseFrame =>
+      encodeResponse(request, writeSaslHandshakeResponse, { errorCode, mechanisms: [...mechanisms] });
     if (before !== undefined && (before.endsMs === Infinity || nowMs - before.renewedMs < AGAIN_MS_MIN)) {
       return { answer: reply(KafkaError.ILLEGAL_SASL_STATE) };
     }
@@ -196,11 +203,15 @@ export class Login {
     if (step.state === "refused") {
       const errorMessage = `authentication failed: ${wrongThing(state.mechanism)} (${state.mechanism})`;
       const message = { errorCode: KafkaError.SASL_AUTHENTICATION_FAILED, errorMessage };
-      return { answer: answer(request, writeSaslAuthenticateResponse, message), ...this.refuse(step) };
+      return { answer: encodeResponse(request, writeSaslAuthenticateResponse, message), ...this.refuse(step) };
     }
     const entered = step.state === "accepted" ? this.enter(step.account, state, request.version > 0) : undefined;
     const message = { errorMessage: null, authBytes: step.challenge, sessionLifetimeMs: entered?.sessionMs ?? 0 };
-    return { answer: answer(request, writeSaslAuthenticateResponse, message), ...this.notice(step), ...entered };
+    return {
+      answer: encodeResponse(request, writeSaslAuthenticateResponse, message),
+      ...this.notice(step),
+      ...entered,
+    };
   }
 
   private refuse(step: Refused): Omit<Reply, "answer"> {
@@ -275,7 +286,7 @@ function readHeader(frame: Uint8Array, rules: LoginRules): Request {
 function illegalState(request: Request): Reply {
   const errorMessage = "this connection is already authenticated; send SaslHandshake to reauthenticate";
   const message = { errorCode: KafkaError.ILLEGAL_SASL_STATE, errorMessage };
-  return { answer: answer(request, writeSaslAuthenticateResponse, message) };
+  return { answer: encodeResponse(request, writeSaslAuthenticateResponse, message) };
 }
 
 function refusing(user: string, reason: string): SaslServer {

@@ -8,7 +8,7 @@ import { rateLimited } from "@moldau/telemetry";
 import type { VersionsCall } from "../apis/18-api-versions";
 import { type Identity, identityOf } from "../connections/identity";
 import type { Gateway } from "../gateway";
-import { type Answer, type ClientInformation, CloseConnection } from "../requests/call";
+import { type ResponseFrame, type ClientInformation, CloseConnection } from "../requests/call";
 import { Accounts } from "./accounts";
 import { javaProperty, readLoginFile } from "./java-options";
 import { ListenerLogins } from "./listener-logins";
@@ -22,7 +22,7 @@ export interface LoginsOptions {
   readonly context: RoleContext;
   /** Used from the first connection on. */
   gateway(): Gateway;
-  answerVersions(call: VersionsCall, gateway: Gateway): Answer;
+  answerVersions(call: VersionsCall, gateway: Gateway): ResponseFrame;
 }
 
 /** What a login changes of its connection. */
@@ -105,7 +105,7 @@ export class Logins {
    * Answers a request that is part of a login. The answer to a wrong one is late, so that nobody can try passwords fast.
    * @throws CloseConnection
    */
-  async receive(login: Login, frame: Uint8Array, connection: Connection<Session>): Promise<Answer> {
+  async receive(login: Login, frame: Uint8Array, connection: Connection<Session>): Promise<ResponseFrame> {
     const {
       answer,
       ends,

@@ -4,7 +4,7 @@ import type { MetadataImage } from "@moldau/metadata";
 import { ApiKey } from "@moldau/protocol";
 import { type QuotaEntry, QuotaKey, RateQuotas, SampledSum } from "@moldau/quotas";
 import type { Metrics } from "@moldau/telemetry";
-import type { Answer, Call } from "../requests/call";
+import type { ResponseFrame, Call } from "../requests/call";
 import { throttleTimeIn, withThrottleTime } from "./throttle-time";
 
 /** 1 ms of processing time in a second is this percentage of one thread. Unit: percent per ms. */
@@ -111,7 +111,7 @@ export class ClientQuotas {
   }
 
   /** Counts the processing time of a request, and puts the throttle time into its answer if its client is too fast. */
-  countWork(call: Call, answer: Answer): Answer {
+  countWork(call: Call, answer: ResponseFrame): ResponseFrame {
     const requestMs = this.countProcessing(call);
     if (answer === null || !mutations.has(call.apiKey)) return withThrottleTime(call, answer, requestMs);
     // The throttle time that the controller has set.

@@ -1,6 +1,6 @@
 import type { Piece } from "@moldau/base";
 import { ApiKey, apis, chunksOf, Reader, readResponseHeader, writeResponseHeader, Writer } from "@moldau/protocol";
-import type { Answer, Call } from "../requests/call";
+import type { ResponseFrame, Call } from "../requests/call";
 
 /** APIs whose answers begin with the throttle time, from this version on. */
 const beginsWithThrottleTime = new Map<number, number>([
@@ -23,7 +23,7 @@ export function throttleTimeIn(call: Call, answer: readonly Piece[]): number {
  * Replaces the throttle time of an answer, if its API and version have one. The answer is decoded and encoded again. That is
  * rare, and the client is throttled anyway, so it needs no table of the field's position by API and version.
  */
-export function withThrottleTime(call: Call, answer: Answer, throttleTimeMs: number): Answer {
+export function withThrottleTime(call: Call, answer: ResponseFrame, throttleTimeMs: number): ResponseFrame {
   if (answer === null || throttleTimeMs === 0) return answer;
   const { response, header } = decode(call, answer);
   if (response?.throttleTimeMs === undefined) return answer;

@@ -23,7 +23,7 @@ import {
   readWriteTxnMarkersResponse,
 } from "@moldau/protocol";
 import { CountedLog } from "../counted-log";
-import { type Answer, type Call, decode } from "./call";
+import { type ResponseFrame, type Call, decode } from "./call";
 
 type Decode = <T>(read: (reader: Reader, version: number) => T) => T;
 /** What a request has changed or read; nothing if it has failed or is routine. */
@@ -126,7 +126,7 @@ export class CallAudit {
     this.commits = new CountedLog({ debug: write, warn: write, error: write }, COMMITTERS_MAX);
   }
 
-  record(call: Call, answer: Answer): void {
+  record(call: Call, answer: ResponseFrame): void {
     const { apiKey, version, requester } = call;
     const describe = describers.get(apiKey);
     if (describe === undefined || answer === null) return;

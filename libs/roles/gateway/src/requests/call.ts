@@ -8,17 +8,20 @@ import type { AdvertisedEndpoint, AdvertisedEndpoints } from "../advertise";
 import type { AppendOrder } from "../routing/append-order";
 import { remedy } from "./request-budgets";
 
-/** One request of a client, from the decoded header until its answer is queued. */
+/** One request of a client, from the decoded header until its response is queued. */
 export interface Call {
   readonly apiKey: number;
   readonly version: number;
   readonly correlationId: number;
   readonly clientId: string | null;
-  /** The request body, a view of the frame. If the handler calls `memory.frameIsFree`, it is valid until the answer is returned. */
+  /**
+   * The request body, a view of the frame. If the handler calls `memory.frameIsFree`, it is valid until the response is
+   * returned.
+   */
   readonly body: Uint8Array;
   /** Bounds what decoding the body may cost. */
   readonly budget: ReadBudget;
-  /** Whose rights the request has. */
+  /** The principal and host that the request is authorized as. */
   readonly requester: Requester;
   /** The client has logged in with a delegation token. */
   readonly byDelegationToken: boolean;
@@ -31,9 +34,9 @@ export interface Call {
   readonly targetNode: NodeId | undefined;
   /** Undefined if the request is not sampled. */
   span: Span | undefined;
-  /** Spans of other traces that end when the answer has left. */
+  /** Spans of other traces that end when the response has been sent. */
   deliveries: readonly Span[] | undefined;
-  /** The first error in its answer: such a request is recorded although it was not sampled. */
+  /** The first error in the response. A failed request is traced even if it was not sampled. */
   failure: string | undefined;
   /** When it was handed over, and since when it had waited for the end of a mute; 0 if it had not. Monotonic ms. */
   readonly startedMs: number;
@@ -42,11 +45,11 @@ export interface Call {
   isRouted: boolean;
   /** The calls to other roles of a request that is not sampled, in case it turns out to be slow or fails. */
   hops: HopMark[] | undefined;
-  /** How long it may take because its client asked for that, before it counts as slow. Unit: ms. */
+  /** The wait that the client requested, which does not count towards the slow-request threshold. Unit: ms. */
   requestedWaitMs: number;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
-  /** The memory of the request and its answer; see `ExchangeMemory`. */
+  /** The memory of the request and its response; see `ExchangeMemory`. */
   readonly memory: ExchangeMemory;
   /** The client's connection, for throttling. */
   readonly channel: Channel;
@@ -57,7 +60,7 @@ export interface Call {
 /** A call to another role, of a request that is not sampled: cheaper than a span, which it becomes only if it is wanted. */
 export class HopMark implements Hop {
   readonly traceparent = "";
-  /** Undefined until the role has answered. */
+  /** Undefined until the role has responded. */
   endMs: number | undefined;
   error: string | undefined;
 
@@ -77,12 +80,12 @@ export class HopMark implements Hop {
 /** What a call to another role needs of a span. */
 export type Hop = Pick<Span, "traceparent" | "end">;
 
-/** The part of a call that decoding it and answering it need. */
+/** The part of a call that is needed to decode the request and encode the response. */
 export type Request = Pick<Call, "apiKey" | "version" | "correlationId" | "body" | "budget">;
 
 /** The part of a connection that quotas need. */
 export interface Channel {
-  /** Hands over no further request for this long; answers still leave. */
+  /** Stops reading requests for this long; responses are still sent. */
   mute(ms: number): void;
   /** Closes the connection between two requests. */
   leave?(reason: string): void;
@@ -93,23 +96,23 @@ export interface Channel {
 /** The program at the other end of a connection. */
 export interface ClientInformation {
   readonly port: number;
-  /** As Node writes it; `Requester.host` is for access rights. */
+  /** As Node writes it; `Requester.host` is the form that ACLs use. */
   readonly address?: string;
   /** The name that the client gave with ApiVersions 3 or later. */
   softwareName?: string;
   softwareVersion?: string;
-  /** The clients that it gets addresses with, if gateways run apart; see `shareOf`. */
+  /** With standalone gateways, the group of clients that receive the same addresses; see `shareOf`. */
   share?: number;
   /** Created by its first Produce request. */
   appendOrder?: AppendOrder;
 }
 
 /** The pieces of a response frame; null if the protocol has no response (acks=0). */
-export type Answer = Piece[] | null;
+export type ResponseFrame = Piece[] | null;
 
 /**
- * Why a request closes its connection, for counters. An `over-budget` request may be valid, but has too many elements. Logins have
- * their own records of those that are wrong.
+ * Why a request closes its connection, for counters. An `over-budget` request may be valid, but has too many elements.
+ * Failed authentication is counted separately.
  */
 export type CloseReason = "malformed" | "over-budget" | "unsupported" | "login" | "other";
 
@@ -145,13 +148,13 @@ export function decode<T>(call: Request, read: (reader: Reader, version: number)
 
 type Write<T> = (writer: Writer, message: T, version: number) => void;
 
-/** Builds the answer to a call: response header, then the message. */
-export function answer<T>(call: Request, write: Write<T>, message: T): Uint8Array[] {
+/** Encodes the response to a call: the header, then the message. */
+export function encodeResponse<T>(call: Request, write: Write<T>, message: T): Uint8Array[] {
   return written(call, write, message).chunks();
 }
 
-/** Like `answer`, for messages with parts that may lie in files. */
-export function answerWithFiles<T>(call: Request, write: Write<T>, message: T): Piece[] {
+/** Like `encodeResponse`, for messages with parts that may lie in files. */
+export function encodeResponseWithFiles<T>(call: Request, write: Write<T>, message: T): Piece[] {
   return written(call, write, message).pieces();
 }
 

@@ -2,7 +2,7 @@ import { ApiKey } from "@moldau/protocol";
 import { apiVersions, type VersionsCall } from "../apis/18-api-versions";
 import { describeControllers } from "../apis/60-describe-controllers";
 import type { Gateway } from "../gateway";
-import type { Answer } from "./call";
+import type { ResponseFrame } from "./call";
 import { advertised, type ServedApi, servedApis } from "./served-apis";
 
 /** What Kafka's controllers answer to administrators (KIP-919), as far as this gateway serves it. Source: ApiMessageType.ListenerType. */
@@ -41,7 +41,7 @@ export const controllerApis: ReadonlyMap<number, ServedApi> = new Map<number, Se
     ApiKey.ApiVersions,
     {
       ...servedApis.get(ApiKey.ApiVersions)!,
-      handler: answerControllerVersions,
+      handler: handleControllerVersions,
     },
   ],
   [ApiKey.DescribeCluster, { ...servedApis.get(ApiKey.DescribeCluster)!, handler: describeControllers }],
@@ -49,6 +49,6 @@ export const controllerApis: ReadonlyMap<number, ServedApi> = new Map<number, Se
 ]);
 
 /** ApiVersions at those listeners. */
-export function answerControllerVersions(call: VersionsCall, gateway: Gateway): Answer {
+export function handleControllerVersions(call: VersionsCall, gateway: Gateway): ResponseFrame {
   return apiVersions(call, gateway, () => advertised(controllerApis), "controllers");
 }

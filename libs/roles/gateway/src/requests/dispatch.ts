@@ -10,13 +10,13 @@ import {
 import type { NodeId } from "@moldau/base";
 import type { ExchangeMemory } from "@moldau/net";
 import { unsupportedApiVersions } from "../apis/18-api-versions";
-import { type Answer, type Call, type ClientInformation, type Channel, CloseConnection } from "./call";
+import { type ResponseFrame, type Call, type ClientInformation, type Channel, CloseConnection } from "./call";
 import { shareOf } from "../advertise";
 import type { Gateway } from "../gateway";
 import type { Identity } from "../connections/identity";
 import type { RequestMetrics } from "./request-metrics";
 import { controllerApis } from "./controller-apis";
-import { endFailed, endWithAnswer, recordLate } from "./request-trace";
+import { endFailed, endWithResponse, recordLate } from "./request-trace";
 import { servedApis } from "./served-apis";
 
 /** What a request needs from its connection. */
@@ -33,8 +33,8 @@ export interface Origin {
 }
 
 /**
- * Answers one request frame. For an unknown version of ApiVersions the answer contains the versions that are served. Any other
- * unknown API or version, and a malformed request, closes the connection.
+ * Handles one request frame. For an unknown version of ApiVersions, the response lists the supported versions. Any
+ * other unknown API or version, and a malformed request, closes the connection.
  * @throws CloseConnection
  */
 export async function dispatch(
@@ -42,7 +42,7 @@ export async function dispatch(
   origin: Origin,
   gateway: Gateway,
   metrics: RequestMetrics,
-): Promise<Answer> {
+): Promise<ResponseFrame> {
   const { identity } = origin;
   const startedMs = gateway.clock.monotonicMs();
   let header: RequestHeader;
@@ -126,7 +126,7 @@ export async function dispatch(
     }
     const tookMs = gateway.clock.monotonicMs() - startedMs;
     metrics.answered(header.apiKey, header.apiVersion, tookMs);
-    if (call.span !== undefined) endWithAnswer(call, call.span);
+    if (call.span !== undefined) endWithResponse(call, call.span);
     else if (call.failure !== undefined || tookMs - call.requestedWaitMs > tracing.slowMs)
       recordLate(call, gateway.context, name);
     return answered;

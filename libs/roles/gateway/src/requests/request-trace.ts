@@ -31,7 +31,7 @@ function describe(call: Call, span: Span): void {
 }
 
 /** The request is answered. Its spans end when the system has taken the answer. */
-export function endWithAnswer(call: Call, span: Span): void {
+export function endWithResponse(call: Call, span: Span): void {
   const { deliveries, failure, memory } = call;
   describe(call, span);
   if (failure !== undefined) span.setAttribute("error.type", failure);
@@ -75,7 +75,7 @@ export function recordLate(
   }
   if (error !== undefined) return endFailed(call, span, error);
   if (call.failure === undefined) tracing.watch(SLOW_WATCH_MS);
-  endWithAnswer(call, span);
+  endWithResponse(call, span);
 }
 
 /** What a node of this process does is no call; without spans of its own it still is a part of the request. */

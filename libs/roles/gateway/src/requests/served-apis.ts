@@ -60,7 +60,7 @@ import {
   txnOffsetCommit,
 } from "../apis/group-requests";
 import { addOffsetsToTxn, addPartitionsToTxn, endTxn } from "../apis/transaction-requests";
-import type { Answer } from "./call";
+import type { ResponseFrame } from "./call";
 import type { Gateway, Handler } from "../gateway";
 
 /** The versions of an API that this gateway accepts. */
@@ -106,7 +106,7 @@ export const servedApis: ReadonlyMap<number, ServedApi> = new Map<number, Served
   [ApiKey.DescribeGroups, { handler: describeGroups, min: 0, max: 6 }],
   [ApiKey.ListGroups, { handler: listGroups, min: 0, max: 5 }],
   [ApiKey.SaslHandshake, { handler: saslHandshake, min: 0, max: 1 }],
-  [ApiKey.ApiVersions, { handler: answerApiVersions, min: 0, max: 4 }],
+  [ApiKey.ApiVersions, { handler: handleApiVersions, min: 0, max: 4 }],
   [ApiKey.CreateTopics, { handler: createTopics, min: 0, max: 7 }],
   [ApiKey.DeleteTopics, { handler: deleteTopics, min: 0, max: 6 }],
   [ApiKey.DeleteRecords, { handler: deleteRecords, min: 0, max: 2 }],
@@ -184,7 +184,7 @@ export function advertised(apis: Iterable<readonly [apiKey: number, api: ServedA
 }
 
 /** ApiVersions at the listeners for clients. */
-export function answerApiVersions(call: VersionsCall, gateway: Gateway): Answer {
+export function handleApiVersions(call: VersionsCall, gateway: Gateway): ResponseFrame {
   const reports = gateway.clientMetrics !== undefined;
   return apiVersions(call, gateway, () => advertisedVersions(gateway.image.features, { reports }));
 }

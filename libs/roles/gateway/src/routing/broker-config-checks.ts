@@ -9,7 +9,7 @@ import { ConfigResourceType } from "@moldau/metadata";
 import { AclOperation } from "@moldau/security";
 import type { Gateway } from "../gateway";
 import { type Call, callContext } from "../requests/call";
-import { mayUseCluster } from "../requests/rights";
+import { mayUseCluster } from "../requests/authorization";
 import { unavailabilityOf } from "./forward";
 
 export interface ConfigResource {

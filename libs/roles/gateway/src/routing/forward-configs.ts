@@ -1,7 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import { Reader, Writer } from "@moldau/protocol";
 import type { Gateway } from "../gateway";
-import { type Answer, answer, type Call, relay } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, relay } from "../requests/call";
 import type { ConfigOutcome, ConfigResource } from "./broker-config-checks";
 import { askController } from "./forward";
 
@@ -28,7 +28,7 @@ export async function forwardConfigs<R extends ConfigResource>(
     readResponse(reader: Reader, version: number): Response;
     writeResponse(writer: Writer, response: Response, version: number): void;
   },
-): Promise<Answer> {
+): Promise<ResponseFrame> {
   const { request, settled } = parts;
   const outcomes = new Map(settled);
   const rest = request.resources.filter((resource) => !settled.has(resource));
@@ -46,7 +46,7 @@ export async function forwardConfigs<R extends ConfigResource>(
     const failure = { errorCode: reply.error ?? KafkaError.UNKNOWN_SERVER_ERROR, errorMessage: unreachable };
     rest.forEach((resource, i) => outcomes.set(resource, answered[i] ?? failure));
   }
-  return answer(call, parts.writeResponse, {
+  return encodeResponse(call, parts.writeResponse, {
     responses: request.resources.map((resource) => {
       const { errorCode, errorMessage } = outcomes.get(resource)!;
       return { resourceType: resource.resourceType, resourceName: resource.resourceName, errorCode, errorMessage };

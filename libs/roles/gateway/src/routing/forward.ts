@@ -1,7 +1,7 @@
 import { KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
 import type { KafkaCall } from "@moldau/contracts";
 import { MessageTooLong, PeerUnavailable } from "@moldau/rpc";
-import { type Answer, type Call, callContext, CloseConnection, relay } from "../requests/call";
+import { type ResponseFrame, type Call, callContext, CloseConnection, relay } from "../requests/call";
 import { openHop } from "../requests/request-trace";
 import type { Gateway } from "../gateway";
 import { routeToOwner } from "./routes";
@@ -89,7 +89,7 @@ export async function relayToOwner(
   gateway: Gateway,
   { shardTopic, id }: { shardTopic: string; id: string },
   refuse: (error: KafkaErrorCode) => Uint8Array[],
-): Promise<Answer> {
+): Promise<ResponseFrame> {
   const route = routeToOwner(gateway.image, shardTopic, id);
   if (route.error !== undefined) return refuse(route.error);
   const reply = await askCoordinator(call, gateway, route.ownerId, kafkaCall(call));

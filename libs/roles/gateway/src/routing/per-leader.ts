@@ -3,7 +3,7 @@ import { LoopTurn } from "@moldau/host";
 import type { CallContext } from "@moldau/rpc";
 import type { AclOperation } from "@moldau/security";
 import { type Call, callContext } from "../requests/call";
-import { mayUse, TOPIC_DENIED } from "../requests/rights";
+import { mayUse, TOPIC_DENIED } from "../requests/authorization";
 import { askLeader, type Broker } from "./ask-leader";
 import { codeOf, deadlineFor } from "./forward";
 import type { Gateway } from "../gateway";

@@ -16,7 +16,7 @@ import { type CallContext, PeerUnavailable } from "@moldau/rpc";
 import { createTestTelemetry, noTracing, type Tracing } from "@moldau/telemetry";
 import { anonymousAt, type Identity } from "../connections/identity";
 import type { AdvertisePolicy } from "../advertise";
-import type { Answer } from "../requests/call";
+import type { ResponseFrame } from "../requests/call";
 import { dispatch } from "../requests/dispatch";
 import { Gateway } from "../gateway";
 import { RequestMetrics } from "../requests/request-metrics";
@@ -166,7 +166,7 @@ export function startGateway(
 
 /** Reads an answer after its header: the correlation id, and an empty tag section if the header has one. */
 export function read<T>(
-  answer: Answer,
+  answer: ResponseFrame,
   tags: boolean,
   reader: (reader: Reader, version: number) => T,
   version: number,

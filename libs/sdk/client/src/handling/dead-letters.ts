@@ -1,7 +1,7 @@
 import { fieldsOf } from "@moldau/base";
 import type { EachOptions, Header, IncomingRecord, RecordSink } from "../api";
 
-/** The headers that a dead letter gets in addition to its own. They name its original place, not a retry topic. */
+/** The headers that are added to a dead letter. They identify the record's original location, not a retry topic. */
 export const DeadLetterHeader = {
   TOPIC: "dead-letter.topic",
   PARTITION: "dead-letter.partition",
@@ -10,15 +10,15 @@ export const DeadLetterHeader = {
 } as const;
 
 export interface DeadLetterOptions {
-  /** Stays open; its `send` has to be acknowledged before the record counts as handled. */
+  /** The producer is not closed. A record counts as handled only when its dead letter has been acknowledged. */
   producer: RecordSink;
-  /** Default: the record's topic with `.dead-letters` behind it. */
+  /** Default: the record's topic with the suffix `.dead-letters`. */
   topic?: string | ((record: IncomingRecord) => string);
 }
 
 /**
- * For `each`: puts records whose handler has failed into another topic, as they are, with headers that say where they come from and why. The
- * loop goes on behind them.
+ * Returns an `onFailure` callback for `each`. It copies a record whose handler failed to a dead-letter topic, with
+ * headers that give its origin and the error. The loop then continues with the next record.
  */
 export function deadLetters(options: DeadLetterOptions): NonNullable<EachOptions["onFailure"]> {
   const { producer, topic } = fieldsOf(options, ["producer", "topic"]);

@@ -8,26 +8,32 @@ const DUE = "retry.due-ms";
 
 export interface RetryTopicsOptions {
   producer: RecordSink;
-  /** The topic whose records are tried again. */
+  /** The topic whose records are retried. */
   topic: string;
-  /** The pause before each further attempt, e.g. `[10_000, 60_000, 600_000]`. */
+  /** The delay before each retry, e.g. `[10_000, 60_000, 600_000]`. */
   delaysMs: readonly number[];
-  /** Gets what has failed every time. Default: the topic's name with `.dead-letters` behind it. */
+  /** Receives the records that failed every attempt. Default: `topic` with the suffix `.dead-letters`. */
   deadLetterTopic?: string;
 }
 
 export interface RetryTopics {
-  /** The topics for further attempts, one for each delay: create them, and subscribe a consumer of their own to them. */
+  /** The retry topics, one for each delay. Create them, and subscribe a separate consumer to them. */
   readonly topics: readonly string[];
-  /** For `each` of both consumers: puts a failed record into the topic of its next attempt, or among the dead letters. */
+  /**
+   * The `onFailure` callback for both consumers. It sends a failed record to the next retry topic, or to the
+   * dead-letter topic.
+   */
   readonly onFailure: NonNullable<EachOptions["onFailure"]>;
-  /** For `each` of the consumer of `topics`: handles records when they are due. Until then their partitions rest, and others go on. */
+  /**
+   * Wraps the handler of the retry consumer, so that records are handled when they are due. Until then their partitions
+   * are paused, while other partitions continue.
+   */
   whenDue(handle: Handler): PatientHandler;
 }
 
 /**
- * Tries failed records again later without holding up those behind them: each pause has a topic of its own, in which all records wait equally
- * long, so the first one is always due first.
+ * Retries failed records later, without blocking the records after them. Each delay has a separate topic in which all
+ * records wait equally long, so the first record is always due first.
  */
 export function retryTopics({ producer, topic, delaysMs, deadLetterTopic }: RetryTopicsOptions): RetryTopics {
   const topics = delaysMs.map((_, i) => `${topic}.retry-${i + 1}`);

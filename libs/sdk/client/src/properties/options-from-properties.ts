@@ -5,15 +5,15 @@ import { unusable } from "./read";
 import { saslOf } from "./sasl-of-properties";
 import { tlsOf } from "./tls-of-properties";
 
-/** What a properties file says about the cluster and how to reach it. */
+/** The connection settings from a properties file. */
 export type ConnectionSettings = Partial<Pick<ClientOptions, "bootstrap" | "clientId" | "timeoutMs" | "tls" | "sasl">>;
 
 /**
- * Options for this client from a configuration that others have: the `client.properties` of Java's clients (KIP-651 and stores of any
- * kind, `sasl.jaas.config`), or librdkafka's names (`sasl.username`, `ssl.ca.location`). `loginFile`: the text of the file that
- * Java finds with `-Djava.security.auth.login.config`, for clients without `sasl.jaas.config`. `env`: the variables for
- * `config.providers`. Rejects what cannot be done here, such
- * as Kerberos, with a KafkaClientError that says what to use instead.
+ * Converts another client's configuration to options for this client: the `client.properties` of Java's clients
+ * (including KIP-651, all store formats and `sasl.jaas.config`), or librdkafka's keys (`sasl.username`,
+ * `ssl.ca.location`). `loginFile` is the text of the JAAS file that Java finds through
+ * `-Djava.security.auth.login.config`, for clients without `sasl.jaas.config`. `env` holds the variables for
+ * `config.providers`. Unsupported settings, such as Kerberos, cause a KafkaClientError that names an alternative.
  */
 export async function optionsFromProperties(
   properties: string | ReadonlyMap<string, string>,

@@ -11,15 +11,15 @@ import { TlsConnector } from "./tls-connector";
 /** What happened when a client with these options connected to an address. */
 export interface ConnectionReport {
   address: string;
-  /** Why it cannot be used; the message names cause and remedy. */
+  /** Why the address cannot be used; the message gives the cause and the remedy. */
   error: KafkaClientErrorShape | null;
-  /** Absent without TLS, and where no certificate was accepted. */
+  /** Absent without TLS, or if no certificate was accepted. */
   tls?: NodeCertificate;
 }
 
 const ANSWER_MS = 10_000;
 
-/** Tries each bootstrap address once: certificate, login, and a request that everybody may send. */
+/** Tests each bootstrap address once: the TLS handshake, authentication, and a request that needs no permission. */
 export function examineConnections(options: ClientOptions): Promise<ConnectionReport[]> {
   const { bootstrap, tls: given, sasl, clientId = "moldau-client" } = readOptions(options);
   const tls = given ? new TlsConnector(given === true ? {} : given) : undefined;

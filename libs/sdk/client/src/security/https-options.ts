@@ -3,7 +3,10 @@ import type { TlsOptions } from "../api";
 import { readTls } from "./read-options";
 import { TlsConnector } from "./tls-connector";
 
-/** The client's TLS options as those of `node:https`, for services beside the cluster. Each call of the result notices changed files. */
+/**
+ * Converts the client's TLS options to `node:https` options, for HTTP services such as a schema registry. The returned
+ * function picks up changed files on each call.
+ */
 export function httpsOptions(options: TlsOptions): () => Promise<ConnectionOptions> {
   const read = readTls(options);
   if (typeof read !== "object") throw new TypeError("tls: ca, cert and key must be PEM text or paths of files");
