@@ -162,9 +162,12 @@ function structureOf(file: string, text: string): Module {
   return module;
 }
 
+/** The library of `transpileDeclaration` lacks this symbol, and a method with an unknown name would be declared twice. */
+const ASYNC_DISPOSE = "\ndeclare global { interface SymbolConstructor { readonly asyncDispose: unique symbol } }\n";
+
 /** The declarations of a module's statements: functions without their bodies, constants with their types. */
 function declarationsOf({ file, source }: Module): Map<string, ts.Statement[]> {
-  const { outputText, diagnostics = [] } = ts.transpileDeclaration(source.text, {
+  const { outputText, diagnostics = [] } = ts.transpileDeclaration(source.text + ASYNC_DISPOSE, {
     fileName: file,
     reportDiagnostics: true,
     compilerOptions: { target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.CommonJS, strict: true },

@@ -62,9 +62,11 @@ class Scene {
   async follow(topic: string, partitionCount: number): Promise<Map<string, string[]>> {
     const values = new Map<string, string[]>();
     const { bootstrap } = this;
-    const consumer = createConsumer({ bootstrap, offsetReset: "earliest", isolation: "read_committed" });
+    const consumer = createConsumer({ bootstrap, isolation: "read_committed" });
     this.cleanUps.push(() => consumer.close());
-    await consumer.assign(Array.from({ length: partitionCount }, (_, partition) => ({ topic, partition })));
+    await consumer.assign(
+      Array.from({ length: partitionCount }, (_, partition) => ({ topic, partition, offset: "earliest" })),
+    );
     this.repeat(async () => {
       for (const { key, value } of await consumer.poll(50)) {
         if (!values.get(String(key))?.push(String(value))) values.set(String(key), [String(value)]);

@@ -10,6 +10,7 @@ import {
   type Serde,
 } from "moldau/client";
 import { createRegistryClient, schemaSerde } from "moldau/serdes";
+import { type KTable, Serdes, StreamsBuilder } from "moldau/streams";
 import { startCluster, type TestCluster, type TestClusterOptions } from "moldau/testkit";
 
 const options: TestClusterOptions = { brokers: 3, config: { "num.partitions": "6" } };
@@ -35,3 +36,6 @@ export async function firstValue(groups: Admin): Promise<string | undefined> {
 }
 
 export const serdeAt = (url: string): Serde<number> => schemaSerde(createRegistryClient({ url }), { form: "json" });
+
+const visits = new StreamsBuilder().stream("visits", { key: Serdes.string });
+export const visitCounts: KTable<string, number> = visits.groupByKey().count({ name: "visits" });
