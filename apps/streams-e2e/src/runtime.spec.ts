@@ -4,7 +4,10 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { createTransactionalProducer } from "@moldau/client";
+import type { Terminal } from "@moldau/admin-kit";
+import * as client from "@moldau/client";
+import { runKafkaTool } from "@moldau/kafka-tools";
+import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
 import { type KafkaStreams, StreamsBuilder, StreamsRuntime, TimeWindows, type Topology } from "@moldau/streams";
 import { eventually, Fixture, text, wordCount } from "./testing/fixture";
 
@@ -143,7 +146,7 @@ describe("exactly once", () => {
     await (await fixture.start("orphan", wordCount("orphan"))).close();
     const transactionalId = "orphan-00000000-0000-0000-0000-000000000000-1";
     const departed = fixture.closeLater(
-      createTransactionalProducer({
+      client.createTransactionalProducer({
         bootstrap: fixture.cluster.bootstrap,
         transactionalId,
         transactionTimeoutMs: 600_000,
@@ -316,4 +319,84 @@ test("topologies of one runtime are added, paused and removed, and fail alone", 
     code: "MISSING_TOPIC",
   });
   await eventually(() => counting.state, "RUNNING");
+});
+
+test("after kafka-streams-application-reset the application counts from the start, without cleanUp", async () => {
+  await wordTopics("reset", 1);
+  const records = await fixture.follow("reset.counts");
+  const counts = async () => (await records()).map(({ value }) => String(value));
+  await fixture.send("reset.lines", "a");
+  const first = await fixture.start("reset", wordCount("reset"));
+  await eventually(counts, ["1"]);
+  await first.close();
+  const output = { isTerminal: false, gone: new AbortController().signal, write: () => Promise.resolve() };
+  const terminal = {
+    env: {},
+    output,
+    notes: output,
+    client: () => Promise.resolve(client),
+    reach: () => Promise.resolve(),
+  };
+  const args = [
+    "--bootstrap-server",
+    fixture.cluster.bootstrap[0]!,
+    "--application-id",
+    "reset",
+    "--input-topics",
+    "reset.lines",
+  ];
+  expect(await runKafkaTool("kafka-streams-application-reset", args, terminal as unknown as Terminal)).toBe(0);
+  await fixture.start("reset", wordCount("reset"));
+  await eventually(counts, ["1", "1"]);
+  expect(fixture.warningCodes()).toEqual(["STATE_REBUILT"]);
+});
+
+test("on a secured cluster the documented ACLs suffice, and a missing one stops the start", async () => {
+  const counts = await wordTopics("secured", 1);
+  const allow = (
+    resourceType: client.Acl["resourceType"],
+    resourceName: string,
+    ...operations: client.Acl["operation"][]
+  ) => {
+    const patternType = resourceName.endsWith("-") ? "prefixed" : "literal";
+    const acl = {
+      principal: "User:alice",
+      host: "*",
+      permission: "allow",
+      resourceType,
+      resourceName,
+      patternType,
+    } as const;
+    return fixture.admin.createAcls(operations.map((operation) => ({ ...acl, operation })));
+  };
+  await allow("topic", "secured.lines", "read");
+  await allow("topic", "secured.counts", "write");
+  await allow("topic", "secured-", "create", "read", "write", "delete");
+  await allow("group", "secured", "read");
+  const sasl = { mechanism: "PLAIN", username: "alice", password: "a" } as const;
+  const start = () => fixture.start("secured", wordCount("secured"), { bootstrap: [fixture.securedAddress], sasl });
+  await expect(start()).rejects.toThrow("TRANSACTIONAL_ID_AUTHORIZATION_FAILED");
+  await allow("transactional-id", "secured-", "write");
+  await start();
+  await fixture.send("secured.lines", "a a");
+  await eventually(counts, { a: "2" });
+  expect(fixture.warnings).toEqual([]);
+});
+
+// This test is the last, because a tracer provider stays registered.
+test("a record's trace continues through the repartition topic", async () => {
+  await wordTopics("traced", 1);
+  const exporter = new InMemorySpanExporter();
+  new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
+  await fixture.start("traced", wordCount("traced"));
+  await fixture.send("traced.lines", "a");
+  const records = await fixture.follow("traced.counts");
+  await eventually(async () => (await records()).length, 1);
+  const [sent, read, counted] = ["send traced.lines", "process traced.lines", "process traced-words-repartition"].map(
+    (name) => exporter.getFinishedSpans().find((span) => span.name === name)!,
+  );
+  expect(read!.parentSpanContext?.spanId).toBe(sent!.spanContext().spanId);
+  expect(counted!.parentSpanContext?.spanId).toBe(read!.spanContext().spanId);
+  const header = (await records())[0]!.headers.find(({ name }) => name === "traceparent");
+  expect(String(header?.value)).toBe(`00-${sent!.spanContext().traceId}-${counted!.spanContext().spanId}-01`);
 });

@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -22,18 +24,14 @@ import { startCluster, type TestCluster } from "@moldau/testkit";
 
 export const text = { key: Serdes.string, value: Serdes.string };
 
-/** Counts the words of `APP.lines` into `APP.counts`. `onWord` runs before the count. */
-export function wordCount(
-  app: string,
-  { store = "counts", onWord = (_word: string): void => undefined } = {},
-): Topology {
+/** Counts the words of `APP.lines` into `APP.counts`. */
+export function wordCount(app: string): Topology {
   const builder = new StreamsBuilder();
   builder
     .stream(`${app}.lines`, { value: Serdes.string })
     .flatMapValues((line) => line.split(" "))
-    .peek((_key, word) => onWord(word))
     .groupBy((_key, word) => word, { name: "words", key: Serdes.string, value: Serdes.string })
-    .count({ name: store })
+    .count({ name: "counts" })
     .toStream()
     .mapValues(String)
     .to(`${app}.counts`, text);
@@ -53,9 +51,19 @@ export async function eventually<T>(read: () => T | Promise<T>, expected: T): Pr
   }
 }
 
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), "close");
+  return port;
+}
+
 /** A cluster, and applications that are closed after each test. */
 export class Fixture {
   cluster!: TestCluster;
+  /** A listener at which the user alice authenticates with the password "a". */
+  securedAddress!: string;
   admin!: Admin;
   producer!: Producer;
   readonly warnings: StreamsWarning[] = [];
@@ -64,10 +72,17 @@ export class Fixture {
 
   constructor() {
     beforeAll(async () => {
+      this.securedAddress = `127.0.0.1:${await freePort()}`;
       const config = {
+        listeners: `PLAINTEXT://127.0.0.1:${await freePort()},CLIENTS://${this.securedAddress}`,
+        "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CLIENTS:SASL_PLAINTEXT",
+        "sasl.enabled.mechanisms": "PLAIN",
+        "listener.name.clients.plain.sasl.jaas.config":
+          'org.apache.kafka.common.security.plain.PlainLoginModule required username="x" password="y" user_alice="a";',
+        "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        "super.users": "User:ANONYMOUS",
         "auto.create.topics.enable": "false",
         "transaction.state.log.num.partitions": "2",
-        "group.min.session.timeout.ms": "100",
       };
       this.cluster = await startCluster({ direct: true, config });
       this.admin = createAdmin({ bootstrap: this.cluster.bootstrap });

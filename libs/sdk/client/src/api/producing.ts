@@ -34,7 +34,7 @@ export interface ProducerQueue {
    * @throws KafkaClientError if the record is invalid, or the producer accepts no records
    */
   enqueue(record: RecordToSend, listener: DeliveryListener): void;
-  /** The size of the records that have neither been acknowledged nor failed. */
+  /** The approximate memory of the records that have neither been acknowledged nor failed. */
   readonly pendingBytes: number;
   /** The number of partitions of a topic. Like `send`, it creates the topic if the cluster creates topics automatically. */
   partitionCount(topic: string): Promise<number>;

@@ -27,6 +27,8 @@ const BATCH_BYTES_MAX = 128 * 1024;
 /** Half of what a topic takes by default. */
 const LARGE_BATCH_BYTES_MAX = 512 * 1024;
 const BUFFER_BYTES_MAX = 32 * 1024 * 1024;
+/** The heap that the objects of a pending record occupy, which for small records is far more than their bytes. */
+const RECORD_OBJECTS_BYTES = 400;
 /** How often the numbers of partitions are refreshed, of the topics that records are sent to. */
 const METADATA_AGE_MS = 2_000;
 /** Attempts for a topic that a node does not know: it may just have been created. */
@@ -62,12 +64,12 @@ export class BufferedProducer implements Producer, ProducerQueue {
   private readonly ledger: RecordLedger = {
     acknowledged: ({ bytes, epoch }) => {
       this.acknowledged++;
-      this.pendingBytes -= bytes;
+      this.pendingBytes -= bytes + RECORD_OBJECTS_BYTES;
       this.outstanding.end(epoch);
     },
     failed: ({ bytes, epoch }, error) => {
       this.failed++;
-      this.pendingBytes -= bytes;
+      this.pendingBytes -= bytes + RECORD_OBJECTS_BYTES;
       this.transaction?.recordFailed(error);
       this.outstanding.end(epoch, error);
     },
@@ -194,7 +196,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
     const deadlineMs = nowMs + this.cluster.timeoutMs;
     const record = new ProducerRecord(read, deadlineMs, this.outstanding.begin(), listener, this.ledger);
     record.traceparent = traceparent;
-    this.pendingBytes += record.bytes;
+    this.pendingBytes += record.bytes + RECORD_OBJECTS_BYTES;
     const state = this.topicState(record.topic);
     if (state.waiting !== undefined) state.waiting.push(record);
     else this.admit(record, nowMs);

@@ -9,7 +9,10 @@ export interface SharedOptions extends ClientOptions {
   stateDir?: string | undefined;
   /** Default: "at_least_once". With both guarantees, only committed input records are read. */
   processingGuarantee?: "at_least_once" | "exactly_once_v2" | undefined;
-  /** Default: 100 with exactly-once, otherwise 1,000. A commit also forwards the updates in the record caches. */
+  /**
+   * Default: 100 with exactly-once, otherwise 1,000. A commit also forwards the updates in the record caches. While there is a backlog,
+   * the interval grows to as much as 2 s if commits would otherwise take more than a tenth of the time.
+   */
   commitIntervalMs?: number | undefined;
   /** The record caches of all tasks together; 0 forwards every update. Default: 10 MiB. */
   cacheBytesMax?: number | undefined;

@@ -33,6 +33,8 @@ export interface ProcessorServices {
 
 /** After this time the loop yields, so that heartbeats, responses and the host application get their turn. */
 const SLICE_MS = 10;
+const WORK_PER_COMMIT = 9;
+const SPACED_MS_MAX = 2000;
 const IDLE_MS = 200;
 /** Responses free the producer's buffer without waking the loop. */
 const BUFFER_FULL_MS = 1;
@@ -40,7 +42,7 @@ const BUFFER_FULL_MS = 1;
 export class Processor {
   private entries: { task: LocalTask; topology: HostedTopology }[] = [];
   private next = 0;
-  private commitAtMs = 0;
+  private lastCommit = { endedMs: -Infinity, tookMs: 0 };
   /** False after a rollback during shutdown, which opens no further transaction. */
   private isOpen = true;
 
@@ -70,7 +72,7 @@ export class Processor {
       const isBusy = this.work(mayWork);
       let sleepMs = output.isFull ? BUFFER_FULL_MS : IDLE_MS;
       if (mayCommit && this.hasUncommittedWork) {
-        const leftMs = this.commitAtMs - performance.now();
+        const leftMs = this.lastCommit.endedMs + this.commitIntervalMs(isBusy) - performance.now();
         if (leftMs <= 0 || isOverfull()) return await this.commit().then(() => 0);
         sleepMs = Math.min(sleepMs, leftMs);
       }
@@ -148,7 +150,8 @@ export class Processor {
       if (groups.get(applicationId)?.push(task) === undefined) groups.set(applicationId, [task]);
       topologies.add(topology);
     }
-    const overdueMs = performance.now() + settings.transactionTimeoutMs;
+    const startedMs = performance.now();
+    const overdueMs = startedMs + settings.transactionTimeoutMs;
     await commit(groups, {
       output,
       admin,
@@ -157,7 +160,18 @@ export class Processor {
       isOverdue: () => (settings.isExactlyOnce || signal.aborted) && performance.now() > overdueMs,
     });
     for (const { counters } of topologies) counters.commits++;
-    this.commitAtMs = performance.now() + settings.commitIntervalMs;
+    const endedMs = performance.now();
+    this.lastCommit = { endedMs, tookMs: endedMs - startedMs };
+  }
+
+  /** Tasks stand still during a commit. With a backlog, slow commits are therefore spaced out, which lowers the latency as well. */
+  private commitIntervalMs(isBusy: boolean): number {
+    const { commitIntervalMs, transactionTimeoutMs } = this.services.settings;
+    const spacedMs = Math.min(WORK_PER_COMMIT * this.lastCommit.tookMs, SPACED_MS_MAX, transactionTimeoutMs / 4);
+    if (spacedMs <= commitIntervalMs) return commitIntervalMs;
+    const hasBacklog =
+      isBusy || this.services.output.isFull || this.activeTasks().some((task) => task.isDirty && task.lag > 0);
+    return hasBacklog ? spacedMs : commitIntervalMs;
   }
 
   /** Rejects with an error that concerns all topologies and that retrying cannot fix. */

@@ -52,6 +52,10 @@ export class ActiveTask extends LocalTask {
     return this.nextDeadlineMs;
   }
 
+  get lag(): number {
+    return this.cursors.reduce((sum, { lag }) => sum + lag, 0);
+  }
+
   step(nowMs: number, mayProcess: boolean): boolean {
     if (!mayProcess) return false;
     if (this.phase === "restoring" && this.stores.hasCaughtUp) this.run();
@@ -130,7 +134,7 @@ export class ActiveTask extends LocalTask {
   }
 
   override status(): TaskStatus {
-    return { ...super.status(), lag: this.cursors.reduce((sum, { lag }) => sum + lag, 0) };
+    return { ...super.status(), lag: this.lag };
   }
 
   /** Stable offsets show that the last owner's commit is decided, so the changelog ends that are looked up next include it. */
