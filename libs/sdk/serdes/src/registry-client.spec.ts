@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import type { Serde } from "@moldau/client";
 import { createRegistryClient, readRecord, type RegistryOptions, schemaSerde, writerFor } from ".";
 
 let answer: (path: string) => [status: number, body: object];
@@ -97,4 +98,19 @@ it("takes options from getters and from defaults, and keeps the writers of diffe
   expect(await schemaSerde(registry, new Options()).serialize(1, context)).toEqual(one(1));
   expect((await writerFor(registry, inheriting("a"), context)).id).toBe(1);
   expect((await writerFor(registry, inheriting("b"), context)).id).toBe(2);
+});
+
+it("a prepared serde reads every version of its input's subject and writes without a promise", async () => {
+  answer = (path) => {
+    if (path.startsWith("/schemas/ids/9")) return [200, { schema: '"int"' }];
+    if (!path.startsWith("/subjects/t-value/versions")) return [404, { error_code: 40401, message: "no subject" }];
+    const version = /versions\/1/.test(path) ? 1 : 2;
+    return [200, /versions\//.test(path) ? { subject: "t-value", version, id: version, schema: '"int"' } : [1, 2]];
+  };
+  const serde = schemaSerde<number>(clientOf()) as Serde<number> & { prepare(use: object): Promise<Serde<number>> };
+  const prepared = await serde.prepare({ topic: "app-s-changelog", isKey: false, use: "store", sourceTopic: "t" });
+  expect(prepared.serialize(1, context)).toEqual(one(2));
+  expect([prepared.deserialize(one(1), context), prepared.deserialize(one(2), context)]).toEqual([1, 1]);
+  await expect(prepared.deserialize(one(9), context)).resolves.toBe(1);
+  expect(prepared.deserialize(one(9), context)).toBe(1);
 });

@@ -3,6 +3,7 @@ import type { Serde } from "@moldau/client";
 import { type Codec, type Form, schemaHeaderName } from "@moldau/schema-codecs";
 import type { Schema } from "./api";
 import { compile } from "./compiled";
+import { type PrepareContext, preparedSerde } from "./prepared-serde";
 import { readRecord } from "./read-record";
 import type { RegistryClient } from "./registry-client";
 import { type SchemaChoice, writerFor } from "./writer";
@@ -20,7 +21,7 @@ export interface SerdeOptions extends SchemaChoice {
 /**
  * Creates a serializer for `typedProducer` and `typed`. Each record is decoded with the schema that it references. If
  * `schema` is set, Avro and Protobuf values are then converted to that schema, whichever version wrote them. A
- * tombstone (`null`) stays `null`.
+ * tombstone (`null`) stays `null`. The serializer also works for the topics and stores of `moldau/streams`.
  */
 export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions = {}): Serde<T> {
   const { form, framing, ...choice } = fieldsOf(options);
@@ -34,7 +35,18 @@ export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions =
       throw error;
     }
   };
-  return {
+  const serde: Serde<T> & { prepare(context: PrepareContext): Promise<Serde<T>> } = {
+    async prepare(context) {
+      if (framing === "header" && context.use === "sink") return serde;
+      if (framing === "header" && context.use === "store") {
+        throw new TypeError(`framing "header" cannot be used for ${context.topic}, because a store keeps no headers`);
+      }
+      return preparedSerde(
+        registry,
+        { choice, form, reader: schema && (await (reader ??= readerOf(schema))) },
+        context,
+      );
+    },
     async serialize(value, context) {
       if (value === undefined) throw new TypeError("the value is undefined; null deletes a key");
       const { headers } = context;
@@ -55,4 +67,5 @@ export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions =
       return (await readRecord(registry, bytes, { form, subject, reader: own, ...fieldsOf(context) })).value as T;
     },
   };
+  return serde;
 }

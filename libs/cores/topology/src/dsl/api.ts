@@ -110,45 +110,45 @@ export interface KStream<K, V> extends Keyed<K> {
   /** Joins the records of two streams that have the same key and are close in time. Null keys and values are dropped. */
   join<VO, R>(
     other: (KStream<Present<K>, VO> | KStream<K | null, VO>) & Keyed<K>,
-    joiner: ValueJoiner<Present<K>, Present<V>, Present<VO>, R>,
+    joiner: ValueJoiner<Present<K>, Present<V>, NoInfer<Present<VO>>, R>,
     options: StreamJoined<K, V, VO>,
   ): KStream<Present<K>, R>;
   /** Joins each record with the table's current value for its key, or with the value at its time if the table is versioned. */
   join<VO, R>(
     table: KTable<Present<K>, VO>,
-    joiner: ValueJoiner<Present<K>, Present<V>, Present<VO>, R>,
+    joiner: ValueJoiner<Present<K>, Present<V>, NoInfer<Present<VO>>, R>,
     options?: Joined<K, V>,
   ): KStream<Present<K>, R>;
   /** Joins each record with a global table, by any key and without repartitioning. */
   join<KO, VO, R>(
     table: GlobalKTable<KO, VO>,
     keySelector: (key: K, value: Present<V>) => NoInfer<KO> | null,
-    joiner: ValueJoiner<K, Present<V>, VO, R>,
+    joiner: ValueJoiner<K, Present<V>, NoInfer<VO>, R>,
     options?: Named,
   ): KStream<K, R>;
 
   /** As `join`. A record that finds no partner is joined with null, after its window has closed. */
   leftJoin<VO, R>(
     other: (KStream<Present<K>, VO> | KStream<K | null, VO>) & Keyed<K>,
-    joiner: ValueJoiner<K, Present<V>, VO | null, R>,
+    joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
     options: StreamJoined<K, V, VO>,
   ): KStream<K, R>;
   leftJoin<VO, R>(
     table: KTable<Present<K>, VO>,
-    joiner: ValueJoiner<K, Present<V>, VO | null, R>,
+    joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
     options?: Joined<K, V>,
   ): KStream<K, R>;
   leftJoin<KO, VO, R>(
     table: GlobalKTable<KO, VO>,
     keySelector: (key: K, value: Present<V>) => NoInfer<KO> | null,
-    joiner: ValueJoiner<K, Present<V>, VO | null, R>,
+    joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
     options?: Named,
   ): KStream<K, R>;
 
   /** As `leftJoin`, for the records of both streams. */
   outerJoin<KO extends K | null, VO, R>(
     other: KStream<KO, VO> & Keyed<K>,
-    joiner: ValueJoiner<K | KO, V | null, VO | null, R>,
+    joiner: ValueJoiner<K | KO, V | null, NoInfer<VO | null>, R>,
     options: StreamJoined<K, V, VO>,
   ): KStream<K | KO, R>;
 
@@ -199,32 +199,32 @@ export interface KTable<K, V> extends Keyed<K> {
   /** Has a row for each key that both tables have. */
   join<VO, R>(
     other: KTable<K, VO>,
-    joiner: ValueJoiner<K, Present<V>, Present<VO>, R>,
+    joiner: ValueJoiner<K, Present<V>, NoInfer<Present<VO>>, R>,
     options?: DerivedTableOptions<K, R>,
   ): KTable<K, R | null>;
   /** Joins each row with the row of the other table that its foreign key names. The tables need not be co-partitioned. */
   join<KO, VO, R>(
     other: KTable<KO, VO>,
     foreignKey: (value: Present<V>, key: K) => NoInfer<KO> | null | undefined,
-    joiner: ValueJoiner<K, Present<V>, Present<VO>, R>,
+    joiner: ValueJoiner<K, Present<V>, NoInfer<Present<VO>>, R>,
     options: ForeignKeyJoined<K, R>,
   ): KTable<K, R | null>;
   /** Has a row for each key of this table. */
   leftJoin<VO, R>(
     other: KTable<K, VO>,
-    joiner: ValueJoiner<K, Present<V>, VO | null, R>,
+    joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
     options?: DerivedTableOptions<K, R>,
   ): KTable<K, R | NullOf<V>>;
   leftJoin<KO, VO, R>(
     other: KTable<KO, VO>,
     foreignKey: (value: Present<V>, key: K) => NoInfer<KO> | null | undefined,
-    joiner: ValueJoiner<K, Present<V>, VO | null, R>,
+    joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
     options: ForeignKeyJoined<K, R>,
   ): KTable<K, R | NullOf<V>>;
   /** Has a row for each key of either table. */
   outerJoin<VO, R>(
     other: KTable<K, VO>,
-    joiner: ValueJoiner<K, V | null, VO | null, R>,
+    joiner: ValueJoiner<K, V | null, NoInfer<VO | null>, R>,
     options?: DerivedTableOptions<K, R>,
   ): KTable<K, R | NullOf<V | VO>>;
 }

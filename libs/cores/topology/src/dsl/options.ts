@@ -34,7 +34,12 @@ export interface Consumed<K, V> extends Named {
 
 /** How a topic is written. */
 export interface Produced<K, V> extends Named, StepSerdes<K, V> {
-  readonly partitioner?: StreamPartitioner<K, V>;
+  /** See `StreamPartitioner`. */
+  partitioner?(
+    key: K,
+    value: V,
+    destination: Parameters<StreamPartitioner<K, V>>[2],
+  ): ReturnType<StreamPartitioner<K, V>>;
 }
 
 /** An explicit repartition topic. */

@@ -48,7 +48,7 @@ export function joinTables(
     graph.add({
       name: graph.name(`KTABLE-JOIN${suffix.toUpperCase()}`, given && `${given}-join-${suffix}`),
       parents: [table.node],
-      operator: tableJoinSide({ isVersioned: table.isVersioned, oldValues, ...side }),
+      operator: tableJoinSide({ isInner: type === "inner", isVersioned: table.isVersioned, oldValues, ...side }),
       stores: side.other.stores,
     }),
   );

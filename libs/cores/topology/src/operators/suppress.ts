@@ -159,9 +159,9 @@ export function suppress(options: Suppression): Operator {
 export function suppressedView(parent: TableView, definition: StoreDefinition<InternalRecords>): TableView {
   return {
     stores: [definition, ...parent.stores],
-    open(task) {
+    open(task, isFlushed) {
       const store = task.store(definition);
-      const lookup = parent.open(task);
+      const lookup = parent.open(task, isFlushed);
       return (key) => {
         const stored = store.layout.get(store.idOf(key));
         if (!stored) return lookup(key);

@@ -22,17 +22,20 @@ export interface TableJoinSide {
   readonly other: TableView;
   /** Whether this side has rows without the other side. */
   readonly isOuter: boolean;
+  readonly isInner: boolean;
   readonly isVersioned: boolean;
   readonly oldValues: OldValues;
 }
 
-export function tableJoinSide({ row, other, isOuter, isVersioned, oldValues }: TableJoinSide): Operator {
+export function tableJoinSide({ row, other, isOuter, isInner, isVersioned, oldValues }: TableJoinSide): Operator {
   return ({ task, forward }) => {
     const lookup = other.open(task);
+    const flushed = other.open(task, true);
     return (key, changed, timestampMs, headers) => {
       const { newValue, oldValue, isLatest } = changed as Change;
       if (isVersioned && !isLatest) return void task.counters.droppedLate++;
-      const found = lookup(key);
+      // If both sides have deleted a key since the last flush, neither finds the other, but the row must still be deleted.
+      const found = lookup(key) ?? (isInner && newValue === null ? flushed(key) : null);
       if (!found && (!isOuter || (newValue === null && oldValue === null))) return;
       const partner = found && found.value;
       const joined = change(
@@ -63,9 +66,9 @@ export function tableJoinMerge(store: StoreDefinition<TableStore> | undefined, o
 export function joinedView(left: TableView, right: TableView, row: Joiner): TableView {
   return {
     stores: [...left.stores, ...right.stores],
-    open(task) {
-      const leftOf = left.open(task);
-      const rightOf = right.open(task);
+    open(task, isFlushed) {
+      const leftOf = left.open(task, isFlushed);
+      const rightOf = right.open(task, isFlushed);
       return (key) => {
         const a = leftOf(key);
         const b = rightOf(key);

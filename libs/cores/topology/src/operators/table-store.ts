@@ -14,7 +14,8 @@ export type Lookup = (key: unknown, asOfMs?: number) => Timestamped<unknown> | n
 /** How a join reads a table: from its store, or by applying its steps to the stores before it. */
 export interface TableView {
   readonly stores: readonly StoreDefinition[];
-  open(task: TaskContext): Lookup;
+  /** With `isFlushed`, the lookup ignores updates that wait in a cache. */
+  open(task: TaskContext, isFlushed?: boolean): Lookup;
 }
 
 /** Set while the topology is built, when a later step turns out to need old values. */
@@ -25,8 +26,9 @@ export interface OldValues {
 export function storeView(definition: StoreDefinition<TableStore>): TableView {
   return {
     stores: [definition],
-    open(task) {
+    open(task, isFlushed) {
       const store = task.store(definition);
+      if (isFlushed && store instanceof RecordStore) return (key) => store.getFlushed(store.idOf(key));
       return (key, asOfMs) => store.get(store.idOf(key), asOfMs);
     },
   };

@@ -52,8 +52,8 @@ export function tableMapping({ compute, store, oldValues, dropsRepeatedTombstone
 export function mappedView(parent: TableView, compute: ValueFunction): TableView {
   return {
     stores: parent.stores,
-    open(task) {
-      const lookup = parent.open(task);
+    open(task, isFlushed) {
+      const lookup = parent.open(task, isFlushed);
       return (key, asOfMs) => {
         const found = lookup(key, asOfMs);
         const value = found && compute(found.value, key);

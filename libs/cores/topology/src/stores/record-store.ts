@@ -103,6 +103,13 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
     return entry.data && { value: this.values.decode(entry.data), timestampMs: entry.timestampMs };
   }
 
+  /** The value that later steps have last seen, if an earlier input record has replaced it in the cache. */
+  getFlushed(id: StoreKey): Timestamped<unknown> | null {
+    const entry = this.entries.get(id);
+    if (!entry || entry.order === 0 || entry.record === this.scope.record) return this.peek(id);
+    return entry.flushed && { value: this.values.decode(entry.flushed), timestampMs: entry.timestampMs };
+  }
+
   /** As `get`, but adds nothing to the cache, whose size is only enforced while records are processed. */
   peek(id: StoreKey): Timestamped<unknown> | null {
     if (this.entries.has(id)) return this.get(id);

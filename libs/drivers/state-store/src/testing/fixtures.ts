@@ -6,7 +6,8 @@ import type { ChangelogOffsets } from "../offsets";
 
 export function storePlan(name: string, overrides: Partial<StorePlan> = {}): StorePlan {
   const changelog = { name: `${name}-changelog`, configs: {}, isSource: false };
-  return { name, layout: "key-value", changelog, restore: () => undefined, ...overrides };
+  const unused = { restore: () => undefined, view: () => undefined, encodeKey: () => null, decodeKey: () => null };
+  return { name, kind: "keyValue", layout: "key-value", changelog, ...unused, ...overrides };
 }
 
 export function offsetOf(store: string, offset: number): ChangelogOffsets {
