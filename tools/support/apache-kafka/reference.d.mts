@@ -12,6 +12,8 @@ export class ReferenceCluster {
   readonly bootstrap: string;
   readonly ports: readonly number[];
   options: Record<string, string | number>;
+  readonly pid: number;
+  kill(): Promise<void>;
   start(): Promise<void>;
   stop(how?: { keep?: boolean }): Promise<void>;
 }

@@ -68,6 +68,10 @@ export class ReferenceCluster {
     return `127.0.0.1:${this.ports[0]}`;
   }
 
+  get pid() {
+    return this.process.pid;
+  }
+
   async start() {
     // A port that somebody else takes in the meantime ends this start with an error.
     this.ports ??= await freePorts(this.brokers + 1);
@@ -108,6 +112,12 @@ export class ReferenceCluster {
         reject(new Error(`Apache Kafka ended with status ${code}: ${said.slice(-2000)}`)),
       );
     });
+  }
+
+  /** kill -9. It may be started again on its data. */
+  async kill() {
+    const ended = new Promise((resolve) => this.process.once("exit", resolve));
+    if (this.process.kill("SIGKILL")) await ended;
   }
 
   /** Ends it. With `keep` it stops cleanly, and may be started again on its data. */

@@ -21,6 +21,11 @@ it("has transactions in a full upgrade, and elsewhere on request", () => {
   expect(runs.map((args) => parse(...args)!.transactions)).toEqual([true, true, false, false, false]);
 });
 
+it("accepts --apache-kafka only with --streams", () => {
+  expect(parse("--streams", "--apache-kafka")).toMatchObject({ streams: true, apacheKafka: true, atLeastOnce: false });
+  expect(() => parse("--apache-kafka")).toThrow("--apache-kafka needs --streams");
+});
+
 it("returns undefined for --help", () => {
   expect(parse("--help")).toBeUndefined();
 });

@@ -43,6 +43,12 @@ export interface ChaosOptions {
   clients: number | undefined;
   /** Ordinary trouble for programs that use this repository's client. */
   day: boolean;
+  /** An application of moldau/streams runs while its instances and the cluster fail. */
+  streams: boolean;
+  /** `--streams` runs against Apache Kafka. */
+  apacheKafka: boolean;
+  /** The application of `--streams` uses no transactions, so the verdict should fail. */
+  atLeastOnce: boolean;
   how: "kill" | "vanish";
   /** Partitions of the topic of `--failover`. */
   partitions: number;
@@ -81,6 +87,10 @@ clients in other processes use it, and checks the recorded history of these clie
   --clients N          instead of faults: N light clients, first with two gateways, then with four, then with two again
   --day                instead of faults: ordinary trouble for programs with this repository's client, for --minutes (10 is a day):
                        brokers restart and freeze, a topic grows, handlers are slow or fail, members come and go
+  --streams            instead of these clients: an exactly-once application of moldau/streams adds up --rate payments a second,
+                       while its instances and the cluster's processes are killed and state directories are lost
+  --apache-kafka       with --streams: run against Apache Kafka (needs a JDK and Maven)
+  --at-least-once      with --streams: run without transactions, which shows that the verdict can fail
   --how kill|vanish    with --failover: vanish first drops all packets of the leader, so that clients see no connection reset
   --partitions N       with --failover: partitions of the topic; measured until all are writable again (default 1)
   --mutant NAME        plant a known bug in the cluster (npm run mutants lists them)
@@ -102,6 +112,7 @@ Examples:
   npm run chaos -- --stops 3
   npm run chaos -- --clients 10000
   npm run chaos -- --day --minutes 10 --seed 7
+  npm run chaos -- --streams --minutes 2 --seed 7
   npm run upgrade -- --from HEAD~20`;
 
 /**
@@ -111,6 +122,9 @@ Examples:
 export function parseOptions(args: readonly string[], nowMs: number): ChaosOptions | undefined {
   const values = parse(args);
   if (values.help) return undefined;
+  for (const name of ["apache-kafka", "at-least-once"] as const) {
+    if (values[name] && !values.streams) throw new UsageError(`--${name} needs --streams`);
+  }
   return {
     minutes: positive("--minutes", values.minutes),
     ...(values.faults === hostile
@@ -128,6 +142,9 @@ export function parseOptions(args: readonly string[], nowMs: number): ChaosOptio
     brief: values.brief,
     clients: values.clients === undefined ? undefined : whole("--clients", values.clients, 1),
     day: values.day,
+    streams: values.streams,
+    apacheKafka: values["apache-kafka"],
+    atLeastOnce: values["at-least-once"],
     how: oneOf("--how", values.how, ["kill", "vanish"] as const),
     partitions: whole("--partitions", values.partitions, 1),
     port: whole("--port", values.port ?? "13000", 1024),
@@ -157,6 +174,9 @@ function parse(args: readonly string[]) {
         brief: { type: "boolean", default: false },
         clients: { type: "string" },
         day: { type: "boolean", default: false },
+        streams: { type: "boolean", default: false },
+        "apache-kafka": { type: "boolean", default: false },
+        "at-least-once": { type: "boolean", default: false },
         how: { type: "string", default: "kill" },
         partitions: { type: "string", default: "1" },
         mutant: { type: "string" },

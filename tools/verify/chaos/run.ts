@@ -8,6 +8,7 @@ import { faultRun } from "./fault-run";
 import { hostileRun } from "./hostile-run";
 import { scalingRun } from "./scaling/scaling-run";
 import { stopsRun } from "./stops/stops-run";
+import { streamsRun } from "./streams/streams-run";
 import { upgradeRun } from "./upgrade/upgrade-run";
 import { monotonicMs } from "./cluster/machine";
 import { help, parseOptions, UsageError } from "./options";
@@ -58,8 +59,9 @@ async function main(): Promise<number> {
       process.exit(1);
     });
   }
-  const run = await prepare(options, directory, slot, say);
-  const status = await chosenRun(run);
+  const status = options.streams
+    ? await streamsRun({ options, directory, slot, say })
+    : await chosenRun(await prepare(options, directory, slot, say));
   if (status === 0 && options.keep === undefined) {
     slot.release();
     rmSync(directory, { recursive: true, force: true });

@@ -1,5 +1,5 @@
 // Bundles the programs into the run's directory, so that edits of the sources do not affect a run in progress.
-import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
 
@@ -18,14 +18,19 @@ export async function bundlePrograms(directory: string, plugins: readonly Plugin
 
 /** Bundles the roles of the checkout `source`, which has its packages installed. */
 export async function bundleRoles(source: string, directory: string, plugins: readonly Plugin[] = []): Promise<void> {
-  mkdirSync(directory, { recursive: true });
-  // Third-party packages are not bundled; the programs find them through this link.
-  symlinkSync(join(source, "node_modules"), join(directory, "node_modules"));
   const bundle = bundler(source, directory);
   for (const role of roles) await bundle(join(source, "apps", role, "src/main.ts"), role, plugins);
 }
 
+export async function bundleSumsApplication(directory: string): Promise<void> {
+  await bundler(root, directory)(join(__dirname, "../streams/sums-application.ts"), "sums-application", []);
+}
+
 function bundler(source: string, directory: string) {
+  mkdirSync(directory, { recursive: true });
+  // Third-party packages are not bundled; the programs find them through this link.
+  const link = join(directory, "node_modules");
+  if (!existsSync(link)) symlinkSync(join(source, "node_modules"), link);
   const { dependencies, devDependencies } = JSON.parse(readFileSync(join(source, "package.json"), "utf8")) as {
     dependencies: Record<string, string>;
     devDependencies: Record<string, string>;

@@ -40,6 +40,9 @@ export interface Run {
   say(line: string): void;
 }
 
+/** What a run has before it prepares a cluster. */
+export type RunBasics = Pick<Run, "options" | "directory" | "slot" | "say">;
+
 /** Prepares everything; `startCluster` starts the processes. */
 export async function prepare(
   options: ChaosOptions,
@@ -53,6 +56,7 @@ export async function prepare(
     options.upgradeFrom !== undefined ||
     options.clients !== undefined ||
     options.day ||
+    options.streams ||
     options.hostile;
   const wanted = new Set(withoutFaults ? [] : options.faults);
   // Releases differ in what they need to listen beyond loopback, and the first one refuses keys that it does not know.
@@ -78,7 +82,13 @@ export async function prepare(
   // The conformance run uses the same environment, so .ci/run installs it only once.
   if (options.upgradeFrom !== undefined && findLibrdkafka() === undefined) installPython(say);
   const librdkafka = findLibrdkafka();
-  if (librdkafka === undefined && options.failover === undefined && !options.hostile && !options.day) {
+  if (
+    librdkafka === undefined &&
+    options.failover === undefined &&
+    !options.hostile &&
+    !options.day &&
+    !options.streams
+  ) {
     skipped.push({
       name: "clients of librdkafka",
       why: "no Python with confluent-kafka; npm run conformance installs one if there are python3 with venv and PyPI",

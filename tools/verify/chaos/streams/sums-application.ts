@@ -1,0 +1,57 @@
+// One instance of the application of `npm run chaos -- --streams`. It adds up payments by account, and logs to standard output.
+import { setTimeout as delay } from "node:timers/promises";
+import { json, terminationSignal } from "@moldau/client";
+import { KafkaStreams, Serdes, StreamsBuilder, type Topology } from "@moldau/streams";
+import { type InstanceTask, type Payment, type Sum, topics } from "./sums";
+
+function buildTopology(): Topology {
+  const builder = new StreamsBuilder();
+  const byAccount = builder
+    .stream(topics.payments, { key: Serdes.string, value: json<Payment>() })
+    .mapValuesAsync((payment) => delay(Math.random() * 20, payment), { name: "verify", concurrency: 32 })
+    .groupBy((_payer, { account }) => account, { name: "accounts", key: Serdes.string, value: json<Payment>() });
+  const value = json<Sum>();
+  for (const [name, caching] of [
+    [topics.updates, false],
+    [topics.cachedUpdates, true],
+  ] as const) {
+    byAccount
+      .aggregate(
+        (): Sum => ({ count: 0, amount: 0, lastId: -1 }),
+        (_account, { id, amount }, sum) => ({ count: sum.count + 1, amount: sum.amount + amount, lastId: id }),
+        { name, value, caching },
+      )
+      .toStream()
+      .to(name, { key: Serdes.string, value });
+  }
+  return builder.build();
+}
+
+const log = (line: string): void => console.log(`${new Date().toISOString()} ${line}`);
+
+async function main(): Promise<void> {
+  const streams = new KafkaStreams(buildTopology(), {
+    ...(JSON.parse(process.argv[2]!) as InstanceTask),
+    applicationId: "sums",
+    storage: "disk",
+    standbyReplicas: 1,
+    // Lower than the default, so that tasks are warmed up before they move even with this little input.
+    acceptableRecoveryLag: 200,
+    onWarning: ({ code, message }) => log(`${code} ${message}`),
+    onStateChange(state) {
+      const { tasks, restored } = streams.status();
+      log(`${state} ${tasks.map(({ id, role }) => `${id}:${role}`).join(" ")} (${restored} records restored)`);
+    },
+  });
+  const stopping = terminationSignal();
+  stopping.addEventListener("abort", () => void streams.close());
+  await streams.start().catch((error: unknown) => {
+    if (!stopping.aborted) throw error;
+  });
+  await streams.stopped;
+}
+
+main().catch((error: unknown) => {
+  console.error(error);
+  process.exit(1);
+});
