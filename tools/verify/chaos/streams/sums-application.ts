@@ -1,6 +1,6 @@
 // One instance of the application of `npm run chaos -- --streams`. It adds up payments by account, and logs to standard output.
 import { setTimeout as delay } from "node:timers/promises";
-import { json, terminationSignal } from "@moldau/client";
+import { json, KafkaClientError, terminationSignal } from "@moldau/client";
 import { KafkaStreams, Serdes, StreamsBuilder, type Topology } from "@moldau/streams";
 import { type InstanceTask, type Payment, type Sum, topics } from "./sums";
 
@@ -29,8 +29,8 @@ function buildTopology(): Topology {
 
 const log = (line: string): void => console.log(`${new Date().toISOString()} ${line}`);
 
-async function main(): Promise<void> {
-  const streams = new KafkaStreams(buildTopology(), {
+function createStreams(): KafkaStreams {
+  const streams: KafkaStreams = new KafkaStreams(buildTopology(), {
     ...(JSON.parse(process.argv[2]!) as InstanceTask),
     applicationId: "sums",
     storage: "disk",
@@ -43,12 +43,26 @@ async function main(): Promise<void> {
       log(`${state} ${tasks.map(({ id, role }) => `${id}:${role}`).join(" ")} (${restored} records restored)`);
     },
   });
+  return streams;
+}
+
+async function main(): Promise<void> {
   const stopping = terminationSignal();
-  stopping.addEventListener("abort", () => void streams.close());
-  await streams.start().catch((error: unknown) => {
-    if (!stopping.aborted) throw error;
-  });
-  await streams.stopped;
+  while (!stopping.aborted) {
+    const streams = createStreams();
+    stopping.onabort = () => void streams.close();
+    try {
+      await streams.start();
+    } catch (error) {
+      if (stopping.aborted) return;
+      // A start fails if the cluster cannot be reached. An application that is running must outlast an outage.
+      if (!(error instanceof KafkaClientError && error.retriable)) throw error;
+      log(`The start is repeated: ${error.message}`);
+      await delay(1_000);
+      continue;
+    }
+    await streams.stopped;
+  }
 }
 
 main().catch((error: unknown) => {
