@@ -42,6 +42,15 @@ test("a task moves to a new member through a warm-up replica and one generation 
   ]);
 });
 
+test("a task moves to a warm-up replica that has caught up, although its owner has written more before joining", () => {
+  const topology = outline(2);
+  const offsetSums = { "app/0_0": 2 * END, "app/0_1": 2 * END };
+  const owner = member("a", topology, { active: ["app/0_0", "app/0_1"], offsetSums });
+  const warm = member("b", topology, { standby: ["app/0_1"], offsetSums: { "app/0_1": END } });
+  expect(assignTasks([owner, warm], rules).inTransit).toEqual([]);
+  expect(assignTasks([owner, { ...warm, caughtUp: ["app/0_1"] }], rules).inTransit).toEqual(["app/0_1"]);
+});
+
 test("the task of a lost member goes to the member with the most recent state", () => {
   const topology = outline(1);
   const members = [member("a", topology), member("b", topology, { offsetSums: { "app/0_0": END } })];

@@ -40,7 +40,8 @@ export function assignTasks(unordered: readonly MemberState[], rules: Assignment
   const members = unordered.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1));
   const topologies = chooseVersions(members);
   const tasks = tasksOf(members, topologies.values());
-  const excessLag: Lag = (task, member) => Math.max(0, lagOf(task, member) - rules.acceptableRecoveryLag);
+  const excessLag: Lag = (task, member) =>
+    member.caughtUp?.includes(task.key) ? 0 : Math.max(0, lagOf(task, member) - rules.acceptableRecoveryLag);
   const placement = placeTasks(members, tasks, excessLag);
   const hosts = new Map(placement.hosts);
   balance(members, placement, excessLag);

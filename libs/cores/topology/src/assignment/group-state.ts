@@ -21,6 +21,11 @@ export interface MemberState {
   /** The tasks that the member continues to run during the rebalance. */
   readonly active: readonly TaskKey[];
   readonly standby: readonly TaskKey[];
+  /**
+   * The standby tasks that are within the acceptable lag of their changelogs. Offset sums cannot show this for a busy task, because the
+   * members join at different times, and the owner continues to write meanwhile.
+   */
+  readonly caughtUp?: readonly TaskKey[];
   /** For each task with local state, the sum of its changelog offsets. */
   readonly offsetSums: Readonly<Record<TaskKey, number>>;
 }

@@ -231,7 +231,7 @@ export class Engine {
 
   private memberData(): MemberData {
     const all = [...this.topologies.values()].flatMap(({ tasks }) => tasks ?? []);
-    const claims = all.map((tasks) => tasks.claims());
+    const claims = all.map((tasks) => tasks.claims(this.settings.acceptableRecoveryLag));
     const main = this.topologies.get(this.settings.groupId)?.tasks?.context;
     return {
       transactionalId: this.output.transactionalId,
@@ -239,6 +239,7 @@ export class Engine {
       topologies: all.map(({ outline }) => outline),
       active: claims.flatMap(({ active }) => active),
       standby: claims.flatMap(({ standby }) => standby),
+      caughtUp: claims.flatMap(({ caughtUp }) => caughtUp),
       offsetSums: Object.fromEntries(claims.flatMap(({ offsetSums }) => Object.entries(offsetSums))),
       inputs: (main?.plan.subtopologies ?? []).flatMap(({ id, sourceTopics }) =>
         sourceTopics.map((topic) => ({ topic, subtopology: id, partitions: main!.topics.get(topic)!.partitions })),
@@ -248,10 +249,10 @@ export class Engine {
 
   private async beforeJoin(isLost: boolean): Promise<void> {
     if (isLost) {
-      this.warn(
-        "ROLLED_BACK",
-        "The group has continued without this instance, which gives up its tasks and joins again.",
-      );
+      if (this.memberData().active.length > 0) {
+        const message = "The group has continued without this instance, which gives up its tasks and joins again.";
+        this.warn("ROLLED_BACK", message);
+      }
       await this.processor.rollBack([], async () => {
         await this.forEachTopology((tasks) => tasks.demote());
         this.processor.setTopologies(this.topologies.values());
@@ -314,11 +315,9 @@ export class Engine {
     );
   }
 
-  private hasWarmedUp({ plan, tasks, assignment }: HostedTopology): boolean {
-    return taskIdsOf(plan.applicationId, assignment?.warmup ?? []).some((id) => {
-      const task = tasks!.get(id);
-      return task?.phase === "running" && task.stores.lag <= this.settings.acceptableRecoveryLag;
-    });
+  private hasWarmedUp({ tasks, assignment }: HostedTopology): boolean {
+    const { caughtUp } = tasks!.claims(this.settings.acceptableRecoveryLag);
+    return caughtUp.some((key) => assignment?.warmup.includes(key));
   }
 
   /** Repeats the startup checks. Uncommitted work is discarded, because its offsets may belong to a deleted topic. */

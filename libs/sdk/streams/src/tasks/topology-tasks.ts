@@ -106,10 +106,17 @@ export class TopologyTasks {
     this.offsetSums = Object.fromEntries(stored.map(([id, offsets]) => [this.keyOf(id), offsetSumOf(offsets)]));
   }
 
-  claims(): Pick<MemberState, "active" | "standby" | "offsetSums"> {
-    const keys = (role: LocalTask["role"]): string[] =>
-      [...this.assigned.values()].filter((task) => task.role === role).map(({ id }) => this.keyOf(id));
-    return { active: keys("active"), standby: keys("standby"), offsetSums: this.offsetSums };
+  claims(acceptableLag: number): Required<Pick<MemberState, "active" | "standby" | "caughtUp" | "offsetSums">> {
+    const keys = (matches: (task: LocalTask) => boolean): string[] =>
+      [...this.assigned.values()].filter(matches).map(({ id }) => this.keyOf(id));
+    return {
+      active: keys(({ role }) => role === "active"),
+      standby: keys(({ role }) => role === "standby"),
+      caughtUp: keys(
+        ({ role, phase, stores }) => role === "standby" && phase === "running" && stores.lag <= acceptableLag,
+      ),
+      offsetSums: this.offsetSums,
+    };
   }
 
   async removeUnusedState(nowMs: number): Promise<void> {
