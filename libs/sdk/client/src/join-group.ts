@@ -23,6 +23,8 @@ class Member implements GroupMember {
   private confirmedMs = -Infinity;
   /** The identity with which the last assignment was received. */
   private assigned = { memberId: "", generationId: -1 };
+  /** Whether `assigned` is the identity of the last join. */
+  private isSynced = false;
   private isLost = false;
   private wantsRejoin = false;
   private readonly heartbeat = new Waker();
@@ -75,7 +77,7 @@ class Member implements GroupMember {
     const { signal } = this.leaving;
     while (!signal.aborted) {
       try {
-        await this.takePartInGeneration().finally(() => this.revoke());
+        await this.takePartInGeneration().finally(() => this.revokeWithHeartbeats());
       } catch (error) {
         if (signal.aborted) return;
         if (!isClientError(error) || !error.retriable) throw error;
@@ -92,6 +94,7 @@ class Member implements GroupMember {
     const rebalanceTimeoutMs = 6 * sessionTimeoutMs;
     const timeoutMs = rebalanceTimeoutMs + ANSWER_SLACK_MS;
     this.wantsRejoin = false;
+    this.isSynced = false;
     const protocols = [{ name, metadata: protocol.metadata() }];
     const join = { sessionTimeoutMs, rebalanceTimeoutMs, protocolType, protocols, ...this.identity() };
     const joined = await this.ask(calls.joinGroup, join, timeoutMs);
@@ -106,6 +109,7 @@ class Member implements GroupMember {
     if (synced.errorCode !== 0 || this.leaving.signal.aborted) return;
     this.confirmedMs = sentMs;
     this.assigned = { memberId: member.memberId, generationId: member.generationId };
+    this.isSynced = true;
     protocol.onAssigned(synced.assignment);
     while (!this.wantsRejoin) {
       await this.heartbeat.sleep(heartbeatIntervalMs);
@@ -131,6 +135,26 @@ class Member implements GroupMember {
       if (!joinAgain.includes(response.errorCode)) check(`${call.name} of group ${groupId}`, response.errorCode);
       return response;
     });
+  }
+
+  /** `onRevoked` may take longer than a session. The coordinator waits for a member that sends heartbeats, up to the rebalance timeout. */
+  private async revokeWithHeartbeats(): Promise<void> {
+    const revoked = new AbortController();
+    const heartbeats = this.isSynced && !this.isLost ? this.keepSession(revoked.signal) : undefined;
+    await this.revoke().finally(() => revoked.abort());
+    await heartbeats;
+    if (this.isLost) await this.revoke();
+  }
+
+  private async keepSession(signal: AbortSignal): Promise<void> {
+    const { heartbeatIntervalMs, sessionTimeoutMs } = this.protocol;
+    const member = { generationId: this.assigned.generationId, ...this.identity() };
+    for (;;) {
+      await pause(heartbeatIntervalMs, signal);
+      if (signal.aborted || this.leaving.signal.aborted || this.isLost) return;
+      // The join that follows reports any lasting error.
+      await this.ask(calls.heartbeat, member, sessionTimeoutMs).catch(() => undefined);
+    }
   }
 
   private revoke(): Promise<void> {

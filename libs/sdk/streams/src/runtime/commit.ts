@@ -24,6 +24,8 @@ export interface CommitServices {
   readonly admin: Admin;
   /** Resolves when a task may have news, at the latest at this wall-clock time. */
   sleepUntil(timeMs: number): Promise<void>;
+  /** Whether the commit has used so much of the transaction timeout that later ones should include fewer records. */
+  isSlow(): boolean;
   /** Whether the commit should stop waiting for asynchronous steps. */
   isOverdue(): boolean;
 }
@@ -89,6 +91,7 @@ async function drain(tasks: readonly ActiveTask[], services: CommitServices): Pr
   for (;;) {
     const busy = tasks.filter((task) => !attributed(task, () => task.drain(Date.now())));
     if (busy.length === 0) return;
+    if (services.isSlow()) for (const { quota } of busy) quota.markSlow();
     if (services.isOverdue()) {
       const message = `an asynchronous step of task ${busy[0]!.id} has not finished within transactionTimeoutMs`;
       throw new KafkaClientError(message, KafkaError.REQUEST_TIMED_OUT);

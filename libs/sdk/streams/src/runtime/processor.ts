@@ -151,13 +151,14 @@ export class Processor {
       topologies.add(topology);
     }
     const startedMs = performance.now();
-    const overdueMs = startedMs + settings.transactionTimeoutMs;
+    const hasTaken = (share: number): boolean => performance.now() - startedMs > share * settings.transactionTimeoutMs;
     await commit(groups, {
       output,
       admin,
       member: this.services.member(),
       sleepUntil: (timeMs) => alarm.sleep(Math.min(IDLE_MS, timeMs - Date.now())),
-      isOverdue: () => (settings.isExactlyOnce || signal.aborted) && performance.now() > overdueMs,
+      isSlow: () => hasTaken(1 / 3),
+      isOverdue: () => (settings.isExactlyOnce || signal.aborted) && hasTaken(1),
     });
     for (const { counters } of topologies) counters.commits++;
     const endedMs = performance.now();

@@ -13,6 +13,7 @@ import {
 import type { TaskStatus } from "../api/status";
 import { isTransient, StreamsRuntimeError } from "../errors";
 import { type StoreEntry, withManifest } from "../topics/store-manifest";
+import { CommitQuota } from "./commit-quota";
 import { InputCursor } from "./input-cursor";
 import { LocalTask } from "./local-task";
 import { inputStart } from "./start-offsets";
@@ -30,6 +31,7 @@ export class ActiveTask extends LocalTask {
   isDirty = false;
   /** The last committed positions. */
   committed: readonly TaskPosition[] = [];
+  readonly quota = new CommitQuota();
   private task: Task | undefined;
   private cursors: InputCursor[] = [];
   private hasWork = false;
@@ -63,7 +65,8 @@ export class ActiveTask extends LocalTask {
     if (task === undefined || (!this.hasWork && nowMs < this.nextDeadlineMs)) return false;
     this.isDirty = true;
     const startedMs = performance.now();
-    const count = task.process(this.recordsPerStep, nowMs);
+    const count = task.process(Math.min(this.recordsPerStep, this.quota.remaining), nowMs);
+    this.quota.take(count);
     const tookMs = performance.now() - startedMs;
     if (tookMs > 2 * STEP_MS) this.recordsPerStep = Math.max(1, Math.floor((count * STEP_MS) / tookMs));
     else if (count === this.recordsPerStep && tookMs < STEP_MS) {
@@ -101,6 +104,8 @@ export class ActiveTask extends LocalTask {
     this.stores.commit();
     this.committed = positions;
     this.isDirty = false;
+    this.hasWork ||= this.quota.remaining === 0;
+    this.quota.renew();
     this.collectCounters(this.task!);
   }
 
@@ -118,6 +123,7 @@ export class ActiveTask extends LocalTask {
     const { task } = this;
     this.task = undefined;
     this.isDirty = false;
+    this.quota.renew();
     this.nextDeadlineMs = Infinity;
     for (const cursor of this.cursors.splice(0)) this.context.sources.remove(cursor);
     try {

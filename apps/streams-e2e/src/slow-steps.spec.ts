@@ -1,0 +1,45 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { StreamsBuilder, type Topology } from "@moldau/streams";
+import { eventually, Fixture, text } from "./testing/fixture";
+
+jest.setTimeout(60_000);
+const fixture = new Fixture();
+
+function calling(app: string, call: (value: string) => Promise<string>): Topology {
+  const builder = new StreamsBuilder();
+  builder.stream(`${app}.in`, text).mapValuesAsync(call, { concurrency: 64 }).to(`${app}.out`, text);
+  return builder.build();
+}
+
+test("calls for one key that together exceed the transaction timeout are spread over several transactions", async () => {
+  await fixture.createTopics(1, "hot.in", "hot.out");
+  const values = Array.from({ length: 40 }, (_, i) => String(i));
+  await fixture.producer.send(values.map((value) => ({ topic: "hot.in", key: "one", value })));
+  const topology = calling("hot", (value) => delay(25, value));
+  await fixture.start("hot", topology, { transactionTimeoutMs: 600 });
+  const records = await fixture.follow("hot.out");
+  await eventually(async () => (await records()).map(({ value }) => String(value)), values);
+});
+
+test("an instance stays in the group while a rebalance waits for a call that outlasts the session", async () => {
+  await fixture.createTopics(1, "slow.in", "slow.out");
+  const sessionTimeoutMs = 1500;
+  let calls = 0;
+  let finish!: () => void;
+  const finished = new Promise<void>((resolve) => (finish = resolve));
+  const topology = calling("slow", async (value) => {
+    calls++;
+    await finished;
+    return value;
+  });
+  await fixture.start("slow", topology, { sessionTimeoutMs });
+  await fixture.send("slow.in", "x");
+  await eventually(() => calls, 1);
+  const joining = fixture.start("slow", topology, { sessionTimeoutMs, instance: "b" });
+  await eventually(async () => (await fixture.admin.describeGroups(["slow"]))[0]!.members.length, 2);
+  await delay(1.5 * sessionTimeoutMs);
+  finish();
+  await joining;
+  await eventually(await fixture.table("slow.out"), { 0: "x" });
+  expect({ calls, warnings: fixture.warnings }).toEqual({ calls: 1, warnings: [] });
+});
