@@ -96,7 +96,7 @@ async function countThroughKill(scene: Scene, successor: "restart" | "second ins
   const victim = scene.start("word-count", stateDir);
   const second = successor === "second instance" ? scene.start("word-count") : undefined;
   await Promise.all([victim.printed(/^RUNNING$/m), second?.printed(/^RUNNING$/m)]);
-  const stopLoad = scene.repeat(() => Promise.all([sendToAll(() => WORDS), delay(10)]));
+  const stopLoad = scene.repeat(() => Promise.all([sendToAll(() => WORDS), delay(50)]));
   await until("several commits", () => WORDS.every((word) => (counts.get(word)?.length ?? 0) >= 3));
 
   const killedAtMs = performance.now();
