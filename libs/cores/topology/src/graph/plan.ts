@@ -90,7 +90,7 @@ function storePlan(application: Application, store: StoreDefinition): StorePlan 
     kind,
     layout,
     storage,
-    changelog: configs && { name: checkedTopic(application.topicName(changelogOf(name))), configs, isSource: false },
+    changelog: configs && { name: checkedTopic(application.topicName(changelogOf(name))), configs },
     restore,
     view: (bytes) => viewOf(application, store, bytes),
     encodeKey: (key) => keys.bytes(key),

@@ -44,8 +44,8 @@ export interface StorePlan {
   readonly layout: string;
   /** Absent: the application's default. */
   readonly storage?: "memory" | "disk" | undefined;
-  /** Absent if logging is disabled. `isSource`: a table's source topic is its changelog, and the task does not write to it. */
-  readonly changelog?: (InternalTopic & { readonly isSource: boolean }) | undefined;
+  /** Absent if logging is disabled. */
+  readonly changelog?: InternalTopic | undefined;
   /** Applies changelog records in order, for restoration and standby replicas. It also removes what has expired. */
   restore(store: ByteStore, records: readonly InputRecord[]): void;
   /** Typed read access, for one query; undefined for an internal store. */

@@ -17,7 +17,7 @@ export interface StreamsWarning {
    * - STATE_LOST: a changelog was deleted or truncated.
    * - TOPICS: a topic has changed, or an internal topic is unused or cannot be purged.
    * - VERSION: other instances run another version of the topology, so this one has no tasks.
-   * - LISTENER: a listener of the application has thrown.
+   * - LISTENER: a listener, a query or the `close` of a processor has thrown.
    */
   readonly code:
     "RETRY" | "ROLLED_BACK" | "OFFSET_RESET" | "STATE_REBUILT" | "STATE_LOST" | "TOPICS" | "VERSION" | "LISTENER";

@@ -74,7 +74,13 @@ export class Engine {
     this.changelogs = new SharedReader(createReaders);
     const { output, sources, changelogs, alarm, warn } = this;
     this.processor = new Processor({
-      ...{ settings, admin, output, sources, changelogs, alarm, warn },
+      settings,
+      admin,
+      output,
+      sources,
+      changelogs,
+      alarm,
+      warn,
       signal: this.stopping.signal,
       member: () => this.member!,
       onFailed: (topology, error) => void this.remove(topology, error),
@@ -143,8 +149,17 @@ export class Engine {
       await Promise.all(plan.prepareSerdes());
       const offsets = new OffsetLookup(admin, plan.applicationId);
       const tasks = new TopologyTasks({
-        ...{ plan, options, counters, warn, directory, topics, offsets },
-        ...{ output, sources, changelogs, wake },
+        plan,
+        options,
+        counters,
+        warn,
+        directory,
+        topics,
+        offsets,
+        output,
+        sources,
+        changelogs,
+        wake,
       });
       await tasks.refreshOffsetSums();
       if (!topology.isLive) return;
