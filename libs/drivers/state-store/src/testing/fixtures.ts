@@ -5,7 +5,7 @@ import type { ByteStore, KeyRange, StorePlan } from "@moldau/topology";
 import type { ChangelogOffsets } from "../offsets";
 
 export function storePlan(name: string, overrides: Partial<StorePlan> = {}): StorePlan {
-  const changelog = { name: `${name}-changelog`, configs: {}, isSource: false };
+  const changelog = { name: `${name}-changelog`, configs: {} };
   const unused = { restore: () => undefined, view: () => undefined, encodeKey: () => null, decodeKey: () => null };
   return { name, kind: "keyValue", layout: "key-value", changelog, ...unused, ...overrides };
 }
