@@ -164,6 +164,6 @@ it("touches nothing if there is data, or a security setting", async () => {
   mkdirSync(join(directory, "data/broker-1"), { recursive: true });
   expect(await start("--secure")).toMatch(/--secure is for a new cluster, and \S+broker-1 already contains data/);
   rmSync(join(directory, "data"), { recursive: true });
-  expect(await start("--secure", "-o", "sasl.enabled.mechanisms=PLAIN")).toMatch(/leave out sasl.enabled.mechanisms/);
+  expect(await start("--secure", "-o", "sasl.enabled.mechanisms=PLAIN")).toMatch(/omit either sasl.enabled.mechanisms/);
   expect(readdirSync(directory)).toEqual([]);
 }, 60_000);
