@@ -131,7 +131,7 @@ export function aggregateStreams(aggregation: StreamAggregation, options: AnyMat
   );
   const mergeName = isCogroup && graph.name("COGROUPKSTREAM-MERGE", stepName && `${stepName}-cogroup-merge`);
   const node = mergeName ? graph.add({ name: mergeName, parents: nodes, operator: passThrough }) : nodes[0]!;
-  const topics = isCogroup ? copartition(graph, ...flows) : flows[0]!.topics;
+  const topics = copartition(graph, ...flows);
   return {
     graph,
     node,

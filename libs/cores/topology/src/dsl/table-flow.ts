@@ -6,7 +6,7 @@ import { mappedView, tableMapping, tableSource } from "../operators/table";
 import { type OldValues, storeView, type TableStore, type TableView } from "../operators/table-store";
 import type { StoreDefinition } from "../stores/definition";
 import { checkedName, internalStore, keyValueStore, versionedStore } from "../stores/definitions";
-import { addStep, type Flow, type KnownSerdes, requireSerdes } from "./flow";
+import { addStep, copartition, type Flow, type KnownSerdes, requireSerdes } from "./flow";
 import type { DerivedTableOptions, Materialized, UntilTimeLimit, UntilWindowCloses } from "./options";
 
 export type AnyMaterialized = Materialized<unknown, unknown>;
@@ -61,7 +61,7 @@ export function sourceTable(input: Flow, name: string, options: Partial<AnyMater
     stores: store && [store],
   });
   const flow = { ...input, ...serdes, node, graceMs: undefined };
-  if (store) return { ...flow, ...stored(store, oldValues) };
+  if (store) return { ...flow, topics: copartition(input.graph, input), ...stored(store, oldValues) };
   return {
     ...flow,
     storeName: undefined,

@@ -26,7 +26,7 @@ export interface AsyncOptions {
   readonly name?: string;
   /** The most calls in flight for each task; 16 by default. Calls for the same key run one after another. */
   readonly concurrency?: number;
-  /** A call that takes longer is aborted, and counts as a failure of its record; 30 seconds by default. */
+  /** A call that takes longer is aborted, and counts as a failure of its record; 10 seconds by default. */
   readonly timeoutMs?: number;
 }
 
@@ -61,6 +61,10 @@ class Call implements AsyncCall {
   }
 }
 
+/** How long the waiting calls may take if they all have the same key. A commit waits for them, within its transaction's timeout. */
+const BACKLOG_MS = 2000;
+const WAITING_MIN = 2;
+
 /** The calls of one step. They finish in any order, and their results leave in the order of the input. */
 class Calls implements Pending {
   private readonly queue: OrderedQueue;
@@ -69,6 +73,10 @@ class Calls implements Pending {
   private readonly running = new Set<Call>();
   private readonly lastByKey = new Map<unknown, Call>();
   private waiting = 0;
+  /** How long the calls took that finished last. */
+  private durationMs = Infinity;
+  /** The earliest start of the calls that have finished since the last poll. */
+  private finishedSinceMs = Infinity;
 
   constructor(
     private readonly step: Step,
@@ -84,7 +92,8 @@ class Calls implements Pending {
 
   /** A commit waits for all calls, so few may wait for their turn. */
   get isFull(): boolean {
-    return this.waiting >= this.limits.concurrency;
+    const { waiting } = this;
+    return waiting >= this.limits.concurrency || (waiting >= WAITING_MIN && waiting * this.durationMs >= BACKLOG_MS);
   }
 
   get deadlineMs(): number {
@@ -111,6 +120,8 @@ class Calls implements Pending {
       this.fail(call, error);
       call.abort(error);
     }
+    if (this.finishedSinceMs < Infinity) this.durationMs = this.step.task.nowMs - this.finishedSinceMs;
+    this.finishedSinceMs = Infinity;
     this.queue.poll();
     this.startCalls();
   }
@@ -140,6 +151,7 @@ class Calls implements Pending {
 
   private finish(call: Call, action: () => void): void {
     if (!this.running.delete(call)) return;
+    this.finishedSinceMs = Math.min(this.finishedSinceMs, call.deadlineMs - this.limits.timeoutMs);
     if (call.successor) this.startable.push(call.successor);
     else this.lastByKey.delete(call.identity);
     call.complete(action);
@@ -161,7 +173,7 @@ class Calls implements Pending {
 export function asyncOperator(definition: AsyncStep, options: AsyncOptions): Operator {
   const limits = {
     concurrency: integerAtLeast(1, "concurrency", options.concurrency ?? 16),
-    timeoutMs: integerAtLeast(1, "timeoutMs", options.timeoutMs ?? 30_000),
+    timeoutMs: integerAtLeast(1, "timeoutMs", options.timeoutMs ?? 10_000),
   };
   return (step) => {
     const calls = new Calls(step, definition, limits);

@@ -87,7 +87,7 @@ describe("hopping windows", () => {
 
   it("are suppressed until they close", () =>
     check((builder) => {
-      const counts = grouped(builder).windowedBy(windows).count({ name: "s", caching: false });
+      const counts = grouped(builder).windowedBy(windows).count({ name: "s" });
       write(counts.suppress({ name: "final", untilWindowCloses: true }));
     }, eachClosedOnce));
 });
@@ -170,6 +170,18 @@ describe("tables", () => {
     "foreign-key left join": [
       (a, b) => a.leftJoin(b, (value) => value, show, { name: "fk" }),
       (a, b) => [...a].map(([key, value]) => [key, show(value, b.get(value) ?? null)]),
+    ],
+    "count of an outer join": [
+      (a, b) =>
+        a
+          .outerJoin(b, show)
+          .groupBy((key, value) => [value, key], strings)
+          .count({ name: "c" })
+          .mapValues((count) => (count === 0 ? null : `${count}`)),
+      (a, b) =>
+        [...new Set([...a.keys(), ...b.keys()])]
+          .map((key) => show(a.get(key) ?? null, b.get(key) ?? null))
+          .map((row, _, all) => [row, `${all.filter((other) => other === row).length}`]),
     ],
     "count by value": [
       (a) =>

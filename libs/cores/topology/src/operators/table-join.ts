@@ -29,7 +29,9 @@ export interface TableJoinSide {
 
 export function tableJoinSide({ row, other, isOuter, isInner, isVersioned, oldValues }: TableJoinSide): Operator {
   return ({ task, forward }) => {
-    const lookup = other.open(task);
+    // An old value must be the row that was last forwarded. If both sides have cached updates, each must therefore see the other as
+    // it was last flushed, or a later aggregation counts the row twice, as it does in Java (KAFKA-4609).
+    const lookup = other.open(task, oldValues.areSent);
     const flushed = other.open(task, true);
     return (key, changed, timestampMs, headers) => {
       const { newValue, oldValue, isLatest } = changed as Change;

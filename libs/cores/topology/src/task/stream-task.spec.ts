@@ -60,6 +60,22 @@ describe("asynchronous steps", () => {
     expect(harness.task.positions()[0]).toMatchObject({ topic: "a", offset: 4 });
   });
 
+  it("queue few slow calls behind one key, so that a commit ends before its transaction times out", async () => {
+    const calls: (() => void)[] = [];
+    const harness = harnessOf((builder) =>
+      builder.stream("a").foreachAsync(() => new Promise<void>((resolve) => calls.push(resolve)), { concurrency: 32 }),
+    );
+    for (let i = 0; i < 99; i++) harness.add("a", "k", "v", i);
+    expect(harness.task.process(Infinity, 0)).toBe(3);
+    const takenAfterCallEndsAt = async (nowMs: number) => {
+      calls.shift()!();
+      await turn();
+      return harness.task.process(Infinity, nowMs);
+    };
+    expect(await takenAfterCallEndsAt(2000)).toBe(1);
+    expect(await takenAfterCallEndsAt(2010)).toBe(31);
+  });
+
   it("abort a call that times out, and report its record", () => {
     let signal!: AbortSignal;
     const harness = harnessOf((builder) =>
@@ -136,4 +152,17 @@ it("deletes expired windows and versions, also during restoration", () => {
     timestampMs: 1_960_000,
     validToMs: 1_970_000,
   });
+});
+
+it("requires the merged inputs of a store to be co-partitioned", () => {
+  const builder = new StreamsBuilder();
+  builder.stream(["a", "b"]).groupByKey().count({ name: "counts" });
+  builder.stream("c").merge(builder.stream("d")).toTable({ name: "latest" });
+  builder.stream(["e", "f"]).to("out");
+  expect(
+    builder
+      .build()
+      .plan("app")
+      .copartitionGroups.map((topics) => topics.toSorted().join()),
+  ).toEqual(["a,b", "c,d"]);
 });

@@ -32,7 +32,7 @@ export function withRepartitionTopics(plan: Graph, sources: Counts): Map<string,
       const list = given.map((topic) => `${topic} has ${counts.get(topic)}`).join(", ");
       throw new StreamsRuntimeError(
         "NOT_COPARTITIONED",
-        `The inputs of a join or cogroup are not co-partitioned: they need the same number of partitions, but ${list}. ` +
+        `The inputs of a join, aggregation or table are not co-partitioned: they need the same number of partitions, but ${list}. ` +
           "Call repartition() on one of them, or use topics with equal partition counts.",
       );
     }
