@@ -73,6 +73,20 @@ const topologyRules = {
   onError: callback,
 } satisfies Record<keyof TopologyOptions, Rule>;
 
+const texts: Rule = {
+  accepts: (value) => Array.isArray(value) && value.every((each) => text.accepts(each)),
+  expected: "an array of non-empty strings",
+};
+
+const queryHandlerRules = {
+  stores: texts,
+  authenticate: callback,
+  forwardedHeaders: texts,
+  tls: { accepts: (value) => typeof value === "object" && value !== null, expected: "an object" },
+  parseKey: callback,
+  timeoutMs: atLeast(1),
+} satisfies Record<string, Rule>;
+
 /** Settings of Kafka Streams whose option is not simply the same name in camel case. */
 const javaNames: Readonly<Record<string, string>> = {
   bootstrapservers: "bootstrap",
@@ -102,6 +116,11 @@ export function readStreamsOptions(given: KafkaStreamsOptions): {
 } {
   const options = read(given, { applicationId: name, ...sharedRules, ...topologyRules });
   return { runtime: withDefaults(readName("applicationId", options.applicationId), options), topology: options };
+}
+
+/** A misspelled `authenticate` must not leave the stores open. */
+export function readQueryHandlerOptions<O extends object>(given: O): O {
+  return read(given, queryHandlerRules);
 }
 
 export function readName(option: string, value: unknown): string {

@@ -3,6 +3,7 @@ import { ByteReader, ByteWriter, sameBytes } from "../bytes/binary";
 import { decodeUtf8, encodeUtf8 } from "../bytes/text";
 import type { TaskContext } from "../graph/step";
 import type { Header, InputRecord } from "../ports";
+import { type ReleasedRecord, triggerOf } from "../stores/definition";
 
 export interface Origin {
   readonly timestampMs: number;
@@ -36,8 +37,13 @@ export function originOf({ record }: TaskContext, timestampMs: number, headers: 
 }
 
 /** Stands for the input record, whose bytes are gone, in errors and dead letters. */
-export function inputRecordOf({ origin, newValue }: BufferedRecord, key: Uint8Array): InputRecord | undefined {
-  return origin.topic === "" ? undefined : { ...origin, key, value: newValue, headers: [...origin.headers] };
+export function inputRecordOf(
+  { origin, newValue }: BufferedRecord,
+  key: Uint8Array,
+  current: InputRecord | undefined,
+): ReleasedRecord | undefined {
+  if (origin.topic === "") return undefined;
+  return { ...origin, key, value: newValue, headers: [...origin.headers], trigger: triggerOf(current) };
 }
 
 export function encodeBuffered({ origin, priorValue, oldValue, newValue, bufferMs }: BufferedRecord): Uint8Array {

@@ -44,7 +44,7 @@ function delayed({ task, label }: Step, { store: definition, graceMs }: GraceBuf
       }
       const buffered = decodeBuffered(valueOf(stored));
       const key = bytesOfKey(id.slice(9, -4));
-      task.record = inputRecordOf(buffered, key);
+      task.record = inputRecordOf(buffered, key, record);
       try {
         join(store.keys.decode(key), store.values.decode(buffered.newValue), timestampMs, buffered.origin.headers);
       } catch (error) {

@@ -118,7 +118,7 @@ class SuppressionBuffer {
     if (newValue !== null || !this.options.isFinal) {
       const { record } = task;
       const changed = change(store.values.decode(newValue), store.values.decode(oldValue));
-      task.record = inputRecordOf(buffered, bytesOfKey(id));
+      task.record = inputRecordOf(buffered, bytesOfKey(id), record);
       forward(store.keyOf(id), changed, origin.timestampMs, origin.headers);
       task.record = record;
     }

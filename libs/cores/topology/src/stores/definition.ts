@@ -3,6 +3,16 @@ import type { Codec, Format } from "../serdes/codec";
 
 export const NO_HEADERS: readonly Header[] = Object.freeze([]);
 
+/** A record that a buffer has released while the task processed another one. */
+export interface ReleasedRecord extends InputRecord {
+  readonly trigger: InputRecord | undefined;
+}
+
+/** The input record that has caused the work on `record`. */
+export function triggerOf(record: InputRecord | ReleasedRecord | undefined): InputRecord | undefined {
+  return record && "trigger" in record ? record.trigger : record;
+}
+
 /** A number that is committed with the task's offsets, such as the stream time of an operator. */
 export interface Mark {
   value: number;

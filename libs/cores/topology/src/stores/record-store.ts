@@ -1,7 +1,14 @@
 import type { Header, InputRecord, StoreKey, StoreView, Timestamped } from "../ports";
 import { type Change, change } from "../serdes/change";
 import type { Codec, Formats } from "../serdes/codec";
-import { type Changelog, NO_HEADERS, type OpenStore, type RecordScope, type StoreContext } from "./definition";
+import {
+  type Changelog,
+  NO_HEADERS,
+  type OpenStore,
+  type RecordScope,
+  type StoreContext,
+  triggerOf,
+} from "./definition";
 import { type Layout, stamp, timestampOf, valueOf } from "./layout";
 
 /** An update of a store by a record. */
@@ -106,7 +113,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   /** The value that later steps have last seen, if an earlier input record has replaced it in the cache. */
   getFlushed(id: StoreKey): Timestamped<unknown> | null {
     const entry = this.entries.get(id);
-    if (!entry || entry.order === 0 || entry.record === this.scope.record) return this.peek(id);
+    if (!entry || entry.order === 0 || triggerOf(entry.record) === triggerOf(this.scope.record)) return this.peek(id);
     return entry.flushed && { value: this.values.decode(entry.flushed), timestampMs: entry.timestampMs };
   }
 

@@ -3,9 +3,11 @@ import { type IncomingMessage, request as httpRequest, type ServerResponse } fro
 import { request as httpsRequest } from "node:https";
 import { pipeline } from "node:stream/promises";
 import type { SecureContextOptions } from "node:tls";
+import { isForeignHost } from "@moldau/net";
 import type { StoreView, TimeRange } from "@moldau/topology";
 import { asError, StreamsRuntimeError } from "../errors";
 import type { HostedTopology } from "../runtime/hosted-topology";
+import { readQueryHandlerOptions } from "../settings";
 import { findStore, type KeyQueryMetadata, localViews, locateKey } from "./local-stores";
 
 export interface QueryHandlerOptions {
@@ -41,12 +43,21 @@ class HttpError extends Error {
 export function createQueryHandler(
   topology: HostedTopology,
   ownHost: string | undefined,
-  options: QueryHandlerOptions,
+  given: QueryHandlerOptions,
 ): QueryHandler {
+  const options = readQueryHandlerOptions(given);
+  const hostRule = { names: ownHost === undefined ? [] : [new URL(ownHost).hostname], isComplete: false };
   for (const store of options.stores ?? []) findStore(topology, store);
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     if (options.authenticate !== undefined && (await options.authenticate(request)) !== true) {
       throw new HttpError(401, "The request is not authenticated.");
+    }
+    // Without authentication, a web page could read a loopback port through DNS rebinding.
+    if (options.authenticate === undefined && isForeignHost(request, hostRule)) {
+      throw new HttpError(
+        403,
+        "The Host header is not allowed. If a proxy uses this name, set the option authenticate.",
+      );
     }
     if (request.method !== "GET") throw new HttpError(405, "Only GET is supported.");
     const { store, key, parameters, path } = asRequestError(() => parse(request.url ?? "", options));
@@ -56,12 +67,9 @@ export function createQueryHandler(
       const [view] = localViews(topology, store, { partition: place.partition });
       return reply(response, 200, lookUp(view!, key, parameters));
     }
-    await forward(
-      request,
-      response,
-      new URL(`${ownerOf(place, request, ownHost).replace(/\/$/, "")}/${path}`),
-      options,
-    );
+    const url = new URL(ownerOf(place, request, ownHost));
+    // The path is not parsed as a URL, which would resolve the keys "." and "..".
+    await forward(request, response, { url, path: `${url.pathname.replace(/\/$/, "")}/${path}` }, options);
   };
   return (request, response) => {
     serve(request, response).catch((thrown: unknown) => {
@@ -124,7 +132,7 @@ function ownerOf(
 async function forward(
   request: IncomingMessage,
   response: ServerResponse,
-  url: URL,
+  { url, path }: { url: URL; path: string },
   { tls, timeoutMs = 5000, forwardedHeaders = ["authorization", "cookie", "traceparent"] }: QueryHandlerOptions,
 ): Promise<void> {
   const headers: Record<string, string | string[]> = { [FORWARDED]: "1" };
@@ -134,7 +142,7 @@ async function forward(
   }
   const send = url.protocol === "https:" ? httpsRequest : httpRequest;
   const upstream = await new Promise<IncomingMessage>((resolve, reject) => {
-    send(url, { ...tls, headers, signal: AbortSignal.timeout(timeoutMs) }, resolve)
+    send(url, { ...tls, path, headers, signal: AbortSignal.timeout(timeoutMs) }, resolve)
       .on("error", (error) =>
         reject(new HttpError(502, `The instance at ${url.origin} did not respond: ${error.message}`)),
       )
