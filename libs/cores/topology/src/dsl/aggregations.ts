@@ -78,7 +78,9 @@ function shapeOf(
   }
   const { windows, emitsOnClose } = windowing;
   const shared = { initializer, oldValues, emitsOnClose };
-  const typed = { ...options, ...serdes, caching: !emitsOnClose && (options.caching ?? true) };
+  // As in Java, final results are cached only for tumbling and hopping windows.
+  const caching = (!emitsOnClose || windows.kind === "time") && (options.caching ?? true);
+  const typed = { ...options, ...serdes, caching };
   if (windows.kind === "session") {
     const graceMs = windows.inactivityGapMs + windows.graceMs;
     const store = sessionStore(typed, { retentionMs: retentionOf(options, graceMs), isIndexed: emitsOnClose });

@@ -32,9 +32,7 @@ export function joinStreams(
 
   const thisName = `${name}${type === "outer" ? "-outer" : ""}-this-join`;
   const otherName = `${name}${type === "inner" ? "" : "-outer"}-other-join`;
-  // Java generates two names that it does not use.
-  graph.name("KSTREAM-JOINTHIS");
-  graph.name("KSTREAM-JOINOTHER");
+  graph.skipNames(5);
   const sizeMs = windows.beforeMs + windows.afterMs;
   const shape = {
     sizeMs,

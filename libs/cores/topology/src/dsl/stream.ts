@@ -134,8 +134,7 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
     const branched = {
       branch(name: string, predicate: KeyValueFunction) {
         const child = flow.node.name + name;
-        // Java generates a name for each branch, but does not use it.
-        flow.graph.name(child);
+        flow.graph.skipNames(1);
         streams.push([name, new Stream({ ...flow, node: addStep(flow, child, stateless.passThrough) })]);
         branches.push({ child, predicate });
         return branched;
@@ -219,7 +218,7 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
     keepsKey: boolean,
   ): Node {
     const { graph, node } = this.flow;
-    const name = graph.name(kind, options.name);
+    const name = options.name ?? graph.name(kind);
     return addProcessor(graph, { name, parents: [node], supplier, stores: options.stores ?? [], keepsKey });
   }
 

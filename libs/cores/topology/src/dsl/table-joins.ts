@@ -144,7 +144,7 @@ export function joinByForeignKey(
     stores: join.left.view.stores,
   });
   // Java generates a name for the result's store even if it has none.
-  if (!options.store) graph.name("KTABLE-FK-JOIN-OUTPUT");
+  graph.skipNames(options.store ? 13 : 14);
   const results = { ...responses, node, value: options.value, topics: copartition(graph, left, responses) };
   return sourceTable(results, `${name}-result`, options.store ?? {}, `The result of join ${name}`);
 }

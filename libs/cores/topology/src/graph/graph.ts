@@ -67,7 +67,13 @@ export class Graph {
 
   /** The given name, or one as Java generates it. */
   name(kind: string, given?: string): string {
-    return given ?? `${kind}-${String(this.generatedNames++).padStart(10, "0")}`;
+    const index = this.generatedNames++;
+    return given ?? `${kind}-${String(index).padStart(10, "0")}`;
+  }
+
+  /** Java counts the names that it generates but does not use, so later steps have higher numbers. */
+  skipNames(count: number): void {
+    this.generatedNames += count;
   }
 
   add(options: NodeOptions): Node {

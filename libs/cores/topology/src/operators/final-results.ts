@@ -33,7 +33,7 @@ export class FinalResults {
     emitted.value = closeMs;
     if (closeMs < this.dueMs) return;
     this.dueMs = Infinity;
-    for (const [id, stored] of store.layout.scanByTime(fromMs)) {
+    for (const [id, stored] of store.current().scanByTime(fromMs)) {
       const timeMs = store.layout.timeOf(id);
       if (timeMs + closesAfterMs > closeMs) return this.add(timeMs);
       const { value, timestampMs } = store.decode(stored);

@@ -50,7 +50,7 @@ export class TableWriter<S extends TableStore = TableStore> {
     const { forward } = step;
     this.sendsOldValues = oldValues.areSent;
     this.isCached = store instanceof RecordStore && store.isCached;
-    if (store instanceof RecordStore && this.isCached) {
+    if (store instanceof RecordStore && this.isCached && !isSilent) {
       store.onFlush((id, changed, timestampMs, headers) => {
         forward(store.keyOf(id), changed, store.forwardedTime(id, timestampMs), headers);
       }, oldValues.areSent);

@@ -73,7 +73,8 @@ export class SegmentedLayout implements Layout {
 
   write(id: StoreKey, stored: Uint8Array | undefined): void {
     const timeMs = this.timeOf(id);
-    if (stored && this.segmentOf(timeMs) < this.firstSegment) return;
+    // A cache may still serve an expired entry. The next checkpoint deletes it.
+    if (stored) this.firstSegment = Math.min(this.firstSegment, this.segmentOf(timeMs));
     if (timeMs > this.latestMs) this.latestMs = timeMs;
     this.writes++;
     if (stored) this.bytes.put(this.locate(id, timeMs), stored);
