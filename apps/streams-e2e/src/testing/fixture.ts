@@ -83,6 +83,7 @@ export class Fixture {
         "super.users": "User:ANONYMOUS",
         "auto.create.topics.enable": "false",
         "transaction.state.log.num.partitions": "2",
+        "group.min.session.timeout.ms": "100",
       };
       this.cluster = await startCluster({ direct: true, config });
       this.admin = createAdmin({ bootstrap: this.cluster.bootstrap });
