@@ -318,6 +318,8 @@ test("topologies of one runtime are added, paused and removed, and fail alone", 
   await expect(runtime.add("q5", copy("absent", "many.copy"), quiet).started).rejects.toMatchObject({
     code: "MISSING_TOPIC",
   });
+  const looping = runtime.add("q6", copy("many.lines", "many.copy"), { ...quiet, deadLetterTopic: "many.lines" });
+  await expect(looping.started).rejects.toThrow("deadLetterTopic many.lines is an input");
   await eventually(() => counting.state, "RUNNING");
 });
 

@@ -114,7 +114,13 @@ async function fromTarball(): Promise<void> {
   await run(here, "npm", ["install", ...testTools, ...(values.brief ? [] : nestPackages)]);
 
   const all = [size, lateModules, commands, programs, serdes, types, jest, vitest, bundledClient, bundledTestkit];
-  const once = [speed, serviceExamples, compileStreamsExamples, wordCountExample, ordersExample];
+  const once = [
+    speed,
+    serviceExamples,
+    compileStreamsExamples,
+    wordCountExample({ judgesTime: !values.brief }),
+    ordersExample,
+  ];
   if (!values.brief) once.push(testDriver, nestExample, processes, olderTypes);
   for (const version of values.brief ? [ownVersion] : values.node.split(",")) {
     const node = await nodeOf(version);

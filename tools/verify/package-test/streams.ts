@@ -123,7 +123,8 @@ export const compileStreamsExamples: Check = {
   run: (place) => compile(place, "word-count", "orders/main", "orders/topology.test"),
 };
 
-export const wordCountExample: Check = {
+/** Only a run that has the machine to itself can judge the time. */
+export const wordCountExample = ({ judgesTime }: { judgesTime: boolean }): Check => ({
   what: "docs/examples: word count is exact after kill -9",
   async run(place) {
     // Both mostly wait for a session to expire, so they run at the same time.
@@ -133,10 +134,10 @@ export const wordCountExample: Check = {
     ]);
     const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
     const result = `a restart resumes after ${seconds(restartMs)}, a second instance after ${seconds(takeoverMs)}`;
-    expectThat(Math.max(restartMs, takeoverMs) <= RESUME_MS_MAX, result);
+    if (judgesTime) expectThat(Math.max(restartMs, takeoverMs) <= RESUME_MS_MAX, result);
     return result;
   },
-};
+});
 
 async function processOrders(scene: Scene): Promise<void> {
   const application = scene.start("orders/main");

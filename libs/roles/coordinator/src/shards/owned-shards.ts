@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { mapInTurns } from "@moldau/host";
 import { KafkaError, type NodeId, shardOf, type Uuid } from "@moldau/base";
 import type { MetadataDelta, MetadataImage, ShardMove, ShardOwner } from "@moldau/metadata";
@@ -183,6 +184,8 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
   private create(topicId: Uuid, partition: number, ownerEpoch: number): ShardHandle<C, Entry, Event, State> {
     const { context } = this;
     const stop = new AbortController();
+    // Every waiting append and transaction of the shard listens.
+    setMaxListeners(0, stop.signal);
     const identity = { topicId, partition, ownerId: context.nodeId, ownerEpoch };
     const log = context.log.child({ topic: this.kind.topic, shard: partition });
     const shardLog = new ShardLog(identity, { ...context, log, watch: this.watch }, stop.signal);

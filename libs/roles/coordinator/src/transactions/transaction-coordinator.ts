@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { KafkaError, type NodeId } from "@moldau/base";
 import type { ProducerIds } from "@moldau/host";
 import type { MetadataDelta, MetadataImage } from "@moldau/metadata";
@@ -42,6 +43,8 @@ export class TransactionCoordinator {
   private readonly ending = new Set<string>();
 
   constructor(private readonly context: TransactionCoordinatorContext) {
+    // Every marker that waits for a retry listens.
+    setMaxListeners(0, this.stopping.signal);
     this.markers = new MarkerSender({ ...context, watch: this.watch }, this.stopping.signal);
     this.shards = new OwnedShards(transactionKind(context.config), {
       ...context,

@@ -36,6 +36,10 @@ export async function prepareTopics(
     ...plan.globalStores.map(({ topic }) => topic),
   ];
   const outputs = [...subtopologies.flatMap((each) => each.sinkTopics), options.deadLetterTopic ?? []].flat();
+  if (options.deadLetterTopic !== undefined && inputs.includes(options.deadLetterTopic)) {
+    const message = `deadLetterTopic ${options.deadLetterTopic} is an input of ${applicationId}, so a record could fail forever; choose another topic`;
+    throw new StreamsRuntimeError("INVALID_OPTION", message);
+  }
 
   const sources = await describeExisting(admin, inputs.filter(isExternal));
   const missing = inputs.filter((topic) => isExternal(topic) && !sources.has(topic));
