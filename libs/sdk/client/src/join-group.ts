@@ -75,12 +75,15 @@ class Member implements GroupMember {
 
   private async run(): Promise<void> {
     const { signal } = this.leaving;
+    const waitsUntilMs = performance.now() + (this.protocol.otherProtocolWaitMs ?? 0);
     while (!signal.aborted) {
       try {
         await this.takePartInGeneration().finally(() => this.revokeWithHeartbeats());
       } catch (error) {
         if (signal.aborted) return;
-        if (!isClientError(error) || !error.retriable) throw error;
+        if (!isClientError(error)) throw error;
+        const isWaiting = error.code === KafkaError.INCONSISTENT_GROUP_PROTOCOL && performance.now() < waitsUntilMs;
+        if (!error.retriable && !isWaiting) throw error;
         this.protocol.onError(error);
         await pause(this.protocol.heartbeatIntervalMs, signal);
       }

@@ -11,6 +11,8 @@ export interface GroupProtocol {
   name: string;
   sessionTimeoutMs: number;
   heartbeatIntervalMs: number;
+  /** How long after its start the member waits for members with another protocol to leave the group. Default: 0. */
+  otherProtocolWaitMs?: number;
   /** Returns the metadata that this member sends to the group leader. Called for each join. */
   metadata(): Uint8Array;
   /** Computes the assignment. Called on the group leader, once per generation. */

@@ -13,6 +13,9 @@ import {
   writeMemberData,
 } from "./group-protocol";
 
+/** A Java instance does not leave its group when it stops. Its session lasts 45 s by default. */
+const JAVA_MEMBER_WAIT_MS = 60_000;
+
 export interface GroupListener {
   memberData(): MemberData;
   /** The member joins when this resolves. `isLost`: other members may already run its tasks. */
@@ -40,6 +43,7 @@ export function joinStreamsGroup(
     name: PROTOCOL_NAME,
     sessionTimeoutMs,
     heartbeatIntervalMs,
+    otherProtocolWaitMs: JAVA_MEMBER_WAIT_MS,
     metadata: () => writeMemberData(listener.memberData()),
     assign: (joined) => {
       const states = joined.map(({ memberId, metadata }) => ({ ...readMemberData(metadata), memberId }));
