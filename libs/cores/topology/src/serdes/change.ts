@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter } from "../bytes/binary";
-import { type AnySerde, bytesNow, deserializeNow, type Serde, wrapping } from "./serde";
+import { type AnySerde, bytesNow, deserializeParts, type Serde, wrapping } from "./serde";
 
 /** The value of a record between the steps of a table. `oldValue` is null unless a later step needs it. */
 export interface Change {
@@ -39,7 +39,9 @@ export function changeSerde(value: AnySerde): Serde<Change> {
       const added = form === OLD ? null : reader.raw(form === BOTH ? reader.varint() : reader.remaining);
       const removed = form === NEW ? null : reader.raw(reader.remaining);
       const isLatest = !hasLatest || bytes!.at(-2) === 1;
-      return change(deserializeNow(inner, added, context), deserializeNow(inner, removed, context), isLatest);
+      return deserializeParts(inner, [added, removed], context, ([newValue, oldValue]) =>
+        change(newValue, oldValue, isLatest),
+      );
     },
   }));
 }

@@ -74,3 +74,22 @@ export function bytesNow<T>(serde: Serde<T>, value: T | null, context: SerdeCont
 export function deserializeNow<T>(serde: Serde<T>, bytes: Uint8Array | null, context: SerdeContext): T | null {
   return bytes === null ? null : now(serde.deserialize(bytes, context), context);
 }
+
+/**
+ * Deserializes the parts of a composite key or value, and combines them. The result is a promise only if a part is one,
+ * which happens when a source meets a schema that was registered after its serde was prepared.
+ */
+export function deserializeParts<T, R>(
+  serde: Serde<T>,
+  parts: readonly (Uint8Array | null)[],
+  context: SerdeContext,
+  combine: (values: (T | null)[]) => R,
+): R | Promise<R> {
+  const values = parts.map((bytes) => {
+    const value = bytes === null ? null : serde.deserialize(bytes, context);
+    // Nothing waits for this part if a later one throws.
+    if (isPromise(value)) abandon(value);
+    return value;
+  });
+  return values.some(isPromise) ? Promise.all(values).then(combine) : combine(values as (T | null)[]);
+}

@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter } from "../bytes/binary";
 import { integerAtLeast } from "../errors";
-import { bytesNow, deserializeNow, type Serde, wrapping } from "./serde";
+import { bytesNow, deserializeParts, type Serde, wrapping } from "./serde";
 
 /** Tumbling and hopping windows exclude their end. Sliding and session windows include it. */
 export interface Window {
@@ -31,8 +31,9 @@ function suffixed<K>(
     deserialize(bytes, context) {
       if (bytes === null) return null as never;
       const reader = new ByteReader(bytes);
-      const key = deserializeNow(inner, reader.raw(bytes.length - suffix.length), context) as K;
-      return { key, window: suffix.read(reader) };
+      const keyBytes = reader.raw(bytes.length - suffix.length);
+      const window = suffix.read(reader);
+      return deserializeParts(inner, [keyBytes], context, ([key]) => ({ key: key as K, window }));
     },
     partitionKey: (bytes) => bytes.slice(0, -suffix.length),
   }));

@@ -124,4 +124,36 @@ describe("TopologyTestDriver", () => {
     expect(() => output.readValue()).toThrow("readRecordsToListAsync");
     expect((await output.readRecordsToListAsync()).map(({ value }) => value)).toEqual(["A", "AB", "ABC"]);
   });
+
+  it("waits for the windowed keys and changes of a regrouped table whose schemas are not loaded yet", async () => {
+    const slow: Serde<string> = { ...Serdes.string, deserialize: async (bytes) => Buffer.from(bytes!).toString() };
+    const schema: Serde<string> = { prepare: async ({ use }) => (use === "source" ? slow : Serdes.string), ...slow };
+    const text = { key: Serdes.string, value: Serdes.string };
+    const builder = new StreamsBuilder();
+    builder
+      .table("in", { name: "in", ...text })
+      .groupBy((_key, value) => [{ key: "all", window: { startMs: 0, endMs: 10 } }, value], {
+        key: Serdes.timeWindowed(schema, 10),
+        value: schema,
+      })
+      .reduce(
+        (all, added) => all + added,
+        (all, removed) => all.replace(removed, ""),
+        { name: "letters" },
+      )
+      .toStream()
+      .selectKey(({ key, window }) => `${key} until ${window.endMs}`)
+      .to("out", text);
+    const driver = await TopologyTestDriver.create(builder.build());
+    const input = driver.createInputTopic("in", text);
+    input.pipeInput("1", "a");
+    input.pipeInput("2", "b");
+    input.pipeInput("1", "c");
+    await driver.settled();
+    expect(driver.createOutputTopic("out", text).readKeyValuesToList()).toEqual([
+      ["all until 10", "a"],
+      ["all until 10", "ab"],
+      ["all until 10", "bc"],
+    ]);
+  });
 });
