@@ -19,7 +19,8 @@ module.exports = {
   // For `npm run coverage`. Code that runs only in child processes, such as the programs of `apps`, counts as not covered.
   collectCoverageFrom: ["{libs,apps}/**/src/**/*.ts", "!**/{generated,testing,console-ui}/**", "!**/*.d.ts"],
   coverageReporters: ["text", "html"],
-  maxWorkers: 2,
+  // One more than a small machine has cores, because end-to-end specs often wait.
+  maxWorkers: 3,
   // Files leave garbage that cannot be collected, and a large heap slows the tests after them.
   workerIdleMemoryLimit: "400MB",
   testTimeout: 30_000,
