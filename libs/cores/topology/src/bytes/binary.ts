@@ -29,7 +29,13 @@ export function int32Key(value: number): StoreKey {
 
 /** Keys of numbers that are not negative sort as the numbers do. */
 export function int64Key(value: number): StoreKey {
-  return int32Key(Math.floor(value / TWO_32)) + int32Key(value | 0);
+  const high = Math.floor(value / TWO_32);
+  // One call, because a window store builds several of these keys for each record.
+  // prettier-ignore
+  return String.fromCharCode(
+    high >>> 24, (high >>> 16) & 255, (high >>> 8) & 255, high & 255,
+    value >>> 24, (value >>> 16) & 255, (value >>> 8) & 255, value & 255,
+  );
 }
 
 export function int64OfKey(key: StoreKey, at: number): number {

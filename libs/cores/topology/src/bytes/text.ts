@@ -21,8 +21,13 @@ function isAscii(text: string): boolean {
   return true;
 }
 
+/** Whether the text is best encoded by copying its character codes. */
+export function isShortAscii(text: string): boolean {
+  return text.length <= COPIED_TEXT_MAX && isAscii(text);
+}
+
 export function encodeUtf8(text: string): Uint8Array {
-  return text.length <= COPIED_TEXT_MAX && isAscii(text) ? bytesOfKey(text) : encoder.encode(text);
+  return isShortAscii(text) ? bytesOfKey(text) : encoder.encode(text);
 }
 
 export function decodeUtf8(bytes: Uint8Array): string {

@@ -48,6 +48,11 @@ export class Codec {
     return bytesNow(this.serde, value, this.context);
   }
 
+  /** As `bytes`, but text stays a string, which saves an array if the caller copies it anyway. */
+  data(value: unknown): Uint8Array | string | null {
+    return serializeNow(this.serde, value, this.context);
+  }
+
   /** Bytes that share no memory with a fetch response or a pool, so that they can be kept. */
   copyOfBytes(value: unknown): Uint8Array | null {
     const data = serializeNow(this.serde, value, this.context);

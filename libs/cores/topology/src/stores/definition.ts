@@ -39,7 +39,7 @@ export interface RecordScope {
 /** Sends a record to the task's partition of a changelog. */
 export type Changelog = (
   key: string,
-  value: Uint8Array | null,
+  value: Uint8Array | string | null,
   timestampMs: number,
   headers: readonly Header[],
 ) => void;

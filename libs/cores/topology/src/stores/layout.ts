@@ -1,6 +1,6 @@
 // How the records of a changelog are arranged in a ByteStore. An id is the key of a changelog record.
 import { readInt64, writeInt64 } from "../bytes/binary";
-import { toStoreKey } from "../bytes/text";
+import { encodeUtf8, isShortAscii, toStoreKey } from "../bytes/text";
 import type { ByteStore, InputRecord, StoreKey } from "../ports";
 
 export type StoredEntry = readonly [id: StoreKey, stored: Uint8Array];
@@ -16,11 +16,13 @@ export interface Layout {
 }
 
 /** A stored value is the record's timestamp followed by its value. */
-export function stamp(timestampMs: number, value: Uint8Array | null): Uint8Array | undefined {
+export function stamp(timestampMs: number, value: Uint8Array | string | null): Uint8Array | undefined {
   if (value === null) return undefined;
+  if (typeof value === "string" && !isShortAscii(value)) value = encodeUtf8(value);
   const stored = new Uint8Array(8 + value.length);
   writeInt64(stored, 0, timestampMs);
-  stored.set(value, 8);
+  if (typeof value !== "string") stored.set(value, 8);
+  else for (let i = 0; i < value.length; i++) stored[8 + i] = value.charCodeAt(i);
   return stored;
 }
 

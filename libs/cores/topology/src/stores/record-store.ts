@@ -49,6 +49,15 @@ class CacheEntry {
   }
 }
 
+/** Sorts numbers that hold the order and the index of each entry, which is several times faster than a sort with a comparator. */
+function byLastUpdate(entries: readonly CacheEntry[]): CacheEntry[] {
+  const { length } = entries;
+  const ranks = new Float64Array(length);
+  for (let i = 0; i < length; i++) ranks[i] = entries[i]!.order * length + i;
+  ranks.sort();
+  return entries.map((_, i) => entries[ranks[i]! % length]!);
+}
+
 /**
  * Typed values on a layout, with a changelog and an optional record cache. The cache delays three things until it is flushed: the
  * write to the layout, the changelog record, and the update for later steps. A range query forces only the first.
@@ -152,7 +161,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   }
 
   /** Writes to the layout and the changelog, past the cache. */
-  putBytes(id: StoreKey, data: Uint8Array | null, timestampMs: number, headers: readonly Header[]): void {
+  putBytes(id: StoreKey, data: Uint8Array | string | null, timestampMs: number, headers: readonly Header[]): void {
     this.layout.observe(id);
     this.layout.write(id, stamp(timestampMs, data));
     this.log(id, data, timestampMs, headers);
@@ -172,7 +181,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
     this.dirty = [];
     const { record } = scope;
     // As in Java, keys are flushed in the order of their last updates.
-    for (const entry of dirty.sort((a, b) => a.order - b.order)) this.flush(entry);
+    for (const entry of byLastUpdate(dirty)) this.flush(entry);
     scope.record = record;
     this.unwritten = this.unwritten.filter((entry) => !entry.isWritten);
     if (this.dirty.length === 0) this.updates = 0;

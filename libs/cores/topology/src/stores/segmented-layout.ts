@@ -97,12 +97,14 @@ export class SegmentedLayout implements Layout {
     const lastMs = Math.min(toMs, this.latestMs);
     if (firstMs > lastMs) return found;
     const keyPart = delimited(key);
+    const fromPart = int64Key(firstMs);
+    const toPart = int64Key(lastMs + 1);
     const last = this.segmentOf(lastMs);
     for (let segment = this.segmentOf(firstMs); segment <= last; segment++) {
       if (last - segment >= SEGMENTS_TRIED_MAX) segment = this.existingSegment(segment);
       if (segment > last) break;
       const prefix = DATA + int64Key(segment) + keyPart;
-      const range = { from: prefix + int64Key(firstMs), to: prefix + int64Key(lastMs + 1) };
+      const range = { from: prefix + fromPart, to: prefix + toPart };
       for (const [location, stored] of this.bytes.range(range))
         found.push([key + location.slice(prefix.length), stored]);
     }

@@ -101,11 +101,11 @@ export class WindowRecords extends SegmentedRecords {
 
   /** Adds a value to a store that retains duplicates. */
   append(key: StoreKey, value: unknown, startMs: number, timestampMs: number, headers: readonly Header[]): void {
-    const data = this.values.bytes(value);
+    const data = this.values.data(value);
     const sequence = this.sequence!;
     sequence.value = (sequence.value + 1) & 0x7fff_ffff;
     const id = key + int64Key(startMs) + int32Key(sequence.value);
-    if (data) this.putBytes(id, data, timestampMs, headers);
+    if (data !== null) this.putBytes(id, data, timestampMs, headers);
     else this.log(id, null, timestampMs, headers);
   }
 }

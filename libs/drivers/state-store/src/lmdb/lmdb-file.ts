@@ -153,6 +153,7 @@ export class LmdbFile {
       limit = Math.min(limit * 4, SCAN_ENTRIES_MAX)
     ) {
       let entries = this.#scan(table, low, high, reverse, limit);
+      if (entries.length === 0) return;
       const last = entries.length === limit ? entries[limit - 1]![0] : undefined;
       if (last !== undefined && last.length > SHORT_KEY_BYTES_MAX) {
         // Long keys with the same start can only be sorted when all of them are read.

@@ -87,8 +87,22 @@ function numberOf(given: unknown): number {
   return typeof given === "string" && /^-?\d+$/.test(given) ? Number(given) : NaN;
 }
 
+/** Up to this length, a loop is faster than the two native calls of `Buffer.from`. */
+const COPIED_TEXT_MAX = 32;
+
+function bytesOfText(text: string): Buffer {
+  if (text.length > COPIED_TEXT_MAX) return Buffer.from(text);
+  const bytes = Buffer.allocUnsafe(text.length);
+  for (let i = 0; i < text.length; i++) {
+    const code = text.charCodeAt(i);
+    if (code > 0x7f) return Buffer.from(text);
+    bytes[i] = code;
+  }
+  return bytes;
+}
+
 function bytesOf(given: unknown, what: string): Uint8Array {
-  if (typeof given === "string") return Buffer.from(given);
+  if (typeof given === "string") return bytesOfText(given);
   if (given instanceof Uint8Array) return given;
   if (ArrayBuffer.isView(given)) return new Uint8Array(given.buffer, given.byteOffset, given.byteLength);
   if (given instanceof ArrayBuffer || given instanceof SharedArrayBuffer) return new Uint8Array(given);
