@@ -41,6 +41,7 @@ Sub-commands with options of their own (--help):
   npm run bench -- groups       many groups on one coordinator, and takeover after a failure
   npm run bench -- compaction   effect of compaction on other clients
   npm run bench -- logins       effect of many logins on producers
+  npm run bench -- --streams    moldau/streams beside Kafka Streams
 
 Examples:
   npm run bench -- --quick
@@ -87,13 +88,13 @@ export function readOptions(args: readonly string[]): Options | "help" {
   };
 }
 
-function oneOf<T extends string>(option: string, known: readonly T[], name: string): T {
+export function oneOf<T extends string>(option: string, known: readonly T[], name: string): T {
   const found = known.find((each) => each === name);
   if (found === undefined) throw new Error(`${option}: "${name}" is not one of ${known.join(", ")}`);
   return found;
 }
 
-function wholeNumber(option: string, text: string, least: number): number {
+export function wholeNumber(option: string, text: string, least: number): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < least)
     throw new Error(`${option}: "${text}" is not a whole number of at least ${least}`);

@@ -4,6 +4,7 @@
 //   npm run bench -- compaction …     workloads/compaction.ts: produce and fetch during the compaction of another partition
 //   npm run bench -- recovery …       workloads/recovery.ts: start after kill -9, produce and fetch during the recovery of another broker
 //   npm run bench -- clients …        node-clients/run.ts: moldau/client beside other clients for Node
+//   npm run bench -- streams …        streams/run.ts: moldau/streams beside Kafka Streams
 //   npm run bench -- tracing …        workloads/tracing.ts: CPU time that tracing adds to a request
 //   npm run bench -- logins …         workloads/logins.ts: what producers notice of many logins
 import { spawn } from "node:child_process";
@@ -17,6 +18,8 @@ const others = {
   recovery: "workloads/recovery.ts",
   clients: "node-clients/run.ts",
   "--clients": "node-clients/run.ts",
+  streams: "streams/run.ts",
+  "--streams": "streams/run.ts",
   tracing: "workloads/tracing.ts",
   logins: "workloads/logins.ts",
 };

@@ -43,6 +43,15 @@ export function pidOfRole(dataDirectory: string, role: string): number {
 
 /** Current memory of a process. Unit: MB (10^6 bytes). */
 export function rssMb(pid: number): number {
-  const match = /VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, "utf8"));
+  return statusMb(pid, "VmRSS");
+}
+
+/** The highest `rssMb` since the process started. */
+export function peakRssMb(pid: number): number {
+  return statusMb(pid, "VmHWM");
+}
+
+function statusMb(pid: number, field: string): number {
+  const match = new RegExp(`${field}:\\s+(\\d+) kB`).exec(readFileSync(`/proc/${pid}/status`, "utf8"));
   return match ? (Number(match[1]) * 1024) / 1e6 : 0;
 }

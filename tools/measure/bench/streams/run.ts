@@ -1,0 +1,170 @@
+// npm run bench -- --streams: moldau/streams beside Kafka Streams. docs/reference/performance.md describes the method.
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { cpus, loadavg } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { createAdmin } from "@moldau/client";
+import { eventually, startLocalCluster } from "../../../support/cluster";
+import { peakRssMb } from "../figures/process";
+import { median } from "../figures/statistics";
+import { oneOf, wholeNumber } from "../options";
+import { topOfProfile } from "../profile-summary";
+import { markdown } from "../report/table";
+import { buildJava, buildMoldau, type Library } from "./libraries";
+import { type Cluster, type Round, type Start, Trial } from "./trial";
+import { STATE_VALUE_BYTES, stateWorkload, type Workload, workloads } from "./workloads";
+
+const names = [...workloads.map(({ topology }) => topology), "state"];
+const STATE_KEYS = [20_000, 200_000];
+
+const usage = `Compares moldau/streams with Kafka Streams on one cluster, with exactly-once. It needs Linux, a JDK and Maven.
+
+  --workloads LIST   only these: ${names.join(", ")}
+  --rounds N         measured rounds, and starts (default 3)
+  --warm-up N        rounds before them, in the same process (default 5)
+  --cpu-prof DIR     run only moldau/streams, write a CPU profile of its measured rounds, and print the top functions`;
+
+interface Options {
+  readonly rounds: number;
+  readonly warmUp: number;
+  readonly profiles: string | undefined;
+}
+
+interface Figures {
+  readonly starts: Start[];
+  /** Including the warm-up. */
+  readonly rounds: Round[];
+  peakMb: number;
+}
+
+const whole = (value: number): string => Math.round(value).toLocaleString("en-US");
+
+/** The libraries take turns, so that a slow moment of the machine affects both. */
+async function measure(cluster: Cluster, libraries: Library[], workload: Workload, options: Options) {
+  const figures = libraries.map((): Figures => ({ starts: [], rounds: [], peakMb: 0 }));
+  const trials: Trial[] = [];
+  try {
+    for (let start = 1; start <= options.rounds; start++) {
+      for (const [i, library] of libraries.entries()) {
+        const trial = (trials[i] = new Trial(cluster, library, workload));
+        figures[i]!.starts.push(await trial.start());
+        if (start < options.rounds) await trial.close();
+      }
+    }
+    for (let round = -options.warmUp; round < options.rounds; round++) {
+      if (round === 0 && options.profiles !== undefined) process.kill(trials[0]!.pid, "SIGUSR2");
+      for (const [i, trial] of trials.entries()) figures[i]!.rounds.push(await trial.round());
+    }
+    if (options.profiles !== undefined) await printProfile(trials[0]!, options.profiles);
+    for (const [i, trial] of trials.entries()) {
+      figures[i]!.peakMb = peakRssMb(trial.pid);
+      await trial.verify();
+      printDetails(`${workload.title}, ${trial.library.name}`, figures[i]!);
+    }
+    return figures;
+  } finally {
+    await Promise.all(trials.map((trial) => trial.close()));
+  }
+}
+
+async function printProfile({ pid }: Trial, profiles: string): Promise<void> {
+  process.kill(pid, "SIGUSR2");
+  const top = await eventually(() => topOfProfile(readFileSync(join(profiles, `${pid}.cpuprofile`), "utf8"), 30));
+  console.log(top.join("\n"));
+}
+
+/** The series of rates shows whether the warm-up was long enough. */
+function printDetails(title: string, { starts, rounds, peakMb }: Figures): void {
+  const rates = rounds.map((each) => `${whole(each.recordsPerCpuSecond)} (${whole(100 * each.compilerShare)}%)`);
+  const times = starts.map((each) => `${each.seconds.toFixed(2)} s (${each.cpuSeconds.toFixed(2)} s)`);
+  console.log(`${title}: output verified; peak RSS ${whole(peakMb)} MB; load average ${loadavg()[0]!.toFixed(1)}`);
+  console.log(`  records per CPU second (compilers' share), warm-up first: ${rates.join(", ")}`);
+  console.log(`  first result (CPU time): ${times.join(", ")}`);
+}
+
+function rowsOf(title: string, sides: readonly Figures[], { rounds }: Options): string[][] {
+  const row = (name: string, digits: number, of: (side: Figures) => number[]): string[] => {
+    const [ours, theirs] = sides.map((side) => median(of(side))) as [number, number];
+    const shown = [ours, theirs].map((value) => (digits === 0 ? whole(value) : value.toFixed(digits)));
+    return [title, name, ...shown, (ours / theirs).toFixed(2)];
+  };
+  const measured = (side: Figures): Round[] => side.rounds.slice(-rounds);
+  return [
+    row("Records per CPU second", 0, (side) => measured(side).map((each) => each.recordsPerCpuSecond)),
+    row("Records per CPU second, without compiler threads", 0, (side) =>
+      measured(side).map((each) => each.recordsPerCpuSecond / (1 - each.compilerShare)),
+    ),
+    row("Peak RSS, MB", 0, (side) => [side.peakMb]),
+    row("Time to the first result, s", 2, (side) => side.starts.map((each) => each.seconds)),
+    row("CPU time to the first result, s", 2, (side) => side.starts.map((each) => each.cpuSeconds)),
+  ];
+}
+
+/** Every size of the state gets the same number of records, so that only the state differs. */
+async function measureState(cluster: Cluster, library: Library, keys: number): Promise<string[]> {
+  const workload = stateWorkload(keys);
+  const trial = new Trial(cluster, library, workload);
+  try {
+    await trial.start();
+    for (let sent = 0; sent < Math.max(...STATE_KEYS); sent += workload.roundRecords) await trial.round();
+    const peakMb = peakRssMb(trial.pid);
+    await trial.verify();
+    return [keys, (keys * STATE_VALUE_BYTES) / 1e6, peakMb].map(whole);
+  } finally {
+    await trial.close();
+  }
+}
+
+async function main(): Promise<void> {
+  const { values } = parseArgs({
+    options: {
+      workloads: { type: "string", default: names.join(",") },
+      rounds: { type: "string", default: "3" },
+      "warm-up": { type: "string", default: "5" },
+      "cpu-prof": { type: "string" },
+      help: { type: "boolean", short: "h" },
+    },
+  });
+  if (values.help) return console.log(usage);
+  const chosen = values.workloads.split(",").map((name) => oneOf("--workloads", names, name));
+  const options: Options = {
+    rounds: wholeNumber("--rounds", values.rounds, 1),
+    warmUp: wholeNumber("--warm-up", values["warm-up"], 0),
+    profiles: values["cpu-prof"],
+  };
+  if (!existsSync("/proc/self/stat")) return console.log("SKIPPED: CPU time and memory are read from Linux's /proc");
+  if (options.profiles !== undefined) mkdirSync(options.profiles, { recursive: true });
+  const java = options.profiles === undefined ? buildJava() : undefined;
+  if (typeof java === "string") return console.log(`SKIPPED: ${java}`);
+  const moldau = await buildMoldau(options.profiles);
+  console.log(`${cpus()[0]?.model}, ${cpus().length} cores, Node ${process.version}`);
+
+  const local = await startLocalCluster({ config: { "group.initial.rebalance.delay.ms": 0 } });
+  const cluster = { bootstrap: local.bootstrap, admin: createAdmin({ bootstrap: local.bootstrap }) };
+  try {
+    const rows = [["Workload", "Measurement", "`moldau/streams`", "Kafka Streams", "Ratio"]];
+    for (const workload of workloads.filter(({ topology }) => chosen.includes(topology))) {
+      const sides = await measure(cluster, java === undefined ? [moldau] : [moldau, java], workload, options);
+      if (java !== undefined) rows.push(...rowsOf(workload.title, sides, options));
+    }
+    if (rows.length > 1) console.log(["", ...markdown(rows, 2)].join("\n"));
+    if (!chosen.includes("state")) return;
+    const stateRows = [["Keys", "Values, MB", "Peak RSS, MB"]];
+    for (const keys of STATE_KEYS) stateRows.push(await measureState(cluster, moldau, keys));
+    console.log(["", ...markdown(stateRows, 0)].join("\n"));
+  } finally {
+    await cluster.admin.close();
+    await local.stop();
+  }
+}
+
+// Child processes are stopped on exit, which a signal would skip.
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(1));
+
+main().then(
+  () => process.exit(),
+  (error: unknown) => {
+    console.error(error instanceof Error ? error.message : error);
+    process.exit(2);
+  },
+);
