@@ -3,6 +3,7 @@ import { type IncomingMessage, request as httpRequest, type ServerResponse } fro
 import { request as httpsRequest } from "node:https";
 import { pipeline } from "node:stream/promises";
 import type { SecureContextOptions } from "node:tls";
+import { timerMs } from "@moldau/base";
 import { isForeignHost } from "@moldau/net";
 import type { StoreView, TimeRange } from "@moldau/topology";
 import { asError, StreamsRuntimeError } from "../errors";
@@ -142,7 +143,7 @@ async function forward(
   }
   const send = url.protocol === "https:" ? httpsRequest : httpRequest;
   const upstream = await new Promise<IncomingMessage>((resolve, reject) => {
-    send(url, { ...tls, path, headers, signal: AbortSignal.timeout(timeoutMs) }, resolve)
+    send(url, { ...tls, path, headers, signal: AbortSignal.timeout(timerMs(timeoutMs)) }, resolve)
       .on("error", (error) =>
         reject(new HttpError(502, `The instance at ${url.origin} did not respond: ${error.message}`)),
       )

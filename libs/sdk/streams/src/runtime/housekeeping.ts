@@ -1,5 +1,6 @@
 // Periodic work that runs beside the processing loop.
 import { setTimeout as delay } from "node:timers/promises";
+import { timerMs } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { asError, isTransient } from "../errors";
 import { describeExisting } from "../topics/prepare-topics";
@@ -14,7 +15,7 @@ export async function repeat(
 ): Promise<void> {
   while (!signal.aborted) {
     try {
-      await delay(everyMs, undefined, { signal });
+      await delay(timerMs(everyMs), undefined, { signal });
       await work();
     } catch (error) {
       if (!signal.aborted && !isTransient(error)) onError(asError(error));
