@@ -300,7 +300,9 @@ describe("one controller", () => {
     const node = await cluster.start(201);
     const failure = await until("the failure", () => node.failures[0]);
     expect(failure).toMatchObject({ name: "DataDirectoryError" });
-    expect(failure.message).toMatch(/metadata log belongs to cluster .*meta\.properties says AAAAAAAAAAAAAAAAAAAAAQ/);
+    expect(failure.message).toMatch(
+      /metadata log belongs to cluster .*meta\.properties specifies AAAAAAAAAAAAAAAAAAAAAQ/,
+    );
   });
 });
 
