@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { moldau } from "./cluster.mjs";
 import { assert } from "./harness.mjs";
@@ -73,13 +74,20 @@ export class SeparateNodes {
       ...settings,
     ];
     const child = spawn(process.execPath, [moldau, "server", ...options.flatMap((option) => ["-o", option])], {
-      stdio: "ignore",
+      stdio: ["ignore", "ignore", "pipe"],
     });
+    let errors = "";
+    child.stderr.on("data", (data) => (errors = `${errors}${data}`.slice(-2000)));
     this.#children.set(id, child);
     child.on("exit", () => this.#children.delete(id));
     for (const deadline = Date.now() + START_MS; ; await new Promise((resolve) => setTimeout(resolve, 100))) {
       if ((await fetch(`http://${admin}/readyz`).catch(() => undefined))?.ok) return;
-      assert(this.#children.has(id) && Date.now() < deadline, `node ${id} did not start; see ${this.dir}`);
+      if (this.#children.has(id) && Date.now() < deadline) continue;
+      // The directory is removed after the run, so the message carries the evidence.
+      const log = await readFile(join(this.dir, `${id}.log`), "utf8").catch(() => "");
+      throw new Error(
+        `node ${id} did not start (exit: ${child.exitCode ?? child.signalCode}): ${errors}${log.slice(-2000)}`,
+      );
     }
   }
 }
