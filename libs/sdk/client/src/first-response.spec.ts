@@ -9,7 +9,7 @@ it("asks the next one when one is silent, and at once when one has failed", asyn
   expect(await firstResponse([refuse("a"), () => Promise.resolve("b")], { hedgeDelayMs: 60_000, failed })).toBe("b");
 });
 
-it("asks nobody else if the first answers", async () => {
+it("sends no further request if the first node responds", async () => {
   const other = jest.fn(never);
   expect(await firstResponse([() => Promise.resolve("a"), other], { hedgeDelayMs: 60_000, failed })).toBe("a");
   expect(other).not.toHaveBeenCalled();

@@ -11,7 +11,7 @@ it("gives up a silent node as soon as another one is responsible", async () => {
   expect(checks).toBe(3);
 });
 
-it("keeps waiting while nobody can say who is responsible, and asks nobody about a quick answer", async () => {
+it("keeps waiting while the responsible node is unknown, and makes no lookup for a quick response", async () => {
   const isResponsible = jest.fn(() => Promise.reject(new Error("not now")));
   const giveUp = jest.fn();
   const late = new Promise<string>((resolve) => setTimeout(() => resolve("late"), 20));
