@@ -6,7 +6,18 @@ export const root = join(__dirname, "../../..");
 export const dist = join(root, "dist");
 
 /** Server programs and the commands of the CLI; each becomes dist/NAME.cjs, from apps/NAME/src/main.ts. */
-export const programs = ["standalone", "controller", "broker", "coordinator", "gateway", "cli", "registry", "rest"];
+export const programs = [
+  "standalone",
+  "controller",
+  "broker",
+  "coordinator",
+  "gateway",
+  "cli",
+  "registry",
+  "rest",
+  "sql",
+  "connect",
+];
 
 /**
  * What programs import as `moldau/NAME`. Each becomes dist/NAME.js and dist/NAME.d.ts. A new one also needs its lines in `exports` and

@@ -81,7 +81,18 @@ export function newestSource(dir, newest = 0) {
 }
 
 /** Apps that are programs; each becomes one bundle, without third-party packages. */
-export const programs = ["controller", "broker", "coordinator", "gateway", "standalone", "cli", "registry", "rest"];
+export const programs = [
+  "controller",
+  "broker",
+  "coordinator",
+  "gateway",
+  "standalone",
+  "cli",
+  "registry",
+  "rest",
+  "sql",
+  "connect",
+];
 export const bundleOf = (app) => join(root, "apps", app, "dist", `${app}.cjs`);
 
 /** Bundles the programs if any source is newer than the bundles; 0.2 s. */

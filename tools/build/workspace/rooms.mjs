@@ -10,11 +10,13 @@ export const rooms = Object.entries(JSON.parse(readFileSync(new URL("rooms.json"
 export function nameOf(path) {
   const [top, ...rest] = path.split("/");
   if (top === "apps") return `app-${rest.join("-")}`;
-  return rest[0] === "roles" || rest[1] === "kit" ? rest.join("-") : rest.at(-1);
+  return rest[0] === "roles" || rest[0] === "connectors" || rest[1] === "kit" ? rest.join("-") : rest.at(-1);
 }
 
 /** The name in nx: `broker` for apps/broker, `roles-broker` for libs/roles/broker, `tools-chaos` for tools/verify/chaos. */
 export function projectNameOf(path) {
   const [top, ...rest] = path.split("/");
-  return top === "libs" ? nameOf(path) : top === "apps" ? rest[0] : `tools-${rest[1]}`;
+  // apps/sql and apps/connect have the names of libraries.
+  const isTaken = rooms.some(([other]) => other.startsWith("libs/") && nameOf(other) === rest[0]);
+  return top === "libs" || isTaken ? nameOf(path) : top === "apps" ? rest[0] : `tools-${rest[1]}`;
 }
