@@ -93,6 +93,7 @@ export const bundled: readonly Bundled[] = [
   { modules: ["pino-pretty"] },
   { modules: ["prom-client"], external: ["@opentelemetry/api"] },
   { modules: ["re2js"] },
+  { modules: ["sucrase"] },
   { modules: ["yaml"] },
 ];
 

@@ -33,6 +33,7 @@ export {
 export { Properties, type SettingSources } from "./settings/properties";
 export * from "./settings/service-settings";
 export { type TlsSettings, tlsSettingsOf } from "@moldau/tls";
+export { type LoadedModule, loadModules, type ProvidedModules } from "./load-modules";
 export type { Log } from "./log";
 export { CompactedTopic, type CompactedTopicOptions, type StoredRecord, type Write } from "./store/compacted-topic";
 export { type Candidate, type ElectionProtocol, stickyElection } from "./store/election-protocol";

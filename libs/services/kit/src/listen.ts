@@ -3,12 +3,15 @@ import { createServer, type Server } from "node:http";
 import { type AddressInfo, createServer as createSocketServer, type Socket } from "node:net";
 import { formatAddress, timerMs } from "@moldau/base";
 import { Credentials, TlsError, type TlsSettings } from "@moldau/tls";
+import { addHttp2 } from "./http2";
 import type { Handler } from "./routes";
 
 export interface ServerOptions {
   readonly handle: Handler;
   /** Makes it HTTPS. Changed certificate files are used for new connections. */
   readonly tls?: TlsSettings | undefined;
+  /** Also serves HTTP/2 on the same port. */
+  readonly http2?: boolean | undefined;
   /** Time limit for receiving a request; 5 minutes. 0 for a service whose requests are streams. */
   readonly requestMs?: number;
   /** Reports problems for the log, such as an expiring certificate or changed files that cannot be used. */
@@ -70,12 +73,13 @@ export async function listen(options: ListenOptions): Promise<Listener> {
 }
 
 export async function createHttpServer(options: ServerOptions): Promise<HttpServer> {
-  const server = options.tls === undefined ? createServer() : await createSecureServer(options.tls, options.onProblem);
+  const server = options.tls === undefined ? createServer() : await createSecureServer(options.tls, options);
   server.requestTimeout = options.requestMs ?? 300_000;
   server.headersTimeout = HEADERS_MS;
   server.keepAliveTimeout = KEEP_ALIVE_MS;
   server.timeout = SILENCE_MS;
   const sockets = new Set<Socket>();
+  const negotiate = options.http2 ? await addHttp2(server, options.tls !== undefined) : undefined;
   let running = 0;
   let onIdle: (() => void) | undefined;
   const onEnded = (): void => void (--running === 0 && onIdle?.());
@@ -97,6 +101,7 @@ export async function createHttpServer(options: ServerOptions): Promise<HttpServ
     accept(socket) {
       if (closed !== undefined || socket.destroyed || sockets.size >= CONNECTIONS_MAX) return void socket.destroy();
       sockets.add(socket.once("close", () => sockets.delete(socket)));
+      if (negotiate !== undefined) return negotiate(socket);
       server.emit("connection", socket);
       if (options.tls === undefined) socket.resume();
     },
@@ -104,7 +109,7 @@ export async function createHttpServer(options: ServerOptions): Promise<HttpServ
   };
 }
 
-async function createSecureServer(tls: TlsSettings, onProblem: ServerOptions["onProblem"]): Promise<Server> {
+async function createSecureServer(tls: TlsSettings, { onProblem, http2 }: ServerOptions): Promise<Server> {
   if (tls.keystore === undefined) throw new TlsError("HTTPS needs a certificate; set ssl.keystore.location");
   const https = await import("node:https");
   const credentials = await Credentials.load(tls, {
@@ -115,6 +120,7 @@ async function createSecureServer(tls: TlsSettings, onProblem: ServerOptions["on
     requestCert: tls.clientAuth !== "none",
     rejectUnauthorized: tls.clientAuth !== "requested",
     handshakeTimeout: HANDSHAKE_MS,
+    ...(http2 && { ALPNProtocols: ["h2", "http/1.1"] }),
     ...credentials.contextOptions,
   });
   return server.once("close", () => credentials.close());
