@@ -101,6 +101,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
       let admin: AdminServer | undefined;
       const services = new HttpServices({
         dataDir: options.dataDir,
+        logDirs: configs.flatMap(({ plan, config }) => (plan.roles.includes("broker") ? config.list("log.dirs") : [])),
         log: telemetry.log,
         bootstrap: () => ready.then(() => cluster.bootstrap()),
         subjectClaim: listenerSecurity(gateway, "SASL_SSL").read("sasl.oauthbearer.sub.claim.name", "OAUTHBEARER"),
@@ -136,6 +137,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
             writeStandard(2, `console: http://${admin.host}:${admin.port}/console/\n`);
           services.announce();
           writeStandard(1, `moldau ready: bootstrap=${bootstrap} admin=http://${admin.host}:${admin.port}\n`);
+          services.resume();
           cluster.refused.catch((error: Error) => life.fatal(error));
         }
       } catch (error) {

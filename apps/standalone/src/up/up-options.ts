@@ -82,11 +82,17 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
       "port of the REST proxy: 8082, or a free port if --port is changed",
       wholeNumber(0, 65535),
     )
+    .option(
+      "--sql-port <p>",
+      "port of the SQL server: 8088, or a free port if --port is changed",
+      wholeNumber(0, 65535),
+    )
     .option("--no-registry", "do not start the schema registry")
     .option("--no-rest", "do not start the REST proxy")
+    .option("--no-sql", "do not start the SQL server")
     .option(
       "--http-host <address>",
-      "address on which the schema registry and REST proxy listen; the cluster must also listen there",
+      "address on which the HTTP services listen; the cluster must also listen there",
       "127.0.0.1",
     )
     .addOption(
@@ -128,6 +134,8 @@ Examples:
     registryPort?: number;
     rest: boolean;
     restPort?: number;
+    sql: boolean;
+    sqlPort?: number;
     httpHost: string;
     advertise?: "self" | "ports";
     racks?: string;
@@ -150,7 +158,12 @@ Examples:
     dataDir,
     port: given.port,
     adminPort: given.adminPort,
-    http: { host: given.httpHost, registry: given.registry && given.registryPort, rest: given.rest && given.restPort },
+    http: {
+      host: given.httpHost,
+      registry: given.registry && given.registryPort,
+      rest: given.rest && given.restPort,
+      sql: given.sql && given.sqlPort,
+    },
     advertise: given.advertise ?? ((split && !isAuto) || given.gateways > 1 ? "ports" : "self"),
     racks: given.racks?.split(",").filter(Boolean) ?? [],
     restart: given.restart,

@@ -5,11 +5,14 @@ import { KafkaError } from "@moldau/base";
 import { isEveryAddress, UsageError } from "@moldau/host";
 import { type Logger, writeStandard } from "@moldau/telemetry";
 import type { TlsSettings } from "@moldau/tls";
-import type { ServiceName, ServicePlan } from "./plan-services";
-import { type Service, ServicePort } from "./service-port";
+import { type ServiceName, serviceNames, type ServicePlan, services } from "./plan-services";
+import { type Service, ServicePort, type ServicePortOptions } from "./service-port";
+import { StoredWork } from "./stored-work";
 
 export interface ServiceEnvironment {
   readonly dataDir: string;
+  /** The log directories of the brokers. */
+  readonly logDirs?: readonly string[];
   readonly log: Logger;
   /** Resolves when the cluster is ready. */
   bootstrap(): Promise<string[]>;
@@ -22,30 +25,46 @@ export interface ServiceEnvironment {
 /** A service that waits for a broken cluster must not hold up its stop. */
 const STOP_MS = 3_000;
 
-/** The schema registry and the REST proxy of `moldau up`. */
+/** How a service is opened. Its code must be loaded by `open` alone. */
+interface Launch extends Pick<ServicePortOptions, "requestMs" | "http2"> {
+  /** A topic that the service creates when it gets work that must continue after a restart. */
+  readonly workTopic?: string;
+  /** The service calls `onWork` with whether it has such work, whenever that changes. */
+  open(events: { onProblem(problem: Error): void; onWork(hasWork: boolean): void }): Promise<Service>;
+}
+
+/** The HTTP services of `moldau up`. */
 export class HttpServices {
   /** Of those that listen; also in `DATA/run/NAME.url`. */
   readonly urls: Partial<Record<ServiceName, string>> = {};
   /** Defined if the next start gives the registry the same address. */
   lastingRegistryUrl: string | undefined;
   private readonly ports: ServicePort[] = [];
+  private readonly withWork: ServicePort[] = [];
+  private readonly launches: Record<ServiceName, Launch> = {
+    registry: { open: () => this.openRegistry() },
+    rest: { open: ({ onProblem }) => this.openRest(onProblem), requestMs: 0 },
+    sql: { open: () => Promise.reject(new Error("it is not built yet")), requestMs: 0, http2: true },
+  };
 
   constructor(private readonly around: ServiceEnvironment) {}
 
   /** @throws UsageError if a port that the user named cannot be had */
   async listen(plans: readonly ServicePlan[]): Promise<void> {
-    const { secure, log } = this.around;
+    const { secure, log, dataDir, logDirs = [] } = this.around;
     this.removeFiles();
     for (const plan of plans) {
       const { name, host } = plan;
       const onProblem = ({ message }: Error): void => log.warn(`${name}: ${message}`);
-      const port = new ServicePort({
-        tls: secure?.tls,
-        onProblem,
-        ...(name === "registry"
-          ? { open: () => this.openRegistry() }
-          : { open: () => this.openRest(onProblem), requestMs: 0 }),
-      });
+      const launch = this.launches[name];
+      const work = new StoredWork(join(dataDir, name), onProblem);
+      const onWork = (hasWork: boolean): void => {
+        work.record(hasWork);
+        if (hasWork) port.keepOpen();
+      };
+      const open = () => launch.open({ onProblem, onWork });
+      const port: ServicePort = new ServicePort({ ...launch, tls: secure?.tls, onProblem, open });
+      if (launch.workTopic !== undefined && work.mayExist(launch.workTopic, logDirs)) this.withWork.push(port);
       this.ports.push(port);
       const reachable = isEveryAddress(host) ? "127.0.0.1" : host.includes(":") ? `[${host}]` : host;
       const bound = await bind(port, plan);
@@ -55,10 +74,20 @@ export class HttpServices {
     }
   }
 
-  /** On standard error, since scripts read the ready line from standard output. */
+  /** Opens the services that have stored work. Call it when the cluster is ready. */
+  resume(): void {
+    for (const port of this.withWork) port.keepOpen();
+  }
+
+  /**
+   * On standard error, since scripts read the ready line from standard output. The optional services have their own
+   * line, because scripts match the whole first one.
+   */
   announce(): void {
-    const all = Object.entries(this.urls).map(([name, url]) => `${name}=${url}`);
-    if (all.length > 0) writeStandard(2, `http: ${all.join(" ")}\n`);
+    for (const isOptional of [false, true]) {
+      const names = serviceNames.filter((name) => name in this.urls && services[name].isOptional === isOptional);
+      if (names.length > 0) writeStandard(2, `http: ${names.map((name) => `${name}=${this.urls[name]}`).join(" ")}\n`);
+    }
   }
 
   async stop(): Promise<void> {
@@ -69,11 +98,8 @@ export class HttpServices {
   private async openRegistry(): Promise<Service> {
     const { secure, log } = this.around;
     const { openRegistry } = await import("@moldau/schema-registry");
-    // The password is read at each attempt, so a changed one needs no restart of the cluster.
-    const sasl =
-      secure && ({ mechanism: "SCRAM-SHA-512", username: secure.username, password: secure.readPassword() } as const);
     return openRegistry({
-      client: { ...(await this.client("moldau-registry")), sasl },
+      client: await this.administrator("moldau-registry"),
       url: this.urls.registry!,
       tls: secure?.tls,
       subjectClaim: this.around.subjectClaim,
@@ -98,6 +124,14 @@ export class HttpServices {
     return openRestProxy({ client, authentication, registry, onProblem });
   }
 
+  /** The password is read at each call, so a changed one needs no restart of the cluster. */
+  private async administrator(clientId: string) {
+    const { secure } = this.around;
+    const sasl =
+      secure && ({ mechanism: "SCRAM-SHA-512", username: secure.username, password: secure.readPassword() } as const);
+    return { ...(await this.client(clientId)), sasl };
+  }
+
   private async client(clientId: string) {
     const { secure } = this.around;
     return { bootstrap: await this.around.bootstrap(), clientId, tls: secure && { ca: secure.ca } };
@@ -108,7 +142,7 @@ export class HttpServices {
   }
 
   private removeFiles(): void {
-    for (const name of ["registry", "rest"] as const) rmSync(this.fileOf(name), { force: true });
+    for (const name of serviceNames) rmSync(this.fileOf(name), { force: true });
   }
 }
 
@@ -121,10 +155,7 @@ async function bind(port: ServicePort, plan: ServicePlan): Promise<number> {
     const why = code === "EADDRINUSE" ? `port ${plan.port} is in use` : message;
     const remedy = `choose one with --${name}-port, or use --no-${name}`;
     if (plan.isNamed || plan.port === 0) throw new UsageError(`${why}; ${remedy}`);
-    writeStandard(
-      2,
-      `note: ${why}, so the ${name === "rest" ? "REST proxy" : "schema registry"} uses a free port; ${remedy}\n`,
-    );
+    writeStandard(2, `note: ${why}, so the ${services[name].title} uses a free port; ${remedy}\n`);
     return bind(port, { ...plan, port: 0 });
   }
 }

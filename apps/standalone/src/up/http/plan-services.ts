@@ -2,7 +2,18 @@ import { formatAddress } from "@moldau/base";
 import { type Config, listenerSecurity } from "@moldau/config";
 import { isForControllers, isEveryAddress, parseListeners, UsageError } from "@moldau/host";
 
-export type ServiceName = "registry" | "rest";
+/**
+ * The HTTP services of `moldau up`. An optional service is left out where it cannot be served, unless its port is
+ * named, so that a command line from before the service existed still works.
+ */
+export const services = {
+  registry: { title: "schema registry", port: 8081, command: "registry", isOptional: false },
+  rest: { title: "REST proxy", port: 8082, command: "rest", isOptional: false },
+  sql: { title: "SQL server", port: 8088, command: "sql server", isOptional: true },
+};
+
+export type ServiceName = keyof typeof services;
+export const serviceNames = Object.keys(services) as ServiceName[];
 
 /** What the command line says. A port is undefined for the default, and false for a service that is switched off. */
 export interface ServiceFlags extends Record<ServiceName, number | false | undefined> {
@@ -18,7 +29,6 @@ export interface ServicePlan {
 }
 
 const KAFKA_PORT = 9092;
-const usualPorts = { registry: 8081, rest: 8082 };
 
 /**
  * Which HTTP services a local cluster gets, and where. They are never more open than the cluster.
@@ -34,22 +44,24 @@ export function planServices(
   );
   // The usual ports belong to the cluster with Kafka's usual port.
   const isUsual = listeners.some(({ port }) => port === KAFKA_PORT);
-  const plans = (["registry", "rest"] as const).flatMap((name) => {
+  const plans = serviceNames.flatMap((name) => {
     const wish = wishes[name];
     return wish === false
       ? []
-      : [{ name, host, port: wish ?? (isUsual ? usualPorts[name] : 0), isNamed: wish !== undefined }];
+      : [{ name, host, port: wish ?? (isUsual ? services[name].port : 0), isNamed: wish !== undefined }];
   });
+  const required = plans.filter(({ name, isNamed }) => isNamed || !services[name].isOptional);
   const expected = isSecure ? "SASL_SSL" : "PLAINTEXT";
   if (listeners.some(({ name }) => listenerSecurity(gateway, name).protocol !== expected)) {
-    const name = plans.find(({ isNamed }) => isNamed || !isLocal(host))?.name;
+    const name = required.find(({ isNamed }) => isNamed || !isLocal(host))?.name;
     if (name === undefined) return [];
     throw new UsageError(
       "this cluster has custom security settings, so its HTTP services must be " +
-        `configured separately: run moldau ${name} --command-config FILE`,
+        `configured separately: run moldau ${services[name].command} --command-config FILE`,
     );
   }
-  if (isLocal(host) || plans.length === 0) return plans;
+  if (isLocal(host)) return plans;
+  if (required.length === 0) return [];
   if (!listeners.some((listener) => isEveryAddress(listener.host) || listener.host === host)) {
     throw new UsageError(
       `--http-host ${host}: the cluster itself does not listen there; add -o listeners=${expected}://${formatAddress(host, KAFKA_PORT)}`,

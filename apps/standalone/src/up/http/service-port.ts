@@ -4,6 +4,7 @@ import type { Handler, HttpServer, ServerOptions } from "@moldau/services-kit";
 
 /** For requests that are running when the cluster stops. */
 const GRACE_MS = 500;
+const REOPEN_MS = 5_000;
 
 export interface Service {
   readonly handle: Handler;
@@ -12,7 +13,7 @@ export interface Service {
   stop(): Promise<void>;
 }
 
-export interface ServicePortOptions extends Pick<ServerOptions, "tls" | "requestMs"> {
+export interface ServicePortOptions extends Pick<ServerOptions, "tls" | "requestMs" | "http2"> {
   open(): Promise<Service>;
   onProblem(problem: Error): void;
 }
@@ -25,6 +26,7 @@ export class ServicePort {
   private readonly sockets = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => this.accept(socket));
   private server: Promise<HttpServer> | undefined;
   private service: Promise<Service> | undefined;
+  private reopening: NodeJS.Timeout | undefined;
 
   constructor(private readonly options: ServicePortOptions) {}
 
@@ -35,8 +37,16 @@ export class ServicePort {
     return (this.sockets.address() as AddressInfo).port;
   }
 
+  /** Opens the service without a request, and again after each failure, because it has work of its own. */
+  keepOpen(): void {
+    const open = (): void => void (this.service ??= this.openService());
+    this.reopening ??= setInterval(open, REOPEN_MS).unref();
+    open();
+  }
+
   /** Never rejects. */
   async close(): Promise<void> {
+    clearInterval(this.reopening);
     this.sockets.close();
     await this.server?.then((server) => server.close(GRACE_MS)).catch(this.options.onProblem);
     await this.service?.then((service) => service.stop()).catch(this.options.onProblem);

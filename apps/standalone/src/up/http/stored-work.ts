@@ -1,0 +1,32 @@
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+/**
+ * Tells, without loading a service, whether it must run from the start. Its topic shows that it has had work, also in
+ * a restored backup. A file in the service's folder shows that none is left; without that file, the service only
+ * starts needlessly.
+ */
+export class StoredWork {
+  private readonly idleFile: string;
+
+  constructor(
+    private readonly folder: string,
+    private readonly onProblem: (problem: Error) => void,
+  ) {
+    this.idleFile = join(folder, "idle");
+  }
+
+  mayExist(topic: string, logDirs: readonly string[]): boolean {
+    return logDirs.some((directory) => existsSync(join(directory, `${topic}-0`))) && !existsSync(this.idleFile);
+  }
+
+  record(hasWork: boolean): void {
+    try {
+      if (hasWork) return rmSync(this.idleFile, { force: true });
+      mkdirSync(this.folder, { recursive: true });
+      writeFileSync(this.idleFile, "");
+    } catch (error) {
+      this.onProblem(error as Error);
+    }
+  }
+}
