@@ -15,6 +15,7 @@ export * from "./java-options";
 export * from "./kafka-error";
 export * from "./md5";
 export * from "./murmur2";
+export * from "./nearest-name";
 export * from "./on-abort";
 export * from "./seeded-random";
 export * from "./steps";

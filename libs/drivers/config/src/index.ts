@@ -30,7 +30,7 @@ export { CLIENT_METRICS_INTERVAL_MS } from "./definitions/client-metrics-definit
 export { type ClientAttributes, type ClientMatch, readClientMatch } from "./checks/client-match";
 export { protocolsOf } from "./checks/listener-problems";
 export { declaredListeners, type ListenerSecurity, listenerSecurity, type SecurityProtocol } from "./listener-security";
-export { nearestName } from "./checks/nearest-name";
+export { nearestName } from "@moldau/base";
 export { joinDirectories } from "./directory-lists";
 export { withoutSettings } from "./sources/environment";
 export { mountedJaasFile } from "./sources/mounted-files";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { InvariantError } from "@moldau/base";
+import { InvariantError, nearestName } from "@moldau/base";
 import type { Config } from "./config";
 import { ConfigError } from "./config-error";
 import { canonicalValue, splitList, validateValue } from "./definitions/definition";
@@ -15,7 +15,6 @@ import { listenerKeyOf } from "./definitions/listener-keys";
 import { judgementOf } from "./definitions/refused-keys";
 import { listenerProblems, protocolsOf } from "./checks/listener-problems";
 import { securityProblems } from "./checks/security-problems";
-import { nearestName } from "./checks/nearest-name";
 import { directoriesProblem, joinDirectories, splitDirectories } from "./directory-lists";
 import { otelFallbacks } from "./otel-environment";
 import { applyBitnamiVariables } from "./sources/bitnami-image";

@@ -1,1 +1,17 @@
-export {};
+export { Decimal } from "@moldau/rows";
+export * from "./config/definition";
+export * from "./config/parse-config";
+export * from "./data/json";
+export * from "./data/record";
+export * from "./data/schema";
+export * from "./data/value";
+export * from "./errors";
+export type { HarnessOptions } from "./harness/test-context";
+export * from "./harness/test-sink";
+export * from "./harness/test-source";
+export * from "./harness/test-transform";
+export * from "./plugins/context";
+export * from "./plugins/put-isolating";
+export * from "./plugins/sink";
+export * from "./plugins/source";
+export * from "./plugins/transform";

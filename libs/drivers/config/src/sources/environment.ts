@@ -1,6 +1,5 @@
-import { JAAS_FILE_PROPERTY, javaOptions } from "@moldau/base";
+import { JAAS_FILE_PROPERTY, javaOptions, nearestName } from "@moldau/base";
 import { brokerConfigDefinitions, brokerDefinitionOf } from "../definitions/definitions";
-import { nearestName } from "../checks/nearest-name";
 import { judgementOf } from "../definitions/refused-keys";
 import { isBitnamiVariable } from "./bitnami-image";
 import { INITIAL_CONTROLLERS } from "./image-quorum";

@@ -1,0 +1,56 @@
+import type { ConfigDefinition, ConfigOf, Configurable, Properties } from "../config/definition";
+
+export interface Log {
+  debug(message: string): void;
+  info(message: string): void;
+  warn(message: string): void;
+}
+
+/** What the worker's operator allows. Whoever can use the REST API chooses a connector's paths and hosts. */
+export interface Access {
+  /**
+   * Resolves links, and returns the path to open. The file need not exist.
+   * @throws ConfigError if the path is outside the allowed folders
+   */
+  path(path: string): Promise<string>;
+  /**
+   * Checks an IP address before a connection to it.
+   * @throws ConfigError if the address is link-local and the operator has not allowed it
+   */
+  address(address: string): void;
+}
+
+export interface Context<C> {
+  readonly connectorName: string;
+  readonly config: C;
+  /** The configuration as text, with the values of config providers resolved. In a task, it includes what `tasks` returned. */
+  readonly properties: Properties;
+  /** Aborted when the task must stop, or when a validation times out. */
+  readonly signal: AbortSignal;
+  readonly log: Log;
+  readonly access: Access;
+}
+
+export interface TaskContext<C> extends Context<C> {
+  readonly taskId: number;
+  readonly taskCount: number;
+}
+
+export interface PluginDescription<D extends ConfigDefinition> extends Configurable<D> {
+  /** What `connector.class` or `transforms.NAME.type` selects. The part after the last dot selects it too. */
+  readonly name: string;
+  /** Other class names that select it. */
+  readonly aliases?: readonly string[];
+  readonly version?: string;
+  readonly documentation?: string;
+}
+
+export interface ConnectorDescription<D extends ConfigDefinition> extends PluginDescription<D> {
+  /**
+   * Checks the keys against each other, and tests the connection. It runs during validation, and changes nothing.
+   * @throws ConfigError
+   */
+  validate?(context: Context<ConfigOf<D>>): Promise<void> | void;
+  /** For each task, the properties that are added to the connector's. They are stored, so they must not contain secrets. */
+  tasks?(context: Context<ConfigOf<D>>, tasksMax: number): Promise<readonly Properties[]> | readonly Properties[];
+}

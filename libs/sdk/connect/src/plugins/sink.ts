@@ -1,0 +1,48 @@
+import type { ConfigDefinition, ConfigOf } from "../config/definition";
+import type { SinkRecord, TopicPartition } from "../data/record";
+import type { ConnectorDescription, TaskContext } from "./context";
+
+/** The offset of the next record to read. The topic is the `originalTopic` of the records. */
+export interface PartitionOffset extends TopicPartition {
+  readonly offset: number;
+}
+
+export interface SinkContext<C> extends TaskContext<C> {
+  /**
+   * During `put`, sends one of its records to the dead-letter topic, for targets that report each record's result.
+   * It throws `error` unless `errors.tolerance` is `all`.
+   */
+  reject(record: SinkRecord, error: Error): void;
+}
+
+/** The worker calls one method at a time. */
+export interface SinkTask {
+  /**
+   * Writes a batch, in the order of each partition. Unless the task has `flush`, the records are in the target when it returns.
+   * After a `RetriableError` the batch comes again. After a `DataError` it comes in halves, until the record at fault is alone.
+   * A batch that throws should therefore leave nothing behind, or be harmless to repeat.
+   */
+  put(records: readonly SinkRecord[]): Promise<void> | void;
+  /**
+   * For a task that buffers records. The worker calls it about once a second, and commits no further than the offsets that it returns.
+   * With `isFinal`, partitions are about to be revoked or the task is stopping.
+   */
+  flush?(options: { readonly isFinal: boolean }): Promise<readonly PartitionOffset[]> | readonly PartitionOffset[];
+  /** A task that keeps its offsets in the target returns where to continue. */
+  assigned?(partitions: readonly TopicPartition[]): Promise<readonly PartitionOffset[] | void> | void;
+  /** The task discards what it has buffered for these partitions. */
+  revoked?(partitions: readonly TopicPartition[]): Promise<void> | void;
+  close?(): Promise<void> | void;
+  /** The most records in one batch. */
+  readonly batchSizeMax?: number;
+}
+
+export interface SinkConnector<D extends ConfigDefinition = ConfigDefinition> extends ConnectorDescription<D> {
+  readonly kind: "sink";
+  /** Starts a task. A sink without `tasks` has `tasks.max` of them. */
+  start(context: SinkContext<ConfigOf<D>>): Promise<SinkTask> | SinkTask;
+}
+
+export function defineSink<const D extends ConfigDefinition>(sink: Omit<SinkConnector<D>, "kind">): SinkConnector<D> {
+  return { kind: "sink", ...sink };
+}

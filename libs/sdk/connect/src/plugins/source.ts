@@ -1,0 +1,47 @@
+import type { ConfigDefinition, ConfigOf } from "../config/definition";
+import type { Checkpoint, Position, SourceRecord } from "../data/record";
+import type { ConnectorDescription, Context, TaskContext } from "./context";
+
+export interface SourceContext<C> extends TaskContext<C> {
+  /** The offset that was stored for a source partition when the task started. The default partition is `{}`. */
+  offset(sourcePartition?: Position): Position | undefined;
+  /** Calls the listener after an offset, and all records before it, are stored in Kafka. The source may then discard that data. */
+  onCommitted(listener: (sourceOffset: Position, sourcePartition: Position) => void): void;
+  /** Waits, and returns early when the task stops. */
+  sleep(ms: number): Promise<void>;
+  /** Reports how far the task is behind its source. */
+  reportLag(lagMs: number): void;
+  /** Sends input that cannot become a record to the dead-letter topic. It throws `error` unless `errors.tolerance` is `all`. */
+  reject(input: { readonly topic: string; readonly value: string | Uint8Array }, error: Error): void;
+  /** In a dry run, nothing is committed, and the source must leave nothing behind, such as a replication slot. */
+  readonly isDryRun: boolean;
+}
+
+export type SourceItem = SourceRecord | Checkpoint;
+
+export interface SourceConnector<D extends ConfigDefinition = ConfigDefinition> extends ConnectorDescription<D> {
+  readonly kind: "source";
+  /**
+   * Yields records, or batches of them, until `signal` is aborted. The worker takes the next item only when it has room, and takes none
+   * while the connector is paused. Release connections in `finally`. A source without `tasks` has one task.
+   */
+  read(context: SourceContext<ConfigOf<D>>): AsyncIterable<SourceItem | readonly SourceItem[]>;
+  /** Whether reading from a stored offset repeats and skips nothing (KIP-618). */
+  exactlyOnce?(config: ConfigOf<D>): boolean;
+  /** Whether the source sets `endsTransaction`. */
+  readonly definesTransactions?: boolean;
+  /**
+   * Checks offsets that a user has edited (KIP-875). A null offset is deleted.
+   * @throws ConfigError
+   */
+  alterOffsets?(
+    context: Context<ConfigOf<D>>,
+    offsets: readonly { readonly partition: Position; readonly offset: Position | null }[],
+  ): Promise<void> | void;
+}
+
+export function defineSource<const D extends ConfigDefinition>(
+  source: Omit<SourceConnector<D>, "kind">,
+): SourceConnector<D> {
+  return { kind: "source", ...source };
+}
