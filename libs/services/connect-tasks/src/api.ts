@@ -1,0 +1,183 @@
+// What the cluster side of a worker uses. Nothing here knows of the worker group or of the configuration and status topics.
+import type { ClientOptions } from "@moldau/client";
+import type { KeyDefinition, Position, Properties } from "@moldau/connect";
+
+export type LogLevel = "debug" | "info" | "warn";
+
+export interface RuntimeOptions {
+  /** How the worker connects. Tasks use it too, with the worker's `producer.*` and the connector's `producer.override.*`. */
+  readonly client: ClientOptions;
+  /** The worker's `group.id`, which is the start of transactional ids. */
+  readonly groupId: string;
+  /** `offset.storage.topic`. It must exist. */
+  readonly offsetsTopic: string;
+  /** The worker's keys for which `isRuntimeKey` holds. */
+  readonly properties: Properties;
+  /** The messages contain no secrets. */
+  readonly log: (level: LogLevel, message: string) => void;
+}
+
+/** A connector's configuration, including `name`, with the references to config providers replaced. */
+export interface ResolvedConfig {
+  readonly properties: Properties;
+  /** The values that came from config providers. Like passwords, they are removed from messages. */
+  readonly secrets?: readonly string[];
+}
+
+export type ConnectorKind = "source" | "sink";
+export type PluginKind = ConnectorKind | "converter" | "header_converter" | "transformation" | "predicate";
+
+/** A key, with its full name in a connector's configuration. */
+export type KeyInfo = Omit<KeyDefinition, "check"> & { readonly name: string };
+
+export interface PluginInfo {
+  readonly name: string;
+  readonly aliases: readonly string[];
+  readonly kind: PluginKind;
+  readonly version: string;
+  readonly documentation: string;
+  /** For a connector, without the keys that all connectors have. */
+  readonly keys: readonly KeyInfo[];
+}
+
+export interface ValidatedKey {
+  /** Absent for a key that nothing defines, but that has an error or a warning. */
+  readonly definition?: KeyInfo;
+  readonly name: string;
+  /** The given text or the default; `[hidden]` for a secret. */
+  readonly value: string | null;
+  readonly recommendedValues: readonly string[];
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+export interface Validation {
+  /** Absent if `connector.class` is missing or unknown, which is an error of that key. */
+  readonly plugin?: PluginInfo;
+  readonly keys: readonly ValidatedKey[];
+  readonly errors: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** A record after the transforms. `key` and `value` are JSON text, which keeps all digits. */
+export interface PreviewRecord {
+  readonly topic: string;
+  readonly partition?: number | undefined;
+  readonly offset?: number | undefined;
+  readonly timestampMs?: number | undefined;
+  readonly key: string;
+  readonly value: string;
+  readonly headers: readonly { readonly key: string; readonly value: string }[];
+}
+
+export interface DryRun {
+  readonly records: readonly PreviewRecord[];
+  /** The records that would fail, and the error that ended the run early. */
+  readonly errors: readonly TaskError[];
+}
+
+export interface TaskError {
+  readonly message: string;
+  readonly atMs: number;
+  readonly record?: {
+    readonly topic: string;
+    readonly partition?: number | undefined;
+    readonly offset?: number | undefined;
+    /** For a source: the source offset, as JSON text. */
+    readonly sourceOffset?: string | undefined;
+    /** The start of the value. */
+    readonly excerpt: string;
+  };
+}
+
+/** The totals cover all restarts of a task on this worker. They are about one second old. */
+export interface TaskStatistics {
+  /** Source: acknowledged by Kafka. Sink: accepted by `put`. */
+  readonly records: number;
+  readonly bytes: number;
+  readonly recordsPerSecond: number;
+  /** Dropped by transforms. */
+  readonly filtered: number;
+  /** Failed and tolerated, with or without a dead letter. */
+  readonly skipped: number;
+  readonly deadLetters: number;
+  readonly retries: number;
+  readonly restarts: number;
+  readonly lagSeconds?: number | undefined;
+  /** Sinks only. */
+  readonly lagRecords?: number | undefined;
+  readonly lastRecordAtMs?: number | undefined;
+  readonly lastError?: TaskError | undefined;
+}
+
+export type TaskStatus =
+  | { readonly state: "RUNNING" | "PAUSED" | "RESTARTING" }
+  /** The first line of `trace` has the cause and the remedy. */
+  | { readonly state: "FAILED"; readonly trace: string };
+
+export interface TaskOptions {
+  readonly connectorName: string;
+  readonly taskId: number;
+  readonly taskCount: number;
+  readonly isPaused: boolean;
+  /** Returns the connector's configuration with this task's element of `taskConfigs` on top. It is called before each start. */
+  config(): Promise<ResolvedConfig>;
+  /** With exactly-once sources, the task fails unless this resolves. It is called at each start, after `initTransactions`. */
+  confirmOwnership?(): Promise<void>;
+  onStatus(status: TaskStatus): void;
+  /** Called at the first record of a topic after each start, and after `forgetTopics` (KIP-558). */
+  onTopic(topic: string): void;
+}
+
+/** A task that is restarted with growing pauses whenever it fails. */
+export interface RunningTask {
+  setPaused(isPaused: boolean): void;
+  /** Restarts the task without waiting for the pause. */
+  restart(): Promise<void>;
+  forgetTopics(): void;
+  statistics(): TaskStatistics;
+  /** Commits and ends the thread, within `task.shutdown.graceful.timeout.ms`. It never rejects, and no status follows. */
+  stop(): Promise<void>;
+}
+
+/** As in the REST API (KIP-875). Numbers beyond 2^53 are bigints: use `parseJson` and `formatJson`. */
+export interface ConnectorOffset {
+  readonly partition: Position;
+  readonly offset: Position | null;
+}
+
+export interface Replay {
+  readonly replayed: number;
+  /** Records that failed again. They are in the dead-letter topic once more, or still. */
+  readonly failed: number;
+}
+
+/** Its methods reject with a `ConfigError` if the caller is at fault. No error contains a secret. */
+export interface TaskRuntime {
+  readonly isExactlyOnce: boolean;
+  /** One for each of the worker's keys that has no effect. */
+  readonly warnings: readonly string[];
+  plugins(): Promise<readonly PluginInfo[]>;
+  /** Finds a plug-in by its class name or an alias. The `ConfigError` for an unknown name lists the nearest names. */
+  plugin(name: string): Promise<PluginInfo>;
+  /** The keys whose values responses must hide. It also works for an invalid configuration. */
+  secretKeys(properties: Properties): Promise<ReadonlySet<string>>;
+  /** Checks all keys. If they have no errors, and unless `connect` is false, it tests the connection. */
+  validate(config: ResolvedConfig, options?: { readonly connect?: boolean }): Promise<Validation>;
+  /** For each task, the properties that are added to the connector's. They contain no secrets. */
+  taskConfigs(config: ResolvedConfig): Promise<readonly Properties[]>;
+  /** Returns up to ten records after the transforms. It writes and commits nothing. */
+  dryRun(config: ResolvedConfig): Promise<DryRun>;
+  startTask(options: TaskOptions): RunningTask;
+  /** Ends the transactions of a source's tasks 0 to `taskCount - 1`, and fences their producers (KIP-618). */
+  fence(config: ResolvedConfig, taskCount: number): Promise<void>;
+  offsets(config: ResolvedConfig): Promise<readonly ConnectorOffset[]>;
+  /** The connector must be stopped. `offsets` is the unchecked list of the request. */
+  alterOffsets(config: ResolvedConfig, offsets: unknown): Promise<void>;
+  /** The connector must be stopped. */
+  resetOffsets(config: ResolvedConfig): Promise<void>;
+  /** Processes the connector's dead letters that have not been replayed. Any worker can do so, while the tasks run. */
+  replay(config: ResolvedConfig): Promise<Replay>;
+  /** Stops all tasks and threads. */
+  close(): Promise<void>;
+}
