@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { freePorts } from "../cluster/free-ports.mjs";
+import { fetchJars } from "./maven.mjs";
 
 const here = dirname(fileURLToPath(import.meta.url));
 
@@ -19,9 +20,9 @@ const classes = join(work, "classes");
 /** Class path of the broker and of the programs beside this file. */
 export const classPath = `${join(jars, "*")}:${classes}`;
 
-const quietly = (command, args, cwd) => {
+const quietly = (command, args) => {
   try {
-    execFileSync(command, args, { cwd, stdio: ["ignore", "pipe", "pipe"], encoding: "utf8" });
+    execFileSync(command, args, { stdio: ["ignore", "pipe", "pipe"], encoding: "utf8" });
     return undefined;
   } catch (error) {
     return String(error.stderr || error.stdout || error.message)
@@ -34,14 +35,9 @@ const quietly = (command, args, cwd) => {
 /** Fetches and compiles what is missing. Undefined when a cluster can be started, else why not. */
 export function prepareReference(say = () => undefined) {
   if (quietly("javac", ["-version"]) || quietly("mvn", ["-v"])) return "no JDK with Maven";
-  if (!existsSync(jars)) {
-    say(`fetching Apache Kafka ${referenceVersion} from Maven Central …`);
-    const failed = quietly("mvn", ["-q", "-B", "dependency:copy-dependencies", `-DoutputDirectory=${jars}`], here);
-    if (failed) {
-      rmSync(jars, { recursive: true, force: true });
-      return `Maven Central cannot be reached: ${failed}`;
-    }
-  }
+  if (!existsSync(jars)) say(`fetching Apache Kafka ${referenceVersion} from Maven Central …`);
+  const failed = fetchJars(join(here, "pom.xml"), jars);
+  if (failed) return failed;
   const programs = ["ReferenceCluster", "ConfigKeys"];
   const isCurrent = (name) => {
     const compiled = join(classes, `${name}.class`);

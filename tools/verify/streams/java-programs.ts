@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import { fetchJars } from "../../support/apache-kafka/maven.mjs";
 
 const sources = join(__dirname, "java");
 const pom = join(sources, "pom.xml");
@@ -24,11 +25,8 @@ export function prepareJava(): JavaPrograms | string {
   const hash = files.reduce((sum, file) => sum.update(readFileSync(file)), createHash("sha256"));
   const work = join(jars, "..", hash.digest("hex").slice(0, 12));
   if (!succeeds("javac", ["-version"])) return "no JDK";
-  if (!existsSync(jars)) {
-    const goal = ["-q", "-B", "-f", pom, "dependency:copy-dependencies", `-DoutputDirectory=${jars}.part`];
-    if (!succeeds("mvn", goal)) return "no Maven, or Maven Central cannot be reached";
-    renameSync(`${jars}.part`, jars);
-  }
+  const failed = fetchJars(pom, jars);
+  if (failed) return failed;
   if (!existsSync(work)) {
     rmSync(`${work}.part`, { recursive: true, force: true });
     const options = [

@@ -1,0 +1,1 @@
+export function fetchJars(pom: string, directory: string): string | undefined;
