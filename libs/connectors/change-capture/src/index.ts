@@ -1,1 +1,8 @@
-export {};
+export * from "./change-capture";
+export * from "./config";
+export { Filters } from "./filters";
+export * from "./semantic-types";
+export * from "./source-info";
+export * from "./table";
+export type { TableEvents } from "./table-events";
+export * from "./temporal-types";

@@ -1,0 +1,196 @@
+import {
+  ConfigError,
+  type Position,
+  type Properties,
+  Schemas,
+  type SourceItem,
+  type Struct,
+  type StructSchema,
+} from "@moldau/connect";
+import { columnMappers } from "./column-mappers";
+import type { ChangeCaptureConfig } from "./config";
+import { Filters, type NameFilter, snapshotOverrides } from "./filters";
+import { adjustFieldName, adjustSchemaName, topicName } from "./names";
+import { eventTime } from "./source-info";
+import { qualifiedName, type Table, type TableId } from "./table";
+import { type ColumnField, TableEvents } from "./table-events";
+import { Transaction, transactionBlockSchema, transactionKeySchema, transactionValueSchema } from "./transactions";
+
+export interface ChangeCaptureOptions {
+  readonly config: ChangeCaptureConfig;
+  readonly properties: Properties;
+  /** The result of `sourceSchema`. */
+  readonly sourceSchema: StructSchema;
+  /** Selects the keys `schema.include.list` and `schema.exclude.list`, or their counterparts for databases. */
+  readonly namespaceKind: "schema" | "database";
+}
+
+const heartbeatKeySchema = Schemas.struct(
+  { serverName: Schemas.string() },
+  { name: "io.debezium.connector.common.ServerNameKey", version: 1 },
+);
+const heartbeatValueSchema = Schemas.struct(
+  { ts_ms: Schemas.int64() },
+  { name: "io.debezium.connector.common.Heartbeat", version: 1 },
+);
+
+/** Applies a connector's configuration: which tables and columns are captured, and which records their changes become. */
+export class ChangeCapture {
+  /** @throws ConfigError, so `validate` calls it too */
+  static async create(options: ChangeCaptureOptions): Promise<ChangeCapture> {
+    return new ChangeCapture(options, await Filters.load());
+  }
+
+  readonly sourcePartition: Position;
+  /** Set between `begin` and `end`, if `provide.transaction.metadata` is on. */
+  transaction: Transaction | undefined;
+
+  private readonly config: ChangeCaptureConfig;
+  private readonly includes: Readonly<Record<"namespace" | "table" | "column" | "snapshot", NameFilter>>;
+  private readonly keyColumns: (table: string) => NameFilter[];
+  private readonly mapColumn: ReturnType<typeof columnMappers>;
+  private readonly overrides: ReadonlyMap<string, string>;
+  private time = eventTime(0);
+  private heartbeatDueMs = 0;
+
+  private constructor(
+    private readonly options: ChangeCaptureOptions,
+    filters: Filters,
+  ) {
+    const { config, properties, namespaceKind } = options;
+    const snapshotKey = "snapshot.include.collection.list";
+    this.config = config;
+    this.sourcePartition = { server: config["topic.prefix"] };
+    this.includes = {
+      namespace: filters.included(config, namespaceKind),
+      table: filters.included(config, "table"),
+      column: filters.included(config, "column"),
+      snapshot: config[snapshotKey]?.length ? filters.anyOf(snapshotKey, config[snapshotKey]) : () => true,
+    };
+    this.keyColumns = filters.keyColumns(config["message.key.columns"]);
+    this.mapColumn = columnMappers(config, properties, filters);
+    this.overrides = snapshotOverrides(config["snapshot.select.statement.overrides"], properties);
+  }
+
+  /** It runs regular expressions, so keep the result for each table. */
+  captures(table: TableId): boolean {
+    return this.includes.namespace(table.namespace) && this.includes.table(qualifiedName(table));
+  }
+
+  /** Whether the column is part of values. A column of the key is part of keys in any case. */
+  capturesColumn(table: TableId, column: string): boolean {
+    return this.includes.column(`${qualifiedName(table)}.${column}`);
+  }
+
+  snapshots(table: TableId): boolean {
+    return this.captures(table) && this.includes.snapshot(qualifiedName(table));
+  }
+
+  /** The statement that the user has configured for the table's snapshot. */
+  snapshotOverride(table: TableId): string | undefined {
+    return this.overrides.get(qualifiedName(table));
+  }
+
+  /** Call it again when the table's columns change. @throws ConfigError if two columns get the same field name */
+  table(table: Table): TableEvents {
+    const { config } = this;
+    const name = qualifiedName(table);
+    const fields = table.columns.map((column, index): ColumnField => {
+      return { name: adjustFieldName(config["field.name.adjustment.mode"], column.name), schema: column.schema, index };
+    });
+    const keyFields = this.keyIndexes(table).map((index) => fields[index]!);
+    const valueFields = table.columns.flatMap((column, index) =>
+      this.capturesColumn(table, column.name) ? [{ ...fields[index]!, ...this.mapColumn(name, column) }] : [],
+    );
+    if (new Set(valueFields.map((field) => field.name)).size < valueFields.length) {
+      const key = "field.name.adjustment.mode";
+      throw new ConfigError(`Two columns of ${name} get the same field name. Set ${key} to avro_unicode.`, { key });
+    }
+
+    const topic = topicName(config, config["topic.prefix"], table.namespace, table.name);
+    const schemaName = (suffix: string): string =>
+      adjustSchemaName(config["schema.name.adjustment.mode"], `${topic}.${suffix}`);
+    const plain = (fields: readonly ColumnField[]) => fields.map(({ name, schema }) => ({ name, schema }));
+    const keySchema = keyFields.length > 0 ? Schemas.struct(plain(keyFields), { name: schemaName("Key") }) : undefined;
+    const rowSchema = Schemas.struct(plain(valueFields), { name: schemaName("Value"), optional: true });
+    const time = Schemas.int64({ optional: true });
+    const envelopeSchema = Schemas.struct(
+      {
+        before: rowSchema,
+        after: rowSchema,
+        source: this.options.sourceSchema,
+        transaction: transactionBlockSchema,
+        op: Schemas.string(),
+        ts_ms: time,
+        ts_us: time,
+        ts_ns: time,
+      },
+      { name: schemaName("Envelope"), version: 2 },
+    );
+    return new TableEvents(
+      { topic, keyFields, valueFields, keySchema, envelopeSchema },
+      {
+        sourcePartition: this.sourcePartition,
+        skipped: new Set(config["skipped.operations"]),
+        tombstones: config["tombstones.on.delete"],
+        skipUnchanged: config["skip.messages.without.change"],
+        now: () => this.now(),
+        transaction: () => this.transaction?.count(name) ?? null,
+      },
+    );
+  }
+
+  /** Starts a database transaction. It appends a record only with `provide.transaction.metadata`, as `end` does. */
+  begin(out: SourceItem[], id: string, timestampMs: number, offset?: Position): void {
+    if (!this.config["provide.transaction.metadata"]) return;
+    this.transaction = new Transaction(id);
+    this.appendBoundary(out, this.transaction.begin(timestampMs), offset);
+  }
+
+  end(out: SourceItem[], timestampMs: number, offset?: Position): void {
+    if (this.transaction) this.appendBoundary(out, this.transaction.end(timestampMs), offset);
+    this.transaction = undefined;
+  }
+
+  /** Appends a heartbeat if `heartbeat.interval.ms` has passed since the last one, and returns whether it did. */
+  heartbeat(out: SourceItem[], offset?: Position): boolean {
+    const { config } = this;
+    if (config["heartbeat.interval.ms"] === 0 || Date.now() < this.heartbeatDueMs) return false;
+    this.heartbeatDueMs = Date.now() + config["heartbeat.interval.ms"];
+    out.push({
+      topic: topicName(config, config["topic.heartbeat.prefix"], config["topic.prefix"]),
+      key: { serverName: config["topic.prefix"] },
+      keySchema: heartbeatKeySchema,
+      value: { ts_ms: Date.now() },
+      valueSchema: heartbeatValueSchema,
+      sourcePartition: this.sourcePartition,
+      sourceOffset: offset,
+    });
+    return true;
+  }
+
+  private appendBoundary(out: SourceItem[], value: Struct, sourceOffset: Position | undefined): void {
+    out.push({
+      topic: topicName(this.config, this.config["topic.prefix"], this.config["topic.transaction"]),
+      key: { id: value.id },
+      keySchema: transactionKeySchema,
+      value,
+      valueSchema: transactionValueSchema,
+      sourcePartition: this.sourcePartition,
+      sourceOffset,
+    });
+  }
+
+  private keyIndexes(table: Table): number[] {
+    const names = table.columns.map(({ name }) => name);
+    const chosen = new Set(this.keyColumns(qualifiedName(table)).flatMap((matches) => names.filter(matches)));
+    const key = chosen.size > 0 ? [...chosen] : table.primaryKey;
+    return key.map((name) => names.indexOf(name)).filter((index) => index >= 0);
+  }
+
+  private now() {
+    const nowMs = Date.now();
+    if (nowMs !== this.time.ts_ms) this.time = eventTime(nowMs * 1000);
+    return this.time;
+  }
+}

@@ -1,0 +1,137 @@
+// Turns the changes of one table into records (RelationalChangeRecordEmitter, EventDispatcher).
+import { isDeepStrictEqual } from "node:util";
+import type { Field, Header, Position, SourceItem, Struct, StructSchema, Value } from "@moldau/connect";
+import type { EventTime } from "./source-info";
+import type { Row } from "./table";
+
+/** A field of a key or a value, and the index of the column that it comes from. */
+export interface ColumnField extends Field {
+  readonly index: number;
+  readonly map?: ((value: Value) => Value) | undefined;
+}
+
+export interface TableLayout {
+  readonly topic: string;
+  readonly keyFields: readonly ColumnField[];
+  readonly valueFields: readonly ColumnField[];
+  readonly keySchema: StructSchema | undefined;
+  readonly envelopeSchema: StructSchema;
+}
+
+export interface EventOptions {
+  readonly sourcePartition: Position;
+  readonly skipped: ReadonlySet<string>;
+  readonly tombstones: boolean;
+  readonly skipUnchanged: boolean;
+  now(): EventTime;
+  /** Counts an event in the current transaction, and returns its `transaction` field. */
+  transaction(): Struct | null;
+}
+
+type Operation = "r" | "c" | "u" | "d" | "t";
+
+/**
+ * Each method appends the records of one change to `out`, or none if the operation is skipped. Only the last record has
+ * the offset, so that a restart never continues between a delete event and its tombstone.
+ */
+export class TableEvents {
+  private readonly keyOf: (row: Row) => Struct | null;
+  private readonly structOf: (row: Row) => Struct;
+
+  constructor(
+    readonly layout: TableLayout,
+    private readonly options: EventOptions,
+  ) {
+    this.keyOf = layout.keySchema ? compileStruct(layout.keyFields) : () => null;
+    this.structOf = compileStruct(layout.valueFields);
+  }
+
+  /** A row of a snapshot. */
+  read(out: SourceItem[], row: Row, source: Struct, offset?: Position): void {
+    this.append(out, this.keyOf(row), this.envelope("r", null, this.structOf(row), source), offset);
+  }
+
+  create(out: SourceItem[], row: Row, source: Struct, offset?: Position): void {
+    if (this.options.skipped.has("c")) return;
+    this.append(out, this.keyOf(row), this.envelope("c", null, this.structOf(row), source), offset);
+  }
+
+  /** A change of the key becomes a delete event, a tombstone and a create event. */
+  update(out: SourceItem[], before: Row | null, after: Row, source: Struct, offset?: Position): void {
+    if (this.options.skipped.has("u")) return;
+    const key = this.keyOf(after);
+    const oldValue = before && this.structOf(before);
+    const value = this.structOf(after);
+    if (before && this.layout.keyFields.some(({ index }) => !isSame(before[index], after[index]))) {
+      const oldKey = this.keyOf(before);
+      const header = (name: string, value: Value): Header[] => [{ key: name, value, schema: this.layout.keySchema }];
+      this.appendDelete(out, oldKey, oldValue, source, undefined, header("__debezium.newkey", key));
+      this.append(out, key, this.envelope("c", null, value, source), offset, header("__debezium.oldkey", oldKey));
+    } else if (!this.options.skipUnchanged || !isDeepStrictEqual(oldValue, value)) {
+      this.append(out, key, this.envelope("u", oldValue, value, source), offset);
+    }
+  }
+
+  delete(out: SourceItem[], before: Row, source: Struct, offset?: Position): void {
+    if (this.options.skipped.has("d")) return;
+    this.appendDelete(out, this.keyOf(before), this.structOf(before), source, offset);
+  }
+
+  truncate(out: SourceItem[], source: Struct, offset?: Position): void {
+    if (this.options.skipped.has("t")) return;
+    this.append(out, null, this.envelope("t", null, null, source), offset);
+  }
+
+  private appendDelete(
+    out: SourceItem[],
+    key: Struct | null,
+    before: Struct | null,
+    source: Struct,
+    offset: Position | undefined,
+    headers?: Header[],
+  ): void {
+    const { tombstones } = this.options;
+    this.append(out, key, this.envelope("d", before, null, source), tombstones ? undefined : offset, headers);
+    if (tombstones) this.append(out, key, null, offset, headers);
+  }
+
+  private envelope(op: Operation, before: Struct | null, after: Struct | null, source: Struct): Struct {
+    const { ts_ms, ts_us, ts_ns } = this.options.now();
+    const transaction = op === "r" ? null : this.options.transaction();
+    return { before, after, source, transaction, op, ts_ms, ts_us, ts_ns };
+  }
+
+  private append(
+    out: SourceItem[],
+    key: Struct | null,
+    value: Struct | null,
+    sourceOffset: Position | undefined,
+    headers?: Header[],
+  ): void {
+    const { topic, keySchema, envelopeSchema } = this.layout;
+    out.push({
+      topic,
+      key,
+      keySchema: key === null ? undefined : keySchema,
+      value,
+      valueSchema: value === null ? undefined : envelopeSchema,
+      headers,
+      sourcePartition: this.options.sourcePartition,
+      sourceOffset,
+    });
+  }
+}
+
+function isSame(a: Value | undefined, b: Value | undefined): boolean {
+  return a === b || isDeepStrictEqual(a, b);
+}
+
+/** An object literal is several times faster than assignments in a loop. Names enter the code only as JSON strings. */
+function compileStruct(fields: readonly ColumnField[]): (row: Row) => Struct {
+  const members = fields.map(({ name, index, map }, position) => {
+    const key = name === "__proto__" ? '["__proto__"]' : JSON.stringify(name);
+    return map ? `${key}: maps[${position}](row[${index}])` : `${key}: row[${index}]`;
+  });
+  const create = new Function("maps", `return (row) => ({ ${members.join(", ")} });`);
+  return create(fields.map(({ map }) => map)) as (row: Row) => Struct;
+}

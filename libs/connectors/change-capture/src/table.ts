@@ -1,0 +1,32 @@
+import type { Schema, Value } from "@moldau/connect";
+
+export interface TableId {
+  /** The schema in PostgreSQL, the database in MySQL. */
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface Column {
+  readonly name: string;
+  /** With the column's optionality and default value. */
+  readonly schema: Schema;
+  /** The type as the database names it. */
+  readonly typeName: string;
+  /** The declared length or precision. */
+  readonly length?: number | undefined;
+  readonly scale?: number | undefined;
+}
+
+export interface Table extends TableId {
+  readonly columns: readonly Column[];
+  /** Column names, in the order of the key. */
+  readonly primaryKey: readonly string[];
+}
+
+/** One value for each column of a table. */
+export type Row = readonly Value[];
+
+/** The name that filters match. It is not quoted, and must not be used in SQL. */
+export function qualifiedName({ namespace, name }: TableId): string {
+  return `${namespace}.${name}`;
+}
