@@ -1,5 +1,5 @@
 export type { Environment, FunctionDefinition } from "./definition";
 export { describeVariants, FunctionRegistry, type VariantDescription } from "./registry";
 export { defineFunction, type UserAggregate, type UserScalar, type UserTable } from "./define-function";
-export { timestampParser } from "./time/parse-time";
+export { timestampParser } from "@moldau/rows";
 export type { UserValue } from "./user-values";

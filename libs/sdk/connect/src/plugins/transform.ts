@@ -1,6 +1,6 @@
 import type { ConfigDefinition, ConfigOf, Properties } from "../config/definition";
 import type { ConnectRecord } from "../data/record";
-import type { PluginDescription } from "./context";
+import type { Log, PluginDescription } from "./context";
 
 /**
  * Returns the record, a changed copy (`{ ...record, value }`), or null to drop it. It must not change its argument.
@@ -11,7 +11,7 @@ export type ApplyTransform = (record: ConnectRecord) => ConnectRecord | null;
 export interface Transform<D extends ConfigDefinition = ConfigDefinition> extends PluginDescription<D> {
   readonly kind: "transformation";
   /** @throws ConfigError */
-  create(config: ConfigOf<D>, properties: Properties): ApplyTransform;
+  create(config: ConfigOf<D>, properties: Properties, log: Log): ApplyTransform;
 }
 
 export interface Predicate<D extends ConfigDefinition = ConfigDefinition> extends PluginDescription<D> {

@@ -1,9 +1,16 @@
-import { DAY_MS, type Int64, ValueError } from "@moldau/rows";
+import {
+  DAY_MS,
+  type Int64,
+  ValueError,
+  fixedZone,
+  instantOf,
+  timeFormatter,
+  timeParser,
+  timestampParser,
+  zoneOf,
+} from "@moldau/rows";
 import { checkedInt32, timeOfDay } from "../../values/convert";
 import { bound, type CallSite, rememberLast, scalarsOf, strict } from "../definition";
-import { timeFormatter } from "../time/format-time";
-import { timeParser, timestampParser } from "../time/parse-time";
-import { fixedZone, instantOf, zoneOf } from "../time/zones";
 
 const scalar = scalarsOf("DATE / TIME");
 

@@ -1,4 +1,5 @@
-import { type CivilDate, civilDateOf, DAY_MS, daysOf, ValueError } from "@moldau/rows";
+import { type CivilDate, civilDateOf, DAY_MS, daysOf } from "../times";
+import { ValueError } from "../value-error";
 import {
   DATE_LETTERS,
   type Element,

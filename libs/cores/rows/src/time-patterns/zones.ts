@@ -1,5 +1,6 @@
 // Time zones, from the database of Intl.
-import { DAY_MS, excerpt, ValueError } from "@moldau/rows";
+import { DAY_MS } from "../times";
+import { excerpt, ValueError } from "../value-error";
 
 export interface Zone {
   readonly id: string;

@@ -1,5 +1,5 @@
 // The patterns of Java's DateTimeFormatter, in English with the weeks of the United States.
-import { excerpt, ValueError } from "@moldau/rows";
+import { excerpt, ValueError } from "../value-error";
 
 export type Element =
   | { readonly kind: "text"; readonly text: string }

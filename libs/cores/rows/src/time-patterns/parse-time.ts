@@ -1,4 +1,5 @@
-import { civilDateOf, DAY_MS, daysOf, excerpt, ValueError } from "@moldau/rows";
+import { civilDateOf, DAY_MS, daysOf } from "../times";
+import { excerpt, ValueError } from "../value-error";
 import { type Element, type FieldElement, namesOf, parsePattern, weekdayOf, ZONE_LETTERS } from "./pattern";
 import { instantOf, type Zone, zoneOf } from "./zones";
 
