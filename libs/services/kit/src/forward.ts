@@ -23,8 +23,12 @@ export interface Forwarder {
    * respond.
    */
   forward(call: Pick<Exchange, "request" | "response">, options: ForwardOptions): Promise<void>;
-  /** Sends this node's own GET request to another node. The response must be short. */
-  get(url: string, timeoutMs: number): Promise<{ status: number; text: string }>;
+  /** Sends this node's own GET request to another node. By default the response must be short. */
+  get(
+    url: string,
+    timeoutMs: number,
+    options?: { headers?: OutgoingHttpHeaders; bytesMax?: number },
+  ): Promise<{ status: number; text: string }>;
   close(): void;
 }
 
@@ -62,12 +66,12 @@ export async function createForwarder({ tls }: { tls?: TlsSettings | undefined }
       ? https.request(url, { agent: secure, secureContext: credentials?.context, ...options } as http.RequestOptions)
       : http.request(url, { agent: plain, ...options });
   return {
-    async get(url, timeoutMs) {
-      const outgoing = open(url, { signal: AbortSignal.timeout(timerMs(timeoutMs)) });
+    async get(url, timeoutMs, { headers, bytesMax = RESPONSE_BYTES_MAX } = {}) {
+      const outgoing = open(url, { headers, signal: AbortSignal.timeout(timerMs(timeoutMs)) });
       // The response also reports errors that occur within its body.
       outgoing.on("error", () => undefined).end();
       const [incoming] = (await once(outgoing, "response")) as [IncomingMessage];
-      return { status: incoming.statusCode!, text: (await readBody(incoming, RESPONSE_BYTES_MAX)).toString() };
+      return { status: incoming.statusCode!, text: (await readBody(incoming, bytesMax)).toString() };
     },
     async forward({ request, response }, { to, body, headers, timeoutMs = 60_000 }) {
       const outgoing = open(to, {

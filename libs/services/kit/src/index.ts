@@ -30,12 +30,14 @@ export {
   type Route,
   sendError,
 } from "./routes";
+export { CLUSTER, PermissionCache } from "./permission-cache";
 export { Properties, type SettingSources } from "./settings/properties";
 export * from "./settings/service-settings";
 export { type TlsSettings, tlsSettingsOf } from "@moldau/tls";
 export { type LoadedModule, loadModules, type ProvidedModules } from "./load-modules";
 export type { Log } from "./log";
 export { CompactedTopic, type CompactedTopicOptions, type StoredRecord, type Write } from "./store/compacted-topic";
+export { Condition } from "./store/condition";
 export { type Candidate, type ElectionProtocol, stickyElection } from "./store/election-protocol";
 export { type CreateError, NotLeader, type StoreFailure } from "./store/failures";
 export { type ElectionOptions, LeaderElection } from "./store/leader-election";

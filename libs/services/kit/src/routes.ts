@@ -53,6 +53,8 @@ export interface HandlerOptions {
   before?(request: IncomingMessage, response: ServerResponse): void;
   /** Translates errors other than `HttpError`. Untranslated errors become 500. */
   errorOf?(error: unknown): HttpError | undefined;
+  /** The body of an error response. Default: `{ error_code, message }`. */
+  errorBodyOf?(error: HttpError): unknown;
   onCompleted?(answered: CompletedRequest): void;
 }
 
@@ -78,7 +80,8 @@ export function createHandler(options: HandlerOptions): Handler {
       const result = await route.handle({ request, response, params: found.params, query });
       if (!response.headersSent) send(response, replyOf(result), contentType);
     } catch (error) {
-      sendError(response, error instanceof HttpError ? error : (options.errorOf?.(error) ?? error), contentType);
+      const translated = error instanceof HttpError ? error : (options.errorOf?.(error) ?? error);
+      sendError(response, translated, contentType, options.errorBodyOf);
     }
     options.onCompleted?.({ route, status: response.statusCode, seconds: (performance.now() - startMs) / 1000 });
   };
@@ -89,11 +92,16 @@ export function createHandler(options: HandlerOptions): Handler {
  * Sends an error response. A response that has already begun is aborted, so that it cannot be mistaken for a complete
  * one.
  */
-export function sendError(response: ServerResponse, error: unknown, contentType = JSON_TYPE): void {
+export function sendError(
+  response: ServerResponse,
+  error: unknown,
+  contentType = JSON_TYPE,
+  bodyOf = ({ code, message }: HttpError): unknown => ({ error_code: code, message }),
+): void {
   if (response.headersSent) return void response.destroy();
-  const { status, code, message, headers } =
+  const known =
     error instanceof HttpError ? error : new HttpError(500, (error as Error | undefined)?.message ?? String(error));
-  send(response, Reply.json(status, { error_code: code, message }, headers), contentType);
+  send(response, Reply.json(known.status, bodyOf(known), known.headers), contentType);
 }
 
 function finderOf(

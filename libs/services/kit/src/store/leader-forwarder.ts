@@ -17,6 +17,8 @@ export interface LeaderForwarderOptions {
   isIdempotent?(request: IncomingMessage): boolean;
   /** Replaces the content type of forwarded requests. */
   readonly contentType?: string;
+  /** How long the leader may take to respond. Default: the session timeout. */
+  readonly timeoutMs?: number;
   readonly createError?: CreateError;
 }
 
@@ -60,8 +62,8 @@ export class LeaderForwarder {
 
   /** Resolves with an error if the request can be retried, and rejects if it cannot. */
   private async forward(exchange: Exchange, body: Uint8Array | undefined): Promise<Error | undefined> {
-    const { election, forwarder, contentType } = this.options;
-    const { leader, url, problem, sessionTimeoutMs } = election;
+    const { election, forwarder, contentType, timeoutMs = election.sessionTimeoutMs } = this.options;
+    const { leader, url, problem } = election;
     const { request, response } = exchange;
     if (leader === undefined || leader === url) return this.createError("noLeader", `there is no leader: ${problem}`);
     const failure = (why: string) =>
@@ -72,7 +74,7 @@ export class LeaderForwarder {
     if (!(hops < HOPS_MAX)) throw failure("its URL leads to another node; each node must advertise its own URL");
     const headers = { [HOPS_HEADER]: hops + 1, ...(contentType && { "content-type": contentType }) };
     try {
-      await forwarder.forward(exchange, { to: leader, body, headers, timeoutMs: sessionTimeoutMs });
+      await forwarder.forward(exchange, { to: leader, body, headers, timeoutMs });
       this.forwarded++;
       return undefined;
     } catch (cause) {

@@ -6,13 +6,14 @@ import {
   HttpError,
   LeaderForwarder,
   type Authenticator,
+  PermissionCache,
   readBody,
 } from "@moldau/services-kit";
 import { RegistryError } from "@moldau/schemas";
 import { createError, type RegistryStore } from "../store";
 import { RequestContext, type RegistryRoute } from "./request-context";
 import { negotiate } from "./content-types";
-import { allowAll, PermissionCache, type Permissions } from "./permissions";
+import { allowAll, type Permissions, permissionsOf } from "./permissions";
 
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
 /** The limit for the bodies of all requests in progress. */
@@ -49,7 +50,7 @@ export class Dispatcher {
     const { request, response } = exchange;
     response.setHeader("content-type", negotiate(request));
     const caller = await this.authenticator.authenticate(request);
-    const permissions = this.authenticator.required ? this.permissions.of(caller) : allowAll;
+    const permissions = this.authenticator.required ? permissionsOf(caller, this.permissions) : allowAll;
     const handle = (body?: Buffer) =>
       this.leader.serve(exchange, body, () => this.handleLocally(route, exchange, permissions, body));
     if (route.method !== "POST" && route.method !== "PUT") return handle();

@@ -1,0 +1,87 @@
+// Permissions are requested with the caller's own credentials (KIP-430). Super users, prefixes and any authorizer
+// therefore apply as they do for records, and a service needs no permission to read ACLs.
+import { KafkaError } from "@moldau/base";
+import { type AclOperation, createAdmin, KafkaClientError } from "@moldau/client";
+import type { Caller } from "./authenticator";
+import { HttpError } from "./http-error";
+
+/** Stands for the cluster resource in a list of topics. */
+export const CLUSTER = "";
+
+/** How long permissions are cached. */
+const VALID_MS = 5_000;
+const CALLERS_MAX = 1_000;
+/** The limit for the cached topic names of all callers together. Unit: characters. */
+const CACHED_LENGTH_MAX = 8_000_000;
+
+export class PermissionCache {
+  private readonly callers = new Map<string, CallerPermissions>();
+  private untilMs = 0;
+  private cachedLength = 0;
+
+  /** The result keeps what it has loaded, so use it for one request only. */
+  of(caller: Caller): CallerPermissions {
+    const nowMs = performance.now();
+    if (nowMs > this.untilMs || this.callers.size >= CALLERS_MAX || this.cachedLength > CACHED_LENGTH_MAX) {
+      this.callers.clear();
+      this.cachedLength = 0;
+      this.untilMs = nowMs + VALID_MS;
+    }
+    const permissions =
+      this.callers.get(caller.key) ?? new CallerPermissions(caller, (topic) => (this.cachedLength += topic.length));
+    this.callers.set(caller.key, permissions);
+    return permissions;
+  }
+}
+
+export class CallerPermissions {
+  private readonly known = new Map<string, readonly AclOperation[]>();
+  private readonly wanted = new Set<string>();
+  private lastLookup: Promise<unknown> = Promise.resolve();
+  private next: Promise<void> | undefined;
+
+  constructor(
+    private readonly caller: Caller,
+    private readonly onCached: (topic: string) => void,
+  ) {}
+
+  /** False for a topic that has not been loaded. */
+  may(operation: AclOperation, topic: string): boolean {
+    return this.known.get(topic)?.includes(operation) ?? false;
+  }
+
+  /** One request at a time looks up all topics that the caller's requests are waiting for. */
+  async load(topics: readonly string[]): Promise<void> {
+    const unknown = topics.filter((topic) => !this.known.has(topic));
+    if (unknown.length === 0) return;
+    for (const topic of unknown) this.wanted.add(topic);
+    this.next ??= this.lastLookup.then(() => this.lookUp());
+    this.lastLookup = this.next.catch(() => undefined);
+    await this.next;
+  }
+
+  private async lookUp(): Promise<void> {
+    const topics = [...this.wanted].filter((topic) => !this.known.has(topic));
+    this.wanted.clear();
+    this.next = undefined;
+    if (topics.length === 0) return;
+    const admin = createAdmin(this.caller.client);
+    try {
+      const reported = await admin.authorizedOperations(topics.filter((topic) => topic !== CLUSTER));
+      for (const topic of topics) {
+        this.known.set(topic, reported.topics.get(topic) ?? []);
+        this.onCached(topic);
+      }
+      this.known.set(CLUSTER, reported.cluster);
+    } catch (error) {
+      const isUnauthenticated =
+        error instanceof KafkaClientError && error.code === KafkaError.SASL_AUTHENTICATION_FAILED;
+      throw new HttpError(
+        isUnauthenticated ? 40101 : 503,
+        `cannot get the caller's permissions from the cluster: ${(error as Error).message}`,
+      );
+    } finally {
+      await admin.close();
+    }
+  }
+}
