@@ -69,7 +69,8 @@ export class KafkaStreams extends RunningTopology {
   }
 }
 
-export async function deleteLocalState(path: string, applicationId: string): Promise<void> {
+/** The process id stays, so that the next start fences the earlier producer. */
+async function deleteLocalState(path: string, applicationId: string): Promise<void> {
   const directory = await openStateDirectory({ path, applicationId });
   try {
     for (const taskId of (await directory.tasks()).keys()) await directory.removeTask(taskId);

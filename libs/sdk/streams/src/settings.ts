@@ -65,6 +65,7 @@ const sharedRules = {
 const topologyRules = {
   offsetReset: oneOf("earliest", "latest", "none"),
   storage: oneOf("memory", "disk"),
+  cacheBytesMax: atLeast(0),
   replicationFactor: atLeast(1),
   taskIdleMsMax: atLeast(-1),
   deadLetterTopic: name,

@@ -1,7 +1,7 @@
+import { removeStateDirectory } from "@moldau/state-store";
 import type { Topology } from "@moldau/topology";
 import type { StreamsRuntimeOptions, TopologyOptions } from "./api/options";
 import { StreamsRuntimeError } from "./errors";
-import { deleteLocalState } from "./kafka-streams";
 import { RunningTopology } from "./running-topology";
 import { Engine } from "./runtime/engine";
 import { HostedTopology, planOf } from "./runtime/hosted-topology";
@@ -60,7 +60,7 @@ export class StreamsRuntime {
   /** Deletes the local state of a topology that is not running here. */
   async cleanUp(applicationId: string): Promise<void> {
     this.#checkUnused(readName("applicationId", applicationId));
-    await deleteLocalState(this.#settings.stateDir, applicationId);
+    await removeStateDirectory({ path: this.#settings.stateDir, applicationId });
   }
 
   /** Commits and stops all topologies, and leaves the group. */

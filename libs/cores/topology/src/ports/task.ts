@@ -56,7 +56,7 @@ export interface TaskCounters {
  */
 export interface Task {
   /** Queues records of one topic, in offset order. */
-  add(topic: string, records: readonly InputRecord[]): void;
+  add(topic: string, records: readonly InputRecord[], isShared?: boolean): void;
   /**
    * Reports the consumer's position after the added records, which also passes transaction markers, and the number of records that
    * remain to be fetched. The task waits for a topic with an empty queue until its lag is known to be 0 (KIP-695).

@@ -11,6 +11,10 @@ export class Fifo<T> {
     return this.items[this.first + index];
   }
 
+  set(index: number, item: T): void {
+    this.items[this.first + index] = item;
+  }
+
   push(item: T): void {
     this.items.push(item);
   }

@@ -40,6 +40,7 @@ export class InputQueue {
   private readonly values: Codec;
   private nextOffset: number | undefined;
   private isDecoding = false;
+  private hasSharedRecords = false;
   private readonly decoded = new Fifo<PromiseSettledResult<[unknown, unknown]>>();
 
   constructor(
@@ -60,7 +61,8 @@ export class InputQueue {
     return this.records.at(0)?.offset ?? this.nextOffset;
   }
 
-  add(records: readonly InputRecord[]): void {
+  add(records: readonly InputRecord[], isShared: boolean): void {
+    this.hasSharedRecords ||= isShared;
     for (const record of records) {
       this.records.push(record);
       this.bytes += bytesOfRecord(record);
@@ -76,7 +78,7 @@ export class InputQueue {
   /** Decodes the first record, and skips those that the application chooses to skip. Stops at a deserializer's promise. */
   decodeHead(): void {
     while (!this.hasHead && !this.isDecoding && !this.isEmpty) {
-      const record = this.records.at(0)!;
+      const record = this.decoded.length > 0 ? this.records.at(0)! : this.own(0);
       try {
         if (!this.decode(record)) return;
         this.timestampMs = this.timestampOf(record);
@@ -93,6 +95,18 @@ export class InputQueue {
     this.hasHead = false;
     if (this.timestampMs > this.partitionTimeMs) this.partitionTimeMs = this.timestampMs;
     return this.remove();
+  }
+
+  /**
+   * Steps may change the list of headers, so a record that other tasks also have is copied. That happens just before
+   * its use: copies that waited in the queues of hundreds of tasks would outlive the young generation of the heap.
+   */
+  private own(index: number): InputRecord {
+    const record = this.records.at(index)!;
+    if (!this.hasSharedRecords) return record;
+    const copy = { ...record, headers: record.headers.slice() };
+    this.records.set(index, copy);
+    return copy;
   }
 
   private remove(): InputRecord {
@@ -112,7 +126,7 @@ export class InputQueue {
     if (parts === undefined) return true;
     const results = [parts];
     for (let i = 1; i < Math.min(this.records.length, DECODED_AHEAD); i++) {
-      const next = this.records.at(i)!;
+      const next = this.own(i);
       results.push(new Promise((resolve) => resolve(this.deserializeInto(next) ?? [this.key, this.value])));
     }
     this.isDecoding = true;

@@ -24,11 +24,11 @@ export class Inputs {
     return queue;
   }
 
-  add(topic: string, records: readonly InputRecord[]): void {
+  add(topic: string, records: readonly InputRecord[], isShared: boolean): void {
     if (records.length === 0) return;
     const queue = this.queue(topic);
     if (queue.isEmpty) this.undecoded.push(queue);
-    queue.add(records);
+    queue.add(records, isShared);
   }
 
   /** The queue whose head is next, if the task need not wait. The caller passes it to `take`. */

@@ -62,8 +62,8 @@ export class StreamTask implements Task {
     return this.scope.counters;
   }
 
-  add(topic: string, records: readonly InputRecord[]): void {
-    this.inputs.add(topic, records);
+  add(topic: string, records: readonly InputRecord[], isShared = false): void {
+    this.inputs.add(topic, records, isShared);
   }
 
   advance(topic: string, fetched: { readonly position: number; readonly lag: number }): void {

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
-import { mkdir, readdir } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { mkdir, readdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { DirectoryInUseError, type HeldLock, isMissing, nodeDisk, readText, replaceFile } from "@moldau/disk";
 import type { StorePlan } from "@moldau/topology";
@@ -52,6 +53,16 @@ export async function openStateDirectory(options: StateDirectoryOptions): Promis
     await lock?.release();
     throw error instanceof DirectoryInUseError ? inUseError(error) : ioError(path, error);
   }
+}
+
+/** Deletes the application's subdirectory, if it exists and is not in use. */
+export async function removeStateDirectory(options: StateDirectoryOptions): Promise<void> {
+  const path = resolve(options.path, fileNameOf(options.applicationId));
+  if (!existsSync(path)) return;
+  await (await openStateDirectory(options)).close();
+  await rm(path, { recursive: true, force: true, maxRetries: 5 }).catch((error: unknown) => {
+    throw ioError(path, error);
+  });
 }
 
 class LockedDirectory implements StateDirectory {

@@ -48,6 +48,8 @@ export interface TopologyOptions {
   offsetReset?: "earliest" | "latest" | "none" | undefined;
   /** For stores that do not name their storage. Default: "disk". */
   storage?: "memory" | "disk" | undefined;
+  /** Limits this topology's part of the record caches; 0 forwards every update. Default: an equal share for each task. */
+  cacheBytesMax?: number | undefined;
   /** Of internal topics. Default: the broker's `default.replication.factor`. */
   replicationFactor?: number | undefined;
   /** How long a task with several inputs waits for an empty one (`max.task.idle.ms`); -1 never waits. Default: 0. */

@@ -10,8 +10,8 @@ export interface Cursor {
   readonly position: number;
   /** "more" causes a read. "enough" accepts what is read for other cursors. "none" falls behind instead. */
   demand(): "more" | "enough" | "none";
-  /** `records` may be empty; `position` is the offset after them. It must not throw. */
-  receive(records: readonly IncomingRecord[], position: number, endOffset: number): void;
+  /** `records` may be empty; `position` is the offset after them. It must not throw, nor change shared records. */
+  receive(records: readonly IncomingRecord[], position: number, endOffset: number, isShared: boolean): void;
   /** The cursor has been removed, because its position cannot be read. */
   fail(error: Error): void;
 }
@@ -115,18 +115,11 @@ export class SharedReader {
     for (const cursor of partition.cursors) {
       const { position } = cursor;
       if (position < from || position > to || cursor.demand() === "none") continue;
-      cursor.receive(isShared ? copiesFrom(records, position) : records, to, endOffset);
+      const unread = position === from ? records : records.filter(({ offset }) => offset >= position);
+      cursor.receive(unread, to, endOffset, isShared);
     }
     return to > from;
   }
-}
-
-/** Processors may change the list of headers. Keys and values are not copied. */
-function copiesFrom(records: readonly IncomingRecord[], position: number): IncomingRecord[] {
-  const copies: IncomingRecord[] = [];
-  for (const record of records)
-    if (record.offset >= position) copies.push({ ...record, headers: record.headers.slice() });
-  return copies;
 }
 
 function closeLane(partition: Partition, lane: Lane): void {

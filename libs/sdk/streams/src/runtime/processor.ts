@@ -53,8 +53,13 @@ export class Processor {
     this.entries = [...topologies].flatMap(
       (topology) => topology.tasks?.all().map((task) => ({ task, topology })) ?? [],
     );
-    const stateful = this.activeTasks().filter(({ stores }) => stores.plans.length > 0);
-    for (const task of stateful) task.resizeCache(Math.floor(this.services.settings.cacheBytesMax / stateful.length));
+    const isStateful = ({ stores }: ActiveTask): boolean => stores.plans.length > 0;
+    const share = this.services.settings.cacheBytesMax / this.activeTasks().filter(isStateful).length;
+    for (const { tasks, options } of new Set(this.entries.map(({ topology }) => topology))) {
+      const stateful = tasks!.active().filter(isStateful);
+      const bytesMax = Math.floor(Math.min(share, (options.cacheBytesMax ?? Infinity) / stateful.length));
+      for (const task of stateful) task.resizeCache(bytesMax);
+    }
   }
 
   get hasUncommittedWork(): boolean {

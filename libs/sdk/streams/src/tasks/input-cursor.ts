@@ -33,11 +33,11 @@ export class InputCursor implements Cursor {
     return bytes < REFILL_BELOW_BYTES ? "more" : bytes < QUEUE_BYTES_MAX ? "enough" : "none";
   }
 
-  receive(records: readonly IncomingRecord[], position: number, endOffset: number): void {
+  receive(records: readonly IncomingRecord[], position: number, endOffset: number, isShared: boolean): void {
     if (position === this.position && endOffset === this.endOffset) return;
     this.position = position;
     this.endOffset = endOffset;
-    this.task.add(this.topic, records);
+    this.task.add(this.topic, records, isShared);
     this.task.advance(this.topic, { position, lag: this.lag });
     this.onReceived();
   }
