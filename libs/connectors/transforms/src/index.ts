@@ -1,1 +1,33 @@
-export {};
+import type { Predicate, Transform } from "@moldau/connect";
+import { byLogicalTableRouter } from "./debezium/by-logical-table-router";
+import { eventRouter } from "./debezium/event-router";
+import { extractNewRecordState } from "./debezium/extract-new-record-state";
+import { cast } from "./kafka/cast";
+import { insertField, maskField } from "./kafka/field-values";
+import { dropHeaders, headerFrom, insertHeader } from "./kafka/headers";
+import { extractField, flatten, hoistField, replaceField, setSchemaMetadata, valueToKey } from "./kafka/reshape";
+import { filter, predicates, regexRouter, timestampRouter } from "./kafka/routing";
+import { timestampConverter } from "./kafka/timestamp-converter";
+
+export const plugins: readonly (Transform | Predicate)[] = [
+  ...cast,
+  dropHeaders,
+  ...extractField,
+  filter,
+  ...flatten,
+  ...headerFrom,
+  ...hoistField,
+  ...insertField,
+  insertHeader,
+  ...maskField,
+  regexRouter,
+  ...replaceField,
+  ...setSchemaMetadata,
+  ...timestampConverter,
+  timestampRouter,
+  valueToKey,
+  byLogicalTableRouter,
+  eventRouter,
+  extractNewRecordState,
+  ...predicates,
+];

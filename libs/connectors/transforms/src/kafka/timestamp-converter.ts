@@ -1,0 +1,133 @@
+import {
+  cachedBySchema,
+  ConfigError,
+  DataError,
+  LogicalNames,
+  type Schema,
+  Schemas,
+  type Value,
+} from "@moldau/connect";
+import { checkedInt64, DAY_MS, timeFormatter, timestampParser, zoneOf } from "@moldau/rows";
+import {
+  entriesOf,
+  fieldReader,
+  nullKeys,
+  onKeyOrValue,
+  requireStructSchema,
+  structOf,
+  withFields,
+} from "../key-or-value";
+
+const schemas = {
+  string: Schemas.string,
+  unix: Schemas.int64,
+  Date: Schemas.date,
+  Time: Schemas.time,
+  Timestamp: Schemas.timestamp,
+};
+type Form = keyof typeof schemas;
+
+const unitsPerSecond = { seconds: 1n, milliseconds: 1000n, microseconds: 10n ** 6n, nanoseconds: 10n ** 9n };
+
+export function dateFormatter(pattern: string): (timestampMs: number) => string {
+  const [format, utc] = [timeFormatter(pattern, "TIMESTAMP"), zoneOf("UTC")];
+  return (timestampMs) => format(timestampMs, utc);
+}
+
+export function checkDatePattern(pattern: string): string | undefined {
+  try {
+    dateFormatter(pattern);
+    return undefined;
+  } catch (error) {
+    return `${(error as Error).message}.`;
+  }
+}
+
+export const timestampConverter = onKeyOrValue({
+  name: "TimestampConverter",
+  documentation: "Converts between strings, Unix times, and the types Date, Time and Timestamp, in UTC.",
+  config: {
+    "target.type": {
+      type: "string",
+      required: true,
+      values: ["string", "unix", "Date", "Time", "Timestamp"],
+      documentation: "The form of the result.",
+    },
+    field: { type: "string", default: "", documentation: "The field to convert. If empty, the whole key or value." },
+    format: {
+      type: "string",
+      default: "",
+      check: checkDatePattern,
+      documentation: "A Java date pattern, for strings.",
+    },
+    "unix.precision": {
+      type: "string",
+      values: ["seconds", "milliseconds", "microseconds", "nanoseconds"],
+      default: "milliseconds",
+      documentation: "The unit of Unix times.",
+    },
+    ...nullKeys,
+  },
+  create(config) {
+    const { field, format, "target.type": target } = config;
+    if (target === "string" && format === "")
+      throw new ConfigError("target.type=string needs format.", { key: "format" });
+    const [print, parse] = [dateFormatter(format), timestampParser(format)];
+    const units = unitsPerSecond[config["unix.precision"]];
+
+    const readers: Record<Form, (value: Value) => number> = {
+      string(text) {
+        if (format === "") throw new DataError("TimestampConverter needs format to read a string.");
+        return parse(text as string);
+      },
+      unix: (value) => Number((BigInt(value as number) * 1000n) / units),
+      Date: (days) => (days as number) * DAY_MS,
+      Time: Number,
+      Timestamp: Number,
+    };
+    const writers: Record<Form, (timestampMs: number) => Value> = {
+      string: print,
+      unix: (ms) => checkedInt64((BigInt(ms) * units) / 1000n),
+      Date: (ms) => Math.floor(ms / DAY_MS),
+      Time: (ms) => ((ms % DAY_MS) + DAY_MS) % DAY_MS,
+      Timestamp: (ms) => ms,
+    };
+    const convert = (value: Value, schema: Schema | undefined): Value =>
+      value === null ? null : writers[target](readers[formOf(value, schema)](value));
+    const converted = (schema: Schema): Schema => schemas[target]({ optional: schema.optional });
+
+    if (field === "") {
+      const schemaOf = cachedBySchema(converted);
+      return ({ schema, value }) => ({ schema: schema && schemaOf(schema), value: convert(value, schema) });
+    }
+    const read = fieldReader(config);
+    const schemaOf = cachedBySchema((schema) => {
+      const { fields } = requireStructSchema(schema, "TimestampConverter");
+      return withFields(
+        schema,
+        fields.map((each) => (each.name === field ? { name: field, schema: converted(each.schema) } : each)),
+      );
+    });
+    return (datum) => {
+      const schema = datum.schema && schemaOf(datum.schema);
+      if (datum.value === null) return { schema, value: null };
+      const fields = datum.schema?.type === "struct" ? datum.schema.fields : [];
+      const entries = entriesOf(datum, read, "TimestampConverter");
+      return {
+        schema,
+        value: structOf(
+          entries.map(([name, value], i) => [name, name === field ? convert(value, fields[i]?.schema) : value]),
+        ),
+      };
+    };
+  },
+});
+
+function formOf(value: Value, schema: Schema | undefined): Form {
+  if (schema?.name === LogicalNames.date) return "Date";
+  if (schema?.name === LogicalNames.time) return "Time";
+  if (schema?.name === LogicalNames.timestamp) return "Timestamp";
+  if (typeof value === "string") return "string";
+  if (schema ? schema.type === "int64" : typeof value === "bigint" || Number.isInteger(value)) return "unix";
+  throw new DataError("TimestampConverter reads only strings, int64, and the types Date, Time and Timestamp.");
+}
