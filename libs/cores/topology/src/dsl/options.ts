@@ -107,6 +107,8 @@ export interface StreamJoined<K, V, VO> extends Omit<StoreOptions, "caching">, S
   readonly name: string;
   readonly window: JoinWindows;
   readonly otherValue?: SerdeFor<VO>;
+  /** A left or outer join emits a record without a partner at once, even if one arrives later, as before KIP-633. */
+  readonly emitsUnmatchedAtOnce?: boolean;
   /** Complete names without the application id and `-changelog`, for an application that had generated names in Java. */
   readonly internalNames?: {
     readonly thisStore?: string;

@@ -48,13 +48,16 @@ export function joinStreams(
   );
   const outerName = names.outerStore ?? `${name}-${type}-shared-join-store`;
   const unmatched =
-    type === "inner" ? undefined : internalStore({ name: outerName, storage, logging, ...BYTES }, "unmatched");
+    type === "inner" || options.emitsUnmatchedAtOnce
+      ? undefined
+      : internalStore({ name: outerName, storage, logging, ...BYTES }, "unmatched");
   const operators = streamJoin({
     windows,
     joiner,
     left: leftStore,
     right: rightStore,
     unmatched,
+    keepsUnmatchedLeft: type !== "inner",
     keepsUnmatchedRight: type === "outer",
   });
 
@@ -81,7 +84,7 @@ export function joinStreams(
     }),
   );
   const node = graph.add({ name: `${name}-merge`, parents: sides, operator: passThrough });
-  if (unmatched) graph.keepNullKeys(node);
+  if (type !== "inner") graph.keepNullKeys(node);
   return { graph, node, key, topics: copartition(graph, left, right), needsRepartition: false };
 }
 

@@ -16,8 +16,9 @@ export interface StreamJoin {
   readonly joiner: Joiner;
   readonly left: StoreDefinition<WindowRecords>;
   readonly right: StoreDefinition<WindowRecords>;
-  /** Undefined for an inner join. */
+  /** Undefined if no record waits for its window to close. */
   readonly unmatched: StoreDefinition<InternalRecords> | undefined;
+  readonly keepsUnmatchedLeft: boolean;
   readonly keepsUnmatchedRight: boolean;
 }
 
@@ -60,7 +61,7 @@ export function streamJoin(join: StreamJoin): readonly [Operator, Operator] {
       const other = task.store(isLeft ? join.right : join.left);
       const unmatched = task.shared(openUnmatched);
       const streamTime = task.mark(`${join.left.name}#time`, -1);
-      const isOuter = unmatched !== undefined && (isLeft || join.keepsUnmatchedRight);
+      const isOuter = isLeft ? join.keepsUnmatchedLeft : join.keepsUnmatchedRight;
       const beforeMs = isLeft ? windows.beforeMs : windows.afterMs;
       const afterMs = isLeft ? windows.afterMs : windows.beforeMs;
       const combine: Joiner = isLeft ? joiner : (value, partner, key) => joiner(partner, value, key);
@@ -81,7 +82,8 @@ export function streamJoin(join: StreamJoin): readonly [Operator, Operator] {
           forward(key, joined, Math.max(timestampMs, partnerMs), headers);
         }
         if (!isOuter || partners.length > 0) return;
-        if (toMs < streamTime.value) return forward(key, synchronous(combine(value, null, key)), timestampMs, headers);
+        if (!unmatched || toMs < streamTime.value)
+          return forward(key, synchronous(combine(value, null, key)), timestampMs, headers);
         const data = own.values.bytes(value);
         if (data) unmatched.add({ key: storeKey, isLeft, timestampMs, data });
       };
