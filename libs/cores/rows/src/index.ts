@@ -1,4 +1,5 @@
 export * from "./decimal";
+export * from "./format";
 export * from "./int64";
 export { timeFormatter } from "./time-patterns/format-time";
 export { timeParser, timestampParser } from "./time-patterns/parse-time";

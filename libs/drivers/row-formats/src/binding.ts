@@ -1,6 +1,5 @@
-import { type DataType, type Row, Types, type Value, ValueError } from "@moldau/rows";
+import { type DataType, FormatError, type Row, Types, type Value, ValueError } from "@moldau/rows";
 import { inField } from "./conversion";
-import { FormatError } from "./format";
 
 /** A part of a schema as a column type, with the conversions between the codec's data and the type's values. */
 export interface Binding {

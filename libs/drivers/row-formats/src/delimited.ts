@@ -1,8 +1,7 @@
 // One line of CSV for each record (RFC 4180). An empty field is a null.
-import { type Field, type Row, ValueError } from "@moldau/rows";
+import { type Field, type Row, type RowCodec, ValueError } from "@moldau/rows";
 import { mapFields } from "./binding";
 import { textOf } from "./bytes";
-import type { RowCodec } from "./format";
 import { parseScalar, printScalar } from "./scalars";
 
 export function delimitedCodec(columns: readonly Field[], delimiter = ","): RowCodec {

@@ -1,6 +1,15 @@
+export {
+  checkColumns,
+  FormatError,
+  type FormatName,
+  type FormatTraits,
+  formatTraits,
+  payloadType,
+  type RowCodec,
+  type RowFormat,
+} from "@moldau/rows";
 export { DEFAULT_NAMESPACE as AVRO_NAMESPACE } from "./avro/avro-schema";
 export { conversion, indexOfField } from "./conversion";
-export * from "./format";
 export { typeOfSamples } from "./json/infer-type";
 export { jsonReader, parsedJsonReader, parseExactly } from "./json/read-json";
 export { jsonWriter } from "./json/write-json";

@@ -1,7 +1,6 @@
 // One column, as the serializers of Kafka's Java client write it.
-import { type DataType, int64, type Value, ValueError } from "@moldau/rows";
+import { type DataType, int64, type RowCodec, type Value, ValueError } from "@moldau/rows";
 import { bufferOf, textOf } from "./bytes";
-import type { RowCodec } from "./format";
 import { checkedInteger } from "./scalars";
 
 export function kafkaCodec(type: DataType): RowCodec {

@@ -1,9 +1,16 @@
-import type { Field, Row, Value } from "@moldau/rows";
+import {
+  checkColumns,
+  type Field,
+  payloadType,
+  type Row,
+  type RowCodec,
+  type RowFormat,
+  type Value,
+} from "@moldau/rows";
 import { compileSchema } from "@moldau/schema-codecs";
 import { textOf } from "./bytes";
 import { conversion } from "./conversion";
 import { delimitedCodec } from "./delimited";
-import { checkColumns, payloadType, type RowCodec, type RowFormat } from "./format";
 import { jsonReader } from "./json/read-json";
 import { jsonWriter } from "./json/write-json";
 import { kafkaCodec } from "./kafka";

@@ -1,12 +1,11 @@
 import { toBinary } from "@bufbuild/protobuf";
 import type { ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { parseSchema } from "@moldau/avro";
-import { type DataType, type Field, type Value, ValueError } from "@moldau/rows";
+import { type DataType, type Field, payloadType, type RowFormat, type Value, ValueError } from "@moldau/rows";
 import { type Codec, descriptorOf, type SchemaSource } from "@moldau/schema-codecs";
 import { avroBinding } from "./avro/avro-binding";
 import { avroSchemaOf, DEFAULT_NAMESPACE } from "./avro/avro-schema";
 import { textOf } from "./bytes";
-import { payloadType, type RowFormat } from "./format";
 import { jsonSchemaOf, typeOfJsonSchema } from "./json/json-schema";
 import { jsonReader } from "./json/read-json";
 import { jsonWriter } from "./json/write-json";

@@ -1,6 +1,5 @@
 // The Avro schema of a column type, as ksqlDB registers it, so that its consumers and its topics are compatible with ours.
-import type { DataType } from "@moldau/rows";
-import { FormatError } from "../format";
+import { type DataType, FormatError } from "@moldau/rows";
 
 export const DEFAULT_NAMESPACE = "io.confluent.ksql.avro_schemas";
 const CONNECT = "org.apache.kafka.connect.data";

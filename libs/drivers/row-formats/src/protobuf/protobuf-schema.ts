@@ -1,6 +1,5 @@
 // The Protobuf schema of some columns, with the names and types of Confluent's Protobuf converter for Kafka Connect.
-import type { DataType, Field } from "@moldau/rows";
-import { FormatError, type RowFormat } from "../format";
+import { type DataType, type Field, FormatError, type RowFormat } from "@moldau/rows";
 
 const scalars = {
   BOOLEAN: ["bool", "BoolValue"],

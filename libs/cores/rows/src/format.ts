@@ -1,4 +1,4 @@
-import { containsType, type DataType, type Field, formatType, type Row, Types } from "@moldau/rows";
+import { containsType, type DataType, type Field, formatType, type Row, Types } from "./types";
 
 export type FormatName = "JSON" | "JSON_SR" | "AVRO" | "PROTOBUF" | "PROTOBUF_NOSR" | "DELIMITED" | "KAFKA" | "NONE";
 
