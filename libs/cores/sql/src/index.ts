@@ -1,5 +1,9 @@
+export { isSimpleSelect } from "./analysis/analyze";
+export { sourceNamesOf } from "./analysis/inputs";
+export * from "./catalog";
 export * from "./expressions";
 export * from "./functions";
+export * from "./planner";
 export * from "./syntax";
 export { commonType } from "./values/common-type";
 export { compareValues, identityOf, valuesEqual } from "./values/compare";

@@ -1,1 +1,11 @@
-export {};
+export { inferSource, resolveSources } from "./infer-source";
+export { recordOfValues, type RowWriter, rowWriter } from "./insert-values";
+export { kafkaPorts, registryPort } from "./kafka-ports";
+export { type MemoryPorts, memoryPorts } from "./memory-ports";
+export * from "./ports";
+export { type CommandStatement, deleteTopicOf, isCommand, prepare, type PrepareOptions } from "./prepare";
+export { codecOf } from "./row-serde";
+export { contextOf, type Session } from "./session";
+export { type SourceCodec, sourceCodec, type SourceRecord } from "./source-codec";
+export { failureHandler, planSelect, topologyOf, type TopologyOptions } from "./topologies";
+export type { Materialization } from "@moldau/sql";

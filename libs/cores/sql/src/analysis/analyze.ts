@@ -1,0 +1,205 @@
+// Resolves the names of a SELECT, and checks the rules that need no types. The planner checks types as it compiles.
+import { claimColumnName, isWindowColumn, type Source, WINDOW_COLUMNS } from "../catalog";
+import { compileExpression, type Scope } from "../expressions";
+import type { FunctionDefinition, FunctionRegistry } from "../functions";
+import {
+  abbreviate,
+  type Call,
+  childrenOf,
+  type Expression,
+  type Query,
+  type SortKey,
+  type SourceKind,
+  SqlError,
+} from "../syntax";
+import { columnsIn, idOf, type Input, inputsOf, qualify } from "./inputs";
+import { analyzeJoins, type Joins, type KeyColumn } from "./joins";
+import { type Selected, selectListOf } from "./select-list";
+
+/** All expressions have qualified columns. */
+export interface Analysis {
+  readonly query: Query;
+  readonly inputs: readonly Input[];
+  readonly joins: Joins;
+  readonly where: Expression | undefined;
+  /** Undefined without the clause, and empty for PARTITION BY NULL. */
+  readonly partitionBy: readonly Expression[] | undefined;
+  readonly tableFunctions: readonly Call[];
+  /** Undefined if the query does not aggregate, and empty if it aggregates all rows. */
+  readonly groupBy: readonly Expression[] | undefined;
+  readonly aggregates: readonly Call[];
+  readonly having: Expression | undefined;
+  readonly selected: readonly Selected[];
+  readonly orderBy: readonly SortKey[];
+  readonly keys: readonly KeyColumn[];
+  readonly resultKind: SourceKind;
+}
+
+export type Language = Pick<Scope, "functions" | "environment" | "customTypes">;
+
+/** @throws SqlError */
+export function analyze(query: Query, sources: readonly Source[], language: Language, isPersistent: boolean): Analysis {
+  const inputs = inputsOf(query, sources);
+  const joins = analyzeJoins(query.joins, inputs);
+  const { syntheticKey } = joins;
+  const joined = syntheticKey ? [syntheticKey.name] : [];
+  const bounds = query.window ? WINDOW_COLUMNS.map(({ name }) => name) : [];
+  const beforeGrouping = (expression: Expression) => qualify(expression, inputs, joined);
+  const afterGrouping = (expression: Expression) => qualify(expression, inputs, [...joined, ...bounds]);
+
+  const partitionBy = partitionKeysOf(query.partitionBy.map(beforeGrouping));
+  const grouped = distinctKeys("GROUP BY", query.groupBy.map(afterGrouping));
+  const having = query.having && afterGrouping(query.having);
+  const selected = selectListOf(query.select, {
+    inputs,
+    isPersistent,
+    syntheticKey,
+    partitionBy,
+    qualify: afterGrouping,
+    typeOf: (expression) => compileExpression(expression, typingScope(inputs, language)).type,
+  });
+  const orderBy = query.orderBy.map((key) => ({ ...key, expression: sortExpressionOf(key, selected, afterGrouping) }));
+  const results = [...selected, ...orderBy].map(({ expression }) => expression);
+  const aggregates = callsIn(having ? [...results, having] : results, "AGGREGATE", language.functions);
+  const groupBy = grouped.length > 0 || aggregates.length > 0 ? grouped : undefined;
+  const analysis: Analysis = {
+    query,
+    inputs,
+    joins,
+    where: query.where && beforeGrouping(query.where),
+    partitionBy,
+    tableFunctions: callsIn(results, "TABLE", language.functions),
+    groupBy,
+    aggregates,
+    having,
+    selected,
+    orderBy,
+    keys: (groupBy ?? partitionBy)?.map((key) => [key]) ?? joins.keys,
+    resultKind: groupBy ? "TABLE" : inputs[0]!.source.kind,
+  };
+  checkClauses(analysis);
+  if (isPersistent) checkPersistent(analysis);
+  return analysis;
+}
+
+/** For the type of an expression, which is never evaluated. */
+function typingScope(inputs: readonly Input[], language: Language): Scope {
+  return {
+    ...language,
+    column({ source, name, at }) {
+      const type = inputs.find(({ alias }) => alias === source)?.types.get(name);
+      if (!type) throw new SqlError(`The fields of ${name} cannot be expanded. Name them.`, at);
+      return { type, evaluate: () => null };
+    },
+  };
+}
+
+/** The distinct outermost calls of one kind of function. */
+function callsIn(
+  expressions: readonly Expression[],
+  kind: FunctionDefinition["kind"],
+  functions: FunctionRegistry,
+): Call[] {
+  const calls = new Map<string, Call>();
+  const visit = (node: Expression): void => {
+    if (node.kind === "call" && functions.find(node.name.text)?.kind === kind) calls.set(idOf(node), node);
+    else childrenOf(node).forEach(visit);
+  };
+  expressions.forEach(visit);
+  return [...calls.values()];
+}
+
+/** Whether each row of the result comes from one record of one source. */
+export function isSimpleSelect(
+  { select, joins, window, groupBy, having, orderBy }: Query,
+  functions: FunctionRegistry,
+): boolean {
+  if (joins.length > 0 || groupBy.length > 0 || window || having) return false;
+  const expressions = [...select, ...orderBy].flatMap((item) => ("expression" in item ? [item.expression] : []));
+  return callsIn(expressions, "AGGREGATE", functions).length === 0;
+}
+
+function distinctKeys(clause: string, keys: readonly Expression[]): readonly Expression[] {
+  const ids = new Set<string>();
+  for (const key of keys) {
+    if (ids.has(idOf(key))) throw new SqlError(`${clause} has this expression twice.`, key.at);
+    ids.add(idOf(key));
+  }
+  return keys;
+}
+
+function partitionKeysOf(keys: readonly Expression[]): readonly Expression[] | undefined {
+  const nothing = keys.find((key) => key.kind === "literal" && key.type === null);
+  if (nothing && keys.length > 1) throw new SqlError("PARTITION BY NULL cannot have other expressions.", nothing.at);
+  return nothing ? [] : keys.length === 0 ? undefined : distinctKeys("PARTITION BY", keys);
+}
+
+/** As in standard SQL, a sort key can be the name or the position of a selected column. */
+function sortExpressionOf(
+  { expression }: SortKey,
+  selected: readonly Selected[],
+  qualified: (expression: Expression) => Expression,
+): Expression {
+  if (expression.kind === "literal" && expression.type?.kind === "INTEGER") {
+    const column = selected[(expression.value as number) - 1];
+    if (!column) throw new SqlError(`A position in ORDER BY is from 1 to ${selected.length}.`, expression.at);
+    return column.expression;
+  }
+  const name = expression.kind === "column" && expression.source === undefined ? expression.name : undefined;
+  return selected.find((column) => column.name.text === name)?.expression ?? qualified(expression);
+}
+
+function checkClauses({ query, inputs, groupBy, partitionBy, aggregates, having, tableFunctions }: Analysis): void {
+  const { window } = query;
+  if (window && !groupBy) throw new SqlError("WINDOW requires GROUP BY.", window.at);
+  if (having && !groupBy) throw new SqlError("HAVING requires GROUP BY. Use WHERE to filter rows.", having.at);
+  if (query.emit === "FINAL" && !window) throw new SqlError("EMIT FINAL requires a WINDOW clause.", query.at);
+  if (groupBy && partitionBy)
+    throw new SqlError("A query cannot both aggregate and have PARTITION BY.", query.partitionBy[0]!.at);
+  const bound = columnsIn([...(groupBy ?? []), ...aggregates, having]).find(
+    ({ source, name }) => source === undefined && isWindowColumn(name),
+  );
+  if (bound) throw new SqlError(`${bound.name} can only be used in SELECT, outside of aggregate functions.`, bound.at);
+  if (inputs[0]!.source.kind !== "TABLE") return;
+  if (window) throw new SqlError("WINDOW applies only to streams.", window.at);
+  if (partitionBy) throw new SqlError("PARTITION BY applies only to streams.", query.partitionBy[0]!.at);
+  if (tableFunctions[0]) throw new SqlError("Table functions apply only to streams.", tableFunctions[0].at);
+}
+
+function checkPersistent({ query, inputs, groupBy, aggregates, selected, orderBy }: Analysis): void {
+  if (orderBy[0]) throw new SqlError("A persistent query cannot have ORDER BY, because it never ends.", orderBy[0].at);
+  if (query.limit !== undefined) throw new SqlError("A persistent query cannot have LIMIT.", query.at);
+  if (groupBy?.length === 0)
+    throw new SqlError("An aggregate function in a persistent query requires GROUP BY.", aggregates[0]!.at);
+  if (groupBy && aggregates.length === 0) {
+    throw new SqlError("GROUP BY requires an aggregate function in SELECT or HAVING.", groupBy[0]!.at);
+  }
+  const windowed = inputs.find(({ source }) => source.kind === "TABLE" && source.window);
+  if (windowed) {
+    throw new SqlError(
+      "A persistent query cannot read a windowed table. Declare a stream over its topic.",
+      windowed.at,
+    );
+  }
+  const names = new Set<string>();
+  for (const { name } of selected) claimColumnName(name, names);
+}
+
+/** The selected columns that form the key of a persistent query's records. @throws SqlError */
+export function selectedKeysOf({ keys, selected, query }: Analysis): Selected[] {
+  const ids = selected.map(({ expression }) => idOf(expression));
+  const chosen = keys.map((key) => {
+    const id = key.map(idOf).find((each) => ids.includes(each));
+    if (id === undefined) {
+      const choices = abbreviate(key.map(idOf).join(" or "));
+      throw new SqlError(`The key of the result is missing. Add ${choices} to SELECT.`, query.select[0]!.at);
+    }
+    const [first, second] = selected.filter((_, index) => ids[index] === id);
+    if (second)
+      throw new SqlError("A key can be selected only once. Use AS_VALUE to copy it into the value.", second.name.at);
+    return first!;
+  });
+  if (chosen.length === selected.length)
+    throw new SqlError("SELECT needs a column besides the key.", query.select[0]!.at);
+  return chosen;
+}

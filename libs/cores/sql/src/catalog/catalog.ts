@@ -1,0 +1,73 @@
+import type { DataType } from "@moldau/rows";
+import { abbreviate, type Name, nearest, quoteName, SqlError } from "../syntax";
+import type { Source } from "./source";
+
+/** Everything that a query's topology depends on. Later changes of the catalog do not affect it. */
+export interface QueryDefinition {
+  /** SOURCE maintains the store of a CREATE SOURCE TABLE, and writes no topic. */
+  readonly kind: "CREATE" | "INSERT" | "SOURCE";
+  readonly statement: string;
+  readonly select: string;
+  readonly sink: Source;
+  /** The sources of FROM and of each JOIN. */
+  readonly sources: readonly Source[];
+  /** The custom types that the query may use in casts. */
+  readonly types: readonly (readonly [name: string, type: DataType])[];
+  readonly properties: Readonly<Record<string, string>>;
+}
+
+export interface PersistentQuery extends QueryDefinition {
+  readonly id: string;
+  readonly isPaused: boolean;
+}
+
+/** The result of all commands so far. It is never modified. */
+export interface Catalog {
+  readonly sources: ReadonlyMap<string, Source>;
+  readonly types: ReadonlyMap<string, DataType>;
+  readonly queries: ReadonlyMap<string, PersistentQuery>;
+  /** The number of queries that were ever created, which makes their ids unique. */
+  readonly queryCount: number;
+}
+
+export const EMPTY_CATALOG: Catalog = { sources: new Map(), types: new Map(), queries: new Map(), queryCount: 0 };
+
+/** An error for a name that is not among `known`. */
+export function unknownName(what: string, { text, at }: Name, known: Iterable<string>): SqlError {
+  const suggestion = nearest(text, known);
+  return new SqlError(
+    `${what} ${abbreviate(quoteName(text))} does not exist.`,
+    at,
+    suggestion && quoteName(suggestion),
+  );
+}
+
+/** @throws SqlError */
+export function sourceOf({ sources }: Catalog, name: Name): Source {
+  const source = sources.get(name.text);
+  if (!source) throw unknownName("Stream or table", name, sources.keys());
+  return source;
+}
+
+/** @throws SqlError */
+export function queryOf({ queries }: Catalog, id: Name): PersistentQuery {
+  const query = queries.get(id.text) ?? queries.get(id.text.toUpperCase());
+  if (!query) throw unknownName("Query", id, queries.keys());
+  return query;
+}
+
+export function readersOf({ queries }: Catalog, sourceName: string): PersistentQuery[] {
+  return [...queries.values()].filter(
+    ({ kind, sources }) =>
+      kind !== "SOURCE" && sources.some(({ name, isInferred }) => name === sourceName && !isInferred),
+  );
+}
+
+export function writersOf({ queries }: Catalog, sourceName: string): PersistentQuery[] {
+  return [...queries.values()].filter(({ kind, sink }) => kind !== "SOURCE" && sink.name === sourceName);
+}
+
+/** The query that was created with a stream or table. For a table, its store serves pull queries. */
+export function materializerOf({ queries }: Catalog, sourceName: string): PersistentQuery | undefined {
+  return [...queries.values()].find(({ kind, sink }) => kind !== "INSERT" && sink.name === sourceName);
+}

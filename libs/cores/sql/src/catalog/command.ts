@@ -1,0 +1,176 @@
+// Commands are stored in a topic, and every server of every later release applies them in order. So `applyCommand` parses and plans
+// nothing, and its rules for a version never change. It checks only what a concurrent command can have invalidated.
+import type { DataType } from "@moldau/rows";
+import { quoteName, SqlError } from "../syntax";
+import {
+  type Catalog,
+  materializerOf,
+  type PersistentQuery,
+  type QueryDefinition,
+  readersOf,
+  writersOf,
+} from "./catalog";
+import type { Source } from "./source";
+
+export const COMMAND_VERSION = 1;
+
+/** `replaces` is the statement of the source that CREATE OR REPLACE or ALTER was checked against. */
+export type CatalogChange =
+  | { readonly kind: "createSource"; readonly source: Source; readonly replaces?: string | undefined }
+  | {
+      readonly kind: "createQuery";
+      readonly query: QueryDefinition;
+      readonly queryId?: string | undefined;
+      readonly replaces?: string | undefined;
+    }
+  | { readonly kind: "dropSource"; readonly source: Source; readonly deletesTopic: boolean }
+  | { readonly kind: "createType"; readonly name: string; readonly type: DataType }
+  | { readonly kind: "dropType"; readonly name: string }
+  /** Without `queryId`: all queries. */
+  | {
+      readonly kind: "controlQuery";
+      readonly action: "PAUSE" | "RESUME" | "TERMINATE";
+      readonly queryId?: string | undefined;
+    }
+  /** IF EXISTS or IF NOT EXISTS left nothing to do. */
+  | { readonly kind: "none"; readonly message: string };
+
+export type Command = CatalogChange & { readonly version: typeof COMMAND_VERSION; readonly statement: string };
+
+export interface Applied {
+  readonly catalog: Catalog;
+  readonly message: string;
+  /** A new query, or the new definition of a query that keeps its id and its state. */
+  readonly started?: PersistentQuery;
+  /** Queries that have ended for good. */
+  readonly stopped: readonly PersistentQuery[];
+}
+
+type ChangeOf<Kind> = Extract<CatalogChange, { kind: Kind }>;
+
+/** @throws SqlError if the command conflicts with the catalog */
+export function applyCommand(catalog: Catalog, command: Command): Applied {
+  if (command.version !== COMMAND_VERSION) {
+    throw new SqlError(
+      `A newer release stored a statement in version ${command.version as number}. Upgrade this server.`,
+    );
+  }
+  switch (command.kind) {
+    case "createSource": {
+      const message = `${nounOf(command.source)} ${command.replaces === undefined ? "created" : "updated"}`;
+      return { catalog: withSource(catalog, command.source, command.replaces), message, stopped: [] };
+    }
+    case "createQuery":
+      return createQuery(catalog, command);
+    case "dropSource":
+      return dropSource(catalog, command);
+    case "createType": {
+      if (catalog.types.has(command.name)) throw new SqlError(`Type ${quoteName(command.name)} already exists.`);
+      const types = new Map(catalog.types).set(command.name, command.type);
+      return {
+        catalog: { ...catalog, types },
+        message: `Registered custom type with name '${command.name}'`,
+        stopped: [],
+      };
+    }
+    case "dropType": {
+      const types = without(catalog.types, [command.name]);
+      return { catalog: { ...catalog, types }, message: `Dropped type '${command.name}'`, stopped: [] };
+    }
+    case "controlQuery":
+      return controlQuery(catalog, command);
+    case "none":
+      return { catalog, message: command.message, stopped: [] };
+  }
+}
+
+/** The topics that the author of a command must be allowed to use. */
+export function topicsOf(change: CatalogChange): { reads: string[]; writes: string[]; deletes: string[] } {
+  const none = { reads: [], writes: [], deletes: [] };
+  if (change.kind === "createSource") return { ...none, reads: [change.source.topic] };
+  if (change.kind === "dropSource" && change.deletesTopic) return { ...none, deletes: [change.source.topic] };
+  if (change.kind !== "createQuery") return none;
+  const { kind, sources, sink } = change.query;
+  return { ...none, reads: sources.map(({ topic }) => topic), writes: kind === "SOURCE" ? [] : [sink.topic] };
+}
+
+export function nounOf({ kind }: Pick<Source, "kind">): string {
+  return kind === "STREAM" ? "Stream" : "Table";
+}
+
+function without<V>(map: ReadonlyMap<string, V>, keys: readonly string[]): Map<string, V> {
+  return new Map([...map].filter(([key]) => !keys.includes(key)));
+}
+
+function checkUnchanged({ sources }: Catalog, name: string, statement: string): void {
+  if (sources.get(name)?.statement === statement) return;
+  throw new SqlError(`Another statement has changed or dropped ${quoteName(name)}. Run this statement again.`);
+}
+
+function withSource(catalog: Catalog, source: Source, replaces: string | undefined): Catalog {
+  const existing = catalog.sources.get(source.name);
+  if (replaces !== undefined) checkUnchanged(catalog, source.name, replaces);
+  else if (existing) throw new SqlError(`${nounOf(existing)} ${quoteName(source.name)} already exists.`);
+  return { ...catalog, sources: new Map(catalog.sources).set(source.name, source) };
+}
+
+function createQuery(before: Catalog, { query, queryId, replaces }: ChangeOf<"createQuery">): Applied {
+  const { kind, sink, sources } = query;
+  const dependencies = { SOURCE: [], CREATE: sources, INSERT: [sink, ...sources] }[kind];
+  for (const { name, statement, isInferred } of dependencies) if (!isInferred) checkUnchanged(before, name, statement);
+  if (queryId !== undefined && before.queries.has(queryId)) throw new SqlError(`Query ${queryId} already exists.`);
+  const catalog = kind === "INSERT" ? before : withSource(before, sink, replaces);
+  const replaced = kind === "INSERT" ? undefined : materializerOf(before, sink.name);
+  const id = replaced?.id ?? queryId ?? `${prefixOf(query)}_${catalog.queryCount}`;
+  const started = { ...query, id, isPaused: replaced?.isPaused ?? false };
+  const queries = new Map(catalog.queries).set(id, started);
+  return {
+    catalog: { ...catalog, queries, queryCount: catalog.queryCount + (replaced ? 0 : 1) },
+    message: `${replaced ? "Replaced" : "Created"} query with ID ${id}`,
+    started,
+    stopped: [],
+  };
+}
+
+/** An id is part of the names of internal topics, which limits its characters and its length. */
+function prefixOf({ kind, sink }: QueryDefinition): string {
+  if (kind === "INSERT") return "INSERTQUERY";
+  const name = sink.name
+    .toUpperCase()
+    .replace(/[^\w-]/g, "_")
+    .slice(0, 100);
+  return `${kind === "SOURCE" ? "CST" : sink.kind === "STREAM" ? "CSAS" : "CTAS"}_${name}`;
+}
+
+function dropSource(catalog: Catalog, { source: { name, topic, statement } }: ChangeOf<"dropSource">): Applied {
+  checkUnchanged(catalog, name, statement);
+  const users = [...readersOf(catalog, name), ...writersOf(catalog, name).filter(({ kind }) => kind === "INSERT")];
+  if (users.length > 0) {
+    const ids = users.map(({ id }) => id).join(", ");
+    throw new SqlError(`Cannot drop ${quoteName(name)}, because these queries use it: ${ids}. Terminate them first.`);
+  }
+  const own = materializerOf(catalog, name);
+  const queries = without(catalog.queries, own ? [own.id] : []);
+  return {
+    catalog: { ...catalog, sources: without(catalog.sources, [name]), queries },
+    message: `Source ${quoteName(name)} (topic: ${topic}) was dropped.`,
+    stopped: own ? [own] : [],
+  };
+}
+
+function controlQuery(catalog: Catalog, { action, queryId }: ChangeOf<"controlQuery">): Applied {
+  const named = queryId === undefined ? undefined : catalog.queries.get(queryId);
+  if (queryId !== undefined && !named) throw new SqlError(`Query ${queryId} does not exist.`);
+  if (named?.kind === "SOURCE" && action === "TERMINATE") {
+    throw new SqlError(`Query ${named.id} belongs to a source table. Drop ${quoteName(named.sink.name)} instead.`);
+  }
+  const chosen = named ? [named] : [...catalog.queries.values()].filter(({ kind }) => kind !== "SOURCE");
+  const queries = new Map(catalog.queries);
+  for (const query of chosen) {
+    if (action === "TERMINATE") queries.delete(query.id);
+    else queries.set(query.id, { ...query, isPaused: action === "PAUSE" });
+  }
+  const verb = { PAUSE: "paused", RESUME: "resumed", TERMINATE: "terminated" }[action];
+  const message = `${named ? "Query" : "All queries"} ${verb}.`;
+  return { catalog: { ...catalog, queries }, message, stopped: action === "TERMINATE" ? chosen : [] };
+}

@@ -1,0 +1,105 @@
+// The formats of a new stream or table, from its WITH clause, the session's properties and the query's source.
+import { checkColumns, type Field, FormatError, type FormatName, formatTraits } from "@moldau/rows";
+import { type Span, SqlError } from "../syntax";
+import type { DataFormat } from "./source";
+import { choiceOf, FORMAT_NAMES, type WithClause } from "./with-clause";
+
+export type Properties = Readonly<Record<string, string>>;
+export type Part = "KEY" | "VALUE";
+
+const NAMED_DELIMITERS = new Map([
+  ["TAB", "\t"],
+  ["SPACE", " "],
+]);
+
+/** The part of a format that does not depend on the columns. @throws SqlError */
+export function formatOf(part: Part, clause: WithClause, properties: Properties, inherited?: DataFormat): DataFormat {
+  const name = clause.format(part) ?? inherited?.name ?? defaultFormat(part, properties);
+  const base = inherited?.name === name ? inherited : undefined;
+  const option = (property: string, isSupported: boolean) => {
+    if (clause.has(property) && !isSupported) throw clause.error(property, `does not apply to the ${name} format.`);
+    return property;
+  };
+  const hasSchemas = formatTraits[name].schemaType !== undefined;
+  const isProtobuf = name === "PROTOBUF" || name === "PROTOBUF_NOSR";
+  const hasAvroName = part === "VALUE" && clause.has("VALUE_AVRO_SCHEMA_FULL_NAME");
+  if (hasAvroName && clause.has("VALUE_SCHEMA_FULL_NAME")) {
+    throw clause.error("VALUE_AVRO_SCHEMA_FULL_NAME", "cannot be combined with VALUE_SCHEMA_FULL_NAME.");
+  }
+  const nullable = clause.choice(option(`${part}_PROTOBUF_NULLABLE_REPRESENTATION`, isProtobuf), [
+    "OPTIONAL",
+    "WRAPPER",
+  ]);
+  return {
+    name,
+    delimiter: delimiterOf(clause, option(`${part}_DELIMITER`, name === "DELIMITED")) ?? base?.delimiter,
+    fullName: clause.text(option(hasAvroName ? "VALUE_AVRO_SCHEMA_FULL_NAME" : `${part}_SCHEMA_FULL_NAME`, hasSchemas)),
+    nullable: (nullable?.toLowerCase() as DataFormat["nullable"]) ?? base?.nullable,
+    schemaId: clause.integer(option(`${part}_SCHEMA_ID`, hasSchemas), { min: 0 }),
+  };
+}
+
+function defaultFormat(part: Part, properties: Properties): FormatName {
+  const property = `ksql.persistence.default.format.${part.toLowerCase()}`;
+  const text = properties[property] ?? (part === "KEY" ? "KAFKA" : undefined);
+  if (text !== undefined) return choiceOf(property, text, FORMAT_NAMES);
+  throw new SqlError(`The statement needs VALUE_FORMAT or FORMAT in its WITH clause, because ${property} is not set.`);
+}
+
+function delimiterOf(clause: WithClause, property: string): string | undefined {
+  const text = clause.text(property);
+  const delimiter = NAMED_DELIMITERS.get(text ?? "") ?? text;
+  if (delimiter === undefined || /^[^"\r\n]$/.test(delimiter)) return delimiter;
+  throw clause.error(property, "must be TAB, SPACE, or one character other than a quote or a line break.");
+}
+
+/** Whether a single column can be written both as a field and as a bare value. */
+export function hasWrappingChoice({ name }: DataFormat): boolean {
+  return formatTraits[name].canWrap && formatTraits[name].canUnwrap;
+}
+
+/** As in ksqlDB, a single key column is written bare, and an Avro key is named after its source. */
+export function keyFormatFor(format: DataFormat, columns: readonly Field[], sourceName: string): DataFormat {
+  const words = sourceName.toLowerCase().match(/[a-z\d]+/g) ?? [];
+  const recordName = words
+    .map((word) => word[0]!.toUpperCase() + word.slice(1))
+    .join("")
+    .replace(/^\d/, "_$&");
+  const avroName = format.name === "AVRO" ? `io.confluent.ksql.avro_schemas.${recordName}Key` : undefined;
+  const unwrapped = columns.length === 1 && formatTraits[format.name].canUnwrap ? true : undefined;
+  return { ...format, unwrapped, fullName: format.fullName ?? avroName };
+}
+
+/** WRAP_SINGLE_VALUE, or its default. Undefined leaves the choice to the format. */
+export function wrapsSingleValue(format: DataFormat, clause: WithClause, properties: Properties): boolean | undefined {
+  const { canWrap, canUnwrap } = formatTraits[format.name];
+  const given = clause.choice("WRAP_SINGLE_VALUE", ["TRUE", "FALSE"]);
+  if (given !== undefined && !(given === "TRUE" ? canWrap : canUnwrap)) {
+    throw clause.error("WRAP_SINGLE_VALUE", `cannot be ${given.toLowerCase()} in the ${format.name} format.`);
+  }
+  const property = "ksql.persistence.wrap.single.values";
+  const preset = hasWrappingChoice(format) ? properties[property] : undefined;
+  const choice = given ?? (preset === undefined ? undefined : choiceOf(property, preset, ["TRUE", "FALSE"]));
+  return choice === undefined ? undefined : choice === "TRUE";
+}
+
+export function valueFormatFor(
+  format: DataFormat,
+  columns: readonly Field[],
+  clause: WithClause,
+  properties: Properties,
+): DataFormat {
+  const wraps = wrapsSingleValue(format, clause, properties);
+  if (columns.length === 1) return { ...format, unwrapped: wraps === undefined ? undefined : !wraps };
+  if (clause.has("WRAP_SINGLE_VALUE")) throw clause.error("WRAP_SINGLE_VALUE", "requires exactly one value column.");
+  return format;
+}
+
+/** @throws SqlError if the format cannot represent the columns */
+export function checkFormat(part: Part, format: DataFormat, columns: readonly Field[], at: Span): void {
+  try {
+    checkColumns(format, columns);
+  } catch (error) {
+    throw error instanceof FormatError ? new SqlError(`Invalid ${part}_FORMAT: ${error.message}`, at) : error;
+  }
+}

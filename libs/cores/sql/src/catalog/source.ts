@@ -1,0 +1,70 @@
+// Streams and tables. These types are stored as JSON in the command topic, so they may only gain optional fields.
+import { type Field, type RowFormat, Types } from "@moldau/rows";
+import type { SourceKind } from "../syntax";
+
+export interface Column extends Field {
+  readonly role: "key" | "value" | "header";
+  /** The argument of `HEADER('key')`. A header column without it holds all headers. */
+  readonly headerKey?: string | undefined;
+}
+
+export interface DataFormat extends RowFormat {
+  /** The schema that records are written with. Without it, a writer registers the schema of the columns. */
+  readonly schemaId?: number | undefined;
+}
+
+export type KeyWindow =
+  { readonly type: "SESSION" } | { readonly type: "TUMBLING" | "HOPPING"; readonly sizeMs: number };
+
+export interface TimestampColumn {
+  readonly column: string;
+  /** The pattern of a STRING column. */
+  readonly format?: string | undefined;
+}
+
+/** A stream or a table over a topic. */
+export interface Source {
+  readonly name: string;
+  readonly kind: SourceKind;
+  readonly topic: string;
+  readonly partitions: number;
+  readonly replicas: number;
+  readonly columns: readonly Column[];
+  readonly keyFormat: DataFormat;
+  readonly valueFormat: DataFormat;
+  readonly window?: KeyWindow | undefined;
+  readonly timestamp?: TimestampColumn | undefined;
+  /** CREATE SOURCE. */
+  readonly readOnly: boolean;
+  /** It was derived from a topic for one query, and is not in the catalog. */
+  readonly isInferred?: boolean | undefined;
+  readonly statement: string;
+}
+
+export const PSEUDO_COLUMNS: readonly Field[] = [
+  { name: "ROWTIME", type: Types.BIGINT },
+  { name: "ROWPARTITION", type: Types.INTEGER },
+  { name: "ROWOFFSET", type: Types.BIGINT },
+];
+
+export const WINDOW_COLUMNS: readonly Field[] = [
+  { name: "WINDOWSTART", type: Types.BIGINT },
+  { name: "WINDOWEND", type: Types.BIGINT },
+];
+
+export function isWindowColumn(name: string): boolean {
+  return WINDOW_COLUMNS.some((column) => column.name === name);
+}
+
+export function isSystemColumn(name: string): boolean {
+  return isWindowColumn(name) || PSEUDO_COLUMNS.some((column) => column.name === name);
+}
+
+export function columnsOf({ columns }: Pick<Source, "columns">, role: Column["role"]): Column[] {
+  return columns.filter((column) => column.role === role);
+}
+
+/** The fields of a source row: everything that a query can read from one record. */
+export function rowFieldsOf({ columns, window }: Source): Field[] {
+  return [...columns, ...PSEUDO_COLUMNS, ...(window ? WINDOW_COLUMNS : [])];
+}

@@ -1,0 +1,30 @@
+import type { DataType, Field, Row } from "@moldau/rows";
+import type { Serde } from "@moldau/topology";
+import type { Language } from "../analysis/analyze";
+import type { Source } from "../catalog";
+import type { Environment, FunctionRegistry } from "../functions";
+
+/** An entry of the processing log. An expression that fails does not know the position of its record. */
+export interface LogEntry {
+  readonly stage: "deserialization" | "processing" | "serialization";
+  readonly message: string;
+  readonly topic?: string | undefined;
+  readonly partition?: number | undefined;
+  readonly offset?: number | undefined;
+}
+
+export interface QueryContext {
+  readonly functions: FunctionRegistry;
+  readonly environment: Environment;
+  readonly types?: ReadonlyMap<string, DataType> | undefined;
+  readonly log?: ((entry: LogEntry) => void) | undefined;
+}
+
+export interface PlanContext extends QueryContext {
+  /** The serde of a source's keys, without their window, or of its values. Its rows have the given columns of the source. */
+  serdeOf(source: Source, role: "key" | "value", columns: readonly Field[]): Serde<Row | null>;
+}
+
+export function languageOf({ functions, environment, types }: QueryContext): Language {
+  return { functions, environment, customTypes: types };
+}

@@ -1,0 +1,166 @@
+// What the planner knows about the records between two steps.
+import { type DataType, formatType, type Row } from "@moldau/rows";
+import { type KStream, type KTable, type Serde, Serdes, StreamsBuilder } from "@moldau/topology";
+import type { KeyWindow } from "../catalog";
+import type { PlanContext } from "./context";
+import { internalSerde } from "./internal-serde";
+import { Compiler, type Layout, type Slot } from "./layout";
+import type { Key } from "./record-rows";
+
+/** The results of one record, from table functions, hopping windows or joins. */
+export const FAN_OUT_MAX = 100_000;
+
+/** A null row is a tombstone. */
+export type Stream = KStream<Key, Row | null>;
+export type Table = KTable<Key, Row | null>;
+
+export interface Keying {
+  readonly types: readonly DataType[];
+  /** For each key column, the expressions that always equal it. */
+  readonly ids: readonly (readonly string[])[];
+  readonly window: KeyWindow | undefined;
+  /** For stores and repartition topics, without the window. */
+  readonly serde: Serde<Row | null>;
+  /**
+   * Names the bytes of `serde`, if they chose the partition of each record. Undefined if they did not: the bytes of a key with a schema
+   * id depend on its producer.
+   */
+  readonly encoding: string | undefined;
+  /** Undefined after a repartition topic, which adapts to what it is joined with. */
+  readonly partitions: number | undefined;
+}
+
+interface Records {
+  readonly layout: Layout;
+  readonly keying: Keying;
+}
+
+export interface StreamFlow extends Records {
+  readonly stream: Stream;
+  readonly table?: undefined;
+}
+
+export interface TableFlow extends Records {
+  readonly table: Table;
+  /** The last store before this point, and how its values become rows of this flow. */
+  readonly stored: { readonly store: string; rowOf(key: Key, value: Row): Row | null } | undefined;
+}
+
+export type Flow = StreamFlow | TableFlow;
+
+/** Data that outlives a restart: a store, or the records in a repartition topic. */
+export interface StateDescription {
+  readonly name: string;
+  /** What must stay the same for the data to keep its meaning, by a phrase for error messages. */
+  readonly aspects: Readonly<Record<string, string>>;
+  /** What each stored row holds. */
+  readonly slots: readonly string[];
+  /** Slots may be added at the end, and are null in earlier rows. */
+  readonly isExtensible?: boolean;
+}
+
+/** A topology under construction. */
+export class Planning {
+  readonly builder = new StreamsBuilder();
+  readonly steps: string[] = [];
+  readonly state: StateDescription[] = [];
+
+  constructor(
+    readonly context: PlanContext,
+    /** Every table gets a store, for pull queries. */
+    readonly isPersistent: boolean,
+  ) {}
+
+  compiler({ layout }: Pick<Flow, "layout">): Compiler {
+    return new Compiler(layout, this.context);
+  }
+
+  serde(layout: Layout): Serde<Row | null> {
+    return internalSerde(
+      layout.map(({ type }) => type),
+      this.context.environment,
+    );
+  }
+
+  /** The keys of a repartition topic that nothing else has to match. */
+  internalKeying(keys: Layout): Keying {
+    const [types, ids] = [keys.map(({ type }) => type), keys.map(({ id }) => [id])];
+    return { types, ids, window: undefined, serde: this.serde(keys), encoding: "internal", partitions: undefined };
+  }
+
+  addState(
+    name: string,
+    { layout, keying }: Records,
+    aspects: StateDescription["aspects"],
+    isExtensible = false,
+  ): void {
+    const key = JSON.stringify([keying.types.map((type) => formatType(type)), keying.encoding]);
+    this.state.push({
+      name,
+      aspects: { ...aspects, "the format of its key": key },
+      slots: layout.map(describeSlot),
+      isExtensible,
+    });
+  }
+}
+
+function describeSlot({ id, type }: Slot): string {
+  return `${id} (${formatType(type)})`;
+}
+
+export function withWindow(serde: Serde<Row | null>, window: KeyWindow | undefined): Serde<Key> {
+  if (!window) return serde as Serde<Key>;
+  return (
+    window.type === "SESSION" ? Serdes.sessionWindowed(serde) : Serdes.timeWindowed(serde, window.sizeMs)
+  ) as Serde<Key>;
+}
+
+export function keySerdeOf({ serde, window }: Keying): Serde<Key> {
+  return withWindow(serde, window);
+}
+
+/** Transforms each row that is not a tombstone. */
+export function mapRows<F extends Flow>(flow: F, layout: Layout, map: (row: Row, key: Key) => Row): F {
+  if (!flow.table) return { ...flow, layout, stream: flow.stream.mapValues((row, key) => row && map(row, key)) };
+  return { ...flow, layout, table: flow.table.mapValues((row, key) => map(row!, key)), stored: followedBy(flow, map) };
+}
+
+/** A table deletes the key of a row that no longer matches. A stream drops such rows, and its tombstones. */
+export function filterRows<F extends Flow>(flow: F, matches: (row: Row) => boolean): F {
+  const predicate = (_key: Key, row: Row | null) => row !== null && matches(row);
+  if (!flow.table) return { ...flow, stream: flow.stream.filter(predicate) };
+  return {
+    ...flow,
+    table: flow.table.filter(predicate),
+    stored: followedBy(flow, (row) => (matches(row) ? row : null)),
+  };
+}
+
+function followedBy({ stored }: TableFlow, next: (row: Row, key: Key) => Row | null): TableFlow["stored"] {
+  if (!stored) return undefined;
+  return {
+    store: stored.store,
+    rowOf(key, value) {
+      const row = stored.rowOf(key, value);
+      return row && next(row, key);
+    },
+  };
+}
+
+export function storedIn(store: string): TableFlow["stored"] {
+  return { store, rowOf: (_key, value) => value };
+}
+
+export function streamOf(flow: Flow): Stream {
+  return flow.table ? flow.table.toStream() : flow.stream;
+}
+
+/** Sends records through the repartition topic `name`, which `keying` describes. */
+export function repartition(planning: Planning, flow: StreamFlow, name: string, keyedBy: string): StreamFlow {
+  planning.steps.push(`Repartition by ${keyedBy}`);
+  planning.addState(`${name}-repartition`, flow, { "its key": keyedBy });
+  return {
+    ...flow,
+    stream: flow.stream.repartition({ name, key: keySerdeOf(flow.keying), value: planning.serde(flow.layout) }),
+  };
+}

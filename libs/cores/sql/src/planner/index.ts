@@ -1,0 +1,7 @@
+export type { LogEntry, PlanContext, QueryContext } from "./context";
+export { withWindow } from "./flow";
+export { type Materialization, type PersistentPlan, planPersistent, type QueryTopology } from "./persistent-plan";
+export { compileSelection, type Selection, type SelectShape } from "./projection";
+export * from "./record-rows";
+export { replacementProblem } from "./replacement";
+export { planTransient, type SelectResult, type TransientPlan } from "./transient-plan";

@@ -1,0 +1,99 @@
+// Between two steps, a row is an array with only the values that later steps need. Its layout names the expression at each index.
+import { type DataType, type Row, type Value, ValueError } from "@moldau/rows";
+import { idOf } from "../analysis/inputs";
+import { columnAt, type CompiledExpression, compileExpression, compilePredicate, type Scope } from "../expressions";
+import { abbreviate, type Expression, SqlError } from "../syntax";
+import { languageOf, type QueryContext } from "./context";
+
+export interface Slot {
+  readonly id: string;
+  readonly type: DataType;
+  /** It holds the result of an expression other than a column. */
+  readonly isComputed?: boolean;
+}
+
+export type Layout = readonly Slot[];
+
+/** Compiles expressions over the rows of one layout. As in ksqlDB, one that fails for a row is logged and counts as NULL. */
+export class Compiler {
+  private readonly indexes: ReadonlyMap<string, number>;
+  private readonly hasComputed: boolean;
+
+  constructor(
+    readonly layout: Layout,
+    private readonly context: QueryContext,
+  ) {
+    this.indexes = new Map(layout.map(({ id }, index) => [id, index]));
+    this.hasComputed = layout.some(({ isComputed }) => isComputed);
+  }
+
+  /** The scope in which to compile one expression. */
+  scope(expression: Expression): Scope {
+    return {
+      ...languageOf(this.context),
+      column: (reference) => {
+        const found = this.slot(reference);
+        if (found) return found;
+        // Only aggregation removes columns that a later clause names.
+        throw new SqlError(`Column ${reference.name} must be in GROUP BY or in an aggregate function.`, reference.at);
+      },
+      substitute: (node) =>
+        this.hasComputed && node.kind !== "literal" && node.kind !== "parameter" ? this.slot(node) : undefined,
+      onError: (error) => this.report(expression, error),
+    };
+  }
+
+  value(expression: Expression): CompiledExpression {
+    const { type, evaluate } = compileExpression(expression, this.scope(expression));
+    return { type, evaluate: expression.kind === "column" ? evaluate : this.guarded(expression, evaluate, null) };
+  }
+
+  predicate(expression: Expression): (row: Row) => boolean {
+    return this.guarded(expression, compilePredicate(expression, this.scope(expression)), false);
+  }
+
+  guarded<T>(expression: Expression, evaluate: (row: Row) => T, fallback: T): (row: Row) => T {
+    return (row) => {
+      try {
+        return evaluate(row);
+      } catch (error) {
+        if (!(error instanceof ValueError)) throw error;
+        this.report(expression, error);
+        return fallback;
+      }
+    };
+  }
+
+  private report(expression: Expression, { message }: ValueError): void {
+    this.context.log?.({ stage: "processing", message: `Cannot compute ${abbreviate(idOf(expression))}: ${message}` });
+  }
+
+  private slot(node: Expression): CompiledExpression | undefined {
+    const index = this.indexes.get(idOf(node));
+    return index === undefined ? undefined : columnAt(index, this.layout[index]!.type);
+  }
+}
+
+/** Evaluates several expressions into a new row. */
+export function rowBuilder(expressions: readonly Pick<CompiledExpression, "evaluate">[]): (row: Row) => Value[] {
+  const evaluators = expressions.map(({ evaluate }) => evaluate);
+  return (row) => {
+    const result = new Array<Value>(evaluators.length);
+    for (let index = 0; index < evaluators.length; index++) result[index] = evaluators[index]!(row);
+    return result;
+  };
+}
+
+/** Keeps the slots with these ids, sorted, so that stored rows do not depend on the order of a statement's columns. */
+export function narrowing(layout: Layout, ids: ReadonlySet<string>): { layout: Layout; narrow: (row: Row) => Row } {
+  const kept = [...layout.entries()].filter(([, { id }]) => ids.has(id)).sort(([, a], [, b]) => compareIds(a, b));
+  const isUnchanged = kept.length === layout.length && kept.every(([from], to) => from === to);
+  return {
+    layout: kept.map(([, slot]) => slot),
+    narrow: isUnchanged ? (row) => row : rowBuilder(kept.map(([index, { type }]) => columnAt(index, type))),
+  };
+}
+
+export function compareIds(a: Pick<Slot, "id">, b: Pick<Slot, "id">): number {
+  return a.id < b.id ? -1 : Number(a.id > b.id);
+}

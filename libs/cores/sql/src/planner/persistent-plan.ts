@@ -1,0 +1,182 @@
+// A query that writes a stream or a table. Planning has two phases, because a new sink gets its columns from the plan.
+import { type Row, typesEqual } from "@moldau/rows";
+import type { Topology, Window } from "@moldau/topology";
+import { analyze, selectedKeysOf } from "../analysis/analyze";
+import {
+  type Column,
+  columnsOf,
+  type DataFormat,
+  describeColumns,
+  type KeyWindow,
+  rowFieldsOf,
+  type Source,
+} from "../catalog";
+import { type CompiledExpression, compileAssignment } from "../expressions";
+import { type Expression, type Query, quoteName, type SourceKind, SqlError } from "../syntax";
+import { isNumeric } from "../values/common-type";
+import { languageOf, type PlanContext } from "./context";
+import { type Flow, mapRows, Planning, type StateDescription, type Stream, streamOf, withWindow } from "./flow";
+import { type Compiler, rowBuilder } from "./layout";
+import { querySteps } from "./query-steps";
+import { fieldReader, recordReader, timestampReader } from "./record-rows";
+
+/** How pull queries read a table from a store of its query. The store's keys are rows of the key columns. */
+export interface Materialization {
+  readonly store: string;
+  readonly kind: "keyValue" | "window" | "session";
+  /** Whether the bytes of a store's key give its partition. If not, a lookup has to try all partitions. */
+  readonly isKeyRouted: boolean;
+  /** The source row of the table for an entry of the store, or null if WHERE or HAVING excludes it. */
+  rowOf(key: Row, stored: unknown, timestampMs: number, window?: Window): Row | null;
+}
+
+export interface QueryTopology {
+  readonly topology: Topology;
+  readonly materialization?: Materialization | undefined;
+  /** For EXPLAIN. */
+  readonly steps: string;
+}
+
+export interface PersistentPlan {
+  readonly kind: SourceKind;
+  readonly columns: readonly Column[];
+  readonly window: KeyWindow | undefined;
+  /** The key format that a new sink inherits, if any. */
+  readonly keyFormat: DataFormat | undefined;
+  readonly state: readonly StateDescription[];
+  /** Completes the topology; call it once. Without `writes`, it only maintains its stores. @throws SqlError if the sink does not fit */
+  into(sink: Source, options: { readonly writes: boolean }): QueryTopology;
+}
+
+/** @throws SqlError */
+export function planPersistent(
+  query: Query,
+  sources: readonly Source[],
+  context: PlanContext,
+  isReadOnly = false,
+): PersistentPlan {
+  const analysis = analyze(query, sources, languageOf(context), true);
+  const keys = isReadOnly ? analysis.selected.slice(0, analysis.keys.length) : selectedKeysOf(analysis);
+  const values = analysis.selected.filter((column) => !keys.includes(column));
+  const planning = new Planning(context, true);
+  const flow = querySteps(
+    planning,
+    analysis,
+    values.map(({ expression }) => expression),
+  );
+  const compiler = planning.compiler(flow);
+  const compiled = values.map(({ expression }) => compiler.value(expression));
+  const { window, types } = flow.keying;
+  const columns: Column[] = [
+    ...keys.map(({ name }, index) => ({ name: name.text, type: types[index]!, role: "key" as const })),
+    ...values.map(({ name }, index) => ({ name: name.text, type: compiled[index]!.type, role: "value" as const })),
+  ];
+
+  // As in ksqlDB, a join takes the key format of its first side that keeps its key.
+  const keptKeys = analysis.joins.steps.reduce<Source | undefined>(
+    (kept, { method, isLeftKeyed, isRightKeyed, input }) =>
+      (isLeftKeyed || method === "foreignKey" ? kept : undefined) ?? (isRightKeyed ? input.source : undefined),
+    sources[0],
+  );
+  return {
+    kind: analysis.resultKind,
+    columns,
+    window,
+    keyFormat: [keptKeys, ...sources].find((source) => source && source.keyFormat.name !== "NONE")?.keyFormat,
+    state: planning.state,
+    into(sink, { writes }) {
+      const targets = columnsOf(sink, "value");
+      const fitted = compiled.map((value, index) =>
+        writes ? fit(compiler, values[index]!.expression, value, targets[index]) : value,
+      );
+      const actual = columns.map((column, index) => ({
+        ...column,
+        type: fitted[index - keys.length]?.type ?? column.type,
+      }));
+      if (writes) checkFits({ columns: actual, window }, sink, query);
+      const result = mapRows(flow, [], rowBuilder(fitted));
+      if (writes) write(planning, streamOf(result), sink);
+      const materialization = materializationOf(
+        result,
+        { ...sink, columns: sink.columns.map(asStored) },
+        actual.slice(keys.length),
+      );
+      return { topology: planning.builder.build(), materialization, steps: planning.steps.join("\n") };
+    },
+  };
+}
+
+/** The header columns of a source table are values of its result. */
+function asStored(column: Column): Column {
+  return column.role === "header" ? { ...column, role: "value" } : column;
+}
+
+/** A number is widened to the type of an existing sink's DECIMAL column. */
+function fit(
+  compiler: Compiler,
+  expression: Expression,
+  value: CompiledExpression,
+  target: Column | undefined,
+): CompiledExpression {
+  if (target?.type.kind !== "DECIMAL" || !isNumeric(value.type) || typesEqual(value.type, target.type)) return value;
+  const evaluate = compileAssignment(expression, target.type, compiler.scope(expression));
+  return { type: target.type, evaluate: compiler.guarded(expression, evaluate, null) };
+}
+
+function checkFits(result: Pick<Source, "columns" | "window">, sink: Source, query: Query): void {
+  const [actual, expected] = [result, sink].map((each) =>
+    describeColumns([...columnsOf(each, "key"), ...columnsOf(each, "value")]),
+  );
+  if (actual !== expected) {
+    throw new SqlError(
+      `The query has the columns (${actual}), but ${quoteName(sink.name)} has (${expected}).`,
+      query.select[0]!.at,
+    );
+  }
+  if (JSON.stringify(result.window) !== JSON.stringify(sink.window)) {
+    throw new SqlError(`The keys of the query and of ${quoteName(sink.name)} have different windows.`, query.from.at);
+  }
+}
+
+function write({ context, steps }: Planning, results: Stream, sink: Source): void {
+  const values = columnsOf(sink, "value");
+  const timestampOf = sink.timestamp && timestampReader(sink, values, sink.timestamp);
+  const stamped = !timestampOf
+    ? results
+    : results.processValues<Row | null>((step) => ({
+        process({ key, value, timestampMs, headers }) {
+          step.forward({
+            value,
+            timestampMs: timestampOf(key, value, { timestampMs, headers, partition: -1, offset: -1 }),
+          });
+        },
+      }));
+  steps.push(`Write ${sink.name} to topic ${sink.topic}`);
+  stamped.to(sink.topic, {
+    name: "write",
+    key: withWindow(context.serdeOf(sink, "key", columnsOf(sink, "key")), sink.window),
+    value: context.serdeOf(sink, "value", values),
+  });
+}
+
+function materializationOf(flow: Flow, table: Source, values: readonly Column[]): Materialization | undefined {
+  if (!flow.table || !flow.stored) return undefined;
+  const { store, rowOf } = flow.stored;
+  const { window, encoding } = flow.keying;
+  // A stored row has no position in the table's topic.
+  const sourceRowOf = recordReader(
+    rowFieldsOf(table).map(({ name }) =>
+      name === "ROWPARTITION" || name === "ROWOFFSET" ? () => null : fieldReader(table, values, name),
+    ),
+  );
+  return {
+    store,
+    kind: !window ? "keyValue" : window.type === "SESSION" ? "session" : "window",
+    isKeyRouted: encoding !== undefined,
+    rowOf(keyRow, stored, timestampMs, bounds) {
+      const key = bounds ? { key: keyRow, window: bounds } : keyRow;
+      const value = rowOf(key, stored as Row);
+      return value && sourceRowOf(key, value, { timestampMs, partition: -1, offset: -1, headers: [] });
+    },
+  };
+}

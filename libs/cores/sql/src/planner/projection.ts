@@ -1,0 +1,102 @@
+// Table functions and select lists, for topologies and for queries that evaluate rows themselves.
+import { type Field, type Row, type Value, ValueError } from "@moldau/rows";
+import { type Analysis, analyze } from "../analysis/analyze";
+import { idOf } from "../analysis/inputs";
+import type { Source } from "../catalog";
+import { compileTableFunction } from "../expressions";
+import { type Call, type Query, type SortKey, SqlError } from "../syntax";
+import { isContainer } from "../values/compare";
+import { languageOf, type QueryContext } from "./context";
+import { FAN_OUT_MAX } from "./flow";
+import { Compiler, type Layout, rowBuilder } from "./layout";
+
+/** The result of a SELECT that has no sink. */
+export interface SelectShape {
+  readonly columns: readonly (Field & { readonly isKey: boolean })[];
+  /** A row holds the values of ORDER BY expressions that are not selected after those of its columns. */
+  readonly sortKeys: readonly (Pick<SortKey, "descending" | "nulls"> & { readonly index: number })[];
+}
+
+/** Appends the results of table functions to a row. They run in step, and those that end early yield NULL. */
+export function expansion(
+  compiler: Compiler,
+  calls: readonly Call[],
+  rowsMax: number,
+): { layout: Layout; expand(row: Row): Row[] } {
+  const functions = calls.map((call) => compileTableFunction(call, compiler.scope(call)));
+  const evaluators = functions.map(({ evaluate }, index) =>
+    compiler.guarded<readonly Value[]>(calls[index]!, evaluate, []),
+  );
+  return {
+    layout: [
+      ...compiler.layout,
+      ...calls.map((call, index) => ({ id: idOf(call), type: functions[index]!.type, isComputed: true })),
+    ],
+    expand(row) {
+      const lists = evaluators.map((evaluate) => evaluate(row));
+      const length = lists.reduce((longest, list) => Math.max(longest, list.length), 0);
+      if (length > rowsMax) throw new ValueError(`A table function returned more than ${rowsMax} rows for one record.`);
+      return Array.from({ length }, (_, index) => [...row, ...lists.map((list) => list[index] ?? null)]);
+    },
+  };
+}
+
+export interface Projection extends SelectShape {
+  project(row: Row): Row;
+  /** The row that reports the deletion of a key. */
+  tombstoneOf(key: Row | null): Row;
+}
+
+export function projection(compiler: Compiler, { selected, orderBy, keys }: Analysis): Projection {
+  const expressions = selected.map(({ expression }) => expression);
+  const ids = expressions.map(idOf);
+  const sortKeys = orderBy.map(({ expression, descending, nulls }) => {
+    if (!ids.includes(idOf(expression))) ids[expressions.push(expression) - 1] = idOf(expression);
+    return { index: ids.indexOf(idOf(expression)), descending, nulls };
+  });
+  const compiled = expressions.map((expression) => compiler.value(expression));
+  const unordered = orderBy.find((_, index) => isContainer(compiled[sortKeys[index]!.index]!.type));
+  if (unordered) throw new SqlError("An ARRAY, MAP or STRUCT has no order.", unordered.at);
+  const keyIds = keys.map((key) => key.map(idOf));
+  const keyIndexes = ids.map((id) => keyIds.findIndex((each) => each.includes(id)));
+  return {
+    columns: selected.map(({ name }, index) => ({
+      name: name.text,
+      type: compiled[index]!.type,
+      isKey: keyIndexes[index]! >= 0,
+    })),
+    sortKeys,
+    project: rowBuilder(compiled),
+    tombstoneOf: (key) => keyIndexes.map((index) => key?.[index] ?? null),
+  };
+}
+
+/** A SELECT over the source rows (`rowFieldsOf`) of one source. */
+export interface Selection extends SelectShape {
+  matches(sourceRow: Row): boolean;
+  /** Does not apply WHERE. @throws ValueError if table functions return too many rows */
+  project(sourceRow: Row): Row[];
+  /** The result for a tombstone, with only its key columns. */
+  keyOnly(sourceRow: Row): Row;
+}
+
+/** For a query that `isSimpleSelect`. @throws SqlError */
+export function compileSelection(query: Query, source: Source, context: QueryContext): Selection {
+  const analysis = analyze(query, [source], languageOf(context), false);
+  const { inputs, where, tableFunctions, keys } = analysis;
+  const input = inputs[0]!;
+  const compiler = new Compiler(
+    input.fields.map(({ name, type }) => ({ id: idOf(input.reference(name)), type })),
+    context,
+  );
+  const { layout, expand } = expansion(compiler, tableFunctions, FAN_OUT_MAX);
+  const { columns, sortKeys, project, tombstoneOf } = projection(new Compiler(layout, context), analysis);
+  const keyOf = rowBuilder(keys.map(([key]) => compiler.value(key!)));
+  return {
+    columns,
+    sortKeys,
+    matches: where ? compiler.predicate(where) : () => true,
+    project: tableFunctions.length === 0 ? (row) => [project(row)] : (row) => expand(row).map(project),
+    keyOnly: (row) => tombstoneOf(keyOf(row)),
+  };
+}

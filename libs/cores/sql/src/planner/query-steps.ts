@@ -1,0 +1,115 @@
+// The steps of a query before its select list: sources, joins, WHERE, PARTITION BY, table functions, GROUP BY and HAVING.
+import type { Row } from "@moldau/rows";
+import type { Analysis } from "../analysis/analyze";
+import { columnsIn, idOf, type Input, onlyInputOf } from "../analysis/inputs";
+import { checkKeyType } from "../catalog";
+import type { Expression } from "../syntax";
+import { aggregate, windowsPerRecord } from "./aggregate-steps";
+import { FAN_OUT_MAX, filterRows, type Flow, mapRows, type Planning, type Stream, type StreamFlow } from "./flow";
+import { FanOut, join } from "./join-steps";
+import { rowBuilder } from "./layout";
+import { expansion } from "./projection";
+import { readSource, toTable } from "./read-source";
+import { type Key, keyRowOf } from "./record-rows";
+
+/** `results` are the expressions that the caller will evaluate on the rows. */
+export function querySteps(planning: Planning, analysis: Analysis, results: readonly Expression[]): Flow {
+  const { partitionBy, tableFunctions, groupBy, having } = analysis;
+  let flow = joinedSources(planning, analysis, [...results, ...(partitionBy ?? []), ...(groupBy ?? []), having]);
+  if (partitionBy) flow = rekey(planning, flow as StreamFlow, partitionBy);
+  if (tableFunctions.length > 0) {
+    const rowsMax = Math.floor(FAN_OUT_MAX / windowsPerRecord(analysis.query.window));
+    const { layout, expand } = expansion(planning.compiler(flow), tableFunctions, rowsMax);
+    planning.steps.push(`Expand ${tableFunctions.map(idOf).join(", ")}`);
+    flow = {
+      keying: flow.keying,
+      layout,
+      stream: (flow as StreamFlow).stream.flatMapValues((row) => (row ? expand(row) : [])) as Stream,
+    };
+  }
+  return groupBy ? filter(planning, aggregate(planning, flow, analysis), having) : flow;
+}
+
+function filter<F extends Flow>(planning: Planning, flow: F, condition: Expression | undefined): F {
+  if (!condition) return flow;
+  planning.steps.push(`Filter by ${idOf(condition)}`);
+  return filterRows(flow, planning.compiler(flow).predicate(condition));
+}
+
+function joinedSources(planning: Planning, analysis: Analysis, later: readonly (Expression | undefined)[]): Flow {
+  const { inputs, joins, where, groupBy } = analysis;
+  const { steps, syntheticKey } = joins;
+  const idsIn = (expressions: readonly (Expression | undefined)[]) => new Set(columnsIn(expressions).map(idOf));
+  const conditionsAfter = (count: number) => steps.slice(count).flatMap(({ left, right }) => [left, right]);
+  const everything = idsIn([...later, where, ...conditionsAfter(0)]);
+  const conditions = placeConditions(analysis);
+  const read = (input: Input) => filter(planning, readSource(planning, input, everything), conditions.get(input));
+
+  const first = read(inputs[0]!);
+  let flow: Flow = first;
+  if (steps.length === 0 && inputs[0]!.source.kind === "TABLE") {
+    flow = toTable(planning, first, planning.isPersistent || where || groupBy ? "source-1" : undefined);
+  }
+  const fanOut = new FanOut();
+  for (const [index, step] of steps.entries()) {
+    const needed = idsIn([...later, conditions.get(undefined), ...conditionsAfter(index + 1)]);
+    flow = join(planning, flow, read(step.input), { step, number: index + 1, needed, fanOut });
+  }
+  if (syntheticKey) {
+    const slot = { id: idOf(syntheticKey), type: flow.keying.types[0]! };
+    flow = { ...flow, keying: { ...flow.keying, ids: [[slot.id, ...flow.keying.ids[0]!]] } };
+    if (everything.has(slot.id))
+      flow = mapRows(flow, [...flow.layout, slot], (row, key) => [...row, keyRowOf(key)?.[0] ?? null]);
+  }
+  return filter(planning, flow, conditions.get(undefined));
+}
+
+/** Moves the parts of WHERE that concern one stream before the joins, where that gives the same result. The rest has the key undefined. */
+function placeConditions({ where, inputs, joins: { steps } }: Analysis): Map<Input | undefined, Expression> {
+  const placed = new Map<Input | undefined, Expression>();
+  if (!where) return placed;
+  const canMove = (input: Input) =>
+    steps.length > 0 &&
+    input.source.kind === "STREAM" &&
+    steps.every(({ kind, method }) => kind === "INNER" || (method === "streamTable" && input === inputs[0]));
+  const parts = new Map<Input | undefined, Expression[]>();
+  for (const part of where.kind === "logical" && where.operator === "AND" ? where.operands : [where]) {
+    const input = onlyInputOf(part, inputs);
+    const place = input && canMove(input) ? input : undefined;
+    if (!parts.get(place)?.push(part)) parts.set(place, [part]);
+  }
+  for (const [place, operands] of parts) {
+    placed.set(
+      place,
+      operands.length === 1 ? operands[0]! : { kind: "logical", operator: "AND", operands, at: where.at },
+    );
+  }
+  return placed;
+}
+
+/** Only changes keys: the sink's topic does the partitioning. */
+function rekey(planning: Planning, flow: StreamFlow, partitionBy: readonly Expression[]): StreamFlow {
+  const { layout, keying } = flow;
+  const isKey = (expression: Expression, index: number) => keying.ids[index]!.includes(idOf(expression));
+  if (partitionBy.length > 0 && partitionBy.length === keying.ids.length && partitionBy.every(isKey)) return flow;
+  const compiler = planning.compiler(flow);
+  const keys = partitionBy.map((expression) => compiler.value(expression));
+  for (const [index, key] of keys.entries()) checkKeyType(key, partitionBy[index]!.at);
+  const keyOf = rowBuilder(keys);
+  // A record without a value still has the parts of the new key that follow from its old key.
+  const keyIndexOf = (id: string) => keying.ids.findIndex((ids) => ids.includes(id));
+  const keyIndexes = layout.map(({ id }) => keyIndexOf(id));
+  const usesOnlyKey = (expression: Expression) =>
+    columnsIn([expression]).every((column) => keyIndexOf(idOf(column)) >= 0);
+  const keyOfKey = rowBuilder(
+    keys.map((key, index) => (usesOnlyKey(partitionBy[index]!) ? key : { evaluate: () => null })),
+  );
+  const select = (key: Key, row: Row | null): Key =>
+    row ? keyOf(row) : keyOfKey(keyIndexes.map((index) => keyRowOf(key)?.[index] ?? null));
+  planning.steps.push(`Key by ${partitionBy.map(idOf).join(", ") || "NULL"}`);
+  return {
+    stream: flow.stream.selectKey(keys.length === 0 ? () => null : select),
+    layout,
+    keying: planning.internalKeying(keys.map(({ type }, index) => ({ id: idOf(partitionBy[index]!), type }))),
+  };
+}

@@ -1,0 +1,34 @@
+// CREATE OR REPLACE restarts a query with the offsets, stores and repartition topics of its predecessor.
+import type { Source } from "../catalog";
+import type { StateDescription } from "./flow";
+
+interface Version {
+  readonly sources: readonly Source[];
+  readonly state: readonly StateDescription[];
+}
+
+/** Why the new query cannot continue with the state of the old one; undefined if it can. */
+export function replacementProblem(old: Version, next: Version): string | undefined {
+  const topicsOf = ({ sources }: Version) =>
+    sources.map(({ kind, topic }) => `${kind.toLowerCase()} ${topic}`).join(", ");
+  if (topicsOf(old) !== topicsOf(next)) return `it would read ${topicsOf(next)} instead of ${topicsOf(old)}`;
+  // The last store usually has the most telling reason.
+  for (const before of old.state.toReversed()) {
+    const after = next.state.find(({ name }) => name === before.name);
+    const problem = after ? stateProblem(before, after) : `it would abandon the data in ${before.name}`;
+    if (problem !== undefined) return problem;
+  }
+  const added = next.state.find(({ name }) => !old.state.some((before) => before.name === name));
+  return added && `${added.name} would lack the records that the query has already read`;
+}
+
+function stateProblem(before: StateDescription, after: StateDescription): string | undefined {
+  const { name } = before;
+  const changed = Object.keys(before.aspects).find((aspect) => before.aspects[aspect] !== after.aspects[aspect]);
+  if (changed !== undefined) return `the data in ${name} depends on ${changed}, which would change`;
+  const isPrefix = before.slots.every((slot, index) => slot === after.slots[index]);
+  if (isPrefix && (after.isExtensible || after.slots.length === before.slots.length)) return undefined;
+  const missing = after.slots.find((slot) => !before.slots.includes(slot));
+  if (missing !== undefined) return `the rows in ${name} have no value for ${missing}`;
+  return `the rows in ${name} hold ${before.slots.join(", ")}, and the query must keep using all of them`;
+}

@@ -1,0 +1,62 @@
+// A SELECT whose results go to a callback.
+import type { Row } from "@moldau/rows";
+import type { Topology, Window } from "@moldau/topology";
+import { analyze } from "../analysis/analyze";
+import type { Source } from "../catalog";
+import type { Query, SourceKind } from "../syntax";
+import { languageOf, type PlanContext } from "./context";
+import { Planning, streamOf } from "./flow";
+import { projection, type SelectShape } from "./projection";
+import { querySteps } from "./query-steps";
+import { keyRowOf, windowOf } from "./record-rows";
+
+export interface SelectResult {
+  /** That of a tombstone has only the key columns. */
+  readonly row: Row;
+  readonly isTombstone: boolean;
+  readonly key: Row | null;
+  readonly window?: Window | undefined;
+  readonly timestampMs: number;
+}
+
+export interface TransientPlan extends SelectShape {
+  readonly resultKind: SourceKind;
+  readonly isWindowed: boolean;
+  /** For EXPLAIN. */
+  readonly steps: string;
+  topology(onRow: (result: SelectResult) => void): Topology;
+}
+
+/** The caller applies ORDER BY and LIMIT. @throws SqlError */
+export function planTransient(query: Query, sources: readonly Source[], context: PlanContext): TransientPlan {
+  const analysis = analyze(query, sources, languageOf(context), false);
+  const { selected, orderBy, resultKind } = analysis;
+  const build = () => {
+    const planning = new Planning(context, false);
+    const flow = querySteps(
+      planning,
+      analysis,
+      [...selected, ...orderBy].map(({ expression }) => expression),
+    );
+    return { planning, flow, ...projection(planning.compiler(flow), analysis) };
+  };
+  const checked = build();
+  return {
+    columns: checked.columns,
+    sortKeys: checked.sortKeys,
+    resultKind,
+    isWindowed: checked.flow.keying.window !== undefined,
+    steps: checked.planning.steps.join("\n"),
+    topology(onRow) {
+      const { planning, flow, project, tombstoneOf } = build();
+      streamOf(flow).processValues(() => ({
+        process({ key, value, timestampMs }) {
+          if (value === null && resultKind === "STREAM") return;
+          const row = value ? project(value) : tombstoneOf(keyRowOf(key));
+          onRow({ row, isTombstone: value === null, key: keyRowOf(key), window: windowOf(key), timestampMs });
+        },
+      }));
+      return planning.builder.build();
+    },
+  };
+}

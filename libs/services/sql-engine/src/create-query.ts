@@ -1,0 +1,160 @@
+// CREATE … AS SELECT and INSERT INTO … SELECT.
+import {
+  type CatalogChange,
+  checkedTopic,
+  checkReplacement,
+  columnsOf,
+  type CreateAsSelect,
+  defineSource,
+  formatOf,
+  formatStatement,
+  materializerOf,
+  type Name,
+  planPersistent,
+  type Query,
+  type QueryDefinition,
+  quoteName,
+  replacementProblem,
+  type Source,
+  sourceOf,
+  SqlError,
+  type StatementOf,
+  WithClause,
+} from "@moldau/sql";
+import { type Draft, planStorage, precedentOf, requestedShape } from "./draft";
+import { resolveSources } from "./infer-source";
+import { contextOf, type Session } from "./session";
+import { planOf } from "./topologies";
+
+export async function draftCreateAs(statement: CreateAsSelect, text: string, session: Session): Promise<Draft> {
+  const { catalog, ports, properties = {} } = session;
+  const { name, query, sourceKind: kind } = statement;
+  const { at } = name;
+  const { existing, skipped } = precedentOf(statement, session);
+  if (skipped) return skipped;
+  const clause = new WithClause(statement);
+  const sources = await resolveSources(query, session);
+  const first = sources[0]!;
+  const plan = planPersistent(query, sources, contextOf(session));
+  if (plan.kind !== kind)
+    throw new SqlError(`The result of this query is a ${plan.kind.toLowerCase()}. Use CREATE ${plan.kind}.`, at);
+  const hasKey = columnsOf(plan, "key").length > 0;
+  if (!hasKey && clause.has("KEY_FORMAT") && clause.format("KEY") !== "NONE") {
+    throw clause.error("KEY_FORMAT", "does not apply, because the result has no key.");
+  }
+
+  const topic =
+    clause.topic() ??
+    existing?.topic ??
+    checkedTopic((properties["ksql.output.topic.name.prefix"] ?? "") + name.text, at);
+  checkNoLoop(sources, topic, name);
+  const found = await ports.topics.describe(topic);
+  const requested = requestedShape(clause, topic, found);
+  const shape = found ?? {
+    partitions: requested.partitions ?? first.partitions,
+    replicas: requested.replicas ?? first.replicas,
+  };
+  const keyFormat = formatOf("KEY", clause, properties, plan.keyFormat ?? (hasKey ? undefined : first.keyFormat));
+  const valueFormat = formatOf("VALUE", clause, properties, first.valueFormat);
+  const { columns, window } = plan;
+  const parts = {
+    name: name.text,
+    kind,
+    topic,
+    ...shape,
+    columns,
+    window,
+    keyFormat,
+    valueFormat,
+    readOnly: false,
+    statement: text,
+  };
+  const sink = defineSource(parts, clause, properties, at);
+  plan.into(sink, { writes: true });
+
+  if (existing) checkReplacement(existing, sink, at);
+  const running = materializerOf(catalog, name.text);
+  const problem =
+    running &&
+    replacementProblem(
+      { ...running, state: planOf(running, { ...session, registry: ports.registry }).state },
+      { sources, state: plan.state },
+    );
+  if (problem !== undefined) {
+    throw new SqlError(
+      `Query ${running!.id} cannot keep its state: ${problem}. To compute ${quoteName(name.text)} again, drop it and create it.`,
+      at,
+    );
+  }
+  const retentionMs = query.window?.retention?.ms;
+  const create = await planStorage(sink, session, {
+    clause,
+    newTopic: found ? undefined : shape,
+    isSink: true,
+    retentionMs,
+    at,
+  });
+  const changeOf = (created: Source): CatalogChange => ({
+    kind: "createQuery",
+    query: { kind: "CREATE", statement: text, sink: created, ...definitionOf(query, sources, session) },
+    replaces: existing?.statement,
+  });
+  return { change: changeOf(sink), complete: async () => changeOf(await create()) };
+}
+
+export async function draftInsert(
+  statement: StatementOf<"insertSelect">,
+  text: string,
+  session: Session,
+): Promise<Draft> {
+  const { target, query } = statement;
+  const clause = new WithClause(statement);
+  const sink = sourceOf(session.catalog, target);
+  const reject = (reason: string) =>
+    new SqlError(`Cannot insert a query's result into ${quoteName(sink.name)}: ${reason}.`, target.at);
+  if (sink.readOnly) throw reject("it is read-only");
+  if (sink.kind === "TABLE") throw reject("it is a table");
+  if (columnsOf(sink, "header").length > 0) throw reject("it has header columns");
+  const queryId = clause.text("QUERY_ID")?.toUpperCase();
+  if (
+    queryId !== undefined &&
+    (!/^\w{1,100}$/.test(queryId) || /^(?:INSERTQUERY|CSAS|CTAS|CST|TRANSIENT)_|^ALL$/.test(queryId))
+  ) {
+    throw clause.error(
+      "QUERY_ID",
+      "must have at most 100 letters, digits and underscores, and cannot look like a generated id.",
+    );
+  }
+  const sources = await resolveSources(query, session);
+  checkNoLoop(sources, sink.topic, target);
+  const plan = planPersistent(query, sources, contextOf(session));
+  if (plan.kind === "TABLE") throw reject("the result is a table");
+  plan.into(sink, { writes: true });
+  return {
+    change: {
+      kind: "createQuery",
+      queryId,
+      query: { kind: "INSERT", statement: text, sink, ...definitionOf(query, sources, session) },
+    },
+  };
+}
+
+function checkNoLoop(sources: readonly Source[], topic: string, { at }: Name): void {
+  if (sources.some((source) => source.topic === topic)) {
+    throw new SqlError(`The query would write to topic ${topic}, which it reads. Choose another topic.`, at);
+  }
+}
+
+function definitionOf(
+  query: Query,
+  sources: readonly Source[],
+  { catalog, properties = {} }: Session,
+): Pick<QueryDefinition, "select" | "sources" | "types" | "properties"> {
+  const select = formatStatement(query);
+  return {
+    select,
+    sources,
+    types: [...catalog.types].filter(([name]) => select.includes(quoteName(name))),
+    properties,
+  };
+}

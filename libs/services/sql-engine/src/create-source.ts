@@ -1,0 +1,150 @@
+// CREATE STREAM and CREATE TABLE over a topic, and ALTER.
+import { formatTraits } from "@moldau/rows";
+import {
+  type CatalogChange,
+  checkFormat,
+  checkReplacement,
+  claimColumnName,
+  type Column,
+  columnsOf,
+  type CreateSource,
+  declaredColumns,
+  defineSource,
+  formatOf,
+  materializerOf,
+  nearest,
+  quoteName,
+  type Source,
+  SqlError,
+  type StatementOf,
+  WithClause,
+  wrapsSingleValue,
+} from "@moldau/sql";
+import { type Draft, planStorage, precedentOf, requestedShape } from "./draft";
+import { subjectOf } from "./ports";
+import { columnsOfSchema, hasSchemas, inUpperCase, planSchemas, registeredSchema, type SchemaUse } from "./schemas";
+import type { Session } from "./session";
+
+export async function draftSource(statement: CreateSource, text: string, session: Session): Promise<Draft> {
+  const { catalog, ports, properties = {} } = session;
+  const { name, sourceKind: kind, readOnly } = statement;
+  const { at } = name;
+  const { existing, skipped } = precedentOf(statement, session);
+  if (skipped) return skipped;
+  if (readOnly && statement.orReplace) throw new SqlError("CREATE SOURCE does not support OR REPLACE.", at);
+  const clause = new WithClause(statement);
+  const topic = clause.topic();
+  if (topic === undefined) throw new SqlError("The statement needs KAFKA_TOPIC in its WITH clause.", at);
+  const [keyFormat, valueFormat] = [formatOf("KEY", clause, properties), formatOf("VALUE", clause, properties)];
+  const declared = declaredColumns(statement.columns, kind, catalog.types);
+
+  const found = await ports.topics.describe(topic);
+  const requested = requestedShape(clause, topic, found);
+  if (!found && requested.partitions === undefined) {
+    const suggestion = nearest(topic, await ports.topics.list());
+    throw new SqlError(
+      `Topic ${topic} does not exist. Set PARTITIONS to create it.`,
+      clause.at("KAFKA_TOPIC"),
+      suggestion,
+    );
+  }
+
+  const use = { topic, registry: ports.registry, at };
+  const isBareValue = wrapsSingleValue(valueFormat, clause, properties) === false;
+  const keys = await inferred(
+    { ...use, role: "key", format: keyFormat },
+    declared,
+    formatTraits[keyFormat.name].canUnwrap,
+  );
+  const values = await inferred({ ...use, role: "value", format: valueFormat }, declared, isBareValue);
+  const columns = [...keys, ...declared, ...values];
+  if (columnsOf({ columns }, "value").length === 0 && hasSchemas(valueFormat)) {
+    throw new SqlError(
+      `The registry has no subject ${subjectOf(topic, "value")}. Register a schema, or declare the columns.`,
+      at,
+    );
+  }
+  if (columns.length === 0)
+    throw new SqlError(`Declare the columns, because the ${valueFormat.name} format has no schema.`, at);
+  const names = new Set<string>();
+  for (const column of columns) claimColumnName({ text: column.name, at }, names);
+
+  const shape = found ?? { partitions: requested.partitions!, replicas: requested.replicas ?? 1 };
+  const parts = { name: name.text, kind, topic, ...shape, columns, keyFormat, valueFormat, readOnly, statement: text };
+  const source = defineSource({ ...parts, window: clause.window() }, clause, properties, at);
+  if (existing) {
+    checkReplacement(existing, source, at);
+    checkHasNoQuery(existing, session, statement);
+  }
+  const create = await planStorage(source, session, {
+    clause,
+    newTopic: found ? undefined : requested,
+    isSink: false,
+    at,
+  });
+  const changeOf = (created: Source): CatalogChange =>
+    readOnly && kind === "TABLE" && !created.window
+      ? materializing(created)
+      : { kind: "createSource", source: created, replaces: existing?.statement };
+  return { change: changeOf(source), complete: async () => changeOf(await create()) };
+}
+
+/** The columns of a role for which the statement declares none. A schema that is named by its id keeps the case of its names. */
+async function inferred(use: SchemaUse, declared: readonly Column[], isBare: boolean): Promise<Column[]> {
+  const { role, format, at } = use;
+  if (declared.some((column) => column.role === role)) {
+    if (format.schemaId === undefined) return [];
+    throw new SqlError(
+      `${role.toUpperCase()}_SCHEMA_ID defines the ${role} columns, so the statement cannot declare them.`,
+      at,
+    );
+  }
+  const schema = hasSchemas(format) ? await registeredSchema(use) : undefined;
+  const columns = schema ? columnsOfSchema(schema, use, isBare) : [];
+  return format.schemaId === undefined ? inUpperCase(columns) : columns;
+}
+
+/** A source table has a query that keeps its rows in a store. */
+function materializing(table: Source): CatalogChange {
+  const select = `SELECT * FROM ${quoteName(table.name)};`;
+  const { statement } = table;
+  return {
+    kind: "createQuery",
+    query: { kind: "SOURCE", statement, select, sink: table, sources: [table], types: [], properties: {} },
+  };
+}
+
+function checkHasNoQuery(source: Source, { catalog }: Session, { name }: Pick<CreateSource, "name">): void {
+  const query = materializerOf(catalog, source.name);
+  if (query)
+    throw new SqlError(
+      `Query ${query.id} defines ${quoteName(source.name)}. Use CREATE OR REPLACE … AS SELECT.`,
+      name.at,
+    );
+}
+
+export async function draftAlteration(
+  statement: StatementOf<"alterSource">,
+  old: Source,
+  text: string,
+  session: Session,
+): Promise<Draft> {
+  const { at } = statement.name;
+  if (old.readOnly) throw new SqlError(`${quoteName(old.name)} is read-only, and cannot be altered.`, at);
+  checkHasNoQuery(old, session, statement);
+  const constrained = statement.addColumns.find(({ constraint }) => constraint !== undefined);
+  if (constrained) throw new SqlError("ALTER can only add value columns.", constrained.at);
+  if (old.valueFormat.unwrapped)
+    throw new SqlError(`The values of ${quoteName(old.name)} are bare, so they hold only one column.`, at);
+  const columns = declaredColumns(statement.addColumns, old.kind, session.catalog.types, old.columns);
+  const valueFormat = { ...old.valueFormat, schemaId: undefined };
+  checkFormat("VALUE", valueFormat, columnsOf({ columns }, "value"), at);
+  const source = { ...old, columns, valueFormat, statement: `${old.statement}\n${text}` };
+  const register = await planSchemas(source, session.ports.registry, false, at);
+  const changeOf = (altered: Source): CatalogChange => ({
+    kind: "createSource",
+    source: altered,
+    replaces: old.statement,
+  });
+  return { change: changeOf(source), complete: async () => changeOf(await register(source)) };
+}

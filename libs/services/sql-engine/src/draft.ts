@@ -1,0 +1,81 @@
+// A statement is prepared in two phases: its draft checks everything and changes nothing, and `complete` creates topics and schemas.
+import {
+  type CatalogChange,
+  nounOf,
+  quoteName,
+  type Source,
+  type Span,
+  SqlError,
+  type WithClause,
+  type Name,
+} from "@moldau/sql";
+import type { TopicShape } from "./ports";
+import { planSchemas } from "./schemas";
+import type { Session } from "./session";
+
+export interface Draft {
+  readonly change: CatalogChange;
+  complete?(): Promise<CatalogChange>;
+}
+
+/** The source that a CREATE statement replaces, or the draft of one that has nothing to do. */
+export function precedentOf(
+  { name, orReplace, ifNotExists }: { name: Name; orReplace: boolean; ifNotExists: boolean },
+  { catalog }: Session,
+): { existing: Source | undefined; skipped?: Draft } {
+  const existing = catalog.sources.get(name.text);
+  if (!existing || (orReplace && !ifNotExists)) return { existing };
+  const message = `${nounOf(existing)} ${quoteName(name.text)} already exists.`;
+  if (ifNotExists) return { existing, skipped: { change: { kind: "none", message } } };
+  throw new SqlError(`${message} Use CREATE OR REPLACE, or drop it first.`, name.at);
+}
+
+/** What a WITH clause requests of a topic, which must agree with a topic that exists. */
+export function requestedShape(clause: WithClause, topic: string, found: TopicShape | undefined): Partial<TopicShape> {
+  const requested = {
+    partitions: clause.integer("PARTITIONS"),
+    replicas: clause.integer("REPLICAS", { max: 2 ** 15 - 1 }),
+  };
+  for (const key of ["partitions", "replicas"] as const) {
+    if (found && requested[key] !== undefined && requested[key] !== found[key]) {
+      throw clause.error(key.toUpperCase(), `is ${requested[key]}, but topic ${topic} exists with ${found[key]}.`);
+    }
+  }
+  return requested;
+}
+
+export interface StorageOptions {
+  readonly clause: WithClause;
+  /** Undefined if the topic exists. */
+  readonly newTopic: Partial<TopicShape> | undefined;
+  readonly isSink: boolean;
+  /** The RETENTION of a query's window. */
+  readonly retentionMs?: number | undefined;
+  readonly at: Span;
+}
+
+/** Checks a source's topic and schemas. The result creates them, and returns the source with their properties. */
+export async function planStorage(
+  source: Source,
+  { ports }: Session,
+  options: StorageOptions,
+): Promise<() => Promise<Source>> {
+  const { clause, newTopic, isSink, at } = options;
+  const retentionMs = clause.integer("RETENTION_MS", { min: -1, max: Number.MAX_SAFE_INTEGER }) ?? options.retentionMs;
+  const policy = source.kind === "STREAM" ? "delete" : source.window ? "compact,delete" : "compact";
+  if (clause.has("RETENTION_MS") && policy === "compact") {
+    throw clause.error("RETENTION_MS", "does not apply to a table without windows, whose topic is compacted.");
+  }
+  const configs = {
+    "cleanup.policy": policy,
+    ...(retentionMs === undefined ? {} : { "retention.ms": String(retentionMs) }),
+  };
+  if (!newTopic && clause.has("RETENTION_MS")) {
+    const actual = await ports.topics.retentionMs(source.topic);
+    if (actual !== retentionMs)
+      throw clause.error("RETENTION_MS", `is ${retentionMs}, but topic ${source.topic} exists with ${actual}.`);
+  }
+  const register = await planSchemas(source, ports.registry, isSink, at);
+  return async () =>
+    register({ ...source, ...(newTopic && (await ports.topics.create(source.topic, newTopic, configs))) });
+}

@@ -1,0 +1,126 @@
+// A stream over a topic that no statement has declared.
+import { isUtf8 } from "node:buffer";
+import { parseExactly, typeOfSamples } from "@moldau/row-formats";
+import { containsType, type FormatName, formatTraits, Types, ValueError } from "@moldau/rows";
+import {
+  type Column,
+  type DataFormat,
+  FORMAT_NAMES,
+  isSystemColumn,
+  type Name,
+  NO_SPAN,
+  type Query,
+  type Source,
+  sourceNamesOf,
+  SqlError,
+  unknownName,
+} from "@moldau/sql";
+import { type Ports, type Sample, subjectOf } from "./ports";
+import type { Role } from "./row-serde";
+import { columnsOfSchema, inUpperCase } from "./schemas";
+import type { Session } from "./session";
+
+interface Inferred {
+  readonly format: DataFormat;
+  readonly columns: readonly Column[];
+}
+
+/** The sources of FROM and of each JOIN. A name that the catalog lacks is a topic, whose case does not matter. */
+export async function resolveSources(
+  query: Query,
+  { catalog, ports }: Pick<Session, "catalog" | "ports">,
+): Promise<Source[]> {
+  const resolve = async (name: Name) => {
+    const topics = await ports.topics.list();
+    const matches = topics.includes(name.text)
+      ? [name.text]
+      : topics.filter((topic) => topic.toUpperCase() === name.text);
+    if (matches.length > 1)
+      throw new SqlError(`Several topics have this name: ${matches.join(", ")}. Put one in backticks.`, name.at);
+    const source = matches[0] === undefined ? undefined : await inferSource(matches[0], ports);
+    if (!source) throw unknownName("Stream, table or topic", name, [...catalog.sources.keys(), ...topics]);
+    return { ...source, name: name.text };
+  };
+  const sources: Source[] = [];
+  for (const name of sourceNamesOf(query)) sources.push(catalog.sources.get(name.text) ?? (await resolve(name)));
+  return sources;
+}
+
+/** Undefined if the topic does not exist. @throws SqlError if it has neither a schema nor JSON values */
+export async function inferSource(topic: string, ports: Ports): Promise<Source | undefined> {
+  const shape = await ports.topics.describe(topic);
+  if (!shape) return undefined;
+  const [registeredKey, registeredValue] = [
+    await fromRegistry(topic, "key", ports),
+    await fromRegistry(topic, "value", ports),
+  ];
+  const samples = registeredKey && registeredValue ? [] : await ports.topics.sample(topic);
+  const value = registeredValue ?? valueOfSamples(topic, samples);
+  const key = registeredKey ?? keyOfSamples(samples);
+  const values = value.columns.filter(({ name }) => !isSystemColumn(name));
+  const isUsable = ({ name, type }: Column) =>
+    !isSystemColumn(name) &&
+    !containsType(type, ({ kind }) => kind === "MAP") &&
+    !values.some((each) => each.name === name);
+  const hasKey = key.columns.every(isUsable);
+  return {
+    name: topic.toUpperCase(),
+    kind: "STREAM",
+    topic,
+    ...shape,
+    columns: hasKey ? [...key.columns, ...values] : values,
+    keyFormat: hasKey ? key.format : { name: "KAFKA" },
+    valueFormat: value.format,
+    readOnly: true,
+    isInferred: true,
+    statement: "",
+  };
+}
+
+async function fromRegistry(topic: string, role: Role, { registry }: Ports): Promise<Inferred | undefined> {
+  const schema = await registry?.latest(subjectOf(topic, role));
+  if (!schema) return undefined;
+  const name: FormatName = FORMAT_NAMES.find(
+    (each) => formatTraits[each].schemaType === (schema.schemaType ?? "AVRO"),
+  )!;
+  const use = { topic, role, format: { name }, registry, at: NO_SPAN };
+  const bare = columnsOfSchema(schema, use, true);
+  const unwrapped = formatTraits[name].canUnwrap && (role === "key" || bare[0]!.type.kind !== "STRUCT");
+  return { format: { name, unwrapped }, columns: inUpperCase(unwrapped ? bare : columnsOfSchema(schema, use, false)) };
+}
+
+/** Records that are not JSON are left to the processing log, unless they are the majority. */
+function valueOfSamples(topic: string, samples: readonly Sample[]): Inferred {
+  const values = samples.flatMap(({ value }) => (value ? [Buffer.from(value).toString()] : []));
+  const parsed = values.flatMap((text) => {
+    try {
+      return [parseExactly(text)];
+    } catch (error) {
+      if (error instanceof ValueError) return [];
+      throw error;
+    }
+  });
+  if (parsed.length === 0 || 2 * parsed.length < values.length) {
+    const reason = values.length === 0 ? "no records to infer columns from" : "values that are not JSON";
+    throw new SqlError(
+      `Topic ${topic} has no registered schema, and ${reason}. Declare its columns with CREATE STREAM.`,
+    );
+  }
+  const objects = parsed.filter((json) => json instanceof Map);
+  const type = typeOfSamples(2 * objects.length >= parsed.length ? objects : parsed);
+  const unwrapped = type.kind !== "STRUCT" || type.fields.length === 0;
+  const fields = unwrapped ? [{ name: "ROWVAL", type }] : type.fields;
+  return {
+    format: { name: "JSON", unwrapped },
+    columns: inUpperCase(fields).map((field) => ({ ...field, role: "value" })),
+  };
+}
+
+function keyOfSamples(samples: readonly Sample[]): Inferred {
+  const keys = samples.flatMap(({ key }) => (key ? [key] : []));
+  const type = keys.every((key) => isUtf8(key) && !key.includes(0)) ? Types.STRING : Types.BYTES;
+  return {
+    format: { name: "KAFKA", unwrapped: true },
+    columns: keys.length === 0 ? [] : [{ name: "ROWKEY", type, role: "key" }],
+  };
+}

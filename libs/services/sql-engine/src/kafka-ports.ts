@@ -1,0 +1,103 @@
+import { type Admin, KafkaClientError, KafkaError, type KafkaErrorCode } from "@moldau/client";
+import { compiledBytes } from "@moldau/schema-codecs";
+import { type RegistryClient, SchemaRegistryError } from "@moldau/serdes";
+import type { Ports, RegistryPort, Sample, TopicPort } from "./ports";
+
+const SAMPLED_PARTITIONS_MAX = 8;
+/** From each end of a partition. */
+const SAMPLES_MAX = 50;
+const SAMPLE_BYTES_MAX = 256 * 1024;
+
+/** The ports of a cluster. Requests have the credentials of the given clients, so their ACLs apply. */
+export function kafkaPorts(admin: Admin, registry?: RegistryClient): Ports {
+  return { topics: topicPort(admin), registry: registry && registryPort(registry) };
+}
+
+function unless(code: KafkaErrorCode): (error: unknown) => undefined {
+  return (error) => {
+    if (!(error instanceof KafkaClientError) || error.code !== code) throw error;
+  };
+}
+
+function topicPort(admin: Admin): TopicPort {
+  const describe: TopicPort["describe"] = async (topic) => {
+    const [found] = (await admin.describeTopics([topic]).catch(unless(KafkaError.UNKNOWN_TOPIC_OR_PARTITION))) ?? [];
+    return found && { partitions: found.partitions.length, replicas: found.partitions[0]?.replicas.length ?? 1 };
+  };
+  return {
+    describe,
+    list: async () => (await admin.listTopics()).flatMap(({ name, internal }) => (internal ? [] : [name])),
+    async retentionMs(name) {
+      const value = (await admin.describeConfigs({ type: "topic", name })).find(
+        (entry) => entry.name === "retention.ms",
+      )?.value;
+      return value ? Number(value) : undefined;
+    },
+    async create(name, { partitions, replicas }, configs) {
+      const topic = { name, partitions, replicationFactor: replicas, configs };
+      await admin.createTopic(topic).catch(unless(KafkaError.TOPIC_ALREADY_EXISTS));
+      // The broker that responds may not know the topic yet.
+      return (await describe(name)) ?? { partitions: partitions ?? 1, replicas: replicas ?? 1 };
+    },
+    delete: (topic) => admin.deleteTopic(topic).catch(unless(KafkaError.UNKNOWN_TOPIC_OR_PARTITION)),
+    sample: async (topic) => sample(admin, topic, (await describe(topic))?.partitions ?? 0),
+  };
+}
+
+async function sample(admin: Admin, topic: string, partitionCount: number): Promise<Sample[]> {
+  const partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic, partition }));
+  const [starts, ends] = await Promise.all([
+    admin.listOffsets(partitions, "earliest"),
+    admin.listOffsets(partitions, "latest"),
+  ]);
+  const positions = partitions
+    .map(({ partition }) => ({
+      partition,
+      start: starts.get(`${topic}-${partition}`)!,
+      end: ends.get(`${topic}-${partition}`)!,
+    }))
+    .filter(({ start, end }) => start < end)
+    .slice(0, SAMPLED_PARTITIONS_MAX)
+    .flatMap(({ partition, start, end }) =>
+      [...new Set([start, Math.max(start, end - SAMPLES_MAX)])].map((offset) => ({ topic, partition, offset })),
+    );
+  const read = async (position: (typeof positions)[number]) => {
+    const options = { bytesMax: SAMPLE_BYTES_MAX, decompressedBytesMax: 64 * SAMPLE_BYTES_MAX };
+    const fetched = await admin.readRecords(position, options).catch(unless(KafkaError.OFFSET_OUT_OF_RANGE));
+    const samples: Sample[] = [];
+    let bytes = 0;
+    for (const { key, value } of fetched?.records ?? []) {
+      bytes += value?.length ?? 0;
+      if (samples.push({ key, value }) === SAMPLES_MAX || bytes > SAMPLE_BYTES_MAX) break;
+    }
+    return samples;
+  };
+  return (await Promise.all(positions.map(read))).flat();
+}
+
+function unlessMissing(error: unknown): undefined {
+  if (!(error instanceof SchemaRegistryError) || error.status !== 404) throw error;
+}
+
+/** The port of a schema registry alone. */
+export function registryPort(registry: RegistryClient): RegistryPort {
+  return {
+    async latest(subject) {
+      const version = await registry.version(subject).catch(unlessMissing);
+      return version && { ...(await registry.withReferences(version, subject)), id: version.id };
+    },
+    schema: (id, subject) =>
+      registry
+        .cached(`sql ${id.guid ?? id.id} ${subject}`, {
+          async ask() {
+            // The producer may have used another subject.
+            const schema = (await registry.schema(id, subject).catch(unlessMissing)) ?? (await registry.schema(id));
+            return registry.withReferences(schema, schema.subject ?? subject);
+          },
+          sizeOf: compiledBytes,
+        })
+        .catch(unlessMissing),
+    register: async (subject, { schemaType, schema }) => (await registry.register(subject, { schemaType, schema })).id,
+    delete: async (subject) => void (await registry.delete(subject).catch(unlessMissing)),
+  };
+}

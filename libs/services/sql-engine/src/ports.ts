@@ -1,0 +1,48 @@
+// Everything that the engine needs from a cluster.
+import type { SchemaId, SchemaSource } from "@moldau/schema-codecs";
+
+export interface TopicShape {
+  readonly partitions: number;
+  readonly replicas: number;
+}
+
+export interface Sample {
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+}
+
+export interface TopicPort {
+  /** Undefined if the topic does not exist. */
+  describe(topic: string): Promise<TopicShape | undefined>;
+  list(): Promise<string[]>;
+  retentionMs(topic: string): Promise<number | undefined>;
+  /** What `shape` leaves out is the cluster's default. A topic that exists is left as it is. */
+  create(topic: string, shape: Partial<TopicShape>, configs: Readonly<Record<string, string>>): Promise<TopicShape>;
+  /** Succeeds if the topic does not exist. */
+  delete(topic: string): Promise<void>;
+  /** A bounded number of the first and the last records. */
+  sample(topic: string): Promise<Sample[]>;
+}
+
+/** A schema with the texts of its references. */
+export interface RegisteredSchema extends SchemaSource {
+  readonly id: number;
+}
+
+/** A lookup yields undefined for what does not exist. Other failures reject with `SchemaRegistryError`. */
+export interface RegistryPort {
+  latest(subject: string): Promise<RegisteredSchema | undefined>;
+  schema(id: SchemaId, subject: string): Promise<SchemaSource | undefined>;
+  /** Returns the id. */
+  register(subject: string, schema: SchemaSource): Promise<number>;
+  delete(subject: string): Promise<void>;
+}
+
+export interface Ports {
+  readonly topics: TopicPort;
+  readonly registry?: RegistryPort | undefined;
+}
+
+export function subjectOf(topic: string, role: "key" | "value"): string {
+  return `${topic}-${role}`;
+}

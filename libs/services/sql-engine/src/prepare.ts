@@ -1,0 +1,140 @@
+// From a statement to the command that is stored and applied.
+import {
+  applyCommand,
+  type CatalogChange,
+  type Command,
+  COMMAND_VERSION,
+  formatStatement,
+  nounOf,
+  queryOf,
+  quoteName,
+  resolveType,
+  type Source,
+  sourceOf,
+  SqlError,
+  type Statement,
+  type StatementOf,
+  topicsOf,
+  unknownName,
+} from "@moldau/sql";
+import { draftCreateAs, draftInsert } from "./create-query";
+import { draftAlteration, draftSource } from "./create-source";
+import type { Draft } from "./draft";
+import { type Ports, subjectOf } from "./ports";
+import { formatOfRole } from "./row-serde";
+import { hasSchemas } from "./schemas";
+import type { Session } from "./session";
+
+const COMMAND_KINDS = [
+  "createSource",
+  "createAsSelect",
+  "insertSelect",
+  "alterSource",
+  "dropSource",
+  "createType",
+  "dropType",
+  "controlQuery",
+] as const;
+
+export type CommandStatement = StatementOf<(typeof COMMAND_KINDS)[number]>;
+
+/** Whether a statement changes the catalog. */
+export function isCommand(statement: Statement): statement is CommandStatement {
+  return (COMMAND_KINDS as readonly string[]).includes(statement.kind);
+}
+
+export interface PrepareOptions {
+  /** The statement as its author wrote it. */
+  readonly text?: string | undefined;
+  /** Checks the statement, but creates no topic and registers no schema. */
+  readonly dryRun?: boolean | undefined;
+  /** Called before anything is changed. It rejects to forbid the statement. */
+  authorize?(topics: ReturnType<typeof topicsOf>): Promise<void>;
+}
+
+/** Checks a statement, creates its topic and schemas, and returns a command that applies to the session's catalog. */
+export async function prepare(statement: Statement, session: Session, options: PrepareOptions = {}): Promise<Command> {
+  if (!isCommand(statement))
+    throw new SqlError("This statement does not change streams, tables, types or queries.", statement.at);
+  const { text = formatStatement(statement) } = options;
+  const commandOf = (change: CatalogChange): Command => ({ ...change, version: COMMAND_VERSION, statement: text });
+  const draft = await draftOf(statement, text.trim(), session);
+  await options.authorize?.(topicsOf(draft.change));
+  applyCommand(session.catalog, commandOf(draft.change));
+  return commandOf(draft.complete && !options.dryRun ? await draft.complete() : draft.change);
+}
+
+function nothing(message: string): Draft {
+  return { change: { kind: "none", message } };
+}
+
+function draftOf(statement: CommandStatement, text: string, session: Session): Draft | Promise<Draft> {
+  const { catalog } = session;
+  switch (statement.kind) {
+    case "createSource":
+      return draftSource(statement, text, session);
+    case "createAsSelect":
+      return draftCreateAs(statement, text, session);
+    case "insertSelect":
+      return draftInsert(statement, text, session);
+    case "alterSource":
+      return draftAlteration(statement, sourceOfKind(statement, session), text, session);
+    case "dropSource":
+      return draftDrop(statement, session);
+    case "createType": {
+      const { name, ifNotExists, type } = statement;
+      if (!catalog.types.has(name.text))
+        return { change: { kind: "createType", name: name.text, type: resolveType(type, catalog.types) } };
+      const message = `Type ${quoteName(name.text)} already exists.`;
+      if (ifNotExists) return nothing(message);
+      throw new SqlError(message, name.at);
+    }
+    case "dropType": {
+      const { name, ifExists } = statement;
+      if (catalog.types.has(name.text)) return { change: { kind: "dropType", name: name.text } };
+      if (ifExists) return nothing(`Type ${quoteName(name.text)} does not exist.`);
+      throw unknownName("Type", name, catalog.types.keys());
+    }
+    case "controlQuery": {
+      const { action, queryId } = statement;
+      return { change: { kind: "controlQuery", action, queryId: queryId && queryOf(catalog, queryId).id } };
+    }
+  }
+}
+
+function sourceOfKind({ name, sourceKind }: StatementOf<"alterSource" | "dropSource">, { catalog }: Session): Source {
+  const source = sourceOf(catalog, name);
+  if (source.kind === sourceKind) return source;
+  throw new SqlError(
+    `${nounOf(source)} ${quoteName(name.text)} is not a ${sourceKind.toLowerCase()}. Write ${source.kind}.`,
+    name.at,
+  );
+}
+
+function draftDrop(statement: StatementOf<"dropSource">, session: Session): Draft {
+  const { name, ifExists, deleteTopic } = statement;
+  const { sources } = session.catalog;
+  if (ifExists && !sources.has(name.text)) return nothing(`Source ${quoteName(name.text)} does not exist.`);
+  const source = sourceOfKind(statement, session);
+  if (deleteTopic) {
+    if (source.readOnly)
+      throw new SqlError(`${quoteName(name.text)} is read-only, so its topic cannot be deleted.`, name.at);
+    const other = [...sources.values()].find((each) => each !== source && each.topic === source.topic);
+    if (other)
+      throw new SqlError(
+        `Topic ${source.topic} cannot be deleted, because ${quoteName(other.name)} also uses it.`,
+        name.at,
+      );
+  }
+  return { change: { kind: "dropSource", source, deletesTopic: deleteTopic } };
+}
+
+/** Completes DROP … DELETE TOPIC once the command has been applied. Other commands need nothing. */
+export async function deleteTopicOf(command: Command, { topics, registry }: Ports): Promise<void> {
+  if (command.kind !== "dropSource" || !command.deletesTopic) return;
+  const { source } = command;
+  await topics.delete(source.topic);
+  for (const role of ["key", "value"] as const) {
+    if (hasSchemas(formatOfRole(source, role))) await registry?.delete(subjectOf(source.topic, role));
+  }
+}

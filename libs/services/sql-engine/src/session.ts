@@ -1,0 +1,42 @@
+import { createHash, randomUUID } from "node:crypto";
+import type { DataType } from "@moldau/rows";
+import type { Catalog, Environment, FunctionRegistry, LogEntry, PlanContext, Properties } from "@moldau/sql";
+import type { Ports, RegistryPort } from "./ports";
+import { rowSerde } from "./row-serde";
+
+/** What a statement is interpreted against. */
+export interface Session {
+  readonly catalog: Catalog;
+  readonly ports: Ports;
+  readonly functions: FunctionRegistry;
+  readonly properties?: Properties | undefined;
+  /** The processing log. */
+  readonly log?: ((entry: LogEntry) => void) | undefined;
+}
+
+const environment: Environment = {
+  now: Date.now,
+  random: Math.random,
+  uuid: randomUUID,
+  digest: (algorithm, bytes) => createHash(algorithm).update(bytes).digest(),
+  toBytes: (text, encoding) => Buffer.from(text, encoding),
+  toText: (bytes, encoding) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString(encoding),
+};
+
+export function planContext(
+  { functions, log, properties = {} }: Pick<Session, "functions" | "log" | "properties">,
+  types: ReadonlyMap<string, DataType>,
+  registry: RegistryPort | undefined,
+): PlanContext {
+  return {
+    functions,
+    log,
+    types,
+    environment: { ...environment, properties: new Map(Object.entries(properties)) },
+    serdeOf: (source, role, columns) => rowSerde(source, role, columns, registry),
+  };
+}
+
+export function contextOf(session: Session): PlanContext {
+  return planContext(session, session.catalog.types, session.ports.registry);
+}

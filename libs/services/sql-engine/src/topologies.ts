@@ -1,0 +1,56 @@
+// The topologies of queries, and what happens to their failed records.
+import { SchemaRegistryError } from "@moldau/serdes";
+import {
+  type LogEntry,
+  parseStatement,
+  type PersistentPlan,
+  planPersistent,
+  planTransient,
+  type Properties,
+  type Query,
+  type QueryDefinition,
+  type QueryTopology,
+  type Source,
+  TimestampError,
+  type TransientPlan,
+} from "@moldau/sql";
+import type { RecordFailure } from "@moldau/topology";
+import type { RegistryPort } from "./ports";
+import { contextOf, planContext, type Session } from "./session";
+
+export interface TopologyOptions extends Pick<Session, "functions" | "log"> {
+  readonly registry?: RegistryPort | undefined;
+}
+
+export function planOf(query: QueryDefinition, options: TopologyOptions): PersistentPlan {
+  const context = planContext({ ...options, properties: query.properties }, new Map(query.types), options.registry);
+  return planPersistent(parseStatement(query.select) as Query, query.sources, context, query.kind === "SOURCE");
+}
+
+/** @throws SqlError if a function or the registry that the query needs is missing */
+export function topologyOf(query: QueryDefinition, options: TopologyOptions): QueryTopology {
+  return planOf(query, options).into(query.sink, { writes: query.kind !== "SOURCE" });
+}
+
+/** A SELECT whose results go to a callback. `sources` come from `resolveSources`. @throws SqlError */
+export function planSelect(query: Query, sources: readonly Source[], session: Session): TransientPlan {
+  return planTransient(query, sources, contextOf(session));
+}
+
+/**
+ * Logs a record that failed, and skips it. The query fails instead if the registry is at fault, because every record would be lost, or
+ * if one of ksqlDB's properties requests that.
+ */
+export function failureHandler(
+  log: (entry: LogEntry) => void,
+  properties: Properties = {},
+): (failure: RecordFailure) => "fail" | "continue" {
+  const isSet = (name: string) => properties[name]?.toLowerCase() === "true";
+  return ({ stage, record, error }) => {
+    if (error instanceof SchemaRegistryError) return "fail";
+    const message = error instanceof Error ? error.message : String(error);
+    log({ stage, message, topic: record?.topic, partition: record?.partition, offset: record?.offset });
+    if (error instanceof TimestampError) return isSet("ksql.timestamp.throw.on.invalid") ? "fail" : "continue";
+    return stage === "deserialization" && isSet("ksql.fail.on.deserialization.error") ? "fail" : "continue";
+  };
+}
