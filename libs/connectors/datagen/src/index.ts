@@ -1,1 +1,4 @@
-export {};
+import { datagen } from "./datagen";
+
+export { datagen };
+export const plugins = [datagen];

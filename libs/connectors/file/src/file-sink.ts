@@ -1,0 +1,49 @@
+import { open, stat } from "node:fs/promises";
+import { dirname } from "node:path";
+import { ConfigError, defineSink, formatJson, RetriableError, type SinkRecord } from "@moldau/connect";
+
+export const fileSink = defineSink({
+  name: "org.apache.kafka.connect.file.FileStreamSinkConnector",
+  documentation: "Appends each record's value to a text file, as one line.",
+  config: {
+    file: {
+      type: "string",
+      importance: "high",
+      documentation:
+        "The file to append to. It must be in a folder of the worker's `connector.allowed.paths`. Without it, lines go to the worker's log.",
+    },
+  },
+
+  async validate({ config: { file }, access }) {
+    if (!file) return;
+    const folder = await stat(dirname(await access.path(file))).catch(() => undefined);
+    if (!folder?.isDirectory())
+      throw new ConfigError(`The folder of ${file} does not exist. Create it.`, { key: "file" });
+  },
+
+  async start({ config, access, log, taskCount }) {
+    if (!config.file) return { put: (records) => records.forEach((record) => log.info(lineOf(record))) };
+    const file = await open(await access.path(config.file), "a");
+    return {
+      async put(records) {
+        const bytes = Buffer.from(records.map((record) => `${lineOf(record)}\n`).join(""));
+        const { size } = await file.stat();
+        try {
+          // One system call appends the batch, so that the lines of several tasks do not mix.
+          const { bytesWritten } = await file.write(bytes);
+          if (bytesWritten < bytes.length) throw new Error("the disk is full");
+          await file.datasync();
+        } catch (cause) {
+          // The batch comes again. With other tasks, the end of the file may be theirs.
+          if (taskCount === 1) await file.truncate(size).catch(() => undefined);
+          throw new RetriableError(`${config.file} cannot be written: ${(cause as Error).message}.`, { cause });
+        }
+      },
+      close: () => file.close(),
+    };
+  },
+});
+
+function lineOf({ value, valueSchema }: SinkRecord): string {
+  return typeof value === "string" ? value : formatJson(value, valueSchema);
+}
