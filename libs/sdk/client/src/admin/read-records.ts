@@ -17,12 +17,13 @@ const NO_SESSION_EPOCH = -1;
 export function readRecords(
   cluster: Cluster,
   at: Position,
-  { bytesMax, decompressedBytesMax }: Parameters<Admin["readRecords"]>[1],
+  { bytesMax, decompressedBytesMax, isolation }: Parameters<Admin["readRecords"]>[1],
 ): ReturnType<Admin["readRecords"]> {
   return cluster.retry(async (number) => {
     if (number > 0 || cluster.topic(at.topic) === undefined) await cluster.metadata([at.topic]);
     const [leader] = byLeader(cluster, [at]).keys();
-    const data = (await fetchOnce(cluster, leader!, [at], bytesMax)).responses[0]?.partitions[0];
+    const isolationLevel = isolation === "read_committed" ? 1 : 0;
+    const data = (await fetchOnce(cluster, leader!, [at], bytesMax, isolationLevel)).responses[0]?.partitions[0];
     // A fetch that exceeds a quota is answered without partitions.
     check(`read ${partitionName(at)}`, data?.errorCode ?? KafkaError.THROTTLING_QUOTA_EXCEEDED);
     const bytes = data?.records ?? new Uint8Array();
@@ -31,6 +32,7 @@ export function readRecords(
       partition: at.partition,
       bytes,
       fromOffset: at.offset,
+      aborted: isolationLevel === 1 ? data?.abortedTransactions : null,
       decompressedBytesMax,
     });
     return { records: each(fetched), nextOffset: fetched.endOffset };
@@ -47,6 +49,7 @@ export async function fetchOnce(
   nodeId: number,
   positions: readonly Position[],
   partitionBytesMax: number,
+  isolationLevel = 0,
 ): Promise<FetchResponse> {
   const response = await cluster.call(
     nodeId,
@@ -55,7 +58,7 @@ export async function fetchOnce(
       maxWaitMs: 0,
       minBytes: 0,
       maxBytes: ANSWER_BYTES,
-      isolationLevel: 0,
+      isolationLevel,
       sessionEpoch: NO_SESSION_EPOCH,
       topics: [...groupBy(positions, ({ topic }) => topic)].map(([topic, list]) => ({
         topic,

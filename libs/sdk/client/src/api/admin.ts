@@ -298,12 +298,12 @@ export interface Admin extends SecurityAdmin {
   ): Promise<Map<string, number>>;
   /**
    * Fetches once from a partition's leader, without waiting; intended for tools that inspect a log. Returns at least
-   * one whole batch if there is one. Records are decoded during iteration, and include records of aborted transactions.
-   * `nextOffset` is the offset for the next call.
+   * one whole batch if there is one. Records are decoded during iteration, and include records of aborted transactions
+   * unless `isolation` is read_committed. `nextOffset` is the offset for the next call.
    */
   readRecords(
     position: TopicPartitionName & { offset: number },
-    options: { bytesMax: number; decompressedBytesMax?: number },
+    options: { bytesMax: number; decompressedBytesMax?: number; isolation?: "read_uncommitted" | "read_committed" },
   ): Promise<{ records: Iterable<IncomingRecord>; nextOffset: number }>;
   /**
    * Fetches batches from one replica, leader or follower, from these offsets up to its high watermark; intended for
