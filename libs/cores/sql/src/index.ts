@@ -5,6 +5,7 @@ export * from "./expressions";
 export * from "./functions";
 export * from "./planner";
 export * from "./syntax";
+export * from "./transient";
 export { commonType } from "./values/common-type";
 export { compareValues, identityOf, valuesEqual } from "./values/compare";
 export { type Converter, converterOf } from "./values/convert";

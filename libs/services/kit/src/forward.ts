@@ -29,6 +29,11 @@ export interface Forwarder {
     timeoutMs: number,
     options?: { headers?: OutgoingHttpHeaders; bytesMax?: number },
   ): Promise<{ status: number; text: string }>;
+  /** Sends this node's own POST request to a trusted node, and resolves when the response begins. */
+  post(
+    url: string,
+    request: { headers: OutgoingHttpHeaders; body: string; signal: AbortSignal },
+  ): Promise<IncomingMessage>;
   close(): void;
 }
 
@@ -97,6 +102,18 @@ export async function createForwarder({ tls }: { tls?: TlsSettings | undefined }
       } finally {
         response.off("close", abandon);
       }
+    },
+    async post(url, { headers, body, signal }) {
+      const outgoing = open(url, { method: "POST", headers, signal });
+      // The timeout covers only the wait for the response, because its reader may be slow.
+      const onTimeout = (): void => void outgoing.destroy(new Error(`no response within ${pooled.timeout} ms`));
+      outgoing
+        .on("error", () => undefined)
+        .once("timeout", onTimeout)
+        .end(body);
+      const [incoming] = (await once(outgoing, "response")) as [IncomingMessage];
+      outgoing.off("timeout", onTimeout);
+      return incoming;
     },
     close() {
       credentials?.close();

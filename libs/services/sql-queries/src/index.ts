@@ -1,1 +1,2 @@
-export {};
+export type { QueryHost, RunningTable } from "./host";
+export { TransientQueries } from "./transient-queries";

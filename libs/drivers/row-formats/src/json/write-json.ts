@@ -1,11 +1,23 @@
-import type { DataType, Row, Value } from "@moldau/rows";
+import { type DataType, formatDate, formatTime, formatTimestamp, type Row, type Value } from "@moldau/rows";
 import { printScalar } from "../scalars";
 
 export type JsonWriter = (value: Value) => string;
 
-/** Numbers keep all their digits. Dates and times are numbers, and bytes are Base64. */
-export function jsonWriter(type: DataType, options: { omitsNulls?: boolean } = {}): JsonWriter {
+const timeFormats = {
+  DATE: formatDate,
+  TIME: (ms: number) => formatTime(ms).replace(/\.000$/, ""),
+  TIMESTAMP: formatTimestamp,
+};
+
+/** Numbers keep all their digits, and bytes are Base64. Dates and times are numbers, or ISO 8601 text with `isoTimes`. */
+export function jsonWriter(type: DataType, options: { omitsNulls?: boolean; isoTimes?: boolean } = {}): JsonWriter {
   switch (type.kind) {
+    case "DATE":
+    case "TIME":
+    case "TIMESTAMP": {
+      const format = timeFormats[type.kind];
+      return options.isoTimes ? (value) => (value === null ? "null" : `"${format(value as number)}"`) : String;
+    }
     case "STRING":
       return (value) => JSON.stringify(value);
     case "BYTES":

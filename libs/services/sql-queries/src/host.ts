@@ -1,0 +1,41 @@
+import type { IncomingMessage } from "node:http";
+import type { ClientOptions, OutgoingRecord } from "@moldau/client";
+import type { Caller, Log, ServiceMetrics, TlsSettings } from "@moldau/services-kit";
+import type { LogEntry } from "@moldau/sql";
+import type { Materialization, RegistryPort, Session } from "@moldau/sql-engine";
+import type { RunningTopology } from "@moldau/streams";
+
+/** The persistent query whose state holds a table. */
+export interface RunningTable {
+  readonly materialization: Materialization;
+  readonly topology: RunningTopology;
+}
+
+/** What transient queries need from the server. */
+export interface QueryHost {
+  /** The server's own credentials. Reads are shared between callers, so they are made with these. */
+  readonly client: ClientOptions;
+  /** With the server's own credentials. */
+  readonly registry?: RegistryPort | undefined;
+  /** For requests to other servers. */
+  readonly tls?: TlsSettings | undefined;
+  /** The server's configuration. */
+  readonly properties: Readonly<Record<string, string>>;
+  readonly log: Log;
+  readonly metrics: ServiceMetrics;
+  authenticate(request: IncomingMessage): Promise<Caller>;
+  /** Returns the properties of a request that take effect, and a warning for each other one. @throws HttpError */
+  acceptProperties?(given: Readonly<Record<string, string>>): { accepted: Record<string, string>; warnings: string[] };
+  /** Resolves when the commands up to that number are applied. The session's ports use the caller's credentials. */
+  session(caller: Caller, commandSequenceNumber?: number): Promise<Session>;
+  /** Rejects unless the caller's ACLs allow the operation. It is called for every query, and must cache briefly. */
+  authorize(caller: Caller, operation: "READ" | "WRITE", topics: string[]): Promise<void>;
+  /** Produces with the caller's credentials, in the order of the calls. */
+  send(caller: Caller, record: OutgoingRecord): Promise<unknown>;
+  /** Undefined if no running query materializes the table. */
+  runningQueryOf(table: string): RunningTable | undefined;
+  /** Whether the URL belongs to a server of this service, and may receive a caller's credentials. */
+  isPeer(url: string): boolean | Promise<boolean>;
+  /** Writes to the processing log. */
+  onRecordError?(entry: LogEntry): void;
+}

@@ -1,0 +1,56 @@
+// The bodies of requests. /query and /query-stream have different names for the same fields, and each accepts both.
+import type { IncomingMessage } from "node:http";
+import { HttpError, readJson, validateInput } from "@moldau/services-kit";
+import { parseStatement, splitScript, STATEMENT_LENGTH_MAX, type Statement, substituteVariables } from "@moldau/sql";
+import { nullish, stringMap, Type } from "@moldau/validation";
+
+/** JSON can take six bytes for one character of a statement. */
+const BODY_BYTES_MAX = 6 * STATEMENT_LENGTH_MAX;
+
+const Settings = nullish(stringMap(Type.Unknown()));
+const QueryBody = Type.Object({
+  ksql: nullish(Type.String()),
+  sql: nullish(Type.String()),
+  streamsProperties: Settings,
+  properties: Settings,
+  sessionVariables: Settings,
+  commandSequenceNumber: nullish(Type.Integer()),
+});
+const CloseBody = Type.Object({ queryId: Type.String() });
+const TableRowsBody = Type.Object({ sql: Type.String(), partition: Type.Integer({ minimum: 0 }) });
+
+export interface StatementRequest {
+  readonly sql: string;
+  readonly statement: Statement;
+  readonly properties: Readonly<Record<string, string>>;
+  readonly commandSequenceNumber: number | undefined;
+}
+
+export async function readQueryRequest(request: IncomingMessage): Promise<StatementRequest> {
+  const body = validateInput(QueryBody, await readJson(request, BODY_BYTES_MAX));
+  const [first, second] = splitScript(body.sql ?? body.ksql ?? "");
+  if (first === undefined || second !== undefined) throw new HttpError(400, "The request must have exactly one query.");
+  const variables = new Map(Object.entries(textsOf(body.sessionVariables)));
+  const sql = substituteVariables(first.text, variables, first.firstLine);
+  return {
+    sql,
+    statement: parseStatement(sql, first.firstLine),
+    properties: textsOf({ ...body.streamsProperties, ...body.properties }),
+    commandSequenceNumber: body.commandSequenceNumber ?? undefined,
+  };
+}
+
+export async function readCloseRequest(request: IncomingMessage): Promise<string> {
+  return validateInput(CloseBody, await readJson(request, BODY_BYTES_MAX)).queryId;
+}
+
+export async function readTableRowsRequest(request: IncomingMessage): Promise<{ sql: string; partition: number }> {
+  return validateInput(TableRowsBody, await readJson(request, BODY_BYTES_MAX));
+}
+
+function textsOf(settings: Readonly<Record<string, unknown>> | null | undefined): Record<string, string> {
+  const entries = Object.entries(settings ?? {}).filter(([, value]) => value !== null);
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, typeof value === "string" ? value : JSON.stringify(value)]),
+  );
+}

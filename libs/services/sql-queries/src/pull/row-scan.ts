@@ -1,0 +1,38 @@
+import type { Row } from "@moldau/rows";
+import {
+  type Access,
+  compileSelection,
+  planAccess,
+  type Query,
+  type QueryContext,
+  type SelectShape,
+  type Source,
+} from "@moldau/sql";
+import type { QueryRun } from "../running/query-run";
+
+/** A promise makes the scan wait. */
+export type RowVisitor = (row: Row) => Promise<unknown> | undefined | void;
+
+/** The part of a pull query that selects source rows. */
+export interface RowScan {
+  readonly query: Query;
+  readonly source: Source;
+  readonly access: Access;
+  matches(row: Row): boolean;
+}
+
+/** Produces the rows of a result in any order, with the hidden values of ORDER BY. */
+export interface Producer extends SelectShape {
+  produce(run: QueryRun, visit: RowVisitor): Promise<void>;
+}
+
+/** `SELECT * FROM … WHERE …`, without the query's other clauses. */
+export function filterOf({ from, where, at }: Query): Query {
+  const none = { joins: [], groupBy: [], partitionBy: [], orderBy: [] };
+  return { kind: "query", select: [{ kind: "all", at }], from, where, at, ...none };
+}
+
+export function scanOf(query: Query, source: Source, context: QueryContext): RowScan {
+  const { matches } = compileSelection(filterOf(query), source, context);
+  return { query, source, matches, access: planAccess(query, source, context) };
+}

@@ -1,0 +1,183 @@
+// Pull queries on a table that no query materializes. The first one copies the table's topic into memory, and each
+// later one reads only what has been added. A table that is too large for that is read in full by every query.
+import type { Row, Value } from "@moldau/rows";
+import { bytesOfValue, compareValues, identityOf, type Source, sortInSteps } from "@moldau/sql";
+import type { SourceRecord } from "@moldau/sql-engine";
+import type { QueryHost } from "../host";
+import type { PartitionSpan } from "../reads/cursor";
+import { decoding } from "../reads/decode";
+import type { TopicReader } from "../reads/topic-reader";
+import type { QueryRun } from "../running/query-run";
+import type { RowScan, RowVisitor } from "./row-scan";
+
+const IDLE_MS = 5 * 60_000;
+const ENTRY_BYTES = 128;
+
+interface Entry {
+  readonly key: Row;
+  /** One row, or one for each window. */
+  rows: readonly Row[];
+}
+
+/** The latest rows of each key. */
+class TableRows {
+  bytes = 0;
+  private readonly entries = new Map<Value, Entry>();
+  /** Undefined after a key was added. */
+  private ordered: readonly Entry[] | undefined;
+  private additions = 0;
+
+  constructor(private readonly source: Source) {}
+
+  /** Returns the change in size. */
+  apply({ key, row, isTombstone }: SourceRecord): number {
+    if (key === null) return 0;
+    const identity = identityOf(key);
+    const entry = this.entries.get(identity) ?? { key, rows: [] };
+    const isSame = (other: Row) => !this.source.window || (other.at(-2) === row.at(-2) && other.at(-1) === row.at(-1));
+    const index = entry.rows.findLastIndex(isSame);
+    const sizeOf = (each: Row | undefined) => (each ? ENTRY_BYTES + bytesOfValue([identity, each]) : 0);
+    const change = (isTombstone ? 0 : sizeOf(row)) - sizeOf(entry.rows[index]);
+    entry.rows = entry.rows.toSpliced(index < 0 ? entry.rows.length : index, 1, ...(isTombstone ? [] : [row]));
+    if (entry.rows.length === 0) this.entries.delete(identity);
+    else if (!this.entries.has(identity)) {
+      this.entries.set(identity, entry);
+      this.ordered = undefined;
+      this.additions++;
+    }
+    this.bytes += change;
+    return change;
+  }
+
+  /** A scan returns the rows in the order of their keys, as a state store does. */
+  async read({ access, matches }: RowScan, run: QueryRun, visit: RowVisitor): Promise<void> {
+    const entries = access.keys?.flatMap((key) => this.entries.get(identityOf(key)) ?? []) ?? (await this.sorted(run));
+    await run.forEach(rowsOf(entries), (row) => (matches(row) ? visit(row) : undefined));
+  }
+
+  private async sorted(run: QueryRun): Promise<readonly Entry[]> {
+    const { additions } = this;
+    const ordered = this.ordered ?? (await run.complete(sortInSteps([...this.entries.values()], byKey)));
+    if (additions === this.additions) this.ordered = ordered;
+    return ordered;
+  }
+}
+
+function* rowsOf(entries: readonly Entry[]): Iterable<Row> {
+  for (const { rows } of entries) yield* rows;
+}
+
+function byKey(a: Entry, b: Entry): number {
+  for (let index = 0; index < a.key.length; index++) {
+    const [left, right] = [a.key[index]!, b.key[index]!];
+    const isScalar = typeof left !== "object" && typeof right !== "object";
+    const order = isScalar ? compareValues(left, right) : compareValues(`${identityOf(left)}`, `${identityOf(right)}`);
+    if (order !== 0) return order;
+  }
+  return 0;
+}
+
+interface Copy {
+  /** The definition and the topic id from which it was made. */
+  readonly origin: string;
+  /** Undefined if the table is too large. */
+  rows: TableRows | undefined;
+  /** By partition: the next offset to apply. */
+  readonly offsets: Map<number, number>;
+  usedMs: number;
+}
+
+class TooLarge extends Error {}
+
+export class TableCache {
+  /** By the table's name; the least recently used comes first. */
+  private readonly copies = new Map<string, Copy>();
+  private readonly timer = setInterval(() => this.expire(), IDLE_MS).unref();
+
+  constructor(
+    private readonly reader: TopicReader,
+    private readonly host: Pick<QueryHost, "registry" | "onRecordError">,
+    private readonly bytesMax: number,
+  ) {}
+
+  get bytes(): number {
+    let bytes = 0;
+    for (const { rows } of this.copies.values()) bytes += rows?.bytes ?? 0;
+    return bytes;
+  }
+
+  /** The result includes every record that was committed before the call. */
+  async read(scan: RowScan, run: QueryRun, visit: RowVisitor): Promise<void> {
+    const { source } = scan;
+    const spans = await this.reader.spansOf(source.topic, { start: "earliest" });
+    const rows = (await this.update(source, spans, run)) ?? (await this.matchingRows(scan, spans, run));
+    await rows.read(scan, run, visit);
+  }
+
+  close(): void {
+    clearInterval(this.timer);
+    this.copies.clear();
+  }
+
+  /** Queries update a copy side by side. Each record is applied by the first one that reaches it. */
+  private async update(source: Source, spans: readonly PartitionSpan[], run: QueryRun): Promise<TableRows | undefined> {
+    const copy = this.copyOf(source, spans[0]!.topicId);
+    const { rows, offsets } = copy;
+    if (rows === undefined) return undefined;
+    const missing = spans.map((span) => ({ ...span, from: Math.max(span.from, offsets.get(span.partition) ?? 0) }));
+    if (missing.every(({ from, to }) => from >= to)) return rows;
+    const apply = decoding(source, { host: this.host }, (decoded, { partition, offset }) => {
+      if (offset < (offsets.get(partition) ?? 0)) return;
+      offsets.set(partition, offset + 1);
+      if (rows.apply(decoded) > 0) this.makeRoom(copy);
+    });
+    try {
+      await this.reader.scan(missing, run, apply);
+    } catch (error) {
+      if (error instanceof TooLarge) return undefined;
+      throw error;
+    }
+    for (const { partition, to } of missing) offsets.set(partition, Math.max(to, offsets.get(partition) ?? 0));
+    return rows;
+  }
+
+  /** Keeps only the rows that match WHERE, in the query's own memory. */
+  private async matchingRows({ source, matches }: RowScan, spans: readonly PartitionSpan[], run: QueryRun) {
+    const rows = new TableRows(source);
+    const apply = decoding(source, { host: this.host }, ({ key, row, isTombstone }) =>
+      run.memory.charge(rows.apply({ key, row, isTombstone: isTombstone || !matches(row) })),
+    );
+    await this.reader.scan(spans, run, apply);
+    return rows;
+  }
+
+  private copyOf(source: Source, topicId: string): Copy {
+    const origin = `${topicId} ${JSON.stringify(source)}`;
+    const known = this.copies.get(source.name);
+    const copy =
+      known?.origin === origin ? known : { origin, rows: new TableRows(source), offsets: new Map(), usedMs: 0 };
+    // A table that was too large is tried again when its entry has expired.
+    if (copy.rows) copy.usedMs = performance.now();
+    this.copies.delete(source.name);
+    this.copies.set(source.name, copy);
+    return copy;
+  }
+
+  private makeRoom(growing: Copy): void {
+    if (growing.rows === undefined || growing.rows.bytes > this.bytesMax) {
+      growing.rows = undefined;
+      throw new TooLarge();
+    }
+    for (const [name, copy] of this.copies) {
+      if (this.bytes <= this.bytesMax) return;
+      if (copy === growing || copy.rows === undefined) continue;
+      // A query that is still filling the evicted copy continues without it.
+      copy.rows = undefined;
+      this.copies.delete(name);
+    }
+  }
+
+  private expire(): void {
+    for (const [name, { usedMs }] of this.copies) if (performance.now() - usedMs > IDLE_MS) this.copies.delete(name);
+  }
+}

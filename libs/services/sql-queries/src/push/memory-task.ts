@@ -1,0 +1,120 @@
+import type { IncomingRecord } from "@moldau/client";
+import type { Memory } from "@moldau/sql";
+import { MemoryStore } from "@moldau/state-store";
+import {
+  type InputRecord,
+  type OutputRecord,
+  type StoreKey,
+  type Task,
+  type TaskOptions,
+  toBytes,
+  type Topology,
+} from "@moldau/topology";
+import type { QueryRun } from "../running/query-run";
+
+/** An estimate of the objects around a key and a value. */
+const ENTRY_BYTES = 192;
+
+/**
+ * Runs a whole topology as one task with its state on the heap. It has no group, no topics and no files, so nothing
+ * remains when it is closed.
+ */
+export class MemoryTask {
+  private readonly task: Task;
+  private readonly stores = new Map<string, MemoryStore>();
+  private readonly inputs: ReadonlySet<string>;
+  /** Records that the task has written to its own repartition topics. */
+  private readonly looped: InputRecord[] = [];
+  private loopedCount = 0;
+  private wake: (() => void) | undefined;
+  /** A task reports errors of its stores as its own, so the limit is applied between records. */
+  private readonly uncharged = { bytes: 0 };
+
+  static async start(topology: Topology, memory: Memory, onFailure: TaskOptions["onFailure"]): Promise<MemoryTask> {
+    const plan = topology.plan("transient", { singleTask: true });
+    await Promise.all(plan.prepareSerdes());
+    return new MemoryTask(plan.subtopologies[0]!, memory, onFailure);
+  }
+
+  private constructor(
+    plan: ReturnType<Topology["plan"]>["subtopologies"][number],
+    private readonly memory: Memory,
+    onFailure: TaskOptions["onFailure"],
+  ) {
+    this.inputs = new Set(plan.sourceTopics);
+    this.task = plan.createTask(
+      0,
+      {
+        store: (name) => this.stores.get(name) ?? this.stores.set(name, new MeasuredStore(this.uncharged)).get(name)!,
+        send: (record) => this.loop(record),
+        partitionCount: () => 1,
+        wake: () => this.wake?.(),
+      },
+      { cacheBytesMax: 0, idleMsMax: -1, onFailure },
+    );
+  }
+
+  /** Processes a record and all that follows from it. Returns a promise if it has to wait, for example for a schema. */
+  process(record: IncomingRecord, run: QueryRun): Promise<void> | undefined {
+    this.task.add(record.topic, [record]);
+    return this.step() ? undefined : this.finish(run);
+  }
+
+  close(): void {
+    this.task.close();
+  }
+
+  private async finish(run: QueryRun): Promise<void> {
+    for (;;) {
+      if (run.isDue) await run.pause();
+      const woken = new Promise<void>((resolve) => (this.wake = resolve));
+      if (this.step()) return;
+      if (this.looped.length === 0 && this.task.process(1, Date.now()) === 0 && this.hasQueued()) await woken;
+    }
+  }
+
+  /** Processes a bounded number of records. Returns whether nothing is left. */
+  private step(): boolean {
+    const { task, uncharged } = this;
+    for (let count = 0; count < 16; count++) {
+      for (const record of this.looped.splice(0)) task.add(record.topic, [record]);
+      if (task.process(1, Date.now()) === 0) break;
+    }
+    const { bytes } = uncharged;
+    uncharged.bytes = 0;
+    this.memory.charge(bytes);
+    return this.looped.length === 0 && !this.hasQueued();
+  }
+
+  private hasQueued(): boolean {
+    for (const topic of this.inputs) if (this.task.queuedBytes(topic) > 0) return true;
+    return false;
+  }
+
+  private loop({ topic, key, value, timestampMs, headers }: OutputRecord): void {
+    if (!this.inputs.has(topic)) return;
+    const [keyBytes, valueBytes] = [key, value].map((data) => (data === null ? null : new Uint8Array(toBytes(data))));
+    const position = { topic, partition: 0, offset: this.loopedCount++, timestampMs };
+    this.looped.push({ key: keyBytes!, value: valueBytes!, headers: [...headers], ...position });
+  }
+}
+
+class MeasuredStore extends MemoryStore {
+  constructor(private readonly total: { bytes: number }) {
+    super();
+  }
+
+  override put(key: StoreKey, value: Uint8Array): void {
+    this.total.bytes += bytesOf(key, value) - bytesOf(key, this.get(key));
+    super.put(key, value);
+  }
+
+  override delete(key: StoreKey): void {
+    this.total.bytes -= bytesOf(key, this.get(key));
+    super.delete(key);
+  }
+}
+
+function bytesOf(key: StoreKey, value: Uint8Array | undefined): number {
+  return value === undefined ? 0 : ENTRY_BYTES + key.length + value.length;
+}

@@ -1,0 +1,113 @@
+// The input of one query: the records of several partitions, merged by timestamp.
+import type { Admin, IncomingRecord } from "@moldau/client";
+import type { Range } from "@moldau/sql";
+import type { QueryRun } from "../running/query-run";
+import { Cursor, type PartitionSpan } from "./cursor";
+import type { SharedReads } from "./shared-reads";
+
+/** The fetched bytes that one query holds for all its partitions, unless it has very many. */
+const QUERY_FETCH_BYTES = 2 * 1024 * 1024;
+const FETCH_BYTES_MIN = 16 * 1024;
+const FETCH_BYTES_MAX = 256 * 1024;
+
+/** Where to read. Records before `time.from` are skipped; later ones can be out of order, so `time.to` is not used. */
+export interface Seek {
+  readonly start: "earliest" | "latest";
+  readonly time?: Range;
+  readonly partition?: Range;
+  readonly offset?: Range;
+}
+
+export type RecordVisitor = (record: IncomingRecord) => Promise<unknown> | undefined | void;
+
+export class TopicReader {
+  constructor(
+    private readonly admin: Pick<Admin, "describeTopics" | "listOffsets">,
+    private readonly reads: SharedReads,
+  ) {}
+
+  /** The spans end at the last stable offsets. */
+  async spansOf(topic: string, { start, time, partition: wanted, offset }: Seek): Promise<PartitionSpan[]> {
+    const { admin } = this;
+    const { topicId, partitions } = (await admin.describeTopics([topic]))[0]!;
+    const ids = partitions
+      .map(({ partition }) => ({ topic, topicId, partition }))
+      .filter(({ partition }) => partition >= (wanted?.from ?? 0) && partition <= (wanted?.to ?? Infinity))
+      .sort((a, b) => a.partition - b.partition);
+    const list = (at: number | "earliest" | "latest") => admin.listOffsets(ids, at, { isolation: "read_committed" });
+    const fromMs = time?.from ?? 0;
+    // The ends come first: a time that no record has reached then means that there is nothing to read before them.
+    const ends = await list("latest");
+    const starts = start === "latest" ? ends : await list(fromMs > 0 ? fromMs : "earliest");
+    return ids.map((id) => {
+      const [first, end] = [starts, ends].map((found) => found.get(`${topic}-${id.partition}`)!) as [number, number];
+      const from = Math.max(first < 0 ? end : first, offset?.from ?? 0);
+      return { ...id, from: Math.min(from, end), to: Math.min(end, (offset?.to ?? Infinity) + 1) };
+    });
+  }
+
+  /** Reads to the end of the spans, or until the query has enough rows. */
+  scan(spans: readonly PartitionSpan[], run: QueryRun, visit: RecordVisitor): Promise<void> {
+    return this.read(
+      spans.filter(({ from, to }) => from < to),
+      false,
+      run,
+      visit,
+    );
+  }
+
+  /** Reads until the query has enough rows, or is ended. */
+  follow(spans: readonly PartitionSpan[], run: QueryRun, visit: RecordVisitor): Promise<void> {
+    return this.read(spans, true, run, visit);
+  }
+
+  private async read(spans: readonly PartitionSpan[], follows: boolean, run: QueryRun, visit: RecordVisitor) {
+    const fetchBytes = Math.max(FETCH_BYTES_MIN, Math.min(FETCH_BYTES_MAX, (QUERY_FETCH_BYTES / spans.length) | 0));
+    let hasNews = false;
+    let resume: (() => void) | undefined;
+    const wake = (): void => {
+      hasNews = true;
+      resume?.();
+    };
+    const cursors = spans.map((span) => new Cursor(this.reads, span, { follows, fetchBytes, wake }));
+    const release = (): void => cursors.forEach((cursor) => cursor.release());
+    run.signal.addEventListener("abort", wake);
+    try {
+      run.signal.throwIfAborted();
+      while (!run.isSatisfied) {
+        hasNews = false;
+        const record = takeOldest(cursors);
+        if (record !== undefined) {
+          const pending = visit(record);
+          if (pending) await pending;
+          if (run.isDue) await run.pause(release);
+        } else if (cursors.every(({ state }) => state === "ended")) return;
+        else {
+          if (follows) await run.flush(release);
+          if (!hasNews) await new Promise<void>((resolve) => (resume = resolve));
+          await run.pause(release);
+        }
+      }
+    } finally {
+      run.signal.removeEventListener("abort", wake);
+      for (const cursor of cursors) cursor.close();
+    }
+  }
+}
+
+/** Undefined if there is no record, or if a partition that is being fetched may have an older one (KIP-695). */
+function takeOldest(cursors: readonly Cursor[]): IncomingRecord | undefined {
+  let oldest: IncomingRecord | undefined;
+  let owner: Cursor | undefined;
+  let isFetching = false;
+  for (const cursor of cursors) {
+    const record = cursor.peek();
+    isFetching ||= cursor.state === "fetching";
+    if (record === undefined || (oldest !== undefined && record.timestampMs >= oldest.timestampMs)) continue;
+    oldest = record;
+    owner = cursor;
+  }
+  if (isFetching) return undefined;
+  owner?.advance();
+  return oldest;
+}

@@ -1,0 +1,67 @@
+import { HttpError } from "@moldau/services-kit";
+
+type Properties = Readonly<Record<string, string>>;
+
+export interface Limits {
+  readonly pushQueriesMax: number;
+  readonly pullQueriesMax: number;
+  /** For the sort, the groups, the state and the unsent rows of one query. */
+  readonly queryBytesMax: number;
+  /** The same for all queries together. */
+  readonly totalBytesMax: number;
+  /** For the copies of tables that no query materializes. */
+  readonly tableCacheBytesMax: number;
+}
+
+export interface QuerySettings {
+  readonly startsAtEarliest: boolean;
+  readonly allowsTableScan: boolean;
+  readonly allowsRangeScan: boolean;
+  readonly allowsStreams: boolean;
+  readonly allowsLimit: boolean;
+}
+
+const MIB = 1024 * 1024;
+
+export const LIMIT_KEYS = {
+  pushQueriesMax: "ksql.max.push.queries",
+  pullQueriesMax: "ksql.query.pull.max.concurrent.requests",
+  queryBytesMax: "moldau.sql.transient.query.max.bytes",
+  totalBytesMax: "moldau.sql.transient.total.max.bytes",
+  tableCacheBytesMax: "moldau.sql.transient.table.cache.max.bytes",
+} as const satisfies Record<keyof Limits, string>;
+
+/** Limits come from the server's configuration only. */
+export function limitsOf(properties: Properties): Limits {
+  const read = (name: keyof Limits, preset: number): number => {
+    const text = properties[LIMIT_KEYS[name]];
+    if (text === undefined) return preset;
+    if (/^\d{1,15}$/.test(text)) return Number(text);
+    throw new RangeError(`${LIMIT_KEYS[name]} must be a whole number, not "${text}".`);
+  };
+  return {
+    pushQueriesMax: read("pushQueriesMax", 2000),
+    pullQueriesMax: read("pullQueriesMax", 500),
+    queryBytesMax: read("queryBytesMax", 64 * MIB),
+    totalBytesMax: read("totalBytesMax", 256 * MIB),
+    tableCacheBytesMax: read("tableCacheBytesMax", 128 * MIB),
+  };
+}
+
+/** The properties of a request take precedence over the server's. */
+export function querySettingsOf(request: Properties, server: Properties): QuerySettings {
+  const word = (keys: readonly string[], words: readonly [preset: string, other: string]): string => {
+    const [text = words[0]] = [request, server].flatMap((given) => keys.flatMap((key) => given[key] ?? []));
+    if (words.includes(text.toLowerCase())) return text.toLowerCase();
+    throw new HttpError(400, `${keys[0]} must be ${words.join(" or ")}.`);
+  };
+  const isEnabled = (feature: string) => word([`ksql.query.pull.${feature}.enabled`], ["true", "false"]) === "true";
+  const resetKeys = ["", "ksql.streams.", "ksql.streams.consumer."].map((prefix) => `${prefix}auto.offset.reset`);
+  return {
+    startsAtEarliest: word(resetKeys, ["latest", "earliest"]) === "earliest",
+    allowsTableScan: isEnabled("table.scan"),
+    allowsRangeScan: isEnabled("range.scan"),
+    allowsStreams: isEnabled("stream"),
+    allowsLimit: isEnabled("limit.clause"),
+  };
+}

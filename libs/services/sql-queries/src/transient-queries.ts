@@ -1,0 +1,204 @@
+// A request becomes a query in four steps: authenticate, resolve and authorize its sources, prepare, and run.
+import { randomBytes } from "node:crypto";
+import type { ServerResponse } from "node:http";
+import { type Admin, createAdmin, createPartitionReaders } from "@moldau/client";
+import { type Caller, type Exchange, HttpError, Reply, type Route } from "@moldau/services-kit";
+import { abbreviate, parseStatement, rowFieldsOf, sourceOf, SqlError, type StatementOf } from "@moldau/sql";
+import { contextOf, recordOfValues, resolveSources, type Session } from "@moldau/sql-engine";
+import type { QueryHost } from "./host";
+import { insertsStream } from "./http/inserts-stream";
+import { readCloseRequest, readQueryRequest, readTableRowsRequest } from "./http/requests";
+import {
+  negotiate,
+  objectLines,
+  type QueryPath,
+  type ResultFormat,
+  resultFormat,
+  TEXT_LINES,
+} from "./http/result-formats";
+import { ResultStream } from "./http/result-stream";
+import type { PreparedQuery, Services } from "./prepared-query";
+import { preparePrint, printedTopic } from "./print-topic";
+import { PeerClient, TABLE_ROWS_PATH } from "./pull/peer-client";
+import { preparePull } from "./pull/pull-query";
+import { scanOf } from "./pull/row-scan";
+import { readLocalPartition } from "./pull/store-rows";
+import { TableCache } from "./pull/table-cache";
+import { preparePush } from "./push/push-query";
+import { RecentRows } from "./reads/recent-rows";
+import { SharedReads } from "./reads/shared-reads";
+import { TopicReader } from "./reads/topic-reader";
+import { QueryRun } from "./running/query-run";
+import { QueryClosed, type QueryInfo, RunningQueries } from "./running/running-queries";
+import { TimeSlices } from "./running/time-slices";
+import { limitsOf, querySettingsOf } from "./settings";
+
+const WARNING_LENGTH_MAX = 1000;
+
+interface Execution extends Omit<QueryInfo, "id" | "kind"> {
+  readonly query: PreparedQuery;
+  readonly limit?: number | undefined;
+  formatOf(id: string): ResultFormat;
+}
+
+/** The queries that return rows to a caller, and the inserts. They keep nothing in the cluster or on disk. */
+export class TransientQueries {
+  readonly routes: readonly Route[] = [
+    { method: "POST", path: "/query", handle: (exchange) => this.query("/query", exchange) },
+    { method: "POST", path: "/query-stream", handle: (exchange) => this.query("/query-stream", exchange) },
+    { method: "POST", path: "/close-query", handle: (exchange) => this.closeQuery(exchange) },
+    { method: "POST", path: "/inserts-stream", handle: (exchange) => insertsStream(exchange, this.host) },
+    { method: "POST", path: TABLE_ROWS_PATH, handle: (exchange) => this.tableRows(exchange) },
+  ];
+  private readonly admin: Admin;
+  private readonly reads: SharedReads;
+  private readonly running: RunningQueries;
+  private readonly services: Services;
+  private readonly slices = new TimeSlices();
+  /** Keeps the ids of different servers apart. */
+  private readonly instance = randomBytes(4).toString("hex").toUpperCase();
+  private queryCount = 0;
+
+  /** @throws RangeError for an invalid limit in the host's properties */
+  constructor(private readonly host: QueryHost) {
+    const { client, log, metrics } = host;
+    const limits = limitsOf(host.properties);
+    const admin = (this.admin = createAdmin(client));
+    const createReaders = (onReadable: () => void) =>
+      createPartitionReaders({ ...client, isolation: "read_committed", onReadable });
+    const reads = (this.reads = new SharedReads({ admin, createReaders, log }));
+    const running = (this.running = new RunningQueries(host, limits));
+    const reader = new TopicReader(admin, reads);
+    const tables = new TableCache(reader, host, limits.tableCacheBytesMax);
+    this.services = { host, reader, tables, recent: new RecentRows(), peers: new PeerClient(host) };
+    metrics.gauge("push_queries", "Running push queries.", () => running.counts.push);
+    metrics.gauge("pull_queries", "Running pull queries.", () => running.counts.pull);
+    metrics.gauge("transient_bytes", "Estimated memory of push and pull queries.", () => running.memory.bytes);
+    metrics.gauge("table_cache_bytes", "Estimated memory of tables that no query materializes.", () => tables.bytes);
+    metrics.counter("fetched_records_total", "Records fetched for push and pull queries.", () => reads.recordCount);
+  }
+
+  async insertValues(
+    statement: StatementOf<"insertValues">,
+    caller: Caller,
+    properties: Readonly<Record<string, string>> = {},
+  ): Promise<void> {
+    const session = await this.session(caller, properties);
+    await this.host.authorize(caller, "WRITE", [sourceOf(session.catalog, statement.target).topic]);
+    await this.host.send(caller, await recordOfValues(statement, session));
+  }
+
+  /** The caller's push queries on this server. */
+  list(caller: Caller): { id: string; sql: string; sources: string[] }[] {
+    const queries = this.running.of(caller).filter(({ kind }) => kind === "push");
+    return queries.map(({ id, sql, sources }) => ({ id, sql, sources: [...sources] }));
+  }
+
+  /** Returns whether the caller had such a query on this server. */
+  terminate(id: string, caller: Caller): boolean {
+    return this.running.terminate(id, caller);
+  }
+
+  async close(): Promise<void> {
+    this.running.close();
+    this.services.tables.close();
+    await Promise.all([this.reads.close(), this.admin.close(), this.services.peers.close()]);
+  }
+
+  private async query(path: QueryPath, { request, response }: Exchange): Promise<void> {
+    const { host, services } = this;
+    const caller = await host.authenticate(request);
+    const { sql, statement, properties: given, commandSequenceNumber } = await readQueryRequest(request);
+    const { accepted: properties, warnings } = host.acceptProperties?.(given) ?? { accepted: given, warnings: [] };
+    // The formats of results have no place for warnings.
+    if (warnings.length > 0) response.setHeader("moldau-warning", headerText(warnings.join(" ")));
+    const session = await this.session(caller, properties, commandSequenceNumber);
+    if (statement.kind === "print") {
+      const topics = [await printedTopic(statement, session)];
+      await host.authorize(caller, "READ", topics);
+      const query = preparePrint(statement, session, services);
+      const { limit } = statement;
+      return this.run(response, { query, limit, sql, caller, topics, sources: topics, formatOf: () => TEXT_LINES });
+    }
+    if (statement.kind !== "query") {
+      throw new SqlError(`${path} runs only SELECT and PRINT. Send other statements to /ksql.`, statement.at);
+    }
+    const contentType = negotiate(path, request.headers.accept);
+    const settings = querySettingsOf(properties, host.properties);
+    const sources = await resolveSources(statement, session);
+    const topics = sources.map(({ topic }) => topic);
+    await host.authorize(caller, "READ", topics);
+    const { authorization } = request.headers;
+    const prepare = statement.emit ? preparePush : preparePull;
+    const query = prepare(statement, { caller, authorization, session, settings, sources }, services);
+    const formatOf = (id: string) => resultFormat(path, contentType, id, query);
+    const names = sources.map(({ name }) => name);
+    await this.run(response, { query, limit: statement.limit, sql, caller, topics, sources: names, formatOf });
+  }
+
+  /** Any caller may use this route, because it returns no more than a pull query would. */
+  private async tableRows({ request, response }: Exchange): Promise<void> {
+    const { host } = this;
+    const caller = await host.authenticate(request);
+    const { sql, partition } = await readTableRowsRequest(request);
+    const statement = parseStatement(sql);
+    if (statement.kind !== "query") throw new HttpError(400, "The statement must be a query.");
+    const session = await this.session(caller, {});
+    const source = session.catalog.sources.get(statement.from.name.text);
+    if (source === undefined) throw new HttpError(503, "this server does not know the table yet");
+    await host.authorize(caller, "READ", [source.topic]);
+    const scan = scanOf(statement, source, contextOf(session));
+    const columns = rowFieldsOf(source);
+    const execute = (run: QueryRun) => readLocalPartition(scan, partition, host, run);
+    const query = { kind: "pull", idPrefix: "FORWARDED", columns, hasFinalMessage: false, execute } as const;
+    const formatOf = () => objectLines(columns);
+    await this.run(response, { query, sql, caller, topics: [source.topic], sources: [source.name], formatOf });
+  }
+
+  private async closeQuery({ request }: Exchange): Promise<Reply> {
+    const caller = await this.host.authenticate(request);
+    const id = await readCloseRequest(request);
+    if (this.terminate(id, caller)) return new Reply(200);
+    throw new HttpError(400, `No query with id ${abbreviate(id)} is running for this user on this server.`);
+  }
+
+  private async session(caller: Caller, properties: Session["properties"], sequenceNumber?: number): Promise<Session> {
+    const session = await this.host.session(caller, sequenceNumber);
+    const log: Session["log"] = (entry) => this.host.onRecordError?.(entry);
+    return { ...session, log, properties: { ...session.properties, ...properties } };
+  }
+
+  private async run(response: ServerResponse, { query, limit = Infinity, formatOf, ...info }: Execution) {
+    const id = `${query.idPrefix}_${this.instance}_${this.queryCount++}`;
+    const format = formatOf(id);
+    const control = new AbortController();
+    const { memory, release } = this.running.admit({ id, kind: query.kind, ...info }, control);
+    const onClose = (): void => control.abort(new QueryClosed());
+    response.once("close", onClose);
+    const result = new ResultStream(response, format, memory, control);
+    const finish = (message: string) => result.end(query.hasFinalMessage ? message : undefined);
+    try {
+      if (response.destroyed) return;
+      if (query.keyColumns) response.setHeader("moldau-key-columns", JSON.stringify(query.keyColumns));
+      const run = new QueryRun(result, limit, memory, control.signal, this.slices);
+      if (limit > 0) await query.execute(run);
+      control.signal.throwIfAborted();
+      await result.sendFrames();
+      finish(run.isSatisfied ? "Limit Reached" : "Query Completed");
+    } catch (thrown) {
+      const error: unknown = control.signal.aborted ? control.signal.reason : thrown;
+      if (!(error instanceof QueryClosed)) {
+        if (!result.fail(error)) throw error;
+      } else if (query.kind === "push") finish("Query Completed");
+      // The rows of a pull query are incomplete, which its client must notice.
+      else if (!result.fail(new HttpError(400, "The query was closed."))) response.destroy();
+    } finally {
+      response.off("close", onClose);
+      release();
+    }
+  }
+}
+
+function headerText(text: string): string {
+  return text.slice(0, WARNING_LENGTH_MAX).replace(/[^ -~]/g, "?");
+}
