@@ -1,1 +1,3 @@
+export * from "./for-each-limited";
 export * from "./http-client";
+export * from "./tls";

@@ -37,6 +37,11 @@ export function snappyCompress(bytes: Uint8Array): Uint8Array {
   return Buffer.concat(chunks);
 }
 
+/** One raw block, as Avro and Parquet files have them. */
+export function snappyCompressBlock(bytes: Uint8Array): Uint8Array {
+  return snappy().compressSync(bytes);
+}
+
 export function snappyDecompress(bytes: Uint8Array, maxBytes: number): Uint8Array {
   const input = asBuffer(bytes);
   if (!startsWithMagic(input)) return block(input, maxBytes, maxBytes);

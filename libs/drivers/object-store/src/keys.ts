@@ -27,11 +27,13 @@ export function checkPrefix(prefix: string): void {
 export function isPortable(name: string): boolean {
   return (
     // The detour through upper case also folds letters with several lower-case forms, such as σ and ς.
-    name === name.toUpperCase().toLowerCase().normalize("NFC") &&
-    !isReservedOnWindows(name) &&
-    !/[. ]$/.test(name) &&
-    Buffer.byteLength(name) <= NAME_BYTES_MAX
+    name === name.toUpperCase().toLowerCase().normalize("NFC") && isStorable(name)
   );
+}
+
+/** Whether Linux, macOS and Windows can all store this file name. */
+export function isStorable(name: string): boolean {
+  return !isReservedOnWindows(name) && !/[. ]$/.test(name) && Buffer.byteLength(name) <= NAME_BYTES_MAX;
 }
 
 /**

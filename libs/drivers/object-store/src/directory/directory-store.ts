@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { DirectoryInUseError, type Disk, errnoOf, type HeldLock, nodeDisk, Semaphore } from "@moldau/disk";
 import { boundsOf, unlessAborted } from "../bodies";
-import { checkKey, checkPrefix, isPortable } from "../keys";
+import { checkKey, checkPrefix, isPortable, isStorable } from "../keys";
 import { type CallOptions, GET_BYTES_MAX, type ObjectEntry, type ObjectStore, type ReadOptions } from "../object-store";
 import { isFailure, ObjectStoreError } from "../object-store-error";
 import { DirectoryWriter, ifPresent, isTemporary } from "./directory-writer";
@@ -14,10 +14,15 @@ const LOCK_FOLDER = ".swap-lock";
 const LOCK_WAIT_MS = 30_000;
 const LOCK_PAUSE_MS = 10;
 
-/** Each object is a file whose path is its key. Only the owner can read what is written, because no ACL protects it. */
-export function directoryStore(location: string, disk: Disk = nodeDisk): ObjectStore {
+/**
+ * Each object is a file whose path is its key. Only the owner can read what is written, because no ACL protects it.
+ * With `isShared`, the files are meant for other programs: the umask decides who can read them, names keep their case,
+ * and the names of temporary files start with a dot.
+ */
+export function directoryStore(location: string, disk: Disk = nodeDisk, { isShared = false } = {}): ObjectStore {
   const root = resolve(location);
-  const writer = new DirectoryWriter(disk, root);
+  const writer = new DirectoryWriter(disk, root, isShared);
+  const isAllowed = isShared ? isStorable : isPortable;
   const swaps = new Semaphore(1);
 
   function pathOf(key: string): string {
@@ -28,7 +33,7 @@ export function directoryStore(location: string, disk: Disk = nodeDisk): ObjectS
   /** The same rule applies on every system, so that a directory can be copied to any of them. */
   function writablePathOf(key: string): string {
     const path = pathOf(key);
-    if (key.split("/").every((name) => isPortable(name) && !isTemporary(name) && name !== LOCK_FOLDER)) return path;
+    if (key.split("/").every((name) => isAllowed(name) && !isTemporary(name) && name !== LOCK_FOLDER)) return path;
     throw new ObjectStoreError(
       "settings",
       `${location}: the key ${key} is not a safe file name on every system; use short lower-case names that are not reserved`,

@@ -1,6 +1,6 @@
 // Changes the files of a directory store so that each appears complete or not at all, also after a power failure.
 import { randomUUID } from "node:crypto";
-import { dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
 import { type Disk, errnoOf, isMissing, syncName } from "@moldau/disk";
@@ -33,6 +33,7 @@ export class DirectoryWriter {
   constructor(
     private readonly disk: Disk,
     private readonly root: string,
+    private readonly isShared = false,
   ) {}
 
   async replace(path: string, body: Body, options: CallOptions): Promise<void> {
@@ -79,11 +80,11 @@ export class DirectoryWriter {
   }
 
   makeFolder(path: string): Promise<void> {
-    return this.disk.makeDirectory(path, { mode: 0o700 });
+    return this.disk.makeDirectory(path, { mode: this.isShared ? 0o777 : 0o700 });
   }
 
   private async writeTemporary(path: string, body: Body, { signal }: CallOptions): Promise<string> {
-    const temporary = `${path}.${randomUUID()}.tmp`;
+    const temporary = join(dirname(path), `${this.isShared ? "." : ""}${basename(path)}.${randomUUID()}.tmp`);
     const descriptor = await this.createFile(temporary);
     try {
       try {
@@ -108,7 +109,7 @@ export class DirectoryWriter {
     for (let attempt = 1; ; attempt++) {
       try {
         await this.makeFolder(dirname(path));
-        return await this.disk.open(path, { create: true, mode: 0o600 });
+        return await this.disk.open(path, { create: true, mode: this.isShared ? 0o666 : 0o600 });
       } catch (error) {
         // A concurrent deletion removes a folder while it is empty.
         if (!isMissing(error) || attempt === CREATE_ATTEMPTS_MAX) throw error;

@@ -1,6 +1,7 @@
 // One HTTP exchange with limits on time and size. Node's fetch is not used because it cannot be given a proxy or a CA.
 import http, { type IncomingHttpHeaders } from "node:http";
 import https from "node:https";
+import type { LookupFunction } from "node:net";
 import type { SecureContext } from "node:tls";
 import { timerMs } from "@moldau/base";
 import { type Environment, hostOf, portOf, proxyOf } from "./proxies";
@@ -18,6 +19,8 @@ export interface HttpRequest {
   timeoutMs?: number;
   /** Bypasses proxies. */
   isDirect?: boolean;
+  /** Resolves the host name, unless a proxy does. */
+  lookup?: LookupFunction;
 }
 
 export interface HttpResponse {
@@ -72,7 +75,7 @@ export class HttpClient {
     const route =
       proxy && !isTunnelled
         ? { ...proxyRequestOptions(proxy, headers), path: url.origin + path }
-        : { host: hostOf(url), port: portOf(url), path, headers };
+        : { host: hostOf(url), port: portOf(url), path, headers, lookup: request.lookup };
     const agent = await this.agentOf(isSecure, isTunnelled ? proxy : undefined);
     request.signal?.throwIfAborted();
     const outgoing = (isSecure ? https : http).request({ ...route, method, agent, timeout: this.settings.stallMs });

@@ -19,7 +19,7 @@ import {
   rejectsCredentials,
   type S3Failure,
 } from "./s3-errors";
-import type { OptionNames } from "./s3-options";
+import type { OptionNames, S3Options } from "./s3-options";
 
 export interface S3Request extends Pick<HttpRequest, "method" | "headers" | "body" | "signal" | "responseBytesMax"> {
   /** The complete key. Absent for a request to the bucket itself. */
@@ -38,7 +38,7 @@ export interface S3Response extends HttpResponse {
   wasRetried: boolean;
 }
 
-export interface S3ClientSettings {
+export interface S3ClientSettings extends Pick<S3Options, "objectHeaders" | "lookup"> {
   location: string;
   endpoint: S3Endpoint;
   http: HttpClient;
@@ -75,9 +75,13 @@ export class S3Client {
   /** @throws ObjectStoreError, or the signal's reason */
   async send(request: S3Request): Promise<S3Response> {
     const { method, signal } = request;
-    const { http, attemptsMax, names } = this.settings;
+    const { http, attemptsMax, names, objectHeaders, lookup } = this.settings;
     signal?.throwIfAborted();
-    const headers = { ...request.headers, ...(await digestsOf(request.body)) };
+    const headers = {
+      ...(createsObject(request) && objectHeaders),
+      ...request.headers,
+      ...(await digestsOf(request.body)),
+    };
     for (let attempt = 1, corrections = 0; ;) {
       const credentials = await this.settings.credentials.get(signal);
       const { endpoint } = this;
@@ -89,7 +93,7 @@ export class S3Client {
       };
       let response: HttpResponse;
       try {
-        response = await http.send(await signed({ ...request, url: urlOf(endpoint, request), headers }, scope));
+        response = await http.send(await signed({ ...request, url: urlOf(endpoint, request), headers, lookup }, scope));
       } catch (error) {
         if (!(error instanceof TransportError)) throw error;
         if (!error.isRetriable || attempt >= attemptsMax) {
@@ -148,6 +152,11 @@ export class S3Client {
     }
     return rejectsCredentials(failure) && this.settings.credentials.replace(sent.credentials, sent.signal);
   }
+}
+
+/** The parts of a multipart upload inherit the settings of its first request, and S3 rejects them a second time. */
+function createsObject({ method, query }: S3Request): boolean {
+  return query ? "uploads" in query : method === "PUT";
 }
 
 function urlOf(endpoint: S3Endpoint, { key, query = {} }: S3Request): URL {

@@ -1,3 +1,5 @@
+import type { LookupFunction } from "node:net";
+import type { Role } from "../credentials/sts";
 import type { Environment } from "../http/proxies";
 
 /** Where the bucket's name goes: in the path, or in the host name. */
@@ -10,6 +12,14 @@ export interface S3Options {
   addressing?: Addressing;
   /** The text of a file in the format of AWS's `credentials`. With it, the other sources of credentials are not tried. */
   credentials?: string;
+  /** Fixed keys, which take precedence over every other source. `source` names them in messages. */
+  keys?: { source: string; id: string; secret: string; token?: string };
+  /** A role to assume with the credentials that were found. */
+  role?: Role;
+  /** Headers for each new object, such as `x-amz-server-side-encryption`. */
+  objectHeaders?: Record<string, string>;
+  /** Resolves the host name of the store. Sources of credentials do not use it. */
+  lookup?: LookupFunction;
   /** For the `AWS_…` and proxy variables, and the home directory. Default: empty. */
   env?: Environment;
   /** Attempts for each request, including the first. Default: `AWS_MAX_ATTEMPTS`, or 5. */

@@ -1,7 +1,9 @@
 import { timerMs } from "@moldau/base";
 import { AwsConfig } from "../aws/aws-config";
 import { credentialChain } from "../credentials/chain";
+import { credentialsOf } from "../credentials/credentials";
 import { RenewedCredentials } from "../credentials/renewal";
+import { assumeRole } from "../credentials/sts";
 import { HttpClient } from "../http/http-client";
 import { trustIncluding } from "../http/trust";
 import { checkKey, checkPrefix } from "../keys";
@@ -20,7 +22,7 @@ const ATTEMPT_TIMEOUT_MS = 5 * 60_000;
 const PART_BYTES = 8 * 1024 * 1024;
 
 export async function openS3Store(location: string, options: S3Options): Promise<ObjectStore> {
-  const { env = {} } = options;
+  const { env = {}, keys, role, objectHeaders, lookup } = options;
   const { bucket, prefix } = parseLocation(location);
   const names = { ...DEFAULT_OPTION_NAMES, ...options.optionNames };
   const config = await AwsConfig.load(env, options.credentials);
@@ -39,10 +41,14 @@ export async function openS3Store(location: string, options: S3Options): Promise
   });
   const find = credentialChain({ onlyProfile: options.credentials !== undefined });
   // Each lookup reads the files again, because other programs rotate the keys in them.
-  const credentials = new RenewedCredentials(async (signal) =>
-    find({ config: await AwsConfig.load(env, options.credentials), http, region: endpoint.region, signal }),
-  );
-  const client = new S3Client({ location, endpoint, http, credentials, attemptsMax, names });
+  const credentials = new RenewedCredentials(async (signal) => {
+    const search = { config: await AwsConfig.load(env, options.credentials), http, region: endpoint.region, signal };
+    const found = keys
+      ? credentialsOf(keys.source, { id: keys.id, secret: keys.secret, token: keys.token, expiration: undefined })
+      : await find(search);
+    return role ? assumeRole(search, role, found) : found;
+  });
+  const client = new S3Client({ location, endpoint, http, credentials, attemptsMax, names, objectHeaders, lookup });
 
   function fullKey(key: string): string {
     checkKey(key);

@@ -1,6 +1,6 @@
 import type { ConfigDefinition, ConfigOf } from "../config/definition";
 import type { SinkRecord, TopicPartition } from "../data/record";
-import type { ConnectorDescription, TaskContext } from "./context";
+import type { ConnectorDescription, Context, TaskContext } from "./context";
 
 /** The offset of the next record to read. The topic is the `originalTopic` of the records. */
 export interface PartitionOffset extends TopicPartition {
@@ -13,6 +13,8 @@ export interface SinkContext<C> extends TaskContext<C> {
    * It throws `error` unless `errors.tolerance` is `all`.
    */
   reject(record: SinkRecord, error: Error): void;
+  /** The task receives dead letters at their original offsets, in any order, while the connector's other tasks run. */
+  readonly isReplay?: boolean;
 }
 
 /** The worker calls one method at a time. */
@@ -41,6 +43,11 @@ export interface SinkConnector<D extends ConfigDefinition = ConfigDefinition> ex
   readonly kind: "sink";
   /** Starts a task. A sink without `tasks` has `tasks.max` of them. */
   start(context: SinkContext<ConfigOf<D>>): Promise<SinkTask> | SinkTask;
+  /**
+   * For a sink that keeps offsets in the target (KIP-875). It is called while the connector is stopped, before the
+   * offsets of these partitions are changed. Without `partitions`, all offsets are reset.
+   */
+  alterOffsets?(context: Context<ConfigOf<D>>, partitions?: readonly TopicPartition[]): Promise<void> | void;
 }
 
 export function defineSink<const D extends ConfigDefinition>(sink: Omit<SinkConnector<D>, "kind">): SinkConnector<D> {
