@@ -83,7 +83,7 @@ export function inUpperCase<F extends Field>(fields: readonly F[]): F[] {
   }));
 }
 
-function typeInUpperCase(type: DataType): DataType {
+export function typeInUpperCase(type: DataType): DataType {
   if (type.kind === "STRUCT") return Types.struct(inUpperCase(type.fields));
   if (type.kind === "ARRAY") return Types.array(typeInUpperCase(type.element));
   return type.kind === "MAP" ? Types.map(type.key, typeInUpperCase(type.value)) : type;

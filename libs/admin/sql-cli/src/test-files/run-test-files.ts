@@ -1,0 +1,49 @@
+import { readdir, readFile, stat } from "node:fs/promises";
+import { join } from "node:path";
+import type { FunctionRegistry } from "@moldau/sql";
+import { runQueryCase } from "./query-case";
+import { readTestFile, type TestCase } from "./test-file";
+
+export interface RunOptions {
+  print(line: string): void;
+  readonly functions?: FunctionRegistry | undefined;
+  /** Runs a case that needs a server. Undefined leaves the case to the runner without a broker. */
+  runCase?(testCase: TestCase): Promise<void> | undefined;
+}
+
+/** Runs files, and the `.json` files of folders. Prints each failure and then the totals. An unreadable file is one failure. */
+export async function runTestFiles(
+  paths: readonly string[],
+  options: RunOptions,
+): Promise<{ passed: number; failed: number }> {
+  const totals = { passed: 0, failed: 0 };
+  const attempt = async <T>(subject: string, work: () => Promise<T>): Promise<T | undefined> => {
+    try {
+      return await work();
+    } catch (error) {
+      if ((error as Error).name === "AbortError") throw error;
+      totals.failed++;
+      options.print(`FAILED ${subject}\n${(error as Error).message.replace(/^/gm, "  ")}`);
+      return undefined;
+    }
+  };
+  for (const path of paths) {
+    for (const file of (await attempt(path, () => filesAt(path))) ?? []) {
+      for (const testCase of (await attempt(file, async () => readTestFile(await readFile(file, "utf8")))) ?? []) {
+        await attempt(`${file}: ${testCase.name}`, async () => {
+          await (options.runCase?.(testCase) ?? runQueryCase(testCase.body, options));
+          totals.passed++;
+        });
+      }
+    }
+  }
+  options.print(`${totals.passed} passed, ${totals.failed} failed`);
+  return totals;
+}
+
+async function filesAt(path: string): Promise<string[]> {
+  if (!(await stat(path)).isDirectory()) return [path];
+  const names = (await readdir(path)).filter((name) => name.endsWith(".json")).sort();
+  if (names.length === 0) throw new Error("the folder has no .json files");
+  return names.map((name) => join(path, name));
+}
