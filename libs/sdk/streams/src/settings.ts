@@ -22,6 +22,12 @@ const url: Rule = {
   accepts: (value) => typeof value === "string" && /^https?:\/\//.test(value) && URL.canParse(value),
   expected: "a URL such as http://host:8080",
 };
+const flag: Rule = { accepts: (value) => typeof value === "boolean", expected: "true or false" };
+const configs: Rule = {
+  accepts: (value) =>
+    typeof value === "object" && value !== null && Object.values(value).every((each) => text.accepts(each)),
+  expected: "an object whose values are strings",
+};
 const checkedByClient: Rule = { accepts: () => true, expected: "" };
 const atLeast = (min: number): Rule => ({
   accepts: (value) => Number.isSafeInteger(value) && (value as number) >= min,
@@ -67,6 +73,8 @@ const topologyRules = {
   storage: oneOf("memory", "disk"),
   cacheBytesMax: atLeast(0),
   replicationFactor: atLeast(1),
+  internalTopicConfigs: configs,
+  checksOutput: flag,
   taskIdleMsMax: atLeast(-1),
   deadLetterTopic: name,
   onFailure: callback,

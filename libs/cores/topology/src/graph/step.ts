@@ -27,6 +27,7 @@ export interface TaskContext extends RecordScope {
   shared<T>(create: (task: TaskContext) => T): T;
   topicName(topic: TopicRef): string;
   partitionCount(topic: string): number;
+  /** Throws a RangeError, as the failure of the current record, if the topic would reject the record. */
   send(record: OutputRecord): void;
   wake(): void;
   /** Throws unless the application has chosen to skip the record. */

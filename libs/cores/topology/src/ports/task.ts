@@ -8,6 +8,8 @@ export interface TaskHost {
   store(name: string): ByteStore;
   /** Never waits. The host stops calling `process` while its producer's buffer is full. */
   send(record: OutputRecord): void;
+  /** Why the topic would reject a record of a sink. The record then fails in the stage "serialization". */
+  readonly objectionTo?: ((record: OutputRecord, nowMs: number) => string | undefined) | undefined;
   /** For a user's partitioner. */
   partitionCount(topic: string): number;
   /** An asynchronous step or serde has finished, so `process` can continue. */
@@ -63,8 +65,11 @@ export interface Task {
    */
   advance(topic: string, fetched: { readonly position: number; readonly lag: number }): void;
   queuedBytes(topic: string): number;
-  /** Forwards finished asynchronous results, processes queued records in timestamp order, and runs punctuators. Returns the count. */
-  process(recordsMax: number, nowMs: number): number;
+  /**
+   * Forwards finished asynchronous results, processes queued records in timestamp order, and runs punctuators. Returns the count.
+   * It ends early when `isOverdue`, which is called after each record, returns true.
+   */
+  process(recordsMax: number, nowMs: number, isOverdue?: () => boolean): number;
   /** When `process` or `drain` must next be called, for wall-clock punctuators, idling and timeouts of calls; Infinity if never. */
   nextDeadlineMs(): number;
   /** Forwards finished asynchronous results, and takes no new input. Returns whether nothing is in flight. */

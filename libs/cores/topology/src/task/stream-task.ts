@@ -76,13 +76,13 @@ export class StreamTask implements Task {
     return this.inputs.queue(topic).bytes;
   }
 
-  process(recordsMax: number, nowMs: number): number {
+  process(recordsMax: number, nowMs: number, isOverdue?: () => boolean): number {
     const { scope, inputs, steps } = this;
     this.resume(nowMs);
     if (steps.wallClock.dueMs <= nowMs) steps.wallClock.run(nowMs);
     this.limitCaches();
     let count = 0;
-    for (; count < recordsMax && !this.isFull(); count++) {
+    while (count < recordsMax && !this.isFull()) {
       const queue = inputs.next(nowMs);
       if (!queue) break;
       const record = (scope.record = inputs.take(queue));
@@ -92,6 +92,8 @@ export class StreamTask implements Task {
       scope.counters.processed++;
       if (steps.streamTime.dueMs <= scope.streamTimeMs) steps.streamTime.run(scope.streamTimeMs);
       this.limitCaches();
+      count++;
+      if (isOverdue?.()) break;
     }
     scope.record = undefined;
     return count;

@@ -90,6 +90,8 @@ export class TaskScope implements TaskContext {
   }
 
   send(record: OutputRecord): void {
+    const objection = this.host.objectionTo?.(record, this.nowMs);
+    if (objection !== undefined) throw new RangeError(objection);
     try {
       this.host.send(record);
     } catch (cause) {

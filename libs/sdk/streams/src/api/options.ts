@@ -52,6 +52,13 @@ export interface TopologyOptions {
   cacheBytesMax?: number | undefined;
   /** Of internal topics. Default: the broker's `default.replication.factor`. */
   replicationFactor?: number | undefined;
+  /** Further configuration for new internal topics, such as `max.message.bytes`. What a store or the runtime sets takes precedence. */
+  internalTopicConfigs?: Readonly<Record<string, string>> | undefined;
+  /**
+   * Compares the records of sinks with their topic's limits for size and timestamp, and with its need for a key. A record that the
+   * broker would reject then fails like one that cannot be serialized, instead of stopping the topology. Default: false.
+   */
+  checksOutput?: boolean | undefined;
   /** How long a task with several inputs waits for an empty one (`max.task.idle.ms`); -1 never waits. Default: 0. */
   taskIdleMsMax?: number | undefined;
   /** Records that fail are written to this topic, in the same transaction, and processing continues (KIP-1034). */

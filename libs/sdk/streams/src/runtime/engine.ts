@@ -15,6 +15,7 @@ import type { RuntimeSettings } from "../settings";
 import { Output } from "../tasks/output";
 import { outlastOutage, type TaskContext } from "../tasks/task-context";
 import { TopologyTasks } from "../tasks/topology-tasks";
+import { readOutputRules } from "../topics/output-rules";
 import { prepareTopics } from "../topics/prepare-topics";
 import { emitWarning, type HostedTopology } from "./hosted-topology";
 import { findChangedTopics, purgeRepartitionTopics, repeat } from "./housekeeping";
@@ -146,6 +147,8 @@ export class Engine {
       const directory = (topology.directory ??= await this.directoryFor(topology));
       const resolveOutput = (topic: string): Promise<number> => output.partitionCount(topic);
       const topics = await attempt(() => prepareTopics(plan, options, { admin, warn, resolveOutput }));
+      const sinks = plan.subtopologies.flatMap(({ sinkTopics }) => sinkTopics);
+      const outputRules = options.checksOutput ? await attempt(() => readOutputRules(admin, sinks)) : undefined;
       await Promise.all(plan.prepareSerdes());
       const offsets = new OffsetLookup(admin, plan.applicationId);
       const tasks = new TopologyTasks({
@@ -155,6 +158,7 @@ export class Engine {
         warn,
         directory,
         topics,
+        outputRules,
         offsets,
         output,
         sources,

@@ -12,6 +12,7 @@ import {
 } from "@moldau/topology";
 import type { TaskStatus } from "../api/status";
 import { isTransient, StreamsRuntimeError } from "../errors";
+import { objectionTo } from "../topics/output-rules";
 import { type StoreEntry, withManifest } from "../topics/store-manifest";
 import { CommitQuota } from "./commit-quota";
 import { InputCursor } from "./input-cursor";
@@ -21,7 +22,7 @@ import type { TaskContext } from "./task-context";
 import type { TaskStores } from "./task-stores";
 import { traceRecord } from "./trace-record";
 
-/** The number of records in one step adapts, so that a step takes about this long however slow the application's functions are. */
+/** A step ends after the record with which it has taken this long, however slow the application's functions are. */
 const STEP_MS = 4;
 const RECORDS_PER_STEP_MAX = 1024;
 
@@ -36,7 +37,8 @@ export class ActiveTask extends LocalTask {
   private cursors: InputCursor[] = [];
   private hasWork = false;
   private nextDeadlineMs = Infinity;
-  private recordsPerStep = 1;
+  private stepEndsMs = 0;
+  private readonly isOverdue = (): boolean => performance.now() > this.stepEndsMs;
   private cacheBytesMax = 0;
   private counted = { processed: 0, droppedLate: 0, droppedInvalid: 0 };
   private listener!: DeliveryListener;
@@ -64,14 +66,9 @@ export class ActiveTask extends LocalTask {
     const { task } = this;
     if (task === undefined || (!this.hasWork && nowMs < this.nextDeadlineMs)) return false;
     this.isDirty = true;
-    const startedMs = performance.now();
-    const count = task.process(Math.min(this.recordsPerStep, this.quota.remaining), nowMs);
+    this.stepEndsMs = performance.now() + STEP_MS;
+    const count = task.process(Math.min(RECORDS_PER_STEP_MAX, this.quota.remaining), nowMs, this.isOverdue);
     this.quota.take(count);
-    const tookMs = performance.now() - startedMs;
-    if (tookMs > 2 * STEP_MS) this.recordsPerStep = Math.max(1, Math.floor((count * STEP_MS) / tookMs));
-    else if (count === this.recordsPerStep && tookMs < STEP_MS) {
-      this.recordsPerStep = Math.min(RECORDS_PER_STEP_MAX, 2 * count);
-    }
     this.hasWork = count > 0;
     this.nextDeadlineMs = task.nextDeadlineMs();
     this.collectCounters(task);
@@ -202,10 +199,17 @@ export class ActiveTask extends LocalTask {
 
   private createHost(): TaskHost {
     const { context, stores } = this;
+    const { outputRules } = context;
     return {
       store: (name) =>
         stores.plans.some((store) => store.name === name) ? stores.store(name) : context.globalStore(name),
       send: (record) => this.send(record),
+      objectionTo:
+        outputRules &&
+        ((record, nowMs) => {
+          const rules = outputRules.get(record.topic);
+          return rules && objectionTo(record, rules, nowMs);
+        }),
       partitionCount: (topic) => {
         const count = context.topics.get(topic)?.partitions;
         if (count !== undefined) return count;

@@ -7,6 +7,7 @@ import type { StreamsCounters, StreamsWarning } from "../api/status";
 import { isTransient } from "../errors";
 import type { OffsetLookup } from "../reading/offset-lookup";
 import type { SharedReader } from "../reading/shared-reader";
+import type { OutputRules } from "../topics/output-rules";
 import type { Topics } from "../topics/prepare-topics";
 import type { Output } from "./output";
 
@@ -14,6 +15,8 @@ export interface TaskContext {
   readonly plan: TopologyPlan;
   readonly options: TopologyOptions;
   readonly topics: Topics;
+  /** Of the sinks' topics, with the option `checksOutput`. */
+  readonly outputRules: ReadonlyMap<string, OutputRules> | undefined;
   /** Undefined for a topology without stores. */
   readonly directory: StateDirectory | undefined;
   readonly offsets: OffsetLookup;

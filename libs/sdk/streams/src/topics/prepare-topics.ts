@@ -139,8 +139,10 @@ async function readClusterState(
   };
 }
 
-async function create(admin: Admin, topic: WantedTopic, { replicationFactor }: TopologyOptions): Promise<void> {
-  const { name, partitions, configs } = topic;
+async function create(admin: Admin, topic: WantedTopic, options: TopologyOptions): Promise<void> {
+  const { name, partitions } = topic;
+  const { replicationFactor, internalTopicConfigs } = options;
+  const configs = { ...internalTopicConfigs, ...topic.configs };
   await admin.createTopic({ name, partitions, configs, replicationFactor }).catch((error: unknown) => {
     if (!hasCode(error, KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
   });
