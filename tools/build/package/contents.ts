@@ -26,6 +26,7 @@ export const programs = [
 export const libraries = {
   client: "libs/sdk/client/src/index.ts",
   serdes: "libs/sdk/serdes/src/index.ts",
+  sql: "libs/services/sql-server/src/user-api.ts",
   streams: "libs/sdk/streams/src/index.ts",
   testkit: "libs/testing/testkit/src/index.ts",
 };

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { byName, code, generatedFrom, root, table } from "./markdown";
 import { type Metric, registeredMetrics } from "./registered-metrics";
 
-/** A file belongs to the first section whose folder contains it. */
-const sections = [
+/** A file belongs to the first section whose folder contains it. `prefix` is for a service whose metrics are in several files. */
+const sections: readonly { title: string; folder: string; prefix?: string }[] = [
   { title: "Gateway", folder: "libs/roles/gateway/" },
   { title: "Broker", folder: "libs/roles/broker/" },
   { title: "Coordinator", folder: "libs/roles/coordinator/" },
@@ -13,6 +13,7 @@ const sections = [
   { title: "Process", folder: "libs/drivers/" },
   { title: "Schema registry", folder: "libs/services/schema-registry/" },
   { title: "REST proxy", folder: "libs/services/rest-proxy/" },
+  { title: "SQL server", folder: "libs/services/sql-", prefix: "moldau_sql_" },
 ];
 
 /** The metrics that `createServiceMetrics` adds to every HTTP service. */
@@ -47,7 +48,8 @@ export function metricsPage(): string {
     metricsOf(file).map((metric) => {
       const section = sections.find(({ folder }) => file.startsWith(folder));
       if (section === undefined) throw new Error(`${file} registers metrics; add its folder to ${__filename}`);
-      return { ...metric, section };
+      const prefix = metric.name.startsWith("moldau_") ? "" : (section.prefix ?? "");
+      return { ...metric, name: prefix + metric.name, section };
     }),
   );
   const tables = sections.map((section) => {
@@ -66,7 +68,7 @@ export function metricsPage(): string {
 
 # Metrics reference
 
-Each process serves the metrics of its roles in Prometheus format at \`GET /metrics\` on its admin port. The schema registry and the REST proxy serve theirs at
+Each process serves the metrics of its roles in Prometheus format at \`GET /metrics\` on its admin port. The schema registry, the REST proxy and the SQL server serve theirs at
 \`GET /metrics\` on their own ports. Moldau has no JMX. [Monitoring](../operations/monitoring.md) covers scraping, dashboards and alerts.
 
 - Names that begin with \`kafka_\` follow the conventions of Kafka's JMX exporter and of kafka_exporter. Names that begin with \`moldau_\` are specific to Moldau.

@@ -90,8 +90,9 @@ export function registeredMetrics(fileName: string, text: string): Metric[] {
   }
 
   return calls.flatMap((call) => {
-    const type = /\bmetrics\s*\.(counter|gauge|histogram)$/.exec(call.expression.getText())?.[1];
-    if (type === undefined) return [];
+    const method = /\bmetrics\s*\.(counter|observedCounter|gauge|histogram)$/.exec(call.expression.getText())?.[1];
+    if (method === undefined) return [];
+    const type = method === "observedCounter" ? "counter" : method;
     return expand(new Map(), (bindings): Metric[] => {
       const args = call.arguments
         .slice(0, 3)

@@ -1,4 +1,5 @@
 import { parseCommand } from "@moldau/offline";
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { inHomeDirectory } from "@moldau/config";
 import { Command, InvalidArgumentError, Option } from "commander";
@@ -9,6 +10,7 @@ import type { ServiceFlags } from "./http/plan-services";
 export interface UpArguments extends ClusterShape {
   adminPort: number;
   http: ServiceFlags;
+  sqlFunctions: string | undefined;
   restart: "always" | "never";
   configFile: string | undefined;
   /** Whether unknown keys prevent the start. */
@@ -25,6 +27,12 @@ function automaticBrokerCount(dataDir: string): number {
   let count = BROKERS_MAX;
   while (count > suitable && clusterIdIn(join(dataDir, `broker-${count}`)) === undefined) count--;
   return count;
+}
+
+function existingPath(text: string): string {
+  const path = resolve(inHomeDirectory(text));
+  if (!existsSync(path)) throw new InvalidArgumentError("it does not exist.");
+  return path;
 }
 
 function wholeNumber(minimum: number, maximum: number) {
@@ -87,6 +95,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
       "port of the SQL server: 8088, or a free port if --port is changed",
       wholeNumber(0, 65535),
     )
+    .option("--sql-functions <dir>", "folder with SQL functions in TypeScript or JavaScript", existingPath)
     .option("--no-registry", "do not start the schema registry")
     .option("--no-rest", "do not start the REST proxy")
     .option("--no-sql", "do not start the SQL server")
@@ -136,6 +145,7 @@ Examples:
     restPort?: number;
     sql: boolean;
     sqlPort?: number;
+    sqlFunctions?: string;
     httpHost: string;
     advertise?: "self" | "ports";
     racks?: string;
@@ -164,6 +174,7 @@ Examples:
       rest: given.rest && given.restPort,
       sql: given.sql && given.sqlPort,
     },
+    sqlFunctions: given.sqlFunctions,
     advertise: given.advertise ?? ((split && !isAuto) || given.gateways > 1 ? "ports" : "self"),
     racks: given.racks?.split(",").filter(Boolean) ?? [],
     restart: given.restart,

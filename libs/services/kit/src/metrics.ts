@@ -1,10 +1,10 @@
-import { createMetrics, type Metrics, METRICS_CONTENT_TYPE } from "@moldau/metrics";
+import { createMetrics, type MetricsRegistry, METRICS_CONTENT_TYPE } from "@moldau/metrics";
 import { type CompletedRequest, Reply } from "./routes";
 
 /** The metrics of one service. Its methods add the service's prefix to each name. */
 export interface ServiceMetrics {
   /** For metrics with labels, and for libraries that register their own. It adds no prefix. */
-  readonly registry: Metrics;
+  readonly registry: MetricsRegistry;
   /** For `createHandler`: updates `PREFIX_requests_total` and `PREFIX_request_seconds`. */
   readonly onCompleted: (request: CompletedRequest) => void;
   gauge(name: string, help: string, read: () => number): void;

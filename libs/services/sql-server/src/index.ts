@@ -1,1 +1,6 @@
-export {};
+export type { QueryGraph } from "./http/graph";
+export { type OpenSqlServer, openSqlServer } from "./open-server";
+export type { NodeOptions } from "./options";
+export { readSettings } from "./read-settings";
+export { type RunningSqlServer, type SqlServerOptions, startSqlServer } from "./start-server";
+export { HEAP_GROWTH_PERCENT, tuneHeap } from "./tune-heap";

@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
-import { isEveryAddress, UsageError } from "@moldau/host";
+import { isEveryAddress, limitHeapGrowth, UsageError } from "@moldau/host";
 import { type Logger, writeStandard } from "@moldau/telemetry";
 import type { TlsSettings } from "@moldau/tls";
 import { type ServiceName, serviceNames, type ServicePlan, services } from "./plan-services";
@@ -13,6 +13,8 @@ export interface ServiceEnvironment {
   readonly dataDir: string;
   /** The log directories of the brokers. */
   readonly logDirs?: readonly string[];
+  /** The folder of `--sql-functions`. */
+  readonly sqlFunctions?: string | undefined;
   readonly log: Logger;
   /** Resolves when the cluster is ready. */
   bootstrap(): Promise<string[]>;
@@ -44,7 +46,12 @@ export class HttpServices {
   private readonly launches: Record<ServiceName, Launch> = {
     registry: { open: () => this.openRegistry() },
     rest: { open: ({ onProblem }) => this.openRest(onProblem), requestMs: 0 },
-    sql: { open: () => Promise.reject(new Error("it is not built yet")), requestMs: 0, http2: true },
+    sql: {
+      open: ({ onWork }) => this.openSql(onWork),
+      workTopic: "_moldau-sql-default_-commands",
+      requestMs: 0,
+      http2: true,
+    },
   };
 
   constructor(private readonly around: ServiceEnvironment) {}
@@ -122,6 +129,26 @@ export class HttpServices {
     const registry = url === undefined ? undefined : { url, tls: client.tls };
     const authentication = { required: this.around.secure !== undefined, subjectClaim: this.around.subjectClaim };
     return openRestProxy({ client, authentication, registry, onProblem });
+  }
+
+  private async openSql(onWork: (hasWork: boolean) => void): Promise<Service> {
+    const { secure, log, dataDir, subjectClaim, sqlFunctions } = this.around;
+    const { HEAP_GROWTH_PERCENT, openSqlServer } = await import("@moldau/sql-server");
+    limitHeapGrowth(HEAP_GROWTH_PERCENT);
+    const client = await this.administrator("moldau-sql");
+    const { registry: url } = this.urls;
+    return openSqlServer({
+      client,
+      url: this.urls.sql!,
+      tls: secure?.tls,
+      subjectClaim,
+      nodeName: "moldau-up",
+      stateDir: join(dataDir, "sql"),
+      functionsDir: sqlFunctions,
+      registry: url === undefined ? undefined : { url, tls: client.tls },
+      log: (level, message) => log[level](`sql: ${message}`),
+      onWork,
+    });
   }
 
   /** The password is read at each call, so a changed one needs no restart of the cluster. */

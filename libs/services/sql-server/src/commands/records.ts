@@ -1,0 +1,52 @@
+// The records of the command topic. docs/sql/server.md describes them; stored fields never change their meaning.
+import { randomUUID } from "node:crypto";
+import type { StoredRecord } from "@moldau/services-kit";
+import type { Command } from "@moldau/sql";
+import type { Grant } from "../security/acl-grants";
+
+export const FORMAT_VERSION = 1;
+
+export interface CommandRecord {
+  readonly version: number;
+  /** From 0, without gaps. A record with another number is a late write of a former leader, and is ignored. */
+  readonly sequence: number;
+  /** ksqlDB's id of a command, such as ``stream/`ORDERS`/create``. */
+  readonly commandId: string;
+  /** The caller; absent if the server has issued the command. */
+  readonly principal?: string | undefined;
+  /** Of a command that starts a query: its group, and the prefix of its internal topics. */
+  readonly applicationId?: string | undefined;
+  /** The permissions that the principal must keep for that query to run. */
+  readonly grants?: readonly Grant[] | undefined;
+  readonly command: Command;
+}
+
+export interface ServerRecord {
+  readonly version: number;
+  readonly url: string;
+  /** The server has stopped all queries that the commands up to this number have terminated. */
+  readonly released: number;
+}
+
+export type ParsedRecord =
+  | { readonly kind: "command"; readonly value: CommandRecord }
+  | { readonly kind: "server"; readonly name: string; readonly value: ServerRecord | null }
+  | { readonly kind: "unknown" };
+
+/** The key is unique, so that compaction never replaces a command with an ignored one. */
+export function commandRecord(value: Omit<CommandRecord, "version">): StoredRecord {
+  const key = `command/${value.sequence}/${randomUUID()}`;
+  return { key, value: JSON.stringify({ version: FORMAT_VERSION, ...value }) };
+}
+
+export function serverRecord(name: string, value: Omit<ServerRecord, "version"> | null): StoredRecord {
+  return { key: `server/${name}`, value: value && JSON.stringify({ version: FORMAT_VERSION, ...value }) };
+}
+
+/** @throws Error for a value that is not JSON */
+export function parseRecord({ key, value }: StoredRecord): ParsedRecord {
+  const [kind, name = ""] = key.split("/");
+  if (kind === "server") return { kind, name, value: JSON.parse(value ?? "null") as ServerRecord | null };
+  if (kind === "command" && value !== null) return { kind, value: JSON.parse(value) as CommandRecord };
+  return { kind: "unknown" };
+}

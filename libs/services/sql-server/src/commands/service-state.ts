@@ -1,0 +1,73 @@
+import { applyCommand, type Catalog, EMPTY_CATALOG, type PersistentQuery } from "@moldau/sql";
+import type { Grant } from "../security/acl-grants";
+import type { CommandRecord } from "./records";
+
+export interface StoredQuery extends PersistentQuery {
+  readonly applicationId: string;
+  readonly owner: string | undefined;
+  readonly grants: readonly Grant[];
+  /** The command that has created or last replaced the query. */
+  readonly sequence: number;
+}
+
+export interface CommandStatus {
+  readonly status: "SUCCESS" | "ERROR";
+  readonly message: string;
+  readonly queryId: string | null;
+}
+
+const STATUSES_MAX = 10_000;
+
+/** What all servers of a service derive from its commands. */
+export class ServiceState {
+  catalog: Catalog = EMPTY_CATALOG;
+  /** The number of the last command. */
+  sequence = -1;
+  readonly queries = new Map<string, StoredQuery>();
+  /** The application ids of terminated queries, with the number of the command that has terminated each. */
+  readonly terminated = new Map<string, number>();
+  /** The number of the last command that has terminated a query. */
+  lastTermination = -1;
+  /** The principals that have created the sources and types. */
+  readonly owners = { sources: new Map<string, string | undefined>(), types: new Map<string, string | undefined>() };
+  /** The result of the latest command with each id. */
+  readonly statuses = new Map<string, CommandStatus & Pick<CommandRecord, "principal">>();
+
+  /** @throws Error for a record that is out of sequence, or whose command does not apply */
+  apply(record: CommandRecord): void {
+    const { sequence, commandId, principal } = record;
+    if (sequence !== this.sequence + 1) throw new Error(`it has the number ${sequence}, not ${this.sequence + 1}`);
+    this.sequence = sequence;
+    this.statuses.delete(commandId);
+    if (this.statuses.size >= STATUSES_MAX) this.statuses.delete(this.statuses.keys().next().value!);
+    try {
+      this.statuses.set(commandId, { principal, ...this.execute(record) });
+    } catch (error) {
+      this.statuses.set(commandId, { principal, status: "ERROR", message: (error as Error).message, queryId: null });
+      throw error;
+    }
+  }
+
+  private execute({ command, sequence, principal, applicationId, grants = [] }: CommandRecord): CommandStatus {
+    const { catalog, message, started, stopped } = applyCommand(this.catalog, command);
+    this.catalog = catalog;
+    for (const { id } of stopped) {
+      this.terminated.set(this.queries.get(id)!.applicationId, sequence);
+      this.queries.delete(id);
+      this.lastTermination = sequence;
+    }
+    if (started !== undefined) {
+      this.queries.set(started.id, { ...started, applicationId: applicationId!, owner: principal, grants, sequence });
+    }
+    for (const [id, stored] of this.queries) {
+      const { isPaused } = catalog.queries.get(id)!;
+      if (isPaused !== stored.isPaused) this.queries.set(id, { ...stored, isPaused });
+    }
+    for (const kind of ["sources", "types"] as const) {
+      const owners = this.owners[kind];
+      for (const name of owners.keys()) if (!catalog[kind].has(name)) owners.delete(name);
+      for (const name of catalog[kind].keys()) if (!owners.has(name)) owners.set(name, principal);
+    }
+    return { status: "SUCCESS", message, queryId: started?.id ?? null };
+  }
+}

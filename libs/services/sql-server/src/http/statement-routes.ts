@@ -1,0 +1,152 @@
+// POST /ksql, and the routes that are shorthands for statements.
+import { setImmediate as nextIteration } from "node:timers/promises";
+import {
+  type Caller,
+  CLUSTER,
+  type Exchange,
+  HttpError,
+  LeaderForwarder,
+  NotLeader,
+  parseJson,
+  readBody,
+  type Route,
+  validateInput,
+} from "@moldau/services-kit";
+import { quoteName } from "@moldau/sql";
+import type { TransientQueries } from "@moldau/sql-queries";
+import { nullish, stringMap, Type } from "@moldau/validation";
+import type { SqlNode } from "../sql-node";
+import { ASSERT_TIMEOUT_MS_MAX } from "../statements/assertions";
+import { readScript, type ScriptStep } from "../statements/read-script";
+import { needsLeader, runStatement } from "../statements/run-statement";
+import { statementErrorOf } from "./errors";
+
+const BODY_BYTES_MAX = 4 * 1024 * 1024;
+/** The limit for the bodies of all requests in progress. */
+const HELD_BYTES_MAX = 32 * 1024 * 1024;
+/** Always accepted, so that large requests cannot keep small ones out. */
+const SMALL_BODY_BYTES = 16 * 1024;
+
+const anyValues = nullish(stringMap(Type.Unknown()));
+const ksqlRequest = Type.Object({
+  ksql: Type.String(),
+  streamsProperties: anyValues,
+  sessionVariables: anyValues,
+  commandSequenceNumber: nullish(Type.Integer()),
+});
+const terminateRequest = Type.Object({ deleteTopicList: nullish(Type.Array(Type.String())) });
+
+export class StatementRoutes {
+  readonly routes: Route[] = [
+    { method: "POST", path: "/ksql", handle: (exchange) => this.withBody(exchange, this.runScript) },
+    { method: "POST", path: "/ksql/terminate", handle: (exchange) => this.withBody(exchange, this.dropEverything) },
+  ];
+  readonly leader: LeaderForwarder;
+  /** Resolves when this server has applied the commands of the requests that it has forwarded. */
+  caughtUp: Promise<void> = Promise.resolve();
+  private heldBytes = 0;
+
+  constructor(
+    private readonly node: SqlNode,
+    private readonly transient: () => TransientQueries,
+  ) {
+    const { store, forwarder } = node;
+    this.leader = new LeaderForwarder({
+      election: store.election,
+      forwarder,
+      timeoutMs: 2 * ASSERT_TIMEOUT_MS_MAX,
+      whyUntrusted: (url) => (store.isServer(url) ? undefined : `it has not written its URL to ${store.topic}`),
+    });
+  }
+
+  private async runScript(exchange: Exchange, caller: Caller, body: Buffer): Promise<unknown> {
+    const { store } = this.node;
+    const request = validateInput(ksqlRequest, parseJson(body));
+    const steps = await readScript(request.ksql, {
+      properties: request.streamsProperties ?? {},
+      variables: request.sessionVariables ?? {},
+    });
+    await store.reach(request.commandSequenceNumber ?? -1);
+    const pushQueryIds = this.transient()
+      .list(caller)
+      .map(({ id }) => id);
+    if (steps.some(({ statement }) => needsLeader(statement, pushQueryIds))) {
+      return this.onLeader(exchange, body, () => this.runSteps(steps, exchange, caller));
+    }
+    await store.refresh();
+    return this.runSteps(steps, exchange, caller);
+  }
+
+  /** Terminates all queries and drops all sources. An entry of `deleteTopicList` is a topic, or a prefix and `.*`. */
+  private async dropEverything(exchange: Exchange, caller: Caller, body: Buffer): Promise<unknown> {
+    const { store, authorizer } = this.node;
+    const patterns = validateInput(terminateRequest, parseJson(body) ?? {}).deleteTopicList ?? [];
+    const invalid = patterns.find((pattern) => !/^[\w.-]*(?:\.\*)?$/.test(pattern));
+    if (invalid !== undefined) throw new HttpError(400, `${invalid} is neither a topic nor a prefix followed by .*`);
+    await authorizer.require(caller, "alter", [CLUSTER]);
+    return this.onLeader(exchange, body, async () => {
+      const { catalog, queries } = store.state;
+      const sinks = new Set([...queries.values()].flatMap(({ kind, sink }) => (kind === "CREATE" ? sink.topic : [])));
+      const isListed = (topic: string): boolean =>
+        patterns.some((each) => (each.endsWith(".*") ? topic.startsWith(each.slice(0, -2)) : topic === each));
+      const drops = [...catalog.sources.values()].reverse().map(({ kind, name, topic }) => {
+        return `DROP ${kind} ${quoteName(name)}${sinks.has(topic) && isListed(topic) ? " DELETE TOPIC" : ""};`;
+      });
+      const steps = await readScript(["TERMINATE ALL;", ...drops].join("\n"), { properties: {}, variables: {} });
+      await this.runSteps(steps, exchange, caller);
+      return { "@type": "commandStatus", status: "SUCCESS", message: "All queries and sources were dropped." };
+    });
+  }
+
+  /** The whole request runs on the leader, so that none of its statements runs twice. */
+  private async onLeader(exchange: Exchange, body: Buffer, run: () => Promise<unknown>): Promise<unknown> {
+    const { store } = this.node;
+    const result = await this.leader.serve(exchange, body, () => store.change(() => Promise.resolve()).then(run));
+    if (result === undefined) this.caughtUp = store.refresh().catch(() => undefined);
+    return result;
+  }
+
+  private async runSteps(
+    steps: readonly ScriptStep[],
+    { request, response }: Exchange,
+    caller: Caller,
+  ): Promise<object[]> {
+    const closed = new AbortController();
+    response.once("close", () => closed.abort());
+    const shared = { node: this.node, caller, authorization: request.headers.authorization, signal: closed.signal };
+    const entities: object[] = [];
+    const warnings: string[] = [];
+    for (const step of steps) {
+      warnings.push(...step.warnings);
+      try {
+        await caller.confirm();
+        const entity = await runStatement(step.statement, { ...step, ...shared }, this.transient());
+        if (entity === undefined) continue;
+        const reported = warnings.splice(0).map((message) => ({ message }));
+        entities.push({ ...entity, statementText: step.text, warnings: reported });
+      } catch (error) {
+        const cause = error instanceof NotLeader ? new HttpError(503, "The leader has changed; try again.") : error;
+        throw statementErrorOf(cause, step.text, entities);
+      } finally {
+        await nextIteration();
+      }
+    }
+    return entities;
+  }
+
+  private async withBody(exchange: Exchange, use: StatementRoutes["runScript"]): Promise<unknown> {
+    const caller = await this.node.authenticator.authenticate(exchange.request);
+    let bytes = 0;
+    const count = (length: number): void => {
+      bytes += length;
+      this.heldBytes += length;
+      if (bytes <= SMALL_BODY_BYTES || this.heldBytes <= HELD_BYTES_MAX) return;
+      throw new HttpError(429, "Too many large requests are in progress; try again.");
+    };
+    try {
+      return await use.call(this, exchange, caller, await readBody(exchange.request, BODY_BYTES_MAX, count));
+    } finally {
+      this.heldBytes -= bytes;
+    }
+  }
+}

@@ -1,0 +1,175 @@
+import type { IncomingMessage } from "node:http";
+import {
+  createAuthenticator,
+  createForwarder,
+  createHandler,
+  type Handler,
+  HttpError,
+  NotLeader,
+  rejectCrossSiteRequests,
+} from "@moldau/services-kit";
+import { TransientQueries } from "@moldau/sql-queries";
+import { StreamsRuntime } from "@moldau/streams";
+import { CommandStore } from "./commands/command-store";
+import { errorBodyOf, httpErrorOf } from "./http/errors";
+import { StatementRoutes } from "./http/statement-routes";
+import { statusRoutes } from "./http/status-routes";
+import { loadFunctions } from "./load-functions";
+import { createMetrics } from "./metrics";
+import { type NodeOptions, type NodeSettings, withDefaults } from "./options";
+import { ClusterCleaner } from "./persistent/clean-up";
+import { ProcessingLog } from "./persistent/processing-log";
+import { QueryRunner } from "./persistent/query-runner";
+import { queryHostOf } from "./query-host";
+import { AclWatch } from "./security/acl-watch";
+import { Authorizer } from "./security/authorizer";
+import { CallerClients } from "./security/caller-clients";
+import type { SqlNode } from "./sql-node";
+import { defineProcessingLog } from "./statements/run-command";
+
+export interface OpenSqlServer {
+  readonly handle: Handler;
+  /** Rejects when the server cannot continue. */
+  readonly failed: Promise<never>;
+  stop(): Promise<void>;
+}
+
+const KSQL_JSON = "application/vnd.ksql.v1+json";
+/** For the state of one key. */
+const STATE_BYTES_MAX = 16 * 1024 * 1024;
+
+/** A server without a listener. Resolves when it has read all commands, and has begun to start their queries. */
+export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer> {
+  const settings = withDefaults(options);
+  const { node, runtime } = await openNode(settings);
+  const { store, runner, cleaner } = node;
+  store.events = {
+    onCommand: () => runner.reconcile(),
+    onServer: () => cleaner.request(),
+    onElected: () => void takeOver(node),
+  };
+  if (store.election.isLeader) void takeOver(node);
+  runner.reconcile();
+  await runner.released();
+
+  const metrics = createMetrics(node);
+  const statements = new StatementRoutes(node, () => transient);
+  const transient: TransientQueries = new TransientQueries(queryHostOf(node, metrics, () => statements.caughtUp));
+  const runtimeFailed = runtime.stopped.then((error) => new Promise<never>((_, reject) => error && reject(error)));
+  const failed = Promise.race([store.failed, runtimeFailed]);
+  let failure: Error | undefined;
+  failed.catch((error: Error) => (failure = error));
+  let stopped: Promise<void> | undefined;
+  const stop = async (): Promise<void> => {
+    cleaner.close();
+    await Promise.all([transient.close(), runner.close()]);
+    await Promise.all([store.close(), node.clients.close(), node.processingLog.close()]);
+    node.forwarder.close();
+  };
+  return {
+    handle: createHandler({
+      routes: [
+        ...statements.routes,
+        ...transient.routes,
+        ...statusRoutes(node),
+        { method: "GET", path: "/metrics", handle: () => metrics.reply() },
+      ],
+      before(request, response) {
+        rejectCrossSiteRequests(request, settings.names, settings.checksAllHosts);
+        if (failure !== undefined) throw new HttpError(503, `This server has stopped: ${failure.message}`);
+        if (acceptsKsqlJson(request)) response.setHeader("content-type", KSQL_JSON);
+      },
+      errorOf(error) {
+        const known = httpErrorOf(error);
+        if (known === undefined) settings.log("warn", `a request failed: ${(error as Error).stack}`);
+        return known;
+      },
+      errorBodyOf,
+      onCompleted: metrics.onCompleted,
+    }),
+    failed,
+    stop: () => (stopped ??= stop()),
+  };
+}
+
+async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtime: StreamsRuntime }> {
+  const { client, requiresAuthentication: required, subjectClaim } = settings;
+  const functions = await loadFunctions(settings.functionsDir);
+  const runtime = createRuntime(settings);
+  const forwarder = await createForwarder(settings);
+  const store = await runtime
+    .start()
+    .then(() => CommandStore.open(settings))
+    .catch(async (error: unknown) => {
+      forwarder.close();
+      await runtime.close();
+      throw error;
+    });
+  const internalTopicConfigs = await internalTopicConfigsOf(store);
+  const clients = new CallerClients(settings);
+  const processingLog = new ProcessingLog(settings);
+  const acls = new AclWatch(store.admin);
+  const { registry } = clients.own.ports;
+  const node = {
+    settings,
+    functions,
+    store,
+    runner: new QueryRunner(store, acls, {
+      settings,
+      runtime,
+      functions,
+      registry,
+      processingLog,
+      internalTopicConfigs,
+    }),
+    cleaner: new ClusterCleaner(store, settings),
+    processingLog,
+    authenticator: createAuthenticator({ client, required, subjectClaim }),
+    authorizer: new Authorizer(settings),
+    acls,
+    clients,
+    forwarder,
+  };
+  return { node, runtime };
+}
+
+/** A changelog must accept whatever a query's input leads to, because a store cannot skip a write. Never rejects. */
+async function internalTopicConfigsOf({ admin, topic }: CommandStore): Promise<Record<string, string>> {
+  const key = "message.timestamp.after.max.ms";
+  // Kafka rejects the key before 3.6.
+  const isKnown = await admin.topicConfigValues([topic], key).then(
+    (values) => values.has(topic),
+    () => false,
+  );
+  return { "max.message.bytes": `${STATE_BYTES_MAX}`, ...(isKnown && { [key]: `${Number.MAX_SAFE_INTEGER}` }) };
+}
+
+function createRuntime(settings: NodeSettings): StreamsRuntime {
+  const { client, prefix, stateDir, url, sessionTimeoutMs, heartbeatIntervalMs, runtime, log } = settings;
+  return new StreamsRuntime({
+    ...client,
+    ...runtime,
+    processingGuarantee: runtime?.processingGuarantee ?? "exactly_once_v2",
+    groupId: `${prefix}tasks`,
+    stateDir,
+    applicationServer: url,
+    sessionTimeoutMs,
+    heartbeatIntervalMs,
+    onWarning: ({ applicationId, message }) => log("warn", `${applicationId}: ${message}`),
+  });
+}
+
+/** The duties of a new leader. Its change is queued before those of the requests that have waited for the election. */
+async function takeOver(node: SqlNode): Promise<void> {
+  try {
+    await node.store.change((append) => defineProcessingLog(node, append));
+  } catch (error) {
+    if (error instanceof NotLeader || node.store.events === undefined) return;
+    node.settings.log("warn", `cannot create the processing log: ${(error as Error).message}`);
+  }
+  node.cleaner.request();
+}
+
+function acceptsKsqlJson({ headers, url }: IncomingMessage): boolean {
+  return url === "/ksql" && headers.accept?.includes(KSQL_JSON) === true;
+}

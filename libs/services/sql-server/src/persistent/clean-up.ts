@@ -1,0 +1,72 @@
+// Removes what terminated queries leave behind. It is repeated from the commands, so a crash only delays it.
+import { randomBytes } from "node:crypto";
+import type { CommandStore } from "../commands/command-store";
+import type { NodeSettings } from "../options";
+
+const SWEEP_MS = 60_000;
+const RELEASE_POLL_MS = 1_000;
+
+/**
+ * The random end keeps a query from finding the state of an earlier one after the command topic was deleted. The name
+ * has no `-`, so the id is the part of an internal topic's name up to the first `-` after the prefix.
+ */
+export function newApplicationId(prefix: string, queryId: string): string {
+  const name = queryId.replace(/\W/g, "_").slice(0, 48);
+  return `${prefix}query_${name}_${randomBytes(6).toString("hex")}`;
+}
+
+/**
+ * Deletes the internal topics and groups of terminated queries, on the leader. It waits until every live server has
+ * stopped a query, because all queries of a server share a transaction that a write to a deleted topic would block.
+ */
+export class ClusterCleaner {
+  private readonly sweeping = setInterval(() => this.request(), SWEEP_MS).unref();
+  private lastSweep: Promise<void> = Promise.resolve();
+  private isQueued = false;
+
+  constructor(
+    private readonly store: CommandStore,
+    private readonly settings: NodeSettings,
+  ) {}
+
+  request(): void {
+    if (this.isQueued) return;
+    this.isQueued = true;
+    this.lastSweep = this.lastSweep
+      .then(() => this.sweep())
+      .catch(({ message }: Error) => {
+        if (this.store.events !== undefined) this.settings.log("warn", `cannot clean up after a query: ${message}`);
+      });
+  }
+
+  /** Resolves when all live servers have stopped the queries that a command has terminated, or a dead one has left. */
+  async awaitRelease(sequence: number): Promise<void> {
+    const { store } = this;
+    const deadlineMs = performance.now() + 3 * this.settings.sessionTimeoutMs;
+    while (performance.now() < deadlineMs) {
+      const waiting = (await store.liveServers()).filter(({ released }) => released < sequence);
+      if (waiting.length === 0) return;
+      const hasChanged = (): boolean => waiting.some((server) => ![...store.servers.values()].includes(server));
+      await store.changed.until(hasChanged, RELEASE_POLL_MS);
+    }
+  }
+
+  close(): void {
+    clearInterval(this.sweeping);
+  }
+
+  private async sweep(): Promise<void> {
+    this.isQueued = false;
+    const { admin, state, election } = this.store;
+    if (!election.isLeader || state.terminated.size === 0) return;
+    const released = Math.min(...(await this.store.liveServers()).map((server) => server.released));
+    const isLeftOver = (name: string): boolean => {
+      const end = name.indexOf("-", this.settings.prefix.length);
+      const terminatedAt = state.terminated.get(end < 0 ? name : name.slice(0, end));
+      return terminatedAt !== undefined && terminatedAt <= released;
+    };
+    const [topics, groups] = await Promise.all([admin.listTopics(), admin.listGroups()]);
+    for (const { groupId } of groups) if (isLeftOver(groupId)) await admin.deleteGroup(groupId);
+    for (const { name } of topics) if (isLeftOver(name)) await admin.deleteTopic(name);
+  }
+}

@@ -1,0 +1,168 @@
+// Keeps one persistent query running on this server.
+//
+// stopped → running, when nothing objects to it; running → stopped, when it is replaced, suspended or terminated;
+// running → waiting, when it fails; waiting → stopped, after the backoff or when it is replaced.
+import { timerMs } from "@moldau/base";
+import type { FunctionRegistry, LogEntry } from "@moldau/sql";
+import { failureHandler, type Ports, topologyOf } from "@moldau/sql-engine";
+import type { RunningTopology, StreamsRuntime } from "@moldau/streams";
+import type { StoredQuery } from "../commands/service-state";
+import type { NodeSettings } from "../options";
+import { CACHE_BYTES } from "../statements/query-properties";
+import type { ProcessingLog } from "./processing-log";
+
+export interface QueryServices {
+  readonly settings: NodeSettings;
+  readonly runtime: StreamsRuntime;
+  readonly functions: FunctionRegistry;
+  readonly registry: Ports["registry"];
+  readonly processingLog: ProcessingLog;
+  readonly internalTopicConfigs: Readonly<Record<string, string>>;
+}
+
+export interface QueryError {
+  readonly timestamp: number;
+  readonly errorMessage: string;
+  readonly type: "USER" | "UNKNOWN";
+}
+
+/** A query on one server. Servers exchange it as JSON. */
+export interface QueryStatus {
+  readonly state: "RUNNING" | "PAUSED" | "ERROR";
+  /** Input records per second. */
+  readonly rate: number;
+  readonly lag: number;
+  readonly processed: number;
+  /** Errors that were written to the processing log. */
+  readonly failedRecords: number;
+  readonly restarts: number;
+  readonly errors: readonly QueryError[];
+}
+
+export interface RunningQuery {
+  readonly query: StoredQuery;
+  readonly plan: ReturnType<typeof topologyOf>;
+  readonly topology: RunningTopology;
+  readonly startedAtMs: number;
+}
+
+const ERRORS_MAX = 10;
+
+export class HostedQuery {
+  running: RunningQuery | undefined;
+  private objection: string | undefined;
+  private isTerminated = false;
+  private errors: QueryError[] = [];
+  private backoffMs = 0;
+  private waiting: NodeJS.Timeout | undefined;
+  private hasFailed = false;
+  private restarts = 0;
+  private failedRecords = 0;
+  private lastChange: Promise<void> = Promise.resolve();
+
+  constructor(
+    public query: StoredQuery,
+    private readonly services: QueryServices,
+  ) {
+    this.converge();
+  }
+
+  /** `objection`: why the query must not run. */
+  update(query: StoredQuery, objection: string | undefined): void {
+    if (query === this.query && objection === this.objection) return;
+    if (query.sequence !== this.query.sequence) {
+      this.errors = [];
+      this.backoffMs = 0;
+      this.endWait();
+    }
+    if (objection !== undefined && objection !== this.objection) this.report(objection, "USER");
+    this.query = query;
+    this.objection = objection;
+    this.converge();
+  }
+
+  /** Resolves when the query has stopped for good. */
+  terminate(): Promise<void> {
+    this.abandon();
+    this.converge();
+    return this.lastChange;
+  }
+
+  /** Prevents further starts, and leaves a running topology to the runtime. */
+  abandon(): void {
+    this.isTerminated = true;
+    this.endWait();
+  }
+
+  status(): QueryStatus {
+    const { rate = 0, lag = 0, processed = 0 } = this.running?.topology.status() ?? {};
+    const { errors, restarts, failedRecords } = this;
+    const hasError = this.hasFailed || this.objection !== undefined;
+    const state = hasError ? "ERROR" : this.query.isPaused ? "PAUSED" : "RUNNING";
+    return { state, rate, lag, processed, failedRecords, restarts, errors };
+  }
+
+  private converge(): void {
+    this.lastChange = this.lastChange.then(() => this.step()).catch((error: Error) => this.onFailed(error));
+  }
+
+  private async step(): Promise<void> {
+    const mayRun = (): boolean => !this.isTerminated && this.objection === undefined && this.waiting === undefined;
+    if (this.running !== undefined && (!mayRun() || this.running.query.sequence !== this.query.sequence)) {
+      this.running = undefined;
+      await this.services.runtime.remove(this.query.applicationId);
+    }
+    if (!mayRun()) return;
+    const { topology } = (this.running ??= this.start());
+    if (this.query.isPaused) topology.pause();
+    else topology.resume();
+  }
+
+  private start(): RunningQuery {
+    const { query } = this;
+    const { runtime, functions, registry, processingLog, settings, internalTopicConfigs } = this.services;
+    const log = (entry: LogEntry): void => {
+      this.failedRecords++;
+      processingLog.write(query.id, entry);
+    };
+    const plan = topologyOf(query, { functions, registry, log });
+    const topology: RunningTopology = runtime.add(query.applicationId, plan.topology, {
+      replicationFactor: settings.queryReplicationFactor,
+      internalTopicConfigs,
+      checksOutput: true,
+      cacheBytesMax: CACHE_BYTES in query.properties ? Number(query.properties[CACHE_BYTES]) : undefined,
+      onFailure: failureHandler(log, query.properties),
+      onStateChange: (state) => void (state === "RUNNING" && (this.hasFailed = false)),
+      onError: (error) => void (this.running?.topology === topology && this.onFailed(error)),
+    });
+    return { query, plan, topology, startedAtMs: performance.now() };
+  }
+
+  private onFailed({ message }: Error): void {
+    const { retryInitialMs, retryMaxMs } = this.services.settings;
+    const hasRunLong = performance.now() - (this.running?.startedAtMs ?? Infinity) > retryMaxMs;
+    this.running = undefined;
+    if (this.isTerminated) return;
+    this.hasFailed = true;
+    this.report(message, "UNKNOWN");
+    this.backoffMs = Math.min(retryMaxMs, Math.max(retryInitialMs, hasRunLong ? 0 : 2 * this.backoffMs));
+    this.endWait();
+    this.waiting = setTimeout(() => {
+      this.restarts++;
+      this.endWait();
+      this.converge();
+    }, timerMs(this.backoffMs));
+  }
+
+  private endWait(): void {
+    clearTimeout(this.waiting);
+    this.waiting = undefined;
+  }
+
+  private report(errorMessage: string, type: QueryError["type"]): void {
+    const { settings, processingLog } = this.services;
+    this.errors = [...this.errors, { timestamp: Date.now(), errorMessage, type }].slice(-ERRORS_MAX);
+    settings.log("warn", `the query ${this.query.id} has stopped: ${errorMessage}`);
+    processingLog.write(this.query.id, { stage: "failure", message: errorMessage });
+  }
+}

@@ -1,0 +1,95 @@
+import { KafkaError } from "@moldau/base";
+import { type Admin, createProducer, KafkaClientError, type Producer, type ProducerQueue } from "@moldau/client";
+import { type LogEntry, quoteName, quoteString } from "@moldau/sql";
+import type { NodeSettings } from "../options";
+
+/** The columns that ksqlDB's documentation gives the log, and the position of the record that has failed. */
+const COLUMNS = `LOGGER STRING, LEVEL STRING, TIME BIGINT, MESSAGE STRUCT<
+  TYPE INT,
+  DESERIALIZATIONERROR STRUCT<TARGET STRING, ERRORMESSAGE STRING, RECORDB64 STRING, CAUSE ARRAY<STRING>, \`topic\` STRING>,
+  RECORDPROCESSINGERROR STRUCT<ERRORMESSAGE STRING, RECORD STRING, CAUSE ARRAY<STRING>>,
+  PRODUCTIONERROR STRUCT<ERRORMESSAGE STRING>,
+  SERIALIZATIONERROR STRUCT<TARGET STRING, ERRORMESSAGE STRING, RECORD STRING, CAUSE ARRAY<STRING>, \`topic\` STRING>,
+  KAFKASTREAMSTHREADERROR STRUCT<ERRORMESSAGE STRING, THREADNAME STRING, CAUSE ARRAY<STRING>>
+>, QUERY_ID STRING, SOURCE_TOPIC STRING, SOURCE_PARTITION INT, SOURCE_OFFSET BIGINT`;
+
+const kinds = {
+  deserialization: { type: 0, field: "deserializationError" },
+  processing: { type: 1, field: "recordProcessingError" },
+  serialization: { type: 3, field: "serializationError" },
+  failure: { type: 4, field: "kafkaStreamsThreadError" },
+};
+
+const PENDING_BYTES_MAX = 8 * 1024 * 1024;
+const MESSAGE_LENGTH_MAX = 2_000;
+const RETENTION = { "retention.ms": `${7 * 24 * 3_600_000}`, "retention.bytes": `${2 ** 30}` };
+
+/** Writes why records were skipped to a topic. Queries never wait for it: when its buffer is full, entries are lost. */
+export class ProcessingLog {
+  written = 0;
+  lost = 0;
+  private readonly producer: Producer & ProducerQueue;
+  private hasWarned = false;
+  private readonly listener = {
+    onAcknowledged: (): void => {
+      this.written++;
+      this.hasWarned = false;
+    },
+    onFailed: ({ message }: Error): void => this.lose(message),
+  };
+
+  constructor(private readonly settings: NodeSettings) {
+    this.producer = createProducer({ ...settings.client, compression: "none", lingerMs: 20 });
+  }
+
+  /** The statement that defines the stream over the log. */
+  get definition(): string {
+    const { processingLogStream: name, processingLogTopic: topic } = this.settings;
+    const properties = `KAFKA_TOPIC=${quoteString(topic)}, KEY_FORMAT='KAFKA', VALUE_FORMAT='JSON'`;
+    return `CREATE STREAM IF NOT EXISTS ${quoteName(name.toUpperCase())} (${COLUMNS}) WITH (${properties});`;
+  }
+
+  /** The topic gets as many replicas as `commandTopic` has. */
+  async createTopic(admin: Admin, commandTopic: string): Promise<void> {
+    const name = this.settings.processingLogTopic;
+    if ((await admin.listTopics()).some((topic) => topic.name === name)) return;
+    const replicationFactor = (await admin.describeTopics([commandTopic]))[0]!.partitions[0]!.replicas.length;
+    await admin.createTopic({ name, partitions: 1, replicationFactor, configs: RETENTION }).catch((error: unknown) => {
+      if (!(error instanceof KafkaClientError && error.code === KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
+    });
+  }
+
+  write(queryId: string, entry: Omit<LogEntry, "stage"> & { stage: keyof typeof kinds }): void {
+    const { processingLogTopic } = this.settings;
+    const { stage, message, topic, partition, offset } = entry;
+    // A query that fails on the log's own records would otherwise feed itself.
+    if (topic === processingLogTopic) return;
+    if (this.producer.pendingBytes > PENDING_BYTES_MAX) return this.lose("its buffer is full");
+    const { type, field } = kinds[stage];
+    const value = JSON.stringify({
+      logger: `processing.${queryId}`,
+      level: "ERROR",
+      time: Date.now(),
+      message: { type, [field]: { errorMessage: message.slice(0, MESSAGE_LENGTH_MAX), cause: [], topic } },
+      query_id: queryId,
+      source_topic: topic,
+      source_partition: partition,
+      source_offset: offset,
+    });
+    try {
+      this.producer.enqueue({ topic: processingLogTopic, value }, this.listener);
+    } catch (error) {
+      this.lose((error as Error).message);
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.producer.close().catch(() => undefined);
+  }
+
+  private lose(reason: string): void {
+    this.lost++;
+    if (!this.hasWarned) this.settings.log("warn", `entries of the processing log are being lost: ${reason}`);
+    this.hasWarned = true;
+  }
+}

@@ -1,0 +1,20 @@
+import type { ServiceMetrics } from "@moldau/services-kit";
+import type { QueryRunner } from "./query-runner";
+
+/** The series of each persistent query on this server. */
+export function addQueryMetrics(metrics: ServiceMetrics["registry"], runner: QueryRunner): void {
+  const byQuery = (field: "lag" | "processed" | "failedRecords" | "restarts") =>
+    Object.entries(runner.statuses()).map(([id, status]) => [[id], status[field]] as const);
+  metrics.gauge("moldau_sql_query_lag", "Input offsets that this server has yet to read.", ["query"], () =>
+    byQuery("lag"),
+  );
+  metrics.observedCounter("moldau_sql_query_records_total", "Processed input records.", ["query"], () =>
+    byQuery("processed"),
+  );
+  metrics.observedCounter("moldau_sql_query_errors_total", "Errors in single records.", ["query"], () =>
+    byQuery("failedRecords"),
+  );
+  metrics.observedCounter("moldau_sql_query_restarts_total", "Restarts after a failure.", ["query"], () =>
+    byQuery("restarts"),
+  );
+}

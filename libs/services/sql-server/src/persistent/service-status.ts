@@ -1,0 +1,66 @@
+// The status of the persistent queries on all servers.
+import type { Caller } from "@moldau/services-kit";
+import type { SqlNode } from "../sql-node";
+import type { QueryError, QueryStatus } from "./hosted-query";
+
+export const STATUS_PATH = "/internal/query-status";
+
+export interface ServiceQueryStatus extends QueryStatus {
+  /** The query's state on each server, by host and port. */
+  readonly hosts: Readonly<Record<string, QueryStatus["state"] | "UNRESPONSIVE">>;
+}
+
+const TIMEOUT_MS = 2_000;
+const RESPONSE_BYTES_MAX = 16 * 1024 * 1024;
+
+export function hostOf(url: string): string {
+  const { hostname, port, protocol } = new URL(url);
+  return `${hostname}:${port || (protocol === "https:" ? 443 : 80)}`;
+}
+
+/** Requests the other servers' status with the caller's credentials. Returns the status of a query, by its id. */
+export async function collectStatus(
+  { store, runner, settings, forwarder }: SqlNode,
+  authorization: string | undefined,
+): Promise<(id: string) => ServiceQueryStatus> {
+  const servers = await store.liveServers().catch(() => []);
+  const options = { headers: authorization === undefined ? {} : { authorization }, bytesMax: RESPONSE_BYTES_MAX };
+  const request = async (url: string): Promise<Record<string, QueryStatus> | undefined> => {
+    const { status, text } = await forwarder.get(url + STATUS_PATH, TIMEOUT_MS, options);
+    return status === 200 ? (JSON.parse(text) as Record<string, QueryStatus>) : undefined;
+  };
+  const others = servers.filter(({ url }) => url !== settings.url);
+  const reports = [
+    { url: settings.url, queries: runner.statuses() },
+    ...(await Promise.all(
+      others.map(async ({ url }) => ({ url, queries: await request(url).catch(() => undefined) })),
+    )),
+  ];
+  return (id) => {
+    const all = reports.flatMap(({ queries }) => queries?.[id] ?? []);
+    const sum = (read: (status: QueryStatus) => number): number => all.reduce((total, each) => total + read(each), 0);
+    const intended = store.state.queries.get(id)?.isPaused ? "PAUSED" : "RUNNING";
+    const stateIn = (queries: Record<string, QueryStatus> | undefined) =>
+      queries === undefined ? "UNRESPONSIVE" : (queries[id]?.state ?? intended);
+    return {
+      state: all.some(({ state }) => state === "ERROR") ? "ERROR" : intended,
+      hosts: Object.fromEntries(reports.map(({ url, queries }) => [hostOf(url), stateIn(queries)])),
+      rate: sum(({ rate }) => rate),
+      lag: sum(({ lag }) => lag),
+      processed: sum(({ processed }) => processed),
+      failedRecords: sum(({ failedRecords }) => failedRecords),
+      restarts: sum(({ restarts }) => restarts),
+      errors: all.flatMap(({ errors }): readonly QueryError[] => errors).sort((a, b) => a.timestamp - b.timestamp),
+    };
+  };
+}
+
+/** The response at `STATUS_PATH`. */
+export async function localStatus(
+  { store, runner, authorizer }: SqlNode,
+  caller: Caller,
+): Promise<Record<string, QueryStatus>> {
+  const visible = await authorizer.visibleQueries(caller, store.state.queries.values());
+  const all = runner.statuses();
+  return Object.fromEntries(visible.flatMap(({ id }) => (all[id] === undefined ? [] : [[id, all[id]]])));
+}

@@ -1,0 +1,37 @@
+import type { ServiceMetrics } from "@moldau/services-kit";
+import { materializerOf } from "@moldau/sql";
+import type { QueryHost } from "@moldau/sql-queries";
+import { sessionOf, type SqlNode } from "./sql-node";
+
+/** The server as push and pull queries see it. `caughtUp` resolves when the commands that it has forwarded are applied. */
+export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: () => Promise<void>): QueryHost {
+  const { settings, store, clients, runner } = node;
+  return {
+    client: settings.client,
+    registry: clients.own.ports.registry,
+    tls: settings.tls,
+    properties: { ...settings.properties, ...settings.limits },
+    log: settings.log,
+    metrics,
+    authenticate: (request) => node.authenticator.authenticate(request),
+    async session(caller, commandSequenceNumber = -1) {
+      await Promise.all([caughtUp(), store.reach(commandSequenceNumber)]);
+      return sessionOf(node, caller, {});
+    },
+    authorize: (caller, operation, topics) =>
+      node.authorizer.permit(caller, operation === "READ" ? "read" : "write", topics),
+    send: (caller, record) => clients.of(caller).producer.send(record),
+    runningQueryOf(table) {
+      const query = materializerOf(store.state.catalog, table);
+      const running = query && runner.queries.get(query.id)?.running;
+      // The state of a replaced query has the columns of its earlier definition.
+      if (running === undefined || running.query.sequence !== store.state.queries.get(running.query.id)?.sequence) {
+        return undefined;
+      }
+      const { materialization } = running.plan;
+      return materialization && { materialization, topology: running.topology };
+    },
+    isPeer: (url) => store.isServer(url),
+    onRecordError: (entry) => node.processingLog.write("transient", entry),
+  };
+}

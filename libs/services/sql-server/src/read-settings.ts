@@ -1,0 +1,128 @@
+// Options from ksqlDB's configuration keys, as its documentation describes them.
+import { existsSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type ClientOptions, optionsFromProperties } from "@moldau/client";
+import type { RegistryOptions } from "@moldau/serdes";
+import {
+  clientOf,
+  exposedPasswords,
+  listenersOf,
+  needsAuthentication,
+  Properties,
+  type SettingSources,
+} from "@moldau/services-kit";
+import { defaultSettings, type RuntimeOptions } from "./options";
+import type { SqlServerOptions } from "./start-server";
+import { CACHE_BYTES, QUERY_PROPERTY, queryPropertiesOf } from "./statements/query-properties";
+
+/** Keys that protect something in ksqlDB, or that change what it serves. Ignoring one would expose it. */
+const protections =
+  /^(?:authentication\.roles|ksql\.security\.extension\.class|ksql\.authentication\.plugin\.class|rest\.servlet\.initializor\.classes|ksql\.queries\.file|ksql\.readonly\.topics|ksql\.properties\.overrides\.denylist)$/;
+
+/** Rejects with an error that names key and remedy. */
+export async function readSettings(
+  sources: SettingSources,
+): Promise<{ options: SqlServerOptions; warnings: string[] }> {
+  const properties = new Properties("KSQL_", sources);
+  const text = (key: string): string | undefined => properties.text(key) || undefined;
+  const flag = (key: string): boolean | undefined =>
+    text(key) ? properties.word(key, ["true", "false"]) === "true" : undefined;
+  for (const [key, value] of properties.under("", protections)) {
+    if (!/^\**$/.test(value)) throw new Error(`${key} is not supported; remove it, and use the cluster's ACLs`);
+  }
+  const cluster = await clientOf(properties, {
+    bootstrapKey: "bootstrap.servers",
+    prefix: "",
+    otherwise: sources.client,
+  });
+  const client = { ...cluster, clientId: "moldau-sql" };
+  const requiresAuthentication = needsAuthentication(properties, client);
+  const listeners = listenersOf(properties, 8088);
+  // HTTPS if possible: forwarded requests carry passwords.
+  const own = listeners.find(({ tls }) => tls !== undefined) ?? listeners[0]!;
+  const serviceId = text("ksql.service.id") ?? defaultSettings.serviceId;
+  if (!/^[\w.-]{1,100}$/.test(serviceId)) {
+    throw new Error(`ksql.service.id=${serviceId}: expected up to 100 letters, digits, '.', '_' and '-'`);
+  }
+  const url = text("ksql.advertised.listener")?.replace(/\/$/, "");
+  if (url !== undefined && !(/^https?:\/\//.test(url) && URL.canParse(url))) {
+    throw new Error(`ksql.advertised.listener=${url}: expected http://host:port or https://host:port`);
+  }
+  const functionsDir = text("ksql.extension.dir");
+  if (functionsDir !== undefined && !existsSync(functionsDir)) {
+    throw new Error(`ksql.extension.dir=${functionsDir}: the folder does not exist`);
+  }
+  // In the server's configuration, the size of the cache is that of all queries together.
+  const { [CACHE_BYTES]: _, ...queryDefaults } = queryPropertiesOf(
+    Object.fromEntries(properties.under("", QUERY_PROPERTY)),
+  ).accepted;
+  const options: SqlServerOptions = {
+    ...own,
+    alsoAt: listeners.filter((listener) => listener !== own),
+    url,
+    names: properties.list("moldau.host.names"),
+    checksAllHosts: properties.word("moldau.host.check", ["loopback", "all"]) === "all",
+    client,
+    requiresAuthentication,
+    subjectClaim: text("sasl.oauthbearer.sub.claim.name"),
+    serviceId,
+    stateDir: text("ksql.streams.state.dir") ?? join(tmpdir(), `moldau-sql-${own.port}`),
+    functionsDir: flag("ksql.udfs.enabled") === false ? undefined : functionsDir,
+    registry: await registryOf(properties, client),
+    forwardsCredentials: flag("moldau.schema.registry.forward.credentials"),
+    runtime: runtimeOf(properties),
+    sessionTimeoutMs: properties.number("ksql.streams.session.timeout.ms"),
+    heartbeatIntervalMs: properties.number("ksql.streams.heartbeat.interval.ms"),
+    replicationFactor: properties.number("ksql.internal.topic.replicas"),
+    queryReplicationFactor: properties.number("ksql.streams.replication.factor"),
+    retryInitialMs: properties.number("ksql.query.retry.backoff.initial.ms"),
+    retryMaxMs: properties.number("ksql.query.retry.backoff.max.ms"),
+    persistentQueriesMax: properties.number("ksql.query.persistent.active.limit", 0),
+    processingLogTopic: text("ksql.logging.processing.topic.name"),
+    processingLogStream: text("ksql.logging.processing.stream.name"),
+    createsProcessingLogStream: flag("ksql.logging.processing.stream.auto.create"),
+    properties: queryDefaults,
+    limits: Object.fromEntries(properties.under("", /^(?:ksql\.max\.push\.queries$|moldau\.sql\.transient\.)/)),
+  };
+  // The topic is always created.
+  if (text("ksql.logging.processing.topic.auto.create") === "false") {
+    throw new Error("ksql.logging.processing.topic.auto.create=false is not supported; remove it");
+  }
+  // Clients read KSQL_URL, often from the same environment.
+  const warnings = properties.unread().flatMap((key) => (key === "url" ? [] : `${key} has no effect here`));
+  return { options, warnings: requiresAuthentication ? [...warnings, ...exposedPasswords(listeners)] : warnings };
+}
+
+function runtimeOf(properties: Properties): RuntimeOptions {
+  // ksqlDB takes the keys of Kafka Streams with and without its prefix.
+  const keyOf = (name: string): string => (properties.text(`ksql.streams.${name}`) ? `ksql.streams.${name}` : name);
+  const guarantee = properties.word(keyOf("processing.guarantee"), [
+    "exactly_once_v2",
+    "exactly_once",
+    "at_least_once",
+  ]);
+  return {
+    processingGuarantee: guarantee === "exactly_once" ? "exactly_once_v2" : guarantee,
+    commitIntervalMs: properties.number(keyOf("commit.interval.ms"), 0),
+    cacheBytesMax:
+      properties.number(keyOf("statestore.cache.max.bytes"), 0) ??
+      properties.number(keyOf("cache.max.bytes.buffering"), 0),
+    standbyReplicas: properties.number(keyOf("num.standby.replicas"), 0),
+    compression: properties.word(keyOf("compression.type"), ["none", "gzip", "snappy", "lz4", "zstd"]),
+  };
+}
+
+async function registryOf(properties: Properties, client: ClientOptions): Promise<RegistryOptions | undefined> {
+  const url = properties.list("ksql.schema.registry.url");
+  if (url.length === 0) return undefined;
+  const ssl = properties.under("ksql.schema.registry.", /^ssl\./);
+  const tls =
+    ssl.length === 0 ? client.tls : (await optionsFromProperties(new Map([["security.protocol", "SSL"], ...ssl]))).tls;
+  properties.word("ksql.schema.registry.basic.auth.credentials.source", ["user_info", "url", "sasl_inherit"]);
+  const userInfo = properties.text("ksql.schema.registry.basic.auth.user.info");
+  if (!userInfo) return { url, tls };
+  const [, username, password] = /^([^:]+):(.*)$/.exec(userInfo) ?? [];
+  if (username === undefined) throw new Error("ksql.schema.registry.basic.auth.user.info: expected username:password");
+  return { url, tls, auth: { username, password: password! } };
+}

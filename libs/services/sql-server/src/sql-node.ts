@@ -1,0 +1,36 @@
+import type { Authenticator, Caller, Forwarder } from "@moldau/services-kit";
+import type { FunctionRegistry } from "@moldau/sql";
+import type { Session } from "@moldau/sql-engine";
+import type { CommandStore } from "./commands/command-store";
+import type { NodeSettings } from "./options";
+import type { ClusterCleaner } from "./persistent/clean-up";
+import type { ProcessingLog } from "./persistent/processing-log";
+import type { QueryRunner } from "./persistent/query-runner";
+import type { AclWatch } from "./security/acl-watch";
+import type { Authorizer } from "./security/authorizer";
+import type { CallerClients } from "./security/caller-clients";
+
+/** The parts of one server, as its routes and statements use them. */
+export interface SqlNode {
+  readonly settings: NodeSettings;
+  readonly functions: FunctionRegistry;
+  readonly store: CommandStore;
+  readonly runner: QueryRunner;
+  readonly cleaner: ClusterCleaner;
+  readonly processingLog: ProcessingLog;
+  readonly authenticator: Authenticator;
+  readonly authorizer: Authorizer;
+  readonly acls: AclWatch;
+  readonly clients: CallerClients;
+  readonly forwarder: Forwarder;
+}
+
+/** The current catalog, with clients that have the caller's credentials. */
+export function sessionOf(node: SqlNode, caller: Caller, properties: Readonly<Record<string, string>>): Session {
+  return {
+    catalog: node.store.state.catalog,
+    ports: node.clients.of(caller).ports,
+    functions: node.functions,
+    properties: { ...node.settings.properties, ...properties },
+  };
+}

@@ -1,0 +1,165 @@
+// The statements that change the catalog. They run on the leader: authorize, create topics and schemas, store.
+import { type Caller, CLUSTER, HttpError } from "@moldau/services-kit";
+import {
+  applyCommand,
+  type Command,
+  parseStatement,
+  type PersistentQuery,
+  SqlError,
+  type Statement,
+  topicsOf,
+} from "@moldau/sql";
+import { deleteTopicOf, prepare } from "@moldau/sql-engine";
+import type { Append } from "../commands/command-store";
+import type { CommandRecord } from "../commands/records";
+import { newApplicationId } from "../persistent/clean-up";
+import { commitLatestOffsets } from "../persistent/start-offsets";
+import { type Access, type Grant, grantsOf } from "../security/acl-grants";
+import { sessionOf, type SqlNode } from "../sql-node";
+import { OFFSET_RESET } from "./query-properties";
+import type { Entity, StatementContext } from "./statement-context";
+
+/** @throws NotLeader */
+export async function runCommand(statement: Statement, context: StatementContext): Promise<Entity> {
+  const { node, caller, text } = context;
+  const { store } = node;
+  const commandId = commandIdOf(statement);
+  const { command, message, queryId, sequence } = await store.change(async (append) => {
+    await authorizeChange(statement, context);
+    const session = sessionOf(node, caller, context.properties);
+    const authorize = (topics: ReturnType<typeof topicsOf>) => authorizeTopics(topics, context);
+    checkCapacity(node, statement);
+    const command = await prepare(statement, session, { text, authorize });
+    const { message, started } = applyCommand(session.catalog, command);
+    const result = { command, message, queryId: started?.id ?? null };
+    if (command.kind === "none") return { ...result, sequence: undefined };
+    const launch = started && (await prepareLaunch(started, command, session.properties?.[OFFSET_RESET], context));
+    return { ...result, sequence: await append({ commandId, principal: caller.principal, ...launch, command }) };
+  });
+  if (sequence === undefined && statement.kind.startsWith("create")) return { "@type": "warning_entity", message };
+  if (sequence !== undefined && topicsOf(command).deletes.length > 0) {
+    // A query that still used the topic could block its server, or create the topic again.
+    await node.cleaner.awaitRelease(store.state.lastTermination);
+    await deleteTopicOf(command, node.clients.of(caller).ports);
+  }
+  return {
+    "@type": "currentStatus",
+    commandId,
+    commandStatus: { status: "SUCCESS", message, queryId },
+    commandSequenceNumber: sequence ?? store.state.sequence,
+  };
+}
+
+/** Creates the processing log's topic, and as the service's first command the stream over it. */
+export async function defineProcessingLog(node: SqlNode, append: Append): Promise<void> {
+  const { store, processingLog, settings, functions, clients } = node;
+  await processingLog.createTopic(store.admin, store.topic);
+  if (store.state.sequence >= 0 || !settings.createsProcessingLogStream) return;
+  const text = processingLog.definition;
+  const statement = parseStatement(text);
+  const session = { catalog: store.state.catalog, ports: clients.own.ports, functions };
+  await append({ commandId: commandIdOf(statement), command: await prepare(statement, session, { text }) });
+}
+
+export async function authorizeTopics(
+  { reads, writes, deletes }: ReturnType<typeof topicsOf>,
+  { node: { authorizer }, caller }: StatementContext,
+): Promise<void> {
+  await authorizer.permit(caller, "read", reads);
+  await authorizer.permit(caller, "write", writes);
+  await authorizer.permit(caller, "delete", deletes);
+}
+
+/** Checks the permission to change what already exists, and what may belong to another user. */
+async function authorizeChange(statement: Statement, { node, caller }: StatementContext): Promise<void> {
+  const { authorizer } = node;
+  const { catalog, queries, owners } = node.store.state;
+  if (statement.kind === "controlQuery") {
+    const id = statement.queryId?.text.toUpperCase();
+    for (const query of queries.values()) {
+      if (id === undefined || query.id.toUpperCase() === id) await authorizer.requireControl(caller, query);
+    }
+  } else if (statement.kind === "dropType") {
+    const { text: name } = statement.name;
+    const isForeign = owners.types.has(name) && owners.types.get(name) !== caller.principal;
+    if (isForeign) await authorizer.require(caller, "alter", [CLUSTER]);
+  } else if (statement.kind === "dropSource" || statement.kind === "alterSource" || "orReplace" in statement) {
+    const source = catalog.sources.get(statement.name.text);
+    if (source === undefined || ("orReplace" in statement && !statement.orReplace)) return;
+    if (owners.sources.get(source.name) !== caller.principal) await authorizer.require(caller, "write", [source.topic]);
+    for (const query of queries.values()) {
+      if (query.sink.name !== source.name) continue;
+      await authorizer.requireControl(caller, query);
+      // A replacement can reveal the state that the query has built from its earlier sources.
+      const sources = "orReplace" in statement ? query.sources : [];
+      await authorizer.require(
+        caller,
+        "read",
+        sources.map(({ topic }) => topic),
+      );
+    }
+  }
+}
+
+function checkCapacity({ store, settings }: SqlNode, statement: Statement): void {
+  const { queries, catalog } = store.state;
+  if (queries.size < settings.persistentQueriesMax) return;
+  const isSourceTable = statement.kind === "createSource" && statement.readOnly && statement.sourceKind === "TABLE";
+  if (!isSourceTable && !("query" in statement)) return;
+  if ("orReplace" in statement && catalog.sources.has(statement.name.text)) return;
+  throw new SqlError(
+    `The limit of ${settings.persistentQueriesMax} persistent queries is reached. Terminate a query, or raise ksql.query.persistent.active.limit.`,
+  );
+}
+
+async function prepareLaunch(
+  query: PersistentQuery,
+  command: Command,
+  offsetReset: string | undefined,
+  { node, caller }: StatementContext,
+): Promise<Pick<CommandRecord, "applicationId" | "grants">> {
+  const { store, settings } = node;
+  const grants = await grantsFor(node, caller, query, command);
+  const replaced = store.state.queries.get(query.id);
+  if (replaced !== undefined) return { applicationId: replaced.applicationId, grants };
+  const applicationId = newApplicationId(settings.prefix, query.id);
+  if (offsetReset !== "earliest") await commitLatestOffsets(store.admin, applicationId, query);
+  return { applicationId, grants };
+}
+
+async function grantsFor(node: SqlNode, caller: Caller, query: PersistentQuery, command: Command): Promise<Grant[]> {
+  if (!node.settings.requiresAuthentication) return [];
+  const accesses = [
+    ...query.sources.map(({ topic }): Access => ({ operation: "read", topic })),
+    ...topicsOf(command).writes.map((topic): Access => ({ operation: "write", topic })),
+  ];
+  const acls = await node.acls.read();
+  // Cached permissions may be older than the ACLs, and a permission that no ACL explains counts as a super user's.
+  const isAdministrator = await node.authorizer.confirm(caller, accesses);
+  if (acls === undefined) return [];
+  if (JSON.stringify(await node.acls.read()) !== JSON.stringify(acls)) {
+    throw new HttpError(503, "The ACLs have changed during the statement; try again.");
+  }
+  return grantsOf(acls, { principal: caller.principal, isAdministrator }, accesses);
+}
+
+function commandIdOf(statement: Statement): string {
+  switch (statement.kind) {
+    case "createSource":
+    case "createAsSelect":
+    case "alterSource":
+    case "dropSource": {
+      const action = /^(?:create|alter|drop)/.exec(statement.kind)![0];
+      return `${statement.sourceKind.toLowerCase()}/\`${statement.name.text}\`/${action}`;
+    }
+    case "insertSelect":
+      return `stream/\`${statement.target.text}\`/create`;
+    case "createType":
+    case "dropType":
+      return `type/${statement.name.text}/${statement.kind === "createType" ? "create" : "drop"}`;
+    case "controlQuery":
+      return `${statement.action.toLowerCase()}/${statement.queryId?.text ?? "ALL"}/execute`;
+    default:
+      throw new TypeError(`${statement.kind} is not a command`);
+  }
+}

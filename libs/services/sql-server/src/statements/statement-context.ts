@@ -1,0 +1,21 @@
+import type { Caller } from "@moldau/services-kit";
+import type { SqlNode } from "../sql-node";
+
+/** The result of a statement, without the fields that all results have. */
+export interface Entity {
+  readonly "@type": string;
+  readonly [field: string]: unknown;
+}
+
+export interface StatementContext {
+  readonly node: SqlNode;
+  readonly caller: Caller;
+  /** The request's `Authorization` header, for requests to the other servers. */
+  readonly authorization: string | undefined;
+  /** Aborted when the caller has disconnected. */
+  readonly signal: AbortSignal;
+  /** The statement, with its variables substituted. */
+  readonly text: string;
+  readonly properties: Readonly<Record<string, string>>;
+  readonly variables: ReadonlyMap<string, string>;
+}
