@@ -75,6 +75,7 @@ const topologyRules = {
   replicationFactor: atLeast(1),
   internalTopicConfigs: configs,
   checksOutput: flag,
+  stallMsMax: atLeast(1),
   taskIdleMsMax: atLeast(-1),
   deadLetterTopic: name,
   onFailure: callback,

@@ -59,6 +59,11 @@ export interface TopologyOptions {
    * broker would reject then fails like one that cannot be serialized, instead of stopping the topology. Default: false.
    */
   checksOutput?: boolean | undefined;
+  /**
+   * The topology stops if a commit waits this long for its records while the cluster responds, or if one of its topics is deleted
+   * meanwhile, so that the other topologies of a runtime continue. Default: none; the commit is repeated after `timeoutMs`.
+   */
+  stallMsMax?: number | undefined;
   /** How long a task with several inputs waits for an empty one (`max.task.idle.ms`); -1 never waits. Default: 0. */
   taskIdleMsMax?: number | undefined;
   /** Records that fail are written to this topic, in the same transaction, and processing continues (KIP-1034). */

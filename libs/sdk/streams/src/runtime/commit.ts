@@ -22,6 +22,8 @@ export interface CommitServices {
   readonly output: Output;
   readonly member: GroupMember;
   readonly admin: Admin;
+  /** Resolves when no record is in flight. */
+  flush(): Promise<void>;
   /** Resolves when a task may have news, at the latest at this wall-clock time. */
   sleepUntil(timeMs: number): Promise<void>;
   /** Whether the commit has used so much of the transaction timeout that later ones should include fewer records. */
@@ -39,7 +41,7 @@ export async function commit(
   await drain(tasks, services);
   for (const task of tasks) attributed(task, () => task.flush(Date.now()));
   await drain(tasks, services);
-  await services.output.flush();
+  await services.flush();
   throwFailures(tasks);
   const positions = new Map(tasks.map((task) => [task, task.positions()]));
 

@@ -15,6 +15,7 @@ import { outlastOutage, type TaskContext } from "../tasks/task-context";
 import { attributed, commit, TaskError, throwFailures } from "./commit";
 import type { HostedTopology } from "./hosted-topology";
 import type { Alarm } from "./scheduling";
+import { flushUnlessStalled } from "./stalled-writes";
 
 export interface ProcessorServices {
   readonly settings: RuntimeSettings;
@@ -161,6 +162,7 @@ export class Processor {
       output,
       admin,
       member: this.services.member(),
+      flush: () => flushUnlessStalled(output, admin, [...topologies]),
       sleepUntil: (timeMs) => alarm.sleep(Math.min(IDLE_MS, timeMs - Date.now())),
       isSlow: () => hasTaken(1 / 3),
       isOverdue: () => (settings.isExactlyOnce || signal.aborted) && hasTaken(1),

@@ -32,6 +32,8 @@ export class ActiveTask extends LocalTask {
   isDirty = false;
   /** The last committed positions. */
   committed: readonly TaskPosition[] = [];
+  /** Records that the producer has neither delivered nor failed. */
+  unacknowledged = 0;
   readonly quota = new CommitQuota();
   private task: Task | undefined;
   private cursors: InputCursor[] = [];
@@ -225,18 +227,22 @@ export class ActiveTask extends LocalTask {
 
   /** A processor that writes while it is being closed writes nothing, because no commit follows. */
   private send(record: OutputRecord): void {
-    if (this.task !== undefined) this.context.output.send(record, this.listener);
+    if (this.task === undefined) return;
+    this.unacknowledged++;
+    this.context.output.send(record, this.listener);
   }
 
   private createListener(task: Task): DeliveryListener {
     const storesByTopic = new Map(this.stores.changelogs.map(({ topic, store }) => [topic, store.name]));
     return {
       onAcknowledged: ({ partition, offset }, topic) => {
+        this.unacknowledged--;
         const store = storesByTopic.get(topic);
         if (store !== undefined && offset >= 0 && this.task === task)
           this.stores.setOffset(store, partition, offset + 1);
       },
       onFailed: (error, topic) => {
+        this.unacknowledged--;
         if (this.task !== task) return;
         // An error with a remedy is that of the whole transaction, which the failure of any record ends.
         if (isTransient(error) || (error as KafkaClientError).remedy !== undefined) return this.fail(error);

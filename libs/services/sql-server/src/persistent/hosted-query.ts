@@ -47,6 +47,8 @@ export interface RunningQuery {
 }
 
 const ERRORS_MAX = 10;
+/** Longer than the election of a new partition leader usually takes. */
+const STALL_MS_MAX = 10_000;
 
 export class HostedQuery {
   running: RunningQuery | undefined;
@@ -130,6 +132,7 @@ export class HostedQuery {
       replicationFactor: settings.queryReplicationFactor,
       internalTopicConfigs,
       checksOutput: true,
+      stallMsMax: STALL_MS_MAX,
       cacheBytesMax: CACHE_BYTES in query.properties ? Number(query.properties[CACHE_BYTES]) : undefined,
       onFailure: failureHandler(log, query.properties),
       onStateChange: (state) => void (state === "RUNNING" && (this.hasFailed = false)),
