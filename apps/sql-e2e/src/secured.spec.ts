@@ -1,0 +1,141 @@
+import type { Acl } from "@moldau/client";
+import { eventually } from "@moldau/e2e-support";
+import { tlsSettingsOf } from "@moldau/services-kit";
+import type { QueryGraph, RunningSqlServer } from "@moldau/sql-server";
+import { createAuthority, issueCertificate } from "@moldau/tls";
+import { Fixture, SqlCaller } from "./testing/fixture";
+
+// Two servers with HTTPS, whose own user has only the ACLs that the manual lists. Requests go to the follower.
+
+const saslOf = (username: string) => ({ mechanism: "PLAIN", username, password: "secret" }) as const;
+const passwords = ["admin", "sql", "alice", "bob"].map((user) => `user_${user}="secret"`).join(" ");
+const config = {
+  "listener.security.protocol.map": "PLAINTEXT:SASL_PLAINTEXT",
+  "sasl.enabled.mechanisms": "PLAIN",
+  "listener.name.plaintext.plain.sasl.jaas.config": `org.apache.kafka.common.security.plain.PlainLoginModule required ${passwords};`,
+  "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  "super.users": "User:admin",
+};
+const fixture = new Fixture({ config, offsetsTopic: false, direct: true }, saslOf("admin"));
+const servers: RunningSqlServer[] = [];
+let ca: string;
+
+const as = (user: string) => new SqlCaller(servers[1]!.url, { ca, auth: `${user}:secret` });
+
+function allow(
+  user: string,
+  operation: Acl["operation"],
+  name: string,
+  resourceType: Acl["resourceType"] = "topic",
+): Acl {
+  const pattern = /.\*$/.test(name)
+    ? ({ patternType: "prefixed", resourceName: name.slice(0, -1) } as const)
+    : ({ patternType: "literal", resourceName: name } as const);
+  return { principal: `User:${user}`, operation, resourceType, host: "*", permission: "allow", ...pattern };
+}
+
+const aliceReadsOrders = allow("alice", "read", "orders");
+const TOTALS = "SELECT id, total FROM totals ORDER BY id;";
+const insertOrders = (amount: number) =>
+  as("admin").run([0, 1, 2, 3].map((id) => `INSERT INTO orders VALUES (${id}, ${amount});`).join(""));
+const expectTotals = (total: number) =>
+  eventually(async () => expect(await as("alice").rows(TOTALS)).toEqual([0, 1, 2, 3].map((id) => [id, total])));
+
+beforeAll(async () => {
+  await fixture.admin.createAcls([
+    ...(["topic", "group", "transactional-id"] as const).map((type) =>
+      allow("sql", "all", "_moldau-sql-default_-*", type),
+    ),
+    allow("sql", "all", "default_ksql_processing_log"),
+    allow("sql", "describe", "kafka-cluster", "cluster"),
+    ...(["read", "write", "describe-configs"] as const).map((operation) => allow("sql", operation, "*")),
+    aliceReadsOrders,
+    allow("alice", "all", "alice-*"),
+    allow("bob", "all", "bob-*"),
+  ]);
+  const authority = await createAuthority("CN=spec");
+  const { key, certificate } = await issueCertificate(authority, { subject: "CN=node", addresses: ["127.0.0.1"] });
+  ca = authority.certificate;
+  const ssl: Record<string, string> = {
+    "ssl.keystore.key": key,
+    "ssl.keystore.certificate.chain": certificate,
+    "ssl.truststore.certificates": ca,
+  };
+  const client = { ...fixture.client, sasl: saslOf("sql") };
+  for (const name of ["a", "b"]) {
+    servers.push(
+      await fixture.start(name, { client, tls: tlsSettingsOf((name) => ssl[name]), aclCheckIntervalMs: 100 }),
+    );
+  }
+  await as("admin").run(`
+    CREATE STREAM orders (id INT KEY, amount INT) WITH (kafka_topic='orders', partitions=4, value_format='JSON');
+    CREATE STREAM salaries (id INT KEY, amount INT) WITH (kafka_topic='salaries', partitions=4, value_format='JSON');`);
+  await as("alice").run(
+    "CREATE TABLE totals WITH (kafka_topic='alice-totals') AS SELECT id, SUM(amount) AS total FROM orders GROUP BY id;",
+  );
+});
+
+it("shares the tasks of a query between the servers, and forwards pull queries", async () => {
+  await insertOrders(1);
+  await expectTotals(1);
+  expect(await as("alice").writerOf("TOTALS")).toMatchObject({ statusCount: { RUNNING: 2 } });
+  const { clusterStatus } = (await as("bob").request<{ clusterStatus: object }>("GET /clusterStatus")).body;
+  expect(Object.values(clusterStatus)).toMatchObject([{ hostAlive: true }, { hostAlive: true }]);
+});
+
+it("requires authentication, except for probes", async () => {
+  const anonymous = new SqlCaller(servers[1]!.url, { ca });
+  const lines = ["GET /info", "GET /graph", "GET /status", "POST /ksql", "POST /query", "POST /inserts-stream"];
+  for (const line of lines) expect([line, (await anonymous.request(line, {})).status]).toEqual([line, 401]);
+  expect((await as("stranger").send("SHOW STREAMS;")).status).toBe(401);
+  expect((await anonymous.request("GET /healthcheck")).status).toBe(200);
+});
+
+it.each([
+  ["alice", "CREATE STREAM s WITH (kafka_topic='alice-copy') AS SELECT * FROM salaries;"],
+  ["alice", "CREATE STREAM s WITH (kafka_topic='bob-copy') AS SELECT * FROM orders;"],
+  ["alice", "INSERT INTO salaries SELECT * FROM orders;"],
+  ["alice", "INSERT INTO orders VALUES (1, 1);"],
+  ["alice", "DESCRIBE salaries;"],
+  ["alice", "DROP STREAM salaries;"],
+  ["bob", "CREATE STREAM s (id INT KEY) WITH (kafka_topic='orders', value_format='JSON');"],
+  ["bob", "CREATE OR REPLACE TABLE totals AS SELECT id, SUM(amount) AS total FROM orders GROUP BY id;"],
+  ["bob", "EXPLAIN SELECT * FROM orders EMIT CHANGES;"],
+  ["bob", "TERMINATE ALL;"],
+  ["bob", "DROP TABLE totals;"],
+])("denies %s %s", async (user, statement) => {
+  expect(await as(user).send(statement)).toMatchObject({ status: 403, body: { error_code: 40301 } });
+});
+
+it.each([TOTALS, "SELECT * FROM orders EMIT CHANGES;", "PRINT orders;"])("denies bob %s", async (query) => {
+  expect((await as("bob").query(query)).status).toBe(403);
+});
+
+it("shows callers only what they may describe", async () => {
+  expect(await as("alice").run("SHOW STREAMS;")).toMatchObject([{ streams: [{ name: "ORDERS" }] }]);
+  expect(await as("bob").run("SHOW QUERIES; SHOW TOPICS;")).toMatchObject([{ queries: [] }, { topics: [] }]);
+  expect((await as("bob").request<QueryGraph>("GET /graph")).body).toEqual({ topics: [], sources: [], queries: [] });
+  expect((await as("alice").request("POST /ksql/terminate", {})).status).toBe(403);
+});
+
+it("suspends a persistent query while its owner lacks a permission", async () => {
+  await fixture.admin.deleteAcls([aliceReadsOrders]);
+  await eventually(async () =>
+    expect(await as("admin").writerOf("TOTALS")).toMatchObject({ statusCount: { ERROR: 2 } }),
+  );
+  await insertOrders(2);
+  expect((await as("admin").request<QueryGraph>("GET /graph")).body.queries).toMatchObject([
+    { error: expect.stringContaining("User:alice has lost the read permission on the topic orders") },
+  ]);
+  await expectTotals(1);
+  await fixture.admin.createAcls([aliceReadsOrders]);
+  await expectTotals(3);
+});
+
+it("takes over the statements and the tasks of the leader", async () => {
+  await servers[0]!.close();
+  await insertOrders(4);
+  await expectTotals(7);
+  await as("alice").run("DROP TABLE totals DELETE TOPIC;");
+  await eventually(async () => expect((await fixture.topics()).filter((name) => /totals/i.test(name))).toEqual([]));
+});
