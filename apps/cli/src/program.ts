@@ -26,6 +26,7 @@ import { rest } from "./commands/rest";
 import { rebalanceCommands } from "./commands/rebalance";
 import { restoreCommand } from "./commands/restore";
 import { schemaCommands } from "./commands/schema";
+import { sqlCommands } from "./commands/sql";
 import { topicAlter } from "./commands/topic-alter";
 import { topicCreate } from "./commands/topic-create";
 import { topicDelete } from "./commands/topic-delete";
@@ -104,6 +105,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   schemaCommands(schema, session);
   registry(program, session);
   rest(program, session);
+  sqlCommands(program, session);
   kafkaToolsCommand(program, session);
   program.commandsGroup("Other:");
   const profile = program

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { CliError, describeError, type Terminal } from "@moldau/admin-kit";
+import { CliError, describeError, isCliError, type Terminal } from "@moldau/admin-kit";
 import { isKafkaTool, runKafkaTool } from "@moldau/kafka-tools";
 import { runComplete } from "./complete/run-complete";
 import { createProgram } from "./program";
@@ -24,7 +24,7 @@ export async function run(args: readonly string[], terminal: Terminal): Promise<
     if (failure === undefined) return 0;
     await terminal.notes.write(`moldau: ${describeError(failure)}\n`);
     if (terminal.env.MOLDAU_DEBUG && error instanceof Error) await terminal.notes.write(`${error.stack}\n`);
-    return failure instanceof CliError ? failure.exitCode : 1;
+    return isCliError(failure) ? failure.exitCode : 1;
   }
 }
 

@@ -1,1 +1,2 @@
-export {};
+export { runSql, type SqlOptions } from "./run-sql";
+export { runSqlTests, type SqlTestOptions } from "./run-sql-tests";

@@ -1,4 +1,5 @@
 export type { QueryGraph } from "./http/graph";
+export { loadFunctions } from "./load-functions";
 export { type OpenSqlServer, openSqlServer } from "./open-server";
 export type { NodeOptions } from "./options";
 export { readSettings } from "./read-settings";

@@ -2,6 +2,7 @@ import type { ServiceMetrics } from "@moldau/services-kit";
 import { materializerOf } from "@moldau/sql";
 import type { QueryHost } from "@moldau/sql-queries";
 import { sessionOf, type SqlNode } from "./sql-node";
+import { queryPropertiesOf } from "./statements/query-properties";
 
 /** The server as push and pull queries see it. `caughtUp` resolves when the commands that it has forwarded are applied. */
 export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: () => Promise<void>): QueryHost {
@@ -14,6 +15,7 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
     log: settings.log,
     metrics,
     authenticate: (request) => node.authenticator.authenticate(request),
+    acceptProperties: queryPropertiesOf,
     async session(caller, commandSequenceNumber = -1) {
       await Promise.all([caughtUp(), store.reach(commandSequenceNumber)]);
       return sessionOf(node, caller, {});

@@ -8,14 +8,15 @@ import type { Terminal } from "../terminal/terminal";
 const CURRENT = "profile";
 const ENDING = ".properties";
 
-function folderOf({ env }: Terminal): string {
+/** The folder of the user's own files, such as profiles. */
+export function configFolderOf({ env }: Terminal): string {
   return join(env.XDG_CONFIG_HOME || join(env.HOME || env.USERPROFILE || ".", ".config"), "moldau");
 }
 
 export function profilePath(terminal: Terminal, name: string): string {
   if (!/^[\w][\w.-]*$/.test(name))
     throw usageError(`profile ${name}: a name may contain only letters, digits, -, _ and dots`);
-  return join(folderOf(terminal), "profiles", `${name}${ENDING}`);
+  return join(configFolderOf(terminal), "profiles", `${name}${ENDING}`);
 }
 
 /** The contents of a profile. */
@@ -31,19 +32,19 @@ export async function readProfile(terminal: Terminal, name: string): Promise<str
 }
 
 export async function profileNames(terminal: Terminal): Promise<string[]> {
-  const files = await terminal.listFiles(join(folderOf(terminal), "profiles"));
+  const files = await terminal.listFiles(join(configFolderOf(terminal), "profiles"));
   return files.flatMap((file) => (file.endsWith(ENDING) ? [file.slice(0, -ENDING.length)] : [])).sort();
 }
 
 /** The profile for commands that name no cluster; undefined if none was chosen. */
 export async function chosenProfile(terminal: Terminal): Promise<string | undefined> {
-  const name = await terminal.readFile(join(folderOf(terminal), CURRENT)).catch(() => "");
+  const name = await terminal.readFile(join(configFolderOf(terminal), CURRENT)).catch(() => "");
   return name.trim() || undefined;
 }
 
 /** Undefined: commands go to 127.0.0.1:9092 again. */
 export async function chooseProfile(terminal: Terminal, name: string | undefined): Promise<void> {
-  const path = join(folderOf(terminal), CURRENT);
+  const path = join(configFolderOf(terminal), CURRENT);
   if (name === undefined) await terminal.deleteFile(path);
   else await terminal.saveFile(path, `${name}\n`);
 }

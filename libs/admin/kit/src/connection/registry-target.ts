@@ -7,10 +7,20 @@ import { usageError } from "../errors";
 import type { Session } from "../session";
 import type { Terminal } from "../terminal/terminal";
 
+/** An HTTP service that authenticates the cluster's users. */
+export interface HttpService {
+  readonly name: string;
+  /** Of its keys in a profile, such as `url`. */
+  readonly prefix: string;
+  /** The environment variable with its URL. */
+  readonly variable: string;
+  /** Where `moldau up` serves it. With `--secure` the scheme is https. */
+  readonly defaultUrl: string;
+}
+
 const DEFAULT_REGISTRY = "http://127.0.0.1:8081";
-/** That of `moldau up --secure`. */
-const SECURED_REGISTRY = "https://127.0.0.1:8081";
 const PREFIX = "schema.registry.";
+const REGISTRY = { name: "registry", prefix: PREFIX, variable: "MOLDAU_SCHEMA_REGISTRY", defaultUrl: DEFAULT_REGISTRY };
 const THIS_MACHINE = "localhost";
 
 export function registryOption(): Option {
@@ -32,16 +42,18 @@ export async function registryOptions(
   target: Target,
   given: string | undefined,
   terminal: Terminal,
+  service: HttpService = REGISTRY,
 ): Promise<RegistryOptions> {
   const { properties, bootstrap } = target;
+  const { prefix, variable, defaultUrl } = service;
   const settings = new Map(
-    [...properties].flatMap(([key, value]) => (key.startsWith(PREFIX) ? [[key.slice(PREFIX.length), value]] : [])),
+    [...properties].flatMap(([key, value]) => (key.startsWith(prefix) ? [[key.slice(prefix.length), value]] : [])),
   );
   const read = (key: string) => settings.get(key) ?? properties.get(key);
-  const own = urlsOf(settings.get("url") ?? "");
-  const hosts = urlsOf(bootstrap.join()).map(hostOf);
-  const preset = target.tls && hosts.includes(THIS_MACHINE) ? SECURED_REGISTRY : DEFAULT_REGISTRY;
-  const urls = urlsOf(given || terminal.env.MOLDAU_SCHEMA_REGISTRY || settings.get("url") || preset);
+  const own = urlsOf(settings.get("url") ?? "", service);
+  const hosts = urlsOf(bootstrap.join(), service).map(hostOf);
+  const preset = target.tls && hosts.includes(THIS_MACHINE) ? defaultUrl.replace("http:", "https:") : defaultUrl;
+  const urls = urlsOf(given || terminal.env[variable] || settings.get("url") || preset, service);
   const isKnown = urls.every((url) => own.some(({ origin }) => origin === url.origin) || hosts.includes(hostOf(url)));
   const isExposed = target.tls && urls.some((url) => url.protocol === "http:" && hostOf(url) !== THIS_MACHINE);
   const hasOwnTls = [...settings.keys()].some((key) => key.startsWith("ssl."));
@@ -54,10 +66,10 @@ export async function registryOptions(
   };
 }
 
-function urlsOf(list: string): URL[] {
+function urlsOf(list: string, { name, defaultUrl }: HttpService): URL[] {
   return (list.match(/[^,\s]+/g) ?? []).map((text) => {
     const whole = text.includes("://") ? text : `http://${text}`;
-    if (!URL.canParse(whole)) throw usageError(`the registry's address must look like ${DEFAULT_REGISTRY}`);
+    if (!URL.canParse(whole)) throw usageError(`the ${name}'s address must look like ${defaultUrl}`);
     return new URL(whole);
   });
 }

@@ -1,0 +1,153 @@
+// A client of ksqlDB's HTTP API.
+import { once } from "node:events";
+import http, { type IncomingMessage } from "node:http";
+import https from "node:https";
+import { text } from "node:stream/consumers";
+import { registryOptions, type Session } from "@moldau/admin-kit";
+import { httpsOptions, type TlsOptions } from "@moldau/client";
+import { isObject, type Json, type JsonObject, parseJson } from "@moldau/schema-language";
+import type { RegistryAuth } from "@moldau/serdes";
+
+const SQL_SERVER = {
+  name: "SQL server",
+  prefix: "ksql.server.",
+  variable: "MOLDAU_SQL_SERVER",
+  defaultUrl: "http://127.0.0.1:8088",
+};
+const DELIMITED = "application/vnd.ksqlapi.delimited.v1";
+
+/** The server has rejected a statement, or a query has failed. */
+export class ServerError extends Error {
+  override readonly name = "ServerError";
+
+  constructor(
+    message: string,
+    readonly status: number,
+  ) {
+    super(message);
+  }
+}
+
+/** A result of /ksql. */
+export interface Entity {
+  readonly "@type": string;
+  readonly [field: string]: unknown;
+}
+
+export interface Request {
+  readonly ksql: string;
+  readonly streamsProperties?: Readonly<Record<string, unknown>>;
+  readonly commandSequenceNumber?: number | undefined;
+}
+
+export interface QueryResponse {
+  /** Set if each row replaces the earlier one with the same values in these columns. */
+  readonly keyColumns: readonly number[] | undefined;
+  /** The lines that have arrived together. */
+  readonly batches: AsyncIterable<readonly string[]>;
+}
+
+export interface ServerAddress {
+  readonly url: string;
+  readonly auth?: RegistryAuth | undefined;
+  readonly tls?: boolean | TlsOptions | undefined;
+}
+
+export class SqlClient {
+  readonly url: string;
+  private readonly transport: typeof http | typeof https;
+  private readonly agent: http.Agent;
+  private readonly tlsOptions: ReturnType<typeof httpsOptions> | undefined;
+
+  /** With the credentials and certificates of the cluster, if the server is known to belong to it. */
+  static async of(session: Session, server: string | undefined): Promise<SqlClient> {
+    const { url, auth, tls } = await registryOptions(await session.target(), server, session.terminal, SQL_SERVER);
+    return new SqlClient({ url: [url].flat()[0]!, auth, tls });
+  }
+
+  constructor(private readonly address: ServerAddress) {
+    const { protocol, host, pathname } = new URL(address.url);
+    this.url = `${protocol}//${host}${pathname.replace(/\/$/, "")}`;
+    this.transport = protocol === "https:" ? https : http;
+    this.agent = new this.transport.Agent({ keepAlive: true });
+    this.tlsOptions = protocol === "https:" && typeof address.tls === "object" ? httpsOptions(address.tls) : undefined;
+  }
+
+  async execute(request: Request, signal: AbortSignal): Promise<Entity[]> {
+    return JSON.parse(await text(await this.post("/ksql", request, "application/json", signal))) as Entity[];
+  }
+
+  /** For SELECT, each line is an item for `parseItem`. For PRINT it is text. */
+  async query(request: Request, signal: AbortSignal, accept = DELIMITED): Promise<QueryResponse> {
+    const response = await this.post("/query", request, accept, signal);
+    const keys = response.headers["moldau-key-columns"] as string | undefined;
+    return { keyColumns: keys === undefined ? undefined : (JSON.parse(keys) as number[]), batches: linesOf(response) };
+  }
+
+  close(): void {
+    this.agent.destroy();
+  }
+
+  private async post(path: string, body: Request, accept: string, signal: AbortSignal): Promise<IncomingMessage> {
+    const authorization = await authorizationOf(this.address.auth);
+    const headers = { "content-type": "application/json", accept, ...(authorization && { authorization }) };
+    const options = { ...(await this.tlsOptions?.()), method: "POST", agent: this.agent, headers, signal };
+    const request = this.transport.request(this.url + path, options);
+    // The response also reports errors that occur within its body.
+    request.on("error", () => undefined).end(JSON.stringify(body));
+    const [response] = (await once(request, "response").catch((error: NodeJS.ErrnoException) => {
+      signal.throwIfAborted();
+      const why = error.code === "ECONNREFUSED" ? "connection refused" : error.message.trim();
+      throw new Error(`cannot reach ${this.url} (${why}): start a SQL server with moldau up, or name it with --server`);
+    })) as [IncomingMessage];
+    if (response.statusCode === 200) return response;
+    const status = response.statusCode!;
+    const hint =
+      status === 401 ? "; put the credentials and ksql.server.url in a profile or a --command-config file" : "";
+    throw new ServerError(
+      `${messageOf(await text(response)) ?? `${this.url} responded with ${status}`}${hint}`,
+      status,
+    );
+  }
+}
+
+/** Numbers keep all their digits. @throws ServerError if the item reports that the query has failed */
+export function parseItem(line: string): JsonObject {
+  const item = parseJson(line, { exactDecimals: true }) as JsonObject;
+  throwIfError(item);
+  return item;
+}
+
+export function throwIfError(item: Json): void {
+  const error = isObject(item) ? item.get("errorMessage") : undefined;
+  if (isObject(error)) throw new ServerError(error.get("message") as string, 200);
+}
+
+function messageOf(body: string): string | undefined {
+  try {
+    return (JSON.parse(body) as { message?: string }).message;
+  } catch {
+    return undefined;
+  }
+}
+
+async function authorizationOf(auth: RegistryAuth | undefined): Promise<string | undefined> {
+  if (auth === undefined || "header" in auth) return auth?.header;
+  if ("token" in auth) return `Bearer ${await auth.token()}`;
+  return `Basic ${Buffer.from(`${auth.username}:${auth.password}`).toString("base64")}`;
+}
+
+async function* linesOf(response: IncomingMessage): AsyncIterable<string[]> {
+  let rest = "";
+  try {
+    for await (const chunk of response.setEncoding("utf8") as AsyncIterable<string>) {
+      const lines = chunk.split("\n");
+      lines[0] = rest + lines[0];
+      rest = lines.pop()!;
+      yield lines.filter((line) => line !== "");
+    }
+  } catch (error) {
+    throw new Error("the connection to the SQL server was lost before the result was complete", { cause: error });
+  }
+  if (rest !== "") yield [rest];
+}

@@ -1,0 +1,153 @@
+import { type Row, Types } from "@moldau/rows";
+import fc from "fast-check";
+import type { Source } from "../catalog";
+import { FunctionRegistry } from "../functions";
+import { compileSelection } from "../planner";
+import { parseStatement, type Query } from "../syntax";
+import { environment } from "../testing/environment";
+import { planAccess } from "./access";
+import { planGrouping } from "./grouping";
+import { RowSorter, sortInSteps } from "./sorting";
+
+const context = { functions: new FunctionRegistry(), environment };
+const source: Source = {
+  name: "S",
+  kind: "STREAM",
+  topic: "s",
+  partitions: 1,
+  replicas: 1,
+  columns: [
+    { name: "K", type: Types.INTEGER, role: "key" },
+    { name: "V", type: Types.STRING, role: "value" },
+  ],
+  keyFormat: { name: "KAFKA" },
+  valueFormat: { name: "JSON" },
+  readOnly: false,
+  statement: "",
+};
+const queryOf = (sql: string) => parseStatement(sql) as Query;
+const accessOf = (where: string) => planAccess(queryOf(`SELECT * FROM s WHERE ${where}`), source, context);
+
+function complete<T>(steps: Generator<void, T>): T {
+  for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
+}
+
+function meter() {
+  const memory = {
+    bytes: 0,
+    peak: 0,
+    charge: (bytes: number): void => void (memory.peak = Math.max(memory.peak, (memory.bytes += bytes))),
+  };
+  return memory;
+}
+
+describe("planAccess", () => {
+  it.each([
+    ["k = 1 AND v = 'a'", [[1]]],
+    ["2 = k OR k IN (2, 1 + 2)", [[2], [3]]],
+    ["k = 1 OR v = 'a'", undefined],
+    ["k NOT IN (1)", undefined],
+    ["k = 1.5", undefined],
+    ["k = LEN(v)", undefined],
+  ])("finds the keys of %s", (where, keys) => {
+    expect(accessOf(where).keys).toEqual(keys);
+  });
+
+  it("finds the bounds of times, partitions and offsets", () => {
+    const where = "ROWTIME >= '1970-01-01T00:00:01' AND ROWPARTITION IN (1, 3) AND ROWOFFSET BETWEEN 5 AND 9";
+    expect(accessOf(where)).toMatchObject({
+      time: { from: 1000 },
+      partition: { from: 1, to: 3 },
+      offset: { from: 5, to: 9 },
+    });
+  });
+
+  it("never excludes a row that WHERE accepts", () => {
+    const column = fc.constantFrom("k", "ROWOFFSET");
+    const number = fc.constantFrom("0", "1", "2", "3", "1.5", "2.0", "2e0", "4294967297");
+    const operator = fc.constantFrom("=", "<", "<=", ">", ">=", "!=");
+    const { condition } = fc.letrec<{ condition: string }>((tie) => ({
+      condition: fc.oneof(
+        { maxDepth: 3 },
+        fc.tuple(column, operator, number).map((parts) => parts.join(" ")),
+        fc.tuple(number, operator, column).map((parts) => parts.join(" ")),
+        fc.tuple(column, number, number).map(([name, low, high]) => `${name} BETWEEN ${low} AND ${high}`),
+        fc
+          .tuple(tie("condition"), fc.constantFrom("AND", "OR", "AND NOT"), tie("condition"))
+          .map(([left, word, right]) => `(${left}) ${word} (${right})`),
+      ),
+    }));
+    const rows = [0, 1, 2, 3].flatMap((key) => [0, 1, 2, 3].map((offset) => [key, "a", 0, 0, offset] as const));
+    const check = (where: string): void => {
+      const { matches } = compileSelection(queryOf(`SELECT * FROM s WHERE ${where}`), source, context);
+      const { keys, offset } = accessOf(where);
+      const isRead = ([key, , , , at]: (typeof rows)[number]) =>
+        (keys?.some(([each]) => each === key) ?? true) && at >= (offset.from ?? 0) && at <= (offset.to ?? Infinity);
+      expect(rows.filter((row) => matches(row) && !isRead(row))).toEqual([]);
+    };
+    fc.assert(fc.property(condition, check), { seed: 1, numRuns: 300 });
+  });
+});
+
+describe("planGrouping", () => {
+  const resultOf = (sql: string, rows: readonly Row[]) => {
+    const groups = planGrouping(queryOf(sql), source, context).start(meter());
+    for (const row of rows) groups.add([...row, 0, 0, 0]);
+    return [...groups.results()].filter(Boolean);
+  };
+  const rows = ["a", null, "a", "b", null].map((value, index) => [index, value]);
+
+  it("treats NULL as a group, and applies HAVING", () => {
+    expect(resultOf("SELECT s.v, SUM(k) FROM s GROUP BY v HAVING COUNT(*) > 1", rows)).toEqual([
+      ["a", 2],
+      [null, 5],
+    ]);
+  });
+
+  it("returns one row for no input, unless there is GROUP BY", () => {
+    expect(resultOf("SELECT COUNT(*) FROM s", [])).toEqual([[0]]);
+    expect(resultOf("SELECT COUNT(*) FROM s GROUP BY v", [])).toEqual([]);
+  });
+
+  it("sorts by names, positions and aggregates that are not selected", () => {
+    const query = queryOf("SELECT v, COUNT(*) AS n FROM s GROUP BY v ORDER BY n DESC, 1, MAX(k)");
+    expect(planGrouping(query, source, context).sortKeys.map(({ index }) => index)).toEqual([1, 0, 2]);
+  });
+
+  it("rejects a column that is not grouped", () => {
+    expect(() => resultOf("SELECT k, COUNT(*) FROM s GROUP BY v", [])).toThrow(/K must be in GROUP BY/);
+  });
+});
+
+describe("sorting", () => {
+  const rows = Array.from({ length: 5000 }, (_, index) => [(index * 7919) % 101, index] as const);
+
+  it("is stable across its steps", () => {
+    const compare = (a: (typeof rows)[number], b: typeof a) => a[0] - b[0];
+    expect(complete(sortInSteps(rows, compare)).join()).toBe(rows.toSorted(compare).join());
+  });
+
+  it("keeps few rows if there is a limit", () => {
+    const peakOf = (limit: number) => {
+      const memory = meter();
+      const sorter = new RowSorter([{ index: 1, descending: true }], limit, memory);
+      for (const row of rows) {
+        sorter.add(row);
+        if (sorter.hasExcess) complete(sorter.sort());
+      }
+      expect(complete(sorter.sort()).slice(0, 2)).toEqual([rows[4999], rows[4998]]);
+      return memory.peak;
+    };
+    expect(peakOf(2)).toBeLessThan(peakOf(Infinity) / 4);
+  });
+
+  it.each([
+    [{ descending: false }, [1, 2, null]],
+    [{ descending: true }, [null, 2, 1]],
+    [{ descending: true, nulls: "LAST" as const }, [2, 1, null]],
+  ])("places NULL for %j", (key, expected) => {
+    const sorter = new RowSorter([{ index: 0, ...key }], Infinity, meter());
+    for (const value of [2, null, 1]) sorter.add([value]);
+    expect(complete(sorter.sort()).flat()).toEqual(expected);
+  });
+});

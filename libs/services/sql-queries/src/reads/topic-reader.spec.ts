@@ -1,0 +1,105 @@
+import { setImmediate as nextIteration } from "node:timers/promises";
+import type { IncomingRecord, PartitionReaders } from "@moldau/client";
+import { MemoryAccount } from "../running/memory-account";
+import { QueryRun } from "../running/query-run";
+import { TimeSlices } from "../running/time-slices";
+import { limitsOf } from "../settings";
+import { SharedReads } from "./shared-reads";
+import { TopicReader } from "./topic-reader";
+
+/** A topic in memory. A fetch returns at most two records. */
+function setUp(timestamps: number[][], valueBytes = 0) {
+  const value = new Uint8Array(valueBytes);
+  const recordsOf = (partition: number, from: number, count: number): IncomingRecord[] =>
+    timestamps[partition]!.slice(from, from + count).map((timestampMs, index) => ({
+      ...{ topic: "t", partition, offset: from + index },
+      ...{ timestampMs, key: null, value, headers: [] },
+    }));
+  let onReadable = (): void => undefined;
+  let tailCount = 0;
+  const open = ({ partition, offset }: { partition: number; offset: number }) => {
+    tailCount++;
+    const tail = {
+      position: offset,
+      read() {
+        const records = recordsOf(partition, tail.position, 2);
+        tail.position += records.length;
+        return records;
+      },
+      close: () => tailCount--,
+    };
+    return tail;
+  };
+  const unused = () => Promise.reject(new Error("not expected"));
+  const reads = new SharedReads({
+    admin: {
+      listOffsets: unused,
+      async readRecords({ partition, offset }) {
+        await nextIteration();
+        const records = recordsOf(partition, offset, 2);
+        return { records, nextOffset: offset + records.length };
+      },
+    },
+    createReaders(notify) {
+      onReadable = notify;
+      return { open } as unknown as PartitionReaders;
+    },
+    log: () => undefined,
+  });
+  const reader = new TopicReader({ describeTopics: unused, listOffsets: unused }, reads);
+  const slices = new TimeSlices();
+  /** Follows the topic from its start, and resolves with the first `limit` timestamps. */
+  const query = async (limit: number, blocked?: Promise<void>) => {
+    const seen: unknown[] = [];
+    const sink = {
+      isFull: blocked !== undefined,
+      add: ([time]: readonly unknown[]) => seen.push(time),
+      flush: () => blocked,
+    };
+    const memory = new MemoryAccount({ bytes: 0 }, limitsOf({}));
+    const run = new QueryRun(sink, limit, memory, new AbortController().signal, slices);
+    const spans = timestamps.map(({ length }, partition) => ({
+      topic: "t",
+      topicId: "id",
+      partition,
+      from: 0,
+      to: length,
+    }));
+    await reader.follow(spans, run, ({ timestampMs }) => run.emit([timestampMs]));
+    return seen;
+  };
+  const append = (...times: number[]): void => {
+    timestamps[0]!.push(...times);
+    onReadable();
+  };
+  return { reads, query, append, tailCount: () => tailCount };
+}
+
+it("merges partitions by timestamp", async () => {
+  const { query } = setUp([[1, 2, 3, 7], [4, 5, 6], []]);
+  expect(await query(7)).toEqual([1, 2, 3, 4, 5, 6, 7]);
+});
+
+it("fetches each record once for all queries, and stops reading after the last one", async () => {
+  const { reads, query, append, tailCount } = setUp([[1, 2, 3]]);
+  const results = Array.from({ length: 100 }, () => query(6));
+  expect(tailCount()).toBe(1);
+  append(4, 5, 6);
+  expect(new Set((await Promise.all(results)).map(String))).toEqual(new Set(["1,2,3,4,5,6"]));
+  // A fetch before the end can also return the first record after it.
+  expect(reads.recordCount).toBeLessThanOrEqual(7);
+  expect(tailCount()).toBe(0);
+});
+
+it("does not wait for a slow client, which later fetches what has left the cache", async () => {
+  const { reads, query, append } = setUp([[]], 1024 * 1024);
+  const times = Array.from({ length: 40 }, (_, index) => index);
+  let unblock!: () => void;
+  const slow = query(times.length, new Promise((resolve) => (unblock = resolve)));
+  const fast = query(times.length);
+  append(...times);
+  expect(await fast).toEqual(times);
+  unblock();
+  expect(await slow).toEqual(times);
+  expect(reads.recordCount).toBeGreaterThan(times.length);
+});
