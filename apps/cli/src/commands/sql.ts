@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { collect, examples, registryOption, type Session, usageError } from "@moldau/admin-kit";
+import { sqlServer } from "./sql-server";
 
 interface Options {
   server?: string;
@@ -48,6 +49,7 @@ export function sqlCommands(program: Command, session: Session): void {
       const { runSqlTests } = await import("@moldau/sql-cli");
       await runSqlTests(session, files, { ...options, server: sql.opts<Options>().server });
     });
+  sqlServer(program, sql, session);
 }
 
 async function run(session: Session, { define = [], ...options }: Options): Promise<void> {
