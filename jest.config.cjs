@@ -5,13 +5,13 @@ module.exports = {
   testPathIgnorePatterns: ["/node_modules/", "/dist/"],
   modulePathIgnorePatterns: ["/dist/"],
   transform: {
-    "^.+\\.(ts|mjs)$|[\\\\/]jose[\\\\/].+\\.js$": [
+    "^.+\\.(ts|mjs)$|[\\\\/](jose|hyparquet|hyparquet-writer)[\\\\/].+\\.js$": [
       "@swc/jest",
       { jsc: { parser: { syntax: "typescript" }, target: "es2022" }, module: { type: "commonjs" } },
     ],
   },
-  // jose has only ES modules.
-  transformIgnorePatterns: ["/node_modules/(?!jose/)"],
+  // These packages have only ES modules.
+  transformIgnorePatterns: ["/node_modules/(?!(jose|hyparquet|hyparquet-writer)/)"],
   moduleFileExtensions: ["ts", "js", "mjs", "json", "node"],
   testEnvironment: "<rootDir>/tools/build/workspace/jest-environment.cjs",
   testEnvironmentOptions: { customExportConditions: ["@moldau/source", "node", "node-addons"] },

@@ -6,6 +6,7 @@ import { simpleHeaderConverter } from "./simple-header-converter";
 export type { AvroMapping } from "./avro/avro-mapping";
 export type { AvroOptions } from "./avro/names";
 export type { Converter, ConverterContext, ConverterPlugin, RawHeader, SchemaAndValue } from "./converter";
+export * as checks from "./checks";
 export { JsonConverter } from "./json/json-converter";
 
 export const plugins: readonly ConverterPlugin[] = [jsonConverter, ...plainConverters, simpleHeaderConverter];

@@ -1,1 +1,4 @@
-export {};
+import { directorySink, hdfsSink, s3Sink } from "./connectors";
+
+export { directorySink, hdfsSink, s3Sink };
+export const plugins = [s3Sink, hdfsSink, directorySink];

@@ -1,0 +1,26 @@
+import type { Schema, Value } from "@moldau/connect";
+
+/** Collects the records of one file in memory. */
+export interface FileWriter<Row = unknown> {
+  /** Checks and converts a value, and changes nothing, so that a bad record leaves no trace. @throws DataError */
+  encode(value: Value, schema: Schema | undefined): Row;
+  append(row: Row): void;
+  /** The memory that the writer holds. */
+  readonly memoryBytes: number;
+  /** Returns the content of the file. It is called once. */
+  finish(): Promise<Uint8Array>;
+}
+
+export interface Format {
+  /** With its dot. */
+  readonly extension: string;
+  /** Whether all records of a file must have the same schema. */
+  readonly hasOneSchema: boolean;
+  /** @throws DataError if the format cannot represent the schema */
+  open(schema: Schema | undefined): FileWriter;
+}
+
+/** For formats that need a schema. */
+export function schemaRequired(format: string): string {
+  return `${format} files need records with a schema. Use a converter that has schemas, or JsonFormat.`;
+}

@@ -1,0 +1,196 @@
+// Connect's types in Parquet. Source: Apache Parquet, LogicalTypes.md.
+import { DataError, fieldOf, LogicalNames, type Schema, setField, type Value } from "@moldau/connect";
+import { checks } from "@moldau/connectors-converters";
+import type { SchemaElement } from "hyparquet-writer" with { "resolution-mode": "import" };
+
+/** The most that DuckDB, Spark and Trino read as a decimal. */
+const DEFAULT_PRECISION = 38;
+const PRECISION_MAX = 1000;
+/** Estimates of what V8 allocates for a value in an array, and for an object, an array or a buffer. */
+const [SLOT_BYTES, OBJECT_BYTES] = [24, 96];
+
+/** Adds up the memory of converted values. */
+export interface Meter {
+  bytes: number;
+}
+
+/** Checks a value, and returns what the Parquet library expects. @throws DataError */
+type Convert = (value: Value, meter: Meter) => unknown;
+
+interface Node {
+  /** Depth first, as in a file's metadata. */
+  readonly elements: SchemaElement[];
+  readonly convert: Convert;
+}
+
+export interface ParquetMapping {
+  readonly elements: SchemaElement[];
+  readonly columnNames: readonly string[];
+  /** The values of the columns. @throws DataError */
+  rowOf(value: Value, meter: Meter): unknown[];
+}
+
+/** A value that is not a struct becomes the column `value`. @throws DataError */
+export function parquetOf(schema: Schema): ParquetMapping {
+  const isStruct = schema.type === "struct";
+  const columns = fieldsOf(isStruct ? schema.fields : [{ name: "value", schema }]);
+  const root = { name: schema.name ?? "schema", num_children: columns.length };
+  return {
+    elements: [root, ...columns.flatMap(({ elements }) => elements)],
+    columnNames: columns.map(({ name }) => name),
+    rowOf(value, meter) {
+      const struct = isStruct ? checks.asStruct(value) : { value };
+      return columns.map(({ name, convert }) => convert(fieldOf(struct, name), meter));
+    },
+  };
+}
+
+function fieldsOf(fields: readonly { name: string; schema: Schema }[]): (Node & { name: string })[] {
+  if (fields.length === 0) throw new DataError("Parquet cannot store a struct without fields.");
+  return fields.map(({ name, schema }) => {
+    const { elements, convert } = nodeOf(name, schema);
+    const convertField: Convert = (value, meter) => {
+      try {
+        return convert(value, meter);
+      } catch (error) {
+        throw checks.Mismatch.inField(name, error);
+      }
+    };
+    return { name, elements, convert: convertField };
+  });
+}
+
+function nodeOf(name: string, schema: Schema): Node {
+  const { element, children = [], convert } = typeOf(schema);
+  return {
+    elements: [{ name, repetition_type: schema.optional ? "OPTIONAL" : "REQUIRED", ...element }, ...children],
+    convert(value, meter) {
+      meter.bytes += SLOT_BYTES;
+      const present = value ?? checks.substituteOf(schema, false);
+      return present === null ? null : convert(present, meter);
+    },
+  };
+}
+
+interface Type {
+  readonly element: Omit<SchemaElement, "name">;
+  readonly children?: SchemaElement[];
+  readonly convert: Convert;
+}
+
+function typeOf(schema: Schema): Type {
+  switch (schema.type) {
+    case "boolean":
+      return { element: { type: "BOOLEAN" }, convert: checks.asBoolean };
+    case "int8":
+    case "int16":
+    case "int32": {
+      const bits = checks.INTEGER_BITS[schema.type];
+      return { element: { type: "INT32", ...annotationOf(schema) }, convert: (value) => checks.asInteger(value, bits) };
+    }
+    case "int64":
+      return {
+        element: { type: "INT64", ...annotationOf(schema) },
+        convert: (value) => BigInt(checks.asInteger(value, 64)),
+      };
+    case "float32":
+      // The statistics must describe the values as they are stored.
+      return { element: { type: "FLOAT" }, convert: (value) => Math.fround(checks.asNumber(value)) };
+    case "float64":
+      return { element: { type: "DOUBLE" }, convert: checks.asNumber };
+    case "string":
+      return {
+        element: { type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } },
+        convert(value, meter) {
+          const text = checks.asString(value);
+          meter.bytes += 2 * text.length;
+          return text;
+        },
+      };
+    case "bytes":
+      if (schema.name === LogicalNames.decimal) return decimalOf(schema);
+      return {
+        element: { type: "BYTE_ARRAY" },
+        convert(value, meter) {
+          // A view would keep the whole fetch response alive.
+          const copy = new Uint8Array(checks.asBytes(value));
+          meter.bytes += OBJECT_BYTES + copy.length;
+          return copy;
+        },
+      };
+    case "array": {
+      const item = nodeOf("element", schema.items);
+      return {
+        element: { converted_type: "LIST", logical_type: { type: "LIST" }, num_children: 1 },
+        children: [{ name: "list", repetition_type: "REPEATED", num_children: 1 }, ...item.elements],
+        convert(value, meter) {
+          meter.bytes += OBJECT_BYTES;
+          return checks.asArray(value).map((each) => item.convert(each, meter));
+        },
+      };
+    }
+    case "map": {
+      // Parquet has no null keys.
+      const [keys, values] = [nodeOf("key", { ...schema.keys, optional: false }), nodeOf("value", schema.values)];
+      const entry: SchemaElement = { name: "key_value", repetition_type: "REPEATED", num_children: 2 };
+      return {
+        element: { converted_type: "MAP", logical_type: { type: "MAP" }, num_children: 1 },
+        children: [entry, ...keys.elements, ...values.elements],
+        convert(map, meter) {
+          const entries = checks.asEntries(map);
+          meter.bytes += OBJECT_BYTES * (entries.length + 1);
+          return entries.map(([key, value]) => ({
+            key: keys.convert(key, meter),
+            value: values.convert(value, meter),
+          }));
+        },
+      };
+    }
+    case "struct": {
+      const fields = fieldsOf(schema.fields);
+      return {
+        element: { num_children: fields.length },
+        children: fields.flatMap(({ elements }) => elements),
+        convert(value, meter) {
+          const [struct, converted] = [checks.asStruct(value), {}];
+          meter.bytes += OBJECT_BYTES;
+          for (const { name, convert } of fields)
+            setField(converted, name, convert(fieldOf(struct, name), meter) as Value);
+          return converted;
+        },
+      };
+    }
+  }
+}
+
+function annotationOf({ type, name }: Schema): Type["element"] {
+  if (type === "int8") return { converted_type: "INT_8" };
+  if (type === "int16") return { converted_type: "INT_16" };
+  if (type === "int32" && name === LogicalNames.date) return { converted_type: "DATE" };
+  if (type === "int32" && name === LogicalNames.time) return { converted_type: "TIME_MILLIS" };
+  if (type !== "int64" || name !== LogicalNames.timestamp) return {};
+  const logicalType = { type: "TIMESTAMP", isAdjustedToUTC: true, unit: "MILLIS" } as const;
+  return { converted_type: "TIMESTAMP_MILLIS", logical_type: logicalType };
+}
+
+function decimalOf(schema: Schema): Type {
+  const declaredScale = checks.scaleOf(schema);
+  // Parquet has no negative scale, so such numbers are written with their trailing zeros.
+  const scale = Math.max(0, declaredScale);
+  const declared = Number(schema.parameters?.["connect.decimal.precision"] ?? NaN) + scale - declaredScale;
+  const precision = Math.max(scale, Number.isInteger(declared) && declared > 0 ? declared : DEFAULT_PRECISION);
+  if (precision > PRECISION_MAX) throw new DataError(`Parquet files have decimals of up to ${PRECISION_MAX} digits.`);
+  const limit = 10n ** BigInt(precision);
+  const storage: Type["element"] =
+    precision <= 18
+      ? { type: precision <= 9 ? "INT32" : "INT64" }
+      : { type: "FIXED_LEN_BYTE_ARRAY", type_length: (limit.toString(2).length >> 3) + 1 };
+  return {
+    element: { ...storage, converted_type: "DECIMAL", precision, scale },
+    convert(value) {
+      const { unscaled } = checks.asDecimal(value, scale);
+      if (unscaled < limit && unscaled > -limit) return unscaled;
+      throw checks.unexpected(`a decimal number of up to ${precision} digits`, value);
+    },
+  };
+}

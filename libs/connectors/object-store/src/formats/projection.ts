@@ -1,0 +1,71 @@
+// `schema.compatibility`: whether a record of another schema can go into an open file, and how.
+import { cachedBySchema, fieldOf, formatJson, setField } from "@moldau/connect";
+import type { Schema, Value } from "@moldau/connect";
+import { checks } from "@moldau/connectors-converters";
+import type { SinkConfig } from "../config";
+
+export type Projection = (value: Value) => Value;
+export type Compatibility = SinkConfig["schema.compatibility"];
+
+export const unchanged: Projection = (value) => value;
+
+/** The promotions that keep every value exactly. */
+const WIDER: Readonly<Partial<Record<Schema["type"], readonly Schema["type"][]>>> = {
+  int8: ["int16", "int32", "int64", "float32", "float64"],
+  int16: ["int32", "int64", "float32", "float64"],
+  int32: ["int64", "float64"],
+  float32: ["float64"],
+};
+
+const textOf = cachedBySchema((schema: Schema) => formatJson(schema as unknown as Value));
+const projectionsTo = cachedBySchema((to: Schema) =>
+  cachedBySchema((from: Schema) => ({ projection: compile({ from, to }) })),
+);
+
+/** Returns undefined if the record needs a new file. */
+export function projectionOf(
+  { record, file }: Record<"record" | "file", Schema | undefined>,
+  compatibility: Compatibility,
+): Projection | undefined {
+  if (record === file) return unchanged;
+  if (!record || !file) return undefined;
+  if (textOf(record) === textOf(file)) return unchanged;
+  if (compatibility === "NONE" || record.version === undefined || file.version === undefined) return undefined;
+  const isAllowed = compatibility === "FORWARD" ? record.version > file.version : record.version < file.version;
+  return isAllowed ? projectionsTo(file)(record).projection : undefined;
+}
+
+function compile({ from, to }: Record<"from" | "to", Schema>): Projection | undefined {
+  if (from.name !== to.name || from.parameters?.scale !== to.parameters?.scale) return undefined;
+  if (from.optional && !to.optional && (to.defaultValue ?? null) === null) return undefined;
+  const present = compilePresent({ from, to });
+  return present && ((value) => (value !== null ? present(value) : to.optional ? null : (to.defaultValue ?? null)));
+}
+
+function compilePresent({ from, to }: Record<"from" | "to", Schema>): Projection | undefined {
+  if (from.type === "array" && to.type === "array") {
+    const item = compile({ from: from.items, to: to.items });
+    return item && ((value) => checks.asArray(value).map(item));
+  }
+  if (from.type === "map" && to.type === "map") {
+    const [key, item] = [compile({ from: from.keys, to: to.keys }), compile({ from: from.values, to: to.values })];
+    return key && item && ((map) => new Map(checks.asEntries(map).map((pair) => [key(pair[0]), item(pair[1])])));
+  }
+  if (from.type !== "struct" || to.type !== "struct") {
+    return from.type === to.type || WIDER[from.type]?.includes(to.type) ? unchanged : undefined;
+  }
+  const fields: { name: string; project: Projection }[] = [];
+  for (const { name, schema } of to.fields) {
+    const source = from.fields.find((field) => field.name === name)?.schema;
+    const { defaultValue = null, optional } = schema;
+    const absent = optional || defaultValue !== null ? () => defaultValue : undefined;
+    const project = source ? compile({ from: source, to: schema }) : absent;
+    if (!project) return undefined;
+    fields.push({ name, project });
+  }
+  return (value) => {
+    const [struct, projected] = [checks.asStruct(value), {}];
+    for (const { name, project } of fields) setField(projected, name, project(fieldOf(struct, name)));
+    return projected;
+  };
+}

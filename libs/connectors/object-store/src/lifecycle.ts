@@ -1,0 +1,53 @@
+// What the three connectors do with an open store.
+import type { Context, SinkContext, SinkTask, TopicPartition } from "@moldau/connect";
+import { forEachLimited } from "@moldau/connectors-kit";
+import type { Sink } from "./commit/partition-writer";
+import { Rotation } from "./commit/rotation";
+import type { SinkConfig } from "./config";
+import { loadContents } from "./formats/contents";
+import { Layout } from "./layout/layout";
+import { replayTask } from "./replay-task";
+import { FileSinkTask } from "./sink-task";
+import type { Target } from "./stores/file-store";
+
+const DELETIONS_IN_FLIGHT_MAX = 8;
+
+/** @throws ConfigError */
+export async function sinkOf(
+  { config, connectorName, log }: Pick<Context<SinkConfig>, "config" | "connectorName" | "log">,
+  { store, namesLastOffset }: Target,
+): Promise<Sink> {
+  const layout = new Layout(config, { connectorName, namesLastOffset });
+  return { config, store, layout, rotation: new Rotation(config, layout), contentsOf: await loadContents(config), log };
+}
+
+/** Reads a commit record that does not exist, which tests the connection, the credentials and the bucket. */
+export async function validate(context: Context<SinkConfig>, target: Target): Promise<void> {
+  try {
+    const { layout } = await sinkOf(context, target);
+    await target.store.getVersioned(`${layout.commitFolder}validation/0`);
+  } finally {
+    target.store.close();
+  }
+}
+
+export async function start(context: SinkContext<SinkConfig>, target: Target): Promise<SinkTask> {
+  const sink = await sinkOf(context, target);
+  const options = { reject: context.reject.bind(context), nowMs: Date.now };
+  return context.isReplay ? replayTask(sink, options) : new FileSinkTask(sink, options);
+}
+
+/** Deletes commit records, so that records before the old offsets are written again. */
+export async function forgetOffsets(
+  { config, connectorName }: Context<SinkConfig>,
+  { store }: Target,
+  partitions: readonly TopicPartition[] | undefined,
+): Promise<void> {
+  try {
+    const layout = new Layout(config, { connectorName });
+    const keys = partitions?.map((partition) => layout.commitKey(partition)) ?? [layout.commitFolder];
+    await forEachLimited(keys, DELETIONS_IN_FLIGHT_MAX, (key) => store.deleteDocuments(key));
+  } finally {
+    store.close();
+  }
+}

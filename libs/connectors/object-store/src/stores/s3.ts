@@ -1,0 +1,73 @@
+import { ConfigError, type Context, errorKindOf } from "@moldau/connect";
+import { checkedLookup } from "@moldau/connectors-kit";
+import { openObjectStore, type S3Options } from "@moldau/object-store";
+import type { Target } from "./file-store";
+import { connectErrorOf, fromObjectStore } from "./from-object-store";
+import { ROLE_PROVIDER, type S3Config } from "./store-keys";
+
+const ROLE_KEY = "s3.credentials.provider.sts.role.arn";
+/** The worker goes on retrying, and reports the cause meanwhile. */
+const ATTEMPTS_MAX = 3;
+
+export async function openS3(context: Context<S3Config>): Promise<Target> {
+  const { config } = context;
+  const endpoint = config["store.url"] || undefined;
+  const isPathStyle = config["s3.path.style.access.enabled"];
+  const lookup = checkedLookup(context.access);
+  if (endpoint) await checkHost(new URL(endpoint), lookup);
+  try {
+    const store = await openObjectStore(`s3://${config["s3.bucket.name"]}`, {
+      endpoint,
+      region: config["s3.region"],
+      addressing: isPathStyle === undefined ? undefined : isPathStyle ? "path" : "virtual",
+      keys: keysOf(config),
+      role: roleOf(config),
+      objectHeaders: objectHeadersOf(config),
+      lookup,
+      env: process.env,
+      attemptsMax: ATTEMPTS_MAX,
+      partBytes: config["s3.part.size"],
+      optionNames: { endpoint: "store.url", region: "s3.region", addressing: "s3.path.style.access.enabled" },
+    });
+    return { store: fromObjectStore(store, context) };
+  } catch (error) {
+    throw connectErrorOf(error);
+  }
+}
+
+/** A socket does not look up a literal address, nor a name that a proxy resolves. */
+function checkHost({ hostname }: URL, lookup: ReturnType<typeof checkedLookup>): Promise<void> {
+  return new Promise((resolve, reject) => {
+    // A name that cannot be resolved is reported by the first request.
+    lookup(hostname.replace(/^\[|\]$/g, ""), {}, (error) => (error && errorKindOf(error) ? reject(error) : resolve()));
+  });
+}
+
+function keysOf(config: S3Config): S3Options["keys"] {
+  const [id, secret] = [config["aws.access.key.id"], config["aws.secret.access.key"]];
+  const source = "aws.access.key.id and aws.secret.access.key";
+  if (id && secret) return { source, id, secret, token: config["aws.session.token"] };
+  if (!id && !secret) return undefined;
+  throw new ConfigError(`Set both ${source}, or neither.`, { key: id ? "aws.secret.access.key" : "aws.access.key.id" });
+}
+
+function roleOf(config: S3Config): S3Options["role"] {
+  const arn = config[ROLE_KEY];
+  if (!arn && config["s3.credentials.provider.class"] === ROLE_PROVIDER) {
+    throw new ConfigError(`AwsAssumeRoleCredentialsProvider needs ${ROLE_KEY}.`, { key: ROLE_KEY });
+  }
+  const sessionName = config["s3.credentials.provider.sts.role.session.name"] || undefined;
+  return arn ? { arn, sessionName, externalId: config["s3.credentials.provider.sts.role.external.id"] } : undefined;
+}
+
+function objectHeadersOf(config: S3Config): Record<string, string> {
+  const { "s3.ssea.name": encryption, "s3.sse.kms.key.id": keyId, "s3.acl.canned": acl } = config;
+  if (keyId && encryption !== "aws:kms") {
+    throw new ConfigError("s3.sse.kms.key.id needs s3.ssea.name=aws:kms.", { key: "s3.ssea.name" });
+  }
+  return {
+    ...(encryption && { "x-amz-server-side-encryption": encryption }),
+    ...(keyId && { "x-amz-server-side-encryption-aws-kms-key-id": keyId }),
+    ...(acl && { "x-amz-acl": acl }),
+  };
+}

@@ -1,0 +1,137 @@
+// Requests to a cluster. Elasticsearch 7 to 9 and OpenSearch agree on the few routes that the sink uses, whereas each
+// official client accepts only its own product.
+import { promisify } from "node:util";
+import { gzip } from "node:zlib";
+import { ConfigError, type Context, errorKindOf, RetriableError } from "@moldau/connect";
+import { HttpClient, type HttpResponse, retryAfterMs, tlsOf } from "@moldau/connectors-kit";
+import { type SearchConfig, TLS_PREFIX } from "./config";
+import { describe, type Failure, failureOf, verdictOf } from "./failures";
+
+export interface SearchRequest {
+  readonly method: "GET" | "PUT" | "POST";
+  /** Without a leading slash. Names in it must be percent-encoded. */
+  readonly path: string;
+  readonly body?: string;
+  readonly contentType?: string;
+}
+
+export type SearchResponse<T> =
+  | { readonly failure?: undefined; readonly body: T }
+  | { readonly failure: Failure; readonly retryAfterMs: number | undefined };
+
+/** The error of each document can quote the document. */
+const RESPONSE_BYTES_MAX = 128 << 20;
+const NODE_PAUSE_MS = 30_000;
+
+export class SearchClient {
+  private readonly nodes: { readonly url: URL; failedMs: number }[];
+  private nextNode = 0;
+
+  private constructor(
+    private readonly http: HttpClient,
+    private readonly config: SearchConfig,
+    private readonly authorization: string | undefined,
+  ) {
+    this.nodes = config["connection.url"].map((url) => ({
+      url: new URL(url.replace(/\/*$/, "/")),
+      failedMs: -Infinity,
+    }));
+  }
+
+  static async open(context: Context<SearchConfig>): Promise<SearchClient> {
+    const { config, access, signal } = context;
+    const authorization = authorizationOf(config);
+    const tls = await tlsOf(context, TLS_PREFIX);
+    const timeoutMs = config["read.timeout.ms"];
+    const http = new HttpClient({ access, signal, timeoutMs, tls, responseBytesMax: RESPONSE_BYTES_MAX });
+    return new SearchClient(http, config, authorization);
+  }
+
+  /** @throws RetriableError if no node responds */
+  async send<T>(request: SearchRequest): Promise<SearchResponse<T>> {
+    const response = await this.exchange(request);
+    let body: unknown;
+    try {
+      body = JSON.parse(response.body.toString());
+    } catch {
+      // A proxy's error page has only its status.
+    }
+    if (response.status >= 300) {
+      const failure = failureOf(response.status, (body as { error?: unknown } | null | undefined)?.error);
+      return { failure, retryAfterMs: retryAfterMs(response) };
+    }
+    if (typeof body === "object" && body !== null) return { body: body as T };
+    throw notSearch();
+  }
+
+  close(): void {
+    this.http.close();
+  }
+
+  private async exchange({
+    method,
+    path,
+    body,
+    contentType = "application/json",
+  }: SearchRequest): Promise<HttpResponse> {
+    const isCompressed = body !== undefined && this.config["connection.compression"];
+    const content = isCompressed ? await promisify(gzip)(body, { level: 1 }) : body;
+    const headers = {
+      ...(this.authorization && { authorization: this.authorization }),
+      ...(body !== undefined && { "content-type": contentType }),
+      ...(isCompressed && { "content-encoding": "gzip" }),
+    };
+    // Every request is harmless to repeat, so another node can take it at once.
+    const nodes = this.nodesInOrder();
+    for (const node of nodes) {
+      try {
+        return await this.http.request({ method, url: new URL(`./${path}`, node.url), headers, body: content });
+      } catch (error) {
+        node.failedMs = performance.now();
+        if (node === nodes.at(-1) || errorKindOf(error) !== "retriable") throw error;
+      }
+    }
+    throw new ConfigError("connection.url is empty.", { key: "connection.url" });
+  }
+
+  /** Round robin, with the nodes that have just failed at the end. */
+  private nodesInOrder(): SearchClient["nodes"] {
+    const first = (this.nextNode = (this.nextNode + 1) % this.nodes.length);
+    const isPaused = ({ failedMs }: { failedMs: number }) => Number(performance.now() - failedMs < NODE_PAUSE_MS);
+    return [...this.nodes.slice(first), ...this.nodes.slice(0, first)].sort((a, b) => isPaused(a) - isPaused(b));
+  }
+}
+
+export function notSearch(): ConfigError {
+  const message = "The server's response is not from Elasticsearch or OpenSearch. Check connection.url.";
+  return new ConfigError(message, { key: "connection.url" });
+}
+
+/** For a failure that is not the fault of a record. */
+export function errorOf(
+  what: string,
+  response: { failure: Failure; retryAfterMs?: number | undefined },
+  { isRetriable = false } = {},
+): Error {
+  const { failure, retryAfterMs } = response;
+  const message = `${what} failed with ${describe(failure)}.`;
+  if (isRetriable || verdictOf(failure) === "retry") return new RetriableError(message, { retryAfterMs });
+  if (failure.status === 401) {
+    const remedy = "Check connection.username and connection.password, or connection.api.key.";
+    return new ConfigError(`${message} ${remedy}`, { key: "connection.username" });
+  }
+  return new ConfigError(failure.status === 403 ? `${message} Check the user's privileges.` : message);
+}
+
+function authorizationOf(config: SearchConfig): string | undefined {
+  const { "connection.username": user, "connection.password": password, "connection.api.key": apiKey } = config;
+  if (!user !== !password) {
+    const key = user ? "connection.password" : "connection.username";
+    throw new ConfigError("Set both connection.username and connection.password, or neither.", { key });
+  }
+  if (user && apiKey) {
+    throw new ConfigError("Set either connection.username or connection.api.key.", { key: "connection.api.key" });
+  }
+  if (user) return `Basic ${Buffer.from(`${user}:${password}`).toString("base64")}`;
+  return apiKey ? `ApiKey ${apiKey}` : undefined;
+}
