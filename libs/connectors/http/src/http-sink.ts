@@ -1,0 +1,176 @@
+import {
+  ConfigError,
+  type ConfigOf,
+  type Context,
+  DataError,
+  defineSink,
+  fieldOf,
+  formatJson,
+  isStruct,
+  type SinkRecord,
+  type Value,
+} from "@moldau/connect";
+import { ApiClient, apiKeys, ignoredApiKeys, statusMessage, unsupportedApiKeys } from "./api-client";
+import { checkUrlTemplate, expandUrl, parseHeaders } from "./templates";
+
+const keys = {
+  "http.api.url": {
+    type: "string",
+    required: true,
+    check: checkUrlTemplate,
+    documentation:
+      "The URL. Its path and query may contain `${topic}`, `${key}`, and fields of the value such as `${address.city}`.",
+  },
+  "request.method": { type: "string", values: ["POST", "PUT", "PATCH"], default: "POST", documentation: "The method." },
+  headers: {
+    type: "password",
+    default: "",
+    documentation: "Headers, as `Name: value`, separated by `header.separator`.",
+  },
+  "header.separator": { type: "string", default: "|", importance: "low", documentation: "Separates the headers." },
+  "request.body.format": {
+    type: "string",
+    values: ["string", "json"],
+    default: "string",
+    documentation: "`string` sends strings and bytes as they are, and other values as JSON. `json` sends a JSON array.",
+  },
+  "batch.max.size": { type: "int", default: 1, min: 1, documentation: "The most records in one request." },
+  "batch.json.as.array": {
+    type: "boolean",
+    default: true,
+    importance: "low",
+    documentation: "If false and `batch.max.size` is 1, `json` sends no array.",
+  },
+  "batch.prefix": {
+    type: "string",
+    default: "",
+    importance: "low",
+    documentation: "For `string`, the text before the records.",
+  },
+  "batch.suffix": {
+    type: "string",
+    default: "",
+    importance: "low",
+    documentation: "For `string`, the text after the records.",
+  },
+  "batch.separator": {
+    type: "string",
+    default: ",",
+    importance: "low",
+    documentation: "For `string`, the text between records.",
+  },
+  "behavior.on.null.values": {
+    type: "string",
+    values: ["ignore", "delete", "log", "fail"],
+    default: "ignore",
+    documentation: "What a tombstone does. `delete` sends a DELETE request.",
+  },
+  "behavior.on.error": {
+    type: "string",
+    values: ["fail", "log", "ignore"],
+    default: "fail",
+    documentation:
+      "What a rejected record does. With `fail`, `errors.tolerance` decides. The others skip it with a warning.",
+  },
+  ...apiKeys,
+} as const;
+
+type Settings = ConfigOf<typeof keys>;
+
+/** Other statuses, such as 401 and 404, would be the same for every record. */
+const STATUSES_OF_RECORDS = [400, 409, 412, 413, 414, 422];
+
+export const httpSink = defineSink({
+  name: "io.confluent.connect.http.HttpSinkConnector",
+  documentation: "Sends records to an HTTP API.",
+  config: keys,
+  ignoredKeys: [...ignoredApiKeys, "retry.on.status.codes", "reporter.*", "report.errors.as"],
+  unsupportedKeys: { ...unsupportedApiKeys, "regex.*": [], "batch.key.pattern": [], "reporter.result.topic.name": [] },
+
+  async validate(context) {
+    headersOf(context.config);
+    const api = await ApiClient.open(context);
+    try {
+      await api.probe(new URL("/", context.config["http.api.url"]), "http.api.url");
+    } finally {
+      api.close();
+    }
+  },
+
+  async start(context) {
+    const { config } = context;
+    const api = await ApiClient.open(context);
+    const headers = headersOf(config);
+    return {
+      batchSizeMax: config["batch.max.size"],
+      close: () => api.close(),
+      async put(records) {
+        for (const { url, method, records: batch } of requestsOf(records, context)) {
+          const body = method === "DELETE" ? undefined : bodyOf(batch, config);
+          const response = await api.request({ method, url, headers, body });
+          if (response.status < 300 || (method === "DELETE" && response.status === 404)) continue;
+          const message = statusMessage(response, url);
+          if (!STATUSES_OF_RECORDS.includes(response.status)) throw new ConfigError(message);
+          if (config["behavior.on.error"] === "fail") throw new DataError(message);
+          context.log.warn(`${batch.length} records from ${positionOf(batch[0]!)} are skipped. ${message}`);
+        }
+      },
+    };
+  },
+});
+
+function headersOf(config: Settings): Record<string, string> {
+  const type = config["request.body.format"] === "json" ? "application/json" : "text/plain; charset=utf-8";
+  return {
+    "content-type": type,
+    ...Object.fromEntries(parseHeaders(config.headers, config["header.separator"], "headers")),
+  };
+}
+
+/** Neighbouring records with the same URL share a request. */
+function requestsOf(records: readonly SinkRecord[], { config, log }: Context<Settings>) {
+  const requests: { url: URL; method: string; records: SinkRecord[] }[] = [];
+  const onNull = config["behavior.on.null.values"];
+  for (const record of records) {
+    if (record.value === null && onNull !== "delete") {
+      if (onNull === "fail") throw new DataError("The record is a tombstone, and behavior.on.null.values is fail.");
+      if (onNull === "log") log.info(`The tombstone at ${positionOf(record)} is skipped.`);
+      continue;
+    }
+    const url = expandUrl(config["http.api.url"], (name) => variableOf(record, name));
+    const method = record.value === null ? "DELETE" : config["request.method"];
+    const last = requests.at(-1);
+    if (last?.url.href === url.href && last.method === method) last.records.push(record);
+    else requests.push({ url, method, records: [record] });
+  }
+  return requests;
+}
+
+function variableOf({ topic, key, value }: SinkRecord, name: string): string {
+  const field = (): Value =>
+    name.split(".").reduce((parent, each) => (isStruct(parent) ? fieldOf(parent, each) : null), value);
+  const found = name === "topic" ? topic : name === "key" ? key : field();
+  if (found === null) throw new DataError(`The record has no value for \${${name}} in http.api.url.`);
+  return typeof found === "string"
+    ? found
+    : ArrayBuffer.isView(found)
+      ? Buffer.from(found).toString()
+      : formatJson(found);
+}
+
+function bodyOf(records: readonly SinkRecord[], config: Settings): string | Uint8Array {
+  const jsonOf = ({ value, valueSchema }: SinkRecord): string => formatJson(value, valueSchema);
+  if (config["request.body.format"] === "json") {
+    const isArray = config["batch.json.as.array"] || config["batch.max.size"] > 1;
+    return isArray ? `[${records.map(jsonOf).join(",")}]` : jsonOf(records[0]!);
+  }
+  const parts = records.flatMap((record, i) => [
+    i === 0 ? config["batch.prefix"] : config["batch.separator"],
+    typeof record.value === "string" || ArrayBuffer.isView(record.value) ? record.value : jsonOf(record),
+  ]);
+  return Buffer.concat([...parts, config["batch.suffix"]].map((part) => Buffer.from(part)));
+}
+
+function positionOf({ originalTopic, partition, offset }: SinkRecord): string {
+  return `offset ${offset} of ${originalTopic}-${partition}`;
+}

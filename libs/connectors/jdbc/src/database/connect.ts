@@ -1,0 +1,87 @@
+import { readFile } from "node:fs/promises";
+import { ConfigError, type ConfigOf, type Context, errorKindOf } from "@moldau/connect";
+import { zoneOf } from "@moldau/rows";
+import type { Database } from "./database";
+import { parseJdbcUrl } from "./jdbc-url";
+import type { Login } from "./login";
+
+export const connectionKeys = {
+  "connection.url": {
+    type: "string",
+    required: true,
+    group: "Connection",
+    documentation: "`jdbc:postgresql://HOST:PORT/DATABASE`, or the same with `mysql` or `mariadb`.",
+  },
+  "connection.user": {
+    type: "string",
+    aliases: ["connection.username"],
+    importance: "high",
+    group: "Connection",
+    documentation: "The database user.",
+  },
+  "connection.password": {
+    type: "password",
+    importance: "high",
+    group: "Connection",
+    documentation: "The user's password.",
+  },
+  "db.timezone": {
+    type: "string",
+    default: "UTC",
+    aliases: ["database.time_zone", "use.time.zone"],
+    importance: "low",
+    group: "Connection",
+    documentation: "The zone of timestamp columns that have none.",
+    check(id: string) {
+      try {
+        return void zoneOf(id);
+      } catch {
+        return "The value must be a time zone, such as Europe/Prague.";
+      }
+    },
+  },
+} as const;
+
+/** The worker retries, and a task has one connection. */
+export const ignoredConnectionKeys = [
+  "connection.attempts",
+  "connection.backoff.ms",
+  "connection.pool.*",
+  "dialect.name",
+];
+
+export type ConnectionContext = Context<ConfigOf<typeof connectionKeys>>;
+
+/** Loads the driver on first use. */
+export async function connect({ config, access, signal, log }: ConnectionContext): Promise<Database> {
+  const url = parseJdbcUrl(config["connection.url"]);
+  for (const name of url.unusedParameters) log.warn(`The parameter ${name} of connection.url has no effect in Moldau.`);
+  const user = config["connection.user"] || url.user;
+  if (!user) throw new ConfigError("Set connection.user.", { key: "connection.user" });
+  const read = async (path: string | undefined): Promise<string | undefined> =>
+    path &&
+    readFile(await access.path(path), "utf8").catch((error: NodeJS.ErrnoException) => {
+      throw new ConfigError(`${path} cannot be read (${error.code}).`, { key: "connection.url" });
+    });
+  const pem = {
+    ca: await read(url.tlsFiles.ca),
+    cert: await read(url.tlsFiles.cert),
+    key: await read(url.tlsFiles.key),
+  };
+  const login: Login = { ...url, user, password: config["connection.password"] ?? url.password ?? "", pem, signal };
+  return url.dialect === "postgresql"
+    ? (await import("./postgresql.js")).connectPostgresql(login)
+    : (await import("./mysql.js")).connectMysql(login);
+}
+
+/** For validation, where an unreachable database is an error of the configuration. */
+export async function withDatabase<T>(context: ConnectionContext, use: (database: Database) => Promise<T>): Promise<T> {
+  const database = await connect(context).catch((cause: Error) => {
+    throw errorKindOf(cause) === "config" ? cause : new ConfigError(cause.message, { cause, key: "connection.url" });
+  });
+  try {
+    return await use(database);
+  } finally {
+    database.close();
+  }
+}

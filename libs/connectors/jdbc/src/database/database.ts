@@ -1,0 +1,86 @@
+// What the source and the sink need from a database. Names and values enter statements only through `quote` and `literal`.
+
+export interface TableName {
+  /** PostgreSQL's schema, or MySQL's database. The default is the connection's. */
+  readonly namespace?: string | undefined;
+  readonly name: string;
+}
+
+/** The types that both databases can store. */
+export type ColumnKind =
+  | "int8"
+  | "int16"
+  | "int32"
+  | "int64"
+  | "float32"
+  | "float64"
+  | "decimal"
+  | "boolean"
+  | "bits"
+  | "string"
+  | "uuid"
+  | "json"
+  | "bytes"
+  | "date"
+  | "time"
+  | "zonedTime"
+  | "timestamp"
+  | "instant"
+  | "interval"
+  | "array";
+
+export interface ColumnType {
+  readonly kind: ColumnKind;
+  /** The digits after the point. It is 0 for integers, and undefined for a decimal without a fixed scale. */
+  readonly scale?: number | undefined;
+  readonly precision?: number | undefined;
+  readonly items?: ColumnType;
+}
+
+export interface Column extends ColumnType {
+  readonly name: string;
+  readonly isNullable: boolean;
+}
+
+/** A value in the database's text format. Times are in UTC. */
+export type Cell = string | Uint8Array | null;
+
+export interface Rows {
+  readonly columns: readonly Column[];
+  readonly rows: readonly (readonly Cell[])[];
+}
+
+/** One connection. Methods throw a DataError for a value, a RetriableError for an outage, and otherwise a ConfigError. */
+export interface Database {
+  readonly dialect: "postgresql" | "mysql";
+  readonly name: string;
+  quote(name: string): string;
+  literal(cell: Cell, type: ColumnType): string;
+  typeName(type: ColumnType, isKey: boolean): string;
+  /** The clause that turns an INSERT into an upsert. The names are quoted. */
+  onConflict(keys: readonly string[], others: readonly string[]): string;
+  /** Returns the number of rows that the statement matched. */
+  execute(sql: string): Promise<number>;
+  /** Reads a result in batches, in a read-only transaction. */
+  select(sql: string, batchSize: number): AsyncIterable<Rows>;
+  /** Empty if the table does not exist. */
+  describe(table: TableName): Promise<Column[]>;
+  tables(): Promise<(Required<TableName> & { readonly isView: boolean })[]>;
+  close(): void;
+}
+
+export function displayName({ namespace, name }: TableName): string {
+  return namespace ? `${namespace}.${name}` : name;
+}
+
+export function quoteTable(database: Database, { namespace, name }: TableName): string {
+  return namespace ? `${database.quote(namespace)}.${database.quote(name)}` : database.quote(name);
+}
+
+/** An exact match is preferred, because PostgreSQL allows names that differ only in case. */
+export function findColumn(columns: readonly Column[], name: string): Column | undefined {
+  const lower = name.toLowerCase();
+  return (
+    columns.find((column) => column.name === name) ?? columns.find((column) => column.name.toLowerCase() === lower)
+  );
+}

@@ -1,0 +1,78 @@
+import type { FieldPacket } from "mysql2";
+import type { Column, ColumnKind, ColumnType } from "./database";
+
+const SCALE_MAX = 30;
+const NOT_NULL = 1;
+const UNSIGNED = 32;
+const BINARY_CHARSET = 63;
+
+const NAMES: Readonly<Record<Exclude<ColumnKind, "decimal">, string>> = {
+  int8: "TINYINT",
+  int16: "SMALLINT",
+  int32: "INT",
+  int64: "BIGINT",
+  float32: "FLOAT",
+  float64: "DOUBLE",
+  boolean: "BOOLEAN",
+  bits: "BIT(64)",
+  string: "LONGTEXT CHARACTER SET utf8mb4",
+  uuid: "CHAR(36)",
+  json: "JSON",
+  bytes: "LONGBLOB",
+  date: "DATE",
+  time: "TIME(6)",
+  zonedTime: "VARCHAR(32)",
+  timestamp: "DATETIME(6)",
+  // TIMESTAMP ends in 2038.
+  instant: "DATETIME(6)",
+  interval: "VARCHAR(100)",
+  array: "JSON",
+};
+
+export function typeNameOf(
+  { kind, scale }: ColumnType,
+  { isKey, isMariadb }: { isKey: boolean; isMariadb: boolean },
+): string {
+  if (kind === "decimal") return `DECIMAL(65, ${Math.max(0, Math.min(scale ?? SCALE_MAX, SCALE_MAX))})`;
+  if (isKey && kind === "bytes") return "VARBINARY(255)";
+  // With the default collation, keys that differ in case or in final spaces would overwrite each other.
+  if (isKey && kind === "string") return `VARCHAR(255) COLLATE ${isMariadb ? "utf8mb4_nopad_bin" : "utf8mb4_0900_bin"}`;
+  return NAMES[kind];
+}
+
+/** For `data_type` of `information_schema.columns`. It distinguishes only what the sink writes differently. */
+export function typeOfName(name: string, scale: number): ColumnType {
+  if (/^(tiny|small|medium|big)?int$/.test(name)) return { kind: "int64", scale: 0 };
+  if (name === "decimal") return { kind: "decimal", scale };
+  const kinds: Record<string, ColumnKind> = { bit: "bits", timestamp: "instant", datetime: "timestamp", json: "json" };
+  return { kind: kinds[name] ?? "string" };
+}
+
+/** By `enum_field_types`. An unsigned integer needs the second kind. */
+const FIELD_KINDS: Readonly<Record<number, readonly ColumnKind[]>> = {
+  1: ["int8", "int16"],
+  2: ["int16", "int32"],
+  3: ["int32", "int64"],
+  4: ["float32"],
+  5: ["float64"],
+  7: ["instant"],
+  8: ["int64", "decimal"],
+  9: ["int32"],
+  10: ["date"],
+  11: ["time"],
+  12: ["timestamp"],
+  13: ["int16"],
+  16: ["bytes"],
+  245: ["json"],
+  246: ["decimal"],
+};
+
+export function columnOfField({ name, columnType, flags, characterSet, decimals, columnLength }: FieldPacket): Column {
+  const isUnsigned = (Number(flags) & UNSIGNED) !== 0;
+  const kinds = FIELD_KINDS[columnType!] ?? [characterSet === BINARY_CHARSET ? "bytes" : "string"];
+  const kind = kinds.at(isUnsigned ? -1 : 0)!;
+  const column = { name, kind, isNullable: (Number(flags) & NOT_NULL) === 0 };
+  if (kind !== "decimal") return kind.startsWith("int") ? { ...column, scale: 0 } : column;
+  // The length includes the point and the sign.
+  return { ...column, scale: decimals, precision: columnLength! - (decimals > 0 ? 1 : 0) - (isUnsigned ? 0 : 1) };
+}

@@ -1,0 +1,160 @@
+// MySQL and MariaDB.
+import { ConfigError, DataError, RetriableError } from "@moldau/connect";
+import mysql from "mysql2";
+import type { Cell, Column, ColumnType, Database, Rows, TableName } from "./database";
+import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login, verifiesCertificate } from "./login";
+import { columnOfField, typeNameOf, typeOfName } from "./mysql-types";
+
+/** Strict mode rejects values that would be cut. The mode also excludes NO_BACKSLASH_ESCAPES, which `literal` relies on. */
+const SESSION = "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO'";
+const NUMBER = /^-?\d+(\.\d+)?$/;
+
+/** Errors of values that have no SQLSTATE of class 22 or 23: wrong text, no default, a check, a name, a signal. */
+const DATA_ERRORS = new Set([1265, 1364, 1366, 1300, 3819, 4025, 1059, 1166, 1644, 1153, 3988]);
+/** A full disk or table, too many connections, a shutdown, locks, a replica, an interrupted statement. */
+const OUTAGES = new Set([3, 1021, 1030, 1040, 1053, 1114, 1180, 1203, 1205, 1213, 1290, 1317, 1836, 1927, 4031]);
+
+export async function connectMysql(login: Login, usesTls = login.tlsMode !== "disable"): Promise<Database> {
+  const { host, port, database, user, password, tlsMode, allowPublicKeyRetrieval } = login;
+  const ssl = {
+    ...login.pem,
+    rejectUnauthorized: verifiesCertificate(login),
+    verifyIdentity: tlsMode === "verify-full",
+  };
+  const client = mysql.createConnection({
+    host,
+    port,
+    database,
+    user,
+    password,
+    allowPublicKeyRetrieval,
+    ...(usesTls && { ssl }),
+    flags: ["-LOCAL_FILES"],
+    connectTimeout: CONNECT_TIMEOUT_MS,
+    keepAliveInitialDelay: KEEP_ALIVE_MS,
+    maxPreparedStatements: 8,
+    disableEval: true,
+    rowsAsArray: true,
+    dateStrings: true,
+    jsonStrings: true,
+    supportBigNumbers: true,
+    bigNumberStrings: true,
+  });
+  const connection = new Mysql(client, login);
+  try {
+    await connection.start();
+    return connection;
+  } catch (error) {
+    connection.close();
+    const hasNoTls = ((error as Error).cause as mysql.QueryError | undefined)?.code === "HANDSHAKE_NO_SSL_SUPPORT";
+    if (usesTls && tlsMode === "prefer" && hasNoTls) return connectMysql(login, false);
+    throw error;
+  }
+}
+
+class Mysql implements Database {
+  readonly dialect = "mysql";
+  readonly name: string;
+  private isMariadb = false;
+  /** Fails the running statement, because the driver does not after `destroy`, or while it streams. */
+  private interrupt: ((error: Error) => void) | undefined;
+
+  constructor(
+    private readonly client: mysql.Connection,
+    private readonly login: Login,
+  ) {
+    this.name = login.database;
+    client.on("error", (error: Error) => this.interrupt?.(error));
+    login.signal.addEventListener("abort", this.close);
+  }
+
+  async start(): Promise<void> {
+    await this.query(SESSION);
+    this.isMariadb = (await this.query<string[][]>("SELECT version()"))[0]![0]!.includes("MariaDB");
+  }
+
+  readonly close = (): void => {
+    this.login.signal.removeEventListener("abort", this.close);
+    this.client.destroy();
+    this.interrupt?.(new Error("the connection was closed"));
+  };
+
+  quote(name: string): string {
+    return mysql.escapeId(name, true);
+  }
+
+  literal(cell: Cell, { scale, kind }: ColumnType): string {
+    if (cell === null) return "NULL";
+    if (typeof cell !== "string") return `X'${Buffer.from(cell).toString("hex")}'`;
+    // The server compares a number with a string as doubles, which cannot tell large keys apart.
+    return (scale !== undefined || kind === "bits") && NUMBER.test(cell) ? cell : mysql.escape(cell);
+  }
+
+  typeName(type: ColumnType, isKey: boolean): string {
+    return typeNameOf(type, { isKey, isMariadb: this.isMariadb });
+  }
+
+  onConflict(keys: readonly string[], others: readonly string[]): string {
+    const updates = (others.length > 0 ? others : keys).map((name) => `${name} = VALUES(${name})`);
+    return `ON DUPLICATE KEY UPDATE ${updates.join(", ")}`;
+  }
+
+  async execute(sql: string): Promise<number> {
+    return (await this.query<mysql.ResultSetHeader>(sql)).affectedRows;
+  }
+
+  async *select(sql: string, batchSize: number): AsyncIterable<Rows> {
+    await this.query("START TRANSACTION READ ONLY");
+    // A prepared statement returns floats exactly, and the text protocol with six digits.
+    const stream = this.client.execute(sql).stream({ highWaterMark: batchSize });
+    this.interrupt = (error) => stream.destroy(error);
+    let columns: Column[] = [];
+    let rows: Cell[][] = [];
+    stream.on("fields", (fields: mysql.FieldPacket[]) => (columns = fields.map(columnOfField)));
+    try {
+      for await (const row of stream as AsyncIterable<(Cell | number)[]>) {
+        if (rows.push(row.map((cell) => (typeof cell === "number" ? String(cell) : cell))) < batchSize) continue;
+        yield { columns, rows };
+        rows = [];
+      }
+    } catch (error) {
+      throw classify(error, this.login);
+    }
+    await this.query("ROLLBACK");
+    yield { columns, rows };
+  }
+
+  async describe({ namespace = this.name, name }: TableName): Promise<Column[]> {
+    const rows = await this.query<(string | number | null)[][]>(`
+      SELECT column_name, is_nullable, data_type, numeric_scale FROM information_schema.columns
+      WHERE table_schema = ${mysql.escape(namespace)} AND table_name = ${mysql.escape(name)} ORDER BY ordinal_position`);
+    return rows.map(([name, isNullable, type, scale]) => ({
+      name: String(name),
+      isNullable: isNullable === "YES",
+      ...typeOfName(String(type), Number(scale)),
+    }));
+  }
+
+  async tables(): ReturnType<Database["tables"]> {
+    const rows = await this.query<string[][]>("SHOW FULL TABLES");
+    return rows.map(([name, type]) => ({ namespace: this.name, name: name!, isView: type === "VIEW" }));
+  }
+
+  private query<Result>(sql: string): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      const fail = (this.interrupt = (error) => reject(classify(error, this.login)));
+      this.client.query(sql, (error, result) => (error ? fail(error) : resolve(result as Result)));
+    });
+  }
+}
+
+function classify(cause: unknown, { host, port }: Login): Error {
+  const { message, code, errno = 0, sqlState } = cause as mysql.QueryError;
+  if (sqlState === undefined) {
+    return new RetriableError(`The connection to MySQL at ${host}:${port} failed: ${message || code}.`, { cause });
+  }
+  const text = `MySQL reports: ${message} (${errno}).`;
+  if (DATA_ERRORS.has(errno) || /^2[23]/.test(sqlState)) return new DataError(text, { cause });
+  if (OUTAGES.has(errno) || sqlState.startsWith("08")) return new RetriableError(text, { cause });
+  return new ConfigError(text, { cause, ...(sqlState === "28000" && { key: "connection.user" }) });
+}

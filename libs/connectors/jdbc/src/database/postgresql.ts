@@ -1,0 +1,204 @@
+import { ConfigError, DataError, RetriableError } from "@moldau/connect";
+import pg from "pg";
+import {
+  type Cell,
+  type Column,
+  type ColumnType,
+  type Database,
+  quoteTable,
+  type Rows,
+  type TableName,
+} from "./database";
+import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login, verifiesCertificate } from "./login";
+
+const NAME_BYTES_MAX = 63;
+
+/** The name and the OID of each kind (pg_type.dat). Where an OID appears twice, the first kind describes a column. */
+const TYPES = {
+  int16: ["smallint", 21],
+  int8: ["smallint", 21],
+  int32: ["integer", 23],
+  int64: ["bigint", 20],
+  float32: ["real", 700],
+  float64: ["double precision", 701],
+  decimal: ["numeric", 1700],
+  boolean: ["boolean", 16],
+  bits: ["bit varying", 1562, 1560],
+  string: ["text", 25],
+  uuid: ["uuid", 2950],
+  // Unlike jsonb, json keeps the text as it is.
+  json: ["json", 114, 3802],
+  bytes: ["bytea", 17],
+  date: ["date", 1082],
+  time: ["time", 1083],
+  zonedTime: ["time with time zone", 1266],
+  timestamp: ["timestamp", 1114],
+  instant: ["timestamp with time zone", 1184],
+  interval: ["interval", 1186],
+} as const;
+
+export async function connectPostgresql(login: Login, usesTls = login.tlsMode !== "disable"): Promise<Database> {
+  const { host, port, database, user, password, tlsMode, currentSchema } = login;
+  const client = new pg.Client({
+    host,
+    port,
+    database,
+    user,
+    // With a string that is empty, the driver would read the worker's PGPASSWORD and .pgpass.
+    password: () => password,
+    ssl: usesTls && {
+      ...login.pem,
+      rejectUnauthorized: verifiesCertificate(login),
+      ...(tlsMode !== "verify-full" && { checkServerIdentity: () => undefined }),
+    },
+    application_name: "moldau-connect",
+    connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
+    keepAlive: true,
+    keepAliveInitialDelayMillis: KEEP_ALIVE_MS,
+    types: { getTypeParser: () => (text: string) => text },
+  });
+  const connection = new Postgresql(client, login);
+  try {
+    await client.connect();
+    await client.query(
+      "SET TimeZone = 'UTC'; SET DateStyle = 'ISO'; SET extra_float_digits = 3; SET bytea_output = 'hex'",
+    );
+    if (currentSchema) await client.query("SELECT set_config('search_path', $1, false)", [currentSchema]);
+    return connection;
+  } catch (error) {
+    connection.close();
+    const hasNoTls = (error as Error).message.includes("does not support SSL");
+    if (usesTls && tlsMode === "prefer" && hasNoTls) return connectPostgresql(login, false);
+    throw classify(error, login);
+  }
+}
+
+class Postgresql implements Database {
+  readonly dialect = "postgresql";
+  readonly name: string;
+
+  constructor(
+    private readonly client: pg.Client,
+    private readonly login: Login,
+  ) {
+    this.name = login.database;
+    // The next statement reports a connection that was lost while it was idle.
+    client.on("error", () => undefined);
+    login.signal.addEventListener("abort", this.close);
+  }
+
+  readonly close = (): void => {
+    this.login.signal.removeEventListener("abort", this.close);
+    this.client.end().catch(() => undefined);
+  };
+
+  quote(name: string): string {
+    // The server would shorten a long name without an error.
+    if (Buffer.byteLength(name) > NAME_BYTES_MAX || name === "" || name.includes("\0")) {
+      throw new DataError(
+        `${JSON.stringify(name)} is not a name of 1 to ${NAME_BYTES_MAX} bytes. Rename it with a transform.`,
+      );
+    }
+    return pg.escapeIdentifier(name);
+  }
+
+  literal(cell: Cell): string {
+    if (cell === null) return "NULL";
+    if (typeof cell !== "string") return `E'\\\\x${Buffer.from(cell).toString("hex")}'`;
+    if (cell.includes("\0")) throw new DataError("PostgreSQL cannot store the character U+0000 in text.");
+    return /['\\]/.test(cell) ? pg.escapeLiteral(cell) : `'${cell}'`;
+  }
+
+  typeName({ kind, items }: ColumnType): string {
+    return kind === "array" ? `${this.typeName(items!)}[]` : TYPES[kind][0];
+  }
+
+  onConflict(keys: readonly string[], others: readonly string[]): string {
+    const updates = others.map((name) => `${name} = EXCLUDED.${name}`).join(", ");
+    return `ON CONFLICT (${keys.join(", ")}) DO ${updates ? `UPDATE SET ${updates}` : "NOTHING"}`;
+  }
+
+  async execute(sql: string): Promise<number> {
+    return (await this.query(sql)).rowCount ?? 0;
+  }
+
+  async *select(sql: string, batchSize: number): AsyncIterable<Rows> {
+    await this.query("BEGIN READ ONLY");
+    try {
+      await this.query(`DECLARE result NO SCROLL CURSOR FOR ${sql}`);
+      for (let columns: Column[] | undefined; ;) {
+        const { fields, rows } = await this.query(`FETCH ${batchSize} FROM result`);
+        columns ??= fields.map(({ name, dataTypeID, dataTypeModifier }) => ({
+          name,
+          isNullable: true,
+          ...typeOf(dataTypeID, dataTypeModifier),
+        }));
+        const binary = columns.flatMap(({ kind }, index) => (kind === "bytes" ? [index] : []));
+        for (const row of rows as Cell[][]) {
+          for (const index of binary) row[index] &&= Buffer.from((row[index] as string).slice(2), "hex");
+        }
+        yield { columns, rows };
+        if (rows.length < batchSize) return;
+      }
+    } finally {
+      await this.query("ROLLBACK").catch(() => undefined);
+    }
+  }
+
+  async describe(table: TableName): Promise<Column[]> {
+    const { rows } = await this.query(`
+      SELECT attname, attnotnull, coalesce(nullif(t.typbasetype, 0), t.oid), greatest(atttypmod, t.typtypmod),
+             CASE WHEN t.typcategory = 'A' THEN t.typelem END
+      FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
+      WHERE attrelid = to_regclass(${this.literal(quoteTable(this, table))}) AND attnum > 0 AND NOT attisdropped
+      ORDER BY attnum`);
+    return rows.map(([name, isRequired, oid, modifier, element]) => ({
+      name: name!,
+      isNullable: isRequired === "f",
+      ...(element
+        ? { kind: "array", items: typeOf(Number(element), Number(modifier)) }
+        : typeOf(Number(oid), Number(modifier))),
+    }));
+  }
+
+  async tables(): ReturnType<Database["tables"]> {
+    const { rows } = await this.query(`
+      SELECT nspname, relname, relkind IN ('v', 'm') FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+      WHERE relkind IN ('r', 'p', 'v', 'm') AND NOT relispartition AND nspname !~ '^(pg_|information_schema$)'
+        AND has_table_privilege(c.oid, 'SELECT')
+      ORDER BY 1, 2`);
+    return rows.map(([namespace, name, isView]) => ({ namespace: namespace!, name: name!, isView: isView === "t" }));
+  }
+
+  private async query(text: string): Promise<pg.QueryArrayResult<(string | null)[]>> {
+    try {
+      return await this.client.query<(string | null)[]>({ text, rowMode: "array" });
+    } catch (error) {
+      throw classify(error, this.login);
+    }
+  }
+}
+
+function typeOf(oid: number, modifier: number): ColumnType {
+  const entry = Object.entries(TYPES).find(([, names]) => (names as readonly unknown[]).includes(oid));
+  const kind = (entry?.[0] ?? "string") as keyof typeof TYPES;
+  if (kind.startsWith("int") && kind !== "interval") return { kind, scale: 0 };
+  if (kind !== "decimal" || modifier < 0) return { kind };
+  // The scale has 11 bits with a sign (make_numeric_typmod in numeric.c).
+  return { kind, precision: (modifier - 4) >> 16, scale: (((modifier - 4) & 0x7ff) ^ 1024) - 1024 };
+}
+
+/** By SQLSTATE (appendix A of PostgreSQL's manual). */
+function classify(cause: unknown, { host, port }: Login): Error {
+  if (!(cause instanceof pg.DatabaseError)) {
+    const { message, code } = cause as NodeJS.ErrnoException;
+    return new RetriableError(`The connection to PostgreSQL at ${host}:${port} failed: ${message || code}.`, { cause });
+  }
+  const state = cause.code ?? "";
+  const message = `PostgreSQL reports: ${cause.message} (${state}).`;
+  if (/^(21|22|23|44|54|P0001)/.test(state)) return new DataError(message, { cause });
+  if (/^(08|25|40|53|55|57|58|XX)/.test(state)) return new RetriableError(message, { cause });
+  if (state.startsWith("28")) return new ConfigError(message, { cause, key: "connection.user" });
+  const remedy = state === "42P10" ? " An upsert needs a primary key or a unique index on the key's columns." : "";
+  return new ConfigError(message + remedy, { cause });
+}

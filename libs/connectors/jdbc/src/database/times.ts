@@ -1,0 +1,54 @@
+// Dates and times in the text format that both databases share.
+import { DataError } from "@moldau/connect";
+import { civilDateOf, DAY_MS, daysOf } from "@moldau/rows";
+
+/** Milliseconds since the epoch, and the nanoseconds after them. */
+export interface Instant {
+  readonly ms: number;
+  readonly nanos: number;
+}
+
+const pad = (value: number, digits = 2): string => String(value).padStart(digits, "0");
+
+export function formatDate(days: number, time = ""): string {
+  const { year, month, day } = civilDateOf(days);
+  return `${pad(year > 0 ? year : 1 - year, 4)}-${pad(month)}-${pad(day)}${time}${year > 0 ? "" : " BC"}`;
+}
+
+/** MySQL's TIME is also a duration, so it can be negative or longer than a day. */
+export function formatTime(micros: number): string {
+  if (micros < 0) return `-${formatTime(-micros)}`;
+  const seconds = Math.floor(micros / 1e6);
+  return `${pad(Math.floor(seconds / 3600))}:${pad(Math.floor(seconds / 60) % 60)}:${pad(seconds % 60)}.${pad(micros % 1e6, 6)}`;
+}
+
+export function formatTimestamp({ ms, nanos }: Instant): string {
+  const days = Math.floor(ms / DAY_MS);
+  return formatDate(days, ` ${formatTime((ms - days * DAY_MS) * 1000 + microsOf(nanos))}`);
+}
+
+/** @throws DataError if that would drop digits */
+export function microsOf(nanos: number): number {
+  if (nanos % 1000 !== 0) throw new DataError("The time has nanoseconds, and the database stores microseconds.");
+  return nanos / 1000;
+}
+
+/** Accepts a date or a timestamp, also in ISO 8601. @throws DataError for `infinity` and MySQL's zero dates */
+export function parseTimestamp(text: string): Instant {
+  const parts = /^([+-]?\d{4,})-(\d\d)-(\d\d)(?:[ T]([\d:.]+))?(?:Z|([+-])(\d\d)(?::(\d\d))?)?( BC)?$/.exec(text);
+  if (!parts || parts[2] === "00" || parts[3] === "00") throw new DataError(`${text} is not a date of the calendar.`);
+  const [, year, month, day, time, sign, hours = "0", minutes = "0", era] = parts;
+  const days = daysOf({ year: era ? 1 - Number(year) : Number(year), month: Number(month), day: Number(day) });
+  const offsetMs = (sign === "-" ? -60_000 : 60_000) * (Number(hours) * 60 + Number(minutes));
+  const { ms, nanos } = time ? parseTime(time) : { ms: 0, nanos: 0 };
+  return { ms: days * DAY_MS + ms - offsetMs, nanos };
+}
+
+export function parseTime(text: string): Instant {
+  const parts = /^(\d+):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?$/.exec(text);
+  if (!parts) throw new DataError(`${text} is not a time of day.`);
+  const [, hours, minutes, seconds = "0", fraction = ""] = parts;
+  const nanos = Number(fraction.padEnd(9, "0"));
+  const ms = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000 + Math.floor(nanos / 1e6);
+  return { ms, nanos: nanos % 1e6 };
+}

@@ -1,0 +1,82 @@
+// Confluent's and Debezium's sinks have the same settings under different names.
+import type { ConfigOf } from "@moldau/connect";
+import { connectionKeys } from "../database/connect";
+
+export const sinkKeys = {
+  ...connectionKeys,
+  "table.name.format": {
+    type: "string",
+    default: "${topic}",
+    aliases: ["collection.name.format"],
+    documentation:
+      "`TABLE` or `SCHEMA.TABLE`. It may contain `${topic}`, and fields of a change event such as `${source.table}`.",
+  },
+  "insert.mode": {
+    type: "string",
+    values: ["insert", "upsert", "update"],
+    default: "insert",
+    importance: "high",
+    documentation: "The statement. Only `upsert` and `update` are harmless to repeat after a failure.",
+  },
+  "pk.mode": {
+    type: "string",
+    values: ["none", "kafka", "record_key", "record_value"],
+    default: "none",
+    aliases: ["primary.key.mode"],
+    importance: "high",
+    documentation: "Where the primary key comes from. `kafka` is the record's topic, partition and offset.",
+  },
+  "pk.fields": {
+    type: "list",
+    default: [],
+    aliases: ["primary.key.fields"],
+    documentation:
+      "The fields of the primary key; the default is all. For a key that is not a struct, and for `kafka`, the column names.",
+  },
+  "delete.enabled": {
+    type: "boolean",
+    default: false,
+    documentation: "A tombstone or a delete event deletes the row. It needs `pk.mode=record_key`.",
+  },
+  "truncate.enabled": {
+    type: "boolean",
+    default: false,
+    importance: "low",
+    documentation: "A truncate event deletes all rows.",
+  },
+  "auto.create": { type: "boolean", default: false, importance: "high", documentation: "Creates missing tables." },
+  "auto.evolve": { type: "boolean", default: false, importance: "high", documentation: "Adds missing columns." },
+  "schema.evolution": {
+    type: "string",
+    values: ["none", "basic"],
+    default: "none",
+    importance: "low",
+    documentation: "`basic` is Debezium's name for `auto.create` and `auto.evolve`.",
+  },
+  "fields.whitelist": {
+    type: "list",
+    default: [],
+    aliases: ["field.include.list"],
+    documentation: "The fields of the value to write, each as `FIELD` or `TOPIC:FIELD`. The default is all.",
+  },
+  "field.exclude.list": { type: "list", default: [], importance: "low", documentation: "The fields not to write." },
+  "quote.sql.identifiers": {
+    type: "string",
+    values: ["always", "never"],
+    default: "always",
+    importance: "low",
+    documentation: "With `never`, names become lower case in PostgreSQL. They are quoted in either case.",
+  },
+  "batch.size": {
+    type: "int",
+    default: 3000,
+    min: 1,
+    importance: "low",
+    documentation: "The most records in one transaction.",
+  },
+} as const;
+
+export interface SinkSettings extends ConfigOf<typeof sinkKeys> {
+  /** Debezium's sink writes the topic `a.b.c` to the table `a_b_c`, and skips deletes unless they are enabled. */
+  readonly isDebezium: boolean;
+}

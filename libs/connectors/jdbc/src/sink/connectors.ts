@@ -1,0 +1,66 @@
+import { ConfigError, type ConfigOf, defineSink } from "@moldau/connect";
+import { type ConnectionContext, ignoredConnectionKeys, withDatabase } from "../database/connect";
+import { sinkKeys, type SinkSettings } from "./config";
+import { JdbcSinkTask } from "./sink-task";
+
+const ignoredKeys = [...ignoredConnectionKeys, "max.retries", "retry.backoff.ms", "table.types"];
+
+export const jdbcSink = defineSink({
+  name: "io.confluent.connect.jdbc.JdbcSinkConnector",
+  aliases: ["io.aiven.connect.jdbc.JdbcSinkConnector"],
+  documentation: "Writes records to tables of PostgreSQL, MySQL or MariaDB.",
+  config: sinkKeys,
+  ignoredKeys: [...ignoredKeys, "mssql.use.merge.holdlock"],
+  unsupportedKeys: {
+    "timestamp.fields.list": [],
+    "date.timezone": ["UTC"],
+    "trim.sensitive.log": ["false"],
+    "topics.to.tables.mapping": [],
+    "table.name.normalize": ["false"],
+    "sql.quote.identifiers": ["true"],
+  },
+  validate: (context) => validate(context, { ...context.config, isDebezium: false }),
+  start: (context) => new JdbcSinkTask(context, { ...context.config, isDebezium: false }),
+});
+
+const debeziumKeys = {
+  ...sinkKeys,
+  "quote.identifiers": {
+    type: "boolean",
+    default: false,
+    importance: "low",
+    documentation: "Keeps the case of names.",
+  },
+} as const;
+
+export const debeziumSink = defineSink({
+  name: "io.debezium.connector.jdbc.JdbcSinkConnector",
+  documentation: "Writes change events to tables of PostgreSQL, MySQL or MariaDB.",
+  config: debeziumKeys,
+  ignoredKeys: [...ignoredKeys, "hibernate.*", "flush.max.retries", "flush.retry.delay.ms", "use.reduction.buffer"],
+  unsupportedKeys: { "collection.naming.strategy": [], "table.naming.strategy": [], "column.naming.strategy": [] },
+  validate: (context) => validate(context, debeziumSettings(context.config)),
+  start: (context) => new JdbcSinkTask(context, debeziumSettings(context.config)),
+});
+
+function debeziumSettings(config: ConfigOf<typeof debeziumKeys>): SinkSettings {
+  return { ...config, "quote.sql.identifiers": config["quote.identifiers"] ? "always" : "never", isDebezium: true };
+}
+
+async function validate(context: ConnectionContext, settings: SinkSettings): Promise<void> {
+  const { "pk.mode": keyMode, "pk.fields": keyFields, "insert.mode": insertMode } = settings;
+  if (insertMode !== "insert" && keyMode === "none") {
+    throw new ConfigError(`insert.mode=${insertMode} needs a primary key. Set pk.mode.`, { key: "pk.mode" });
+  }
+  if (settings["delete.enabled"] && keyMode !== "record_key") {
+    throw new ConfigError("delete.enabled needs pk.mode=record_key, because a tombstone has only a key.", {
+      key: "pk.mode",
+    });
+  }
+  if (keyMode === "kafka" && keyFields.length !== 0 && keyFields.length !== 3) {
+    throw new ConfigError("With pk.mode=kafka, pk.fields names three columns: topic, partition and offset.", {
+      key: "pk.fields",
+    });
+  }
+  await withDatabase(context, () => Promise.resolve());
+}

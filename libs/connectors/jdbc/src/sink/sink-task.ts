@@ -1,0 +1,81 @@
+import { errorKindOf, type SinkRecord, type SinkTask } from "@moldau/connect";
+import { type Zone, zoneOf } from "@moldau/rows";
+import { connect, type ConnectionContext } from "../database/connect";
+import type { Database } from "../database/database";
+import { type Change, changeOf } from "./changes";
+import type { SinkSettings } from "./config";
+import { statementsOf } from "./statements";
+import { TargetTable } from "./target-table";
+
+const CACHED_TABLES_MAX = 10_000;
+
+/** Writes each batch in one transaction, so a batch that fails leaves no rows behind. */
+export class JdbcSinkTask implements SinkTask {
+  readonly batchSizeMax: number;
+  private readonly zone: Zone;
+  private database: Database | undefined;
+  private readonly tables = new Map<string, TargetTable>();
+  private readonly warnings = new Set<string>();
+
+  constructor(
+    private readonly context: ConnectionContext,
+    private readonly settings: SinkSettings,
+  ) {
+    this.batchSizeMax = settings["batch.size"];
+    this.zone = zoneOf(settings["db.timezone"]);
+  }
+
+  async put(records: readonly SinkRecord[]): Promise<void> {
+    const changes = this.changesByTable(records);
+    if (changes.size === 0) return;
+    if (this.tables.size > CACHED_TABLES_MAX) this.tables.clear();
+    const database = (this.database ??= await connect(this.context));
+    try {
+      const statements: string[][] = [];
+      for (const [name, ofTable] of changes) statements.push(await this.prepare(database, name, ofTable));
+      await database.execute("BEGIN");
+      for (const statement of statements.flat()) {
+        const matched = await database.execute(statement);
+        if (matched === 0 && statement.startsWith("UPDATE"))
+          this.warnOnce("An update matched no row. Use insert.mode=upsert to add rows.");
+      }
+      await database.execute("COMMIT");
+    } catch (error) {
+      // The cause may be a column that someone has changed.
+      this.tables.clear();
+      if (errorKindOf(error) === "data") await database.execute("ROLLBACK").catch(() => this.close());
+      else this.close();
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.database?.close();
+    this.database = undefined;
+  }
+
+  private changesByTable(records: readonly SinkRecord[]): Map<string, Change[]> {
+    const changes = new Map<string, Change[]>();
+    for (const record of records) {
+      const change = changeOf(record, this.settings);
+      if (typeof change === "string") this.warnOnce(`Some records are skipped, because ${change}.`);
+      else if (changes.has(change.table)) changes.get(change.table)!.push(change);
+      else changes.set(change.table, [change]);
+    }
+    return changes;
+  }
+
+  private async prepare(database: Database, name: string, changes: readonly Change[]): Promise<string[]> {
+    const table = this.tables.get(name) ?? new TargetTable(database, name, this.settings, this.context.log);
+    this.tables.set(name, table);
+    for (const change of changes) if (!table.fits(change)) await table.adapt(change);
+    return table.exists
+      ? statementsOf(changes, { database, table, mode: this.settings["insert.mode"], zone: this.zone })
+      : [];
+  }
+
+  private warnOnce(message: string): void {
+    if (!this.warnings.has(message)) this.context.log.warn(message);
+    this.warnings.add(message);
+  }
+}

@@ -1,0 +1,101 @@
+// The schema and the values of a result's columns, as Confluent's source maps JDBC types.
+import { DataError, Decimal, type Schema, Schemas, type Value } from "@moldau/connect";
+import { DAY_MS, instantOf, int64, type Zone } from "@moldau/rows";
+import type { Cell, Column } from "../database/database";
+import { type Instant, parseTime, parseTimestamp } from "../database/times";
+import type { SourceSettings } from "./config";
+
+export interface FieldOptions {
+  readonly settings: SourceSettings;
+  readonly zone: Zone;
+  /** Called when a time loses its microseconds. */
+  onTruncated(this: void, column: Column): void;
+}
+
+export interface FieldReader {
+  readonly schema: Schema;
+  /** @throws DataError */
+  read(this: void, cell: never): Value;
+}
+
+const readInteger = (text: string): Value => (text.length < 16 ? Number(text) : int64(BigInt(text)));
+
+export function readerOf(column: Column, options: FieldOptions): FieldReader {
+  const { kind } = column;
+  const inMs = ({ ms, nanos }: Instant): number => {
+    if (nanos !== 0) options.onTruncated(column);
+    return ms;
+  };
+  switch (kind) {
+    case "int8":
+    case "int16":
+    case "int32":
+    case "int64":
+      return { schema: Schemas[kind](), read: readInteger };
+    case "float32":
+      return { schema: Schemas.float32(), read: (text: string) => Math.fround(Number(text)) };
+    case "float64":
+      return { schema: Schemas.float64(), read: Number };
+    case "decimal":
+      return decimalReader(column, options.settings["numeric.mapping"]);
+    case "boolean":
+      return { schema: Schemas.boolean(), read: (text: string) => text === "t" };
+    case "bytes":
+      return { schema: Schemas.bytes(), read: (bytes: Uint8Array) => bytes };
+    case "date":
+      return { schema: Schemas.date(), read: (text: string) => parseTimestamp(text).ms / DAY_MS };
+    case "time":
+      return { schema: Schemas.time(), read: (text: string) => inMs(parseTime(text)) };
+    case "timestamp":
+    case "instant": {
+      const instant = (text: string): Instant => readInstant(text, column, options.zone);
+      const nanos = ({ ms, nanos }: Instant): bigint => BigInt(ms) * 1_000_000n + BigInt(nanos);
+      const granularity = options.settings["timestamp.granularity"];
+      if (granularity === "connect_logical")
+        return { schema: Schemas.timestamp(), read: (text: string) => inMs(instant(text)) };
+      if (granularity === "nanos_string")
+        return { schema: Schemas.string(), read: (text: string) => String(nanos(instant(text))) };
+      return { schema: Schemas.int64(), read: (text: string) => checkedNanos(nanos(instant(text))) };
+    }
+    case "string":
+    case "uuid":
+    case "json":
+    case "bits":
+    case "zonedTime":
+    case "interval":
+    case "array":
+      return { schema: Schemas.string(), read: (cell: NonNullable<Cell>) => cell.toString() };
+  }
+}
+
+export function readInstant(text: string, { kind }: Column, zone: Zone): Instant {
+  const { ms, nanos } = parseTimestamp(text);
+  return { ms: kind === "instant" ? ms : instantOf(ms, zone), nanos };
+}
+
+function checkedNanos(nanos: bigint): Value {
+  if (BigInt.asIntN(64, nanos) === nanos) return int64(nanos);
+  throw new DataError("The timestamp does not fit into 64 bits. Set timestamp.granularity to nanos_string.");
+}
+
+function decimalReader(
+  { precision = Infinity, scale }: Column,
+  mapping: SourceSettings["numeric.mapping"],
+): FieldReader {
+  if (mapping !== "none" && scale === 0 && precision <= 18) {
+    const type = precision > 9 ? "int64" : precision > 4 ? "int32" : precision > 2 ? "int16" : "int8";
+    return { schema: Schemas[type](), read: readInteger };
+  }
+  if (mapping === "best_fit_eager_double" || (mapping === "best_fit" && precision <= 18)) {
+    return { schema: Schemas.float64(), read: Number };
+  }
+  // Connect's Decimal needs one scale for all rows, and only text holds every value of a column that has none.
+  if (scale === undefined) return { schema: Schemas.string(), read: (text: string) => text };
+  return {
+    schema: Schemas.decimal(scale, { parameters: { "connect.decimal.precision": String(precision) } }),
+    read(text: string) {
+      if (text === "NaN") throw new DataError("NaN is not a decimal number.");
+      return Decimal.parse(text).withScale(scale);
+    },
+  };
+}

@@ -1,0 +1,165 @@
+// Reads the new rows of one table or query.
+import {
+  DataError,
+  formatJson,
+  type Position,
+  Schemas,
+  setField,
+  type SourceContext,
+  type SourceItem,
+  type StructSchema,
+  type Value,
+} from "@moldau/connect";
+import { int64, type Zone, zoneOf } from "@moldau/rows";
+import type { Cell, Column, Database } from "../database/database";
+import { formatTimestamp, type Instant } from "../database/times";
+import type { SourceSettings } from "./config";
+import { type FieldReader, readerOf, readInstant } from "./fields";
+import { columnsOf, type Cursor, cursorOf, type Origin } from "./origins";
+
+interface Layout extends Cursor {
+  readonly columns: readonly Column[];
+  readonly readers: readonly FieldReader[];
+  readonly schema: StructSchema;
+}
+
+export class Poller {
+  private readonly zone: Zone;
+  private readonly sourcePartition: Position;
+  /** As the Java connector stores it: `incrementing`, `timestamp` in milliseconds, and `timestamp_nanos` of that second. */
+  private offset: Position;
+  private layout: Layout | undefined;
+  private hasWarnedOfTruncation = false;
+
+  constructor(
+    private readonly database: Database,
+    private readonly origin: Origin,
+    private readonly context: SourceContext<SourceSettings>,
+  ) {
+    const { "db.timezone": zone, "timestamp.initial": initial } = context.config;
+    this.zone = zoneOf(zone);
+    this.sourcePartition = origin.partitions[0]!;
+    const stored = origin.partitions.map((partition) => context.offset(partition)).find(Boolean);
+    this.offset = stored ?? (initial === undefined ? {} : { timestamp: initial === -1 ? Date.now() : initial });
+  }
+
+  async *poll(): AsyncIterable<SourceItem[]> {
+    const { database, sourcePartition } = this;
+    const { config } = this.context;
+    const layout = await this.currentLayout();
+    const names = layout.columns.map(({ name }) => database.quote(name)).join(", ");
+    const sql = `SELECT ${names} FROM ${this.origin.from}${this.clauses(layout, await this.upperBound(layout))}`;
+    const offsetAtStart = this.offset;
+
+    for await (const { rows } of database.select(sql, config["batch.max.rows"])) {
+      let batch: SourceItem[] = [];
+      for (const row of rows) {
+        const offset = this.offsetOf(row, layout);
+        // Rows can share a timestamp, so that offset counts only after the last of them.
+        if (!layout.incrementing && this.offset !== offsetAtStart && !isSameTime(offset, this.offset)) {
+          batch.push({ sourcePartition, sourceOffset: this.offset });
+        }
+        this.offset = offset;
+        const sourceOffset = layout.incrementing ? offset : undefined;
+        try {
+          batch.push({
+            topic: this.origin.topic,
+            value: valueOf(row, layout),
+            valueSchema: layout.schema,
+            sourcePartition,
+            sourceOffset,
+          });
+        } catch (error) {
+          // The earlier rows are written even if this one fails the task.
+          yield batch;
+          batch = sourceOffset ? [{ sourcePartition, sourceOffset }] : [];
+          const value = formatJson(new Map(layout.columns.map(({ name }, i) => [name, row[i]!])));
+          this.context.reject({ topic: this.origin.topic, value }, error as Error);
+        }
+      }
+      if (batch.length > 0) yield batch;
+    }
+    if (!layout.incrementing && this.offset !== offsetAtStart) yield [{ sourcePartition, sourceOffset: this.offset }];
+  }
+
+  /** The schema keeps its identity while the columns are unchanged. */
+  private async currentLayout(): Promise<Layout> {
+    const { origin, zone, context } = this;
+    const columns = await columnsOf(this.database, origin);
+    if (this.layout && JSON.stringify(columns) === JSON.stringify(this.layout.columns)) return this.layout;
+    const onTruncated = ({ name }: Column): void => {
+      if (this.hasWarnedOfTruncation) return;
+      this.hasWarnedOfTruncation = true;
+      context.log.warn(
+        `The column ${name} of ${origin.name} has microseconds, and records have milliseconds. See timestamp.granularity.`,
+      );
+    };
+    const readers = columns.map((column) => readerOf(column, { settings: context.config, zone, onTruncated }));
+    const fields = columns.map(({ name, isNullable }, i) => ({
+      name,
+      schema: { ...readers[i]!.schema, optional: isNullable },
+    }));
+    const schema = Schemas.struct(fields, origin.table && { name: origin.table.name });
+    return (this.layout = { ...cursorOf(origin, columns, context.config), columns, readers, schema });
+  }
+
+  /** The database's clock decides, because it also sets the timestamps. */
+  private async upperBound({ timestamps }: Cursor): Promise<Instant | undefined> {
+    if (timestamps.length === 0) return undefined;
+    let now = "";
+    for await (const { rows } of this.database.select("SELECT CURRENT_TIMESTAMP(0)", 2)) now = rows[0]![0] as string;
+    const { ms } = readInstant(now, { name: "now", kind: "instant", isNullable: false }, this.zone);
+    // A column in whole seconds can still get rows for the current second, and PostgreSQL rounds the clock up.
+    return { ms: ms - 1000 - this.context.config["timestamp.delay.interval.ms"], nanos: 0 };
+  }
+
+  private clauses({ incrementing, timestamps }: Cursor, upperBound: Instant | undefined): string {
+    const { database, offset, zone } = this;
+    const id = incrementing && database.quote(incrementing.name);
+    const afterId =
+      id && (offset.incrementing === undefined ? `${id} IS NOT NULL` : `${id} > ${BigInt(offset.incrementing!)}`);
+    if (!upperBound) return id ? ` WHERE ${afterId} ORDER BY ${id}` : "";
+
+    const quoted = timestamps.map(({ name }) => database.quote(name));
+    const time = quoted.length === 1 ? quoted[0]! : `COALESCE(${quoted.join(", ")})`;
+    const literal = ({ ms, nanos }: Instant): string => {
+      const local = timestamps[0]!.kind === "instant" ? ms : ms + zone.offsetMs(ms);
+      return database.literal(formatTimestamp({ ms: local, nanos }), { kind: "timestamp" });
+    };
+    const conditions = [`${time} < ${literal(upperBound)}`];
+    if (offset.timestamp !== undefined) {
+      const last = literal({ ms: Number(offset.timestamp), nanos: Number(offset.timestamp_nanos ?? 0) % 1e6 });
+      conditions.push(id ? `${time} >= ${last} AND (${time} > ${last} OR ${afterId})` : `${time} > ${last}`);
+    }
+    return ` WHERE ${conditions.join(" AND ")} ORDER BY ${time}${id ? `, ${id}` : ""}`;
+  }
+
+  private offsetOf(row: readonly Cell[], { columns, incrementing, timestamps }: Layout): Position {
+    const textOf = (column: Column): string => row[columns.indexOf(column)] as string;
+    const offset: Record<string, number | bigint> = {};
+    if (incrementing) offset.incrementing = int64(BigInt(textOf(incrementing) ?? 0));
+    const column = timestamps.find((each) => textOf(each) !== null);
+    if (column) {
+      const { ms, nanos } = readInstant(textOf(column), column, this.zone);
+      offset.timestamp = ms;
+      offset.timestamp_nanos = (((ms % 1000) + 1000) % 1000) * 1e6 + nanos;
+    }
+    return offset;
+  }
+}
+
+function isSameTime(a: Position, b: Position): boolean {
+  return a.timestamp === b.timestamp && a.timestamp_nanos === b.timestamp_nanos;
+}
+
+function valueOf(row: readonly Cell[], { columns, readers }: Layout): Value {
+  const struct: Record<string, Value> = {};
+  for (const [i, { name }] of columns.entries()) {
+    try {
+      setField(struct, name, row[i] === null ? null : readers[i]!.read(row[i] as never));
+    } catch (cause) {
+      throw new DataError(`The column ${name} cannot be read. ${(cause as Error).message}`, { cause });
+    }
+  }
+  return struct;
+}
