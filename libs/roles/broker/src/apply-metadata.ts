@@ -57,6 +57,8 @@ export class MetadataApplier {
   readonly #creating = new Map<string, number>();
   /** Logs that are being deleted, by partition: a new log of the same partition waits for it. */
   readonly #removing = new Map<string, Promise<void>>();
+  /** The last opening for each `topic-partition`, whatever the topic id. */
+  readonly #openingByName = new Map<string, Promise<void>>();
   #setStraysAside = false;
   /** The metadata include this incarnation's registration; see `#checkRegistration`. */
   #isRegistered = false;
@@ -196,11 +198,25 @@ export class MetadataApplier {
   }
 
   async #open(topicId: Uuid, partition: number): Promise<void> {
-    const { context, store, partitions, metrics, moves } = this.#options;
     await this.#whenMayOpen();
     await this.#removing.get(keyOf(topicId, partition));
-    const topic = context.observer.image.topicsById.get(topicId)?.name;
-    if (topic === undefined || this.#stopped) return;
+    const topic = this.#options.context.observer.image.topicsById.get(topicId)?.name;
+    if (topic === undefined) return;
+    // The log of a deleted topic with this name may still be in creation, and would then block the directory.
+    const name = `${topic}-${partition}`;
+    const open = () => this.#openLog(topic, topicId, partition);
+    const opening = this.#openingByName.get(name)?.then(open, open) ?? open();
+    this.#openingByName.set(name, opening);
+    try {
+      await opening;
+    } finally {
+      if (this.#openingByName.get(name) === opening) this.#openingByName.delete(name);
+    }
+  }
+
+  async #openLog(topic: string, topicId: Uuid, partition: number): Promise<void> {
+    const { context, store, partitions, metrics, moves } = this.#options;
+    if (this.#stopped || !context.observer.image.topicsById.has(topicId)) return;
     const settings = this.settingsOf(topic);
     const other = store.logByName(topic, partition);
     if (other?.topicId !== undefined && other.topicId !== topicId) {

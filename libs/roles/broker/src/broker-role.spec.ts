@@ -325,6 +325,15 @@ describe("one broker", () => {
     expect(await append(1, topic, batch(["old"]))).toMatch(/^UNKNOWN_TOPIC_ID/);
   });
 
+  it("opens a new topic while the log of a deleted topic with its name is still being created", async () => {
+    await cluster.startBroker(1);
+    const topic = cluster.createTopic("orders", 1, [1]);
+    // No file operation completes between microtasks.
+    for (let count = 0; count < 20; count++) await Promise.resolve();
+    cluster.apply([record("RemoveTopicRecord", { topicId: topic })]);
+    expect(await append(1, cluster.createTopic("orders", 1, [1]), batch(["new"]))).toBe(0);
+  });
+
   it("applies configuration changes at runtime: the topic's, else the broker's, else the cluster's", async () => {
     await cluster.startBroker(1);
     const topic = cluster.createTopic("orders", 1, [1]);
