@@ -189,6 +189,11 @@ export class Cluster {
     return running;
   }
 
+  /** Drops the cached metadata of a topic. */
+  forgetTopic(name: string): void {
+    this.topics.delete(name);
+  }
+
   /** Metadata of one topic; rejects with the topic's error. One attempt. */
   async topicMetadata(name: string, options: { autoCreate?: boolean } = {}): Promise<TopicInfo> {
     const answer = await this.metadata([name], options);

@@ -38,6 +38,8 @@ class SharedFetcher implements PartitionReaders {
     if (this.partitions.has(name)) {
       throw new KafkaClientError(`${name} already has a reader; close it first`, KafkaError.INVALID_REQUEST);
     }
+    // The topic may have been recreated since it was last read.
+    if (!this.isReading(from.topic)) this.cluster.forgetTopic(from.topic);
     const partition = assignedPartition(from.topic, from.partition, from.offset);
     this.partitions.set(name, partition);
     this.fetchSoon();
@@ -82,6 +84,11 @@ class SharedFetcher implements PartitionReaders {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  private isReading(name: string): boolean {
+    for (const { topic } of this.partitions.values()) if (topic === name) return true;
+    return false;
   }
 
   private fail(partition: AssignedPartition, error: Error): void {
