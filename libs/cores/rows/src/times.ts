@@ -89,5 +89,7 @@ export function parseTimestamp(text: string): number {
   if (parts === null) throw new ValueError(`${excerpt(text)} is not a timestamp of the form yyyy-MM-ddTHH:mm:ss.SSS`);
   const [, date, time, sign, hours = "0", minutes = "0"] = parts;
   const offsetMs = (sign === "-" ? -60_000 : 60_000) * (Number(hours) * 60 + Number(minutes));
-  return parseDate(date!) * DAY_MS + (time ? parseTime(time) : 0) - offsetMs;
+  // ISO 8601 allows 24:00 for the end of a day.
+  const timeMs = !time ? 0 : /^24(?::00(?::00(?:\.0+)?)?)?$/.test(time) ? DAY_MS : parseTime(time);
+  return parseDate(date!) * DAY_MS + timeMs - offsetMs;
 }

@@ -78,8 +78,9 @@ describe("times", () => {
 
   it("reads partial times and offsets, and rejects days that do not exist", () => {
     expect(parseTimestamp("1970-01-01T02+01:30")).toBe(30 * 60_000);
+    expect(parseTimestamp("1970-01-01T24:00")).toBe(DAY_MS);
     expect(parseTimestamp("1970-02")).toBe(31 * DAY_MS);
-    for (const text of ["1900-02-29", "2024-13-01", "2024-01-01T24:00"])
+    for (const text of ["1900-02-29", "2024-13-01", "2024-01-01T24:01"])
       expect(() => parseTimestamp(text)).toThrow(ValueError);
   });
 });
