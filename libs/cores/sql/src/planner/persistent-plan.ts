@@ -26,6 +26,8 @@ export interface Materialization {
   readonly kind: "keyValue" | "window" | "session";
   /** Whether the bytes of a store's key give its partition. If not, a lookup has to try all partitions. */
   readonly isKeyRouted: boolean;
+  /** Whether the keys are stored in the KAFKA format, in which strings keep their order. */
+  readonly hasPlainKeys: boolean;
   /** The source row of the table for an entry of the store, or null if WHERE or HAVING excludes it. */
   rowOf(key: Row, stored: unknown, timestampMs: number, window?: Window): Row | null;
 }
@@ -173,6 +175,7 @@ function materializationOf(flow: Flow, table: Source, values: readonly Column[])
     store,
     kind: !window ? "keyValue" : window.type === "SESSION" ? "session" : "window",
     isKeyRouted: encoding !== undefined,
+    hasPlainKeys: encoding?.startsWith("KAFKA ") ?? false,
     rowOf(keyRow, stored, timestampMs, bounds) {
       const key = bounds ? { key: keyRow, window: bounds } : keyRow;
       const value = rowOf(key, stored as Row);

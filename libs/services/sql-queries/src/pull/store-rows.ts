@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
 import type { Row } from "@moldau/rows";
 import { HttpError } from "@moldau/services-kit";
-import type { Access, Source } from "@moldau/sql";
+import type { Access, Materialization, Source } from "@moldau/sql";
 import { StreamsRuntimeError } from "@moldau/streams";
 import type { KeyValueEntry, StoreView, WindowEntry } from "@moldau/topology";
 import type { QueryHost, RunningTable } from "../host";
@@ -105,7 +105,7 @@ async function readPartition(
   visit: RowVisitor,
 ): Promise<void> {
   const view = topology.store(materialization.store, { partition }) as StoreView<Row>;
-  await run.forEach(keys ? lookUp(view, keys, scan.access) : scanStore(view, scan), (entry) => {
+  await run.forEach(keys ? lookUp(view, keys, scan.access) : scanStore(view, materialization, scan.access), (entry) => {
     const row = materialization.rowOf(entry.key, entry.value, entry.timestampMs, entry.window);
     return row !== null && scan.matches(row) ? visit(row) : undefined;
   });
@@ -125,9 +125,13 @@ function* lookUp(view: StoreView<Row>, keys: readonly Row[], { windowStart }: Ac
   }
 }
 
-function scanStore(view: StoreView<Row>, { source, access: { keyRange, windowStart } }: RowScan): Iterable<Entry> {
+function scanStore(
+  view: StoreView<Row>,
+  { hasPlainKeys }: Materialization,
+  { keyRange, windowStart }: Access,
+): Iterable<Entry> {
   if (view.kind === "window") return view.fetchAll({ fromMs: windowStart.from, toMs: windowStart.to });
-  if (view.kind !== "keyValue" || keyRange === undefined || source.keyFormat.name !== "KAFKA") return view.all();
+  if (view.kind !== "keyValue" || keyRange === undefined || !hasPlainKeys) return view.all();
   // The store orders strings by their UTF-8, which agrees with SQL for bounds without characters from U+D800 on.
   const boundOf = (text: string | undefined) => (text === undefined || /[\ud800-\uffff]/.test(text) ? null : [text]);
   return view.range(boundOf(keyRange.from), boundOf(keyRange.to));

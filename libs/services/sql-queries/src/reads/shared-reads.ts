@@ -13,7 +13,7 @@ import {
   type PartitionReader,
   type PartitionReaders,
 } from "@moldau/client";
-import type { Log } from "@moldau/services-kit";
+import { HttpError, type Log } from "@moldau/services-kit";
 
 const CACHE_BYTES_MAX = 16 * 1024 * 1024;
 /** Estimates of the objects around the bytes. */
@@ -65,7 +65,7 @@ export class SharedReads {
   join(id: PartitionId, receiver: PageReceiver): SharedPartition {
     const name = `${id.topic}-${id.partition}`;
     const known = this.partitions.get(name);
-    if (known && known.id.topicId !== id.topicId) known.fail(new Error(`Topic ${id.topic} was deleted.`));
+    if (known && known.id.topicId !== id.topicId) known.fail(topicDeleted(id.topic));
     const shared = this.partitions.get(name) ?? new SharedPartition(id, this, () => this.partitions.delete(name));
     this.partitions.set(name, shared);
     shared.members.add(receiver);
@@ -235,6 +235,10 @@ export class SharedPartition {
     for (const page of this.pages.values()) this.reads.drop(page);
     this.onClosed();
   }
+}
+
+export function topicDeleted(topic: string): HttpError {
+  return new HttpError(400, `Topic ${topic} was deleted.`);
 }
 
 /** Estimates the memory of a record. */

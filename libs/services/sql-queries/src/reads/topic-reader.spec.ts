@@ -17,6 +17,7 @@ function setUp(timestamps: number[][], valueBytes = 0) {
     }));
   let onReadable = (): void => undefined;
   let tailCount = 0;
+  const topic = { id: "id" };
   const open = ({ partition, offset }: { partition: number; offset: number }) => {
     tailCount++;
     const tail = {
@@ -46,7 +47,8 @@ function setUp(timestamps: number[][], valueBytes = 0) {
     },
     log: () => undefined,
   });
-  const reader = new TopicReader({ describeTopics: unused, listOffsets: unused }, reads);
+  const describeTopics = () => Promise.resolve([{ topicId: topic.id, partitions: timestamps }] as never);
+  const reader = new TopicReader({ describeTopics, listOffsets: unused }, reads);
   const slices = new TimeSlices();
   /** Follows the topic from its start, and resolves with the first `limit` timestamps. */
   const query = async (limit: number, blocked?: Promise<void>) => {
@@ -72,7 +74,7 @@ function setUp(timestamps: number[][], valueBytes = 0) {
     timestamps[0]!.push(...times);
     onReadable();
   };
-  return { reads, query, append, tailCount: () => tailCount };
+  return { topic, reads, query, append, tailCount: () => tailCount };
 }
 
 it("merges partitions by timestamp", async () => {
@@ -102,4 +104,22 @@ it("does not wait for a slow client, which later fetches what has left the cache
   unblock();
   expect(await slow).toEqual(times);
   expect(reads.recordCount).toBeGreaterThan(times.length);
+});
+
+it("reads a partition that is added, and fails when the topic is replaced", async () => {
+  jest.useFakeTimers({ doNotFake: ["setImmediate", "performance", "nextTick", "queueMicrotask"] });
+  try {
+    const timestamps = [[1]];
+    const { topic, query, append } = setUp(timestamps);
+    const [short, endless] = [query(2), query(Infinity).catch(({ message }: Error) => message)];
+    timestamps.push([2]);
+    await jest.advanceTimersToNextTimerAsync();
+    append();
+    expect(await short).toEqual([1, 2]);
+    topic.id = "other";
+    await jest.advanceTimersToNextTimerAsync();
+    expect(await endless).toBe("Topic t was deleted.");
+  } finally {
+    jest.useRealTimers();
+  }
 });

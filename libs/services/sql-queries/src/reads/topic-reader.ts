@@ -3,7 +3,8 @@ import type { Admin, IncomingRecord } from "@moldau/client";
 import type { Range } from "@moldau/sql";
 import type { QueryRun } from "../running/query-run";
 import { Cursor, type PartitionSpan } from "./cursor";
-import type { SharedReads } from "./shared-reads";
+import { type SharedReads, topicDeleted } from "./shared-reads";
+import { TopicWatch } from "./topic-watch";
 
 /** The fetched bytes that one query holds for all its partitions, unless it has very many. */
 const QUERY_FETCH_BYTES = 2 * 1024 * 1024;
@@ -21,10 +22,14 @@ export interface Seek {
 export type RecordVisitor = (record: IncomingRecord) => Promise<unknown> | undefined | void;
 
 export class TopicReader {
+  private readonly watch: TopicWatch;
+
   constructor(
     private readonly admin: Pick<Admin, "describeTopics" | "listOffsets">,
     private readonly reads: SharedReads,
-  ) {}
+  ) {
+    this.watch = new TopicWatch(admin);
+  }
 
   /** The spans end at the last stable offsets. */
   async spansOf(topic: string, { start, time, partition: wanted, offset }: Seek): Promise<PartitionSpan[]> {
@@ -56,7 +61,7 @@ export class TopicReader {
     );
   }
 
-  /** Reads until the query has enough rows, or is ended. */
+  /** Reads until the query has enough rows, or is ended. The spans must cover all partitions of their topics. */
   follow(spans: readonly PartitionSpan[], run: QueryRun, visit: RecordVisitor): Promise<void> {
     return this.read(spans, true, run, visit);
   }
@@ -69,7 +74,13 @@ export class TopicReader {
       hasNews = true;
       resume?.();
     };
-    const cursors = spans.map((span) => new Cursor(this.reads, span, { follows, fetchBytes, wake }));
+    const open = (span: PartitionSpan) => new Cursor(this.reads, span, { follows, fetchBytes, wake });
+    const cursors = spans.map(open);
+    const onAdded = (span: PartitionSpan): void => {
+      cursors.push(open(span));
+      wake();
+    };
+    const watches = follows ? this.watchTopics(spans, onAdded, (error) => cursors[0]!.fail(error)) : [];
     const release = (): void => cursors.forEach((cursor) => cursor.release());
     run.signal.addEventListener("abort", wake);
     try {
@@ -90,8 +101,25 @@ export class TopicReader {
       }
     } finally {
       run.signal.removeEventListener("abort", wake);
+      for (const stop of watches) stop();
       for (const cursor of cursors) cursor.close();
     }
+  }
+
+  /** Returns the functions that end the watches. A new partition is read from its beginning. */
+  private watchTopics(
+    spans: readonly PartitionSpan[],
+    onAdded: (span: PartitionSpan) => void,
+    onDeleted: (error: Error) => void,
+  ): (() => void)[] {
+    const lastSpans = new Map(spans.map((span) => [span.topic, span]));
+    return Array.from(lastSpans.values(), ({ topic, topicId, partition }) =>
+      this.watch.add(topic, (state) => {
+        if (state?.topicId !== topicId) return onDeleted(topicDeleted(topic));
+        while (partition + 1 < state.partitionCount)
+          onAdded({ topic, topicId, partition: ++partition, from: 0, to: 0 });
+      }),
+    );
   }
 }
 

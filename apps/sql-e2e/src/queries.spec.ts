@@ -1,0 +1,148 @@
+import { connect } from "node:http2";
+import { eventually } from "@moldau/e2e-support";
+import { Fixture, SqlCaller } from "./testing/fixture";
+
+// Push queries, pull queries, PRINT and inserts on one server. secured.spec.ts covers forwarding and ACLs.
+
+const fixture = new Fixture({ direct: true });
+const limits = {
+  "ksql.max.push.queries": "2",
+  "moldau.sql.transient.query.max.bytes": "100000",
+  "moldau.sql.transient.table.cache.max.bytes": "10000",
+};
+const START_MS = Date.now();
+let url: string;
+let sql: SqlCaller;
+
+function post(path: string, body: object | string): Promise<Response> {
+  const text = typeof body === "string" ? body : JSON.stringify(body);
+  return fetch(url + path, { method: "POST", headers: { "content-type": "application/json" }, body: text });
+}
+
+async function itemsOf(response: Response): Promise<unknown[]> {
+  const lines = (await response.text()).trim().split("\n");
+  return lines.map((line): unknown => JSON.parse(line));
+}
+
+async function metric(name: string): Promise<number> {
+  return Number(new RegExp(`^moldau_sql_${name} (.*)`, "m").exec(await (await fetch(`${url}/metrics`)).text())![1]);
+}
+
+/** The rows of a query, and the number of records that it has fetched. */
+async function measure(query: string): Promise<[rows: unknown[], fetched: number]> {
+  const before = await metric("fetched_records_total");
+  return [await sql.rows(query), (await metric("fetched_records_total")) - before];
+}
+
+beforeAll(async () => {
+  ({ url } = await fixture.start("a", { limits }));
+  sql = new SqlCaller(url);
+  await fixture.admin.createTopic({ name: "page-views", partitions: 2 });
+  const records = Array.from({ length: 2000 }, (_, n) => ({
+    topic: "page-views",
+    partition: n % 2,
+    key: `k${n}`,
+    value: JSON.stringify({ n, page: `p${n % 3}` }),
+    timestampMs: START_MS + n,
+  }));
+  await Promise.all(records.map((record) => fixture.producer.send(record)));
+  await sql.run(`
+    CREATE TABLE prices (item STRING PRIMARY KEY, price INT) WITH (kafka_topic='prices', partitions=1, format='KAFKA');
+    CREATE STREAM sales (item STRING KEY, n BIGINT) WITH (kafka_topic='sales', partitions=1, value_format='JSON');`);
+});
+
+it("groups, sorts and limits a topic that has no declaration", async () => {
+  expect(
+    await sql.rows("SELECT page, COUNT(*) AS c FROM `page-views` GROUP BY page ORDER BY c, page DESC LIMIT 2;"),
+  ).toEqual([
+    ["p2", 666],
+    ["p1", 667],
+  ]);
+});
+
+it("seeks by time, partition and offset", async () => {
+  expect(await measure(`SELECT n FROM \`page-views\` WHERE ROWTIME >= ${START_MS + 1998};`)).toEqual([
+    [[1998], [1999]],
+    2,
+  ]);
+  expect(await measure("SELECT n FROM `page-views` WHERE ROWPARTITION = 1 AND ROWOFFSET >= 999;")).toEqual([
+    [[1999]],
+    1,
+  ]);
+});
+
+it("rejects a sort that exceeds the memory limit, and returns its memory", async () => {
+  const { status, text } = await sql.query("SELECT * FROM `page-views` ORDER BY n;");
+  expect([status, text]).toEqual([400, expect.stringContaining("moldau.sql.transient.query.max.bytes")]);
+  expect(await metric("transient_bytes")).toBe(0);
+});
+
+it("reads only the new records of a declared table, and all records of one that is too large to copy", async () => {
+  await sql.run("INSERT INTO prices VALUES ('tea', 3); INSERT INTO prices VALUES ('gin', 9);");
+  expect(await sql.rows("SELECT item FROM prices ORDER BY price DESC LIMIT 1;")).toEqual([["gin"]]);
+  await fixture.producer.send({ topic: "prices", key: "gin", value: null });
+  expect(await measure("SELECT * FROM prices;")).toEqual([[["tea", 3]], 1]);
+
+  await sql.run(
+    "CREATE TABLE views (k STRING PRIMARY KEY, n INT) WITH (kafka_topic='page-views', value_format='JSON');",
+  );
+  await sql.rows("SELECT n FROM views WHERE k = 'k1';");
+  expect(await measure("SELECT n FROM views WHERE k = 'k7';")).toEqual([[[7]], 2000]);
+});
+
+it("joins new records with the whole of a table, and stops inserting at the first invalid row", async () => {
+  await sql.run("INSERT INTO prices VALUES ('rum', 1);");
+  const join = "SELECT n * price FROM sales s JOIN prices p ON s.item = p.item EMIT CHANGES LIMIT 1;";
+  const result = await post("/query-stream", { sql: join });
+  const rows =
+    '{"target":"sales"}\r\n{"item":"rum","n":9007199254740993}\r\n{"itme":"rum"}\r\n{"item":"rum","n":1}\r\n';
+  expect(await itemsOf(await post("/inserts-stream", rows))).toEqual([
+    { status: "ok", seq: 0 },
+    expect.objectContaining({ status: "error", seq: 1, message: expect.stringContaining("no column itme") }),
+  ]);
+  expect(await result.text()).toMatch(/\n\[9007199254740993\]\n$/);
+  expect(await sql.rows("SELECT COUNT(*) FROM sales;")).toEqual([[1]]);
+});
+
+it("sends a tombstone when a row leaves the result of a push query", async () => {
+  const result = await post("/query", { ksql: "SELECT * FROM prices WHERE price > 5 EMIT CHANGES LIMIT 2;" });
+  await sql.run([1, 6, 2].map((price) => `INSERT INTO prices VALUES ('ale', ${price});`).join(""));
+  expect(((await result.json()) as unknown[]).slice(1)).toEqual([
+    { row: { columns: ["ale", 6] } },
+    { row: { columns: ["ale", null], tombstone: true } },
+    { finalMessage: "Limit Reached" },
+  ]);
+});
+
+it("limits the number of push queries, which end on request and when their client leaves", async () => {
+  const start = () => post("/query-stream", { sql: "SELECT * FROM sales EMIT CHANGES;" });
+  const [closed, abandoned] = [await start(), await start()];
+  expect((await start()).status).toBe(429);
+  const reader = closed.body!.getReader();
+  const { queryId } = JSON.parse(Buffer.from((await reader.read()).value).toString()) as { queryId: string };
+  expect((await post("/close-query", { queryId })).status).toBe(200);
+  expect((await reader.read()).done).toBe(true);
+  await abandoned.body!.cancel();
+  await eventually(async () => expect(await metric("push_queries")).toBe(0));
+});
+
+it("sends each row in its own HTTP/2 frame", async () => {
+  const session = connect(url);
+  const frames: string[] = [];
+  const request = session.request({ ":method": "POST", ":path": "/query-stream" }).setEncoding("utf8");
+  request.on("data", (frame: string) => frames.push(frame));
+  await new Promise((resolve) => request.on("end", resolve).end('{"sql":"SELECT n FROM `page-views` LIMIT 3;"}'));
+  session.close();
+  expect(frames.slice(1)).toEqual(["[0]\n", "[1]\n", "[2]\n"]);
+});
+
+it("prints a topic", async () => {
+  const text = await (await post("/query", { ksql: "PRINT 'page-views' FROM BEGINNING INTERVAL 5 LIMIT 2;" })).text();
+  expect(text.replace(/rowtime: [^,]*, /g, "").split("\n")).toEqual([
+    "Key format: KAFKA_STRING",
+    "Value format: JSON",
+    'key: k0, value: {"n":0,"page":"p0"}, partition: 0',
+    'key: k5, value: {"n":5,"page":"p2"}, partition: 1',
+    "",
+  ]);
+});
