@@ -25,6 +25,8 @@ export class CaseResources {
   readonly schemaIds = new Map<string, number>();
   private readonly topics = new Set<string>();
   private readonly subjects = new Set<string>();
+  /** The streams and tables whose topics their queries have created. */
+  private readonly sinks = new Set<string>();
   /** The statements that undo those of the case, in the order in which they must run. */
   private readonly undo: string[] = [];
 
@@ -34,7 +36,7 @@ export class CaseResources {
   ) {}
 
   static async open(target: TestTarget): Promise<CaseResources> {
-    const [topics, subjects] = await Promise.all([target.admin.listTopics(), subjectsOf(target.registry)]);
+    const [topics, subjects] = await Promise.all([target.admin.listTopics(), subjectsOf(target.registry, true)]);
     return new CaseResources(target, { topics: new Set(topics.map(({ name }) => name)), subjects });
   }
 
@@ -60,15 +62,21 @@ export class CaseResources {
     const topic = String(property("KAFKA_TOPIC")?.value.value ?? statement.name.text);
     if (this.topics.has(topic)) return;
     this.claimTopic(topic);
-    if (statement.kind === "createSource" && property("KAFKA_TOPIC") && !property("PARTITIONS")) {
-      await this.target.admin.createTopic({ name: topic, partitions: 1 });
+    if (statement.kind === "createAsSelect") this.sinks.add(statement.name.text);
+    else if (property("KAFKA_TOPIC") && !property("RETENTION_MS")) {
+      await this.target.admin.createTopic({
+        name: topic,
+        partitions: Number(property("PARTITIONS")?.value.value ?? 1),
+      });
     }
   }
 
   /** Call it after a statement has succeeded. */
   onCreated(statement: Statement, queryId: string | undefined): void {
     if (statement.kind === "createSource" || statement.kind === "createAsSelect") {
-      this.undo.unshift(`DROP ${statement.sourceKind} IF EXISTS ${quoteName(statement.name.text)};`);
+      // With DELETE TOPIC, the server waits until the query has stopped, which could otherwise create its topic again.
+      const ending = this.sinks.has(statement.name.text) ? " DELETE TOPIC;" : ";";
+      this.undo.unshift(`DROP ${statement.sourceKind} IF EXISTS ${quoteName(statement.name.text)}${ending}`);
     } else if (statement.kind === "createType")
       this.undo.unshift(`DROP TYPE IF EXISTS ${quoteName(statement.name.text)};`);
     else if (statement.kind === "insertSelect" && queryId) this.undo.unshift(`TERMINATE ${quoteName(queryId)};`);
@@ -77,12 +85,16 @@ export class CaseResources {
   async close(): Promise<void> {
     const { sql, admin, registry } = this.target;
     if (this.undo.length > 0) await sql.execute({ ksql: this.undo.join("\n") }, AbortSignal.timeout(CLEAN_UP_MS));
-    const [topics, subjects] = await Promise.all([admin.listTopics(), subjectsOf(registry)]);
+    const [topics, live, subjects] = await Promise.all([
+      admin.listTopics(),
+      subjectsOf(registry),
+      subjectsOf(registry, true),
+    ]);
     await Promise.all(topics.filter(({ name }) => this.topics.has(name)).map(({ name }) => admin.deleteTopic(name)));
     // A schema is deleted before those that it refers to.
     for (const subject of [...this.subjects].filter((each) => subjects.has(each))) {
       const path = `/subjects/${encodeURIComponent(subject)}`;
-      await registry.request("DELETE", path);
+      if (live.has(subject)) await registry.request("DELETE", path);
       await registry.request("DELETE", `${path}?permanent=true`);
     }
   }
@@ -119,6 +131,6 @@ export class CaseResources {
   }
 }
 
-async function subjectsOf(registry: RegistryClient): Promise<Set<string>> {
-  return new Set(await registry.request<string[]>("GET", "/subjects"));
+async function subjectsOf(registry: RegistryClient, withDeleted = false): Promise<Set<string>> {
+  return new Set(await registry.request<string[]>("GET", `/subjects?deleted=${withDeleted}`));
 }

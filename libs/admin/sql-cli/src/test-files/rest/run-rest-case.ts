@@ -12,8 +12,10 @@ import { checkResult, hasFields, mismatch } from "./responses";
 
 /** How long a result may take to appear. Only a case that fails waits this long. */
 const RESULT_MS = 10_000;
+/** After a query has committed, its transaction markers can still be on their way. */
+const SETTLE_MS = 2000;
 const REQUEST_MS = 30_000;
-const POLL_MS = 25;
+const POLL_MS = 50;
 const PROTOBUF = "application/vnd.ksql.v1+protobuf";
 /** The cases expect all input, and every update of a table. */
 const PROPERTIES = { "auto.offset.reset": "earliest", "cache.max.bytes.buffering": "0" };
@@ -95,7 +97,7 @@ class CaseRun {
     }
     const isFinal = this.queryIds.length === 0 || queries.some(({ statement }) => statement.emit !== undefined);
     if (!isFinal && !body.has("expectedError")) await this.untilProcessed();
-    await this.eventually(isFinal, async () => {
+    await this.eventually(isFinal ? 0 : SETTLE_MS, async () => {
       for (const [index, { text, statement }] of queries.entries()) {
         const isOrdered = statement.emit !== undefined || statement.orderBy.length > 0;
         const [rows, messages] = [of("query")[index], of("queryProto")[index]];
@@ -105,7 +107,7 @@ class CaseRun {
           checkResult(messages, withTextRows(await this.query(text, undefined, PROTOBUF)), isOrdered);
       }
     });
-    await this.eventually(this.queryIds.length === 0, () => records.check(objectsOf(body, "outputs")));
+    await this.eventually(this.queryIds.length === 0 ? 0 : RESULT_MS, () => records.check(objectsOf(body, "outputs")));
   }
 
   private async execute({ text, statement }: Step): Promise<Entity[]> {
@@ -145,7 +147,7 @@ class CaseRun {
     for (const { queryDescription } of await this.request(this.queryIds.map((id) => `EXPLAIN ${id};`).join(""))) {
       const { consumerGroupId, sources } = queryDescription as { consumerGroupId: string; sources: string[] };
       const ends = await this.records.endsOf(sources);
-      await this.eventually(false, async () => {
+      await this.eventually(RESULT_MS, async () => {
         const committed = await this.target.admin.committedOffsets(consumerGroupId);
         const isCommitted = (end: (typeof ends)[number]) =>
           committed.some(
@@ -157,12 +159,12 @@ class CaseRun {
     }
   }
 
-  private async eventually(isFinal: boolean, check: () => Promise<void>): Promise<void> {
-    for (const deadlineMs = performance.now() + RESULT_MS; ; await delay(POLL_MS, undefined, { signal: this.signal })) {
+  private async eventually(timeoutMs: number, check: () => Promise<void>): Promise<void> {
+    for (const deadlineMs = performance.now() + timeoutMs; ; await delay(POLL_MS, undefined, { signal: this.signal })) {
       try {
         return await check();
       } catch (error) {
-        if (isFinal || !(error instanceof Difference) || performance.now() > deadlineMs) throw error;
+        if (!(error instanceof Difference) || performance.now() >= deadlineMs) throw error;
       }
     }
   }

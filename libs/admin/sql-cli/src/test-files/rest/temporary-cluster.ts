@@ -13,12 +13,16 @@ export interface TemporaryCluster {
 }
 
 const LOG_LENGTH_MAX = 4000;
+const CONFIG = ["group.initial.rebalance.delay.ms=0", "auto.create.topics.enable=false"].flatMap((each) => [
+  "-o",
+  each,
+]);
 const PORTS = ["--port", "--admin-port", "--registry-port", "--sql-port"].flatMap((flag) => [flag, "0"]);
 
 /** Starts `moldau up` as a child process, on loopback ports that the system chooses. */
 export async function startTemporaryCluster(functions: string | undefined): Promise<TemporaryCluster> {
   const data = await mkdtemp(join(tmpdir(), "moldau-sql-test-"));
-  const args = ["up", "--data", data, ...PORTS, "--no-rest", "-o", "group.initial.rebalance.delay.ms=0"];
+  const args = ["up", "--data", data, ...PORTS, "--no-rest", ...CONFIG];
   if (functions !== undefined) args.push("--sql-functions", resolve(functions));
   const child = spawn(process.execPath, [process.argv[1]!, ...args], { stdio: ["ignore", "pipe", "pipe"] });
   const exited = once(child, "exit").catch(() => undefined);
