@@ -25,6 +25,7 @@ export const programs = [
  */
 export const libraries = {
   client: "libs/sdk/client/src/index.ts",
+  connect: "libs/sdk/connect/src/index.ts",
   serdes: "libs/sdk/serdes/src/index.ts",
   sql: "libs/services/sql-server/src/user-api.ts",
   streams: "libs/sdk/streams/src/index.ts",
@@ -84,12 +85,15 @@ export const bundled: readonly Bundled[] = [
   { modules: ["commander"] },
   { modules: ["fast-xml-parser"] },
   { modules: ["find-my-way"] },
+  { modules: ["hyparquet-writer"] },
   { modules: ["jose/jws/compact/verify"] },
   // Its binaries are packages of their own, one for each system.
   { modules: ["koffi"], external: ["@koromix/*"] },
   // Like koffi. The stores hold bytes, so the native accelerator of its MessagePack codec is left out.
   { modules: ["lmdb"], external: ["msgpackr-extract"] },
+  { modules: ["mysql2", "mysql2/promise"] },
   { modules: ["node-forge"] },
+  { modules: ["pg"], external: ["pg-native"] },
   { modules: ["pino"] },
   { modules: ["pino-pretty"] },
   { modules: ["prom-client"], external: ["@opentelemetry/api"] },

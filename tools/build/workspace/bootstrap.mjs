@@ -8,6 +8,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { bundleConnectThread } from "./bundle-connect-thread.cjs";
 import { rooms } from "./rooms.mjs";
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
@@ -136,6 +137,7 @@ export function ensureBuilt() {
       logLevel: "warning",
     });
   }
+  bundleConnectThread();
   mkdirSync(dirname(stamp), { recursive: true });
   writeFileSync(stamp, "");
 }

@@ -25,3 +25,4 @@ export { formatTraceparent, parseTraceparent, type TraceContext } from "./tracep
 export type { ParentBudget } from "./parent-budget";
 export { querySpans, type SpanQuery } from "./query-spans";
 export { noTracing, startChildSpan, startTracing, TRACE_KEYS, traceSettingsOf } from "./tracing";
+export { OtelVariables } from "./otel-variables";

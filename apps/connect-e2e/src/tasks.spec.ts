@@ -1,0 +1,237 @@
+// The task runtime against a real cluster, with plug-ins from plugin.path.
+import { once } from "node:events";
+import { rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import type { Properties } from "@moldau/connect";
+import type { TaskRuntime } from "@moldau/connect-tasks";
+import { eventually, Fixture, headersOf, range } from "./tasks-support/fixture";
+
+jest.setTimeout(90_000);
+const fixture = new Fixture();
+let runtime: TaskRuntime;
+beforeAll(() => void (runtime = fixture.runtime()));
+
+const source = (name: string, more?: Properties): Properties => ({
+  name,
+  "connector.class": "Counter",
+  topic: name,
+  ...more,
+});
+const sink = (name: string, more?: Properties): Properties => ({
+  name,
+  "connector.class": "Lines",
+  topics: name,
+  file: join(fixture.folder, name),
+  ...more,
+});
+const tolerant = (name: string) => ({ "errors.tolerance": "all", "errors.deadletterqueue.topic.name": `${name}.dead` });
+const picky = (key: string, n: number) => ({
+  transforms: "p",
+  "transforms.p.type": "Picky",
+  [`transforms.p.${key}`]: `${n}`,
+});
+
+function fault(name: string, kind: string): Properties {
+  const file = join(fixture.folder, `${name}.fault`);
+  writeFileSync(file, "");
+  return { fault: kind, "fault.file": file };
+}
+
+async function committed(name: string): Promise<number | undefined> {
+  return (await fixture.admin.committedOffsets(`connect-${name}`))[0]?.offset;
+}
+
+describe("validation", () => {
+  test("reports all problems, each beside its key", async () => {
+    const { keys } = await runtime.validate({
+      properties: source("v", { count: "many", cuont: "1", ...picky("drop", 1.5), "value.converter": "JsonConvertor" }),
+    });
+    const problems = keys.flatMap(({ name, errors, warnings }) =>
+      [...errors, ...warnings].map((each) => `${name}: ${each}`),
+    );
+    expect(problems.sort()).toEqual([
+      "count: Invalid value many for configuration count: The value must be an integer.",
+      "cuont: cuont is unknown and has no effect. Did you mean count?",
+      "transforms.p.drop: Invalid value 1.5 for configuration transforms.p.drop: The value must be an integer.",
+      "value.converter: There is no such plug-in: JsonConvertor. Did you mean org.apache.kafka.connect.json.JsonConverter?",
+    ]);
+  });
+
+  test("tests the connection, and hides the password", async () => {
+    const { keys } = await runtime.validate({ properties: source("v", { password: "wrong-password" }) });
+    expect(keys.find(({ name }) => name === "password")).toMatchObject({
+      value: "[hidden]",
+      errors: ["[hidden] was rejected."],
+    });
+  });
+
+  test("a dry run shows ten records and the failures, and writes nothing", async () => {
+    const { records, errors } = await runtime.dryRun({
+      properties: source("dry", { count: "50", ...picky("reject", 1) }),
+    });
+    expect(records.map(({ value }) => value)).toEqual([0, ...range(11, 2)].map((n) => `{"n":${n},"text":"small"}`));
+    expect(errors).toMatchObject([
+      { message: expect.stringContaining("1 is unlucky"), record: { sourceOffset: '{"next":2}' } },
+    ]);
+    expect((await fixture.admin.listTopics()).map(({ name }) => name)).not.toContain("dry");
+  });
+});
+
+describe("a source", () => {
+  test("continues from Java's offsets, restarts after a failure, and has offsets that can be changed", async () => {
+    await fixture.send("offsets", ['{"next":2}'], '["resume",{"table":"t","db":"d"}]');
+    const properties = source("resume", { password: "hunter2", ...fault("resume", "throw") });
+    const { task, statuses, topics, failure } = fixture.start(runtime, properties, { isPaused: true });
+    await eventually(() => expect(statuses).toEqual([{ state: "PAUSED" }]));
+    task.setPaused(false);
+    expect(await failure()).toBe("the connection with the password [hidden] was lost.");
+    await eventually(async () => expect(await fixture.numbers("resume")).toEqual(range(10, 2)));
+    await task.stop();
+    expect(JSON.stringify([statuses, fixture.logs])).not.toContain("hunter2");
+    expect([task.statistics(), topics[0]]).toMatchObject([{ records: 8, restarts: 1 }, "resume"]);
+
+    const partition = { db: "d", table: "t" };
+    expect(await runtime.offsets({ properties })).toEqual([{ partition, offset: { next: 10 } }]);
+    await runtime.alterOffsets({ properties }, [{ partition, offset: { next: 2n ** 60n } }]);
+    expect(await runtime.offsets({ properties })).toEqual([{ partition, offset: { next: 2n ** 60n } }]);
+    await expect(runtime.alterOffsets({ properties }, [{ partition }])).rejects.toMatchObject({ name: "ConfigError" });
+    await runtime.resetOffsets({ properties });
+    expect(await runtime.offsets({ properties })).toEqual([]);
+  });
+
+  test("writes dead letters, which a replay processes after the cause is fixed", async () => {
+    const base = source("letters", {
+      ...tolerant("letters"),
+      "large.at": "6",
+      "topic.creation.default.max.message.bytes": "10000",
+    });
+    const { task } = fixture.start(runtime, { ...base, ...picky("reject", 3) });
+    await eventually(async () => expect(await fixture.numbers("letters")).toEqual([0, 1, 2, 4, 5, 7, 8, 9]));
+    await task.stop();
+    expect((await fixture.read("letters.dead")).map(headersOf)).toMatchObject([
+      { topic: "letters", stage: "TRANSFORMATION", "exception.message": "3 is unlucky" },
+      { stage: "KAFKA_PRODUCE", "exception.message": expect.stringContaining("max.message.bytes is 10000") },
+    ]);
+    await fixture.admin.alterConfigs({ type: "topic", name: "letters" }, { "max.message.bytes": null });
+    expect(await runtime.replay({ properties: base })).toEqual({ replayed: 2, failed: 0 });
+    expect((await fixture.numbers("letters")).slice(8)).toEqual([3, 6]);
+  });
+
+  test("delivers exactly once, although its thread ends between two offsets", async () => {
+    const exact = fixture.runtime({ "exactly.once.source.support": "enabled" });
+    const properties = source("once", { count: "12", "offset.every": "4", "fault.at": "6", ...fault("once", "exit") });
+    const { task, failure } = fixture.start(exact, properties);
+    expect(await failure()).toBe("A plug-in ended its thread with status 3.");
+    await eventually(async () => expect((await fixture.numbers("once")).at(-1)).toBe(11));
+    await task.stop();
+    expect(await fixture.numbers("once")).toEqual(range(12));
+    // The aborted records are in the log.
+    expect(
+      [...(await fixture.admin.listOffsets([{ topic: "once", partition: 0 }], "latest")).values()][0],
+    ).toBeGreaterThan(14);
+  });
+
+  test.each([
+    ["leak", { "task.memory.max.mb": "96" }, /more than 96 MB of memory/],
+    ["spin", { "task.hang.timeout.ms": "1000" }, /blocked its thread/],
+  ])("%s: its thread is ended", async (kind, keys, expected) => {
+    const limited = fixture.runtime({ ...keys, "task.restart.backoff.ms": "30000" });
+    const { task, failure } = fixture.start(limited, source(kind, fault(kind, kind)));
+    expect(await failure()).toMatch(expected);
+    await task.stop();
+  });
+});
+
+describe("a sink", () => {
+  test("outlasts an outage without dead letters, isolates bad records, and replays them", async () => {
+    const properties = sink("isolate", {
+      ...tolerant("isolate"),
+      "errors.retry.delay.max.ms": "20",
+      ...picky("drop", 20),
+    });
+    await fixture.send("isolate", [...range(10), "{not json", ...range(21, 10)]);
+    writeFileSync(`${properties.file}.down`, "");
+    const { task } = fixture.start(runtime, { ...properties, reject: "4,17" });
+    await eventually(() =>
+      expect(fixture.logs.filter((line) => line.includes("The disk is full.")).length).toBeGreaterThan(1),
+    );
+    expect(await committed("isolate")).toBeUndefined();
+    rmSync(`${properties.file}.down`);
+    await eventually(async () => expect(await committed("isolate")).toBe(22));
+    await task.stop();
+    expect(fixture.lines(properties.file!)).toEqual(range(20).filter((n) => n !== 4 && n !== 17));
+    expect(task.statistics()).toMatchObject({
+      records: 18,
+      filtered: 1,
+      skipped: 3,
+      deadLetters: 3,
+      restarts: 0,
+      lagRecords: 0,
+    });
+    expect((await fixture.read("isolate.dead")).map(headersOf)).toMatchObject([
+      { offset: "10", stage: "VALUE_CONVERTER" },
+      { offset: "4", stage: "TASK_PUT", "exception.message": "n is not welcome" },
+      { offset: "18", stage: "TASK_PUT" },
+    ]);
+
+    expect(await runtime.replay({ properties })).toEqual({ replayed: 2, failed: 1 });
+    expect(await runtime.replay({ properties })).toEqual({ replayed: 0, failed: 1 });
+    expect(fixture.lines(properties.file!).slice(18)).toEqual([4, 17]);
+  });
+
+  test("without tolerance, stops exactly at the bad record, which the offsets API can skip", async () => {
+    const properties = sink("strict", { reject: "5" });
+    await fixture.send("strict", range(8));
+    const { task, failure } = fixture.start(fixture.runtime({ "task.restart.backoff.ms": "30000" }), properties);
+    expect(await failure()).toMatch(
+      /^The sink rejected the record at offset 5 of strict-0: n is not welcome\. To skip/,
+    );
+    expect(task.statistics().lastError?.record).toMatchObject({ offset: 5, excerpt: '{"n":5}' });
+    const partition = { kafka_topic: "strict", kafka_partition: 0 };
+    expect(await runtime.offsets({ properties })).toEqual([{ partition, offset: { kafka_offset: 5 } }]);
+    await runtime.alterOffsets({ properties }, [{ partition, offset: { kafka_offset: 6 } }]);
+    await task.restart();
+    await eventually(() => expect(fixture.lines(properties.file!)).toEqual([0, 1, 2, 3, 4, 6, 7]));
+    await task.stop();
+    await runtime.resetOffsets({ properties });
+    expect(await runtime.offsets({ properties })).toEqual([]);
+  });
+
+  test("starts where the target says, and commits only what the target has confirmed", async () => {
+    const properties = sink("held", { "start.at": "2", "hold.from": "6" });
+    await fixture.send("held", range(10));
+    const { task } = fixture.start(runtime, properties);
+    await eventually(() => expect(fixture.lines(properties.file!)).toEqual(range(6, 2)));
+    await task.stop();
+    expect([await committed("held"), task.statistics().records]).toEqual([6, 8]);
+  });
+});
+
+test("a record's trace starts at the source and ends at the sink", async () => {
+  type Span = { name: string; traceId: string; spanId: string; parentSpanId?: string };
+  const spans: Span[] = [];
+  const collector = createServer((request, response) => {
+    void json(request).then((body) => {
+      const { resourceSpans } = body as { resourceSpans: { scopeSpans: { spans: Span[] }[] }[] };
+      spans.push(...resourceSpans.flatMap(({ scopeSpans }) => scopeSpans.flatMap((each) => each.spans)));
+      response.setHeader("content-type", "application/json").end("{}");
+    });
+  });
+  await once(collector.listen(0, "127.0.0.1"), "listening");
+  const endpoint = `http://127.0.0.1:${(collector.address() as AddressInfo).port}`;
+  const traced = fixture.runtime({ "moldau.otlp.endpoint": endpoint, "moldau.trace.sample.ratio": "1" });
+  await fixture.admin.createTopic({ name: "traced" });
+  fixture.start(traced, source("tracer", { topic: "traced", count: "1" }));
+  fixture.start(traced, sink("traced"));
+  try {
+    await eventually(() => expect(fixture.lines(join(fixture.folder, "traced"))).toEqual([0]));
+  } finally {
+    await traced.close();
+    collector.close();
+  }
+  const { traceId, spanId } = spans.find(({ name }) => name === "send traced")!;
+  expect(spans.find(({ name }) => name === "process traced")).toMatchObject({ traceId, parentSpanId: spanId });
+});

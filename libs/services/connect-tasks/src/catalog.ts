@@ -1,0 +1,62 @@
+import { nearestName } from "@moldau/base";
+import { ConfigError } from "@moldau/connect";
+import type { PluginKind } from "./api";
+
+interface Named {
+  readonly name: string;
+  readonly aliases?: readonly string[] | undefined;
+  readonly kind: PluginKind;
+}
+
+/** Finds plug-ins by their class names, and by the short names that Kafka accepts (PluginUtils.computeAliases). */
+export class Catalog<P extends Named> {
+  /** `problems` are the errors of plug-in files, which may be the reason that a name is unknown. */
+  constructor(
+    readonly plugins: readonly P[],
+    readonly problems: readonly string[] = [],
+  ) {}
+
+  /** Several plug-ins can have the same short name. */
+  matching(name: string, kinds?: readonly PluginKind[]): P[] {
+    const plugins = this.ofKinds(kinds);
+    const exact = plugins.filter((plugin) => classNamesOf(plugin).includes(name));
+    return exact.length > 0 ? exact : plugins.filter((plugin) => shortNamesOf(plugin).includes(name));
+  }
+
+  /** @throws ConfigError */
+  find(name: string, kinds?: readonly PluginKind[]): P {
+    const found = this.matching(name, kinds);
+    if (found.length === 1) return found[0]!;
+    if (found.length > 1) {
+      throw new ConfigError(`${name} is ambiguous. Use one of ${found.map((each) => each.name).join(", ")}.`);
+    }
+    const plugins = this.ofKinds(kinds);
+    const nearest = nearestName(simpleName(name), plugins.flatMap(shortNamesOf));
+    const likely = plugins.filter((plugin) =>
+      shortNamesOf(plugin).some((each) => each === nearest || each.startsWith(`${simpleName(name)}$`)),
+    );
+    const remedy =
+      likely.length > 0
+        ? `Did you mean ${likely.map((each) => each.name).join(" or ")}?`
+        : `Java classes cannot be loaded. The available plug-ins are ${plugins.map((each) => simpleName(each.name)).join(", ")}.`;
+    throw new ConfigError([`There is no such plug-in: ${name}.`, ...this.problems, remedy].join(" "));
+  }
+
+  private ofKinds(kinds: readonly PluginKind[] | undefined): P[] {
+    return this.plugins.filter(({ kind }) => kinds?.includes(kind) ?? true);
+  }
+}
+
+function classNamesOf({ name, aliases = [] }: Named): string[] {
+  return [name, ...aliases];
+}
+
+function simpleName(className: string): string {
+  return className.slice(className.lastIndexOf(".") + 1);
+}
+
+function shortNamesOf(plugin: Named): string[] {
+  return classNamesOf(plugin)
+    .map(simpleName)
+    .flatMap((name) => [name, name.replace(/(?<=.)(?:Connector|Converter)$/, "")]);
+}

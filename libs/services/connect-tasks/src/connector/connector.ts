@@ -1,0 +1,145 @@
+// Builds what a connector's configuration describes. Validation and tasks share this code, so that they cannot disagree.
+import { type Admin, createAdmin } from "@moldau/client";
+import { ConfigError } from "@moldau/connect";
+import type { ApplyTransform, ConfigDefinition, ConfigOf, Context, Properties } from "@moldau/connect";
+import type { SinkConnector, SourceConnector } from "@moldau/connect";
+import { type CommonConfig, commonDefinition, connectorKeys, sinkKeys, sourceKeys } from "../keys/common-keys";
+import { parseSection, wholePattern } from "../keys/sections";
+import { readTopicGroups, type TopicGroup } from "../source/topic-groups";
+import type { Scope } from "../thread/scope";
+import { type Clients, resolveClients } from "./clients";
+import { Findings } from "./findings";
+import { createRecordCodec, type RecordCodec } from "./record-codec";
+import { createTransformChain } from "./transform-chain";
+
+export type ConnectorPlugin = SourceConnector | SinkConnector;
+
+export interface Connector<P extends ConnectorPlugin = ConnectorPlugin> {
+  readonly name: string;
+  readonly plugin: P;
+  readonly context: Context<ConfigOf<ConfigDefinition>>;
+  readonly common: CommonConfig;
+  readonly transform: ApplyTransform;
+  readonly codec: RecordCodec;
+  readonly clients: Clients;
+  /** It has the connector's credentials, and connects on first use. */
+  readonly admin: Admin;
+  readonly topicGroups: readonly TopicGroup[];
+  readonly scope: Scope;
+}
+
+export interface Assembly {
+  readonly findings: Findings;
+  readonly plugin?: ConnectorPlugin | undefined;
+  /** Absent if there are errors. */
+  readonly connector?: Connector;
+}
+
+const SECTIONS = /^(?:transforms|predicates|(?:key|value|header)\.converter|(?:producer|consumer|admin)\.override)\./;
+const IGNORED_KEYS = ["tasks.max.enforce", "config.action.reload", "connector.plugin.version"];
+
+export function isSource(connector: Connector): connector is Connector<SourceConnector> {
+  return connector.plugin.kind === "source";
+}
+
+/** @throws ConfigError with all problems */
+export async function openConnector(properties: Properties, scope: Scope): Promise<Connector> {
+  const { connector, findings } = await assemble(properties, scope);
+  if (connector === undefined) throw findings.toError();
+  return connector;
+}
+
+export async function assemble(properties: Properties, scope: Scope): Promise<Assembly> {
+  const { worker, log, signal } = scope;
+  const findings = new Findings();
+  const className = properties["connector.class"]?.trim();
+  const find = async () => (await worker.catalog).find(className!, ["source", "sink"]) as ConnectorPlugin;
+  const plugin = className ? await findings.attempt({ key: "connector.class" }, find) : undefined;
+  const definition = commonDefinition(plugin?.kind);
+  findings.parse({ config: definition }, properties, { isForeign: () => true });
+  if (plugin === undefined) return { findings };
+
+  const isForeign = (key: string) =>
+    Object.hasOwn(definition, key) ||
+    SECTIONS.test(key) ||
+    (plugin.kind === "source" && key.startsWith("topic.creation."));
+  const ignoredKeys = [...(plugin.ignoredKeys ?? []), ...IGNORED_KEYS];
+  const config = findings.parse({ ...plugin, ignoredKeys }, properties, { isForeign });
+  const known = Object.fromEntries(Object.entries(properties).filter(([key]) => Object.hasOwn(definition, key)));
+  const parsed = parseSection({ config: { ...connectorKeys, ...sourceKeys, ...sinkKeys } }, known, "");
+  // An invalid key has no value.
+  if (parsed.errors.some(({ key }) => key !== "name")) return { findings, plugin };
+  const common = parsed.config;
+
+  const transform = await createTransformChain(common, properties, scope, findings);
+  const codec = await createRecordCodec(properties, scope, findings);
+  const clients = await resolveClients(properties, worker, findings);
+  const topicGroups =
+    plugin.kind === "source" ? readTopicGroups(common["topic.creation.groups"], properties, findings) : [];
+  checkDeadLetters(common, findings);
+  await findings.attempt({ key: "connector.class" }, () =>
+    plugin.kind === "sink" ? checkTopics(common) : config && checkExactlyOnce(plugin, config, common, scope),
+  );
+  if (findings.errors.length > 0 || !config || !codec || !clients) return { findings, plugin };
+
+  const { name } = common;
+  const context = { connectorName: name, config, properties, signal, log, access: worker.access };
+  const admin = scope.own(createAdmin(clients.admin));
+  const connector = { name, plugin, context, common, transform, codec, clients, admin, topicGroups, scope };
+  return { findings, plugin, connector };
+}
+
+function checkDeadLetters(common: CommonConfig, findings: Findings): void {
+  const key = "errors.deadletterqueue.topic.name";
+  if (common[key] === "" || common["errors.tolerance"] === "all") return;
+  findings.warnings.push({ key, message: `${key} receives no records unless errors.tolerance is all.` });
+}
+
+export function readsTopic({ topics, "topics.regex": pattern }: CommonConfig, topic: string): boolean {
+  return pattern === "" ? topics.includes(topic) : wholePattern(pattern).test(topic);
+}
+
+/** The first two messages are Kafka's. */
+function checkTopics(common: CommonConfig): void {
+  const [hasList, hasPattern] = [common.topics.length > 0, common["topics.regex"] !== ""];
+  if (hasList === hasPattern) {
+    const message = hasList
+      ? "topics and topics.regex are mutually exclusive options, but both are set."
+      : "Must configure one of topics or topics.regex";
+    throw new ConfigError(message, { key: "topics" });
+  }
+  const deadLetters = common["errors.deadletterqueue.topic.name"];
+  if (deadLetters !== "" && readsTopic(common, deadLetters)) {
+    throw new ConfigError(`The connector would read its own dead-letter topic ${deadLetters}. Choose another name.`, {
+      key: hasList ? "topics" : "topics.regex",
+    });
+  }
+}
+
+export function isExactlyOnce({ worker }: Scope): boolean {
+  return worker.config["exactly.once.source.support"] === "enabled";
+}
+
+function checkExactlyOnce(
+  source: SourceConnector,
+  config: ConfigOf<ConfigDefinition>,
+  common: CommonConfig,
+  scope: Scope,
+): void {
+  if (common["transaction.boundary"] === "connector" && !source.definesTransactions) {
+    throw new ConfigError(
+      "This connector does not define transactions. Set transaction.boundary to poll or interval.",
+      {
+        key: "transaction.boundary",
+      },
+    );
+  }
+  if (common["exactly.once.support"] !== "required") return;
+  const key = "exactly.once.support";
+  if (!isExactlyOnce(scope)) {
+    throw new ConfigError("Exactly-once delivery needs exactly.once.source.support=enabled on all workers.", { key });
+  }
+  if (!source.exactlyOnce?.(config)) {
+    throw new ConfigError("This connector cannot deliver exactly once with this configuration.", { key });
+  }
+}

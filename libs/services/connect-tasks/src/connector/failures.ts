@@ -1,0 +1,123 @@
+import { KafkaError } from "@moldau/base";
+import { type IncomingRecord, KafkaClientError } from "@moldau/client";
+import {
+  type ConfigError,
+  errorKindOf,
+  formatJson,
+  type Position,
+  type SourceRecord,
+  type Value,
+} from "@moldau/connect";
+import type { TaskError } from "../api";
+import type { Failure } from "../messages";
+
+/** Source: Stage.java. */
+export type Stage =
+  | "TASK_POLL"
+  | "TRANSFORMATION"
+  | "KEY_CONVERTER"
+  | "VALUE_CONVERTER"
+  | "HEADER_CONVERTER"
+  | "KAFKA_PRODUCE"
+  | "TASK_PUT";
+
+/** A step between a connector and Kafka. */
+export interface Step {
+  readonly stage: Stage;
+  readonly className: string;
+  /** The subject of a sentence, such as "The transform mask". */
+  readonly label: string;
+}
+
+export type RecordPlace = NonNullable<TaskError["record"]>;
+
+/** A step has failed because of the record that it was given. Only this error is tolerated. */
+export class BadRecord extends Error {
+  override readonly name = "BadRecord";
+
+  constructor(
+    readonly step: Step,
+    cause: unknown,
+    readonly record?: RecordPlace,
+  ) {
+    super(`${step.label} rejected ${record ? nameOf(record) : "a record"}: ${sentence(messageOf(cause))}`, { cause });
+  }
+
+  at(record: RecordPlace): BadRecord {
+    return new BadRecord(this.step, this.cause, record);
+  }
+}
+
+/** An outage or a wrong setting is never the record's fault. */
+export function blame(step: Step, error: unknown): unknown {
+  return (errorKindOf(error) ?? "data") === "data" ? new BadRecord(step, error) : error;
+}
+
+const EXCERPT_LENGTH = 200;
+
+export function placeOfIncoming({ topic, partition, offset, value }: IncomingRecord): RecordPlace {
+  return { topic, partition, offset, excerpt: excerptOf(value) };
+}
+
+export function placeOfSource(record: Pick<SourceRecord, "topic" | "value" | "sourceOffset">): RecordPlace {
+  const sourceOffset = record.sourceOffset && formatJson(record.sourceOffset satisfies Position);
+  return { topic: String(record.topic), sourceOffset, excerpt: excerptOf(record.value) };
+}
+
+function excerptOf(value: Value): string {
+  if (ArrayBuffer.isView(value)) return Buffer.from(value.subarray(0, EXCERPT_LENGTH)).toString();
+  return (typeof value === "string" ? value : jsonOf(value)).slice(0, EXCERPT_LENGTH);
+}
+
+/** A plug-in's value may be circular. */
+export function jsonOf(value: Value | undefined): string {
+  try {
+    return formatJson(value);
+  } catch {
+    return '"(cannot be printed)"';
+  }
+}
+
+function nameOf({ topic, partition, offset, sourceOffset }: RecordPlace): string {
+  if (offset !== undefined) return `the record at offset ${offset} of ${topic}-${partition}`;
+  return `a record for ${topic}${sourceOffset ? ` with the source offset ${sourceOffset}` : ""}`;
+}
+
+export function messageOf(error: unknown): string {
+  const { message, errors, code } = (error ?? {}) as Partial<AggregateError & NodeJS.ErrnoException>;
+  if (typeof message !== "string") return String(error);
+  // A connection to a name with several addresses fails with an AggregateError that has no message.
+  return message || (errors?.length ? messageOf(errors[0]) : (code ?? String(error)));
+}
+
+export function sentence(text: string): string {
+  return /[.?!]$/.test(text) ? text : `${text}.`;
+}
+
+const CAUSES_MAX = 5;
+
+export function stackOf(error: unknown): string {
+  const stacks: string[] = [];
+  for (let each = error as Error | undefined; each?.stack && stacks.length < CAUSES_MAX; each = each.cause as Error) {
+    stacks.push(each.stack);
+  }
+  return stacks.join("\nCaused by: ");
+}
+
+const CALLER_ERRORS: readonly number[] = [
+  KafkaError.TOPIC_AUTHORIZATION_FAILED,
+  KafkaError.GROUP_AUTHORIZATION_FAILED,
+  KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+  KafkaError.SASL_AUTHENTICATION_FAILED,
+];
+
+export function failureOf(error: unknown): Failure {
+  if (error instanceof BadRecord) {
+    const remedy = "To skip such records, set errors.tolerance=all and errors.deadletterqueue.topic.name.";
+    return { message: `${error.message} ${remedy}`, stack: stackOf(error.cause), record: error.record };
+  }
+  const kafkaCode = error instanceof KafkaClientError ? error.code : undefined;
+  const kind = CALLER_ERRORS.includes(kafkaCode ?? 0) ? "config" : errorKindOf(error);
+  const key = kind === "config" ? (error as ConfigError).key : undefined;
+  return { message: sentence(messageOf(error)), stack: stackOf(error), kind, key, kafkaCode };
+}

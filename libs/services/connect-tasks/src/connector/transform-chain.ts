@@ -1,0 +1,99 @@
+import { withPrefix } from "@moldau/connect";
+import type {
+  ApplyTransform,
+  ConfigDefinition,
+  ConnectRecord,
+  Predicate,
+  Properties,
+  Transform,
+} from "@moldau/connect";
+import { parseSection } from "../keys/sections";
+import type { Scope } from "../thread/scope";
+import { blame, type Step } from "./failures";
+import type { Findings } from "./findings";
+
+type Test = (record: ConnectRecord) => boolean;
+
+interface Link extends Step {
+  readonly apply: ApplyTransform;
+}
+
+const typeKey = { type: { type: "class", required: true, documentation: "The name of the plug-in." } } as const;
+const conditionKeys = {
+  predicate: { type: "string", documentation: "The name of a predicate that selects the records to transform." },
+  negate: { type: "boolean", default: false, documentation: "Whether the predicate is inverted." },
+} as const satisfies ConfigDefinition;
+
+/** Applies a connector's transforms in order (KIP-66, KIP-585). The result throws `BadRecord`. */
+export async function createTransformChain(
+  aliases: { readonly transforms: readonly string[]; readonly predicates: readonly string[] },
+  properties: Properties,
+  scope: Scope,
+  findings: Findings,
+): Promise<ApplyTransform> {
+  const catalog = await scope.worker.catalog;
+
+  async function select<P extends Transform | Predicate>(prefix: string, kind: P["kind"], own: ConfigDefinition) {
+    const type = findings.parse({ config: typeKey }, properties, { prefix, isForeign: () => true })?.type;
+    const where = { key: `${prefix}type`, prefix };
+    const plugin = type && (await findings.attempt(where, () => catalog.find(type, [kind]) as P));
+    if (!plugin) return undefined;
+    const isForeign = (key: string) => key === "type" || key === "plugin.version";
+    const config = findings.parse({ ...plugin, config: { ...own, ...plugin.config } }, properties, {
+      prefix,
+      isForeign,
+    });
+    return config && { plugin, config, where };
+  }
+
+  const tests = new Map<string, Test | undefined>();
+  for (const alias of aliases.predicates) {
+    const found = await select<Predicate>(`predicates.${alias}.`, "predicate", {});
+    tests.set(alias, found && (await findings.attempt(found.where, () => found.plugin.create(found.config))));
+  }
+
+  const links: Link[] = [];
+  for (const alias of aliases.transforms) {
+    const prefix = `transforms.${alias}.`;
+    const found = await select<Transform>(prefix, "transformation", conditionKeys);
+    if (found === undefined) continue;
+    const { plugin, config, where } = found;
+    const apply = await findings.attempt(where, () => plugin.create(config, withPrefix(properties, prefix), scope.log));
+    const { predicate, negate } = parseSection({ config: conditionKeys }, properties, prefix).config;
+    if (predicate ? !tests.has(predicate) : negate) {
+      const message = `${prefix}predicate must be one of the names in the key predicates.`;
+      findings.errors.push({ key: `${prefix}predicate`, message });
+    }
+    const test = predicate ? tests.get(predicate) : undefined;
+    if (apply === undefined) continue;
+    links.push({
+      stage: "TRANSFORMATION",
+      className: plugin.name,
+      label: `The transform ${alias}`,
+      apply: test ? (record) => (Boolean(test(record)) === negate ? record : apply(record)) : apply,
+    });
+  }
+
+  for (const key of Object.keys(properties)) {
+    const list = /^(transforms|predicates)\./.exec(key)?.[1] as keyof typeof aliases | undefined;
+    if (list === undefined || aliases[list].some((alias) => key.startsWith(`${list}.${alias}.`))) continue;
+    findings.warnings.push({ key, message: `${key} has no effect, because the key ${list} does not list its name.` });
+  }
+  return (record) => applyAll(links, record);
+}
+
+function applyAll(links: readonly Link[], given: ConnectRecord): ConnectRecord | null {
+  let record = given;
+  for (const link of links) {
+    try {
+      const result = link.apply(record);
+      if (result === null) return null;
+      if (typeof result?.topic !== "string")
+        throw new Error("A transform must return a record or null, without waiting.");
+      record = result;
+    } catch (error) {
+      throw blame(link, error);
+    }
+  }
+  return record;
+}

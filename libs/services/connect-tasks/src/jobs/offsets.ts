@@ -1,0 +1,130 @@
+// The offsets API (KIP-875). A sink's offsets are those of its consumer group.
+import { KafkaError } from "@moldau/base";
+import {
+  ConfigError,
+  isStruct,
+  type Position,
+  type SourceConnector,
+  type TopicPartition,
+  type Value,
+} from "@moldau/connect";
+import type { ConnectorOffset } from "../api";
+import { type Connector, isSource } from "../connector/connector";
+import { hasCode } from "../connector/topics";
+import { OffsetStore } from "../source/offset-store";
+import { withinTimeLimit } from "./task-configs";
+
+const GROUP_IN_USE = [KafkaError.UNKNOWN_MEMBER_ID, KafkaError.NON_EMPTY_GROUP, KafkaError.GROUP_SUBSCRIBED_TO_TOPIC];
+/** A task that was stopped by force stays in its group until its session expires. */
+const LEAVE_WAIT = { attempts: 30, pauseMs: 500 };
+
+export async function listOffsets(connector: Connector): Promise<ConnectorOffset[]> {
+  if (isSource(connector)) return (await new OffsetStore(connector).load()).list();
+  const committed = await connector.admin.committedOffsets(connector.clients.consumer.groupId);
+  return committed
+    .filter(({ offset }) => offset >= 0)
+    .map(({ topic, partition, offset }) => ({
+      partition: { kafka_partition: partition, kafka_topic: topic },
+      offset: { kafka_offset: offset },
+    }));
+}
+
+export async function alterOffsets(connector: Connector, given: unknown): Promise<void> {
+  const offsets = readOffsets(given);
+  if (isSource(connector)) return alterSource(connector, await new OffsetStore(connector).load(), offsets);
+  const { admin, clients } = connector;
+  const positions = offsets.map(sinkPositionOf);
+  const changes = positions.flatMap(({ offset, ...partition }) => (offset === null ? [] : { ...partition, offset }));
+  const deletions = positions.filter(({ offset }) => offset === null);
+  await informSink(
+    connector,
+    positions.map(({ topic, partition }) => ({ topic, partition })),
+  );
+  await withEmptyGroup(connector, async () => {
+    if (changes.length > 0) await admin.commitOffsets(clients.consumer.groupId, changes);
+    if (deletions.length === 0) return;
+    const error = (await admin.deleteOffsets(clients.consumer.groupId, deletions)).find((each) => each.error)?.error;
+    if (error) throw error;
+  });
+}
+
+export async function resetOffsets(connector: Connector): Promise<void> {
+  if (!isSource(connector)) {
+    await informSink(connector);
+    return withEmptyGroup(connector, () => connector.admin.deleteGroup(connector.clients.consumer.groupId));
+  }
+  const store = await new OffsetStore(connector).load();
+  await alterSource(
+    connector,
+    store,
+    store.list().map(({ partition }) => ({ partition, offset: null })),
+  );
+}
+
+async function alterSource(
+  connector: Connector<SourceConnector>,
+  store: OffsetStore,
+  offsets: readonly ConnectorOffset[],
+) {
+  await withinTimeLimit(connector.scope, () => connector.plugin.alterOffsets?.(connector.context, offsets));
+  await store.alter(offsets);
+}
+
+async function informSink(
+  { plugin, context, scope }: Connector,
+  partitions?: readonly TopicPartition[],
+): Promise<void> {
+  if (plugin.kind === "sink") await withinTimeLimit(scope, () => plugin.alterOffsets?.(context, partitions));
+}
+
+async function withEmptyGroup({ scope, clients }: Connector, change: () => Promise<void>): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await change();
+    } catch (cause) {
+      if (hasCode(cause, KafkaError.GROUP_ID_NOT_FOUND)) return;
+      if (hasCode(cause, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) throw new ConfigError(cause.message, { cause });
+      if (!hasCode(cause, ...GROUP_IN_USE)) throw cause;
+      if (attempt === LEAVE_WAIT.attempts) {
+        throw new ConfigError(`The group ${clients.consumer.groupId} still has members. Stop them, and try again.`, {
+          cause,
+        });
+      }
+      await scope.sleep(LEAVE_WAIT.pauseMs);
+    }
+  }
+}
+
+function readOffsets(given: unknown): ConnectorOffset[] {
+  if (!Array.isArray(given) || given.length === 0)
+    throw new ConfigError("The request needs a list of offsets that is not empty.");
+  return (given as Value[]).map((entry, index) => {
+    if (!isStruct(entry) || entry.offset === undefined) {
+      throw new ConfigError(
+        `offsets[${index}] needs a partition and an offset. The offset null deletes the stored one.`,
+      );
+    }
+    return {
+      partition: readPosition(entry.partition ?? {}, `offsets[${index}].partition`),
+      offset: entry.offset === null ? null : readPosition(entry.offset, `offsets[${index}].offset`),
+    };
+  });
+}
+
+function readPosition(given: Value, name: string): Position {
+  if (isStruct(given) && Object.values(given).every((value) => typeof value !== "object" || value === null))
+    return given as Position;
+  throw new ConfigError(`${name} must be an object whose values are strings, numbers, booleans or null.`);
+}
+
+/** Like Kafka, it accepts numbers in strings. */
+function sinkPositionOf({ partition, offset }: ConnectorOffset) {
+  const integer = (position: Position, name: string): number => {
+    const text = String(position[name]);
+    if (/^\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);
+    throw new ConfigError(`The offsets of a sink need ${name}, as an integer that is not negative.`);
+  };
+  const topic = partition.kafka_topic;
+  if (typeof topic !== "string") throw new ConfigError("The offsets of a sink need kafka_topic, as a string.");
+  return { topic, partition: integer(partition, "kafka_partition"), offset: offset && integer(offset, "kafka_offset") };
+}

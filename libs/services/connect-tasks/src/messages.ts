@@ -1,0 +1,99 @@
+// What the main thread and a thread for plug-ins send to each other. A thread runs one job at a time, and a task is a job too.
+import type { ClientOptions, SaslOptions } from "@moldau/client";
+import type { ErrorKind, Properties } from "@moldau/connect";
+import type { ConnectorOffset, DryRun, LogLevel, PluginInfo, Replay, TaskError, Validation } from "./api";
+import type { RuntimeConfig } from "./keys/runtime-keys";
+
+type TokenSasl = Extract<SaslOptions, { mechanism: "OAUTHBEARER" }>;
+
+export interface ThreadData {
+  /** A function cannot be copied to a thread, so the thread requests tokens from the main thread. */
+  readonly client: Pick<ClientOptions, "bootstrap" | "tls"> & {
+    readonly sasl?: Exclude<SaslOptions, TokenSasl> | Omit<TokenSasl, "token"> | undefined;
+  };
+  readonly groupId: string;
+  readonly offsetsTopic: string;
+  readonly properties: Properties;
+  readonly config: RuntimeConfig;
+}
+
+export interface TaskPlace {
+  readonly taskId: number;
+  readonly taskCount: number;
+}
+
+/** Each job also receives a connector's properties. */
+export interface Jobs {
+  plugins(input: null): { plugins: readonly PluginInfo[]; problems: readonly string[] };
+  validate(input: { connect: boolean }): Validation;
+  taskConfigs(input: null): readonly Properties[];
+  dryRun(input: null): DryRun;
+  fence(taskCount: number): void;
+  offsets(input: null): readonly ConnectorOffset[];
+  alterOffsets(offsets: unknown): void;
+  resetOffsets(input: null): void;
+  replay(input: null): Replay;
+  task(input: TaskPlace & { isPaused: boolean }): void;
+}
+
+export type JobName = keyof Jobs;
+export type InputOf<N extends JobName> = Parameters<Jobs[N]>[0];
+export type ResultOf<N extends JobName> = ReturnType<Jobs[N]>;
+
+export interface Job<N extends JobName = JobName> {
+  readonly name: N;
+  readonly properties: Properties;
+  readonly secrets: readonly string[];
+  readonly input: InputOf<N>;
+}
+
+/** An error as data. */
+export interface Failure {
+  readonly message: string;
+  /** The frames, and the causes with theirs. */
+  readonly stack?: string | undefined;
+  readonly kind?: ErrorKind | undefined;
+  readonly key?: string | undefined;
+  readonly kafkaCode?: number | undefined;
+  readonly record?: TaskError["record"];
+}
+
+export const COUNTERS = ["records", "bytes", "filtered", "skipped", "deadLetters", "retries"] as const;
+export type Counters = Record<(typeof COUNTERS)[number], number>;
+
+export function zeroCounters(): Counters {
+  return { records: 0, bytes: 0, filtered: 0, skipped: 0, deadLetters: 0, retries: 0 };
+}
+
+/** A task sends one each second, which also shows that its thread responds. */
+export interface Report {
+  /** Since the previous report. */
+  readonly counters: Counters;
+  readonly error: TaskError | undefined;
+  readonly lagSeconds?: number | undefined;
+  readonly lagRecords?: number | undefined;
+  /** Memory outside the heap, which the thread's own limit does not cover. */
+  readonly bufferBytes: number;
+}
+
+export const REPORT_MS = 1_000;
+
+export type Request = "token" | "ownership";
+
+export type ToThread =
+  | { readonly type: "job"; readonly job: Job }
+  | { readonly type: "pause"; readonly isPaused: boolean }
+  | { readonly type: "forgetTopics" }
+  | { readonly type: "stop" }
+  | { readonly type: "response"; readonly id: number; readonly value?: string | undefined; readonly error?: string };
+
+export type JobEvent =
+  | { readonly type: "log"; readonly level: LogLevel; readonly message: string }
+  | { readonly type: "state"; readonly state: "RUNNING" | "PAUSED" }
+  | { readonly type: "topic"; readonly topic: string }
+  | { readonly type: "report"; readonly report: Report };
+
+export type Outcome<T = unknown> =
+  { readonly type: "done"; readonly result: T } | { readonly type: "failed"; readonly failure: Failure };
+
+export type FromThread = JobEvent | Outcome | { readonly type: "request"; readonly id: number; readonly name: Request };

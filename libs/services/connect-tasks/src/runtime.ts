@@ -1,0 +1,173 @@
+// The runtime's side in the main thread. It loads no plug-in: every job runs in a thread, and its secrets are removed on return.
+import { KafkaClientError } from "@moldau/client";
+import { ConfigError, type Properties } from "@moldau/connect";
+import type { ConnectorOffset, DryRun, PluginInfo, Replay, ResolvedConfig, RunningTask } from "./api";
+import type { RuntimeOptions, TaskOptions, TaskRuntime, Validation } from "./api";
+import { Catalog } from "./catalog";
+import { readRuntimeConfig, type RuntimeConfig } from "./keys/runtime-keys";
+import type { Failure, InputOf, Job, JobName, ResultOf } from "./messages";
+import { HIDDEN, type Redact, redactJson, redactor, secretKeysOf, secretsOf } from "./secrets";
+import { redactError, SupervisedTask } from "./supervisor/supervised-task";
+import { ThreadPool } from "./supervisor/thread-pool";
+
+type ShortJob = Exclude<JobName, "task">;
+
+/**
+ * Starts no thread until one is needed.
+ * @throws ConfigError if one of the worker's keys is invalid
+ */
+export function createTaskRuntime(options: RuntimeOptions): TaskRuntime {
+  return new Runtime(options);
+}
+
+class Runtime implements TaskRuntime {
+  readonly isExactlyOnce: boolean;
+  readonly warnings: readonly string[];
+  private readonly config: RuntimeConfig;
+  private readonly pool: ThreadPool;
+  private readonly tasks = new Set<SupervisedTask>();
+  private loading: Promise<Catalog<PluginInfo>> | undefined;
+
+  constructor(private readonly options: RuntimeOptions) {
+    const { client, groupId, offsetsTopic, properties } = options;
+    ({ config: this.config, warnings: this.warnings } = readRuntimeConfig(properties));
+    this.isExactlyOnce = this.config["exactly.once.source.support"] === "enabled";
+    const { bootstrap, tls, sasl } = client;
+    const hasTokens = sasl?.mechanism === "OAUTHBEARER";
+    const copied = {
+      bootstrap,
+      tls,
+      sasl: hasTokens ? { mechanism: sasl.mechanism, extensions: sasl.extensions } : sasl,
+    };
+    this.pool = new ThreadPool({
+      data: { client: copied, groupId, offsetsTopic, properties, config: this.config },
+      token: hasTokens ? () => sasl.token() : undefined,
+    });
+  }
+
+  async plugins(): Promise<readonly PluginInfo[]> {
+    return (await this.catalog()).plugins;
+  }
+
+  async plugin(name: string): Promise<PluginInfo> {
+    return (await this.catalog()).find(name);
+  }
+
+  async secretKeys(properties: Properties): Promise<ReadonlySet<string>> {
+    return secretKeysOf(properties, await this.catalog());
+  }
+
+  async validate(config: ResolvedConfig, { connect = true } = {}): Promise<Validation> {
+    const { plugin, keys, errors, warnings } = await this.run("validate", config, { connect });
+    const [redact, secretKeys] = [redactor(await this.secretsOf(config)), await this.secretKeys(config.properties)];
+    return {
+      plugin,
+      errors: errors.map(redact),
+      warnings: warnings.map(redact),
+      keys: keys.map((key) => ({
+        ...key,
+        value:
+          key.value && (secretKeys.has(key.name) || key.definition?.type === "password" ? HIDDEN : redact(key.value)),
+        errors: key.errors.map(redact),
+        warnings: key.warnings.map(redact),
+      })),
+    };
+  }
+
+  taskConfigs(config: ResolvedConfig): Promise<readonly Properties[]> {
+    return this.run("taskConfigs", config, null);
+  }
+
+  async dryRun(config: ResolvedConfig): Promise<DryRun> {
+    const { records, errors } = await this.run("dryRun", config, null);
+    const redact = redactor(await this.secretsOf(config));
+    return {
+      errors: errors.map((error) => redactError(error, redact)),
+      records: records.map((record) => ({
+        ...record,
+        topic: redact(record.topic),
+        key: redactJson(record.key, redact),
+        value: redactJson(record.value, redact),
+        headers: record.headers.map(({ key, value }) => ({ key, value: redactJson(value, redact) })),
+      })),
+    };
+  }
+
+  startTask(options: TaskOptions): RunningTask {
+    const { config, pool } = this;
+    const task = new SupervisedTask(options, {
+      config,
+      pool,
+      log: this.options.log,
+      secretsOf: (resolved) => this.secretsOf(resolved),
+    });
+    this.tasks.add(task);
+    void task.stopped.then(() => this.tasks.delete(task));
+    return task;
+  }
+
+  fence(config: ResolvedConfig, taskCount: number): Promise<void> {
+    return this.run("fence", config, taskCount);
+  }
+
+  offsets(config: ResolvedConfig): Promise<readonly ConnectorOffset[]> {
+    return this.run("offsets", config, null);
+  }
+
+  alterOffsets(config: ResolvedConfig, offsets: unknown): Promise<void> {
+    return this.run("alterOffsets", config, offsets);
+  }
+
+  resetOffsets(config: ResolvedConfig): Promise<void> {
+    return this.run("resetOffsets", config, null);
+  }
+
+  replay(config: ResolvedConfig): Promise<Replay> {
+    return this.run("replay", config, null);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.tasks].map((task) => task.stop()));
+    await this.pool.close();
+  }
+
+  private catalog(): Promise<Catalog<PluginInfo>> {
+    this.loading ??= this.runJob({ name: "plugins", properties: {}, secrets: [], input: null }).then(
+      ({ plugins, problems }) => {
+        for (const problem of problems) this.options.log("warn", problem);
+        return new Catalog(plugins, problems);
+      },
+      (error: unknown) => {
+        this.loading = undefined;
+        throw error;
+      },
+    );
+    return this.loading;
+  }
+
+  private async secretsOf({ properties, secrets = [] }: ResolvedConfig): Promise<string[]> {
+    const catalog = await this.catalog();
+    return [...secrets, ...secretsOf(properties, catalog), ...secretsOf(this.options.properties, catalog)];
+  }
+
+  private async run<N extends ShortJob>(name: N, config: ResolvedConfig, input: InputOf<N>): Promise<ResultOf<N>> {
+    return this.runJob({ name, properties: config.properties, secrets: await this.secretsOf(config), input });
+  }
+
+  private async runJob<N extends ShortJob>(job: Job<N>): Promise<ResultOf<N>> {
+    const redact = redactor(job.secrets);
+    const outcome = await this.pool.run(job, {
+      onEvent: (event) => {
+        if (event.type === "log")
+          this.options.log(event.level, `connector ${job.properties.name}: ${redact(event.message)}`);
+      },
+    });
+    if (outcome.type === "failed") throw errorOf(outcome.failure, redact);
+    return outcome.result;
+  }
+}
+
+function errorOf({ message, kind, key, kafkaCode }: Failure, redact: Redact): Error {
+  if (kind === "config") return new ConfigError(redact(message), { key });
+  return kafkaCode === undefined ? new Error(redact(message)) : new KafkaClientError(redact(message), kafkaCode);
+}

@@ -1,0 +1,184 @@
+// The path of a sink's records: converters, transforms, `put`. After an error the writer keeps what is left, so `drain` can be repeated.
+import { timerMs } from "@moldau/base";
+import type { IncomingRecord } from "@moldau/client";
+import { errorKindOf, type SinkConnector, type SinkRecord, type SinkTask } from "@moldau/connect";
+import type { Connector } from "../connector/connector";
+import { BadRecord, messageOf, placeOfIncoming, type Step } from "../connector/failures";
+import { isPromise } from "../connector/record-codec";
+import type { Task } from "../connector/task";
+import type { Span } from "../connector/tracer";
+
+interface Entry {
+  readonly incoming: IncomingRecord;
+  readonly record: SinkRecord;
+  readonly span: Span | undefined;
+}
+
+/** The record needs no further `put`. Unless the sink has accepted it, it is a dead letter or has been skipped. */
+type OnPut = (incoming: IncomingRecord, isAccepted: boolean) => void;
+
+export const BATCH_RECORDS = 1_000;
+
+/** Null if a transform drops the record. It throws, or rejects with, `BadRecord` or the registry's error. */
+export function convert(
+  connector: Connector,
+  incoming: IncomingRecord,
+): SinkRecord | null | Promise<SinkRecord | null> {
+  const record = connector.codec.deserialize(incoming);
+  return isPromise(record) ? record.then((each) => transform(connector, each)) : transform(connector, record);
+}
+
+/** A transform need not keep the record's position, which the sink depends on. */
+function transform(connector: Connector, record: SinkRecord): SinkRecord | null {
+  const result = connector.transform(record) as SinkRecord | null;
+  const { originalTopic, partition, offset } = record;
+  if (result === null) return null;
+  const isIntact = result.originalTopic === originalTopic && result.partition === partition && result.offset === offset;
+  return isIntact ? result : { ...result, key: result.key ?? null, originalTopic, partition, offset };
+}
+
+export class SinkWriter {
+  sink!: SinkTask;
+  private readonly step: Step;
+  private unconverted: readonly IncomingRecord[] = [];
+  private batches: Entry[][] = [];
+  /** What the sink has rejected during the current `put`. */
+  private rejected = new Map<SinkRecord, Error>();
+
+  constructor(
+    private readonly task: Task<SinkConnector>,
+    private readonly onPut: OnPut,
+  ) {
+    this.step = { stage: "TASK_PUT", className: task.connector.plugin.name, label: "The sink" };
+  }
+
+  /** The first record that still has to be written. */
+  get oldest(): IncomingRecord | undefined {
+    return this.batches[0]?.[0]?.incoming ?? this.unconverted[0];
+  }
+
+  get size(): number {
+    return this.batches.reduce((sum, batch) => sum + batch.length, this.unconverted.length);
+  }
+
+  async start({ isReplay } = { isReplay: false }): Promise<void> {
+    const { connector, place, isTolerant } = this.task;
+    const reject = (record: SinkRecord, error: Error): void => {
+      this.rejected.set(record, error);
+      if (!isTolerant) throw error;
+    };
+    // The sink's signal outlasts the task's, because a stopping task must still finish its batch and flush.
+    const closing = new AbortController();
+    connector.scope.own({
+      close: () => {
+        closing.abort();
+        return (this.sink as SinkTask | undefined)?.close?.();
+      },
+    });
+    const context = { ...connector.context, ...place, signal: closing.signal, reject, isReplay };
+    this.sink = await this.call("start", () => connector.plugin.start(context));
+  }
+
+  /** Fails the task if a method of the sink does not return. */
+  async call<T>(method: string, work: () => T | Promise<T>): Promise<T> {
+    const { scope } = this.task.connector;
+    const limitMs = scope.worker.config["task.hang.timeout.ms"];
+    let timer: NodeJS.Timeout | undefined;
+    const timeout = new Promise<never>((_, reject) => {
+      const message = `The sink's ${method} did not return within ${limitMs} ms (task.hang.timeout.ms).`;
+      timer = setTimeout(() => reject(new Error(message)), timerMs(limitMs));
+    });
+    try {
+      return await Promise.race([work(), timeout]);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  add(records: readonly IncomingRecord[]): void {
+    this.unconverted = this.unconverted.concat(records);
+  }
+
+  discard(isDiscarded: (record: IncomingRecord) => boolean): void {
+    this.unconverted = this.unconverted.filter((record) => !isDiscarded(record));
+    this.batches = this.batches
+      .map((batch) => batch.filter(({ incoming }) => !isDiscarded(incoming)))
+      .filter((batch) => batch.length > 0);
+  }
+
+  /** The records before a bad one are written first, so that a restart continues at that record. It ends early if the task stops. */
+  async drain(): Promise<void> {
+    const { scope } = this.task.connector;
+    while (this.oldest !== undefined && !scope.isStopping) {
+      if (this.batches.length > 0) await this.putFirst();
+      else await this.convertBatch();
+    }
+  }
+
+  private async convertBatch(): Promise<void> {
+    const { task, unconverted } = this;
+    const sizeMax = Math.max(1, this.sink.batchSizeMax ?? BATCH_RECORDS);
+    const batch: Entry[] = [];
+    let index = 0;
+    try {
+      for (; index < unconverted.length && batch.length < sizeMax; index++) {
+        const incoming = unconverted[index]!;
+        try {
+          let record = convert(task.connector, incoming);
+          if (isPromise(record)) record = await record;
+          if (record === null) task.counters.filtered++;
+          else
+            batch.push({
+              incoming,
+              record,
+              span: task.tracer?.startSink(incoming),
+            });
+        } catch (error) {
+          if (error instanceof BadRecord && task.isTolerant) this.skip(incoming, error);
+          else if (batch.length > 0) break;
+          else throw error instanceof BadRecord ? error.at(placeOfIncoming(incoming)) : error;
+        }
+      }
+    } finally {
+      this.unconverted = unconverted.slice(index);
+      if (batch.length > 0) this.batches.push(batch);
+    }
+  }
+
+  private async putFirst(): Promise<void> {
+    const batch = this.batches[0]!;
+    this.rejected = new Map();
+    try {
+      await this.call("put", () => this.sink.put(batch.map(({ record }) => record)));
+    } catch (error) {
+      const isRejection = errorKindOf(error) === "data" || [...this.rejected.values()].includes(error as Error);
+      if (!isRejection) throw error;
+      if (batch.length > 1) {
+        const middle = batch.length >> 1;
+        return void this.batches.splice(0, 1, batch.slice(0, middle), batch.slice(middle));
+      }
+      this.rejected = new Map([[batch[0]!.record, error as Error]]);
+    }
+    this.batches.shift();
+    for (const entry of batch) this.settle(entry);
+  }
+
+  private settle({ incoming, record, span }: Entry): void {
+    const { counters, connector } = this.task;
+    const isAccepted = this.rejected.size === 0 || !this.rejected.has(record);
+    if (isAccepted) {
+      span?.end();
+      counters.records++;
+      counters.bytes += (incoming.key?.length ?? 0) + (incoming.value?.length ?? 0);
+    } else {
+      const error = this.rejected.get(record);
+      span?.end(connector.scope.redact(messageOf(error)));
+      this.skip(incoming, new BadRecord(this.step, error));
+    }
+    this.onPut(incoming, isAccepted);
+  }
+
+  private skip(incoming: IncomingRecord, error: BadRecord): void {
+    this.task.skip(error.at(placeOfIncoming(incoming)), () => incoming);
+  }
+}

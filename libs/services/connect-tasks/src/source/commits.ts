@@ -1,0 +1,232 @@
+// The two ways in which a source's offsets are stored: after its records, or in one transaction with them (KIP-618).
+import { timerMs } from "@moldau/base";
+import { createProducer, createTransactionalProducer } from "@moldau/client";
+import { formatJson, type Position, type SourceConnector, type SourceItem } from "@moldau/connect";
+import type { Connector } from "../connector/connector";
+import type { Task } from "../connector/task";
+import { type OffsetStore, partitionId } from "./offset-store";
+import { SourceWriter } from "./source-writer";
+
+export interface SourceOffset {
+  readonly partition: Position;
+  readonly offset: Position;
+}
+
+/** The caller awaits a promise that a method returns, before it writes another record. */
+export interface Commits {
+  readonly writer: SourceWriter;
+  /** False while a transaction is open that cannot end before more records have been read. */
+  readonly canRest: boolean;
+  start(): Promise<void>;
+  before(): Promise<void> | undefined;
+  /** Call it when an item has been written. With `endsBatch`, no later item of its batch has an offset. */
+  after(item: SourceItem, endsBatch: boolean): Promise<void> | undefined;
+  /** The source has returned, so no offset will follow for its last records. */
+  sourceEnded(): Promise<void> | undefined;
+  /** Stores the offsets that are safe, also after a failure. */
+  finish(): Promise<void>;
+}
+
+type OnCommitted = (offsets: readonly SourceOffset[]) => void;
+
+const NO_PARTITION: Position = {};
+
+/** The last offset of each source partition since the previous commit. */
+class PendingOffsets {
+  private offsets = new Map<string, { readonly partition: Position; offset: Position }>();
+  private last: { readonly partition: Position; offset: Position } | undefined;
+
+  add({ sourcePartition: partition = NO_PARTITION, sourceOffset: offset }: SourceItem): void {
+    if (!offset) return;
+    if (this.last?.partition === partition) this.last.offset = offset;
+    else this.offsets.set(partitionId(partition), (this.last = { partition, offset }));
+  }
+
+  /** The offsets are copied, because a source may go on changing its object. */
+  take(): SourceOffset[] {
+    const taken = [...this.offsets.values()].map(({ partition, offset }) => ({ partition, offset: { ...offset } }));
+    this.offsets = new Map();
+    this.last = undefined;
+    return taken;
+  }
+}
+
+/** Stores offsets at an interval, once the records before them are acknowledged. Reading goes on meanwhile. */
+export class PeriodicCommits implements Commits {
+  readonly writer: SourceWriter;
+  readonly canRest = true;
+  private readonly pending = new PendingOffsets();
+  private readonly written = new Map<string, string>();
+  private readonly producer;
+  private loop: Promise<void> | undefined;
+
+  constructor(
+    private readonly task: Task,
+    private readonly store: OffsetStore,
+    private readonly onCommitted: OnCommitted,
+  ) {
+    const { scope, clients } = task.connector;
+    const onEvent = task.onClientEvent;
+    this.writer = new SourceWriter(task, scope.own(createProducer({ ...clients.producer, onEvent })), false);
+    this.producer = scope.own(createProducer({ ...store.writer, timeoutMs: clients.producer.timeoutMs, onEvent }));
+  }
+
+  start(): Promise<void> {
+    const { scope } = this.task.connector;
+    this.loop = (async () => {
+      while (!scope.isStopping) {
+        await scope.sleep(scope.worker.config["offset.flush.interval.ms"]);
+        await this.commit();
+      }
+    })();
+    this.loop.catch((error: unknown) => scope.fail(error));
+    return Promise.resolve();
+  }
+
+  before(): undefined {}
+
+  sourceEnded(): undefined {}
+
+  after(item: SourceItem): undefined {
+    this.pending.add(item);
+  }
+
+  async finish(): Promise<void> {
+    await this.loop;
+    await this.commit();
+  }
+
+  private async commit(): Promise<void> {
+    const offsets = this.pending.take();
+    await this.writer.flush();
+    if (offsets.length === 0) return;
+    await this.producer.sendAll(offsets.filter((each) => this.isNew(each)).map((each) => this.store.recordOf(each)));
+    this.onCommitted(offsets);
+  }
+
+  /** An idle source may repeat its checkpoint. A failed write ends the task, so it cannot leave a wrong entry. */
+  private isNew({ partition, offset }: SourceOffset): boolean {
+    const [id, text] = [partitionId(partition), formatJson(offset)];
+    if (this.written.get(id) === text) return false;
+    this.written.set(id, text);
+    return true;
+  }
+}
+
+export function transactionalIdOf({ name, scope }: Connector, taskId: number): string {
+  return `${scope.worker.groupId}-${name}-${taskId}`;
+}
+
+/** A commit stalls the source for two round trips, so a busy source commits several batches together. */
+const POLL_INTERVAL_MS = 100;
+
+/**
+ * Writes records and offsets in transactions.
+ *   closed → open         the first item
+ *   open → committing     the interval is over, and the last item is a boundary
+ *   committing → closed   the commit has succeeded; after a failure, the state stays `committing`
+ */
+export class TransactionalCommits implements Commits {
+  readonly writer: SourceWriter;
+  private readonly pending = new PendingOffsets();
+  private readonly producer;
+  private readonly intervalMs: number;
+  private readonly needsOffset: boolean;
+  private readonly needsEnd: boolean;
+  private state: "closed" | "open" | "committing" = "closed";
+  private committed: Promise<void> = Promise.resolve();
+  private committedMs = -Infinity;
+  private timer: NodeJS.Timeout | undefined;
+  private isDue = false;
+  /** The records in the transaction are exactly those before its offsets. */
+  private isAtBoundary = true;
+  /** Also, no item is being written, and no later item of the current batch is a boundary. */
+  private canCommit = true;
+
+  constructor(
+    private readonly task: Task<SourceConnector>,
+    private readonly store: OffsetStore,
+    private readonly onCommitted: OnCommitted,
+  ) {
+    const { scope, clients, common, plugin, context } = task.connector;
+    const { acks: _acks, idempotent: _idempotent, ...options } = clients.producer;
+    this.producer = scope.own(
+      createTransactionalProducer({
+        ...options,
+        transactionalId: transactionalIdOf(task.connector, task.place.taskId),
+        transactionTimeoutMs: clients.transactionTimeoutMs,
+        onEvent: task.onClientEvent,
+      }),
+    );
+    this.writer = new SourceWriter(task, this.producer, true);
+    const boundary = common["transaction.boundary"];
+    const intervalMs = common["transaction.boundary.interval.ms"] ?? scope.worker.config["offset.flush.interval.ms"];
+    this.intervalMs = boundary === "interval" ? intervalMs : POLL_INTERVAL_MS;
+    this.needsEnd = boundary === "connector";
+    // Other sources may never give an offset.
+    this.needsOffset = plugin.exactlyOnce?.(context.config) ?? false;
+  }
+
+  get canRest(): boolean {
+    return this.isAtBoundary;
+  }
+
+  /** Fences the task's predecessor, whose last transaction must have ended before the offsets are read. */
+  async start(): Promise<void> {
+    await this.producer.initTransactions();
+    await this.task.connector.scope.worker.confirmOwnership();
+  }
+
+  before(): Promise<void> | undefined {
+    this.canCommit = false;
+    return this.state === "open" ? undefined : this.begin();
+  }
+
+  after(item: SourceItem, endsBatch: boolean): Promise<void> | undefined {
+    this.pending.add(item);
+    this.isAtBoundary = this.needsEnd
+      ? Boolean(item.endsTransaction) || (item.topic === undefined && this.isAtBoundary)
+      : !this.needsOffset || Boolean(item.sourceOffset);
+    this.canCommit = this.isAtBoundary && (endsBatch || this.needsEnd);
+    return this.isDue && this.canCommit ? this.commit() : undefined;
+  }
+
+  sourceEnded(): Promise<void> {
+    this.isAtBoundary = true;
+    return this.finish();
+  }
+
+  /** Closing the producer aborts a transaction that cannot be committed. */
+  async finish(): Promise<void> {
+    clearTimeout(this.timer);
+    await this.committed;
+    if (this.state === "open" && this.isAtBoundary) await this.commit();
+  }
+
+  private async begin(): Promise<void> {
+    await this.committed;
+    await this.producer.beginTransaction();
+    this.state = "open";
+    this.isDue = false;
+    const leftMs = Math.max(0, this.committedMs + this.intervalMs - performance.now());
+    this.timer = setTimeout(() => {
+      this.isDue = true;
+      if (this.canCommit) this.commit().catch((error: unknown) => this.task.connector.scope.fail(error));
+    }, timerMs(leftMs));
+  }
+
+  private commit(): Promise<void> {
+    this.state = "committing";
+    const offsets = this.pending.take();
+    this.committed = (async () => {
+      // The offsets are sent last, because the transaction blocks the readers of their topic from then on.
+      await this.writer.flush();
+      await this.producer.sendAll(offsets.map((each) => this.store.recordOf(each)));
+      await this.producer.commitTransaction();
+      this.state = "closed";
+      this.committedMs = performance.now();
+      this.onCommitted(offsets);
+    })();
+    return this.committed;
+  }
+}

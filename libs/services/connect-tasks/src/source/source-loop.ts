@@ -1,0 +1,101 @@
+// Takes a source's items while there is room, and passes them to the writer.
+import { setImmediate } from "node:timers/promises";
+import type { Position, SourceConnector, SourceContext, SourceItem } from "@moldau/connect";
+import { type Connector, isExactlyOnce } from "../connector/connector";
+import { BadRecord, messageOf, placeOfSource, type Step } from "../connector/failures";
+import type { Task } from "../connector/task";
+import { briefly, type Scope } from "../thread/scope";
+import { type Commits, PeriodicCommits, type SourceOffset, TransactionalCommits } from "./commits";
+import { OffsetStore } from "./offset-store";
+
+export type Items = AsyncIterator<SourceItem | readonly SourceItem[]>;
+
+/** A source that never waits for I/O would otherwise keep commands and timers from running. */
+const BUSY_MS_MAX = 20;
+
+export function pollStep({ plugin }: Connector): Step {
+  return { stage: "TASK_POLL", className: plugin.name, label: "The connector" };
+}
+
+export function batchOf(value: SourceItem | readonly SourceItem[]): readonly SourceItem[] {
+  return Array.isArray(value) ? (value as SourceItem[]) : [value as SourceItem];
+}
+
+/** Runs until the task stops or fails. A source that ends leaves its task running. */
+export async function runSource(task: Task<SourceConnector>): Promise<void> {
+  const { scope, plugin } = task.connector;
+  const listeners: ((offset: Position, partition: Position) => void)[] = [];
+  const onCommitted = (offsets: readonly SourceOffset[]): void => {
+    for (const { offset, partition } of offsets) for (const listener of listeners) listener(offset, partition);
+  };
+  const store = new OffsetStore(task.connector);
+  const commits = new (isExactlyOnce(scope) ? TransactionalCommits : PeriodicCommits)(task, store, onCommitted);
+  await store.createTopic();
+  await commits.start();
+  await store.load();
+
+  let lagSeconds: number | undefined;
+  task.lag = () => ({ lagSeconds });
+  const context: SourceContext<Connector["context"]["config"]> = {
+    ...task.connector.context,
+    ...task.place,
+    isDryRun: false,
+    offset: (partition = {}) => store.get(partition),
+    onCommitted: (listener) => void listeners.push(listener),
+    sleep: (ms) => scope.sleep(ms),
+    reportLag: (lagMs) => void (lagSeconds = Math.max(0, lagMs) / 1000),
+    reject({ topic, value }, cause) {
+      const error = new BadRecord(pollStep(task.connector), cause, placeOfSource({ topic, value }));
+      task.skip(error, () => ({ topic, value, encoding: "input" }));
+    },
+  };
+  scope.started();
+  await scope.until(() => !scope.isPaused);
+  if (scope.isStopping) return;
+
+  const items = plugin.read(context)[Symbol.asyncIterator]();
+  await pump(items, commits, scope).catch((error: unknown) => scope.fail(error));
+  await commits.finish().catch((error: unknown) => scope.fail(error));
+  await closeItems(items, scope);
+}
+
+export async function closeItems(items: Items, scope: Scope): Promise<void> {
+  const closed = (async () => items.return?.())();
+  await briefly(
+    closed.catch((error: unknown) => scope.log.debug(`The source failed while it stopped: ${messageOf(error)}`)),
+  );
+}
+
+async function pump(items: Items, commits: Commits, scope: Scope): Promise<void> {
+  const { writer } = commits;
+  const mayRead = (): boolean => !writer.isFull && !(scope.isPaused && commits.canRest);
+  let yieldedMs = performance.now();
+  for (;;) {
+    const next = scope.isStopping ? undefined : await scope.unlessStopped(items.next());
+    if (next === undefined || scope.isStopping) return;
+    if (next.done) break;
+    // A source that was waiting for data when it was paused has delivered one more batch.
+    if (!mayRead()) await scope.until(mayRead);
+    const batch = batchOf(next.value);
+    const lastWithOffset = batch.findLastIndex((item) => Boolean(item.sourceOffset));
+    for (let i = 0; i < batch.length && !scope.isStopping; i++) {
+      const item = batch[i]!;
+      let waiting = commits.before();
+      if (waiting) await waiting;
+      if (item.topic !== undefined) waiting = writer.write(item);
+      else if (!item.sourceOffset)
+        throw new Error("The connector yielded an item that has neither a topic nor a sourceOffset.");
+      if (waiting) await waiting;
+      waiting = commits.after(item, i === lastWithOffset || i === batch.length - 1);
+      if (waiting) await waiting;
+      if (writer.isFull) await scope.until(() => !writer.isFull);
+    }
+    if (performance.now() - yieldedMs > BUSY_MS_MAX) {
+      await setImmediate();
+      yieldedMs = performance.now();
+    }
+    if (!mayRead()) await scope.until(mayRead);
+  }
+  await commits.sourceEnded();
+  await scope.until(() => false);
+}

@@ -1,0 +1,210 @@
+// The path of one source record: transforms, converters, producer.
+import { KafkaError, topicNameProblem } from "@moldau/base";
+import type { DeliveryListener, Header, Producer, ProducerQueue, RecordPlace } from "@moldau/client";
+import { ConfigError, type ConnectRecord, type Position, type SourceRecord } from "@moldau/connect";
+import { BadRecord, placeOfSource, type Step } from "../connector/failures";
+import { isPromise, type SerializedRecord } from "../connector/record-codec";
+import type { Task } from "../connector/task";
+import { ensureTopic, hasCode } from "../connector/topics";
+import { setPlace, type Span, withTraceparent } from "../connector/tracer";
+import { isTimestamp, letterOf } from "./source-letters";
+
+const PRODUCE: Step = {
+  stage: "KAFKA_PRODUCE",
+  className: "org.apache.kafka.clients.producer.KafkaProducer",
+  label: "Kafka",
+};
+const RECORD_ERRORS = [
+  KafkaError.MESSAGE_TOO_LARGE,
+  KafkaError.RECORD_LIST_TOO_LARGE,
+  KafkaError.INVALID_RECORD,
+  KafkaError.INVALID_TIMESTAMP,
+];
+/** After this time, a record that seems too large causes the topic's limit to be read again. */
+const LIMIT_VALID_MS = 10_000;
+
+interface Topic {
+  readonly bytesMax: number;
+  readonly checkedMs: number;
+}
+
+/** A record on its way to Kafka. It does not keep the connector's objects alive. */
+class Delivery implements DeliveryListener {
+  readonly topic: string;
+  readonly partition: number | undefined;
+  readonly timestampMs: number | undefined;
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  headers: readonly Header[] | undefined;
+  span: Span | undefined;
+
+  constructor(
+    private readonly writer: SourceWriter,
+    record: Pick<ConnectRecord, "topic" | "partition" | "timestampMs">,
+    serialized: SerializedRecord,
+    readonly sourceOffset: Position | undefined,
+  ) {
+    this.topic = record.topic;
+    this.partition = record.partition ?? undefined;
+    this.timestampMs = record.timestampMs ?? undefined;
+    this.key = serialized.key;
+    this.value = serialized.value;
+    this.headers = serialized.headers;
+  }
+
+  get bytes(): number {
+    return (this.key?.length ?? 0) + (this.value?.length ?? 0);
+  }
+
+  onAcknowledged(place: RecordPlace): void {
+    if (this.span) setPlace(this.span, place);
+    this.span?.end();
+    this.writer.acknowledged(this);
+  }
+
+  onFailed(error: Error): void {
+    this.span?.end(error.message);
+    this.writer.failed(this, error);
+  }
+}
+
+/** Its methods return a promise only if they must wait, for a new topic or for a registry. The caller must await it. */
+export class SourceWriter {
+  private readonly topics = new Map<string, Topic>();
+  /** A record is neither in Kafka nor among the dead letters, so no later offset may be stored. */
+  private loss: { readonly error: unknown } | undefined;
+
+  constructor(
+    private readonly task: Task,
+    private readonly producer: Producer & ProducerQueue,
+    private readonly isTransactional: boolean,
+  ) {}
+
+  get isFull(): boolean {
+    const { deadLetters, connector } = this.task;
+    return this.producer.pendingBytes + (deadLetters?.pendingBytes ?? 0) > connector.clients.pendingBytesMax;
+  }
+
+  write(given: SourceRecord): Promise<void> | undefined {
+    const { task } = this;
+    try {
+      const record = task.connector.transform(given);
+      if (record === null) return void task.counters.filtered++;
+      if (!this.topics.has(record.topic)) checkTopic(record.topic);
+      if (record.timestampMs !== undefined) checkTimestamp(record.timestampMs);
+      const serialized = task.connector.codec.serialize(record);
+      if (isPromise(serialized)) return this.writeLater(given, record, serialized);
+      return this.send(record, serialized, given.sourceOffset);
+    } catch (error) {
+      return this.skip(given, error);
+    }
+  }
+
+  /** Sends a record that has been converted. */
+  send(record: ConnectRecord, serialized: SerializedRecord, sourceOffset?: Position): Promise<void> | undefined {
+    const delivery = new Delivery(this, record, serialized, sourceOffset);
+    const topic = this.topics.get(record.topic);
+    const isKnown = topic && (delivery.bytes <= topic.bytesMax || performance.now() - topic.checkedMs < LIMIT_VALID_MS);
+    if (isKnown) return void this.enqueue(delivery, topic);
+    return this.prepare(record.topic).then((prepared) => this.enqueue(delivery, prepared));
+  }
+
+  /** Resolves when each record so far is in Kafka or has been skipped. */
+  async flush(): Promise<void> {
+    await this.producer.flush().catch(() => undefined);
+    await this.task.deadLetters?.flush();
+    if (this.loss) throw this.loss.error;
+  }
+
+  acknowledged(delivery: Delivery): void {
+    const { counters, connector } = this.task;
+    counters.records++;
+    counters.bytes += delivery.bytes;
+    connector.scope.wake();
+  }
+
+  failed(delivery: Delivery, cause: Error): void {
+    const { scope } = this.task.connector;
+    try {
+      // A transaction that contains a rejected record cannot be committed.
+      if (this.isTransactional || !hasCode(cause, ...RECORD_ERRORS)) throw cause;
+      this.skipConverted(delivery, cause);
+      scope.wake();
+    } catch (error) {
+      this.loss ??= { error };
+      scope.fail(error);
+    }
+  }
+
+  private async writeLater(
+    given: SourceRecord,
+    record: ConnectRecord,
+    first: Promise<SerializedRecord>,
+  ): Promise<void> {
+    let attempts = 0;
+    let serialized: SerializedRecord;
+    try {
+      serialized = await this.task.retrying(() =>
+        attempts++ === 0 ? first : this.task.connector.codec.serialize(record),
+      );
+    } catch (error) {
+      return this.skip(given, error);
+    }
+    await this.send(record, serialized, given.sourceOffset);
+  }
+
+  private enqueue(delivery: Delivery, { bytesMax }: Topic): void {
+    const { tracer, connector } = this.task;
+    if (delivery.bytes > bytesMax) {
+      const message = `It has ${delivery.bytes} bytes, but the topic's max.message.bytes is ${bytesMax}.`;
+      return this.skipConverted(delivery, new Error(message));
+    }
+    delivery.span = tracer?.startSource(delivery.topic, delivery.headers);
+    if (delivery.span) delivery.headers = withTraceparent(delivery.headers, delivery.span);
+    connector.scope.usesTopic(delivery.topic);
+    this.producer.enqueue(delivery, delivery);
+  }
+
+  private skip(given: SourceRecord, error: unknown): undefined {
+    if (!(error instanceof BadRecord)) throw error;
+    this.task.skip(error.at(placeOfSource(given)), () => letterOf(given));
+  }
+
+  private skipConverted(delivery: Delivery, cause: Error): void {
+    const { topic, partition, timestampMs, key, value, headers } = delivery;
+    const letter = { topic, partition, timestampMs, key, value, headers, encoding: "bytes" } as const;
+    this.task.skip(new BadRecord(PRODUCE, cause, placeOfSource(delivery)), () => letter);
+  }
+
+  /** The size limit is checked here, because Kafka rejects a record only when its successors have been sent. */
+  private async prepare(name: string): Promise<Topic> {
+    const { admin, topicGroups, scope, clients } = this.task.connector;
+    const group = scope.worker.config["topic.creation.enable"] && topicGroups.find((each) => each.matches(name));
+    if (group) {
+      const { partitions, replicationFactor, configs } = group;
+      await ensureTopic(admin, { name, partitions, replicationFactor, configs });
+    }
+    await this.producer.partitionCount(name).catch((cause: unknown) => {
+      if (!hasCode(cause, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) throw cause;
+      const remedy = "Create it, or set the connector's topic.creation.default.partitions.";
+      throw new ConfigError(`The topic ${name} does not exist. ${remedy}`, { cause });
+    });
+    const isCompressed = (clients.producer.compression ?? "none") !== "none";
+    const limits = isCompressed
+      ? undefined
+      : await admin.topicConfigValues([name], "max.message.bytes").catch(() => undefined);
+    const topic = { bytesMax: Number(limits?.get(name) ?? Infinity), checkedMs: performance.now() };
+    this.topics.set(name, topic);
+    return topic;
+  }
+}
+
+function checkTopic(topic: string): void {
+  const problem = topicNameProblem(topic);
+  if (problem !== undefined) throw new BadRecord(PRODUCE, new Error(problem));
+}
+
+function checkTimestamp(timestampMs: unknown): void {
+  if (timestampMs === null || isTimestamp(timestampMs)) return;
+  throw new BadRecord(PRODUCE, new Error("Its timestampMs is not a whole number of milliseconds since 1970."));
+}

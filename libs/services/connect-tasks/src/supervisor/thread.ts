@@ -1,0 +1,99 @@
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { Worker } from "node:worker_threads";
+import type { FromThread, Job, JobEvent, JobName, Outcome, Request, ResultOf, ThreadData, ToThread } from "../messages";
+
+export interface JobListener {
+  onEvent(event: JobEvent): void;
+  confirmOwnership?(): Promise<void>;
+}
+
+export interface ThreadOptions {
+  readonly data: ThreadData;
+  token?(): string | Promise<string>;
+}
+
+/** Smaller than V8's default, which would double the memory of a busy task. */
+const YOUNG_GENERATION_MB = 24;
+
+let program: string | undefined;
+
+/** A thread that runs plug-in code, as the main thread sees it. */
+export class Thread {
+  private readonly worker: Worker;
+  private running: { readonly listener: JobListener; settle(outcome: Outcome): void } | undefined;
+  private ended: Promise<unknown> | undefined;
+
+  constructor(private readonly options: ThreadOptions) {
+    const limitMb = options.data.config["task.memory.max.mb"];
+    this.worker = startWorker(options.data, limitMb);
+    this.worker.on("message", (message: FromThread) => this.receive(message));
+    this.worker.on("exit", (status) => void this.end(`A plug-in ended its thread with status ${status}.`));
+    this.worker.on("error", (error: NodeJS.ErrnoException | undefined) => {
+      if (error?.code === "ERR_WORKER_OUT_OF_MEMORY") return void this.end(outOfMemory(limitMb));
+      void this.end(`A plug-in did not catch an error: ${error?.message ?? String(error)}`, error?.stack);
+    });
+  }
+
+  get isAlive(): boolean {
+    return this.ended === undefined;
+  }
+
+  /** It never rejects. The end of the thread is a failure of the job. */
+  run<N extends JobName>(job: Job<N>, listener: JobListener): Promise<Outcome<ResultOf<N>>> {
+    return new Promise((resolve) => {
+      this.running = { listener, settle: (outcome) => resolve(outcome as Outcome<ResultOf<N>>) };
+      this.worker.ref();
+      this.send({ type: "job", job });
+    });
+  }
+
+  send(message: ToThread): void {
+    this.worker.postMessage(message);
+  }
+
+  /** Ends the thread at once. A job that is still running fails with the message. */
+  async end(message = "The worker is stopping.", stack?: string): Promise<void> {
+    this.ended ??= this.worker.terminate();
+    this.settle({ type: "failed", failure: { message, stack } });
+    await this.ended;
+  }
+
+  private settle(outcome: Outcome): void {
+    this.running?.settle(outcome);
+    this.running = undefined;
+    if (this.isAlive) this.worker.unref();
+  }
+
+  private receive(message: FromThread): void {
+    if (message.type === "done" || message.type === "failed") return this.settle(message);
+    if (message.type !== "request") return this.running?.listener.onEvent(message);
+    const { id, name } = message;
+    this.respondTo(name).then(
+      (value) => this.send({ type: "response", id, value }),
+      (error: Error) => this.send({ type: "response", id, error: error.message }),
+    );
+  }
+
+  private async respondTo(request: Request): Promise<string | undefined> {
+    if (request === "token") return this.options.token?.();
+    await this.running?.listener.confirmOwnership?.();
+    return undefined;
+  }
+}
+
+export function outOfMemory(limitMb: number): string {
+  return `The task needed more than ${limitMb} MB of memory. Use smaller batches, or raise the worker's task.memory.max.mb.`;
+}
+
+function startWorker(workerData: ThreadData, limitMb: number): Worker {
+  const resourceLimits = { maxOldGenerationSizeMb: limitMb, maxYoungGenerationSizeMb: YOUNG_GENERATION_MB };
+  return new Worker((program ??= findProgram()), { workerData, resourceLimits, execArgv: [] });
+}
+
+/** The thread's program is a bundle beside the worker's. A test that runs from the sources builds it first. */
+function findProgram(): string {
+  if (!__filename.endsWith(".ts")) return join(__dirname, "connect-thread.cjs");
+  const build = join(__dirname, "../../../../../tools/build/workspace/bundle-connect-thread.cjs");
+  return execFileSync(process.execPath, [build], { encoding: "utf8" });
+}

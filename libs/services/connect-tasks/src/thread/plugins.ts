@@ -1,0 +1,51 @@
+import * as connect from "@moldau/connect";
+import type { Predicate, SinkConnector, SourceConnector, Transform } from "@moldau/connect";
+import * as converters from "@moldau/connectors-converters";
+import * as datagen from "@moldau/connectors-datagen";
+import * as file from "@moldau/connectors-file";
+import * as http from "@moldau/connectors-http";
+import * as jdbc from "@moldau/connectors-jdbc";
+import * as mysql from "@moldau/connectors-mysql";
+import * as objectStore from "@moldau/connectors-object-store";
+import * as postgres from "@moldau/connectors-postgres";
+import * as search from "@moldau/connectors-search";
+import * as transforms from "@moldau/connectors-transforms";
+import type { PluginInfo } from "../api";
+import { Catalog } from "../catalog";
+import { keysOf } from "../keys/sections";
+
+export type Plugin = SourceConnector | SinkConnector | Transform | Predicate | converters.ConverterPlugin;
+
+const BUILT_IN = [postgres, mysql, jdbc, objectStore, search, http, file, datagen, converters, transforms];
+const BUILT_IN_VERSION = "0.1.0";
+const KINDS: readonly unknown[] = ["source", "sink", "transformation", "predicate"] satisfies Plugin["kind"][];
+
+/** A folder that cannot be loaded is a problem of the catalog, so that other connectors keep working. */
+export async function loadPlugins(paths: readonly string[]): Promise<Catalog<Plugin>> {
+  const builtIn = BUILT_IN.flatMap((each: object) => ("plugins" in each ? (each.plugins as Plugin[]) : []));
+  const plugins = new Map(builtIn.map((plugin) => [plugin.name, plugin]));
+  const problems: string[] = [];
+  for (const path of paths.filter((each) => each !== "")) {
+    try {
+      const { loadModules } = await import("@moldau/services-kit");
+      for (const { file, exports } of await loadModules(path, { "moldau/connect": connect })) {
+        for (const plugin of [exports, ...Object.values(exports)].flat().filter(isPlugin)) {
+          if ((plugins.get(plugin.name) ?? plugin) === plugin) plugins.set(plugin.name, plugin);
+          else problems.push(`plugin.path: ${file} defines ${plugin.name}, but another plug-in has that name.`);
+        }
+      }
+    } catch (error) {
+      problems.push(`plugin.path: ${(error as Error).message}.`);
+    }
+  }
+  return new Catalog([...plugins.values()], problems);
+}
+
+function isPlugin(value: unknown): value is Plugin {
+  const { kind, name } = (value ?? {}) as Partial<Plugin>;
+  return KINDS.includes(kind) && typeof name === "string";
+}
+
+export function describePlugin({ name, aliases = [], kind, version, documentation = "", config }: Plugin): PluginInfo {
+  return { name, aliases, kind, version: version ?? BUILT_IN_VERSION, documentation, keys: keysOf(config) };
+}

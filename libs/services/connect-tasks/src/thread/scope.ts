@@ -1,0 +1,132 @@
+import { setMaxListeners } from "node:events";
+import { setTimeout as delay } from "node:timers/promises";
+import { timerMs } from "@moldau/base";
+import type { ClientOptions } from "@moldau/client";
+import type { Access, Log } from "@moldau/connect";
+import type { Catalog } from "../catalog";
+import type { JobEvent, ThreadData } from "../messages";
+import type { Redact } from "../secrets";
+import type { Plugin } from "./plugins";
+
+/** What all jobs of a thread share. */
+export interface ThreadServices extends Omit<ThreadData, "client"> {
+  readonly client: ClientOptions;
+  readonly access: Access;
+  readonly catalog: Promise<Catalog<Plugin>>;
+  confirmOwnership(): Promise<void>;
+}
+
+/** The lifetime of one job: the commands that it has received, its first failure, and what must be closed at its end. */
+export class Scope {
+  readonly log: Log = {
+    debug: (message) => this.emit({ type: "log", level: "debug", message: String(message) }),
+    info: (message) => this.emit({ type: "log", level: "info", message: String(message) }),
+    warn: (message) => this.emit({ type: "log", level: "warn", message: String(message) }),
+  };
+  isPaused = false;
+  /** Like `signal.aborted`, but cheap enough for each record. */
+  isStopping = false;
+  private failure: { readonly error: unknown } | undefined;
+  private hasStarted = false;
+  private readonly stopping = new AbortController();
+  private readonly topics = new Set<string>();
+  private readonly resources: { close?(): unknown }[] = [];
+  private readonly waiters: (() => void)[] = [];
+
+  constructor(
+    readonly worker: ThreadServices,
+    readonly emit: (event: JobEvent) => void,
+    /** For text that goes to Kafka or to a collector. The main thread redacts what it receives. */
+    readonly redact: Redact,
+  ) {
+    setMaxListeners(0, this.stopping.signal);
+  }
+
+  get signal(): AbortSignal {
+    return this.stopping.signal;
+  }
+
+  /** Closes the resource when the job ends. */
+  own<R extends { close?(): unknown }>(resource: R): R {
+    this.resources.push(resource);
+    return resource;
+  }
+
+  started(): void {
+    this.hasStarted = true;
+    this.setPaused(this.isPaused);
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.isPaused = isPaused;
+    if (this.hasStarted) this.emit({ type: "state", state: isPaused ? "PAUSED" : "RUNNING" });
+    this.wake();
+  }
+
+  usesTopic(topic: string): void {
+    if (this.topics.has(topic)) return;
+    this.topics.add(topic);
+    this.emit({ type: "topic", topic });
+  }
+
+  forgetTopics(): void {
+    this.topics.clear();
+  }
+
+  stop(): void {
+    this.isStopping = true;
+    this.stopping.abort();
+    this.wake();
+  }
+
+  /** Stops the job. Later errors are usually consequences of the first, and are dropped. */
+  fail(error: unknown): void {
+    this.failure ??= { error };
+    this.stop();
+  }
+
+  throwIfFailed(): void {
+    if (this.failure) throw this.failure.error;
+  }
+
+  /** Returns early when the job stops. */
+  sleep(ms: number): Promise<void> {
+    return delay(timerMs(ms), undefined, { signal: this.signal }).catch(() => undefined);
+  }
+
+  /** Waits until the condition holds or the job stops. The condition is tested after each `wake`. */
+  async until(condition: () => boolean): Promise<void> {
+    while (!this.isStopping && !condition()) await new Promise<void>((resolve) => this.waiters.push(resolve));
+  }
+
+  wake(): void {
+    if (this.waiters.length > 0) for (const resolve of this.waiters.splice(0)) resolve();
+  }
+
+  /** Settles as `work` does, or with undefined when the job stops. It is for plug-in code that may ignore its signal. */
+  unlessStopped<T>(work: Promise<T>): Promise<T | undefined> {
+    return new Promise((resolve, reject) => {
+      const stopped = (): void => resolve(undefined);
+      this.signal.addEventListener("abort", stopped);
+      void work.then(resolve, reject).finally(() => this.signal.removeEventListener("abort", stopped));
+      if (this.isStopping) stopped();
+    });
+  }
+
+  /** The job's result is known by then, so a resource that fails or stalls cannot change it. */
+  async close(): Promise<void> {
+    this.stop();
+    const closing = this.resources.map(async (resource) => resource.close?.());
+    await briefly(Promise.allSettled(closing));
+  }
+}
+
+const CLEANUP_MS = 3_000;
+
+/** Waits for a cleanup, but for no more than a few seconds. */
+export async function briefly(cleanup: Promise<unknown>): Promise<void> {
+  let timer: NodeJS.Timeout | undefined;
+  await Promise.race([cleanup, new Promise((resolve) => (timer = setTimeout(resolve, CLEANUP_MS)))]).finally(() =>
+    clearTimeout(timer),
+  );
+}
