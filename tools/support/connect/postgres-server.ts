@@ -51,7 +51,7 @@ export class PostgresServer {
   }
 
   /** Writes a file that only the server can read, such as a TLS key, and returns its path. */
-  writeFile(name: string, content: string): string {
+  writeFile(name: string, content: string | Uint8Array): string {
     const path = join(this.folder, name);
     writeFileSync(path, content, { mode: 0o600 });
     if (this.account) chownSync(path, this.account.uid, this.account.gid);

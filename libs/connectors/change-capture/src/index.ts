@@ -6,3 +6,4 @@ export * from "./source-info";
 export * from "./table";
 export type { TableEvents } from "./table-events";
 export * from "./temporal-types";
+export { transactionBlockSchema } from "./transactions";

@@ -39,7 +39,10 @@ export const SemanticSchemas = {
     { x: Schemas.float64(), y: Schemas.float64(), ...geometryFields, wkb: Schemas.bytes({ optional: true }) },
     { ...named("data.geometry.Point"), doc: "Geometry (POINT)" },
   ),
-  geometry: Schemas.struct(geometryFields, { ...named("data.geometry.Geometry"), doc: "Geometry" }),
+  geometry: Schemas.struct(
+    { ...geometryFields, extensions: Schemas.map(Schemas.string(), Schemas.string(), { optional: true }) },
+    { ...named("data.geometry.Geometry"), version: 2, doc: "Geometry" },
+  ),
   geography: Schemas.struct(geometryFields, { ...named("data.geometry.Geography"), doc: "Geography" }),
 } as const;
 

@@ -1,1 +1,4 @@
-export {};
+import { postgresConnector } from "./postgres-connector";
+
+export { postgresConnector };
+export const plugins = [postgresConnector];

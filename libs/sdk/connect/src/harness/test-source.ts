@@ -23,7 +23,7 @@ export interface SourceHarness {
 /** Validates the configuration, and runs one task of a source without a cluster. */
 export async function testSource<D extends ConfigDefinition>(
   source: SourceConnector<D>,
-  options: HarnessOptions & { readonly offsets?: readonly StoredOffset[] } = {},
+  options: HarnessOptions & { readonly offsets?: readonly StoredOffset[]; readonly isExactlyOnce?: boolean } = {},
 ): Promise<SourceHarness> {
   const stop = new AbortController();
   const connectorContext = testContext(source, options, stop.signal);
@@ -39,6 +39,7 @@ export async function testSource<D extends ConfigDefinition>(
     .read({
       ...testContext(source, { ...options, config }, stop.signal),
       isDryRun: false,
+      isExactlyOnce: options.isExactlyOnce,
       offset: (partition = {}) => stored.get(keyOf(partition))?.offset,
       onCommitted: (listener) => void listeners.push(listener),
       sleep: (ms) => setTimeout(timerMs(ms), undefined, { signal: stop.signal }).catch(() => undefined),

@@ -15,6 +15,8 @@ export interface SourceContext<C> extends TaskContext<C> {
   reject(input: { readonly topic: string; readonly value: string | Uint8Array }, error: Error): void;
   /** In a dry run, nothing is committed, and the source must leave nothing behind, such as a replication slot. */
   readonly isDryRun: boolean;
+  /** Whether records and offsets are written in one transaction. Otherwise, records after the stored offset may be in Kafka. */
+  readonly isExactlyOnce?: boolean | undefined;
 }
 
 export type SourceItem = SourceRecord | Checkpoint;

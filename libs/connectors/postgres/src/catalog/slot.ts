@@ -1,0 +1,77 @@
+import { randomBytes } from "node:crypto";
+import { ConfigError } from "@moldau/connect";
+import type { PostgresConfig } from "../config";
+import type { Connection } from "../connection/connection";
+import { identifier } from "../connection/sql";
+import { type Lsn, parseLsn } from "../lsn";
+
+export interface Slot {
+  /** The server has discarded the transactions that committed before this position. */
+  readonly confirmedLsn: Lsn;
+  /** The server has deleted WAL that the slot needs. */
+  readonly isInvalidated: boolean;
+  /** The server process that is streaming from the slot. */
+  readonly activePid: number | null;
+}
+
+/** A snapshot that contains exactly the transactions that committed before `lsn`. */
+export interface ExportedSnapshot {
+  readonly lsn: Lsn;
+  /** Valid until the next command on the connection that exported it. */
+  readonly name: string;
+}
+
+/** @throws ConfigError if the slot serves another database or plug-in */
+export async function findSlot(connection: Connection, config: PostgresConfig): Promise<Slot | undefined> {
+  const name = config["slot.name"];
+  const [row] = await connection.query<{
+    plugin: string | null;
+    isHere: boolean | null;
+    lsn: string | null;
+    status: string | null;
+    pid: number | null;
+  }>(
+    `SELECT plugin, database = current_database() AS "isHere", confirmed_flush_lsn AS lsn, wal_status AS status,
+       active_pid AS pid FROM pg_replication_slots WHERE slot_name = $1`,
+    [name],
+  );
+  if (row === undefined) return undefined;
+  if (row.plugin !== "pgoutput" || !row.isHere) {
+    const use =
+      row.plugin === null
+        ? "is physical"
+        : row.isHere
+          ? `uses ${row.plugin}, not pgoutput`
+          : "belongs to another database";
+    throw new ConfigError(`The replication slot ${name} ${use}. Choose another slot.name.`, { key: "slot.name" });
+  }
+  if (row.lsn === null) {
+    throw new Error(
+      `The replication slot ${name} is still being created. It waits for the running transactions to end.`,
+    );
+  }
+  return { confirmedLsn: parseLsn(row.lsn), isInvalidated: row.status === "lost", activePid: row.pid };
+}
+
+/** It waits until the transactions that are writing have ended. */
+export function createSlot(replication: Connection, config: PostgresConfig): Promise<ExportedSnapshot> {
+  const options = config["slot.failover"] ? "(SNAPSHOT 'export', FAILOVER)" : "EXPORT_SNAPSHOT";
+  return create(replication, `${identifier(config["slot.name"])} LOGICAL pgoutput ${options}`);
+}
+
+/** Only a new slot relates a snapshot to an exact position. The server drops this one with the connection. */
+export function createTemporarySlot(replication: Connection): Promise<ExportedSnapshot> {
+  return create(replication, `moldau_${randomBytes(8).toString("hex")} TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT`);
+}
+
+async function create(replication: Connection, definition: string): Promise<ExportedSnapshot> {
+  const [row] = await replication.query<{ consistent_point: string; snapshot_name: string }>(
+    `CREATE_REPLICATION_SLOT ${definition}`,
+  );
+  return { lsn: parseLsn(row!.consistent_point), name: row!.snapshot_name };
+}
+
+/** With `waits`, it waits until the slot is inactive. Otherwise, an active slot causes an error. */
+export async function dropSlot(replication: Connection, config: PostgresConfig, { waits = false } = {}): Promise<void> {
+  await replication.query(`DROP_REPLICATION_SLOT ${identifier(config["slot.name"])}${waits ? " WAIT" : ""}`);
+}

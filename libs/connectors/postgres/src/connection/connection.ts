@@ -1,0 +1,124 @@
+import { isIP, Socket } from "node:net";
+import type { ConnectionOptions } from "node:tls";
+import { offAbort, onAbort } from "@moldau/base";
+import type { Context } from "@moldau/connect";
+import { checkedLookup } from "@moldau/connectors-kit";
+import { Client, type ClientConfig } from "pg";
+import type { PostgresConfig } from "../config";
+import { codeOf, connectionError, NO_TLS } from "./remedies";
+import { tlsOptions } from "./tls-options";
+
+const CONNECT_TIMEOUT_MS = 15_000;
+
+/** They override the settings of the role and the database, on which the text of values would otherwise depend. */
+const SESSION_SETTINGS = [
+  "DateStyle=ISO",
+  "IntervalStyle=iso_8601",
+  "TimeZone=UTC",
+  "bytea_output=hex",
+  "extra_float_digits=3",
+  "standard_conforming_strings=on",
+  "statement_timeout=0",
+  "idle_in_transaction_session_timeout=0",
+  // A policy that would hide rows from the snapshot causes an error instead.
+  "row_security=off",
+];
+
+export type ConnectionKind = "sql" | "replication";
+
+/** A connection that ends when the context's signal is aborted, even in the middle of a statement. */
+export class Connection {
+  /** @throws an error that names the remedy */
+  static async open(context: Context<PostgresConfig>, kind: ConnectionKind = "sql"): Promise<Connection> {
+    const mode = context.config["database.sslmode"];
+    const tls = mode !== "disable" && (await tlsOptions(context));
+    const attempt = (ssl: ConnectionOptions | false) => new Connection(context, kind, ssl).connect();
+    try {
+      return await attempt(mode !== "allow" && tls).catch((error: Error) => {
+        if (mode === "allow" && codeOf(error) === "28000") return attempt(tls).catch(() => Promise.reject(error));
+        if (mode === "prefer" && error.message === NO_TLS) return attempt(false);
+        if (mode === "prefer" && codeOf(error) === "28000") return attempt(false).catch(() => Promise.reject(error));
+        throw error;
+      });
+    } catch (error) {
+      throw connectionError(error, context.config);
+    }
+  }
+
+  /** Runs `action` on a connection of its own. */
+  static async use<T>(
+    context: Context<PostgresConfig>,
+    kind: ConnectionKind,
+    action: (connection: Connection) => Promise<T>,
+  ): Promise<T> {
+    const connection = await Connection.open(context, kind);
+    try {
+      return await action(connection);
+    } finally {
+      await connection.close();
+    }
+  }
+
+  readonly client: Client;
+  /** False after the server or the network has ended the connection. */
+  isOpen = true;
+  private readonly socket = new Socket();
+  private readonly abort = (): void => void this.socket.destroy();
+
+  private constructor(
+    private readonly context: Context<PostgresConfig>,
+    kind: ConnectionKind,
+    ssl: ConnectionOptions | false,
+  ) {
+    const { config, access } = context;
+    const [host, port] = [config["database.hostname"], config["database.port"]];
+    if (isIP(host)) access.address(host);
+    // The driver has no option for a lookup function.
+    const connect = this.socket.connect.bind(this.socket);
+    this.socket.connect = () => connect({ host, port, lookup: checkedLookup(access) });
+    // For a missing value, the driver would read the worker's environment and its .pgpass file.
+    this.client = new Client({
+      host,
+      port,
+      ssl,
+      stream: () => this.socket,
+      user: config["database.user"],
+      password: () => config["database.password"] ?? "",
+      database: config["database.dbname"],
+      replication: kind === "replication" ? "database" : "false",
+      options: SESSION_SETTINGS.map((setting) => `-c ${setting}`).join(" "),
+      application_name: `moldau ${context.connectorName}`,
+      connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
+      keepAlive: true,
+      keepAliveInitialDelayMillis: 60_000,
+    } as ClientConfig);
+    // The running statement is rejected with the same error.
+    this.client.on("error", () => (this.isOpen = false));
+  }
+
+  /** A replication connection takes no parameters. */
+  async query<Row>(sql: string, parameters?: unknown[]): Promise<Row[]> {
+    return (await this.client.query(sql, parameters)).rows as Row[];
+  }
+
+  /** It does not wait for the server, which may be unreachable. */
+  async close(): Promise<void> {
+    offAbort(this.context.signal, this.abort);
+    const ended = this.client.end();
+    setImmediate(this.abort);
+    await ended;
+  }
+
+  private async connect(): Promise<this> {
+    this.context.signal.throwIfAborted();
+    onAbort(this.context.signal, this.abort);
+    try {
+      await this.client.connect();
+      return this;
+    } catch (error) {
+      offAbort(this.context.signal, this.abort);
+      this.abort();
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,106 @@
+// The life of a task: publication, slot, catch-up, snapshot and stream.
+import type { SourceContext, SourceItem } from "@moldau/connect";
+import { ensurePublication, publicationWarnings } from "./catalog/publication";
+import { checkServer } from "./catalog/server";
+import { createSlot, createTemporarySlot, dropSlot, findSlot } from "./catalog/slot";
+import { listTables } from "./catalog/tables";
+import type { PostgresConfig } from "./config";
+import { Connection } from "./connection/connection";
+import { taskError } from "./connection/remedies";
+import { createCapture } from "./events/capture";
+import type { TaskScope } from "./events/task-scope";
+import { formatLsn, type Lsn } from "./lsn";
+import { type Offset, parseOffset } from "./offsets";
+import { catchUpFilter } from "./snapshot/catch-up";
+import { Snapshot } from "./snapshot/snapshot";
+import { planStart } from "./start-plan";
+import { streamChanges } from "./stream/stream-changes";
+
+type Batches<Result = void> = AsyncGenerator<SourceItem[], Result>;
+
+const DROP_TIMEOUT_MS = 4000;
+
+export async function* read(context: SourceContext<PostgresConfig>): Batches {
+  const { config, signal, isDryRun } = context;
+  const usesSlot = !isDryRun && config["snapshot.mode"] !== "initial_only";
+  try {
+    const server = await Connection.use(context, "sql", (connection) => checkServer(connection, config));
+    const warned = new Set<string>();
+    const scope: TaskScope = {
+      context,
+      config,
+      moneyScale: server.moneyScale,
+      ...(await createCapture(context)),
+      warnOnce(message) {
+        if (!warned.has(message)) context.log.warn(message);
+        warned.add(message);
+      },
+    };
+    const position = isDryRun ? undefined : context.offset(scope.capture.sourcePartition);
+    const stored = position && parseOffset(position);
+    yield* usesSlot ? readWithSlot(scope, stored, server.lsn) : readSnapshotOnly(scope, stored, server.lsn);
+  } catch (error) {
+    // Stopping the task closes its connections, which rejects the running statements.
+    if (!signal.aborted) throw taskError(error, config);
+  } finally {
+    if (signal.aborted && usesSlot && config["slot.drop.on.stop"]) {
+      const cleanup = { ...context, signal: AbortSignal.timeout(DROP_TIMEOUT_MS) };
+      await Connection.use(cleanup, "replication", (replication) => dropSlot(replication, config, { waits: true }));
+    }
+  }
+}
+
+async function* readWithSlot(scope: TaskScope, stored: Offset | undefined, serverLsn: Lsn): Batches {
+  const { context, config, capture } = scope;
+  const { slot, plan } = await Connection.use(context, "sql", async (connection) => {
+    const slot = await findSlot(connection, config);
+    const plan = planStart({ config, stored, slot, serverLsn });
+    const tables = await listTables(connection);
+    const captures = capture.captures.bind(capture);
+    const publication = await ensurePublication(connection, config, tables, captures);
+    for (const warning of publicationWarnings(config, publication, tables, captures)) scope.warnOnce(warning);
+    return { slot, plan };
+  });
+  if (plan.warning) context.log.warn(plan.warning);
+
+  const resumed = plan.kind === "continue" ? plan.from : undefined;
+  if (resumed && !plan.takesSnapshot) {
+    context.log.info(`Streaming continues at ${formatLsn(resumed.lsn)}.`);
+    return yield* streamChanges(scope, { from: { ...resumed, previousCommitLsn: stored?.lsn } });
+  }
+
+  context.log.info("Creating a replication slot. The server first waits for the transactions that are writing.");
+  const { lsn, snapshot } = await Connection.use(context, "replication", async (replication) => {
+    if (slot && !resumed) await dropSlot(replication, config);
+    const exported = await (resumed ? createTemporarySlot(replication) : createSlot(replication, config));
+    return {
+      lsn: exported.lsn,
+      snapshot: plan.takesSnapshot ? await Snapshot.open(scope, exported, resumed?.snapshot) : undefined,
+    };
+  });
+  try {
+    if (snapshot && resumed) {
+      const { scans, connection } = snapshot;
+      const filter = resumed.snapshot && catchUpFilter({ scans, connection, keepsDeletions: !context.isExactlyOnce });
+      yield* streamChanges(scope, { from: resumed, untilLsn: lsn, filter });
+    }
+    if (snapshot) yield* snapshot.read();
+  } finally {
+    await snapshot?.close();
+  }
+  context.log.info(`Streaming starts at ${formatLsn(lsn)}.`);
+  yield* streamChanges(scope, { from: { lsn } });
+}
+
+/** For `snapshot.mode=initial_only` and for dry runs. It creates nothing on the server. */
+async function* readSnapshotOnly(scope: TaskScope, stored: Offset | undefined, lsn: Lsn): Batches {
+  if (stored === undefined || stored.snapshot) {
+    const snapshot = await Snapshot.open(scope, { lsn }, stored?.snapshot);
+    try {
+      yield* snapshot.read();
+    } finally {
+      await snapshot.close();
+    }
+  }
+  scope.context.reportLag(0);
+}

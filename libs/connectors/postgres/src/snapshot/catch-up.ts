@@ -1,0 +1,85 @@
+// An interrupted snapshot continues in a new transaction, which sees a later state of the database. Before that, the
+// changes in between are streamed for the rows that have been read. For the other rows, they are left out, because the
+// new transaction already contains their effect.
+import type { Connection } from "../connection/connection";
+import type { Tuple } from "../events/captured-table";
+import type { Relation, RowChange, WalMessage } from "../stream/pgoutput";
+import type { TableScan } from "./table-scan";
+
+export interface CatchUp {
+  /** The tables that the snapshot has not completed. */
+  readonly scans: readonly Pick<TableScan, "oid" | "order" | "lastKey" | "isOverridden">[];
+  readonly connection: Pick<Connection, "query">;
+  /** Without exactly-once delivery, rows after the stored offset may be in Kafka too, so every deletion must follow. */
+  readonly keepsDeletions: boolean;
+}
+
+type Scan = CatchUp["scans"][number];
+
+export function catchUpFilter({ scans, connection, keepsDeletions }: CatchUp) {
+  // The user's statement may not select a changed row, so these tables keep all their changes.
+  const unread = new Map(scans.filter(({ isOverridden }) => !isOverridden).map((scan) => [scan.oid, scan]));
+  const partial = scans.find(({ lastKey }) => lastKey !== undefined);
+
+  return async (messages: readonly WalMessage[]): Promise<WalMessage[]> => {
+    const read = partial ? await findRead(connection, partial, messages) : new Set<Tuple>();
+    return messages.flatMap((message): WalMessage | [] => {
+      if (message.kind === "TRUNCATE") {
+        const relations = message.relations.filter(
+          ({ oid }) => keepsDeletions || !unread.has(oid) || oid === partial?.oid,
+        );
+        return { ...message, relations };
+      }
+      if (!("relation" in message)) return message;
+      const scan = unread.get(message.relation.oid);
+      return scan ? (restrict(message, scan, read, keepsDeletions) ?? []) : message;
+    });
+  };
+}
+
+/** The part of a change that concerns rows that have been read. An update can move a row across the boundary. */
+function restrict(
+  change: RowChange,
+  scan: Scan,
+  read: ReadonlySet<Tuple>,
+  keepsDeletions: boolean,
+): RowChange | undefined {
+  const { before, after, relation } = change;
+  const keepsAfter = after !== undefined && read.has(after);
+  if (before === undefined) return keepsAfter ? change : undefined;
+
+  const [oldKey, newKey] = [keyOf(scan, relation, before), after && keyOf(scan, relation, after)];
+  const vacatesKey = newKey === undefined || oldKey.some((text, index) => text !== newKey[index]);
+  const keepsBefore = read.has(before) || (keepsDeletions && vacatesKey);
+  if (keepsAfter) return keepsBefore ? change : { ...change, kind: "INSERT", before: undefined };
+  return keepsBefore ? { ...change, kind: "DELETE", after: undefined } : undefined;
+}
+
+function keyOf({ order }: Scan, relation: Relation, tuple: Tuple): (string | null)[] {
+  return order.map(({ name }) => tuple[relation.columns.findIndex((column) => column.name === name)] ?? null);
+}
+
+/** The tuples whose keys the snapshot has passed. The server compares them, because only it knows the collations. */
+async function findRead(
+  connection: CatchUp["connection"],
+  scan: Scan,
+  messages: readonly WalMessage[],
+): Promise<Set<Tuple>> {
+  const rows = messages.flatMap((message) => {
+    if (!("relation" in message) || message.relation.oid !== scan.oid) return [];
+    return [message.before, message.after].flatMap((tuple) =>
+      tuple ? { tuple, key: keyOf(scan, message.relation, tuple) } : [],
+    );
+  });
+  if (rows.length === 0) return new Set();
+
+  const list = (text: (index: number) => string): string => scan.order.map((_, index) => text(index)).join(", ");
+  // A key that cannot be compared counts as read, because a repeated change does less harm than a lost one.
+  const found = await connection.query<{ place: number }>(
+    `SELECT place::int FROM unnest(${list((index) => `$${index + 1}::text[]`)})
+       WITH ORDINALITY AS keys(${list((index) => `k${index}`)}, place)
+     WHERE ((${list((index) => `k${index}${scan.order[index]!.cast}`)}) > (${scan.lastKey})) IS NOT TRUE`,
+    scan.order.map((_, index) => rows.map(({ key }) => key[index])),
+  );
+  return new Set(found.map(({ place }) => rows[place - 1]!.tuple));
+}

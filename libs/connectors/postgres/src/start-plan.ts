@@ -1,0 +1,60 @@
+// Decides where a task starts, from its stored offset and the state of the replication slot.
+import { ConfigError } from "@moldau/connect";
+import type { Slot } from "./catalog/slot";
+import type { PostgresConfig } from "./config";
+import { formatLsn, type Lsn } from "./lsn";
+import type { Offset } from "./offsets";
+
+export type StartPlan =
+  /** Creates the slot, after dropping an unusable one. The stream starts where the slot does. */
+  | { readonly kind: "create-slot"; readonly takesSnapshot: boolean; readonly warning?: string }
+  /** Uses the slot. With `takesSnapshot`, the changes up to the new snapshot are read first. */
+  | { readonly kind: "continue"; readonly takesSnapshot: boolean; readonly from: Offset; readonly warning?: string };
+
+export interface StartState {
+  readonly config: Pick<PostgresConfig, "snapshot.mode" | "slot.name" | "offset.mismatch.strategy">;
+  readonly stored: Offset | undefined;
+  readonly slot: Slot | undefined;
+  /** The end of the server's WAL. */
+  readonly serverLsn: Lsn;
+}
+
+/** @throws ConfigError if changes after the stored offset are no longer available */
+export function planStart({ config, stored, slot, serverLsn }: StartState): StartPlan {
+  const mode = config["snapshot.mode"];
+  const allowsSnapshot = mode !== "never" && mode !== "no_data";
+  const name = config["slot.name"];
+
+  if (stored === undefined) {
+    if (slot === undefined || slot.isInvalidated) return { kind: "create-slot", takesSnapshot: allowsSnapshot };
+    // An earlier task may have ended before its first offset was stored.
+    const from = { lsn: slot.confirmedLsn, snapshot: allowsSnapshot ? { tableOid: 0 } : undefined };
+    return { kind: "continue", takesSnapshot: allowsSnapshot, from };
+  }
+
+  const gap = (cause: string, otherRemedy = ""): StartPlan => {
+    const problem = `The changes after the stored offset ${formatLsn(stored.lsn)} are not available: ${cause}.`;
+    if (mode === "when_needed" || mode === "always") {
+      return { kind: "create-slot", takesSnapshot: true, warning: `${problem} A new snapshot starts.` };
+    }
+    const remedy = "To take a new snapshot, set snapshot.mode to when_needed, or reset the connector's offsets.";
+    throw new ConfigError(`${problem} ${remedy}${otherRemedy}`, { key: "slot.name" });
+  };
+  if (slot === undefined) return gap(`the replication slot ${name} does not exist`);
+  if (slot.isInvalidated)
+    return gap(`the server has invalidated the replication slot ${name} (see max_slot_wal_keep_size)`);
+  if (stored.lsn > serverLsn)
+    return gap(`the WAL ends at ${formatLsn(serverLsn)}, so the server was restored or replaced`);
+
+  const snapshot = allowsSnapshot ? stored.snapshot : undefined;
+  const takesSnapshot = snapshot !== undefined || mode === "always";
+  if (slot.confirmedLsn <= stored.lsn) return { kind: "continue", takesSnapshot, from: { ...stored, snapshot } };
+
+  const ahead = `the replication slot ${name} is at ${formatLsn(slot.confirmedLsn)}`;
+  if (config["offset.mismatch.strategy"] === "trust_offset") {
+    const skip = " To skip these changes, set offset.mismatch.strategy to trust_slot.";
+    return gap(`${ahead}, so it was recreated or another client has read from it`, skip);
+  }
+  const warning = `The changes after the stored offset ${formatLsn(stored.lsn)} are skipped, because ${ahead}.`;
+  return { kind: "continue", takesSnapshot, from: { ...stored, lsn: slot.confirmedLsn, snapshot }, warning };
+}

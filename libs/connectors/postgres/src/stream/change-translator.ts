@@ -1,0 +1,152 @@
+// Turns the messages of the replication stream into records and offsets.
+import type { Position, SourceItem } from "@moldau/connect";
+import { eventTime } from "@moldau/connectors-change-capture";
+import { type Provenance, sourceOf } from "../events/capture";
+import type { CapturedTable, Tuple } from "../events/captured-table";
+import { messageEvents } from "../events/message-events";
+import type { TaskScope } from "../events/task-scope";
+import type { Lsn } from "../lsn";
+import { changeOffset, type ChangePosition, commitOffset, type Offset } from "../offsets";
+import type { LogicalMessage, Relation, RowChange, Truncation, WalMessage } from "./pgoutput";
+
+type Change = RowChange | Truncation | LogicalMessage;
+type Transaction = Provenance & { readonly txId: number };
+
+const NO_TABLE = { namespace: "", name: "" };
+
+export class ChangeTranslator {
+  /** All transactions that committed before this position have been translated. */
+  lsn: Lsn;
+  /** Set between BEGIN and COMMIT. */
+  transaction: Transaction | undefined;
+  /** The commit time of the latest transaction. */
+  commitTimeMs = 0;
+  private previousCommitLsn: Lsn | undefined;
+  /** The last change that an earlier task read, until the server has repeated its transaction. */
+  private resumed: ChangePosition | undefined;
+  private readonly messageEvent: ReturnType<typeof messageEvents>;
+
+  /** `tableOf` returns null for a table that is not captured. */
+  constructor(
+    private readonly scope: TaskScope,
+    private readonly from: Offset & { readonly previousCommitLsn?: Lsn | undefined },
+    private readonly tableOf: (relation: Relation) => CapturedTable | null,
+  ) {
+    this.lsn = from.lsn;
+    this.resumed = from.change;
+    this.previousCommitLsn = from.previousCommitLsn;
+    this.messageEvent = messageEvents(scope);
+  }
+
+  /** The offset of the current position. Undefined within a transaction. */
+  get idleOffset(): Position | undefined {
+    if (this.transaction) return undefined;
+    // Keepalives can precede the repeated transaction, and the position within it must survive them.
+    const { resumed, lsn, from } = this;
+    return resumed
+      ? changeOffset(lsn, resumed, resumed.ordinal === 0 ? "MESSAGE" : "UPDATE", from.snapshot)
+      : commitOffset(lsn, from.snapshot);
+  }
+
+  translate(out: SourceItem[], message: WalMessage): void {
+    const { capture } = this.scope;
+    switch (message.kind) {
+      case "BEGIN": {
+        const { txId, lsn, timeMicros } = message;
+        this.transaction = { time: eventTime(timeMicros), txId, previousCommitLsn: this.previousCommitLsn };
+        this.commitTimeMs = this.transaction.time.ts_ms;
+        return capture.begin(txId === this.resumed?.txId ? [] : out, `${txId}:${lsn}`, this.commitTimeMs);
+      }
+      case "ORIGIN":
+        this.transaction = { ...this.transaction!, origin: message };
+        return;
+      case "COMMIT":
+        this.identifyTransaction(message.lsn);
+        capture.end(out, this.commitTimeMs);
+        if (this.transaction!.txId === this.resumed?.txId) this.resumed = undefined;
+        this.transaction = undefined;
+        this.previousCommitLsn = message.lsn;
+        return this.endTransaction(out, message.lsn);
+      case "KEEPALIVE":
+        if (!this.transaction) this.lsn = Math.max(this.lsn, message.lsn);
+        return;
+      case "INSERT":
+      case "UPDATE":
+      case "DELETE":
+      case "TRUNCATE":
+      case "MESSAGE":
+        return this.translateChange(out, message);
+    }
+  }
+
+  private translateChange(out: SourceItem[], change: Change): void {
+    const { transaction } = this;
+    if (transaction === undefined) return this.translateLoneMessage(out, change as LogicalMessage);
+    this.identifyTransaction(change.lsn);
+    const { txId } = transaction;
+    const { lsn, ordinal, kind } = change;
+    const offset = changeOffset(this.lsn, { txId, lsn, ordinal }, kind, this.from.snapshot);
+    // Changes before the stored offset are translated and discarded, so that transaction metadata counts them.
+    const { resumed } = this;
+    const isRepeated =
+      txId === resumed?.txId && (lsn < resumed.lsn || (lsn === resumed.lsn && ordinal <= resumed.ordinal));
+    const target = isRepeated ? [] : out;
+
+    if (change.kind === "MESSAGE") this.appendMessage(target, change, transaction, offset);
+    else if (change.kind === "TRUNCATE") this.appendTruncation(target, change, offset);
+    else {
+      const table = this.tableOf(change.relation);
+      try {
+        if (table) this.appendRow(target, table, change, offset);
+      } catch (error) {
+        if (!isRepeated) table!.reject(change.after ?? change.before!, error);
+      }
+    }
+  }
+
+  private appendRow(out: SourceItem[], table: CapturedTable, change: RowChange, offset: Position): void {
+    const source = sourceOf(this.scope.config, this.transaction!, change.relation, change.lsn);
+    const after = change.after && table.row(change.after);
+    const before = change.before && table.row(withRecordKey(table, change), change.isKeyOnly);
+    if (after === undefined) table.events.delete(out, before!, source, offset);
+    else if (change.kind === "INSERT") table.events.create(out, after, source, offset);
+    else table.events.update(out, before ?? null, after, source, offset);
+  }
+
+  private appendTruncation(out: SourceItem[], { relations, lsn }: Truncation, offset: Position): void {
+    const tables = relations.flatMap((relation) => this.tableOf(relation) ?? []);
+    for (const table of tables) {
+      const source = sourceOf(this.scope.config, this.transaction!, table.table, lsn);
+      table.events.truncate(out, source, table === tables.at(-1) ? offset : undefined);
+    }
+  }
+
+  private appendMessage(out: SourceItem[], message: LogicalMessage, provenance: Provenance, offset: Position): void {
+    if (!this.scope.capturesMessage(message.prefix)) return;
+    out.push(this.messageEvent(message, sourceOf(this.scope.config, provenance, NO_TABLE, message.lsn), offset));
+  }
+
+  /** A message that is not transactional has no commit, and so no time. */
+  private translateLoneMessage(out: SourceItem[], message: LogicalMessage): void {
+    const provenance = { time: eventTime(Date.now() * 1000), txId: null, previousCommitLsn: this.previousCommitLsn };
+    this.appendMessage(out, message, provenance, commitOffset(message.lsn, this.from.snapshot));
+    this.endTransaction(out, message.lsn);
+  }
+
+  private endTransaction(out: SourceItem[], lsn: Lsn): void {
+    this.lsn = lsn;
+    const { sourcePartition } = this.scope.capture;
+    out.push({ sourcePartition, sourceOffset: commitOffset(lsn, this.from.snapshot), endsTransaction: true });
+  }
+
+  private identifyTransaction(lsn: Lsn): void {
+    const metadata = this.scope.capture.transaction;
+    if (metadata) metadata.id = `${this.transaction!.txId}:${lsn}`;
+  }
+}
+
+/** A column of the record key that the replica identity lacks is taken from the new row, so that it does not seem changed. */
+function withRecordKey({ keyIndexes }: CapturedTable, { before, after, isKeyOnly }: RowChange): Tuple {
+  if (!isKeyOnly || after === undefined) return before!;
+  return before!.map((text, index) => text ?? (keyIndexes.includes(index) ? after[index] : null));
+}

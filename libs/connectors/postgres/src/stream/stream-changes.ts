@@ -1,0 +1,132 @@
+import type { SourceItem } from "@moldau/connect";
+import { describeTable } from "../catalog/tables";
+import { describeTypes } from "../catalog/types";
+import { Connection } from "../connection/connection";
+import { codeOf } from "../connection/remedies";
+import type { CapturedTable } from "../events/captured-table";
+import type { TaskScope } from "../events/task-scope";
+import type { Lsn } from "../lsn";
+import { type Offset, parseOffset } from "../offsets";
+import { ChangeTranslator } from "./change-translator";
+import type { Relation, WalMessage } from "./pgoutput";
+import { tableOfRelation } from "./relation-table";
+import { ReplicationStream } from "./replication-stream";
+
+export interface StreamOptions {
+  readonly from: Offset & { readonly previousCommitLsn?: Lsn | undefined };
+  /** The stream ends before the first transaction that commits at or after this position. */
+  readonly untilLsn?: Lsn;
+  /** Removes or replaces messages before they are translated. */
+  filter?(messages: readonly WalMessage[]): Promise<WalMessage[]>;
+}
+
+const OBJECT_IN_USE = "55006";
+const SLOT_ATTEMPTS = 25;
+const SLOT_PAUSE_MS = 200;
+
+/** Yields the records for the changes in the slot, and confirms each position to the server once Kafka has stored it. */
+export async function* streamChanges(scope: TaskScope, options: StreamOptions): AsyncGenerator<SourceItem[]> {
+  const { context, config, capture } = scope;
+  const { from, untilLsn = Infinity } = options;
+  const tables = new WeakMap<Relation, CapturedTable | null>();
+  const translator = new ChangeTranslator(scope, from, (relation) => tables.get(relation)!);
+  const side = new SideConnection(scope);
+  const { stream, first } = await openStream(scope, from.lsn);
+  // The server forgets recent confirmations when it restarts.
+  const stored = context.offset(capture.sourcePartition);
+  if (stored) stream.confirm(Math.min(parseOffset(stored).lsn, from.lsn));
+  context.onCommitted((offset) => stream.confirm(offset.lsn_commit as Lsn));
+
+  let checkpoint = { lsn: -1, dueMs: 0 };
+  try {
+    for (let received = first; ; received = await stream.next()) {
+      const out: SourceItem[] = [];
+      let isComplete = false;
+      for (const message of options.filter ? await options.filter(received) : received) {
+        isComplete = translator.transaction === undefined && isBeyond(message, untilLsn);
+        if (isComplete) break;
+        if ("relation" in message) {
+          if (!tables.has(message.relation)) tables.set(message.relation, await side.describe(message.relation));
+        } else if (message.kind === "TRUNCATE") {
+          for (const relation of message.relations)
+            if (!tables.has(relation)) tables.set(relation, await side.describe(relation));
+        }
+        translator.translate(out, message);
+      }
+      const isIdle = out.length === 0 && translator.transaction === undefined;
+      context.reportLag(isIdle ? 0 : Math.max(0, Date.now() - translator.commitTimeMs));
+
+      const sourceOffset = translator.idleOffset;
+      if (sourceOffset) {
+        // The WAL also grows through other tables and databases. The slot releases it only if the offset follows.
+        const isDue = translator.lsn > checkpoint.lsn && Date.now() >= checkpoint.dueMs;
+        const hasHeartbeat = capture.heartbeat(out, sourceOffset);
+        if (isDue || hasHeartbeat) {
+          out.push({ sourcePartition: capture.sourcePartition, sourceOffset, endsTransaction: true });
+          checkpoint = { lsn: translator.lsn, dueMs: Date.now() + config["status.update.interval.ms"] / 2 };
+        }
+        if (hasHeartbeat && config["heartbeat.action.query"]) await side.run(config["heartbeat.action.query"]);
+      }
+      if (out.length > 0) yield out;
+      if (isComplete) return;
+    }
+  } finally {
+    await Promise.all([stream.close(), side.close()]);
+  }
+}
+
+/** For a message outside a transaction. */
+function isBeyond(message: WalMessage, lsn: Lsn): boolean {
+  if (message.kind === "BEGIN") return message.commitLsn >= lsn;
+  return message.kind === "KEEPALIVE" ? message.lsn >= lsn : message.lsn > lsn;
+}
+
+/** The server releases a slot only after it has noticed that the previous connection has ended. */
+async function openStream({ context, config }: TaskScope, lsn: Lsn) {
+  for (let attempt = 1; ; attempt++) {
+    const stream = await ReplicationStream.open(context, lsn);
+    try {
+      return { stream, first: await stream.next() };
+    } catch (cause) {
+      await stream.close();
+      if (codeOf(cause) !== OBJECT_IN_USE) throw cause;
+      if (attempt === SLOT_ATTEMPTS) {
+        const message = `The replication slot ${config["slot.name"]} is in use. Give each connector its own slot.name.`;
+        throw new Error(`${message} The server reported: ${(cause as Error).message}.`, { cause });
+      }
+      await context.sleep(SLOT_PAUSE_MS);
+    }
+  }
+}
+
+/** The connection for SQL beside the stream. It is idle for long periods, so it is reopened if the server has closed it. */
+class SideConnection {
+  private connection: Connection | undefined;
+
+  constructor(private readonly scope: TaskScope) {}
+
+  /** Null for a table that is not captured. */
+  async describe(relation: Relation): Promise<CapturedTable | null> {
+    if (!this.scope.capture.captures(relation)) return null;
+    const connection = await this.open();
+    const types = await describeTypes(
+      connection,
+      relation.columns.map(({ typeOid }) => typeOid),
+    );
+    return tableOfRelation(this.scope, relation, await describeTable(connection, relation.oid), types);
+  }
+
+  async run(sql: string): Promise<void> {
+    await (await this.open()).client.query(sql);
+  }
+
+  async close(): Promise<void> {
+    await this.connection?.close();
+  }
+
+  private async open(): Promise<Connection> {
+    if (this.connection?.isOpen) return this.connection;
+    await this.close();
+    return (this.connection = await Connection.open(this.scope.context));
+  }
+}
