@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { fetchJars } from "../apache-kafka/maven.mjs";
 import { freePort, Program, until } from "../cluster";
 import { ConnectApi } from "./connect-api";
@@ -15,6 +15,7 @@ export const debeziumVersion = versionOf("debezium");
 
 const cache = join(__dirname, "../apache-kafka/.work");
 const workerJars = join(cache, `connect-${javaWorkerVersion}`);
+const workerClasses = `${workerJars}-classes`;
 const pluginPath = join(cache, `debezium-${debeziumVersion}`);
 
 const CHEAP_FLAGS = ["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
@@ -45,8 +46,14 @@ export interface JavaWorker {
 /** Fetches the jars if necessary. Returns the reason if Java, Maven or the download is missing. */
 export function prepareJavaWorker({ debezium = false } = {}): string | undefined {
   if (spawnSync("java", ["-version"]).status !== 0) return "no Java";
-  const failed = fetchJars(pomOf("worker"), workerJars);
+  const failed = fetchJars(pomOf("worker"), workerJars) ?? compileClasses();
   return failed ?? (debezium ? fetchJars(pomOf("debezium"), join(pluginPath, "connectors")) : undefined);
+}
+
+function compileClasses(): string | undefined {
+  if (existsSync(join(workerClasses, "org/apache/kafka/common/utils/AppInfoParser.class"))) return undefined;
+  const { status } = spawnSync("javac", ["-d", workerClasses, join(__dirname, "java/AppInfoParser.java")]);
+  return status === 0 ? undefined : "no Java compiler";
 }
 
 /** The text of a `connect-distributed.properties` with small internal topics, for either kind of worker. */
@@ -87,7 +94,7 @@ export async function startJavaWorker(options: JavaWorkerOptions): Promise<JavaW
   const args = [
     ...(options.benchmark ? PRODUCTION_FLAGS : CHEAP_FLAGS),
     `-Dorg.slf4j.simpleLogger.defaultLogLevel=${options.logLevel ?? "warn"}`,
-    ...["-cp", join(workerJars, "*"), "org.apache.kafka.connect.cli.ConnectDistributed", file],
+    ...["-cp", join(workerJars, "*") + delimiter + workerClasses, "org.apache.kafka.connect.cli.ConnectDistributed", file],
   ];
   const program = new Program(spawn("java", args, { stdio: ["ignore", "pipe", "pipe"] }));
   const url = `http://127.0.0.1:${port}`;
