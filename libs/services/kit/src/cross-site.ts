@@ -15,13 +15,11 @@ export function rejectCrossSiteRequests(
   { headers, socket }: IncomingMessage,
   names: readonly string[] = [],
   checksAllHosts = false,
+  remedy = "start the service with --name",
 ): void {
   const { host = "", origin } = headers;
   if (isForeignHost({ headers, socket }, { names, isComplete: checksAllHosts })) {
-    throw new HttpError(
-      403,
-      `the Host header ${host} is not allowed; if a proxy uses this name, start the service with --name`,
-    );
+    throw new HttpError(403, `the Host header ${host} is not allowed; if a proxy uses this name, ${remedy}`);
   }
   if (origin !== undefined && origin.replace(/^https?:\/\//, "") !== host) {
     throw new HttpError(403, `cross-origin requests from ${origin} are not allowed`);

@@ -45,6 +45,7 @@ const responseHeaders = [
   "content-length",
   "www-authenticate",
   "retry-after",
+  "location",
   "cache-control",
   "x-content-type-options",
 ];

@@ -38,6 +38,7 @@ export { type LoadedModule, loadModules, type ProvidedModules } from "./load-mod
 export type { Log } from "./log";
 export { CompactedTopic, type CompactedTopicOptions, type StoredRecord, type Write } from "./store/compacted-topic";
 export { Condition } from "./store/condition";
+export { ensureCompactedTopic, type TopicLayout } from "./store/ensure-topic";
 export { type Candidate, type ElectionProtocol, stickyElection } from "./store/election-protocol";
 export { type CreateError, NotLeader, type StoreFailure } from "./store/failures";
 export { type ElectionOptions, LeaderElection } from "./store/leader-election";

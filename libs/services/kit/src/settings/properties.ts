@@ -18,6 +18,8 @@ const notKeys = /^(?:SERVICE_|PORT_\d|LOG4J_|JMX_|CUB_)|OPTS$/;
 
 /** The keys of a service's properties file. Its methods throw an error that names the key and what it takes. */
 export class Properties {
+  /** `config.providers` and the keys of its providers. */
+  readonly providerKeys: ReadonlyMap<string, string>;
   private readonly values: Map<string, string>;
   /** Why a reference to a config provider was not replaced, by key. */
   private readonly problems: ReadonlyMap<string, string>;
@@ -36,6 +38,7 @@ export class Properties {
       given.set(key, value.trim());
     }
     for (const [key, value] of Object.entries(flags)) if (value !== undefined) given.set(key, value);
+    this.providerKeys = new Map([...given].filter(([key]) => /^config\.providers(?:$|\.)/.test(key)));
     const readFile = (path: string) => readFileSync(path, "utf8");
     ({ values: this.values, problems: this.problems } = provideSettings(given, {
       env,

@@ -1,16 +1,17 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
 import {
-  type Admin,
   type ClientOptions,
   type Consumer,
   createConsumer,
   createProducer,
   KafkaClientError,
   type Producer,
+  type RecordPlace,
 } from "@moldau/client";
 import type { Log } from "../log";
 import { Condition } from "./condition";
+import { ensureCompactedTopic, type TopicLayout } from "./ensure-topic";
 import { type CreateError, createHttpError } from "./failures";
 
 /** A record with UTF-8 text as its key and value. A null value is a tombstone. */
@@ -23,18 +24,17 @@ export interface StoredRecord {
 /** Appends records, and resolves when `apply` has seen them. Await each write before the next. */
 export type Write = (records: readonly StoredRecord[]) => Promise<void>;
 
-export interface CompactedTopicOptions {
-  readonly name: string;
+export interface CompactedTopicOptions extends TopicLayout {
   /**
    * Applies a record to the service's state, in offset order. It returns false for a record that has no meaning for
    * the state. If it throws, the record is logged and skipped.
    */
-  readonly apply: (record: StoredRecord) => boolean | void;
+  readonly apply: (record: StoredRecord, offset: number) => boolean | void;
+  /** Called after `apply` has seen a batch of records. */
+  readonly onApplied?: (() => void) | undefined;
   readonly client: ClientOptions;
-  /** Stays open when the topic is closed. */
-  readonly admin: Admin;
-  /** The replication factor of a new topic. A cluster with fewer brokers gets a lower one. */
-  readonly replicationFactor: number;
+  /** For a topic that others write in transactions. Default: read_uncommitted. */
+  readonly isolation?: "read_committed" | undefined;
   /** How long a write is retried. */
   readonly writeTimeoutMs: number;
   readonly log: Log;
@@ -47,29 +47,33 @@ const STALL_MS = 30_000;
 const decoder = new TextDecoder();
 
 /**
- * A compacted topic with one partition, which is read to its end and then followed. Writes are not transactional:
+ * A compacted topic, which is read to its end and then followed. Writes are not transactional:
  * Confluent's registry reads uncommitted records, so it would apply aborted ones and wait forever at a marker.
  */
 export class CompactedTopic {
   /** Rejects when the topic can no longer be read. */
   readonly ended: Promise<void>;
-  private readonly partition: { topic: string; partition: number };
+  private readonly partitions: readonly { topic: string; partition: number }[];
   private readonly consumer: Consumer;
   private readonly createError: CreateError;
   private readonly progress = new Condition();
   private producer: Producer | undefined;
-  /** The offset of the next record. */
-  private position = 0;
+  /** The offset of the next record, by partition. */
+  private readonly positions: number[];
   private applied = 0;
   private skipped = 0;
   private isEnded = false;
   private lastCatchUp: Promise<unknown> = Promise.resolve();
   private nextCatchUp: Promise<void> | undefined;
 
-  private constructor(private readonly options: CompactedTopicOptions) {
-    this.partition = { topic: options.name, partition: 0 };
+  private constructor(
+    private readonly options: CompactedTopicOptions,
+    partitionCount: number,
+  ) {
+    this.partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic: options.name, partition }));
+    this.positions = this.partitions.map(() => 0);
     this.createError = options.createError ?? createHttpError;
-    this.consumer = createConsumer({ ...options.client, offsetReset: "none" });
+    this.consumer = createConsumer({ ...options.client, offsetReset: "none", isolation: options.isolation });
     this.ended = this.follow().finally(() => {
       this.isEnded = true;
       this.progress.notify();
@@ -79,8 +83,7 @@ export class CompactedTopic {
 
   /** Creates the topic if necessary, and reads it to its end. */
   static async open(options: CompactedTopicOptions): Promise<CompactedTopic> {
-    await ensureTopic(options);
-    const topic = new CompactedTopic(options);
+    const topic = new CompactedTopic(options, await ensureCompactedTopic(options));
     try {
       await topic.catchUp();
       return topic;
@@ -97,11 +100,17 @@ export class CompactedTopic {
     if (this.nextCatchUp !== undefined) return this.nextCatchUp;
     this.nextCatchUp = this.lastCatchUp.then(async () => {
       this.nextCatchUp = undefined;
-      const [end] = (await this.options.admin.listOffsets([this.partition], "latest")).values();
-      await this.reach(end!);
+      const ends = await this.options.admin.listOffsets(this.partitions, "latest");
+      for (const { topic, partition } of this.partitions)
+        await this.reach(partition, ends.get(`${topic}-${partition}`)!);
     });
     this.lastCatchUp = this.nextCatchUp.catch(() => undefined);
     return this.nextCatchUp;
+  }
+
+  /** Appends records that do not depend on the current state, and resolves when they have been read back and applied. */
+  async append(records: readonly StoredRecord[]): Promise<void> {
+    for (const { partition, offset } of await this.send(records)) await this.reach(partition, offset + 1);
   }
 
   /**
@@ -113,7 +122,7 @@ export class CompactedTopic {
     const { skipped } = this;
     let expected = this.applied;
     return async (records) => {
-      await this.reach((await this.send(records)) + 1);
+      await this.append(records);
       expected += records.length;
       if (this.applied === expected && this.skipped === skipped) return;
       const message = `another program wrote to ${this.options.name} at the same time; try again`;
@@ -126,31 +135,30 @@ export class CompactedTopic {
     await Promise.allSettled([this.consumer.close(), this.producer?.close()]);
   }
 
-  /** Resolves with the offset of the last record. */
-  private async send(records: readonly StoredRecord[]): Promise<number> {
+  private async send(records: readonly StoredRecord[]): Promise<RecordPlace[]> {
     const { name, client, writeTimeoutMs: timeoutMs } = this.options;
     this.producer ??= createProducer({ ...client, timeoutMs, acks: -1, idempotent: true, lingerMs: 0 });
     try {
-      const results = await this.producer.sendAll(records.map((record) => ({ ...this.partition, ...record })));
-      return results.at(-1)!.offset;
+      return await this.producer.sendAll(records.map((record) => ({ topic: name, ...record })));
     } catch (error) {
-      if (!hasCode(error, KafkaError.MESSAGE_TOO_LARGE)) throw error;
+      if (!(error instanceof KafkaClientError && error.code === KafkaError.MESSAGE_TOO_LARGE)) throw error;
       throw this.createError("recordTooLarge", `the record is too large for ${name} (max.message.bytes)`);
     }
   }
 
-  private async reach(offset: number): Promise<void> {
-    while (this.position < offset) {
-      const before = this.position;
-      await this.progress.until(() => this.position > before || this.isEnded, STALL_MS);
+  private async reach(partition: number, offset: number): Promise<void> {
+    const position = (): number => this.positions[partition] ?? Infinity;
+    while (position() < offset) {
+      const before = position();
+      await this.progress.until(() => position() > before || this.isEnded, STALL_MS);
       if (this.isEnded) await this.ended;
-      if (this.position === before)
+      if (position() === before)
         throw this.createError("readStalled", `${this.options.name} cannot be read beyond offset ${before}`);
     }
   }
 
   private async follow(): Promise<void> {
-    await this.consumer.assign([{ ...this.partition, offset: "earliest" }]);
+    await this.consumer.assign(this.partitions.map((partition) => ({ ...partition, offset: "earliest" })));
     while (!this.isEnded) {
       try {
         await this.poll();
@@ -164,45 +172,21 @@ export class CompactedTopic {
   }
 
   private async poll(): Promise<void> {
-    const { name, apply, log } = this.options;
-    for (const { key, value, timestampMs, offset } of await this.consumer.poll(POLL_MS)) {
+    const { name, apply, onApplied, log } = this.options;
+    const records = await this.consumer.poll(POLL_MS);
+    for (const { key, value, timestampMs, offset } of records) {
       try {
         const record = { key: decoder.decode(key ?? undefined), value: value && decoder.decode(value), timestampMs };
-        if (apply(record) !== false) this.applied++;
+        if (apply(record, offset) !== false) this.applied++;
       } catch (error) {
         this.skipped++;
         log("warn", `skipped the record at offset ${offset} of ${name}: ${(error as Error).message}`);
       }
     }
-    this.position = Math.max(this.position, this.consumer.assignment()[0]?.position ?? 0);
+    for (const { partition, position } of this.consumer.assignment()) {
+      this.positions[partition] = Math.max(this.positions[partition]!, position);
+    }
+    if (records.length > 0) onApplied?.();
     this.progress.notify();
   }
 }
-
-async function ensureTopic({ admin, name, replicationFactor }: CompactedTopicOptions): Promise<void> {
-  const existing = (await admin.listTopics()).find((topic) => topic.name === name);
-  if (existing === undefined) {
-    return createTopic(admin, name, Math.min(replicationFactor, (await admin.describeCluster()).nodes.length));
-  }
-  const configs = await admin.describeConfigs({ type: "topic", name });
-  const policy = configs.find((config) => config.name === "cleanup.policy")?.value;
-  if (policy === "compact" && existing.partitions === 1) return;
-  // Retention would delete state that is still in use, and several partitions have no common order.
-  throw new Error(
-    `the topic ${name} has ${existing.partitions} partitions and cleanup.policy=${policy}; it needs one partition and cleanup.policy=compact`,
-  );
-}
-
-async function createTopic(admin: Admin, name: string, replicationFactor: number): Promise<void> {
-  try {
-    await admin.createTopic({ name, partitions: 1, replicationFactor, configs: { "cleanup.policy": "compact" } });
-  } catch (error) {
-    // Another node has started at the same time.
-    if (hasCode(error, KafkaError.TOPIC_ALREADY_EXISTS)) return;
-    // Moldau's coordinators count as nodes, but hold no replicas.
-    if (replicationFactor === 1 || !hasCode(error, KafkaError.INVALID_REPLICATION_FACTOR)) throw error;
-    await createTopic(admin, name, replicationFactor - 1);
-  }
-}
-
-const hasCode = (error: unknown, code: number): boolean => error instanceof KafkaClientError && error.code === code;

@@ -1,0 +1,64 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { KafkaError } from "@moldau/base";
+import { type Admin, KafkaClientError } from "@moldau/client";
+
+export interface TopicLayout {
+  readonly name: string;
+  /** Stays open when the topic is closed. */
+  readonly admin: Admin;
+  /** The replication factor of a new topic. A cluster with fewer brokers gets a lower one. -1 is the cluster's default. */
+  readonly replicationFactor: number;
+  /** The partitions of a new topic, for records that need no common order. Without it, the topic must have exactly one. */
+  readonly partitions?: number | undefined;
+  /** The configuration of a new topic. */
+  readonly configs?: Readonly<Record<string, string>> | undefined;
+}
+
+const METADATA_RETRY_MS = 50;
+const METADATA_ATTEMPTS = 200;
+
+/** Creates the topic, or checks that the existing one is compacted. Resolves with its number of partitions. */
+export async function ensureCompactedTopic(layout: TopicLayout): Promise<number> {
+  const { admin, name, partitions } = layout;
+  const existing = await partitionCount(layout);
+  if (existing === undefined) {
+    await createTopic(layout, Math.min(layout.replicationFactor, (await admin.describeCluster()).nodes.length));
+    return partitions === undefined ? 1 : awaitPartitionCount(layout);
+  }
+  const configs = await admin.describeConfigs({ type: "topic", name });
+  const policy = configs.find((config) => config.name === "cleanup.policy")?.value;
+  if (policy === "compact" && (existing === 1 || partitions !== undefined)) return existing;
+  // Retention would delete state that is still in use, and several partitions have no common order.
+  const needed = `${partitions === undefined ? "one partition and " : ""}cleanup.policy=compact`;
+  throw new Error(`the topic ${name} has ${existing} partitions and cleanup.policy=${policy}; it needs ${needed}`);
+}
+
+async function partitionCount({ admin, name }: TopicLayout): Promise<number | undefined> {
+  return (await admin.listTopics()).find((topic) => topic.name === name)?.partitions;
+}
+
+/** The cluster or another node may have chosen the number, and a broker learns of a new topic with a delay. */
+async function awaitPartitionCount(layout: TopicLayout): Promise<number> {
+  for (let attempt = 0; attempt < METADATA_ATTEMPTS; attempt++) {
+    const count = await partitionCount(layout);
+    if (count) return count;
+    await delay(METADATA_RETRY_MS);
+  }
+  throw new Error(`the topic ${layout.name} was created, but the cluster does not list it`);
+}
+
+async function createTopic(layout: TopicLayout, replicationFactor: number): Promise<void> {
+  const { admin, name, partitions = 1 } = layout;
+  const configs = { ...layout.configs, "cleanup.policy": "compact" };
+  try {
+    await admin.createTopic({ name, partitions, replicationFactor, configs });
+  } catch (error) {
+    // Another node has started at the same time.
+    if (hasCode(error, KafkaError.TOPIC_ALREADY_EXISTS)) return;
+    // Moldau's coordinators count as nodes, but hold no replicas.
+    if (replicationFactor <= 1 || !hasCode(error, KafkaError.INVALID_REPLICATION_FACTOR)) throw error;
+    await createTopic(layout, replicationFactor - 1);
+  }
+}
+
+const hasCode = (error: unknown, code: number): boolean => error instanceof KafkaClientError && error.code === code;
