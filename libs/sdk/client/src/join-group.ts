@@ -21,6 +21,7 @@ class Member implements GroupMember {
   private readonly leaving = new AbortController();
   private memberId = "";
   private confirmedMs = -Infinity;
+  private isRevoked = true;
   /** The identity with which the last assignment was received. */
   private assigned = { memberId: "", generationId: -1 };
   /** Whether `assigned` is the identity of the last join. */
@@ -37,7 +38,11 @@ class Member implements GroupMember {
   }
 
   get isConfirmed(): boolean {
-    return performance.now() - this.confirmedMs < this.protocol.sessionTimeoutMs;
+    return !this.isRevoked && this.sinceConfirmedMs < this.protocol.sessionTimeoutMs;
+  }
+
+  get sinceConfirmedMs(): number {
+    return performance.now() - this.confirmedMs;
   }
 
   rejoin(): void {
@@ -113,6 +118,7 @@ class Member implements GroupMember {
     this.confirmedMs = sentMs;
     this.assigned = { memberId: member.memberId, generationId: member.generationId };
     this.isSynced = true;
+    this.isRevoked = false;
     protocol.onAssigned(synced.assignment);
     while (!this.wantsRejoin) {
       await this.heartbeat.sleep(heartbeatIntervalMs);
@@ -161,7 +167,7 @@ class Member implements GroupMember {
   }
 
   private revoke(): Promise<void> {
-    this.confirmedMs = -Infinity;
+    this.isRevoked = true;
     const { isLost } = this;
     this.isLost = false;
     return this.protocol.onRevoked({ isLost });

@@ -32,6 +32,8 @@ export interface GroupProtocol {
 export interface GroupMember {
   /** Whether the coordinator confirmed the assignment so recently that the session cannot have expired. */
   readonly isConfirmed: boolean;
+  /** The time since the coordinator last confirmed the membership. Unlike `isConfirmed`, it continues during a rebalance. */
+  readonly sinceConfirmedMs: number;
   /** Rejects if the group rejects this member; resolves after `leave`. */
   readonly ended: Promise<void>;
   /** Starts a rebalance, for example because `metadata` has changed. During a rebalance it requests another one. */
