@@ -31,6 +31,8 @@ export interface JavaWorkerOptions {
   readonly debezium?: boolean;
   /** Uses the JVM flags of Kafka's scripts instead of flags that save CPU time at startup. */
   readonly benchmark?: boolean;
+  /** Further entries of the class path. */
+  readonly classPath?: readonly string[];
   /** Worker keys that are added to those of `workerProperties`. */
   readonly properties?: Readonly<Record<string, string | number | boolean>>;
   readonly logLevel?: "error" | "warn" | "info" | "debug";
@@ -94,7 +96,12 @@ export async function startJavaWorker(options: JavaWorkerOptions): Promise<JavaW
   const args = [
     ...(options.benchmark ? PRODUCTION_FLAGS : CHEAP_FLAGS),
     `-Dorg.slf4j.simpleLogger.defaultLogLevel=${options.logLevel ?? "warn"}`,
-    ...["-cp", join(workerJars, "*") + delimiter + workerClasses, "org.apache.kafka.connect.cli.ConnectDistributed", file],
+    ...[
+      "-cp",
+      [join(workerJars, "*"), workerClasses, ...(options.classPath ?? [])].join(delimiter),
+      "org.apache.kafka.connect.cli.ConnectDistributed",
+      file,
+    ],
   ];
   const program = new Program(spawn("java", args, { stdio: ["ignore", "pipe", "pipe"] }));
   const url = `http://127.0.0.1:${port}`;

@@ -1,1 +1,6 @@
-export {};
+export type { Logger } from "./loggers";
+export { type OpenOptions, type OpenWorker, openWorker } from "./open-worker";
+export { readSettings, type WorkerSources } from "./settings/read-settings";
+export { workerKeys } from "./settings/worker-keys";
+export type { WorkerConfig } from "./settings/worker-settings";
+export { type RunningWorker, startWorker } from "./start-worker";

@@ -34,8 +34,9 @@ export function startRebalance(group: ClassicGroup, config: GroupConfig, step: S
   if (initial) {
     // Usually more members join soon. One delay now avoids many rebalances.
     group.change({ newMemberAdded: false });
-    // The nodes of a schema registry have no partitions to move, and their first registration waits for the election.
-    step.scheduleIn(joinKey(group.groupId), group.protocolType === "sr" ? 0 : config.groupInitialRebalanceDelayMs);
+    // A schema registry and Moldau's Connect workers start on first use, and their first request waits for the election.
+    const isService = group.protocolType === "sr" || group.protocolType === "moldau-connect";
+    step.scheduleIn(joinKey(group.groupId), isService ? 0 : config.groupInitialRebalanceDelayMs);
   } else if (group.allMembersJoined) completeJoin(group, step);
   else step.scheduleIn(joinKey(group.groupId), group.rebalanceTimeoutMs);
 }

@@ -1,0 +1,47 @@
+// A task runtime without threads. It records which tasks run, for the tests of the worker group.
+import { setTimeout as delay } from "node:timers/promises";
+import type { PluginInfo, RunningTask, RuntimeOptions, TaskOptions, TaskRuntime } from "@moldau/connect-tasks";
+
+/** What the workers of this process did: `start c-0`, `stop c-0`, `restart c-0`, `fence c 2`. */
+export const events: string[] = [];
+export const running = new Set<string>();
+/** The tasks that were started while they were running elsewhere. */
+export const doubled: string[] = [];
+
+const STOP_MS = 30;
+const plugin: PluginInfo = { name: "Recorded", aliases: [], kind: "source", version: "1", documentation: "", keys: [] };
+
+export function createRecordingRuntime({ properties }: RuntimeOptions): Partial<TaskRuntime> {
+  return {
+    isExactlyOnce: properties["exactly.once.source.support"] === "enabled",
+    warnings: [],
+    plugin: async () => plugin,
+    secretKeys: async () => new Set(),
+    validate: async () => ({ plugin, keys: [], errors: [], warnings: [] }),
+    taskConfigs: async ({ properties }) => Array.from({ length: Number(properties["tasks.max"]) }, () => ({})),
+    fence: async ({ properties }, count) => void events.push(`fence ${properties.name} ${count}`),
+    startTask,
+    close: async () => undefined,
+  };
+}
+
+function startTask({ connectorName, taskId, isPaused, onStatus }: TaskOptions): RunningTask {
+  const id = `${connectorName}-${taskId}`;
+  if (running.has(id)) doubled.push(id);
+  running.add(id);
+  events.push(`start ${id}`);
+  const setPaused = (paused: boolean): void => onStatus({ state: paused ? "PAUSED" : "RUNNING" });
+  setPaused(isPaused);
+  const zeros = { bytes: 0, recordsPerSecond: 0, filtered: 0, skipped: 0, deadLetters: 0, retries: 0, restarts: 0 };
+  return {
+    setPaused,
+    restart: async () => void events.push(`restart ${id}`),
+    forgetTopics: () => undefined,
+    statistics: () => ({ ...zeros, records: 10, lagSeconds: taskId }),
+    async stop() {
+      await delay(STOP_MS);
+      running.delete(id);
+      events.push(`stop ${id}`);
+    },
+  };
+}

@@ -1,0 +1,120 @@
+// Kafka runs a Connector object on any worker, which sends its task configurations to the leader. A connector here has
+// no state and only computes those configurations, so the leader does that itself, and needs no internal endpoints.
+import { isDeepStrictEqual } from "node:util";
+import type { Properties } from "@moldau/connect";
+import { taskCountRecord, taskRecords } from "../state/config-records";
+import type { StoredConnector } from "../state/config-state";
+import { type State, StatusKey } from "../state/status-state";
+import { Elsewhere, type Leadership } from "./leadership";
+import { Reconciler } from "./reconciler";
+import { pluginOf, type Services, statusOf } from "./services";
+
+const shownStates = { STARTED: "RUNNING", PAUSED: "PAUSED", STOPPED: "STOPPED" } as const;
+
+/** On the leader, keeps one connector's tasks, fencing and status in line with its configuration. */
+export class ConnectorSupervisor {
+  state: State = "UNASSIGNED";
+  private seen: StoredConnector | undefined;
+  /** The last result of the plug-in. `dueMs` is when it is asked again. */
+  private generated: { revision: number; tasks: readonly Properties[]; dueMs: number } | undefined;
+  private version: string | undefined;
+  private lastProblem: string | undefined;
+  private isClosed = false;
+  private readonly reconciler: Reconciler;
+
+  constructor(
+    private readonly name: string,
+    private readonly services: Services,
+    private readonly leadership: Leadership,
+  ) {
+    this.reconciler = new Reconciler(
+      () => this.reconcile(),
+      (error) => this.fail(error),
+    );
+  }
+
+  update(connector: StoredConnector): void {
+    if (connector !== this.seen) this.reconciler.wake();
+    this.seen = connector;
+  }
+
+  restart(): void {
+    this.generated = undefined;
+    this.reconciler.wake();
+  }
+
+  /** With `isFinal`, no other worker has taken over yet. */
+  close({ isFinal }: { isFinal: boolean }): void {
+    const { services, version } = this;
+    const key = StatusKey.connector(this.name);
+    this.isClosed = true;
+    this.reconciler.close();
+    if (!services.store.config.connectors.has(this.name)) services.statusWriter.write(key, null);
+    else if (isFinal) services.statusWriter.write(key, statusOf(services, { state: "UNASSIGNED", version }));
+    else services.statusWriter.forget(key);
+  }
+
+  private async reconcile(): Promise<number | undefined> {
+    const connector = this.seen!;
+    const plugin = await pluginOf(this.services, connector.config);
+    this.version = plugin?.version;
+    // As in Kafka, a paused connector gets its first tasks when it is resumed.
+    const isIdle = connector.targetState !== "STARTED" && connector.tasks.length === 0;
+    if (isIdle || connector.targetState === "STOPPED") this.generated = undefined;
+    else await this.generate(connector);
+    const tasks = this.generated?.tasks ?? [];
+
+    await this.leadership.change(this.name, async (write) => {
+      // Another run follows each change of the connector.
+      if (this.isClosed || this.seen !== connector) return;
+      if (!isDeepStrictEqual(tasks, connector.tasks)) {
+        this.services.log("info", `the connector ${this.name} has new task configurations: tasks=${tasks.length}`);
+        return write(taskRecords(this.name, tasks, connector.tasks.length));
+      }
+      if (connector.needsFencing && this.services.runtime.isExactlyOnce && plugin?.kind === "source") {
+        await this.fence(connector);
+        await write([taskCountRecord(this.name, tasks.length)]);
+      }
+    });
+    this.lastProblem = undefined;
+    this.report(shownStates[connector.targetState]);
+    const dueMs = this.generated?.dueMs ?? Infinity;
+    return dueMs < Infinity && connector.targetState === "STARTED" ? dueMs - performance.now() : undefined;
+  }
+
+  private async generate({ config, revision, targetState }: StoredConnector): Promise<void> {
+    const { generated, services } = this;
+    if (generated?.revision === revision && (targetState !== "STARTED" || performance.now() < generated.dueMs)) return;
+    const additions = await services.runtime.taskConfigs(services.resolve(config));
+    // `task.class` marks the tasks that Kafka's workers wrote, which must not start here.
+    const { "task.class": _, ...shared } = config;
+    const mayDependOnSource = additions.length === 0 || additions.some((each) => Object.keys(each).length > 0);
+    const dueMs = mayDependOnSource ? performance.now() + services.settings.reconfigurationIntervalMs : Infinity;
+    this.generated = { revision, tasks: additions.map((each) => ({ ...shared, ...each })), dueMs };
+  }
+
+  private async fence({ config, tasks }: StoredConnector): Promise<void> {
+    const { services } = this;
+    const count = services.store.config.unfencedTaskCount(this.name);
+    // A single task fences its single predecessor, because it has the same transactional id.
+    if (count === 0 || (count === 1 && tasks.length === 1)) return;
+    await services.runtime.fence(services.resolve(config), count);
+  }
+
+  private fail(error: Error): void {
+    // A rebalance is no failure of the connector.
+    if (error instanceof Elsewhere || !this.services.group.isStable) return;
+    if (error.message !== this.lastProblem) {
+      this.services.log("warn", `the connector ${this.name} failed, and will be retried: ${error.message}`);
+    }
+    this.lastProblem = error.message;
+    this.report("FAILED", error.message);
+  }
+
+  private report(state: State, trace?: string): void {
+    if (this.isClosed) return;
+    const { services, version } = this;
+    this.state = state;
+    services.statusWriter.keep(StatusKey.connector(this.name), statusOf(services, { state, trace, version }));
+  }
+}

@@ -1,0 +1,197 @@
+import { KafkaError } from "@moldau/base";
+import { KafkaClientError } from "@moldau/client";
+import { ConfigError, type Properties } from "@moldau/connect";
+import { createTaskRuntime, type ResolvedConfig, type TaskRuntime } from "@moldau/connect-tasks";
+import { type Assignment, WorkerGroup } from "../group/worker-group";
+import { levelOf, type Logger, Loggers } from "../loggers";
+import { resolveConfig } from "../security/resolve-config";
+import type { WorkerSettings } from "../settings/worker-settings";
+import type { ConfigEvent } from "../state/config-state";
+import { StatusKey } from "../state/status-state";
+import { WorkerStore } from "../state/worker-store";
+import { ConnectorSupervisor } from "./connector-supervisor";
+import { Leadership } from "./leadership";
+import { LocalTasks } from "./local-tasks";
+import type { Services } from "./services";
+import { StatusWriter } from "./status-writer";
+
+const REFRESH_MS = 2_000;
+const LAST_STATUSES_MS = 2_000;
+
+/** Connects the topics, the group and the tasks of one worker. The name is Kafka's. */
+export class Herder implements Services {
+  readonly loggers: Loggers;
+  readonly log: Logger;
+  readonly runtime: TaskRuntime;
+  readonly store: WorkerStore;
+  readonly group: WorkerGroup;
+  readonly statusWriter: StatusWriter;
+  readonly tasks = new LocalTasks(this);
+  readonly leadership = new Leadership(this);
+  /** Rejects when the worker cannot continue. */
+  readonly failed: Promise<never>;
+  private readonly supervisors = new Map<string, ConnectorSupervisor>();
+  private fail!: (error: Error) => void;
+  private started: Promise<void> | undefined;
+  private stopped: Promise<void> | undefined;
+  private hadConnectors: boolean | undefined;
+
+  constructor(readonly settings: WorkerSettings) {
+    this.failed = new Promise((_, reject) => (this.fail = reject));
+    this.failed.catch(() => undefined);
+    this.loggers = new Loggers(settings.log, settings.logLevel);
+    const log = (this.log = this.loggers.create("moldau.connect.worker"));
+    this.runtime = createTaskRuntime({
+      client: settings.client,
+      groupId: settings.groupId,
+      offsetsTopic: settings.topics.offsets.name,
+      properties: settings.runtimeProperties,
+      log: this.loggers.create("moldau.connect.tasks"),
+    });
+    const storeListener = {
+      onConfigs: () => this.onConfigs(),
+      onStatuses: () => this.onStatuses(),
+      onEvent: (event: ConfigEvent) => this.onEvent(event),
+      onFailure: this.fail,
+    };
+    const groupListener = {
+      claimedTasks: () => this.tasks.claimed(),
+      onAssignment: (assignment: Assignment | undefined) => this.onAssignment(assignment),
+      whenReleased: (timeoutMs: number) => this.tasks.whenReleased(timeoutMs),
+    };
+    this.store = new WorkerStore(settings, storeListener, log);
+    this.group = new WorkerGroup(settings, this.store, groupListener, log);
+    this.statusWriter = new StatusWriter(this.store, () => this.group.isStable, log);
+  }
+
+  /** Whether the worker has neither created its topics nor joined the group, because it has had no connector yet. */
+  get isDormant(): boolean {
+    return this.started === undefined;
+  }
+
+  resolve(properties: Properties): ResolvedConfig {
+    const { config, problems } = resolveConfig(properties, this.settings);
+    const [problem] = problems;
+    if (problem !== undefined) throw new ConfigError(problem.message, { key: problem.key });
+    return config;
+  }
+
+  /** Reads the topics, and begins to join the group. */
+  start(): Promise<void> {
+    this.started ??= this.store.open().then(() => {
+      if (this.stopped !== undefined) return;
+      const { url, requiresAuthentication } = this.settings;
+      if (requiresAuthentication) this.statusWriter.keep(StatusKey.worker(url), {});
+      this.reportWork();
+      this.group.run().catch((error: Error) => this.fail(explained(error, this.settings)));
+    });
+    this.started.catch(this.fail);
+    return this.started;
+  }
+
+  /** Brings the state up to date before a request. */
+  async refresh(): Promise<void> {
+    if (this.isDormant && !(await this.store.exists())) return;
+    await this.start();
+    await this.store.refresh(REFRESH_MS);
+  }
+
+  /** Computes a connector's tasks again. It has an effect on the leader only. */
+  restartConnector(name: string): void {
+    this.supervisors.get(name)?.restart();
+  }
+
+  stop(): Promise<void> {
+    return (this.stopped ??= this.shutDown());
+  }
+
+  private async shutDown(): Promise<void> {
+    await this.group.leave(async () => {
+      for (const supervisor of this.supervisors.values()) supervisor.close({ isFinal: true });
+      this.supervisors.clear();
+      this.tasks.assign([]);
+      await this.tasks.whenReleased(2 * this.settings.shutdownTimeoutMs);
+      if (this.group.assignment === undefined) return;
+      if (this.settings.requiresAuthentication) this.statusWriter.write(StatusKey.worker(this.settings.url), null);
+      await this.statusWriter.whenWritten(LAST_STATUSES_MS);
+    });
+    this.statusWriter.close();
+    await Promise.all([this.runtime.close(), this.store.close()]);
+  }
+
+  private onAssignment(assignment: Assignment | undefined): void {
+    if (!this.group.isLeader) this.leadership.resign();
+    this.tasks.assign(assignment?.tasks ?? []);
+    this.supervise();
+  }
+
+  private onConfigs(): void {
+    this.tasks.onConfigs();
+    this.supervise();
+    this.group.review();
+    this.reportWork();
+  }
+
+  private onStatuses(): void {
+    this.tasks.onStatuses();
+    this.group.review();
+  }
+
+  private onEvent(event: ConfigEvent): void {
+    if (event.type === "logger") {
+      const level = levelOf(event.level);
+      if (level !== undefined) this.loggers.set(event.namespace, level);
+      return;
+    }
+    const { connector, onlyFailed } = event.request;
+    if (!onlyFailed || this.supervisors.get(connector)?.state === "FAILED") this.restartConnector(connector);
+    this.tasks.restart(event.request);
+  }
+
+  private supervise(): void {
+    if (this.stopped !== undefined) return;
+    const { connectors } = this.store.config;
+    for (const [name, supervisor] of this.supervisors) {
+      if (this.group.isLeader && connectors.has(name)) continue;
+      supervisor.close({ isFinal: false });
+      this.supervisors.delete(name);
+    }
+    if (!this.group.isLeader) return;
+    for (const [name, connector] of connectors) {
+      if (!this.supervisors.has(name)) this.supervisors.set(name, new ConnectorSupervisor(name, this, this.leadership));
+      this.supervisors.get(name)!.update(connector);
+    }
+    this.deleteOrphanedStatuses();
+  }
+
+  /** A worker deletes the status of its own task when the task has stopped. */
+  private deleteOrphanedStatuses(): void {
+    const { config, statuses } = this.store;
+    const workers = new Set<string | undefined>(this.group.assignment!.workers.map(({ id }) => id));
+    const isDeleted = (name: string): boolean => !config.connectors.has(name);
+    const keys = [
+      ...[...statuses.connectors.keys()].filter(isDeleted).map(StatusKey.connector),
+      ...[...statuses.tasks].flatMap(([id, { holder }]) =>
+        config.hasTask(id) || workers.has(holder) ? [] : StatusKey.task(id),
+      ),
+      ...[...statuses.topics].flatMap(([name, topics]) =>
+        isDeleted(name) ? [...topics].map((topic) => StatusKey.topic(name, topic)) : [],
+      ),
+    ];
+    for (const key of keys) this.statusWriter.write(key, null);
+  }
+
+  private reportWork(): void {
+    const hasConnectors = this.store.config.connectors.size > 0;
+    if (hasConnectors !== this.hadConnectors) this.settings.onWork?.((this.hadConnectors = hasConnectors));
+  }
+}
+
+function explained(error: Error, { groupId, instanceId }: WorkerSettings): Error {
+  const remedies: Readonly<Record<number, string>> = {
+    [KafkaError.FENCED_INSTANCE_ID]: `another worker also advertises ${instanceId}; give each worker its own rest.advertised.host.name`,
+    [KafkaError.INCONSISTENT_GROUP_PROTOCOL]: `the group ${groupId} has members of another kind; stop Kafka's workers first, or choose another group.id`,
+  };
+  const remedy = error instanceof KafkaClientError ? remedies[error.code] : undefined;
+  return remedy === undefined ? error : new Error(remedy, { cause: error });
+}

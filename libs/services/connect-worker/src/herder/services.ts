@@ -1,0 +1,40 @@
+import type { Properties } from "@moldau/connect";
+import type { PluginInfo, ResolvedConfig, TaskRuntime } from "@moldau/connect-tasks";
+import type { WorkerGroup } from "../group/worker-group";
+import type { Logger } from "../loggers";
+import type { WorkerSettings } from "../settings/worker-settings";
+import type { State, Status } from "../state/status-state";
+import type { WorkerStore } from "../state/worker-store";
+import type { StatusWriter } from "./status-writer";
+
+/** What the parts of a worker share. */
+export interface Services {
+  readonly settings: WorkerSettings;
+  readonly store: WorkerStore;
+  readonly group: WorkerGroup;
+  readonly statusWriter: StatusWriter;
+  readonly runtime: TaskRuntime;
+  readonly log: Logger;
+  /** Replaces the references to config providers. @throws ConfigError */
+  resolve(properties: Properties): ResolvedConfig;
+}
+
+/** Undefined if this worker does not have the connector's class. */
+export function pluginOf({ runtime }: Services, config: Properties): Promise<PluginInfo | undefined> {
+  return runtime.plugin(config["connector.class"]?.trim() ?? "").catch(() => undefined);
+}
+
+const TRACE_LENGTH_MAX = 16_384;
+
+export function statusOf(
+  { settings, group }: Services,
+  { state, trace, version }: { state: State; trace?: string | undefined; version?: string | undefined },
+): Status {
+  return {
+    state,
+    trace: trace?.slice(0, TRACE_LENGTH_MAX) ?? null,
+    worker_id: settings.workerId,
+    generation: group.generation,
+    version: version ?? null,
+  };
+}

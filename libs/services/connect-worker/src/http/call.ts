@@ -1,0 +1,35 @@
+import { type Exchange, HttpError, type Method } from "@moldau/services-kit";
+import type { Herder } from "../herder/herder";
+import type { ConnectorOperation, Permissions } from "../security/permissions";
+import type { StoredConnector } from "../state/config-state";
+
+/** An authenticated request. */
+export interface Call extends Pick<Exchange, "params" | "query"> {
+  readonly herder: Herder;
+  readonly permissions: Permissions;
+  readonly body: Buffer;
+  /** Sends a GET request with the caller's credentials to another worker, and resolves with its JSON. */
+  getFrom(this: void, worker: string, path: string): Promise<unknown>;
+}
+
+export interface WorkerRoute {
+  readonly method: Method;
+  readonly path: string;
+  /** The permission that the caller needs for the connector in the path. Routes without one check for themselves. */
+  readonly needs?: ConnectorOperation;
+  /** It may throw `Elsewhere`, and then runs again on another worker. */
+  handle(call: Call): unknown;
+}
+
+/** The messages differ between routes, as in Kafka. */
+export function connectorOf(
+  { herder, params }: Call,
+  message = `Connector ${params.connector} not found`,
+): StoredConnector {
+  const connector = herder.store.config.connectors.get(params.connector!);
+  if (connector === undefined) throw new HttpError(404, message);
+  return connector;
+}
+
+export const flagOf = ({ query }: Call, name: string, otherwise = false): boolean =>
+  query.has(name) ? query.get(name)!.toLowerCase() === "true" : otherwise;

@@ -1,0 +1,67 @@
+// The checks of a configuration that a caller has sent.
+import type { ConfigProblem, Properties } from "@moldau/connect";
+import type { ResolvedConfig, ValidatedKey, Validation } from "@moldau/connect-tasks";
+import { HttpError } from "@moldau/services-kit";
+import { resolveConfig } from "../security/resolve-config";
+import { maskConfig, unmaskConfig } from "../security/secrets";
+import type { Call } from "./call";
+
+export interface Submitted {
+  /** With the stored secrets in place of masked values. */
+  readonly config: Properties;
+  readonly resolved: ResolvedConfig;
+  /** Problems that the plug-in cannot know of. */
+  readonly problems: readonly ConfigProblem[];
+}
+
+/** Checks that the caller may run this configuration, and completes it. */
+export async function submit({ herder, permissions }: Call, given: Properties): Promise<Submitted> {
+  const name = given.name ?? "";
+  await permissions.require("alter", name);
+  const stored = herder.store.config.connectors.get(name)?.config ?? {};
+  const unmasked = unmaskConfig(given, stored, await herder.runtime.secretKeys(stored));
+  if (unmasked.problem) return { config: given, resolved: { properties: given }, problems: [unmasked.problem] };
+  const { config, restoredKeys } = unmasked;
+  await permissions.requireOwnCredentials(config, restoredKeys);
+  const { config: resolved, problems } = resolveConfig(config, herder.settings);
+  const { groupId, topics } = herder.settings;
+  const groupKey = "consumer.override.group.id";
+  if (
+    (resolved.properties[groupKey] ?? `connect-${name}`) === groupId &&
+    ("topics" in config || "topics.regex" in config)
+  ) {
+    const message = `The consumer group of this connector conflicts with the worker group ${groupId}.`;
+    problems.push({ key: groupKey in config ? groupKey : "name", message });
+  }
+  if ([topics.config.name, topics.status.name].includes(resolved.properties["offsets.storage.topic"] ?? "")) {
+    problems.push({ key: "offsets.storage.topic", message: "The workers use this topic for another purpose." });
+  }
+  return { config, resolved, problems };
+}
+
+/** Validates the configuration and tests its connection. The result shows references instead of provided values. */
+export async function validate({ herder }: Call, { config, resolved, problems }: Submitted): Promise<Validation> {
+  const validation = await herder.runtime.validate(resolved, { connect: problems.length === 0 });
+  const masked = maskConfig(config, await herder.runtime.secretKeys(resolved.properties));
+  const keys = new Map(validation.keys.map((key) => [key.name, key]));
+  for (const { key: name, message } of problems) {
+    const empty: ValidatedKey = { name, value: null, recommendedValues: [], errors: [], warnings: [] };
+    keys.set(name, { ...(keys.get(name) ?? empty), errors: [message] });
+  }
+  const shown = [...keys.values()].map((key): ValidatedKey => {
+    const given = [key.name, ...(key.definition?.aliases ?? [])].find((name) => Object.hasOwn(config, name));
+    return given === undefined ? key : { ...key, value: masked[given]! };
+  });
+  return { ...validation, keys: shown, errors: shown.flatMap(({ errors }) => errors) };
+}
+
+/** Rejects with Kafka's message, which lists all errors. */
+export function rejectErrors(errors: readonly string[]): void {
+  if (errors.length === 0) return;
+  const lines = [
+    `Connector configuration is invalid and contains the following ${errors.length} error(s):`,
+    ...errors,
+    "You can also find the above list of errors at the endpoint `/connector-plugins/{connectorType}/config/validate`",
+  ];
+  throw new HttpError(400, lines.join("\n"));
+}

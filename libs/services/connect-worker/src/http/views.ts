@@ -1,0 +1,54 @@
+// Connectors and their statuses as the REST API shows them.
+import type { Properties } from "@moldau/connect";
+import type { Herder } from "../herder/herder";
+import { pluginOf } from "../herder/services";
+import { maskConfig } from "../security/secrets";
+import type { StoredConnector } from "../state/config-state";
+import type { State, Status } from "../state/status-state";
+import { taskIdOf } from "../state/task-id";
+
+export interface StatusView {
+  readonly state: State;
+  readonly worker_id: string | null;
+  readonly trace?: string | undefined;
+  readonly version: string | null;
+}
+
+export async function configView(herder: Herder, config: Properties): Promise<Properties> {
+  return maskConfig(config, await herder.runtime.secretKeys(config));
+}
+
+export async function infoView(herder: Herder, { name, config, tasks }: StoredConnector) {
+  return {
+    name,
+    config: await configView(herder, config),
+    tasks: tasks.map((_, task) => ({ connector: name, task })),
+    type: await typeOf(herder, config),
+  };
+}
+
+export async function statusView(herder: Herder, { name, config, tasks }: StoredConnector) {
+  return {
+    name,
+    connector: viewOf(herder.store.statuses.connectors.get(name)),
+    tasks: tasks.map((_, task) => taskStatusView(herder, name, task)),
+    type: await typeOf(herder, config),
+  };
+}
+
+export function taskStatusView({ store, group }: Herder, connector: string, task: number): StatusView & { id: number } {
+  const id = taskIdOf(connector, task);
+  const status = store.statuses.tasks.get(id);
+  // A dead worker cannot report that its tasks no longer run.
+  const isHeld = status !== undefined && group.assignment?.held.includes(id);
+  return { id: task, ...viewOf(isHeld ? { ...status, state: "UNASSIGNED", trace: null } : status) };
+}
+
+function viewOf(status: Status | undefined): StatusView {
+  const { state = "UNASSIGNED", worker_id = null, trace, version = null } = status ?? {};
+  return { state, worker_id, trace: trace ?? undefined, version };
+}
+
+async function typeOf(herder: Herder, config: Properties): Promise<string> {
+  return (await pluginOf(herder, config))?.kind ?? "unknown";
+}

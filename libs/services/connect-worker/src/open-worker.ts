@@ -1,0 +1,133 @@
+import { KafkaClientError } from "@moldau/client";
+import { errorKindOf } from "@moldau/connect";
+import {
+  createForwarder,
+  createHandler,
+  type Handler,
+  HttpError,
+  rejectCrossSiteRequests,
+  Reply,
+  type Route,
+} from "@moldau/services-kit";
+import { Herder } from "./herder/herder";
+import type { WorkerRoute } from "./http/call";
+import { Dispatcher } from "./http/dispatcher";
+import type { Logger } from "./loggers";
+import { createWorkerMetrics } from "./metrics";
+import { connectorRoutes } from "./routes/connectors";
+import { lifecycleRoutes } from "./routes/lifecycle";
+import { loggerRoutes } from "./routes/loggers";
+import { offsetRoutes } from "./routes/offsets";
+import { pluginRoutes } from "./routes/plugins";
+import { recordRoutes } from "./routes/records";
+import { statisticsRoutes } from "./routes/statistics";
+import type { WorkerConfig, WorkerSettings } from "./settings/worker-settings";
+
+export interface OpenOptions extends WorkerConfig, Pick<WorkerSettings, "url" | "log" | "onWork"> {
+  /** The default is the host and port of `url`. */
+  readonly instanceId?: string | undefined;
+  /** If the topics do not exist, they are created with the first connector instead of at the start. */
+  readonly startsOnDemand?: boolean | undefined;
+}
+
+export interface OpenWorker {
+  readonly handle: Handler;
+  /** Rejects when the worker cannot continue. */
+  readonly failed: Promise<never>;
+  /** Resolves when the worker has joined its group. */
+  joined(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+/** The release of Kafka whose API is served. Tools choose their requests by it. */
+const API_VERSION = "4.4.0";
+const JOIN_CHECK_MS = 60_000;
+
+/** A worker without a listener. Resolves when it has read its topics. */
+export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
+  const { hostname, port, protocol } = new URL(options.url);
+  const workerId = `${hostname}:${port || (protocol === "https:" ? 443 : 80)}`;
+  const herder = new Herder({ ...options, workerId, instanceId: options.instanceId ?? workerId });
+  for (const warning of herder.runtime.warnings) herder.log("warn", warning);
+  const forwarder = await createForwarder({ tls: options.listeners[0]?.tls });
+  const stop = () => herder.stop().finally(() => forwarder.close());
+  let clusterId: string;
+  try {
+    ({ clusterId } = await herder.store.admin.describeCluster());
+    await (options.startsOnDemand ? herder.refresh() : herder.start());
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+
+  const dispatcher = new Dispatcher(herder, forwarder);
+  const metrics = createWorkerMetrics(herder, () => dispatcher.forwarded);
+  const routes: WorkerRoute[] = [
+    {
+      method: "GET",
+      path: "/",
+      handle: () => ({ version: API_VERSION, commit: "moldau", kafka_cluster_id: clusterId }),
+    },
+    ...connectorRoutes,
+    ...lifecycleRoutes,
+    ...offsetRoutes,
+    ...pluginRoutes,
+    ...recordRoutes,
+    ...statisticsRoutes,
+    ...(options.servesLoggers ? loggerRoutes : []),
+  ];
+  const probes: Route[] = [
+    { method: "GET", path: "/health", handle: () => health(herder) },
+    { method: "GET", path: "/readyz", handle: () => health(herder) },
+    { method: "GET", path: "/livez", handle: () => ({}) },
+    {
+      method: "GET",
+      path: "/metrics",
+      handle: ({ request }) => dispatcher.authenticate(request).then(() => metrics.reply()),
+    },
+  ];
+  const hostNames = [hostname, ...options.hostNames];
+  const { group } = herder;
+  let hasFailed = false;
+  herder.failed.catch(() => {
+    hasFailed = true;
+    group.changed.notify();
+  });
+  return {
+    handle: createHandler({
+      routes: [
+        ...probes,
+        ...routes.map((route): Route => ({ ...route, handle: (exchange) => dispatcher.serve(route, exchange) })),
+      ],
+      before: (request) =>
+        rejectCrossSiteRequests(request, hostNames, options.checksAllHosts, "add it to moldau.host.names"),
+      errorOf: (error) => httpErrorOf(error as Error, herder.log),
+      onCompleted: metrics.onCompleted,
+    }),
+    failed: herder.failed,
+    async joined() {
+      const isDecided = (): boolean => group.rebalances > 0 || hasFailed;
+      while (!isDecided()) await group.changed.until(isDecided, JOIN_CHECK_MS);
+      if (hasFailed) await herder.failed;
+    },
+    stop,
+  };
+}
+
+/** KIP-1017. */
+function health({ group, isDormant }: Herder): Reply {
+  if (isDormant || group.assignment !== undefined) {
+    return Reply.json(200, {
+      status: "healthy",
+      message: "Worker has completed startup and is ready to handle requests.",
+    });
+  }
+  if (group.rebalances === 0) return Reply.json(503, { status: "starting", message: "Worker is still starting up." });
+  return Reply.json(500, { status: "unhealthy", message: `Worker is not in its group: ${group.problem}` });
+}
+
+function httpErrorOf(error: Error, log: Logger): HttpError | undefined {
+  if (errorKindOf(error) === "config") return new HttpError(400, error.message);
+  log("warn", `a request failed: ${error.message}`);
+  return error instanceof KafkaClientError && error.retriable ? new HttpError(503, error.message) : undefined;
+}

@@ -1,0 +1,95 @@
+// Config providers for connectors (KIP-297, KIP-993). Kafka's providers read everything unless they are restricted.
+// A connector's configuration comes from a caller of the REST API, so here they read nothing unless it is allowed.
+import { readFileSync, realpathSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { type ProviderSources, provideSettings } from "@moldau/base";
+import type { ConfigProblem, Properties } from "@moldau/connect";
+import type { ResolvedConfig } from "@moldau/connect-tasks";
+import { REFERENCE, secretsInUrls } from "./secrets";
+
+export interface ResolveOptions {
+  /** The worker's `config.providers` and the keys below it. */
+  readonly providerKeys: ReadonlyMap<string, string>;
+  readonly env: ProviderSources["env"];
+  /** The keys of a converter that needs a schema registry and names none. */
+  readonly defaultRegistry?: Properties | undefined;
+}
+
+/** With other names, text such as `${topic:x}` may be meant for a transform, and stays as it is. */
+const USUAL_PROVIDERS = ["file", "env", "dir", "directory", "secrets"];
+const REGISTRY_URL = "schema.registry.url";
+const REGISTRY_CREDENTIALS = "basic.auth.";
+
+/** A reference that cannot be replaced stays, and is reported. No problem contains a provided value. */
+export function resolveConfig(
+  given: Properties,
+  options: ResolveOptions,
+): { config: ResolvedConfig; problems: ConfigProblem[] } {
+  const problems: ConfigProblem[] = [];
+  const secrets = new Set<string>();
+  const resolveValue = (key: string, value: string): string =>
+    value.replace(REFERENCE, (reference) => {
+      try {
+        const provided = provide(reference, options);
+        if (provided !== reference && provided !== "") secrets.add(provided);
+        return provided;
+      } catch (error) {
+        problems.push({ key, message: `${key}: ${(error as Error).message}` });
+        return reference;
+      }
+    });
+  const resolved = Object.fromEntries(Object.entries(given).map(([key, value]) => [key, resolveValue(key, value)]));
+  const properties = { ...registryDefaults(resolved, options.defaultRegistry), ...resolved };
+  for (const secret of Object.values(properties).flatMap(secretsInUrls)) secrets.add(secret);
+  return { config: { properties, secrets: [...secrets] }, problems };
+}
+
+function provide(reference: string, { providerKeys, env }: ResolveOptions): string {
+  const name = reference.slice(2, reference.indexOf(":"));
+  const prefix = `config.providers.${name}`;
+  if (
+    !providerKeys
+      .get("config.providers")
+      ?.split(",")
+      .some((each) => each.trim() === name)
+  ) {
+    if (!USUAL_PROVIDERS.includes(name)) return reference;
+    throw new Error(`cannot resolve ${reference}: the worker's config.providers does not list ${name}`);
+  }
+  const isEnv = providerKeys.get(`${prefix}.class`)?.trim().endsWith("EnvVarConfigProvider");
+  const allowList = `${prefix}.param.${isEnv ? "allowlist.pattern" : "allowed.paths"}`;
+  if (!/[^\s,]/.test(providerKeys.get(allowList) ?? "")) {
+    throw new Error(`cannot resolve ${reference}: the worker's ${allowList} must allow it`);
+  }
+  const { values, problems } = provideSettings(new Map([...providerKeys, ["", reference]]), {
+    env,
+    readFile: (path) => readFileSync(path, "utf8").replace(/^\uFEFF/, ""),
+    resolvePath: (...parts) => withoutLinks(resolve(...parts)),
+  });
+  if (problems.has("")) throw new Error(problems.get(""));
+  return values.get("")!;
+}
+
+/** A link in an allowed folder must not lead out of it. */
+function withoutLinks(path: string): string {
+  try {
+    return realpathSync.native(path);
+  } catch {
+    return dirname(path) === path ? path : join(withoutLinks(dirname(path)), basename(path));
+  }
+}
+
+function registryDefaults(properties: Properties, registry: Properties | undefined): Properties {
+  if (registry === undefined) return {};
+  // A connector with its own credentials for the cluster does not get the worker's for the registry.
+  const hasOwnCredentials = Object.keys(properties).some((key) => key.endsWith(".override.sasl.jaas.config"));
+  const entries = ["key.converter", "value.converter"].flatMap((converter) => {
+    if (!/avro|protobuf|jsonschema/i.test(properties[converter] ?? "")) return [];
+    if (`${converter}.${REGISTRY_URL}` in properties) return [];
+    const hasRegistryKeys = Object.keys(properties).some((key) => key.startsWith(`${converter}.schema.registry.`));
+    return Object.entries(registry)
+      .filter(([key]) => !(key.startsWith(REGISTRY_CREDENTIALS) && (hasOwnCredentials || hasRegistryKeys)))
+      .map(([key, value]): [string, string] => [`${converter}.${key}`, value]);
+  });
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,71 @@
+// The records of the config topic. Source: KafkaConfigBackingStore.
+import type { Properties } from "@moldau/connect";
+import type { StoredRecord } from "@moldau/services-kit";
+import { taskIdOf } from "./task-id";
+
+export const targetStates = ["STARTED", "PAUSED", "STOPPED"] as const;
+export type TargetState = (typeof targetStates)[number];
+
+export interface RestartRequest {
+  readonly connector: string;
+  readonly includeTasks: boolean;
+  readonly onlyFailed: boolean;
+}
+
+export const ConfigKey = {
+  connector: "connector-",
+  task: "task-",
+  commit: "commit-",
+  targetState: "target-state-",
+  taskCount: "tasks-fencing-",
+  restart: "restart-connector-",
+  logger: "logger-cluster-",
+} as const;
+
+const record = (key: string, value: object): StoredRecord => ({ key, value: JSON.stringify(value) });
+const tombstone = (key: string): StoredRecord => ({ key, value: null });
+
+export function connectorRecord(name: string, properties: Properties): StoredRecord {
+  return record(ConfigKey.connector + name, { properties });
+}
+
+/** Workers from before KIP-875 read only `state`. */
+export function targetStateRecord(name: string, state: TargetState): StoredRecord {
+  return record(ConfigKey.targetState + name, { state: state === "STOPPED" ? "PAUSED" : state, "state.v2": state });
+}
+
+/** The tasks take effect together, with the commit record. */
+export function taskRecords(name: string, tasks: readonly Properties[], previousCount: number): StoredRecord[] {
+  return [
+    ...tasks.map((properties, task) => record(ConfigKey.task + taskIdOf(name, task), { properties })),
+    record(ConfigKey.commit + name, { tasks: tasks.length }),
+    ...taskTombstones(name, tasks.length, previousCount),
+  ];
+}
+
+/** The task count stays, so that a new connector with this name fences the producers of the old one. */
+export function deletionRecords(name: string, taskCount: number): StoredRecord[] {
+  return [
+    tombstone(ConfigKey.connector + name),
+    tombstone(ConfigKey.targetState + name),
+    ...taskTombstones(name, 0, taskCount),
+  ];
+}
+
+/** Records that the producers of all earlier tasks are fenced, and how many tasks may be running from here on (KIP-618). */
+export function taskCountRecord(name: string, count: number): StoredRecord {
+  return record(ConfigKey.taskCount + name, { "task-count": count });
+}
+
+export function restartRecord({ connector, includeTasks, onlyFailed }: RestartRequest): StoredRecord {
+  return record(ConfigKey.restart + connector, { "include-tasks": includeTasks, "only-failed": onlyFailed });
+}
+
+export function loggerRecord(namespace: string, level: string): StoredRecord {
+  return record(ConfigKey.logger + namespace, { level });
+}
+
+/** Kafka keeps these records forever, with the passwords in them. It ignores the tombstones. */
+function taskTombstones(name: string, from: number, to: number): StoredRecord[] {
+  return Array.from({ length: to - from }, (_, i) => tombstone(ConfigKey.task + taskIdOf(name, from + i)));
+}
