@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import { addGlobalOptions, createSession, examples, type Session, type Terminal, version } from "@moldau/admin-kit";
+import { connectCommands } from "@moldau/connect-cli";
 import { clusterFinalize } from "./commands/cluster-finalize";
 import { aclCommands } from "./commands/acl";
 import { backupCommands } from "./commands/backup";
@@ -9,6 +10,7 @@ import { clusterQuorum } from "./commands/cluster-quorum";
 import { clusterPrograms } from "./commands/cluster-programs";
 import { completion } from "./commands/completion";
 import { configCommands } from "./commands/config";
+import { connectWorker } from "./commands/connect-worker";
 import { consume } from "./commands/consume";
 import { doctor } from "./commands/doctor";
 import { groupDelete } from "./commands/group-delete";
@@ -106,6 +108,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   registry(program, session);
   rest(program, session);
   sqlCommands(program, session);
+  connectWorker(connectCommands(program, session), session);
   kafkaToolsCommand(program, session);
   program.commandsGroup("Other:");
   const profile = program

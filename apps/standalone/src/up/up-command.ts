@@ -106,6 +106,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         log: telemetry.log,
         bootstrap: () => ready.then(() => cluster.bootstrap()),
         subjectClaim: listenerSecurity(gateway, "SASL_SSL").read("sasl.oauthbearer.sub.claim.name", "OAUTHBEARER"),
+        connect: options.connect,
         secure: secure && { ...secure.certificates, username: ADMINISTRATOR, readPassword: secure.readPassword },
       });
       const stop = async () => {

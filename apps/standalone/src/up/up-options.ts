@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { inHomeDirectory } from "@moldau/config";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { automaticProcessCount, clusterIdIn, type ClusterShape, splitOption, UsageError } from "@moldau/host";
+import type { ConnectFlags } from "./http/open-connect";
 import type { ServiceFlags } from "./http/plan-services";
 
 /** The options of `moldau up`, with defaults. */
@@ -11,6 +12,7 @@ export interface UpArguments extends ClusterShape {
   adminPort: number;
   http: ServiceFlags;
   sqlFunctions: string | undefined;
+  connect: ConnectFlags;
   restart: "always" | "never";
   configFile: string | undefined;
   /** Whether unknown keys prevent the start. */
@@ -29,12 +31,6 @@ function automaticBrokerCount(dataDir: string): number {
   return count;
 }
 
-function existingPath(text: string): string {
-  const path = resolve(inHomeDirectory(text));
-  if (!existsSync(path)) throw new InvalidArgumentError("it does not exist.");
-  return path;
-}
-
 function wholeNumber(minimum: number, maximum: number) {
   return (text: string): number => {
     const value = Number(text);
@@ -44,6 +40,14 @@ function wholeNumber(minimum: number, maximum: number) {
     return value;
   };
 }
+
+function existingPath(text: string): string {
+  const path = resolve(inHomeDirectory(text));
+  if (!existsSync(path)) throw new InvalidArgumentError("it does not exist.");
+  return path;
+}
+
+const existingPaths = (text: string, before: string[] = []): string[] => [...before, existingPath(text)];
 
 /**
  * Parses the arguments of `moldau up`; undefined after help was printed.
@@ -96,9 +100,22 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
       wholeNumber(0, 65535),
     )
     .option("--sql-functions <dir>", "folder with SQL functions in TypeScript or JavaScript", existingPath)
+    .option(
+      "--connect-port <p>",
+      "port of Connect's REST API: 8083, or a free port if --port is changed",
+      wholeNumber(0, 65535),
+    )
+    .option("--connect-allow <dir>", "folder in which connectors may read and write files; repeat it", existingPaths)
+    .option("--connect-plugins <dir>", "folder with your own connectors and transforms; repeat it", existingPaths)
+    .option(
+      "--connect-config <file>",
+      "further keys of the Connect worker, as in connect-distributed.properties",
+      existingPath,
+    )
     .option("--no-registry", "do not start the schema registry")
     .option("--no-rest", "do not start the REST proxy")
     .option("--no-sql", "do not start the SQL server")
+    .option("--no-connect", "do not start the Connect worker")
     .option(
       "--http-host <address>",
       "address on which the HTTP services listen; the cluster must also listen there",
@@ -146,6 +163,11 @@ Examples:
     sql: boolean;
     sqlPort?: number;
     sqlFunctions?: string;
+    connect: boolean;
+    connectPort?: number;
+    connectAllow?: string[];
+    connectPlugins?: string[];
+    connectConfig?: string;
     httpHost: string;
     advertise?: "self" | "ports";
     racks?: string;
@@ -173,8 +195,10 @@ Examples:
       registry: given.registry && given.registryPort,
       rest: given.rest && given.restPort,
       sql: given.sql && given.sqlPort,
+      connect: given.connect && given.connectPort,
     },
     sqlFunctions: given.sqlFunctions,
+    connect: { allowedPaths: given.connectAllow, pluginPaths: given.connectPlugins, configFile: given.connectConfig },
     advertise: given.advertise ?? ((split && !isAuto) || given.gateways > 1 ? "ports" : "self"),
     racks: given.racks?.split(",").filter(Boolean) ?? [],
     restart: given.restart,

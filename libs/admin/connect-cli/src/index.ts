@@ -1,1 +1,1 @@
-export {};
+export { connectCommands } from "./commands";

@@ -5,6 +5,7 @@ import { KafkaError } from "@moldau/base";
 import { isEveryAddress, limitHeapGrowth, UsageError } from "@moldau/host";
 import { type Logger, writeStandard } from "@moldau/telemetry";
 import type { TlsSettings } from "@moldau/tls";
+import { CONNECT_CONFIG_TOPIC, type ConnectFlags, openConnect } from "./open-connect";
 import { type ServiceName, serviceNames, type ServicePlan, services } from "./plan-services";
 import { type Service, ServicePort, type ServicePortOptions } from "./service-port";
 import { StoredWork } from "./stored-work";
@@ -20,6 +21,7 @@ export interface ServiceEnvironment {
   bootstrap(): Promise<string[]>;
   /** The claim of a token that names the user. */
   readonly subjectClaim?: string | undefined;
+  readonly connect?: ConnectFlags;
   /** Of a secure cluster: the server's certificate, its authority, and the administrator's login. */
   readonly secure: { tls: TlsSettings; ca: string; username: string; readPassword(): string } | undefined;
 }
@@ -52,6 +54,7 @@ export class HttpServices {
       requestMs: 0,
       http2: true,
     },
+    connect: { workTopic: CONNECT_CONFIG_TOPIC, open: ({ onWork }) => this.openConnect(onWork) },
   };
 
   constructor(private readonly around: ServiceEnvironment) {}
@@ -149,6 +152,13 @@ export class HttpServices {
       log: (level, message) => log[level](`sql: ${message}`),
       onWork,
     });
+  }
+
+  private async openConnect(onWork: (hasWork: boolean) => void): Promise<Service> {
+    const { connect: flags, secure, log, subjectClaim } = this.around;
+    const client = await this.administrator("moldau-connect");
+    const { connect: url, registry: registryUrl } = this.urls;
+    return openConnect({ ...flags, client, url: url!, registryUrl, ca: secure?.ca, subjectClaim, log, onWork });
   }
 
   /** The password is read at each call, so a changed one needs no restart of the cluster. */

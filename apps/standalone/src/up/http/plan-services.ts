@@ -10,6 +10,7 @@ export const services = {
   registry: { title: "schema registry", port: 8081, command: "registry", isOptional: false },
   rest: { title: "REST proxy", port: 8082, command: "rest", isOptional: false },
   sql: { title: "SQL server", port: 8088, command: "sql server", isOptional: true },
+  connect: { title: "Connect worker", port: 8083, command: "connect worker", isOptional: true },
 };
 
 export type ServiceName = keyof typeof services;

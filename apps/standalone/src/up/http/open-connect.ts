@@ -1,0 +1,82 @@
+import { readFile } from "node:fs/promises";
+import { textOf } from "@moldau/config";
+import type { WorkerConfig } from "@moldau/connect-worker";
+import type { Logger } from "@moldau/telemetry";
+import type { Service } from "./service-port";
+
+export interface ConnectFlags {
+  readonly allowedPaths?: readonly string[] | undefined;
+  readonly pluginPaths?: readonly string[] | undefined;
+  readonly configFile?: string | undefined;
+}
+
+export interface ConnectEnvironment extends ConnectFlags {
+  readonly client: WorkerConfig["client"];
+  readonly url: string;
+  readonly registryUrl: string | undefined;
+  /** The CA of a secured cluster, as PEM text or as a path. */
+  readonly ca: string | undefined;
+  readonly subjectClaim: string | undefined;
+  readonly log: Logger;
+  onWork(this: void, hasConnectors: boolean): void;
+}
+
+export const CONNECT_CONFIG_TOPIC = "_moldau-connect-configs";
+
+/** `moldau up` decides these keys. It recognizes stored connectors by the name of the config topic. */
+const OWN_KEYS =
+  /^\s*(bootstrap\.servers|config\.storage\.topic|listeners|rest\.(?:port|host\.name|advertised\.[\w.]+))\s*[=:\s]/gm;
+
+/** Opens the Connect worker of `moldau up`. It creates its topics with the first connector. */
+export async function openConnect(around: ConnectEnvironment): Promise<Service> {
+  const { client, url, configFile, onWork } = around;
+  const { openWorker, readSettings } = await import("@moldau/connect-worker");
+  const log = (level: "debug" | "info" | "warn", message: string): void => around.log[level](`connect: ${message}`);
+  const text = configFile === undefined ? "" : textOf(await readFile(configFile));
+  const { config, warnings } = await readSettings({
+    text,
+    env: {},
+    client,
+    flags: {
+      "bootstrap.servers": "",
+      "config.storage.topic": CONNECT_CONFIG_TOPIC,
+      listeners: "",
+      "rest.advertised.host.name": "",
+      "connector.allowed.paths": around.allowedPaths?.join(),
+      "plugin.path": around.pluginPaths?.join(),
+    },
+    defaults: {
+      "group.id": "moldau-connect",
+      "offset.storage.topic": "_moldau-connect-offsets",
+      "offset.storage.partitions": "1",
+      "status.storage.topic": "_moldau-connect-status",
+      "status.storage.partitions": "1",
+      "sasl.oauthbearer.sub.claim.name": around.subjectClaim ?? "",
+    },
+  });
+  for (const [, key] of text.matchAll(OWN_KEYS)) warnings.push(`${key} has no effect in moldau up`);
+  for (const warning of warnings) log("warn", warning);
+  const defaultRegistry = registryKeysOf(around);
+  // The port may differ at each start, and the worker must still be recognized as its own successor.
+  return openWorker({
+    ...config,
+    env: process.env,
+    url,
+    instanceId: "moldau-up",
+    startsOnDemand: true,
+    defaultRegistry,
+    log,
+    onWork,
+  });
+}
+
+function registryKeysOf({ registryUrl, ca, client: { sasl } }: ConnectEnvironment): Record<string, string> | undefined {
+  if (registryUrl === undefined) return undefined;
+  const keys: Record<string, string> = { "schema.registry.url": registryUrl };
+  if (ca !== undefined) keys["schema.registry.ssl.truststore.certificates"] = ca;
+  if (sasl !== undefined && "password" in sasl) {
+    keys["basic.auth.credentials.source"] = "USER_INFO";
+    keys["basic.auth.user.info"] = `${sasl.username}:${sasl.password}`;
+  }
+  return keys;
+}

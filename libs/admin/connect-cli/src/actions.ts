@@ -1,0 +1,208 @@
+import { buffer } from "node:stream/consumers";
+import { asUtf8, CliError, parseConfigs, plural, type Session, table, usageError } from "@moldau/admin-kit";
+import { type ConnectorFile, parseConnectorFile } from "./connector-file";
+import {
+  causeOf,
+  errorText,
+  failureOf,
+  listText,
+  type Overview,
+  printable,
+  type RecordError,
+  showText,
+  type Status,
+} from "./views";
+import { pathOf, ResponseError, type WorkerApi } from "./worker-api";
+
+export interface Options {
+  readonly url?: string;
+  readonly name?: string;
+  readonly config?: readonly string[];
+  readonly replace?: boolean;
+  readonly state?: string;
+  readonly wait?: boolean;
+  readonly onlyFailed?: boolean;
+  readonly task?: string;
+  readonly set?: string;
+  readonly reset?: boolean;
+}
+
+interface Invocation {
+  readonly session: Session;
+  readonly api: WorkerApi;
+  readonly options: Options;
+  /** A file, a connector or a class; empty if none was given. */
+  readonly argument: string;
+}
+
+const POLL_MS = 100;
+
+export async function create(call: Invocation): Promise<void> {
+  const { session, api, options } = call;
+  const { config, state: stateInFile } = await configOf(call);
+  const [name, state] = [config.name!, (options.state ?? stateInFile)?.toUpperCase()];
+  const exists = options.replace && (await api.call<string[]>("GET", "/connectors")).includes(name);
+  if (exists) await api.call("PUT", `${pathOf(name)}/config`, config);
+  else {
+    await api.call("POST", "/connectors", { name, config, initial_state: state }).catch((error: Error) => {
+      throw /already exists/.test(error.message)
+        ? new CliError(`${error.message}; pass --replace to change it`)
+        : error;
+    });
+  }
+  const done = `${exists ? "Updated" : "Created"} connector ${name}`;
+  const status = options.wait ? await settledStatus(call, name) : undefined;
+  const failure = status && failureOf(status);
+  if (failure) throw new CliError(`${done}, but it has failed: ${causeOf(failure)}`);
+  const detail = status ? `: ${status.connector.state}, ${plural(status.tasks.length, "task")}` : "";
+  await session.print({ data: status ?? { name }, text: () => `${done}${detail}.` });
+}
+
+/** The last status, once nothing is starting or when `--timeout` has passed. */
+async function settledStatus({ session, api }: Invocation, name: string): Promise<Status | undefined> {
+  const { terminal } = session;
+  const deadlineMs = terminal.nowMs() + session.settings().timeoutMs;
+  for (;;) {
+    // Kafka responds with 404 until the connector has started.
+    const status = await optional(api.call<Status>("GET", `${pathOf(name)}/status`));
+    const entries = status ? [status.connector, ...status.tasks] : [];
+    const isStarting = entries.some(({ state }) => state === "UNASSIGNED" || state === "RESTARTING");
+    const awaitsTasks = status?.connector.state === "RUNNING" && status.tasks.length === 0;
+    if ((status && !isStarting && !awaitsTasks) || terminal.nowMs() > deadlineMs) return status;
+    await terminal.sleep(POLL_MS, new AbortController().signal);
+  }
+}
+
+export async function list({ session, api }: Invocation): Promise<void> {
+  const data = await api.call<Record<string, Overview>>(
+    "GET",
+    "/connectors?expand=status&expand=info&expand=statistics",
+  );
+  await session.print({ data, text: () => listText(Object.values(data)) });
+}
+
+export async function show({ session, api, argument }: Invocation): Promise<void> {
+  const path = pathOf(argument);
+  const info = await api.call<Overview["info"]>("GET", path);
+  const status = await api.call<Status>("GET", `${path}/status`);
+  const data = {
+    status,
+    info,
+    statistics: await optional(api.call<Overview["statistics"]>("GET", `${path}/statistics`)),
+  };
+  await session.print({ data, text: () => showText(data) });
+}
+
+export const pause = (call: Invocation) => act(call, "PUT /pause", "Pausing");
+export const resume = (call: Invocation) => act(call, "PUT /resume", "Resuming");
+export const stop = (call: Invocation) => act(call, "PUT /stop", "Stopping");
+export const remove = (call: Invocation) => act(call, "DELETE ", "Deleted");
+
+export function restart(call: Invocation): Promise<void> {
+  const { task, onlyFailed = false } = call.options;
+  if (task === undefined) return act(call, `POST /restart?includeTasks=true&onlyFailed=${onlyFailed}`, "Restarting");
+  if (!/^\d+$/.test(task)) throw usageError(`--task ${task} is not a whole number`);
+  return act(call, `POST /tasks/${task}/restart`, `Restarted task ${task} of`);
+}
+
+async function act({ session, api, argument: name }: Invocation, request: string, verb: string): Promise<void> {
+  const [method, suffix] = request.split(" ") as [string, string];
+  await api.call(method, pathOf(name) + suffix);
+  await session.print({ data: { name }, text: () => `${verb} connector ${name}.` });
+}
+
+export async function validate(call: Invocation): Promise<void> {
+  const { session, api } = call;
+  const { config } = await configOf(call);
+  if (!config["connector.class"]) throw usageError("the configuration has no connector.class");
+  const path = `/connector-plugins/${encodeURIComponent(config["connector.class"])}/config/validate`;
+  type Value = { name: string; errors: string[]; warnings?: string[] };
+  const { configs } = await api.call<{ configs: { value: Value | null }[] }>("PUT", path, config);
+  const problems = (kind: "errors" | "warnings") =>
+    configs.flatMap(({ value }) => value?.[kind]?.map((message) => ({ key: value.name, message })) ?? []);
+  const data = { errors: problems("errors"), warnings: problems("warnings") };
+  const lines = [
+    ...data.errors.map(({ key, message }) => `error: ${key}: ${message}`),
+    ...data.warnings.map(({ message }) => `warning: ${message}`),
+    data.errors.length > 0
+      ? `The configuration has ${plural(data.errors.length, "error")}.`
+      : "The configuration is valid.",
+  ];
+  if (data.errors.length > 0) session.exitCode = 1;
+  await session.print({ data, text: () => lines.map(printable).join("\n") });
+}
+
+export async function dryRun(call: Invocation): Promise<void> {
+  const { session, api, argument, options } = call;
+  const { config } = await configOf(call);
+  const path = pathOf(config.name!);
+  const stored = argument === "" && !config["connector.class"] ? await api.call<object>("GET", `${path}/config`) : {};
+  type Result = { records: { topic: string; key: string; value: string }[]; errors: RecordError[] };
+  const data = await api.call<Result>(
+    "POST",
+    `${path}/dry-run`,
+    argument === "" && !options.config ? undefined : { ...stored, ...config },
+  );
+  const lines = [
+    ...data.records.map(({ topic, key, value }) => [topic, key, value].map(printable).join("\t")),
+    ...data.errors.map((error) => `error: ${errorText(error)}`),
+  ];
+  if (data.errors.length > 0) session.exitCode = 1;
+  await session.print({ data, text: () => lines.join("\n") || "No records arrived." });
+}
+
+export async function offsets({ session, api, argument, options }: Invocation): Promise<void> {
+  const path = `${pathOf(argument)}/offsets`;
+  if (options.set === undefined && !options.reset)
+    return session.terminal.output.write(`${await api.send("GET", path)}\n`);
+  const body = options.set === undefined ? undefined : await readInput(session, options.set);
+  const data = JSON.parse(await api.send(options.reset ? "DELETE" : "PATCH", path, body)) as { message: string };
+  await session.print({ data, text: () => data.message });
+}
+
+export async function plugins({ session, api, argument }: Invocation): Promise<void> {
+  if (argument === "") {
+    const data = await api.call<{ class: string; type: string }[]>("GET", "/connector-plugins?connectorsOnly=false");
+    return session.print({
+      data,
+      text: () => table(["TYPE", "CLASS"], data.map((plugin) => [plugin.type, plugin.class]).sort()),
+    });
+  }
+  type Key = { name: string; type: string; required: boolean; default_value: string | null; documentation: string };
+  const data = await api.call<Key[]>("GET", `/connector-plugins/${encodeURIComponent(argument)}/config`);
+  const describe = ({ name, type, required, default_value, documentation }: Key): string => {
+    const remark = required ? ", required" : default_value ? `, default ${default_value}` : "";
+    return `${name} (${type.toLowerCase()}${remark})${documentation ? `\n    ${documentation}` : ""}`;
+  };
+  await session.print({ data, text: () => data.map(describe).join("\n") });
+}
+
+export async function replay({ session, api, argument }: Invocation): Promise<void> {
+  const data = await api.call<{ replayed: number; failed: number }>("POST", `${pathOf(argument)}/replay`);
+  if (data.failed > 0) session.exitCode = 1;
+  await session.print({
+    data,
+    text: () => `Replayed ${plural(data.replayed, "record")}; ${data.failed} failed again.`,
+  });
+}
+
+async function configOf({ session, argument: path, options }: Invocation): Promise<ConnectorFile> {
+  const file = path === "" ? { config: {} } : await parseConnectorFile(path, await readInput(session, path));
+  const config: Record<string, string> = { ...file.config, ...parseConfigs(options.config ?? []) };
+  const name = options.name ?? config.name;
+  if (!name)
+    throw usageError(path === "" ? "name a file, or pass --name" : `${path} has no name; add one, or pass --name`);
+  return { ...file, config: { ...config, name } };
+}
+
+async function readInput({ terminal }: Session, path: string): Promise<string> {
+  return path === "-" ? (await buffer(asUtf8(terminal.input.chunks()))).toString() : terminal.readFile(path);
+}
+
+/** Undefined after a 404 response. */
+function optional<T>(response: Promise<T>): Promise<T | undefined> {
+  return response.catch((error: unknown) => {
+    if (error instanceof ResponseError && error.status === 404) return undefined;
+    throw error;
+  });
+}

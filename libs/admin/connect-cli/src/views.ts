@@ -1,0 +1,94 @@
+// The worker's responses, and their text for people.
+import { fields, table } from "@moldau/admin-kit";
+
+export interface StatusEntry {
+  readonly state: string;
+  readonly worker_id: string | null;
+  readonly trace?: string;
+}
+
+export interface Status {
+  readonly name: string;
+  readonly type: string;
+  readonly connector: StatusEntry;
+  readonly tasks: readonly (StatusEntry & { readonly id: number })[];
+}
+
+export interface RecordError {
+  readonly message: string;
+  readonly timestamp: number;
+  readonly record?: { topic: string; partition?: number; offset?: number; source_offset?: string; excerpt?: string };
+}
+
+interface Figures {
+  readonly records?: number;
+  readonly records_per_second?: number;
+  readonly lag_seconds?: number | null;
+  readonly restarts?: number;
+  readonly dead_letters?: number;
+}
+
+export interface Overview {
+  readonly status: Status;
+  readonly info: { readonly config: Readonly<Record<string, string>> };
+  /** Kafka's workers have none. */
+  readonly statistics?: Figures & { readonly last_error: RecordError | null; readonly tasks: readonly Figures[] };
+}
+
+const rounded = (value: number | null | undefined): number | undefined =>
+  typeof value === "number" ? Math.round(value * 10) / 10 : undefined;
+
+/** Records and errors come from other systems, and must not control the terminal. */
+export const printable = (text: string): string => text.replace(/\p{Cc}/gu, " ");
+
+/** Kafka shows a connector as RUNNING while all its tasks have failed. */
+export const failureOf = ({ connector, tasks }: Status): StatusEntry | undefined =>
+  [connector, ...tasks].find(({ state }) => state === "FAILED");
+
+export const causeOf = ({ trace = "" }: StatusEntry): string => printable(trace.split("\n")[0]!);
+
+export function listText(connectors: readonly Overview[]): Promise<string> {
+  const rows = connectors.map(({ status, statistics }) => [
+    status.name,
+    status.type,
+    (failureOf(status) ?? status.connector).state,
+    `${status.tasks.filter(({ state }) => state === "RUNNING").length}/${status.tasks.length}`,
+    rounded(statistics?.lag_seconds),
+    rounded(statistics?.records_per_second),
+  ]);
+  return table(["NAME", "TYPE", "STATE", "TASKS", "LAG-SECONDS", "RECORDS/S"], rows);
+}
+
+export async function showText({ status, info, statistics }: Overview): Promise<string> {
+  const failure = failureOf(status);
+  const summary = fields([
+    ["Name", status.name],
+    ["Type", status.type],
+    ["State", failure ? `FAILED: ${causeOf(failure)}` : status.connector.state],
+    ["Last error", statistics?.last_error ? errorText(statistics.last_error) : undefined],
+  ]);
+  const rows = status.tasks.map(({ id, state, worker_id }) => {
+    const { records, records_per_second, lag_seconds, dead_letters, restarts } = statistics?.tasks[id] ?? {};
+    return [
+      id,
+      state,
+      worker_id ?? undefined,
+      records,
+      rounded(records_per_second),
+      rounded(lag_seconds),
+      dead_letters,
+      restarts,
+    ];
+  });
+  const head = ["TASK", "STATE", "WORKER", "RECORDS", "RECORDS/S", "LAG-SECONDS", "DEAD-LETTERS", "RESTARTS"];
+  const config = Object.entries(info.config).map(([key, value]) => printable(`${key}=${value}`));
+  return [summary, await table(head, rows), config.sort().join("\n")].join("\n\n");
+}
+
+export function errorText({ message, timestamp, record }: RecordError): string {
+  const position = [record?.topic, record?.partition, record?.offset ?? record?.source_offset].filter(
+    (part) => part !== undefined,
+  );
+  const where = record ? ` (record ${position.join("/")}${record.excerpt ? `: ${record.excerpt}` : ""})` : "";
+  return printable(`${new Date(timestamp).toISOString()} ${message}${where}`);
+}
