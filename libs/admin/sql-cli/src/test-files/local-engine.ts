@@ -19,6 +19,8 @@ import {
 import { TopologyTestDriver } from "@moldau/streams";
 import type { TestRecord } from "./records";
 
+const RECORDS_MAX = 200_000;
+
 export class LocalEngine {
   catalog = EMPTY_CATALOG;
   readonly ports = memoryPorts();
@@ -27,6 +29,8 @@ export class LocalEngine {
   private readonly records = new Map<string, TestRecord[]>();
   /** Records of INSERT … VALUES wait for the last statement, so that later queries read them too. */
   private readonly inserted: (readonly [topic: string, record: TestRecord])[] = [];
+
+  private recordCount = 0;
 
   constructor(private readonly options: Pick<Session, "functions" | "properties">) {}
 
@@ -55,7 +59,8 @@ export class LocalEngine {
     for (const query of this.catalog.queries.values()) {
       if (query.isPaused) continue;
       const { topology } = topologyOf(query, { ...this.options, registry: this.ports.registry, log });
-      const options = { applicationId: query.id, onFailure: failureHandler(log, query.properties) };
+      // Without a cache, every update is a result.
+      const options = { applicationId: query.id, cacheBytesMax: 0, onFailure: failureHandler(log, query.properties) };
       this.drivers.set(query, await TopologyTestDriver.create(topology, options));
     }
     for (const [topic, record] of this.inserted.splice(0)) await this.produce(topic, record);
@@ -63,6 +68,8 @@ export class LocalEngine {
 
   /** @throws StreamsError if a query fails */
   async produce(topic: string, record: TestRecord): Promise<void> {
+    if (++this.recordCount > RECORDS_MAX)
+      throw new Error(`The queries have written ${RECORDS_MAX} records. Do they form a cycle?`);
     if (!this.records.get(topic)?.push(record)) this.records.set(topic, [record]);
     for (const [{ sources, sink }, driver] of this.drivers) {
       if (!sources.some((source) => source.topic === topic)) continue;

@@ -56,7 +56,7 @@ export async function decodePayload(bytes: Buffer | null, { source, role, regist
   const { schemaId, open } = readFrame(bytes, { isKey: role === "key" });
   const schema = (await registry.schema(schemaId, subjectOf(source.topic, role)))!;
   const { codec, payload } = open(compileSchema(schema));
-  if (format.name === "JSON_SR") return { json: parseExactly(Buffer.from(payload).toString()), type: declared };
+
   const { type, read } = rowSchema(schema, codec);
   return typed(read(payload), type);
 }

@@ -2,7 +2,7 @@
 import { parseExactly } from "@moldau/row-formats";
 import { formatType } from "@moldau/rows";
 import { isObject, type Json, type JsonObject } from "@moldau/schema-language";
-import { type Column, columnsOf, declaredColumns, hasWrappingChoice, parseColumns, type Source } from "@moldau/sql";
+import { type Column, columnsOf, hasWrappingChoice, parseColumns, resolveType, type Source } from "@moldau/sql";
 import { formatOfRole, type Role, subjectOf } from "@moldau/sql-engine";
 import { compareJson, Difference } from "./compare";
 import type { LocalEngine } from "./local-engine";
@@ -44,11 +44,13 @@ function checkSource(entry: JsonObject, { catalog }: LocalEngine): void {
   check("isSource", textOf(entry, "isSource"), source.readOnly);
   const schema = textOf(entry, "schema");
   if (schema !== undefined) {
-    // The format writes KEY for the primary key of a table too.
-    const definitions = parseColumns(schema).map((each) =>
-      each.constraint === "PRIMARY KEY" ? { ...each, constraint: "KEY" as const } : each,
-    );
-    check("the schema", schemaText(declaredColumns(definitions, "STREAM", catalog.types)), schemaText(source.columns));
+    const columns = parseColumns(schema).map(({ name: { text }, type, constraint, headerKey }): Column => ({
+      name: text,
+      type: resolveType(type, catalog.types),
+      role: constraint === undefined ? "value" : constraint.endsWith("KEY") ? "key" : "header",
+      headerKey,
+    }));
+    check("the schema", schemaText(columns), schemaText(source.columns));
   }
   for (const role of ROLES) {
     checkFormat(entry.get(`${role}Format`), source, role, check);

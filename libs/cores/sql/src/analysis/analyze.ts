@@ -1,5 +1,5 @@
 // Resolves the names of a SELECT, and checks the rules that need no types. The planner checks types as it compiles.
-import { claimColumnName, isWindowColumn, type Source, WINDOW_COLUMNS } from "../catalog";
+import { claimColumnName, isWindowColumn, PSEUDO_COLUMNS, type Source, WINDOW_COLUMNS } from "../catalog";
 import { compileExpression, type Scope } from "../expressions";
 import type { FunctionDefinition, FunctionRegistry } from "../functions";
 import {
@@ -166,7 +166,7 @@ function checkClauses({ query, inputs, groupBy, partitionBy, aggregates, having,
   if (tableFunctions[0]) throw new SqlError("Table functions apply only to streams.", tableFunctions[0].at);
 }
 
-function checkPersistent({ query, inputs, groupBy, aggregates, selected, orderBy }: Analysis): void {
+function checkPersistent({ query, inputs, partitionBy, groupBy, aggregates, selected, orderBy }: Analysis): void {
   if (orderBy[0]) throw new SqlError("A persistent query cannot have ORDER BY, because it never ends.", orderBy[0].at);
   if (query.limit !== undefined) throw new SqlError("A persistent query cannot have LIMIT.", query.at);
   if (groupBy?.length === 0)
@@ -182,7 +182,13 @@ function checkPersistent({ query, inputs, groupBy, aggregates, selected, orderBy
     );
   }
   const names = new Set<string>();
-  for (const { name } of selected) claimColumnName(name, names);
+  // As in ksqlDB, `SELECT * … PARTITION BY ROWTIME` names its key after the pseudo column, which the key then hides.
+  const isPseudoKey = ({ name, expression }: Selected) =>
+    expression.kind === "column" &&
+    expression.name === name.text &&
+    PSEUDO_COLUMNS.some((column) => column.name === name.text) &&
+    partitionBy?.includes(expression);
+  for (const column of selected) if (!isPseudoKey(column)) claimColumnName(column.name, names);
 }
 
 /** The selected columns that form the key of a persistent query's records. @throws SqlError */

@@ -1,4 +1,5 @@
 // Joins are evaluated from left to right: each one joins the result so far with one more source.
+import type { KeyWindow } from "../catalog";
 import { type ColumnReference, type Expression, type Join, quoteName, SqlError } from "../syntax";
 import { idOf, type Input, NameGenerator, onlyInputOf, qualify } from "./inputs";
 
@@ -104,11 +105,17 @@ function methodOf(join: Omit<JoinStep, "method">, first: Input, earlier: readonl
 function checkWindows({ input, isLeftKeyed, isRightKeyed, at }: JoinStep, first: Input): void {
   const [left, right] = [first.source.window, input.source.window];
   if (!left && !right) return;
-  if (!left || !right || (left.type === "SESSION") !== (right.type === "SESSION")) {
-    const [a, b] = [first, input].map(
-      ({ alias, source }) => `${quoteName(alias)} has ${source.window?.type ?? "no"} windows`,
+  const [a, b] = [left, right].map(describeWindow);
+  if (a !== b) {
+    throw new SqlError(
+      `The keys of the sources cannot match: ${quoteName(first.alias)} has ${a}, and ${quoteName(input.alias)} has ${b}.`,
+      at,
     );
-    throw new SqlError(`The keys of the sources cannot match: ${a}, and ${b}.`, at);
   }
   if (!isLeftKeyed || !isRightKeyed) throw new SqlError("Windowed sources can only be joined on their keys.", at);
+}
+
+function describeWindow(window: KeyWindow | undefined): string {
+  if (!window) return "no windows";
+  return window.type === "SESSION" ? "session windows" : `windows of ${window.sizeMs} ms`;
 }

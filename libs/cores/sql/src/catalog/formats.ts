@@ -33,7 +33,10 @@ export function formatOf(part: Part, clause: WithClause, properties: Properties,
   return {
     name,
     delimiter: delimiterOf(clause, option(`${part}_DELIMITER`, name === "DELIMITED")) ?? base?.delimiter,
-    fullName: clause.text(option(hasAvroName ? "VALUE_AVRO_SCHEMA_FULL_NAME" : `${part}_SCHEMA_FULL_NAME`, hasSchemas)),
+    fullName: fullNameOf(
+      clause,
+      option(hasAvroName ? "VALUE_AVRO_SCHEMA_FULL_NAME" : `${part}_SCHEMA_FULL_NAME`, hasSchemas),
+    ),
     nullable: (nullable?.toLowerCase() as DataFormat["nullable"]) ?? base?.nullable,
     schemaId: clause.integer(option(`${part}_SCHEMA_ID`, hasSchemas), { min: 0 }),
   };
@@ -44,6 +47,12 @@ function defaultFormat(part: Part, properties: Properties): FormatName {
   const text = properties[property] ?? (part === "KEY" ? "KAFKA" : undefined);
   if (text !== undefined) return choiceOf(property, text, FORMAT_NAMES);
   throw new SqlError(`The statement needs VALUE_FORMAT or FORMAT in its WITH clause, because ${property} is not set.`);
+}
+
+function fullNameOf(clause: WithClause, property: string): string | undefined {
+  const name = clause.text(property)?.trim();
+  if (name === "") throw clause.error(property, "cannot be empty.");
+  return name;
 }
 
 function delimiterOf(clause: WithClause, property: string): string | undefined {

@@ -106,7 +106,7 @@ export function instantiate(pattern: TypePattern, bindings: Bindings, given?: Da
     case "variable":
       return bindings.get(pattern.name) ?? Types.STRING;
     case "decimal":
-      return asDecimal(given ?? Types.INTEGER);
+      return given ? asDecimal(given) : Types.decimal(1, 0);
     case "array":
       return Types.array(instantiate(pattern.element, bindings, given?.kind === "ARRAY" ? given.element : null));
     case "map":

@@ -239,7 +239,9 @@ function tableResult(
   const all = new Set([...left.layout, ...right.layout].map(({ id }) => id));
   const { layout, joiner } = joinerOf(left.layout, right.layout, all);
   const name = `join-${number}`;
-  const store = { name: `${name}-result`, key: keySerdeOf(keying), value: planning.serde(layout) };
+  // A cache would drop the tombstone that ksqlDB writes when a left row without a partner is deleted.
+  const caching = step.method !== "foreignKey";
+  const store = { name: `${name}-result`, key: keySerdeOf(keying), value: planning.serde(layout), caching };
   planning.addState(store.name, { layout, keying }, describe(planning, step, "of tables"));
   return { joiner, options: { name, store }, result: { layout, keying, stored: storedIn(store.name) } };
 }
