@@ -29,6 +29,10 @@ function write({ kind }: DataType, value: Value): Uint8Array | string {
   const bytes = Buffer.allocUnsafe(kind === "INTEGER" ? 4 : 8);
   if (kind === "INTEGER") bytes.writeInt32BE(value as number);
   else if (kind === "DOUBLE") bytes.writeDoubleBE(value as number);
-  else bytes.writeBigInt64BE(BigInt(value as number));
+  else if (typeof value === "bigint") bytes.writeBigInt64BE(value);
+  else {
+    bytes.writeInt32BE(Math.floor((value as number) / 2 ** 32));
+    bytes.writeUInt32BE((value as number) >>> 0, 4);
+  }
   return bytes;
 }

@@ -1,5 +1,6 @@
 import {
   checkColumns,
+  type DataType,
   type Field,
   payloadType,
   type Row,
@@ -12,6 +13,7 @@ import { textOf } from "./bytes";
 import { conversion } from "./conversion";
 import { delimitedCodec } from "./delimited";
 import { jsonReader } from "./json/read-json";
+import { jsonScanner } from "./json/scan-json";
 import { jsonWriter } from "./json/write-json";
 import { kafkaCodec } from "./kafka";
 import { type RowSchema, rowSchema, schemaOfColumns } from "./row-schema";
@@ -44,14 +46,20 @@ interface PayloadCodec {
 function payloadCodec(format: RowFormat, columns: readonly Field[], given: RowSchema | undefined): PayloadCodec {
   const type = payloadType(format, columns);
   const isJson = format.name === "JSON" || format.name === "JSON_SR";
-  const readJson = isJson ? jsonReader(type) : undefined;
-  if (readJson && !given) return { read: (payload) => readJson(textOf(payload)), write: jsonWriter(type) };
+  const readJson = isJson ? jsonPayloadReader(type) : undefined;
+  if (readJson && !given) return { read: readJson, write: jsonWriter(type) };
   const schema = given ?? generatedSchema(format, columns);
   const [toColumns, toSchema] = [conversion(schema.type, type), conversion(type, schema.type)];
   return {
-    read: readJson ? (payload) => readJson(textOf(payload)) : (payload) => toColumns(schema.read(payload)),
+    read: readJson ?? ((payload) => toColumns(schema.read(payload))),
     write: (value) => schema.write(toSchema(value)),
   };
+}
+
+function jsonPayloadReader(type: DataType): PayloadCodec["read"] {
+  const read = jsonReader(type);
+  const scan = type.kind === "STRUCT" ? jsonScanner(type.fields) : undefined;
+  return (payload) => scan?.(payload) ?? read(textOf(payload));
 }
 
 function generatedSchema(format: RowFormat, columns: readonly Field[]): RowSchema {

@@ -5,6 +5,7 @@ import { type DataType, type Field, payloadType, type RowFormat, type Value, Val
 import { type Codec, descriptorOf, type SchemaSource } from "@moldau/schema-codecs";
 import { avroBinding } from "./avro/avro-binding";
 import { avroSchemaOf, DEFAULT_NAMESPACE } from "./avro/avro-schema";
+import { directAvro } from "./avro/direct-avro";
 import { textOf } from "./bytes";
 import { jsonSchemaOf, typeOfJsonSchema } from "./json/json-schema";
 import { jsonReader } from "./json/read-json";
@@ -78,11 +79,25 @@ function bind(source: SchemaSource, codec: Codec): RowSchema {
     };
   }
   const references = source.references?.map(({ schema }) => schema) ?? [];
-  const { type, read, write } = avroBinding(parseSchema(source.schema, { references }));
+  const schema = parseSchema(source.schema, { references });
+  const { type, read, write } = avroBinding(schema);
+  const direct = directAvro(schema, type);
   return {
     type,
-    read: (payload) => read(codec.decode(payload, "avro-json")),
-    write: (value) => codec.encode(write(value), "avro-json"),
+    read: withFallback(direct?.read, (payload) => read(codec.decode(payload, "avro-json"))),
+    write: withFallback(direct?.write, (value) => codec.encode(write(value), "avro-json")),
+  };
+}
+
+/** The general function handles, or explains, what the fast one rejects. */
+function withFallback<A, R>(fast: ((argument: A) => R) | undefined, general: (argument: A) => R): (argument: A) => R {
+  if (!fast) return general;
+  return (argument) => {
+    try {
+      return fast(argument);
+    } catch {
+      return general(argument);
+    }
   };
 }
 

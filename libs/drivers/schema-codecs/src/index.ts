@@ -1,4 +1,4 @@
-export { ByteWriter } from "./bytes";
+export { ByteReader, ByteWriter } from "./bytes";
 export type { Codec, CompiledSchema, Form, SchemaSource } from "./codec";
 export { CodecError } from "./codec-error";
 export { compiledBytes, compileSchema } from "./compile-schema";

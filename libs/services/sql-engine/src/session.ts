@@ -20,7 +20,8 @@ const environment: Environment = {
   uuid: randomUUID,
   digest: (algorithm, bytes) => createHash(algorithm).update(bytes).digest(),
   toBytes: (text, encoding) => Buffer.from(text, encoding),
-  toText: (bytes, encoding) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString(encoding),
+  toText: (bytes, encoding) =>
+    (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)).toString(encoding),
 };
 
 export function planContext(

@@ -15,14 +15,44 @@ interface Mapping {
 const CACHED_SLOTS_MAX = 16;
 const CACHED_TEXT_MAX = 64;
 
+const INTEGER_KINDS: ReadonlySet<DataType["kind"]> = new Set(["INTEGER", "BIGINT", "DATE", "TIME", "TIMESTAMP"]);
+
 export function internalSerde(types: readonly DataType[], environment: Environment): Serde<Row | null> {
   const { write, read } = tupleMapping(types, environment);
+  const isNumeric = types.every(({ kind }) => INTEGER_KINDS.has(kind));
+  const parse = (bytes: Uint8Array) => JSON.parse(environment.toText(bytes, "utf8")) as unknown[];
   const serde = {
-    serialize: (row: Row | null) => JSON.stringify(write(row!)),
-    deserialize: (bytes: Uint8Array | null) => read(JSON.parse(environment.toText(bytes!, "utf8")) as unknown[]),
+    serialize: (row: Row | null) => (isNumeric && printIntegers(row!)) || JSON.stringify(write(row!)),
+    deserialize: (bytes: Uint8Array | null) => read((isNumeric && parseIntegers(bytes!)) || parse(bytes!)),
     isExact: (row: Row | null) => row !== null && isSmall(row),
   };
   return serde;
+}
+
+/** Most keys and many rows hold only integers, for which a loop is faster than the calls into the runtime. */
+function printIntegers(row: Row): string | undefined {
+  let text = "[";
+  for (let index = 0; index < row.length; index++) {
+    const value = row[index];
+    if (typeof value !== "number") return undefined;
+    text += index === 0 ? value : `,${value}`;
+  }
+  return `${text}]`;
+}
+
+/** Undefined unless the array holds only integers that are not negative. */
+function parseIntegers(bytes: Uint8Array): number[] | undefined {
+  const values: number[] = [];
+  let value = 0;
+  for (let at = 1; at < bytes.length; at++) {
+    const digit = bytes[at]! - 0x30;
+    if (digit >= 0 && digit <= 9) value = value * 10 + digit;
+    else if (at > 1 && (bytes[at] === 0x2c || bytes[at] === 0x5d)) {
+      values.push(value);
+      value = 0;
+    } else return undefined;
+  }
+  return values;
 }
 
 function isSmall(value: Value, depth = 0): boolean {

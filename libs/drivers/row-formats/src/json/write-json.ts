@@ -1,6 +1,9 @@
 import { type DataType, formatDate, formatTime, formatTimestamp, type Row, type Value } from "@moldau/rows";
 import { printScalar } from "../scalars";
 
+/** Everything except printable characters of the basic plane, without the quote and the backslash. */
+const NEEDS_ESCAPES = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
+
 export type JsonWriter = (value: Value) => string;
 
 const timeFormats = {
@@ -19,7 +22,8 @@ export function jsonWriter(type: DataType, options: { omitsNulls?: boolean; isoT
       return options.isoTimes ? (value) => (value === null ? "null" : `"${format(value as number)}"`) : String;
     }
     case "STRING":
-      return (value) => JSON.stringify(value);
+      return (value) =>
+        value === null || NEEDS_ESCAPES.test(value as string) ? JSON.stringify(value) : `"${value as string}"`;
     case "BYTES":
       return (value) => (value === null ? "null" : `"${printScalar(type, value)}"`);
     case "DOUBLE":

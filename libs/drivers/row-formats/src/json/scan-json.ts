@@ -1,0 +1,210 @@
+// Reads the columns of a JSON object straight from its bytes. Unlike JSON.parse, it builds no object and no value that the query does
+// not use. It gives up on anything invalid or ambiguous, so that read-json.ts alone decides about errors and duplicate names.
+import { isUtf8 } from "node:buffer";
+import { type DataType, type Field, type Row, type Value, ValueError } from "@moldau/rows";
+import { bufferOf } from "../bytes";
+import { jsonReader } from "./read-json";
+
+const [QUOTE, COMMA, MINUS, DOT, ZERO, NINE, COLON, BACKSLASH] = [0x22, 0x2c, 0x2d, 0x2e, 0x30, 0x39, 0x3a, 0x5c];
+const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d];
+const ESCAPE = /^(?:["\\/bfnrt]|u[\da-fA-F]{4})/;
+const LITERALS = { null: Buffer.from("null"), true: Buffer.from("true"), false: Buffer.from("false") };
+const DEPTH_MAX = 64;
+const REMEMBERED_NAMES_MAX = 256;
+const REMEMBERED_NAME_BYTES_MAX = 128;
+/** Every integer with this many digits is exact as a double. */
+const DIGITS_MAX = 15;
+
+const GIVE_UP = new Error("the record needs the general reader");
+
+/** A position in a payload. Methods throw GIVE_UP at invalid JSON. */
+class Scanner {
+  at = 0;
+  /** Of the last string. */
+  hasEscapes = false;
+  hasNonAscii = false;
+
+  constructor(readonly bytes: Buffer) {}
+
+  /** The next byte after any white space; -1 at the end. */
+  peek(): number {
+    const { bytes } = this;
+    for (; this.at < bytes.length; this.at++) {
+      const byte = bytes[this.at]!;
+      if (byte > 0x20 || (byte !== 0x20 && byte !== 0x0a && byte !== 0x0d && byte !== 0x09)) return byte;
+    }
+    return -1;
+  }
+
+  accept(byte: number): boolean {
+    if (this.peek() !== byte) return false;
+    this.at++;
+    return true;
+  }
+
+  expect(byte: number): void {
+    if (!this.accept(byte)) throw GIVE_UP;
+  }
+
+  acceptAll(expected: Uint8Array): boolean {
+    const { bytes, at } = this;
+    if (at + expected.length > bytes.length) return false;
+    for (let index = 0; index < expected.length; index++) if (bytes[at + index] !== expected[index]) return false;
+    this.at += expected.length;
+    return true;
+  }
+
+  skipString(): void {
+    this.expect(QUOTE);
+    this.hasEscapes = false;
+    const { bytes } = this;
+    for (let at = this.at; at < bytes.length; at++) {
+      const byte = bytes[at]!;
+      if (byte === QUOTE) return void (this.at = at + 1);
+      if (byte === BACKSLASH) {
+        this.hasEscapes = true;
+        if (!ESCAPE.test(bytes.toString("latin1", ++at, at + 5))) break;
+      } else if (byte < 0x20) break;
+      else if (byte > 0x7f) this.hasNonAscii = true;
+    }
+    throw GIVE_UP;
+  }
+
+  string(): string {
+    const start = this.at;
+    this.skipString();
+    const { bytes, at } = this;
+    return this.hasEscapes
+      ? (JSON.parse(bytes.toString("utf8", start, at)) as string)
+      : bytes.toString("utf8", start + 1, at - 1);
+  }
+
+  /** Skips a number. Returns it if it is a short integer, and otherwise NaN. */
+  number(): number {
+    const { bytes } = this;
+    const sign = bytes[this.at] === MINUS ? -1 : 1;
+    if (sign < 0) this.at++;
+    const start = this.at;
+    const value = this.digits();
+    const length = this.at - start;
+    if (length > 1 && bytes[start] === ZERO) throw GIVE_UP;
+    if (bytes[this.at] === DOT) {
+      this.at++;
+      this.digits();
+    }
+    if ((bytes[this.at]! | 0x20) === 0x65) {
+      if (bytes[++this.at] === MINUS || bytes[this.at] === 0x2b) this.at++;
+      this.digits();
+    }
+    return this.at === start + length && length <= DIGITS_MAX && (value !== 0 || sign > 0) ? sign * value : NaN;
+  }
+
+  skipValue(depth = 0): void {
+    const byte = this.peek();
+    if (byte === QUOTE) return this.skipString();
+    if (startsNumber(byte)) return void this.number();
+    if ((byte === OPEN_OBJECT || byte === OPEN_ARRAY) && depth < DEPTH_MAX) {
+      const close = byte === OPEN_OBJECT ? CLOSE_OBJECT : CLOSE_ARRAY;
+      this.at++;
+      if (this.accept(close)) return;
+      do {
+        if (byte === OPEN_OBJECT) {
+          this.skipString();
+          this.expect(COLON);
+        }
+        this.skipValue(depth + 1);
+      } while (this.accept(COMMA));
+      return this.expect(close);
+    }
+    if (!this.acceptAll(LITERALS.null) && !this.acceptAll(LITERALS.true) && !this.acceptAll(LITERALS.false))
+      throw GIVE_UP;
+  }
+
+  private digits(): number {
+    const { bytes } = this;
+    let { at } = this;
+    let value = 0;
+    for (; at < bytes.length && bytes[at]! >= ZERO && bytes[at]! <= NINE; at++)
+      value = value * 10 + (bytes[at]! - ZERO);
+    if (at === this.at) throw GIVE_UP;
+    this.at = at;
+    return value;
+  }
+}
+
+function startsNumber(byte: number): boolean {
+  return byte === MINUS || (byte >= ZERO && byte <= NINE);
+}
+
+type Scan = (scanner: Scanner) => Value;
+
+/** The result is undefined for a payload that `jsonReader` must read, and otherwise equal to that reader's. */
+export function jsonScanner(fields: readonly Field[]): (payload: Uint8Array) => Row | undefined {
+  const scan = structScan(fields);
+  return (payload) => {
+    const scanner = new Scanner(bufferOf(payload));
+    if (scanner.peek() !== OPEN_OBJECT) return undefined;
+    try {
+      const row = scan(scanner);
+      return scanner.peek() === -1 && (!scanner.hasNonAscii || isUtf8(payload)) ? row : undefined;
+    } catch (error) {
+      if (error === GIVE_UP || error instanceof ValueError) return undefined;
+      throw error;
+    }
+  };
+}
+
+function scanOf(type: DataType): Scan {
+  const { kind } = type;
+  const struct = kind === "STRUCT" ? structScan(type.fields) : undefined;
+  const isNumber = kind === "INTEGER" || kind === "BIGINT" || kind === "TIMESTAMP" || kind === "DOUBLE";
+  let read: ((text: string) => Value) | undefined;
+  return (scanner) => {
+    const byte = scanner.peek();
+    const start = scanner.at;
+    if (isNumber && startsNumber(byte)) {
+      const value = scanner.number();
+      if (kind === "INTEGER" ? (value | 0) === value : !Number.isNaN(value)) return value;
+    } else if (byte === QUOTE && kind === "STRING") return scanner.string();
+    else if (byte === OPEN_OBJECT && struct) return struct(scanner);
+    else if (scanner.acceptAll(LITERALS.null)) return null;
+    else scanner.skipValue();
+    return (read ??= jsonReader(type))(scanner.bytes.toString("utf8", start, scanner.at));
+  };
+}
+
+function structScan(fields: readonly Field[]): (scanner: Scanner) => Row {
+  const scans = fields.map(({ type }) => scanOf(type));
+  const indexes = new Map(fields.map(({ name }, index) => [name, index]));
+  // The records of a topic nearly always have the same names in the same order. A name is remembered with its quotes.
+  const remembered: ({ readonly name: Uint8Array; readonly index: number } | undefined)[] = [];
+  const indexOfName = (scanner: Scanner, position: number): number => {
+    scanner.peek();
+    const last = remembered[position];
+    if (last && scanner.acceptAll(last.name)) return last.index;
+    const start = scanner.at;
+    const name = scanner.string();
+    const index = indexes.get(name) ?? indexes.get(name.toUpperCase()) ?? -1;
+    if (position < REMEMBERED_NAMES_MAX && scanner.at - start <= REMEMBERED_NAME_BYTES_MAX && !scanner.hasNonAscii) {
+      remembered[position] = { name: new Uint8Array(scanner.bytes.subarray(start, scanner.at)), index };
+    }
+    return index;
+  };
+  return (scanner) => {
+    const row = new Array<Value>(scans.length);
+    scanner.expect(OPEN_OBJECT);
+    if (!scanner.accept(CLOSE_OBJECT)) {
+      let position = 0;
+      do {
+        const index = indexOfName(scanner, position++);
+        scanner.expect(COLON);
+        if (index < 0) scanner.skipValue();
+        else if (row[index] === undefined) row[index] = scans[index]!(scanner);
+        else throw GIVE_UP;
+      } while (scanner.accept(COMMA));
+      scanner.expect(CLOSE_OBJECT);
+    }
+    for (let index = 0; index < row.length; index++) row[index] ??= null;
+    return row;
+  };
+}
