@@ -58,7 +58,9 @@ describe("the JSON scanner", () => {
       fc.property(rows, fc.nat(), bytes, (row, at, byte) => {
         const payload = damaged(Buffer.from(write(row)), at, byte);
         const scanned = scan(payload);
-        if (scanned) expect(scanned).toEqual(readPart(textOf(payload)));
+        // The exact parser, like Java's BigDecimal, has no negative zero.
+        const unsigned = (values: unknown) => (values as Row).map((value) => (value === 0 ? 0 : value));
+        if (scanned) expect(unsigned(scanned)).toEqual(unsigned(readPart(textOf(payload))));
       }),
       { ...RUNS, numRuns: 2000 },
     );

@@ -7,9 +7,6 @@ import { internalSerde } from "./internal-serde";
 import { Compiler, type Layout, type Slot } from "./layout";
 import type { Key } from "./record-rows";
 
-/** The results of one record, from table functions, hopping windows or joins. */
-export const FAN_OUT_MAX = 100_000;
-
 /** A null row is a tombstone. */
 export type Stream = KStream<Key, Row | null>;
 export type Table = KTable<Key, Row | null>;
@@ -38,6 +35,8 @@ interface Records {
 export interface StreamFlow extends Records {
   readonly stream: Stream;
   readonly table?: undefined;
+  /** Whether a `FanOut` has started to count for the input record that a row comes from. */
+  readonly isCounted?: boolean | undefined;
 }
 
 export interface TableFlow extends Records {
@@ -161,6 +160,7 @@ export function repartition(planning: Planning, flow: StreamFlow, name: string, 
   planning.addState(`${name}-repartition`, flow, { "its key": keyedBy });
   return {
     ...flow,
+    isCounted: false,
     stream: flow.stream.repartition({ name, key: keySerdeOf(flow.keying), value: planning.serde(flow.layout) }),
   };
 }

@@ -1,12 +1,12 @@
 // The steps of joins. The Nth join names its stores and topics `join-N…`, and the store of the Nth source is `source-N`.
-import { formatType, type Row, typesEqual, ValueError } from "@moldau/rows";
+import { formatType, type Row, typesEqual } from "@moldau/rows";
 import { JoinWindows, type KTable } from "@moldau/topology";
 import { idOf } from "../analysis/inputs";
 import type { JoinStep } from "../analysis/joins";
 import { checkKeyType } from "../catalog";
 import { type Expression, quoteName, SqlError } from "../syntax";
+import type { FanOut } from "./fan-out";
 import {
-  FAN_OUT_MAX,
   type Flow,
   type Keying,
   keySerdeOf,
@@ -36,31 +36,8 @@ export interface JoinPlan {
   /** The ids of the columns that later steps use. */
   readonly needed: ReadonlySet<string>;
   readonly fanOut: FanOut;
-}
-
-/** Counts the pairs that stream joins produce for one input record. Tasks share it, because they process a record synchronously. */
-export class FanOut {
-  private count = 0;
-  private readonly watched = new WeakSet<Stream>();
-
-  /** Starts a new count for each record of a stream that does not come directly from an earlier join. */
-  watch(stream: Stream): Stream {
-    return this.watched.has(stream) ? stream : stream.peek(() => void (this.count = 0));
-  }
-
-  /** Marks a stream whose records belong to the current count. */
-  continued(stream: Stream): Stream {
-    this.watched.add(stream);
-    return stream;
-  }
-
-  limit(joiner: Joiner): Joiner {
-    return (left, right) => {
-      if (left && right && ++this.count > FAN_OUT_MAX)
-        throw new ValueError(`A record has more than ${FAN_OUT_MAX} join partners.`);
-      return joiner(left, right);
-    };
-  }
+  /** The parts of WHERE that streams have passed before they reach a store. */
+  readonly filters: string;
 }
 
 /** A source that is a table arrives as a stream, because it may need a repartition topic before its store. */
@@ -180,25 +157,29 @@ function joinStreams(
   keying: Keying,
   plan: JoinPlan,
 ): StreamFlow {
-  const { step, number, needed, fanOut } = plan;
+  const { step, number, needed, fanOut, filters } = plan;
   const { before, after, grace } = step.within!;
   const graceMs = grace?.ms ?? Math.max(0, DEFAULT_LIFETIME_MS - before.ms - after.ms);
   const name = `join-${number}`;
   const aspects = {
     ...describe(planning, step, "of streams"),
     "the WITHIN clause": `${before.ms} ${after.ms} ${grace?.ms}`,
+    "the conditions of WHERE that concern one stream": filters,
   };
   planning.addState(`${name}-left`, { layout: left.layout, keying }, aspects);
   planning.addState(`${name}-right`, { layout: right.layout, keying }, aspects);
-  const { layout, joiner: unlimited } = joinerOf(left.layout, right.layout, needed);
-  const joiner = fanOut.limit(unlimited);
+  const { layout, joiner: combine } = joinerOf(left.layout, right.layout, needed);
+  const joiner: Joiner = (a, b) => {
+    if (a && b) fanOut.add(1);
+    return combine(a, b);
+  };
   const isSwapped = step.kind === "RIGHT";
   const [first, second] = isSwapped ? [right, left] : [left, right];
   const [beforeMs, afterMs] = isSwapped ? [after.ms, before.ms] : [before.ms, after.ms];
   const method = ({ INNER: "join", LEFT: "leftJoin", RIGHT: "leftJoin", FULL: "outerJoin" } as const)[step.kind];
   const stream = fanOut
-    .watch(first.stream)
-    [method as "outerJoin"](fanOut.watch(second.stream), isSwapped ? (b, a) => joiner(a, b) : joiner, {
+    .counted(first)
+    .stream[method as "outerJoin"](fanOut.counted(second).stream, isSwapped ? (b, a) => joiner(a, b) : joiner, {
       name,
       window: JoinWindows.of({ beforeMs, afterMs, graceMs }),
       emitsUnmatchedAtOnce: grace === undefined,
@@ -206,7 +187,7 @@ function joinStreams(
       value: planning.serde(first.layout),
       otherValue: planning.serde(second.layout),
     }) as Stream;
-  return { stream: fanOut.continued(stream), layout, keying };
+  return { stream, layout, keying, isCounted: true };
 }
 
 function joinStreamWithTable(
@@ -223,6 +204,7 @@ function joinStreamWithTable(
     stream: left.stream[method as "leftJoin"](right.table as KTable<NonNullable<Key>, Row>, joiner, {
       name: `join-${plan.number}`,
     }) as Stream,
+    isCounted: left.isCounted,
     layout,
     keying,
   };

@@ -7,7 +7,7 @@ import { compileTableFunction } from "../expressions";
 import { type Call, type Query, type SortKey, SqlError } from "../syntax";
 import { isContainer } from "../values/compare";
 import { languageOf, type QueryContext } from "./context";
-import { FAN_OUT_MAX } from "./flow";
+import { FAN_OUT_MAX } from "./fan-out";
 import { Compiler, type Layout, rowBuilder } from "./layout";
 
 /** The result of a SELECT that has no sink. */

@@ -3,10 +3,11 @@ import type { Row } from "@moldau/rows";
 import type { Analysis } from "../analysis/analyze";
 import { columnsIn, idOf, type Input, onlyInputOf } from "../analysis/inputs";
 import { checkKeyType } from "../catalog";
-import type { Expression } from "../syntax";
+import type { Call, Expression } from "../syntax";
 import { aggregate, windowsPerRecord } from "./aggregate-steps";
-import { FAN_OUT_MAX, filterRows, type Flow, mapRows, type Planning, type Stream, type StreamFlow } from "./flow";
-import { FanOut, join } from "./join-steps";
+import { FanOut } from "./fan-out";
+import { filterRows, type Flow, mapRows, type Planning, type Stream, type StreamFlow } from "./flow";
+import { join } from "./join-steps";
 import { rowBuilder } from "./layout";
 import { expansion } from "./projection";
 import { readSource, toTable } from "./read-source";
@@ -15,19 +16,23 @@ import { type Key, keyRowOf } from "./record-rows";
 /** `results` are the expressions that the caller will evaluate on the rows. */
 export function querySteps(planning: Planning, analysis: Analysis, results: readonly Expression[]): Flow {
   const { partitionBy, tableFunctions, groupBy, having } = analysis;
-  let flow = joinedSources(planning, analysis, [...results, ...(partitionBy ?? []), ...(groupBy ?? []), having]);
+  const fanOut = new FanOut(windowsPerRecord(analysis.query.window));
+  const later = [...results, ...(partitionBy ?? []), ...(groupBy ?? []), having];
+  let flow = joinedSources(planning, analysis, later, fanOut);
   if (partitionBy) flow = rekey(planning, flow as StreamFlow, partitionBy);
-  if (tableFunctions.length > 0) {
-    const rowsMax = Math.floor(FAN_OUT_MAX / windowsPerRecord(analysis.query.window));
-    const { layout, expand } = expansion(planning.compiler(flow), tableFunctions, rowsMax);
-    planning.steps.push(`Expand ${tableFunctions.map(idOf).join(", ")}`);
-    flow = {
-      keying: flow.keying,
-      layout,
-      stream: (flow as StreamFlow).stream.flatMapValues((row) => (row ? expand(row) : [])) as Stream,
-    };
-  }
+  if (tableFunctions.length > 0) flow = expanded(planning, flow as StreamFlow, tableFunctions, fanOut);
   return groupBy ? filter(planning, aggregate(planning, flow, analysis), having) : flow;
+}
+
+function expanded(planning: Planning, flow: StreamFlow, calls: readonly Call[], fanOut: FanOut): StreamFlow {
+  const { layout, expand } = expansion(planning.compiler(flow), calls, fanOut.rowsMax);
+  planning.steps.push(`Expand ${calls.map(idOf).join(", ")}`);
+  const stream = flow.stream.flatMapValues((row) => {
+    const rows = row ? expand(row) : [];
+    if (flow.isCounted) fanOut.add(rows.length);
+    return rows;
+  }) as Stream;
+  return { ...flow, layout, stream };
 }
 
 function filter<F extends Flow>(planning: Planning, flow: F, condition: Expression | undefined): F {
@@ -36,7 +41,12 @@ function filter<F extends Flow>(planning: Planning, flow: F, condition: Expressi
   return filterRows(flow, planning.compiler(flow).predicate(condition));
 }
 
-function joinedSources(planning: Planning, analysis: Analysis, later: readonly (Expression | undefined)[]): Flow {
+function joinedSources(
+  planning: Planning,
+  analysis: Analysis,
+  later: readonly (Expression | undefined)[],
+  fanOut: FanOut,
+): Flow {
   const { inputs, joins, where, groupBy } = analysis;
   const { steps, syntheticKey } = joins;
   const idsIn = (expressions: readonly (Expression | undefined)[]) => new Set(columnsIn(expressions).map(idOf));
@@ -50,10 +60,13 @@ function joinedSources(planning: Planning, analysis: Analysis, later: readonly (
   if (steps.length === 0 && inputs[0]!.source.kind === "TABLE") {
     flow = toTable(planning, first, planning.isPersistent || where || groupBy ? "source-1" : undefined);
   }
-  const fanOut = new FanOut();
+  const filters = inputs
+    .flatMap((input) => conditions.get(input) ?? [])
+    .map(idOf)
+    .join(" AND ");
   for (const [index, step] of steps.entries()) {
     const needed = idsIn([...later, conditions.get(undefined), ...conditionsAfter(index + 1)]);
-    flow = join(planning, flow, read(step.input), { step, number: index + 1, needed, fanOut });
+    flow = join(planning, flow, read(step.input), { step, number: index + 1, needed, fanOut, filters });
   }
   if (syntheticKey) {
     const slot = { id: idOf(syntheticKey), type: flow.keying.types[0]! };
@@ -108,8 +121,8 @@ function rekey(planning: Planning, flow: StreamFlow, partitionBy: readonly Expre
     row ? keyOf(row) : keyOfKey(keyIndexes.map((index) => keyRowOf(key)?.[index] ?? null));
   planning.steps.push(`Key by ${partitionBy.map(idOf).join(", ") || "NULL"}`);
   return {
+    ...flow,
     stream: flow.stream.selectKey(keys.length === 0 ? () => null : select),
-    layout,
     keying: planning.internalKeying(keys.map(({ type }, index) => ({ id: idOf(partitionBy[index]!), type }))),
   };
 }

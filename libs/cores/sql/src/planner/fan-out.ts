@@ -1,0 +1,29 @@
+// One record can have many results: from stream joins, table functions and hopping windows, whose factors multiply.
+import { ValueError } from "@moldau/rows";
+import type { StreamFlow } from "./flow";
+
+export const FAN_OUT_MAX = 100_000;
+
+/** Counts the rows that one input record produces. The tasks of a query share it, because they process a record synchronously. */
+export class FanOut {
+  private count = 0;
+  readonly rowsMax: number;
+
+  constructor(windowsPerRow: number) {
+    this.rowsMax = Math.floor(FAN_OUT_MAX / windowsPerRow);
+  }
+
+  /** Starts a new count for each record, unless an earlier step of the same task has started one. */
+  counted(flow: StreamFlow): StreamFlow {
+    if (flow.isCounted) return flow;
+    return { ...flow, isCounted: true, stream: flow.stream.peek(() => void (this.count = 0)) };
+  }
+
+  /** @throws ValueError */
+  add(rows: number): void {
+    this.count += rows;
+    if (this.count > this.rowsMax) {
+      throw new ValueError(`A record produces more than ${this.rowsMax} rows. Its remaining rows were skipped.`);
+    }
+  }
+}

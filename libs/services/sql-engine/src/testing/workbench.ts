@@ -1,0 +1,141 @@
+// A catalog whose queries run in memory, for specs. Stores belong to a query's id, so they outlive CREATE OR REPLACE as on a server.
+import type { Row } from "@moldau/rows";
+import {
+  applyCommand,
+  type Command,
+  EMPTY_CATALOG,
+  FunctionRegistry,
+  type LogEntry,
+  materializerOf,
+  parseStatement,
+  splitScript,
+} from "@moldau/sql";
+import { MemoryStore } from "@moldau/state-store";
+import { type OutputRecord, type ReadOnlyKeyValueStore, type Task, toBytes } from "@moldau/topology";
+import {
+  failureHandler,
+  type Materialization,
+  memoryPorts,
+  prepare,
+  recordOfValues,
+  type Session,
+  sourceCodec,
+  topologyOf,
+} from "../index";
+
+const functions = new FunctionRegistry();
+
+interface Running {
+  readonly task: Task;
+  readonly topics: readonly string[];
+  readonly materialization: Materialization | undefined;
+}
+
+export class Workbench {
+  catalog = EMPTY_CATALOG;
+  readonly ports = memoryPorts();
+  readonly log: LogEntry[] = [];
+  readonly records: OutputRecord[] = [];
+  private readonly stores = new Map<string, MemoryStore>();
+  private readonly running = new Map<string, Running>();
+  private delivered = 0;
+
+  get session(): Session {
+    return { catalog: this.catalog, ports: this.ports, functions };
+  }
+
+  async run(script: string): Promise<this> {
+    for (const { text } of splitScript(script)) {
+      const statement = parseStatement(text);
+      if (statement.kind === "insertValues") await this.produce(await recordOfValues(statement, this.session));
+      // A server applies what it reads back from the command topic.
+      else await this.apply(JSON.parse(JSON.stringify(await prepare(statement, this.session))) as Command);
+    }
+    return this;
+  }
+
+  async produce(record: OutputRecord): Promise<void> {
+    this.records.push(record);
+    for (; this.delivered < this.records.length; this.delivered++) {
+      const input = this.inputAt(this.delivered);
+      for (const { task, topics } of this.running.values()) {
+        if (!topics.includes(input.topic)) continue;
+        task.add(input.topic, [input]);
+        while (task.process(1, 0) === 0 && task.queuedBytes(input.topic) > 0) await new Promise(setImmediate);
+        task.flush(0);
+      }
+    }
+  }
+
+  /** The columns of each record in the topic of a stream or table. */
+  async rowsOf(name: string): Promise<Row[]> {
+    const source = this.catalog.sources.get(name)!;
+    const { read } = sourceCodec(source, this.ports.registry);
+    const offsets = [...this.records.keys()].filter((offset) => this.records[offset]!.topic === source.topic);
+    return Promise.all(
+      offsets.map(async (offset) => (await read(this.inputAt(offset))).row.slice(0, source.columns.length)),
+    );
+  }
+
+  /** What a pull query finds in the store of a table without windows. */
+  lookUp(name: string, key: Row): Row | undefined {
+    const { task, materialization } = this.running.get(materializerOf(this.catalog, name)!.id)!;
+    const stored = (task.view(materialization!.store) as ReadOnlyKeyValueStore<Row, unknown>).get(key);
+    const row = stored ? materialization!.rowOf(key, stored, 0) : null;
+    return row?.slice(0, this.catalog.sources.get(name)!.columns.length);
+  }
+
+  private inputAt(offset: number) {
+    const { topic, key, value, timestampMs, headers } = this.records[offset]!;
+    const bytesOf = (data: typeof key) => (data === null ? null : toBytes(data));
+    return {
+      topic,
+      partition: 0,
+      offset,
+      key: bytesOf(key),
+      value: bytesOf(value),
+      timestampMs,
+      headers: [...headers],
+    };
+  }
+
+  private async apply(command: Command): Promise<void> {
+    const { catalog, started, stopped } = applyCommand(this.catalog, command);
+    this.catalog = catalog;
+    for (const { id } of stopped) this.running.delete(id);
+    if (!started) return;
+    const log = (entry: LogEntry) => void this.log.push(entry);
+    const { topology, materialization } = topologyOf(started, { functions, registry: this.ports.registry, log });
+    const plan = topology.plan(started.id, { singleTask: true });
+    await Promise.all(plan.prepareSerdes());
+    const subtopology = plan.subtopologies[0]!;
+    const store = (name: string) => {
+      const id = `${started.id}/${name}`;
+      if (!this.stores.has(id)) this.stores.set(id, new MemoryStore());
+      return this.stores.get(id)!;
+    };
+    const host = {
+      store,
+      send: (record: OutputRecord) => void this.records.push(record),
+      partitionCount: () => 1,
+      wake() {},
+    };
+    const task = subtopology.createTask(0, host, {
+      cacheBytesMax: 1 << 20,
+      idleMsMax: -1,
+      onFailure: failureHandler(log),
+    });
+    this.running.set(started.id, { task, topics: subtopology.sourceTopics, materialization });
+  }
+}
+
+export const SHOP = `
+  CREATE STREAM orders (id INT KEY, item STRING, n INT) WITH (kafka_topic='orders', partitions=2, format='JSON');
+  CREATE STREAM returns (id INT KEY, n INT) WITH (kafka_topic='returns', partitions=2, format='JSON');
+  CREATE TABLE items (name STRING PRIMARY KEY, price INT, maker INT) WITH (kafka_topic='items', partitions=2, format='JSON');
+  CREATE TABLE makers (id INT PRIMARY KEY, city STRING) WITH (kafka_topic='makers', partitions=3, format='JSON');`;
+
+/** A workbench with the sources of `SHOP`, after a script. */
+export function shop(script = ""): Promise<Workbench> {
+  return new Workbench().run(SHOP + script);
+}
