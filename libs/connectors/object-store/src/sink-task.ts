@@ -8,7 +8,7 @@ import {
 import { forEachLimited } from "@moldau/connectors-kit";
 import { PartitionWriter, type Sink } from "./commit/partition-writer";
 
-const PARTITIONS_IN_FLIGHT_MAX = 8;
+const PARTITIONS_IN_FLIGHT_MAX = 16;
 /** Writing down to this share of the budget lets several partitions be written at once. */
 const BUDGET_SHARE_AFTER_EVICTION = 0.75;
 

@@ -106,12 +106,10 @@ export class SearchTask implements SinkTask {
 
   /** The dead-letter topic takes precedence over skipping. */
   private reject(record: SinkRecord, error: Error, behavior: SearchConfig["behavior.on.malformed.documents"]): void {
-    try {
-      this.context.reject(record, error);
-    } catch (untolerated) {
-      if (behavior === "FAIL" || behavior === "REPORT") throw untolerated;
-      this.context.log[behavior === "WARN" ? "warn" : "debug"](`Skipped ${positionOf(record)}. ${error.message}`);
-    }
+    const { properties, log } = this.context;
+    const isTolerated = properties["errors.tolerance"]?.trim().toLowerCase() === "all";
+    if (isTolerated || behavior === "FAIL" || behavior === "REPORT") return this.context.reject(record, error);
+    log[behavior === "WARN" ? "warn" : "debug"](`Skipped ${positionOf(record)}. ${error.message}`);
   }
 
   private warnOfConflicts(): void {
