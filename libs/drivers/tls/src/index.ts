@@ -10,6 +10,7 @@ export { type PemCredentials } from "./secure-context";
 export { distinguishedName } from "./distinguished-name";
 export { type CertificateSummary } from "./key-entry";
 export { pemText, type StoreFormat, storeFormatOf } from "./store-format";
+export { openKeyStore, openTrustStore } from "./stores";
 export { TlsError } from "./tls-error";
 export {
   type ClientAuth,

@@ -40,6 +40,7 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
     ...task.connector.context,
     ...task.place,
     isDryRun: false,
+    isExactlyOnce: isExactlyOnce(scope),
     offset: (partition = {}) => store.get(partition),
     onCommitted: (listener) => void listeners.push(listener),
     sleep: (ms) => scope.sleep(ms),

@@ -1,0 +1,108 @@
+// Where the reader is in the binlog, and which events an earlier task has already written.
+//
+//   between groups --GTID--> announced --BEGIN--> open --XID, COMMIT, ROLLBACK, XA PREPARE--> between groups
+//   announced --any other statement--> between groups
+//   between groups --MariaDB's GTID of a transaction, or BEGIN at the offset--> open
+import { type EventTime, eventTime } from "@moldau/connectors-change-capture";
+import { type BinlogEvent, type BinlogPosition, EventType } from "../binlog/events";
+import { type Gtid, type GtidEvent, type GtidSet, parseGtidSet } from "../binlog/gtids";
+import type { ServerSettings } from "../server/server-settings";
+import type { Offset, TransactionProgress } from "./offset";
+
+/** A transaction, or a statement outside of transactions. */
+export interface Group {
+  readonly gtid: Gtid | undefined;
+  readonly commitTime: EventTime | undefined;
+  /** Set by BEGIN. */
+  id: string | undefined;
+  thread: number | null;
+  query: string | null;
+  /** The events that have been handled, from BEGIN on. */
+  events: number;
+}
+
+export class BinlogProgress {
+  group: Group | undefined;
+  /** The start of the current group, or of the next one. */
+  private position: BinlogPosition;
+  private seconds: number | undefined;
+  /** Without the current group. */
+  private gtids: GtidSet | undefined;
+  /** What an earlier task has written of the first transaction, until the reader is past it. */
+  private written: TransactionProgress | undefined;
+  private annotations = 0;
+
+  constructor(start: Offset, { flavor, usesGtids }: Pick<ServerSettings, "flavor" | "usesGtids">) {
+    this.position = start;
+    this.gtids = usesGtids && start.gtids !== undefined ? parseGtidSet(start.gtids, flavor) : undefined;
+    this.written = start.transaction;
+  }
+
+  /** Undefined while the stored offset is still ahead of the reader. */
+  offset(): Offset | undefined {
+    if (this.written) return undefined;
+    const { position, group } = this;
+    const transaction = group?.id === undefined ? undefined : { events: group.events, rows: 0, id: group.id };
+    return {
+      file: position.file,
+      pos: position.pos,
+      seconds: this.seconds,
+      gtids: this.gtids?.toString(),
+      transaction,
+    };
+  }
+
+  /** How many rows of the current event are already written. It is infinite if the whole event is. */
+  rowsWritten(event: BinlogEvent): number {
+    const { written, group } = this;
+    if (written === undefined || group?.id === undefined) return 0;
+    const index = this.indexFor(written, group);
+    if (index !== written.events) return index < written.events ? Infinity : 0;
+    // Debezium's offset for the END record of a transaction points at its commit.
+    return event.type === EventType.xid && written.id === undefined ? Infinity : written.rows;
+  }
+
+  rotate(event: BinlogEvent): void {
+    if (this.group === undefined) this.position = event;
+  }
+
+  announce(event: BinlogEvent, { gtid, commitMicros }: Partial<GtidEvent>): Group {
+    const commitTime = commitMicros === undefined ? undefined : eventTime(commitMicros);
+    this.position = event;
+    // A set with a gap would not describe the position.
+    if (event.type === EventType.anonymousGtid) this.gtids = undefined;
+    return (this.group = { gtid, commitTime, id: undefined, thread: null, query: null, events: 0 });
+  }
+
+  /** Returns the id of the transaction. */
+  begin(event: BinlogEvent, thread: number | null): string {
+    const group = this.group ?? this.announce(event, {});
+    group.id = group.gtid?.text ?? `file=${event.file},pos=${event.pos}`;
+    group.thread = thread;
+    // After a failover, another transaction can come first. Repeating a part is better than skipping one.
+    if (this.written?.id !== undefined && this.written.id !== group.id) this.written = undefined;
+    return group.id;
+  }
+
+  /** Counts an event after it has been handled. */
+  count(event: BinlogEvent): void {
+    const { written, group } = this;
+    if (group?.id === undefined || event.type === EventType.heartbeat) return;
+    if (event.type === EventType.annotateRows) this.annotations++;
+    else group.events++;
+    if (written === undefined) return;
+    const eventsWritten = written.id === undefined ? written.events + 1 : written.events;
+    if (this.indexFor(written, group) >= eventsWritten) this.written = undefined;
+  }
+
+  end(event: BinlogEvent): void {
+    if (this.group?.gtid) this.gtids?.add(this.group.gtid);
+    this.position = { file: event.file, pos: event.nextPos };
+    this.seconds = event.seconds;
+    this.group = this.written = undefined;
+  }
+
+  private indexFor(written: TransactionProgress, group: Group): number {
+    return written.id === undefined ? group.events + this.annotations : group.events;
+  }
+}

@@ -1,0 +1,300 @@
+// Turns binlog events into batches of records. Each batch ends with a checkpoint, so records carry no offsets.
+import { ConfigError, type SourceItem } from "@moldau/connect";
+import { eventTime, type TableId } from "@moldau/connectors-change-capture";
+import {
+  type BinlogEvent,
+  type BinlogPosition,
+  comparePositions,
+  EventType,
+  parseQuery,
+  type RowsEventType,
+  rowsEventTypes,
+} from "../binlog/events";
+import { parseGtidEvent } from "../binlog/gtids";
+import { parseStatement, type TableChange } from "../binlog/statements";
+import type { ReadContext } from "../config";
+import type { TableCatalog } from "../server/catalog";
+import type { ServerSettings } from "../server/server-settings";
+import { BinlogProgress } from "./binlog-progress";
+import type { CapturedTable } from "./captured-table";
+import { MappedTables } from "./mapped-tables";
+import { formatOffset, type Offset } from "./offset";
+import { appendChange, decodeChanges, type RowChange } from "./row-changes";
+import type { Selection } from "./selection";
+import type { Provenance } from "./source-info";
+
+/** While a snapshot is unfinished, it leaves out the changes of rows that the snapshot has yet to read. */
+export interface ChangeFilter {
+  passes(table: TableId): "all" | "some" | "none";
+  /** For a table of which some changes pass. The result has one element for each change. */
+  apply(table: CapturedTable, changes: readonly RowChange[]): Promise<RowChange[]>;
+  onRename(change: TableChange): void;
+}
+
+export interface StreamOptions {
+  readonly context: Pick<ReadContext, "config" | "properties" | "log" | "reject" | "reportLag">;
+  readonly selection: Selection;
+  readonly catalog: TableCatalog;
+  readonly settings: Omit<ServerSettings, "variables">;
+  readonly start: Offset;
+  readonly end?: BinlogPosition | undefined;
+  readonly filter?: ChangeFilter | undefined;
+}
+
+const BATCH_RECORDS = 500;
+/** How often the offset advances while no captured table changes. */
+const IDLE_CHECKPOINT_MS = 1000;
+const WARNING_INTERVAL_MS = 60_000;
+
+export class ChangeStream {
+  private readonly progress: BinlogProgress;
+  private readonly tables: MappedTables;
+  private readonly endsTransactions: boolean;
+  private out: SourceItem[] = [];
+  private checkpoint = { json: "", atMs: 0 };
+  /** Whether a record has been produced since the last checkpoint that ended a transaction. */
+  private hasUncommitted = false;
+  private readonly warnedAtMs = new Map<string, number>();
+
+  constructor(private readonly options: StreamOptions) {
+    const { context, selection, catalog, settings, start } = options;
+    this.progress = new BinlogProgress(start, settings);
+    this.tables = new MappedTables({ selection, catalog, flavor: settings.flavor, log: context.log });
+    this.endsTransactions = context.properties["transaction.boundary"]?.toLowerCase() === "connector";
+  }
+
+  async *read(batches: AsyncIterable<Iterable<BinlogEvent>>): AsyncGenerator<SourceItem[]> {
+    const { end, context } = this.options;
+    for await (const events of batches) {
+      let lagMs: number | undefined;
+      let complete = this.out.length;
+      let hasEnded = false;
+      try {
+        for (const event of events) {
+          if ((hasEnded = end !== undefined && !this.progress.group && comparePositions(event, end) >= 0)) break;
+          const pending = this.handle(event);
+          if (pending) await pending;
+          this.progress.count(event);
+          if (event.type === EventType.heartbeat) lagMs = 0;
+          else if (this.progress.group) lagMs = Math.max(0, Date.now() - event.seconds * 1000);
+          if (this.out.length >= BATCH_RECORDS) yield this.takeBatch();
+          complete = this.out.length;
+        }
+      } catch (error) {
+        // The changes before the failing event are still delivered.
+        this.out.length = Math.min(complete, this.out.length);
+        if (this.out.length > 0) yield this.takeBatch();
+        throw error;
+      }
+      if (lagMs !== undefined) context.reportLag(lagMs);
+      const batch = this.takeBatch();
+      if (batch.length > 0) yield batch;
+      if (hasEnded) return;
+    }
+  }
+
+  private takeBatch(): SourceItem[] {
+    const { out } = this;
+    this.out = [];
+    const offset = this.progress.offset();
+    if (offset === undefined) return out;
+    this.options.selection.capture.heartbeat(out);
+    if (out.length === 0 && Date.now() - this.checkpoint.atMs < IDLE_CHECKPOINT_MS) return out;
+    const json = JSON.stringify(offset);
+    if (out.length === 0 && json === this.checkpoint.json) return out;
+    this.checkpoint = { json, atMs: Date.now() };
+    this.appendCheckpoint(out, offset);
+    return out;
+  }
+
+  private appendCheckpoint(out: SourceItem[], offset: Offset): void {
+    const { selection, start } = this.options;
+    const endsTransaction = offset.transaction === undefined;
+    const sourceOffset = formatOffset({ ...offset, snapshot: start.snapshot });
+    this.hasUncommitted = !endsTransaction;
+    out.push({ sourcePartition: selection.capture.sourcePartition, sourceOffset, endsTransaction });
+  }
+
+  /** Returns a promise only if it has to query the server. */
+  private handle(event: BinlogEvent): Promise<void> | void {
+    const { progress } = this;
+    switch (event.type) {
+      case EventType.tableMap:
+        return this.tables.add(event);
+      case EventType.gtid:
+      case EventType.anonymousGtid:
+      case EventType.taggedGtid:
+      case EventType.mariadbGtid: {
+        const parsed = parseGtidEvent(event);
+        progress.announce(event, parsed);
+        return parsed.isBegin ? this.begin(event, null) : undefined;
+      }
+      case EventType.query:
+      case EventType.compressedQuery:
+        return this.handleStatement(event);
+      case EventType.xid:
+      case EventType.xaPrepare:
+        return this.end(event);
+      case EventType.rowsQuery:
+      case EventType.annotateRows:
+        if (progress.group && this.options.context.config["include.query"]) {
+          progress.group.query = event.body.toString("utf8", event.type === EventType.rowsQuery ? 1 : 0);
+        }
+        return;
+      case EventType.rotate:
+        return progress.rotate(event);
+      case EventType.executeLoadQuery:
+        return this.warnOfStatement(event);
+      case EventType.incident:
+        throw new ConfigError(
+          `The server could not log some changes, and recorded an incident at ${event.file}:${event.pos}. Delete the ` +
+            "connector's offsets to take a new snapshot.",
+        );
+      default: {
+        const type = rowsEventTypes.get(event.type);
+        return type && this.handleRows(event, type);
+      }
+    }
+  }
+
+  private begin(event: BinlogEvent, thread: number | null): void {
+    const id = this.progress.begin(event, thread);
+    this.options.selection.capture.begin(this.outFor(event), id, this.timeOf(event).ts_ms);
+  }
+
+  private end(event: BinlogEvent): void {
+    const { capture } = this.options.selection;
+    if (capture.transaction) capture.end(this.outFor(event), this.timeOf(event).ts_ms);
+    this.progress.end(event);
+    this.tables.endTransaction();
+    if (this.endsTransactions && (this.hasUncommitted || this.out.at(-1)?.topic !== undefined)) {
+      this.appendCheckpoint(this.out, this.progress.offset()!);
+    }
+  }
+
+  private handleStatement(event: BinlogEvent): Promise<void> | void {
+    const { selection, settings, filter } = this.options;
+    const { sql, database, thread } = parseQuery(event);
+    const statement = parseStatement(sql, { database, lowersNames: settings.lowersNames });
+    if (statement.kind === "begin") return this.begin(event, thread);
+
+    const out = this.outFor(event);
+    const endIfAlone = (): void => (this.progress.group?.id === undefined ? this.end(event) : undefined);
+    switch (statement.kind) {
+      case "commit":
+        return this.end(event);
+      case "rollback":
+        this.warn(event, "has a rollback. Events for the changes that it undid, if any, have been written.");
+        if (statement.endsTransaction) return this.end(event);
+        break;
+      case "data":
+        this.warnOfStatement(event);
+        break;
+      case "truncate":
+        if (!selection.hasTable(statement.table) || filter?.passes(statement.table) === "none") break;
+        return this.truncate(out, statement.table, event).then(endIfAlone);
+      case "database":
+        if (!selection.schemaChanges || !selection.hasDatabase(statement.database)) break;
+        out.push(selection.schemaChanges.ofDatabase(statement.database, sql, this.provenanceOf(event)));
+        break;
+      case "tables":
+        return this.alter(out, statement.changes, { sql, event }).then(endIfAlone);
+      case "other":
+    }
+    endIfAlone();
+  }
+
+  private async truncate(out: SourceItem[], id: TableId, event: BinlogEvent): Promise<void> {
+    const { selection, catalog, context } = this.options;
+    if (context.config["skipped.operations"].includes("t")) return;
+    const definition = (await catalog.table(id)) ?? { ...id, columns: [], primaryKey: [] };
+    selection.table(definition, "binlog").events.truncate(out, selection.source.of(id, this.provenanceOf(event)));
+  }
+
+  private async alter(out: SourceItem[], changes: readonly TableChange[], by: { sql: string; event: BinlogEvent }) {
+    const { selection, catalog, filter } = this.options;
+    for (const change of changes) {
+      if (![change.table, change.renamedFrom].some((id) => id && selection.hasTable(id))) continue;
+      this.tables.forgetDefinitions();
+      if (change.renamedFrom) filter?.onRename(change);
+      if (selection.schemaChanges === undefined) continue;
+      const definition = change.type === "DROP" ? undefined : await catalog.table(change.table);
+      out.push(selection.schemaChanges.ofTable({ ...change, definition }, by.sql, this.provenanceOf(by.event)));
+    }
+  }
+
+  private handleRows(event: BinlogEvent, type: RowsEventType): Promise<void> | void {
+    const { selection, filter, context } = this.options;
+    const mapped = this.tables.of(event);
+    if (mapped === undefined || this.progress.group === undefined) {
+      throw new ConfigError(
+        `The offset is inside the transaction around ${event.file}:${event.pos}. Set it to the start.`,
+      );
+    }
+    if (mapped === null) return;
+    const { table } = mapped;
+    const passes = filter?.passes(table.definition) ?? "all";
+    const isWritten = this.progress.rowsWritten(event) === Infinity;
+    // With transaction metadata, the changes that are already written have to be counted again.
+    if (passes === "none" || (isWritten && !selection.capture.transaction)) return;
+
+    let changes: RowChange[];
+    try {
+      changes = decodeChanges(event, type, mapped);
+    } catch (error) {
+      const source = selection.source.of(table.definition, this.provenanceOf(event));
+      return isWritten ? undefined : table.reject(context, error, { source });
+    }
+    if (passes === "all") return this.appendChanges(event, table, changes);
+    return filter!.apply(table, changes).then((passed) => this.appendChanges(event, table, passed));
+  }
+
+  private appendChanges(event: BinlogEvent, table: CapturedTable, changes: readonly RowChange[]): void {
+    const { selection, context } = this.options;
+    const from = this.provenanceOf(event);
+    const written = this.progress.rowsWritten(event);
+    for (let row = 0; row < changes.length; row++) {
+      const change = changes[row]!;
+      const source = selection.source.of(table.definition, from, row);
+      try {
+        appendChange(row < written ? [] : this.out, table, change, source);
+      } catch (error) {
+        if (row >= written) table.reject(context, error, { source, row: change.after ?? change.before });
+      }
+    }
+  }
+
+  /** The records of an event that is already written are discarded. */
+  private outFor(event: BinlogEvent): SourceItem[] {
+    return this.progress.rowsWritten(event) === Infinity ? [] : this.out;
+  }
+
+  private timeOf(event: BinlogEvent) {
+    return this.progress.group?.commitTime ?? eventTime(event.seconds * 1e6);
+  }
+
+  private provenanceOf(event: BinlogEvent): Provenance {
+    const { gtid, thread = null, query = null } = this.progress.group ?? {};
+    const { serverId, file, pos } = event;
+    return {
+      time: this.timeOf(event),
+      snapshot: "false",
+      serverId,
+      gtid: gtid?.text ?? null,
+      file,
+      pos,
+      thread,
+      query,
+    };
+  }
+
+  private warnOfStatement(event: BinlogEvent): void {
+    this.warn(event, "has a change as a statement, which produces no events. Every session needs binlog_format=ROW.");
+  }
+
+  private warn({ file, pos }: BinlogEvent, what: string): void {
+    if (Date.now() - (this.warnedAtMs.get(what) ?? 0) < WARNING_INTERVAL_MS) return;
+    this.warnedAtMs.set(what, Date.now());
+    this.options.context.log.warn(`At ${file}:${pos}, the binlog ${what}`);
+  }
+}

@@ -1,0 +1,86 @@
+import type { Log } from "@moldau/connect";
+import { qualifiedName } from "@moldau/connectors-change-capture";
+import { describeTable, hasColumnNames } from "../binlog/describe-table";
+import { type BinlogEvent, tableNumberOf } from "../binlog/events";
+import { rowReader } from "../binlog/row-reader";
+import { NAMES_START, namesEnd, parseTableId, parseTableMap } from "../binlog/table-map";
+import type { RawRow } from "../columns/definition";
+import type { Flavor } from "../config";
+import type { ByteReader } from "../server/byte-reader";
+import type { TableCatalog } from "../server/catalog";
+import type { CapturedTable } from "./captured-table";
+import type { Selection } from "./selection";
+
+export interface MappedTable {
+  readonly table: CapturedTable;
+  readRow(this: void, reader: ByteReader): RawRow;
+}
+
+interface Known {
+  /** The table map from the names on. */
+  readonly description: Buffer;
+  /** Null for a table that is not captured. */
+  readonly mapped: MappedTable | null;
+}
+
+/** Applications that create tables with ever new names must not fill the memory. */
+const KNOWN_TABLES_MAX = 20_000;
+
+/** The tables that rows events refer to. A table map is parsed only if it differs from the table's previous one. */
+export class MappedTables {
+  private readonly byName = new Map<string, Known>();
+  private readonly byNumber = new Map<number, MappedTable | null>();
+
+  constructor(private readonly options: { selection: Selection; catalog: TableCatalog; flavor: Flavor; log: Log }) {}
+
+  /** Returns a promise only if it has to query the catalog. */
+  add(event: BinlogEvent): Promise<void> | undefined {
+    const { body } = event;
+    const name = body.toString("latin1", NAMES_START, namesEnd(body));
+    const known = this.byName.get(name);
+    if (known === undefined || known.description.compare(body, NAMES_START) !== 0) return this.load(name, event);
+    this.byNumber.set(tableNumberOf(event), known.mapped);
+    return undefined;
+  }
+
+  /** Null for a table that is not captured, and undefined if the transaction has no such table map. */
+  of(rowsEvent: BinlogEvent): MappedTable | null | undefined {
+    return this.byNumber.get(tableNumberOf(rowsEvent));
+  }
+
+  endTransaction(): void {
+    this.byNumber.clear();
+  }
+
+  /** A DDL statement can change a default without changing the table map. */
+  forgetDefinitions(): void {
+    this.byName.clear();
+  }
+
+  private async load(name: string, event: BinlogEvent): Promise<void> {
+    const { selection, catalog, flavor, log } = this.options;
+    const description = Buffer.from(event.body.subarray(NAMES_START));
+    const id = parseTableId(event.body);
+    let mapped: MappedTable | null = null;
+    if (selection.hasTable(id)) {
+      const map = parseTableMap(event.body, flavor);
+      const definition = describeTable(id, {
+        map,
+        current: await catalog.table(id),
+        charsets: await catalog.charsets(),
+      });
+      if (!hasColumnNames(map)) {
+        log.warn(
+          `Changes of ${qualifiedName(id)} from ${event.file}:${event.pos} were logged without binlog_row_metadata=FULL. ` +
+            "They get the column names that the table has at present.",
+        );
+      }
+      const table = selection.table(definition, "binlog");
+      const needed = definition.columns.map((column, index) => (table.needed.includes(index) ? column : undefined));
+      mapped = { table, readRow: rowReader(map.columns, needed) };
+    }
+    if (this.byName.size >= KNOWN_TABLES_MAX) this.byName.clear();
+    this.byName.set(name, { description, mapped });
+    this.byNumber.set(tableNumberOf(event), mapped);
+  }
+}

@@ -1,0 +1,44 @@
+import { ChangeCapture, Filters, type TableId } from "@moldau/connectors-change-capture";
+import type { TableDefinition } from "../columns/definition";
+import type { Origin } from "../columns/representations";
+import type { ConnectorContext, Flavor } from "../config";
+import { isSystemDatabase } from "../server/catalog";
+import { CapturedTable } from "./captured-table";
+import { SchemaChanges } from "./schema-changes";
+import { SourceInfo } from "./source-info";
+
+/** What the configuration captures, and the records that it becomes. */
+export interface Selection {
+  readonly capture: ChangeCapture;
+  readonly source: SourceInfo;
+  /** Undefined without `include.schema.changes`. */
+  readonly schemaChanges: SchemaChanges | undefined;
+  hasDatabase(name: string): boolean;
+  hasTable(id: TableId): boolean;
+  table(definition: TableDefinition, origin: Origin): CapturedTable;
+}
+
+/** @throws ConfigError */
+export async function createSelection(
+  { config, properties }: Pick<ConnectorContext, "config" | "properties">,
+  connector: Flavor,
+): Promise<Selection> {
+  const topic = config["topic.prefix"];
+  const source = new SourceInfo(connector, topic);
+  const capture = await ChangeCapture.create({
+    config,
+    properties,
+    sourceSchema: source.schema,
+    namespaceKind: "database",
+  });
+  const includesDatabase = (await Filters.load()).included(config, "database");
+  const { sourcePartition } = capture;
+  return {
+    capture,
+    source,
+    schemaChanges: config["include.schema.changes"] ? new SchemaChanges(source, { topic, sourcePartition }) : undefined,
+    hasDatabase: (name) => !isSystemDatabase(name) && includesDatabase(name),
+    hasTable: (id) => !isSystemDatabase(id.namespace) && capture.captures(id),
+    table: (definition, origin) => new CapturedTable(definition, { capture, modes: config, origin }),
+  };
+}

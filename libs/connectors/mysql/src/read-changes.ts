@@ -1,0 +1,62 @@
+// A task: a snapshot if the mode and the offset call for one, and then the binlog.
+import type { SourceItem } from "@moldau/connect";
+import { dumpBinlog, PositionLostError } from "./binlog/dump";
+import { ChangeStream } from "./capture/change-stream";
+import { formatOffset, type Offset, parseOffset } from "./capture/offset";
+import { createSelection } from "./capture/selection";
+import type { Task } from "./capture/task";
+import { type Flavor, type ReadContext, takesSnapshot } from "./config";
+import { Catalog } from "./server/catalog";
+import { connect } from "./server/connect";
+import { endOfBinlog, startOfBinlog } from "./server/positions";
+import { checkSettings, readSettings } from "./server/server-settings";
+import { describeTables, readSnapshot } from "./snapshot/read-snapshot";
+
+export async function* readChanges(context: ReadContext, connector: Flavor): AsyncGenerator<SourceItem[]> {
+  const selection = await createSelection(context, connector);
+  const stored = context.offset(selection.capture.sourcePartition);
+  const offset = stored && parseOffset(stored);
+  const connection = await connect(context);
+  try {
+    const settings = await readSettings(connection);
+    checkSettings(settings);
+    const task = { context, selection, settings, connection, catalog: new Catalog(connection, settings.flavor) };
+    try {
+      yield* readFrom(task, offset);
+    } catch (error) {
+      if (!(error instanceof PositionLostError) || context.config["snapshot.mode"] !== "when_needed") throw error;
+      context.log.warn(`A new snapshot starts. Rows that were deleted meanwhile get no events. ${error.message}`);
+      yield* readFrom(task, undefined);
+    }
+  } catch (error) {
+    // Stopping a task closes its connections.
+    if (!context.signal.aborted) throw error;
+  } finally {
+    connection.close();
+  }
+}
+
+async function* readFrom(task: Task, offset: Offset | undefined): AsyncGenerator<SourceItem[]> {
+  const { context, settings } = task;
+  const { config } = context;
+  let start: Offset;
+  if (!takesSnapshot(config)) start = offset ? { ...offset, snapshot: undefined } : yield* startWithoutRows(task);
+  else if (offset?.snapshot) start = yield* readSnapshot(task, offset);
+  else start = offset && config["snapshot.mode"] !== "always" ? offset : yield* readSnapshot(task);
+  if (config["snapshot.mode"] === "initial_only") return;
+
+  context.log.info(`Reading the binlog from ${start.file}:${start.pos}.`);
+  // A dry run must not displace the running task.
+  const serverId = context.isDryRun ? undefined : config["database.server.id"];
+  yield* new ChangeStream({ ...task, start }).read(dumpBinlog(context, { start, settings, follows: true, serverId }));
+}
+
+async function* startWithoutRows(task: Task): AsyncGenerator<SourceItem[], Offset> {
+  const { context, selection, settings, connection, catalog } = task;
+  if (context.config["snapshot.mode"] === "never") return startOfBinlog(connection, settings);
+  const position = await endOfBinlog(connection, settings);
+  yield* describeTables(task, { position, tables: (await catalog.tables()).filter((id) => selection.hasTable(id)) });
+  const { sourcePartition } = selection.capture;
+  yield [{ sourcePartition, sourceOffset: formatOffset(position), endsTransaction: true }];
+  return position;
+}

@@ -1,0 +1,109 @@
+// The tables as information_schema describes them at present.
+import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
+import { type CatalogColumn, parseColumn } from "../columns/parse-column";
+import type { TableDefinition } from "../columns/definition";
+import type { Flavor } from "../config";
+import type { Connection } from "./connection";
+import { quoteTable } from "./sql";
+
+export interface ListedTable extends TableId {
+  readonly engine: string;
+}
+
+export interface Charset {
+  readonly name: string;
+  readonly bytesPerCharacterMax: number;
+}
+
+/** What the reader of the binlog needs from the server. */
+export interface TableCatalog {
+  /** Undefined if the table does not exist, or if the account has no privilege on it. */
+  table(id: TableId): Promise<TableDefinition | undefined>;
+  /** By the id of a collation. */
+  charsets(): Promise<ReadonlyMap<number, Charset>>;
+}
+
+const SYSTEM_DATABASES = ["mysql", "sys", "information_schema", "performance_schema"];
+const OF_TABLE = "TABLE_SCHEMA = ? AND TABLE_NAME = ?";
+
+export function isSystemDatabase(name: string): boolean {
+  return SYSTEM_DATABASES.includes(name.toLowerCase());
+}
+
+/** The order in which a snapshot reads tables. Stored offsets depend on it. */
+export function compareTables(a: TableId, b: TableId): number {
+  const [left, right] = a.namespace === b.namespace ? [a.name, b.name] : [a.namespace, b.namespace];
+  return left < right ? -1 : Number(left > right);
+}
+
+export class Catalog implements TableCatalog {
+  private charsetsById: Map<number, Charset> | undefined;
+
+  constructor(
+    private readonly connection: Connection,
+    private readonly flavor: Flavor,
+  ) {}
+
+  async tables(): Promise<ListedTable[]> {
+    const tables = await this.connection.query<ListedTable>(
+      `SELECT TABLE_SCHEMA AS namespace, TABLE_NAME AS name, ENGINE AS engine FROM information_schema.TABLES
+       WHERE TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED') AND TABLE_SCHEMA NOT IN (?)`,
+      [SYSTEM_DATABASES],
+    );
+    return tables.sort(compareTables);
+  }
+
+  async table({ namespace, name }: TableId): Promise<TableDefinition | undefined> {
+    const select = <Row>(sql: string): Promise<Row[]> => this.connection.query<Row>(sql, [namespace, name]);
+    const columns = await select<CatalogColumn & { key: string }>(
+      `SELECT COLUMN_NAME AS name, COLUMN_TYPE AS type, IS_NULLABLE AS nullable, COLUMN_DEFAULT AS \`default\`,
+         CHARACTER_SET_NAME AS charset, COLLATION_NAME AS collation, EXTRA AS extra, COLUMN_KEY AS \`key\`
+       FROM information_schema.COLUMNS WHERE ${OF_TABLE} ORDER BY ORDINAL_POSITION`,
+    );
+    const [table] = await select<{ collation: string | null }>(
+      `SELECT TABLE_COLLATION AS collation FROM information_schema.TABLES WHERE ${OF_TABLE}`,
+    );
+    if (table === undefined || columns.length === 0) return undefined;
+
+    const indexes = new Map<string, string[]>([["PRIMARY", []]]);
+    const parts = await select<{ id: string; name: string }>(
+      `SELECT INDEX_NAME AS id, COLUMN_NAME AS name FROM information_schema.STATISTICS
+       WHERE ${OF_TABLE} AND NON_UNIQUE = 0 ORDER BY SEQ_IN_INDEX`,
+    );
+    for (const part of parts) indexes.set(part.id, [...(indexes.get(part.id) ?? []), part.name]);
+    // Without a primary key, the server marks the columns of the first unique index that allows no nulls.
+    const marked = columns.filter(({ key }) => key === "PRI").map((column) => column.name);
+    const isKey = (index: string[]) => index.length === marked.length && index.every((each) => marked.includes(each));
+    return {
+      namespace,
+      name,
+      columns: columns.map((column) => parseColumn(column, this.flavor)),
+      primaryKey: [...indexes.values()].find(isKey) ?? marked,
+      charset: table.collation?.split("_")[0],
+    };
+  }
+
+  async createStatement(table: TableId): Promise<string> {
+    const [row] = await this.connection.query(`SHOW CREATE TABLE ${quoteTable(table)}`);
+    const statement = row?.["Create Table"];
+    if (statement === undefined) throw new Error(`${qualifiedName(table)} is no longer a table.`);
+    return statement;
+  }
+
+  async charsets(): Promise<ReadonlyMap<number, Charset>> {
+    if (this.charsetsById) return this.charsetsById;
+    // From MariaDB 10.10, only the second table has the ids of the UCA 14 collations.
+    const tables = ["COLLATIONS", ...(this.flavor === "mariadb" ? ["COLLATION_CHARACTER_SET_APPLICABILITY"] : [])];
+    const charsets = new Map<number, Charset>();
+    for (const table of tables) {
+      const rows = await this.connection.query<{ ID?: number | null; CHARACTER_SET_NAME: string; MAXLEN: number }>(
+        `SELECT c.*, s.MAXLEN FROM information_schema.${table} c
+         JOIN information_schema.CHARACTER_SETS s USING (CHARACTER_SET_NAME)`,
+      );
+      for (const { ID, CHARACTER_SET_NAME, MAXLEN } of rows) {
+        if (ID) charsets.set(Number(ID), { name: CHARACTER_SET_NAME, bytesPerCharacterMax: Number(MAXLEN) });
+      }
+    }
+    return (this.charsetsById = charsets);
+  }
+}

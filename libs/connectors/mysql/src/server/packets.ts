@@ -1,0 +1,76 @@
+// The framing of the client protocol: a length of 3 bytes, a sequence number, and the payload.
+const HEADER_BYTES = 4;
+/** A payload of this size continues in the next packet. */
+const PART_BYTES = 0xff_ffff;
+/** No server sends more than 1 GiB in one payload (`max_allowed_packet`). */
+const PARTS_MAX = 65;
+
+export const COM_QUIT = 0x01;
+export const COM_QUERY = 0x03;
+export const COM_BINLOG_DUMP = 0x12;
+export const COM_BINLOG_DUMP_GTID = 0x1e;
+
+export function commandPacket(command: number, body: Buffer = Buffer.alloc(0)): Buffer {
+  const header = Buffer.of(0, 0, 0, 0, command);
+  header.writeUIntLE(1 + body.length, 0, 3);
+  return Buffer.concat([header, body]);
+}
+
+/** Turns the chunks of a socket into payloads. */
+export class PacketSplitter {
+  private chunks: Buffer[] = [];
+  private length = 0;
+  private needed = HEADER_BYTES;
+  private readonly parts: Buffer[] = [];
+
+  /** Appends the payloads that `chunk` completes to `out`. */
+  push(chunk: Buffer, out: Buffer[]): void {
+    this.chunks.push(chunk);
+    this.length += chunk.length;
+    if (this.length < this.needed) return;
+
+    const data = this.chunks.length === 1 ? chunk : Buffer.concat(this.chunks, this.length);
+    for (let start = 0; ; start += this.needed) {
+      this.length = data.length - start;
+      this.needed = HEADER_BYTES + (this.length < HEADER_BYTES ? 0 : data.readUIntLE(start, 3));
+      if (this.length < this.needed) {
+        this.chunks = this.length === 0 ? [] : [data.subarray(start)];
+        return;
+      }
+      const payload = data.subarray(start + HEADER_BYTES, start + this.needed);
+      if (payload.length < PART_BYTES) {
+        out.push(this.parts.length === 0 ? payload : Buffer.concat([...this.parts.splice(0), payload]));
+      } else if (this.parts.push(payload) > PARTS_MAX) {
+        throw new RangeError("The server sent a packet of more than 1 GiB.");
+      }
+    }
+  }
+}
+
+/** Whether the payload ends a result or a binlog dump. @throws the server's error, with its `errno` */
+export function isEnd(payload: Buffer): boolean {
+  if (payload[0] === 0xff) {
+    const message = payload.toString("utf8", payload[3] === 0x23 ? 9 : 3);
+    throw Object.assign(new Error(message), { errno: payload.readUInt16LE(1) });
+  }
+  return payload[0] === 0xfe && payload.length < PART_BYTES;
+}
+
+/** The error codes of MySQL and MariaDB that the connector handles. */
+export const Errno = {
+  databaseAccessDenied: 1044,
+  accessDenied: 1045,
+  hostNotPrivileged: 1130,
+  tableAccessDenied: 1142,
+  columnAccessDenied: 1143,
+  noSuchTable: 1146,
+  lockWaitTimeout: 1205,
+  specificAccessDenied: 1227,
+  binlogRead: 1236,
+  secureTransportRequired: 3159,
+  sameServerId: 4052,
+} as const;
+
+export function hasErrno(error: unknown, ...codes: number[]): boolean {
+  return codes.includes((error as { errno?: number }).errno ?? 0);
+}

@@ -1,0 +1,47 @@
+// Where the server's binlog starts and ends.
+import { ConfigError } from "@moldau/connect";
+import type { DumpStart } from "../binlog/dump";
+import type { Connection } from "./connection";
+import { Errno, hasErrno } from "./packets";
+import type { ServerSettings } from "./server-settings";
+
+export async function endOfBinlog(connection: Connection, settings: ServerSettings): Promise<DumpStart> {
+  // MySQL 8.2 renamed the statement.
+  const [major = 0, minor = 0] = settings.variables.version!.split(".").map(Number);
+  const isRenamed = settings.flavor === "mysql" && (major > 8 || minor >= 2);
+  const [status] = await show(connection, isRenamed ? "BINARY LOG STATUS" : "MASTER STATUS");
+  const position = { file: status!.File!, pos: Number(status!.Position) };
+  if (settings.flavor === "mariadb") return withMariadbGtids(connection, position);
+  return { ...position, gtids: settings.usesGtids ? status!.Executed_Gtid_Set!.replace(/\s/g, "") : undefined };
+}
+
+export async function startOfBinlog(connection: Connection, settings: ServerSettings): Promise<DumpStart> {
+  const [oldest] = await show(connection, "BINARY LOGS");
+  const position = { file: oldest!.Log_name!, pos: 4 };
+  if (settings.flavor === "mariadb") return withMariadbGtids(connection, position);
+  const [purged] = settings.usesGtids ? await connection.query("SELECT @@GLOBAL.gtid_purged AS gtids") : [];
+  return { ...position, gtids: purged?.gtids!.replace(/\s/g, "") };
+}
+
+/** MariaDB reports the position that belongs to the read view of a transaction. */
+export async function positionOfReadView(connection: Connection): Promise<DumpStart> {
+  const rows = await connection.query("SHOW STATUS LIKE 'binlog_snapshot_%'");
+  const status = (name: string): string => rows.find((row) => row.Variable_name!.endsWith(name))!.Value!;
+  return withMariadbGtids(connection, { file: status("_file"), pos: Number(status("_position")) });
+}
+
+async function withMariadbGtids(connection: Connection, position: DumpStart): Promise<DumpStart> {
+  const sql = "SELECT BINLOG_GTID_POS(?, ?) AS gtids";
+  const [row] = await connection.query<{ gtids: string | null }>(sql, [position.file, position.pos]);
+  return { ...position, gtids: row?.gtids ?? undefined };
+}
+
+async function show(connection: Connection, what: string): Promise<Record<string, string>[]> {
+  try {
+    return await connection.query(`SHOW ${what}`);
+  } catch (cause) {
+    if (!hasErrno(cause, Errno.specificAccessDenied)) throw cause;
+    const message = "The account may not read the binlog's position. Grant it REPLICATION CLIENT on *.*.";
+    throw new ConfigError(message, { key: "database.user", cause });
+  }
+}

@@ -1,0 +1,128 @@
+// The snapshot. An offset always describes one state: the rows up to its key, as they were at its binlog position.
+//
+// A read view does not survive a restart. To continue, the task opens a new one, brings the rows that it has already read to
+// the new view's position with the binlog, and then reads the remaining rows from that view.
+import { ConfigError, type SourceItem } from "@moldau/connect";
+import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
+import { type DumpStart, dumpBinlog } from "../binlog/dump";
+import { ChangeStream } from "../capture/change-stream";
+import { NOTHING_READ, type Offset, type SnapshotProgress } from "../capture/offset";
+import type { Task } from "../capture/task";
+import { compareTables } from "../server/catalog";
+import { connect } from "../server/connect";
+import type { Connection } from "../server/connection";
+import { Errno, hasErrno } from "../server/packets";
+import { quoteTable } from "../server/sql";
+import { KeyOrder } from "./key-order";
+import { ReadRowsFilter } from "./read-rows-filter";
+import { openReadView, type ReadView } from "./read-view";
+import { snapshotProvenance, SnapshotRecords } from "./snapshot-records";
+import { selectStatement, tableRows } from "./table-rows";
+
+const BATCH_RECORDS = 500;
+
+/** `interrupted` is the offset of an unfinished snapshot. Returns the position from which the binlog continues. */
+export async function* readSnapshot(task: Task, interrupted?: Offset): AsyncGenerator<SourceItem[], DumpStart> {
+  const { context, settings, catalog, selection } = task;
+  const connection = await connect(context);
+  try {
+    const listTables = async () => (await catalog.tables()).filter((id) => selection.hasTable(id));
+    const view = await openReadView(connection, { context, settings, listTables });
+    const { position } = view;
+    const progress = interrupted?.snapshot ?? NOTHING_READ;
+    const records = new SnapshotRecords({ context, selection, position, isFirst: progress.table.name === "" });
+    const continuedOrder = await orderToContinue(task, progress);
+    context.log.info(`The snapshot ${interrupted ? "continues" : "starts"} at ${position.file}:${position.pos}.`);
+    if (interrupted) yield* catchUp(task, { start: interrupted, view, order: continuedOrder });
+    else if (!context.isDryRun) yield* describeTables(task, view);
+    records.checkpoint(progress);
+    yield records.take();
+
+    for (const id of view.tables) {
+      const place = compareTables(id, progress.table);
+      if (place < 0 || (place === 0 && !progress.key) || !selection.capture.snapshots(id)) continue;
+      if (id.engine !== "InnoDB") {
+        context.log.warn(`${qualifiedName(id)} uses ${id.engine}. Changes during its snapshot can appear twice.`);
+      }
+      const after = place === 0 && continuedOrder ? progress.key?.values : undefined;
+      yield* readTable(task, { connection, id, after, records });
+    }
+    yield records.finish();
+    context.log.info("The snapshot is complete.");
+    return position;
+  } finally {
+    connection.close();
+  }
+}
+
+/** The CREATE TABLE statements, for the schema change topic. */
+export async function* describeTables({ selection, catalog }: Task, view: ReadView): AsyncGenerator<SourceItem[]> {
+  if (selection.schemaChanges === undefined) return;
+  for (const table of view.tables) {
+    const definition = await catalog.table(table);
+    if (definition === undefined) continue;
+    const from = snapshotProvenance(view.position, "true");
+    yield [
+      selection.schemaChanges.ofTable(
+        { type: "CREATE", table, definition },
+        await catalog.createStatement(table),
+        from,
+      ),
+    ];
+  }
+}
+
+/** Undefined unless a table is partly read, and its rows are still in the same order. */
+async function orderToContinue({ context, catalog, selection }: Task, { table, key }: SnapshotProgress) {
+  const definition = key && (await catalog.table(table));
+  if (definition === undefined) return undefined;
+  const order = selection.capture.snapshotOverride(table) === undefined ? KeyOrder.of(definition) : undefined;
+  if (order?.description === key?.order) return order;
+  context.log.warn(`The key or the query of ${qualifiedName(table)} has changed, so its snapshot starts again.`);
+  return undefined;
+}
+
+function catchUp(task: Task, { start, view, order }: { start: Offset; view: ReadView; order: KeyOrder | undefined }) {
+  const { context, settings, selection, connection } = task;
+  const includes = (table: TableId): boolean => selection.capture.snapshots(table);
+  // Without transactions, the topic can have rows after the stored key. Their deletes would be missing with a filter.
+  const filter = context.isExactlyOnce
+    ? new ReadRowsFilter({ progress: start.snapshot!, order, connection, includes, log: context.log })
+    : undefined;
+  const stream = new ChangeStream({ ...task, start, end: view.position, filter });
+  return stream.read(dumpBinlog(context, { start, settings, follows: false }));
+}
+
+async function* readTable(
+  { catalog, selection }: Task,
+  options: { connection: Connection; id: TableId; after: readonly string[] | undefined; records: SnapshotRecords },
+): AsyncGenerator<SourceItem[]> {
+  const { connection, id, after, records } = options;
+  try {
+    // The transaction keeps the metadata lock of this statement, so the definition cannot change afterwards.
+    await connection.query(`SELECT 1 FROM ${quoteTable(id)} LIMIT 0`);
+    const definition = await catalog.table(id);
+    if (definition === undefined) throw new Error(`${qualifiedName(id)} was dropped during the snapshot.`);
+    const table = selection.table(definition, "snapshot");
+    const override = selection.capture.snapshotOverride(id);
+    const order = override === undefined ? KeyOrder.of(definition) : undefined;
+    const from = { table, order, isContinued: after !== undefined };
+    for await (const rows of tableRows(connection, definition, override ?? selectStatement(table, order, after))) {
+      for (const row of rows) {
+        records.add(from, row);
+        if (records.length >= BATCH_RECORDS) yield records.take();
+      }
+      // This bounds a batch of large rows.
+      if (records.length > 0) yield records.take();
+    }
+  } catch (cause) {
+    throw hasErrno(cause, Errno.tableAccessDenied, Errno.columnAccessDenied)
+      ? missingSelectPrivilege(id, cause)
+      : cause;
+  }
+}
+
+export function missingSelectPrivilege(table: TableId, cause: unknown): Error {
+  const message = `The account may not read ${qualifiedName(table)}. Grant it SELECT on the table, or exclude the table.`;
+  return new ConfigError(message, { key: "database.user", cause });
+}

@@ -1,0 +1,82 @@
+// Streams the rows of one table through the text protocol.
+import type { CapturedTable } from "../capture/captured-table";
+import { kindOf, type RawRow, type RawValue, type TableDefinition } from "../columns/definition";
+import { textReader } from "../columns/text-values";
+import { ByteReader } from "../server/byte-reader";
+import type { Connection } from "../server/connection";
+import { COM_QUERY, commandPacket, isEnd } from "../server/packets";
+import { quoteName, quoteTable } from "../server/sql";
+import type { KeyOrder } from "./key-order";
+
+const NULL_VALUE = 0xfb;
+
+export function selectStatement(
+  { definition, needed }: CapturedTable,
+  order?: KeyOrder,
+  after?: readonly string[],
+): string {
+  const columns = needed.map((index) => {
+    const column = definition.columns[index]!;
+    const name = quoteName(column.name);
+    // The server prints only six digits of a FLOAT, but all digits of a DOUBLE.
+    return kindOf(column) === "float" ? `${name} * 1e0 AS ${name}` : name;
+  });
+  const where = order && after ? ` WHERE ${order.after(after)}` : "";
+  const orderBy = order ? ` ORDER BY ${order.columnList}` : "";
+  return `SELECT ${columns.join(", ") || "NULL"} FROM ${quoteTable(definition)}${where}${orderBy}`;
+}
+
+/** The result's columns are matched by name, so the statement can be one of `snapshot.select.statement.overrides`. */
+export async function* tableRows(
+  connection: Connection,
+  table: TableDefinition,
+  sql: string,
+): AsyncGenerator<RawRow[]> {
+  const names: string[] = [];
+  let columnCount: number | undefined;
+  let readRow: ((packet: Buffer) => RawRow) | undefined;
+  for await (const packets of connection.stream(commandPacket(COM_QUERY, Buffer.from(sql)))) {
+    const rows: RawRow[] = [];
+    for (const packet of packets) {
+      const isLast = isEnd(packet);
+      if (columnCount === undefined) {
+        columnCount = new ByteReader(packet).packed();
+        if (columnCount === 0) throw new Error(`The statement returned no result: ${sql}`);
+      } else if (names.length < columnCount) {
+        names.push(columnNameOf(packet));
+      } else if (!isLast) {
+        rows.push(readRow!(packet));
+      } else if (readRow === undefined) {
+        // This packet ends the column definitions.
+        readRow = rowReader(table, names);
+      } else {
+        yield rows;
+        return;
+      }
+    }
+    yield rows;
+  }
+}
+
+/** The catalog, the database and two names of the table come first. */
+function columnNameOf(definition: Buffer): string {
+  const reader = new ByteReader(definition);
+  for (let i = 0; i < 4; i++) reader.skip(reader.packed());
+  return reader.text(reader.packed());
+}
+
+function rowReader({ columns }: TableDefinition, names: readonly string[]): (packet: Buffer) => RawRow {
+  const indexes = names.map((name) => columns.findIndex((column) => column.name.toLowerCase() === name.toLowerCase()));
+  const readers = indexes.map((index) => (index < 0 ? undefined : textReader(columns[index]!)));
+  return (packet) => {
+    const reader = new ByteReader(packet);
+    const row = new Array<RawValue>(columns.length);
+    for (let at = 0; at < readers.length; at++) {
+      const isNull = packet[reader.offset] === NULL_VALUE;
+      const start = reader.skip(isNull ? 1 : reader.packed());
+      const read = readers[at];
+      if (read) row[indexes[at]!] = isNull ? null : read(packet, start, reader.offset);
+    }
+    return row;
+  };
+}

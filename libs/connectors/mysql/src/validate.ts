@@ -1,0 +1,65 @@
+// Tests the connection, the server's settings and the account's privileges. It takes no lock and changes nothing.
+import { ConfigError } from "@moldau/connect";
+import { dumpBinlog } from "./binlog/dump";
+import { createSelection } from "./capture/selection";
+import { type ConnectorContext, type Flavor, takesSnapshot } from "./config";
+import { Catalog } from "./server/catalog";
+import { connect, UnreachableError } from "./server/connect";
+import type { Connection } from "./server/connection";
+import { Errno, hasErrno } from "./server/packets";
+import { endOfBinlog } from "./server/positions";
+import { checkSettings, readSettings } from "./server/server-settings";
+import { quoteTable } from "./server/sql";
+import { missingSelectPrivilege } from "./snapshot/read-snapshot";
+import { missingLockPrivilege } from "./snapshot/read-view";
+
+/** Validation must stay quick on a server with thousands of tables. */
+const CHECKED_TABLES_MAX = 100;
+
+/** @throws ConfigError */
+export async function validate(context: ConnectorContext, connector: Flavor): Promise<void> {
+  const { config } = context;
+  const selection = await createSelection(context, connector);
+  const connection = await connect(context).catch((cause: unknown) => {
+    if (!(cause instanceof UnreachableError)) throw cause;
+    const message = `${cause.message} Check database.hostname and database.port, and that the server is running.`;
+    throw new ConfigError(message, { key: "database.hostname", cause });
+  });
+  try {
+    const settings = await readSettings(connection);
+    checkSettings(settings);
+    if (config["database.server.id"] === Number(settings.variables.server_id)) {
+      const key = "database.server.id";
+      throw new ConfigError(`${key} is the server's own id. Change or remove the key.`, { key });
+    }
+    const { file, pos } = await endOfBinlog(connection, settings);
+    for await (const events of dumpBinlog(context, { start: { file, pos }, settings, follows: false })) {
+      // The first packet is an event or the server's rejection.
+      events[Symbol.iterator]().next();
+      break;
+    }
+
+    const tables = (await new Catalog(connection, settings.flavor).tables()).filter((id) => selection.hasTable(id));
+    if (tables.length === 0) {
+      context.log.warn("No table is captured yet. Check the include lists, and the account's SELECT privilege.");
+    }
+    if (!takesSnapshot(config)) return;
+    for (const table of tables.filter((id) => selection.capture.snapshots(id)).slice(0, CHECKED_TABLES_MAX)) {
+      await connection.query(`SELECT 1 FROM ${quoteTable(table)} LIMIT 0`).catch((cause: unknown) => {
+        if (hasErrno(cause, Errno.tableAccessDenied)) throw missingSelectPrivilege(table, cause);
+        if (!hasErrno(cause, Errno.noSuchTable)) throw cause;
+      });
+    }
+    if (settings.flavor === "mysql" && config["snapshot.locking.mode"] !== "none") await checkLockPrivilege(connection);
+  } finally {
+    connection.close();
+  }
+}
+
+/** SHOW GRANTS includes the privileges of the active roles. */
+async function checkLockPrivilege(connection: Connection): Promise<void> {
+  const grants = (await connection.query("SHOW GRANTS")).flatMap((row) => Object.values(row));
+  if (!grants.some((grant) => /\b(ALL PRIVILEGES|RELOAD|FLUSH_TABLES|LOCK TABLES)\b/.test(grant))) {
+    throw missingLockPrivilege();
+  }
+}
