@@ -21,7 +21,7 @@ const sections = new Map([
 
 const introduction = `Parameters in brackets are optional, \`...\` stands for any number of arguments, and \`CONST\` requires a constant.
 A single letter is any type, and \`ORDERED\` is any type except \`ARRAY\`, \`MAP\` and \`STRUCT\`. Most scalar functions return NULL if an argument is NULL.
-[SQL expressions](sql-expressions.md) describes implicit casts, errors and limits.`;
+[SQL expressions](expressions.md) describes implicit casts, errors and limits.`;
 
 function row({ name, description, variants }: FunctionDefinition): string[] {
   const signatures = variants.map(({ parameters, returns }) => code(`(${parameters}) → ${returns}`));

@@ -30,7 +30,7 @@ async function main(check: boolean): Promise<void> {
     "configuration.md": configurationPage(),
     "keys-without-effect.md": keysWithoutEffectPage(),
     "metrics.md": metricsPage(),
-    "../internals/sql-functions.md": sqlFunctionsPage(),
+    "../sql/functions.md": sqlFunctionsPage(),
   };
   for (const [name, text] of Object.entries(pages)) {
     const file = join(root, folder, name);

@@ -76,8 +76,8 @@ const unsupported: Partial<Record<Statement["kind"], string>> = {
   connector: "Connectors are managed with Connect's own REST API, or with moldau connect.",
   runScript: "The server does not read files. Run the script with moldau sql -f FILE.",
   alterSystem: "ALTER SYSTEM is not supported. Change the server's configuration instead.",
-  assertValues: "This ASSERT statement can be used only in test files.",
-  assertSource: "This ASSERT statement can be used only in test files.",
+  assertValues: "This ASSERT statement is not supported. Test queries with moldau sql test.",
+  assertSource: "This ASSERT statement is not supported. Test queries with moldau sql test.",
 };
 
 function rejectUnsupported({ kind, at }: Statement): void {
