@@ -1,5 +1,5 @@
 // Checks that a value has the type of its schema. All formats use them, so that none coerces or rounds a value.
-import { DataError, Decimal, fieldOf, formatJson, isDecimal, isMap, isStruct } from "@moldau/connect";
+import { ConfigError, DataError, Decimal, fieldOf, formatJson, isDecimal, isMap, isStruct } from "@moldau/connect";
 import type { Schema, Struct, Value } from "@moldau/connect";
 
 /** A value that does not fit. Its path grows while it is thrown outwards, so that valid values pay nothing for paths. */
@@ -104,3 +104,14 @@ export function substituteOf(schema: Schema, replacesNull: boolean): Value {
   if (defaultValue !== null) return defaultValue;
   throw missing();
 }
+
+/** A connector that gives no schemas gives none for any record, so this is not the record's fault. */
+export function requireSchema(schema: Schema | undefined, converterName: string): Schema {
+  if (schema !== undefined) return schema;
+  throw new ConfigError(
+    `${converterName} needs records with a schema. Use JsonConverter or JsonSchemaConverter instead.`,
+  );
+}
+
+/** Connect's schemas are finite trees, so the records of a schema that contains itself are read without a schema. */
+export class RecursiveSchema extends Error {}

@@ -5,6 +5,7 @@ export { compiledBytes, compileSchema } from "./compile-schema";
 export { parseJson, printJson } from "./exact-json";
 export { namesSchema, readFrame, type RecordPart, schemaHeaderName, type SchemaId, writeSchemaId } from "./framing";
 export { ExactNumber } from "./numbers";
+export { fieldParametersOf } from "./protobuf/field-parameters";
 export { descriptorSchemaOf, type GeneratedMessage } from "./protobuf/generated";
 export { descriptorOf } from "./protobuf/protobuf-codec";
 export { SizedCache } from "./sized-cache";

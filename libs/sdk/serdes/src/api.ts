@@ -1,4 +1,5 @@
 // The public types of the registry's client.
+import type { LookupFunction } from "node:net";
 import type { TlsOptions } from "@moldau/client";
 
 export type RegistryAuth =
@@ -14,6 +15,8 @@ export interface RegistryOptions {
   auth?: RegistryAuth | undefined;
   /** For `https` URLs; the same options as for the cluster. */
   tls?: boolean | TlsOptions | undefined;
+  /** Resolves host names instead of `dns.lookup`, for example to reject some addresses. */
+  lookup?: LookupFunction | undefined;
   /** The timeout of a request, including retries. Default: 30 s. */
   timeoutMs?: number | undefined;
   /** How long the latest version of a subject is cached. Default: 60 s. */

@@ -28,14 +28,17 @@ interface Request {
 /** Requests to the node that answered last; the others take over when it fails. Redirects are not followed. */
 export class RegistryHttp {
   private readonly nodes: Node[];
-  private readonly plain = new http.Agent({ keepAlive: true, maxSockets: 8 });
-  private readonly secure = new https.Agent({ keepAlive: true, maxSockets: 8 });
+  private readonly plain: http.Agent;
+  private readonly secure: https.Agent;
   private readonly tls: ReturnType<typeof httpsOptions>;
   private readonly timeoutMs: number;
   private current = 0;
   private isClosed = false;
 
-  constructor({ url, auth, tls, timeoutMs = 30_000 }: RegistryOptions) {
+  constructor({ url, auth, tls, lookup, timeoutMs = 30_000 }: RegistryOptions) {
+    const agent = { keepAlive: true, maxSockets: 8, ...(lookup && { lookup }) };
+    this.plain = new http.Agent(agent);
+    this.secure = new https.Agent(agent);
     const urls = String(url ?? "").split(",");
     this.nodes = urls.map((each) => nodeOf(each.trim(), { auth, tls }));
     this.tls = httpsOptions(typeof tls === "object" ? tls : {});

@@ -4,7 +4,7 @@ import { Decimal, fieldOf, isStruct, LogicalNames, parseJson, Schemas, setField 
 import type { Schema, SchemaOptions, Struct, Value } from "@moldau/connect";
 import { type Json, printJson } from "@moldau/schema-language";
 import { integerOf } from "../bytes";
-import { asEntries, asInteger, scaleOf } from "../checks";
+import { asEntries, asInteger, RecursiveSchema, scaleOf } from "../checks";
 import {
   type AvroOptions,
   DEFAULT_NAME,
@@ -22,9 +22,6 @@ export interface AvroBinding {
   /** Converts a value in Avro's JSON encoding. In the default of a field, a union does not name its branch. */
   read(json: Value, isDefault?: boolean): Value;
 }
-
-/** Connect's schemas are finite trees. */
-export class RecursiveSchema extends Error {}
 
 type NonUnion = Exclude<AvroSchema, UnionSchema>;
 

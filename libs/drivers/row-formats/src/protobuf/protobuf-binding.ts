@@ -8,13 +8,10 @@ import {
   toJsonString,
 } from "@bufbuild/protobuf";
 import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
-import { BinaryReader } from "@bufbuild/protobuf/wire";
 import { excerpt, type Row, Types, ValueError } from "@moldau/rows";
+import { fieldParametersOf } from "@moldau/schema-codecs";
 import { arrayOf, type Binding, binding, entriesOf, Expansion, mapFields, required } from "../binding";
 import { scalarBinding, wellKnownBinding } from "./scalar-bindings";
-
-/** The number of the extension `confluent.field_meta`. */
-const FIELD_META = 1088;
 
 /** Reads and writes a `ReflectMessage`. A message inside itself is a STRING that holds its JSON text. */
 export function messageBinding(message: DescMessage, expansion = new Expansion()): Binding {
@@ -75,7 +72,7 @@ function setField(message: ReflectMessage, field: DescField, datum: unknown): vo
 
 function fieldBinding(field: DescField, expansion: Expansion): Binding {
   const single = field.message
-    ? (wellKnownBinding(field.message, () => parametersOf(field)) ?? messageBinding(field.message, expansion))
+    ? (wellKnownBinding(field.message, () => fieldParametersOf(field)) ?? messageBinding(field.message, expansion))
     : field.enum
       ? enumBinding(field.enum)
       : scalarBinding(field.scalar!);
@@ -104,25 +101,4 @@ function enumBinding({ name, value, values }: DescEnum): Binding {
       return number;
     },
   );
-}
-
-/** The `params` of `confluent.field_meta`, which descriptors keep as an unknown field of the options. */
-function parametersOf(field: DescField): Map<string, string> {
-  const parameters = new Map<string, string>();
-  const meta = field.proto.options?.$unknown?.find(({ no }) => no === FIELD_META);
-  const text = (bytes: Uint8Array[]) => new TextDecoder().decode(bytes[0]);
-  for (const entry of meta ? fieldsNumbered(2, new BinaryReader(meta.data).bytes()) : []) {
-    parameters.set(text(fieldsNumbered(1, entry)), text(fieldsNumbered(2, entry)));
-  }
-  return parameters;
-}
-
-function fieldsNumbered(wanted: number, message: Uint8Array): Uint8Array[] {
-  const found = [];
-  for (const reader = new BinaryReader(message); reader.pos < reader.len;) {
-    const [number, wireType] = reader.tag();
-    if (number === wanted) found.push(reader.bytes());
-    else reader.skip(wireType, number);
-  }
-  return found;
 }

@@ -1,0 +1,141 @@
+// Protobuf's scalars and enums, and the messages that stand for one value: wrappers, dates, times and decimals.
+import { type DescEnum, type DescField, type DescMessage, ScalarType } from "@bufbuild/protobuf";
+import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
+import { Decimal, type Schema, Schemas, type Value } from "@moldau/connect";
+import { civilDateOf, daysOf } from "@moldau/rows";
+import { fieldParametersOf } from "@moldau/schema-codecs";
+import { PRECISION } from "../avro/names";
+import { bytesOfInteger, integerOf } from "../bytes";
+import * as check from "../checks";
+import { shortestFloat } from "../java-text";
+
+/** Converts between a value of @bufbuild/protobuf's reflection and a value of `schema`. */
+export interface ScalarBinding {
+  readonly schema: Schema;
+  read(this: void, datum: never): Value;
+  write(this: void, value: Value): unknown;
+}
+
+const same = (datum: Value) => datum;
+
+/** Undefined for a message with fields of its own. Times are truncated to milliseconds. */
+export function scalarBindingOf(field: DescField): ScalarBinding | undefined {
+  const parameters = fieldParametersOf(field);
+  if (field.message) return wellKnownBinding(field.message, parameters);
+  return field.enum ? enumBinding(field.enum) : primitiveBinding(field.scalar!, parameters.get("connect.type"));
+}
+
+export function primitiveBinding(scalar: ScalarType, connectType?: string): ScalarBinding {
+  switch (scalar) {
+    case ScalarType.BOOL:
+      return { schema: Schemas.boolean(), read: same, write: check.asBoolean };
+    case ScalarType.STRING:
+      return { schema: Schemas.string(), read: same, write: check.asString };
+    case ScalarType.BYTES:
+      return { schema: Schemas.bytes(), read: (datum: Uint8Array) => Buffer.from(datum), write: check.asBytes };
+    case ScalarType.FLOAT:
+      return { schema: Schemas.float32(), read: shortestFloat, write: check.asNumber };
+    case ScalarType.DOUBLE:
+      return { schema: Schemas.float64(), read: same, write: check.asNumber };
+    case ScalarType.INT32:
+    case ScalarType.SINT32:
+    case ScalarType.SFIXED32: {
+      const type = connectType === "int8" || connectType === "int16" ? connectType : "int32";
+      const checked = (value: Value) => check.asInteger(value, check.INTEGER_BITS[type]);
+      return { schema: { type }, read: checked, write: checked };
+    }
+    case ScalarType.UINT32:
+    case ScalarType.FIXED32:
+      return { schema: Schemas.int64(), read: same, write: (value) => check.asInteger(value, 64) };
+    default:
+      return {
+        schema: Schemas.int64(),
+        read: (datum: bigint) => check.asInteger(BigInt(datum), 64),
+        write: (value) => BigInt(check.asInteger(value, 64)),
+      };
+  }
+}
+
+/** A number that the schema does not name is kept as its digits. */
+function enumBinding({ name, value: byNumber, values }: DescEnum): ScalarBinding {
+  return {
+    schema: Schemas.string({ name }),
+    read: (datum: number) => byNumber[datum]?.name ?? String(datum),
+    write(value) {
+      const text = check.asString(value);
+      const number = /^-?\d+$/.test(text) ? Number(text) : values.find((each) => each.name === text)?.number;
+      if (number === undefined) throw check.unexpected(`a value of the enum ${name}`, value);
+      return number;
+    },
+  };
+}
+
+function wellKnownBinding(message: DescMessage, parameters: ReadonlyMap<string, string>): ScalarBinding | undefined {
+  const { typeName, fields } = message;
+  function binding<P extends unknown[]>(
+    schema: Schema,
+    join: (...parts: P) => Value,
+    split: (value: Value) => unknown[],
+  ) {
+    return {
+      schema,
+      read: (datum: ReflectMessage) => join(...(fields.map((field) => datum.get(field) as unknown) as P)),
+      write(value: Value) {
+        const result = reflect(message);
+        split(value).forEach((part, index) => result.set(fields[index]!, part));
+        return result;
+      },
+    };
+  }
+  const integer = (value: Value) => Number(check.asInteger(value, 64));
+  if (/^google\.protobuf\.(?:Double|Float|U?Int\d\d|Bool|String|Bytes)Value$/.test(typeName)) {
+    const { schema, read, write } = primitiveBinding(fields[0]!.scalar!, parameters.get("connect.type"));
+    return binding(schema, read, (value) => [write(value)]);
+  }
+  switch (typeName) {
+    case "google.protobuf.Timestamp":
+      return binding(
+        Schemas.timestamp(),
+        (seconds: bigint, nanos: number) => Number(seconds) * 1000 + Math.floor(nanos / 1e6),
+        (value) => [BigInt(Math.floor(integer(value) / 1000)), (((integer(value) % 1000) + 1000) % 1000) * 1e6],
+      );
+    case "google.type.Date":
+      return binding(
+        Schemas.date(),
+        (year: number, month: number, day: number) => daysOf({ year, month: month || 1, day: day || 1 }),
+        (value) => {
+          const { year, month, day } = civilDateOf(integer(value));
+          return [year, month, day];
+        },
+      );
+    case "google.type.TimeOfDay":
+      return binding(
+        Schemas.time(),
+        (hours: number, minutes: number, seconds: number, nanos: number) =>
+          ((hours * 60 + minutes) * 60 + seconds) * 1000 + Math.floor(nanos / 1e6),
+        (value) => {
+          const ms = integer(value);
+          return [
+            Math.floor(ms / 3_600_000),
+            Math.floor(ms / 60_000) % 60,
+            Math.floor(ms / 1000) % 60,
+            (ms % 1000) * 1e6,
+          ];
+        },
+      );
+    case "confluent.type.Decimal": {
+      const [scale, precision] = [Number(parameters.get("scale") ?? 0), parameters.get("precision")];
+      return binding(
+        Schemas.decimal(scale, precision ? { parameters: { [PRECISION]: precision } } : {}),
+        (digits: Uint8Array, _precision: number, own: number) =>
+          check.asDecimal(new Decimal(integerOf(digits), own), scale),
+        (value) => {
+          const decimal = check.asDecimal(value, scale);
+          return [bytesOfInteger(decimal.unscaled), decimal.precision, scale];
+        },
+      );
+    }
+    default:
+      return undefined;
+  }
+}
