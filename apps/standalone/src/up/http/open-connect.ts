@@ -56,7 +56,7 @@ export async function openConnect(around: ConnectEnvironment): Promise<Service> 
   });
   for (const [, key] of text.matchAll(OWN_KEYS)) warnings.push(`${key} has no effect in moldau up`);
   for (const warning of warnings) log("warn", warning);
-  const defaultRegistry = registryKeysOf(around);
+  const defaultRegistry = await registryKeysOf(around);
   // The port may differ at each start, and the worker must still be recognized as its own successor.
   return openWorker({
     ...config,
@@ -70,10 +70,12 @@ export async function openConnect(around: ConnectEnvironment): Promise<Service> 
   });
 }
 
-function registryKeysOf({ registryUrl, ca, client: { sasl } }: ConnectEnvironment): Record<string, string> | undefined {
+async function registryKeysOf({ registryUrl, ca, client: { sasl } }: ConnectEnvironment) {
   if (registryUrl === undefined) return undefined;
   const keys: Record<string, string> = { "schema.registry.url": registryUrl };
-  if (ca !== undefined) keys["schema.registry.ssl.truststore.certificates"] = ca;
+  // A connector's converter may not read the file itself.
+  const pem = ca === undefined || ca.includes("-----BEGIN ") ? ca : await readFile(ca, "utf8");
+  if (pem !== undefined) keys["schema.registry.ssl.truststore.certificates"] = pem;
   if (sasl !== undefined && "password" in sasl) {
     keys["basic.auth.credentials.source"] = "USER_INFO";
     keys["basic.auth.user.info"] = `${sasl.username}:${sasl.password}`;
