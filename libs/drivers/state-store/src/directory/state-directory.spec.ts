@@ -2,10 +2,12 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { foldCase, isReservedOnWindows } from "@moldau/disk";
 import { loadLmdb } from "../lmdb/load-lmdb";
+import { MAPPINGS_MAX } from "../lmdb/mapped-pages";
 import { entriesOf, offsetOf, storePlan, temporaryDirectories } from "../testing/fixtures";
 import { fileNameOf } from "./file-name";
 import { openStateDirectory } from "./state-directory";
 import { isComplete } from "./task-status";
+import { writePolicyOf } from "./write-policy";
 
 const newDirectory = temporaryDirectories();
 const open = (path: string) => openStateDirectory({ path, applicationId: "app" });
@@ -91,4 +93,34 @@ it("recognizes a boot by its time on systems without boot ids", () => {
     false,
     false,
   ]);
+});
+
+it("keeps the state of more tasks than files can be open, whether or not it fits the heap", async () => {
+  const path = newDirectory();
+  const ids = Array.from({ length: MAPPINGS_MAX + 4 }, (_, i) => `0_${i}`);
+  const isLarge = (id: string): boolean => id.endsWith("5");
+  const padding = "x".repeat(writePolicyOf(ids.length).mirrorBytesMax);
+  for (const round of [0, 1]) {
+    const directory = await open(path);
+    // Without a changelog, each commit is written.
+    const plans = [storePlan("s", { changelog: undefined })];
+    const tasks = await Promise.all(ids.map((id) => directory.openTask(id, plans)));
+    for (const [i, task] of tasks.entries()) {
+      const [id, store] = [ids[i]!, task.store("s")];
+      expect(entriesOf(store, { to: "large" })).toEqual(round === 0 ? [] : [["id", `${id}/0`]]);
+      for (const key of ["id", "gone"]) store.put(key, Buffer.from(`${id}/${round}`));
+      if (isLarge(id)) store.put("large", Buffer.from(padding));
+      task.commit(new Map());
+      store.delete("gone");
+      task.commit(new Map());
+    }
+    for (const [i, task] of tasks.entries()) {
+      expect(entriesOf(task.store("s"), { to: "large" })).toEqual([["id", `${ids[i]}/${round}`]]);
+      expect(task.store("s").get("large")?.length).toBe(isLarge(ids[i]!) ? padding.length : undefined);
+      if (round === 0) continue;
+      task.clear("s");
+      expect(entriesOf(task.store("s"))).toEqual([]);
+    }
+    await directory.close();
+  }
 });

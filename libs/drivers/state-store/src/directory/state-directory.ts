@@ -86,8 +86,10 @@ class LockedDirectory implements StateDirectory {
   async tasks(): Promise<Map<string, ChangelogOffsets>> {
     const tasks = new Map<string, ChangelogOffsets>();
     try {
+      const ofOpenTasks = new Set([...this.#open.keys()].map((taskId) => fileNameOf(taskId) + STATUS_SUFFIX));
       for (const name of await readdir(this.path)) {
-        const status = name.endsWith(STATUS_SUFFIX) ? await readStatus(join(this.path, name)) : undefined;
+        if (!name.endsWith(STATUS_SUFFIX) || ofOpenTasks.has(name)) continue;
+        const status = await readStatus(join(this.path, name));
         if (status) tasks.set(status.taskId, isComplete(status, this.boot) ? status.offsets : new Map());
       }
     } catch (error) {

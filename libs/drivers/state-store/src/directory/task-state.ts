@@ -1,7 +1,9 @@
 import type { ByteStore, StorePlan } from "@moldau/topology";
 import { type ChangelogOffsets, filterOffsets, mergeOffsets } from "../offsets";
+import { MirroredTable } from "../stores/mirrored-table";
 import { OverlayStore } from "../stores/overlay-store";
 import type { TaskFiles } from "./task-files";
+import { writePolicyOf } from "./write-policy";
 
 /** The stores of one task, with the changelog offsets that match them. */
 export interface TaskState {
@@ -17,7 +19,7 @@ export interface TaskState {
   readonly uncommittedBytes: number;
   /**
    * Commits the writes, and merges `offsets` into the earlier ones. After a crash, the stores and offsets on disk are those of one
-   * commit, which can be up to a second older than the last.
+   * commit, which can be older than the last; see write-policy.ts.
    */
   commit(offsets: ChangelogOffsets): void;
   rollback(): void;
@@ -27,22 +29,20 @@ export interface TaskState {
   close(): Promise<void>;
 }
 
-/**
- * LMDB copies a page of 4 KiB for each changed key. Committed changes therefore collect in memory, where later writes replace
- * earlier ones. The changelog has them in the meantime.
- */
-const WRITE_INTERVAL_MS = 1000;
-const UNWRITTEN_BYTES_MAX = 4 * 2 ** 20;
+/** The open tasks with a file, in all state directories of the process. */
+let fileCount = 0;
+let policy = writePolicyOf(fileCount);
 
 export class OpenTaskState implements TaskState {
   readonly #stores = new Map<string, OverlayStore>();
   readonly #onDisk = new Map<string, OverlayStore>();
+  readonly #tables = new Map<string, MirroredTable>();
   /** Without a changelog, a commit that is not written would be lost. */
   readonly #unlogged: OverlayStore[] = [];
   readonly #files: TaskFiles | undefined;
   readonly #onClosed: () => void;
   #offsets: ChangelogOffsets;
-  #writtenAtMs = -Infinity;
+  #writeAtMs = -Infinity;
   #closing: Promise<void> | undefined;
 
   constructor(
@@ -54,12 +54,16 @@ export class OpenTaskState implements TaskState {
     this.#onClosed = onClosed;
     for (const { name } of plans.inMemory) this.#stores.set(name, new OverlayStore());
     for (const { name, changelog } of plans.onDisk) {
-      const store = new OverlayStore(files!.store(name));
+      const table = new MirroredTable(files!.store(name), () => policy.mirrorBytesMax);
+      const store = new OverlayStore(table);
+      this.#tables.set(name, table);
       this.#stores.set(name, store);
       this.#onDisk.set(name, store);
       if (!changelog) this.#unlogged.push(store);
     }
     this.#offsets = filterOffsets(files?.offsets ?? new Map(), (name) => this.#onDisk.has(name));
+    if (files) policy = writePolicyOf(++fileCount);
+    if (policy.isCrowded) this.#scheduleWrite();
   }
 
   get discarded(): string | undefined {
@@ -96,8 +100,8 @@ export class OpenTaskState implements TaskState {
       unwrittenBytes += store.unwrittenBytes;
     }
     const isDue =
-      unwrittenBytes >= UNWRITTEN_BYTES_MAX ||
-      performance.now() - this.#writtenAtMs >= WRITE_INTERVAL_MS ||
+      unwrittenBytes >= policy.unwrittenBytesMax ||
+      performance.now() >= this.#writeAtMs ||
       this.#unlogged.some((store) => store.unwrittenBytes > 0);
     if (isDue) this.#write();
   }
@@ -108,6 +112,7 @@ export class OpenTaskState implements TaskState {
 
   clear(name: string): void {
     if (this.#onDisk.has(name)) this.#files!.clear(name);
+    this.#tables.get(name)?.onCleared();
     this.store(name).dropOverlay();
     this.#offsets = filterOffsets(this.#offsets, (store) => store !== name);
   }
@@ -124,6 +129,7 @@ export class OpenTaskState implements TaskState {
       // Damaged state is rebuilt when the task is opened again.
       if (this.#files?.failure?.code !== "DAMAGED") throw error;
     } finally {
+      if (this.#files) policy = writePolicyOf(--fileCount);
       await this.#files?.close();
     }
   }
@@ -137,8 +143,17 @@ export class OpenTaskState implements TaskState {
     );
     const changed = [...this.#onDisk].filter(([, store]) => store.unwrittenBytes > 0);
     if (changed.length === 0 && offsets === files.offsets) return;
-    files.write(new Map(changed.map(([name, store]) => [name, store.changes()])), offsets);
-    for (const [, store] of changed) store.dropOverlay();
-    this.#writtenAtMs = performance.now();
+    const changes = new Map(changed.map(([name, store]) => [name, store.changes()]));
+    files.write(changes, offsets);
+    for (const [name, store] of changed) {
+      this.#tables.get(name)!.onWritten(changes.get(name)!);
+      store.dropOverlay();
+    }
+    this.#scheduleWrite();
+  }
+
+  /** The random part keeps many tasks from writing in the same commit. */
+  #scheduleWrite(): void {
+    this.#writeAtMs = performance.now() + policy.intervalMs * (policy.isCrowded ? 1 - Math.random() / 2 : 1);
   }
 }

@@ -8,6 +8,8 @@ export interface Mapping {
 /** Linux maps 64 KiB for each page fault, so this many accesses add about 16 MiB. */
 const ACCESSES_PER_CHECK = 256;
 const PAGE_BYTES = 4096;
+/** An open file takes about 3 MiB for LMDB's lists of pages, and three descriptors. */
+export const MAPPINGS_MAX = 32;
 
 /**
  * Limits the pages of LMDB files that are mapped into the process. They are page cache, which the kernel can reclaim, but Linux counts
@@ -30,7 +32,9 @@ export class MappedPages {
     this.#bytesMax += bytes;
   }
 
+  /** Call it outside of transactions. It may unmap the file that has been mapped the longest. */
   add(mapping: Mapping): void {
+    if (this.#mappings.size >= MAPPINGS_MAX) this.#mappings.values().next().value!.unmap();
     if (this.#mappings.size === 0) this.#baselineBytes = this.#measure();
     this.#mappings.add(mapping);
   }

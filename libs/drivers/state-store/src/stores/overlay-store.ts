@@ -167,7 +167,8 @@ export class OverlayStore implements ByteStore {
   }
 }
 
-function sizeOf(key: StoreKey, value: Uint8Array | null | undefined): number {
+/** An estimate of the heap that an entry occupies; 0 for an absent one. */
+export function sizeOf(key: StoreKey, value: Uint8Array | null | undefined): number {
   return value === undefined ? 0 : ENTRY_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
 }
 

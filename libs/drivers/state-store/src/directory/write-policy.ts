@@ -1,0 +1,26 @@
+// When committed changes are written to a task's file. LMDB copies a page of 4 KiB for each changed key, so changes
+// collect in memory, where later writes replace earlier ones. The changelog has them in the meantime.
+import { MAPPINGS_MAX } from "../lmdb/mapped-pages";
+
+export interface WritePolicy {
+  /** Whether there are more files than can be open at once. */
+  readonly isCrowded: boolean;
+  readonly intervalMs: number;
+  readonly unwrittenBytesMax: number;
+  /** The size up to which a store is also kept on the heap. */
+  readonly mirrorBytesMax: number;
+}
+
+const MIB = 2 ** 20;
+const FEW_FILES: WritePolicy = { isCrowded: false, intervalMs: 1000, unwrittenBytesMax: 4 * MIB, mirrorBytesMax: 0 };
+
+/** With many files, most writes must first open theirs, and all tasks share fixed budgets. */
+export function writePolicyOf(fileCount: number): WritePolicy {
+  if (fileCount <= MAPPINGS_MAX) return FEW_FILES;
+  return {
+    isCrowded: true,
+    intervalMs: Math.min(60_000, 50 * fileCount),
+    unwrittenBytesMax: (48 * MIB) / fileCount,
+    mirrorBytesMax: (48 * MIB) / fileCount,
+  };
+}
