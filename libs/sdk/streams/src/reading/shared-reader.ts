@@ -8,6 +8,8 @@ export interface Cursor {
   readonly partition: number;
   /** The next offset that the cursor needs. */
   readonly position: number;
+  /** The end that the cursor has last received, if it needs no `receive` while neither that nor its position changes. */
+  readonly endOffset?: number;
   /** "more" causes a read. "enough" accepts what is read for other cursors. "none" falls behind instead. */
   demand(): "more" | "enough" | "none";
   /** `records` may be empty; `position` is the offset after them. It must not throw, nor change shared records. */
@@ -75,7 +77,8 @@ export class SharedReader {
   private nextBehind(partition: Partition, nowMs: number): Cursor | undefined {
     const { cursors, head, catchUp } = partition;
     if (head === undefined || (cursors.size === 1 && catchUp === undefined)) return undefined;
-    const behind = [...cursors].filter(({ position }) => position < head.position);
+    const behind: Cursor[] = [];
+    for (const cursor of cursors) if (cursor.position < head.position) behind.push(cursor);
     const current = behind.filter(({ position }) => position === catchUp?.position);
     if (current.length > 0 && nowMs < partition.turnEndsMs) return current[0];
     for (const cursor of current) {
@@ -95,7 +98,8 @@ export class SharedReader {
     const reader = (partition[lane] ??= readers.open({ topic, partition: index, offset: from }));
     if (reader.position !== from) reader.seek(from);
     let isWanted = false;
-    for (const cursor of partition.cursors) isWanted ||= cursor.position === from && cursor.demand() === "more";
+    for (const cursor of partition.cursors)
+      if ((isWanted = cursor.position === from && cursor.demand() === "more")) break;
     reader.isPaused = !isWanted;
     if (!isWanted) return false;
     let records: IncomingRecord[];
@@ -114,7 +118,8 @@ export class SharedReader {
     const isShared = partition.cursors.size > 1;
     for (const cursor of partition.cursors) {
       const { position } = cursor;
-      if (position < from || position > to || cursor.demand() === "none") continue;
+      if (position < from || position > to || (position === to && cursor.endOffset === endOffset)) continue;
+      if (cursor.demand() === "none") continue;
       const unread = position === from ? records : records.filter(({ offset }) => offset >= position);
       cursor.receive(unread, to, endOffset, isShared);
     }

@@ -1,10 +1,12 @@
 // One commit of all tasks that have done work: drain → flush the caches → flush the producer → offsets → transaction → local stores.
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
 import { type Admin, type GroupMember, KafkaClientError } from "@moldau/client";
 import { asError, isTransient, StreamsRuntimeError } from "../errors";
 import type { ActiveTask } from "../tasks/active-task";
 import type { LocalTask } from "../tasks/local-task";
 import type { Output } from "../tasks/output";
+import { SLICE_MS } from "./scheduling";
 
 /** An error together with the task that has caused it. */
 export class TaskError extends Error {
@@ -39,7 +41,7 @@ export async function commit(
 ): Promise<void> {
   const tasks = [...groups.values()].flat();
   await drain(tasks, services);
-  for (const task of tasks) attributed(task, () => task.flush(Date.now()));
+  await inSlices(tasks, (task) => task.flush(Date.now()));
   await drain(tasks, services);
   await services.flush();
   throwFailures(tasks);
@@ -71,7 +73,16 @@ export async function commit(
   await transactions?.sendOffsetsToTransaction(own, identity);
   await transactions?.commitTransaction();
   await output.begin();
-  for (const task of tasks) attributed(task, () => task.onCommitted(positions.get(task)!));
+  await inSlices(tasks, (task) => task.onCommitted(positions.get(task)!));
+}
+
+/** With hundreds of tasks, one pass would block heartbeats and the host application. */
+async function inSlices(tasks: readonly ActiveTask[], work: (task: ActiveTask) => void): Promise<void> {
+  let endMs = performance.now() + SLICE_MS;
+  for (const task of tasks) {
+    if (performance.now() >= endMs) endMs = await nextIteration().then(() => performance.now() + SLICE_MS);
+    attributed(task, () => work(task));
+  }
 }
 
 export function attributed<T>(task: LocalTask, work: () => T): T {

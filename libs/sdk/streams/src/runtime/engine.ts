@@ -3,6 +3,7 @@
 // The steps of the processing loop, rebalances, and the removal of topologies all hold one mutex, so none of them sees a commit in
 // progress. Tasks look up their offsets outside it, and only report back.
 import { setImmediate as nextIteration, setTimeout as delay } from "node:timers/promises";
+import { timerMs } from "@moldau/base";
 import { type Admin, createAdmin, createPartitionReaders, type GroupMember } from "@moldau/client";
 import { openStateDirectory, type StateDirectory } from "@moldau/state-store";
 import { asError } from "../errors";
@@ -24,6 +25,10 @@ import { Alarm, Mutex } from "./scheduling";
 
 /** A reader that is opened while a fetch waits at the broker is delayed by up to this time. */
 const FETCH_WAIT_MS = 100;
+const FEW_TOPOLOGIES = 10;
+const REJOIN_MS_PER_TOPOLOGY = 5;
+/** While the loop is busy. An update visits all tasks. */
+const STEPS_PER_STATE_UPDATE = 8;
 const WATCH_TOPICS_MS = 5000;
 const PURGE_MS = 30_000;
 /** Offsets of a group without members expire, so those of idle tasks are committed again. */
@@ -46,6 +51,7 @@ export class Engine {
   private member: GroupMember | undefined;
   /** Undefined while this instance has an assignment. */
   private rebalancingSinceMs: number | undefined = -Infinity;
+  private rejoining: NodeJS.Timeout | undefined;
   private error: Error | undefined;
   /** The loop starts with the first topology, so that one that cannot start has neither joined the group nor fenced a producer. */
   private startLoop!: () => void;
@@ -170,7 +176,7 @@ export class Engine {
       topology.tasks = tasks;
       tasks.global?.start();
       this.startLoop();
-      this.member?.rejoin();
+      this.rejoinSoon();
     };
     const prepared = prepare().catch((error: unknown) => {
       if (topology.isLive) void this.remove(topology, asError(error));
@@ -201,12 +207,12 @@ export class Engine {
     );
     this.join();
     this.keepHouse();
-    while (!signal.aborted) {
+    for (let steps = 0; !signal.aborted;) {
       const { wakes } = this.alarm;
       const sleepMs = await this.mutex.run(() =>
         signal.aborted ? Promise.resolve(0) : this.processor.step(this.permissions()),
       );
-      this.updateStates();
+      if (sleepMs > 0 || ++steps % STEPS_PER_STATE_UPDATE === 0) this.updateStates();
       if (sleepMs > 0 && wakes === this.alarm.wakes) await this.alarm.sleep(sleepMs);
       else await nextIteration();
     }
@@ -359,7 +365,20 @@ export class Engine {
     await tasks
       .close()
       .catch((error: Error) => topology.warn("STATE_REBUILT", `Local state was not saved: ${error.message}`));
-    if (!this.isStopping) this.member?.rejoin();
+    this.rejoinSoon();
+  }
+
+  /** The cost of a rebalance grows with the number of topologies, so changes that follow each other closely share one. */
+  private rejoinSoon(): void {
+    const rejoin = (): void => {
+      this.rejoining = undefined;
+      if (!this.isStopping) this.member?.rejoin();
+    };
+    if (this.topologies.size < FEW_TOPOLOGIES) return rejoin();
+    this.rejoining ??= setTimeout(
+      rejoin,
+      timerMs(Math.min(1000, REJOIN_MS_PER_TOPOLOGY * this.topologies.size)),
+    ).unref();
   }
 
   private async finish(topology: HostedTopology): Promise<void> {

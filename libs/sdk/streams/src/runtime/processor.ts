@@ -14,7 +14,7 @@ import type { Output } from "../tasks/output";
 import { outlastOutage, type TaskContext } from "../tasks/task-context";
 import { attributed, commit, TaskError, throwFailures } from "./commit";
 import type { HostedTopology } from "./hosted-topology";
-import type { Alarm } from "./scheduling";
+import { type Alarm, SLICE_MS } from "./scheduling";
 import { flushUnlessStalled } from "./stalled-writes";
 
 export interface ProcessorServices {
@@ -32,8 +32,6 @@ export interface ProcessorServices {
   onFailed(topology: HostedTopology, error: Error): void;
 }
 
-/** After this time the loop yields, so that heartbeats, responses and the host application get their turn. */
-const SLICE_MS = 10;
 const WORK_PER_COMMIT = 9;
 const SPACED_MS_MAX = 2000;
 const IDLE_MS = 200;
@@ -42,7 +40,10 @@ const BUFFER_FULL_MS = 1;
 
 export class Processor {
   private entries: { task: LocalTask; topology: HostedTopology }[] = [];
+  private active: ActiveTask[] = [];
   private next = 0;
+  /** The tasks that remain in the current round. */
+  private unvisited = 0;
   private lastCommit = { endedMs: -Infinity, tookMs: 0 };
   /** False after a rollback during shutdown, which opens no further transaction. */
   private isOpen = true;
@@ -51,11 +52,11 @@ export class Processor {
 
   /** Called when topologies or their tasks have changed. */
   setTopologies(topologies: Iterable<HostedTopology>): void {
-    this.entries = [...topologies].flatMap(
-      (topology) => topology.tasks?.all().map((task) => ({ task, topology })) ?? [],
+    this.setEntries(
+      [...topologies].flatMap((topology) => topology.tasks?.all().map((task) => ({ task, topology })) ?? []),
     );
     const isStateful = ({ stores }: ActiveTask): boolean => stores.plans.length > 0;
-    const share = this.services.settings.cacheBytesMax / this.activeTasks().filter(isStateful).length;
+    const share = this.services.settings.cacheBytesMax / this.active.filter(isStateful).length;
     for (const { tasks, options } of new Set(this.entries.map(({ topology }) => topology))) {
       const stateful = tasks!.active().filter(isStateful);
       const bytesMax = Math.floor(Math.min(share, (options.cacheBytesMax ?? Infinity) / stateful.length));
@@ -64,7 +65,7 @@ export class Processor {
   }
 
   get hasUncommittedWork(): boolean {
-    return this.activeTasks().some(({ isDirty }) => isDirty);
+    return this.active.some(({ isDirty }) => isDirty);
   }
 
   /** Works for one time slice, and commits if that is due. Returns how long the loop may sleep. */
@@ -72,8 +73,7 @@ export class Processor {
     try {
       const { settings, output } = this.services;
       const isOverfull = (): boolean =>
-        this.activeTasks().reduce((sum, { stores }) => sum + stores.uncommittedBytes, 0) >=
-        settings.uncommittedBytesMax;
+        this.active.reduce((sum, { stores }) => sum + stores.uncommittedBytes, 0) >= settings.uncommittedBytesMax;
       const mayWork = mayProcess && this.isOpen && (mayCommit || !isOverfull());
       const isBusy = this.work(mayWork);
       let sleepMs = output.isFull ? BUFFER_FULL_MS : IDLE_MS;
@@ -106,7 +106,7 @@ export class Processor {
   /** Discards all uncommitted work, and restarts the tasks that had any, and those in `also`. */
   async rollBack(also: readonly LocalTask[] = [], whileStopped?: () => Promise<void>): Promise<void> {
     const { output, signal, warn } = this.services;
-    const dirty = this.activeTasks().filter(({ isDirty }) => isDirty);
+    const dirty = this.active.filter(({ isDirty }) => isDirty);
     const stopped = new Set([...dirty, ...also]);
     for (const task of stopped) task.stop();
     await whileStopped?.();
@@ -123,16 +123,22 @@ export class Processor {
     for (const { task } of this.entries) if (stopped.has(task)) task.start();
   }
 
-  /** Returns whether work may remain. */
+  /** Returns whether work may remain. A round delivers records once and then visits each task, in as many slices as it takes. */
   private work(mayProcess: boolean): boolean {
     const { sources, changelogs, output } = this.services;
     const { entries } = this;
     const endMs = performance.now() + SLICE_MS;
     for (;;) {
-      let isBusy = changelogs.deliver(performance.now());
-      if (sources.deliver(performance.now())) isBusy = true;
+      // A round is interrupted only after a task has done work.
+      let isBusy = this.unvisited > 0;
+      if (!isBusy) {
+        isBusy = changelogs.deliver(performance.now());
+        if (sources.deliver(performance.now())) isBusy = true;
+        this.unvisited = entries.length;
+      }
       const nowMs = Date.now();
-      for (let i = 0; i < entries.length; i++) {
+      while (this.unvisited > 0) {
+        this.unvisited--;
         this.next = (this.next + 1) % entries.length;
         const { task, topology } = entries[this.next]!;
         if (task.failure !== undefined) throwFailures(entries.map((entry) => entry.task));
@@ -178,7 +184,7 @@ export class Processor {
     const spacedMs = Math.min(WORK_PER_COMMIT * this.lastCommit.tookMs, SPACED_MS_MAX, transactionTimeoutMs / 4);
     if (spacedMs <= commitIntervalMs) return commitIntervalMs;
     const hasBacklog =
-      isBusy || this.services.output.isFull || this.activeTasks().some((task) => task.isDirty && task.lag > 0);
+      isBusy || this.services.output.isFull || this.active.some((task) => task.isDirty && task.lag > 0);
     return hasBacklog ? spacedMs : commitIntervalMs;
   }
 
@@ -204,13 +210,15 @@ export class Processor {
       return this.rollBack(affected);
     }
     await this.rollBack(topology.tasks!.all(), () => {
-      this.entries = this.entries.filter((other) => other.topology !== topology);
+      this.setEntries(this.entries.filter((other) => other.topology !== topology));
       return Promise.resolve(this.services.onFailed(topology, error));
     });
   }
 
-  private activeTasks(): ActiveTask[] {
-    return this.entries.map(({ task }) => task).filter((task) => task instanceof ActiveTask);
+  private setEntries(entries: Processor["entries"]): void {
+    this.entries = entries;
+    this.unvisited = 0;
+    this.active = entries.map(({ task }) => task).filter((task) => task instanceof ActiveTask);
   }
 }
 

@@ -1,5 +1,8 @@
 import { timerMs } from "@moldau/base";
 
+/** After this time the loop yields, so that heartbeats, responses and the host application get their turn. */
+export const SLICE_MS = 10;
+
 /** Runs asynchronous functions one at a time, in the order of the calls. */
 export class Mutex {
   private last: Promise<unknown> = Promise.resolve();

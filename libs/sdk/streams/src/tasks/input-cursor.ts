@@ -11,7 +11,7 @@ export class InputCursor implements Cursor {
   readonly topic: string;
   readonly partition: number;
   position: number;
-  private endOffset = -1;
+  endOffset = -1;
 
   constructor(
     from: { topic: string; partition: number; offset: number },
@@ -34,7 +34,6 @@ export class InputCursor implements Cursor {
   }
 
   receive(records: readonly IncomingRecord[], position: number, endOffset: number, isShared: boolean): void {
-    if (position === this.position && endOffset === this.endOffset) return;
     this.position = position;
     this.endOffset = endOffset;
     this.task.add(this.topic, records, isShared);
