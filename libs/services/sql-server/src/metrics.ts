@@ -1,12 +1,10 @@
 import { createServiceMetrics, type ServiceMetrics } from "@moldau/services-kit";
-import type { QueryStatus } from "./persistent/hosted-query";
 import { addQueryMetrics } from "./persistent/query-metrics";
 import type { SqlNode } from "./sql-node";
 
 export function createMetrics({ store, runner, processingLog }: SqlNode): ServiceMetrics {
   const metrics = createServiceMetrics("moldau_sql");
-  const statuses = (): QueryStatus[] => Object.values(runner.statuses());
-  const inError = (): number => statuses().filter(({ state }) => state === "ERROR").length;
+  const inError = (): number => [...runner.queries.values()].filter(({ hasError }) => hasError).length;
   metrics.gauge("is_leader", "1 in the server that stores statements.", () => Number(store.election.isLeader));
   metrics.gauge("command_sequence", "The number of the last applied command.", () => store.state.sequence);
   metrics.gauge("sources", "Streams and tables in the catalog.", () => store.state.catalog.sources.size);

@@ -35,6 +35,8 @@ export interface OpenSqlServer {
 }
 
 const KSQL_JSON = "application/vnd.ksql.v1+json";
+/** For all queries together. */
+const CACHE_BYTES = 32 * 1024 * 1024;
 /** For the state of one key. */
 const STATE_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -150,6 +152,7 @@ function createRuntime(settings: NodeSettings): StreamsRuntime {
     ...client,
     ...runtime,
     processingGuarantee: runtime?.processingGuarantee ?? "exactly_once_v2",
+    cacheBytesMax: runtime?.cacheBytesMax ?? CACHE_BYTES,
     groupId: `${prefix}tasks`,
     stateDir,
     applicationServer: url,

@@ -96,11 +96,14 @@ export class HostedQuery {
     this.endWait();
   }
 
+  get hasError(): boolean {
+    return this.hasFailed || this.objection !== undefined;
+  }
+
   status(): QueryStatus {
     const { rate = 0, lag = 0, processed = 0 } = this.running?.topology.status() ?? {};
     const { errors, restarts, failedRecords } = this;
-    const hasError = this.hasFailed || this.objection !== undefined;
-    const state = hasError ? "ERROR" : this.query.isPaused ? "PAUSED" : "RUNNING";
+    const state = this.hasError ? "ERROR" : this.query.isPaused ? "PAUSED" : "RUNNING";
     return { state, rate, lag, processed, failedRecords, restarts, errors };
   }
 

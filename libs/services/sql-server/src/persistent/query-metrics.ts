@@ -1,10 +1,17 @@
 import type { ServiceMetrics } from "@moldau/services-kit";
+import type { QueryStatus } from "./hosted-query";
 import type { QueryRunner } from "./query-runner";
 
 /** The series of each persistent query on this server. */
 export function addQueryMetrics(metrics: ServiceMetrics["registry"], runner: QueryRunner): void {
+  // A status visits all tasks of its query, so the metrics of one scrape share it.
+  let statuses: [string, QueryStatus][] | undefined;
+  const current = (): [string, QueryStatus][] => {
+    if (statuses === undefined) setImmediate(() => (statuses = undefined));
+    return (statuses ??= Object.entries(runner.statuses()));
+  };
   const byQuery = (field: "lag" | "processed" | "failedRecords" | "restarts") =>
-    Object.entries(runner.statuses()).map(([id, status]) => [[id], status[field]] as const);
+    current().map(([id, status]) => [[id], status[field]] as const);
   metrics.gauge("moldau_sql_query_lag", "Input offsets that this server has yet to read.", ["query"], () =>
     byQuery("lag"),
   );

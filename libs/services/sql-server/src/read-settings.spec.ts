@@ -1,0 +1,37 @@
+import { readSettings } from "./read-settings";
+
+const read = (text: string, env = {}) => readSettings({ text, env });
+
+it("reads ksqlDB's keys, prefers variables, and reports keys without effect", async () => {
+  const text = [
+    "bootstrap.servers=kafka:9092",
+    "listeners=http://127.0.0.1:8089",
+    "ksql.service.id=file",
+    "processing.guarantee=exactly_once",
+    "ksql.streams.auto.offset.reset=earliest",
+    "ksql.streams.cache.max.bytes.buffering=5",
+    "ksql.streams.num.stream.threads=4",
+  ].join("\r\n");
+  const { options, warnings } = await read(text, { KSQL_KSQL_SERVICE_ID: "variable" });
+  expect(options).toMatchObject({
+    client: { bootstrap: ["kafka:9092"] },
+    port: 8089,
+    serviceId: "variable",
+    requiresAuthentication: false,
+    runtime: { processingGuarantee: "exactly_once_v2", cacheBytesMax: 5 },
+  });
+  expect(options.properties).toEqual({ "auto.offset.reset": "earliest" });
+  expect(warnings).toEqual(["ksql.streams.num.stream.threads has no effect here"]);
+});
+
+it.each([
+  "authentication.roles=admin",
+  "ksql.queries.file=queries.sql",
+  "ksql.service.id=a/b",
+  "ksql.advertised.listener=host:8088",
+  "ksql.extension.dir=/no/such/folder",
+  "ksql.streams.processing.guarantee=sometimes",
+  "ksql.streams.auto.offset.reset=none",
+])("rejects %s, and names the key", async (line) => {
+  await expect(read(line)).rejects.toThrow(line.split("=")[0]);
+});
