@@ -56,12 +56,13 @@ interface Up {
   readonly bootstrap: string;
   readonly admin: string;
   readonly readyMs: number;
+  serviceUrl(name: string): Promise<string>;
   stop(): Promise<void>;
 }
 
 async function up(place: Place, ...options: string[]): Promise<Up> {
   const data = mkdtempSync(join(place.folder, "data-"));
-  const { bootstrap, adminUrl, readyMs, program } = await startLocalCluster({
+  const { bootstrap, adminUrl, readyMs, program, serviceUrl } = await startLocalCluster({
     data,
     args: options,
     launch: (args) => new Program(start(place, "npx", ["moldau", ...args])),
@@ -70,6 +71,7 @@ async function up(place: Place, ...options: string[]): Promise<Up> {
     bootstrap: bootstrap.join(),
     admin: adminUrl,
     readyMs,
+    serviceUrl,
     async stop() {
       // npx does not pass a signal on through its shell.
       process.kill(Number(readFileSync(join(data, "run/up.pid"), "utf8")), "SIGTERM");
@@ -136,6 +138,20 @@ export const serdes: Check = {
   async run(place) {
     const lines = await run(place, "node", ["serdes.mjs"]);
     expectThat(lines === "tea 87\n".repeat(3), `it printed ${lines}`);
+  },
+};
+
+export const sql: Check = {
+  what: "the SQL server of moldau up, with a function that imports moldau/sql",
+  async run(place) {
+    await run(place, "node", ["sql-functions/twice.mjs"]);
+    const cluster = await up(place, "--sql-functions", "sql-functions");
+    try {
+      const lines = await run(place, "node", ["sql.mjs", await cluster.serviceUrl("sql")]);
+      expectThat(lines === '["tea",42]\n', `it printed ${lines}`);
+    } finally {
+      await cluster.stop();
+    }
   },
 };
 

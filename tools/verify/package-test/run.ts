@@ -14,6 +14,7 @@ import {
   processes,
   programs,
   serdes,
+  sql,
   size,
   speed,
   types,
@@ -113,7 +114,7 @@ async function fromTarball(): Promise<void> {
   writeFileSync(join(work, "package.json"), "{}\n");
   await run(here, "npm", ["install", ...testTools, ...(values.brief ? [] : nestPackages)]);
 
-  const all = [size, lateModules, commands, programs, serdes, types, jest, vitest, bundledClient, bundledTestkit];
+  const all = [size, lateModules, commands, programs, serdes, sql, types, jest, vitest, bundledClient, bundledTestkit];
   const once = [
     speed,
     serviceExamples,
