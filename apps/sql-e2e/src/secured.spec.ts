@@ -119,7 +119,7 @@ it("shows callers only what they may describe", async () => {
 });
 
 it("suspends a persistent query while its owner lacks a permission", async () => {
-  await fixture.admin.deleteAcls([aliceReadsOrders]);
+  await fixture.admin.deleteAcls([{ principal: "User:alice", resourceName: "orders" }]);
   await eventually(async () =>
     expect(await as("admin").writerOf("TOTALS")).toMatchObject({ statusCount: { ERROR: 2 } }),
   );
