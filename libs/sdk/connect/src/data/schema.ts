@@ -40,24 +40,27 @@ export const LogicalNames = {
   timestamp: "org.apache.kafka.connect.data.Timestamp",
 } as const;
 
-function primitive(type: PrimitiveType, fixed?: SchemaOptions): (options?: SchemaOptions) => Schema {
+/** The casts to it below let the build write declarations without a type checker. */
+type SchemaFactory = (options?: SchemaOptions) => Schema;
+
+function primitive(type: PrimitiveType, fixed?: SchemaOptions): SchemaFactory {
   return (options) => ({ type, ...fixed, ...options });
 }
 
 /** Creates schemas: `Schemas.struct({ id: Schemas.int64(), name: Schemas.string({ optional: true }) })`. */
 export const Schemas = {
-  int8: primitive("int8"),
-  int16: primitive("int16"),
-  int32: primitive("int32"),
-  int64: primitive("int64"),
-  float32: primitive("float32"),
-  float64: primitive("float64"),
-  boolean: primitive("boolean"),
-  string: primitive("string"),
-  bytes: primitive("bytes"),
-  date: primitive("int32", { name: LogicalNames.date, version: 1 }),
-  time: primitive("int32", { name: LogicalNames.time, version: 1 }),
-  timestamp: primitive("int64", { name: LogicalNames.timestamp, version: 1 }),
+  int8: primitive("int8") as SchemaFactory,
+  int16: primitive("int16") as SchemaFactory,
+  int32: primitive("int32") as SchemaFactory,
+  int64: primitive("int64") as SchemaFactory,
+  float32: primitive("float32") as SchemaFactory,
+  float64: primitive("float64") as SchemaFactory,
+  boolean: primitive("boolean") as SchemaFactory,
+  string: primitive("string") as SchemaFactory,
+  bytes: primitive("bytes") as SchemaFactory,
+  date: primitive("int32", { name: LogicalNames.date, version: 1 }) as SchemaFactory,
+  time: primitive("int32", { name: LogicalNames.time, version: 1 }) as SchemaFactory,
+  timestamp: primitive("int64", { name: LogicalNames.timestamp, version: 1 }) as SchemaFactory,
   decimal: (scale: number, options?: SchemaOptions): Schema => ({
     type: "bytes",
     name: LogicalNames.decimal,
