@@ -129,3 +129,7 @@ it("reads no file outside the allowed folders", async () => {
   const { status, text } = await admin("PUT /connectors/outside/config", { ...source, file: __filename });
   expect([status, text]).toEqual([400, expect.stringContaining("connector.allowed.paths")]);
 });
+
+it.each(["", "..", "a\nb"])("rejects the name %j", async (name) => {
+  expect((await admin("POST /connectors", { name, config: source })).status).toBe(400);
+});

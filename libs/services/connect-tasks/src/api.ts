@@ -36,6 +36,8 @@ export interface PluginInfo {
   readonly kind: PluginKind;
   readonly version: string;
   readonly documentation: string;
+  /** Whether a converter can also be the `header.converter`. */
+  readonly convertsHeaders?: boolean | undefined;
   /** For a connector, without the keys that all connectors have. */
   readonly keys: readonly KeyInfo[];
 }

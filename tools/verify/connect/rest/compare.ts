@@ -23,6 +23,9 @@ const REJECTED: Readonly<Record<string, number>> = {
 const OWN_MESSAGES =
   /^Connector configuration is invalid|^Failed to find any class|^Unknown plugin|^The partition for a sink/;
 
+/** Keys that Moldau accepts, but does not describe, because they have no effect. */
+const UNDESCRIBED = /plugin\.version$|^tasks\.max\.enforce$|^config\.action\.reload$/;
+
 export const isListed = (title: string): boolean => title in REJECTED;
 
 /** Returns one line for each difference. */
@@ -70,9 +73,9 @@ function comparePlugins(expected: Fields[], actual: Fields[]): string[] {
 /** Each of Kafka's keys must exist with the same fields and type. Texts and layout are Moldau's own. */
 function compareKeys(expected: Fields[], actual: Fields[]): string[] {
   const view = (key: Fields | undefined) => key && { fields: Object.keys(key).sort(), type: key.type };
-  return expected.flatMap((key) =>
-    differences(view(key), view(actual.find(({ name }) => name === key.name)), String(key.name)),
-  );
+  return expected
+    .filter(({ name }) => !UNDESCRIBED.test(String(name)))
+    .flatMap((key) => differences(view(key), view(actual.find(({ name }) => name === key.name)), String(key.name)));
 }
 
 interface Validation {

@@ -78,6 +78,9 @@ async function main(): Promise<void> {
       "Moldau's worker after Kafka's": () => startMoldau("own-kafka"),
       "Kafka's worker after Moldau's": startKafka,
     });
+  } catch (error) {
+    for (const { url, program } of workers) console.error(`${url}:\n${program.output.slice(-2_000)}`);
+    throw error;
   } finally {
     await Promise.all(workers.map((worker) => worker.stop("SIGKILL")));
     await cluster.stop();

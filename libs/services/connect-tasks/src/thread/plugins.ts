@@ -46,6 +46,8 @@ function isPlugin(value: unknown): value is Plugin {
   return KINDS.includes(kind) && typeof name === "string";
 }
 
-export function describePlugin({ name, aliases = [], kind, version, documentation = "", config }: Plugin): PluginInfo {
-  return { name, aliases, kind, version: version ?? BUILT_IN_VERSION, documentation, keys: keysOf(config) };
+export function describePlugin(plugin: Plugin): PluginInfo {
+  const { name, aliases = [], kind, version = BUILT_IN_VERSION, documentation = "", config } = plugin;
+  const convertsHeaders = plugin.kind === "converter" ? plugin.convertsHeaders : undefined;
+  return { name, aliases, kind, version, documentation, convertsHeaders, keys: keysOf(config) };
 }

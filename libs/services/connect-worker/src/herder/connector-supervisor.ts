@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Properties } from "@moldau/connect";
 import { taskCountRecord, taskRecords } from "../state/config-records";
-import type { StoredConnector } from "../state/config-state";
+import { propertiesOf, type StoredConnector } from "../state/config-state";
 import { type State, StatusKey } from "../state/status-state";
 import { Elsewhere, type Leadership } from "./leadership";
 import { Reconciler } from "./reconciler";
@@ -90,7 +90,9 @@ export class ConnectorSupervisor {
     const { "task.class": _, ...shared } = config;
     const mayDependOnSource = additions.length === 0 || additions.some((each) => Object.keys(each).length > 0);
     const dueMs = mayDependOnSource ? performance.now() + services.settings.reconfigurationIntervalMs : Infinity;
-    this.generated = { revision, tasks: additions.map((each) => ({ ...shared, ...each })), dueMs };
+    // The tasks must equal those that are read back, or they would be written again and again.
+    const tasks = Array.from(additions, (each) => propertiesOf({ properties: { ...shared, ...each } }));
+    this.generated = { revision, tasks, dueMs };
   }
 
   private async fence({ config, tasks }: StoredConnector): Promise<void> {

@@ -24,6 +24,10 @@ export async function submit({ herder, permissions }: Call, given: Properties): 
   const { config, restoredKeys } = unmasked;
   await permissions.requireOwnCredentials(config, restoredKeys);
   const { config: resolved, problems } = resolveConfig(config, herder.settings);
+  // Clients remove the segments `.` and `..` from a URL, so such a connector could not be deleted.
+  if (/\p{Cc}|^\.\.?$/u.test(name)) {
+    problems.push({ key: "name", message: "The name must not be . or .., and must not contain control characters." });
+  }
   const { groupId, topics } = herder.settings;
   const groupKey = "consumer.override.group.id";
   if (

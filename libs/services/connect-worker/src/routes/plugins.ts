@@ -27,7 +27,9 @@ const isConnector = (plugin: PluginInfo): plugin is PluginInfo & { kind: "source
 async function list(call: Call): Promise<unknown> {
   const plugins = await call.herder.runtime.plugins();
   const shown = flagOf(call, "connectorsOnly", true) ? plugins.filter(isConnector) : plugins;
-  return shown.map(({ name, kind, version }) => ({ class: name, type: kind, version }));
+  return shown.flatMap(({ name, kind, version, convertsHeaders }) =>
+    (convertsHeaders ? [kind, "header_converter"] : [kind]).map((type) => ({ class: name, type, version })),
+  );
 }
 
 async function definitions({ herder, params }: Call): Promise<unknown> {

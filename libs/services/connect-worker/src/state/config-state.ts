@@ -132,9 +132,9 @@ function parseFields(text: string): Fields | null {
 }
 
 /** Kafka accepts null for some keys, which means the same as leaving them out. */
-function propertiesOf({ properties }: Fields): Properties {
+export function propertiesOf({ properties }: Fields): Properties {
   if (typeof properties !== "object" || properties === null) throw new Error("the value has no properties");
-  const entries = Object.entries(properties).filter(([, value]) => value !== null);
+  const entries = Object.entries(properties).filter(([, value]) => value !== null && value !== undefined);
   return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
 }
 
