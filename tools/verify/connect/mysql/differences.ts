@@ -8,6 +8,7 @@ interface Payload {
   before?: Record<string, unknown> | null;
   after?: Record<string, unknown> | null;
   ddl?: string;
+  data_collections?: { data_collection: string }[] | null;
   tableChanges?: { table: unknown }[];
 }
 
@@ -31,6 +32,8 @@ function eventOf({ key, value, headers }: TextRecord): Event {
     Object.entries(headers).filter(([name]) => !name.startsWith("__debezium.context.")),
   );
   const { source, tableChanges = [] } = event.value?.payload ?? {};
+  // Debezium lists the tables of a transaction in the order of a hash map.
+  event.value?.payload.data_collections?.sort((a, b) => a.data_collection.localeCompare(b.data_collection));
   if (source === undefined) return event;
   // In a snapshot, this is the time of reading.
   if (source.snapshot !== "false") Object.assign(source, { ts_ms: 0, ts_us: 0, ts_ns: 0 });

@@ -195,7 +195,7 @@ export class ChangeStream {
         return this.truncate(out, statement.table, event).then(endIfAlone);
       case "database":
         if (!selection.schemaChanges || !selection.hasDatabase(statement.database)) break;
-        out.push(selection.schemaChanges.ofDatabase(statement.database, sql, this.provenanceOf(event)));
+        out.push(selection.schemaChanges.ofDatabase(statement.database, sql, this.provenanceOfDdl(event)));
         break;
       case "tables":
         return this.alter(out, statement.changes, { sql, event }).then(endIfAlone);
@@ -208,7 +208,7 @@ export class ChangeStream {
     const { selection, catalog, context } = this.options;
     if (context.config["skipped.operations"].includes("t")) return;
     const definition = (await catalog.table(id)) ?? { ...id, columns: [], primaryKey: [] };
-    selection.table(definition, "binlog").events.truncate(out, selection.source.of(id, this.provenanceOf(event)));
+    selection.table(definition, "binlog").events.truncate(out, selection.source.of(id, this.provenanceOfDdl(event)));
   }
 
   private async alter(out: SourceItem[], changes: readonly TableChange[], by: { sql: string; event: BinlogEvent }) {
@@ -219,7 +219,7 @@ export class ChangeStream {
       if (change.renamedFrom) filter?.onRename(change);
       if (selection.schemaChanges === undefined) continue;
       const definition = change.type === "DROP" ? undefined : await catalog.table(change.table);
-      out.push(selection.schemaChanges.ofTable({ ...change, definition }, by.sql, this.provenanceOf(by.event)));
+      out.push(selection.schemaChanges.ofTable({ ...change, definition }, by.sql, this.provenanceOfDdl(by.event)));
     }
   }
 
@@ -286,6 +286,11 @@ export class ChangeStream {
       thread,
       query,
     };
+  }
+
+  /** Debezium gives statements a time in whole milliseconds. */
+  private provenanceOfDdl(event: BinlogEvent): Provenance {
+    return { ...this.provenanceOf(event), time: eventTime(this.timeOf(event).ts_ms * 1000) };
   }
 
   private warnOfStatement(event: BinlogEvent): void {

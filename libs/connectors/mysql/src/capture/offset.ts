@@ -1,4 +1,4 @@
-// The source offset. Debezium's fields keep their meaning (BinlogOffsetContext), so either connector continues from the other.
+// The source offset. Debezium's fields keep their meaning (BinlogOffsetContext), so a task continues from its offsets.
 import { ConfigError, type Position } from "@moldau/connect";
 import type { TableId } from "@moldau/connectors-change-capture";
 import type { DumpStart } from "../binlog/dump";
