@@ -6,7 +6,8 @@ const ACCOUNTS = 50;
 /** Sums exceed 2^53 after a few payments. */
 const BASE_UNITS = 100_000_000_000_001n;
 const WINDOW_MS = 60_000;
-const FIRST_MS = 1_700_000_040_000;
+/** Recent, because retention deletes records by their timestamps. */
+const FIRST_MS = Date.now() - 6 * 3_600_000;
 
 /** The aggregation of `totals` needs a repartition topic; that of `minutes` uses the key of the stream. */
 export const statementsOf = (name: string): string => `
