@@ -86,6 +86,7 @@ export const bundled: readonly Bundled[] = [
   { modules: ["fast-xml-parser"] },
   { modules: ["find-my-way"] },
   { modules: ["hyparquet-writer"] },
+  { modules: ["iconv-lite"] },
   { modules: ["jose/jws/compact/verify"] },
   // Its binaries are packages of their own, one for each system.
   { modules: ["koffi"], external: ["@koromix/*"] },
