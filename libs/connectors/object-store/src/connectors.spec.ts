@@ -115,6 +115,19 @@ describe("S3", () => {
     }
   });
 
+  it("signs with the credentials of a role", async () => {
+    const credentials = "<AccessKeyId>ROLE</AccessKeyId><SecretAccessKey>made-up</SecretAccessKey>";
+    const result = `<AssumeRoleResult><Credentials>${credentials}</Credentials></AssumeRoleResult>`;
+    const { url, requests } = await serve(({ method }) =>
+      method === "GET" ? [404, NO_KEY] : [200, `<AssumeRoleResponse>${result}</AssumeRoleResponse>`],
+    );
+    process.env.AWS_ENDPOINT_URL_STS = url;
+    const config = { ...configOf(url), "s3.credentials.provider.sts.role.arn": "arn:aws:iam::1:role/r" };
+    await testSink(s3Sink, { config }).finally(() => delete process.env.AWS_ENDPOINT_URL_STS);
+    const signers = requests.map(({ headers }) => /Credential=(\w+)/.exec(headers.authorization!)![1]);
+    expect(signers).toEqual(["MADEUP", "ROLE"]);
+  });
+
   it("warns of a store without conditional writes, and goes on", async () => {
     const { url } = await serve(({ method, headers }) =>
       method === "GET" ? [404, NO_KEY] : [headers["if-none-match"] ? 501 : 200],

@@ -100,7 +100,7 @@ export class BulkWriter {
 }
 
 /** Undefined if the operation needs another attempt. */
-function outcomeOf({ action }: Operation, failure: Failure): Outcome | undefined {
+function outcomeOf({ action, hasOwnId }: Operation, failure: Failure): Outcome | undefined {
   if (action === "delete" && failure.type === "index_not_found_exception") return APPLIED;
   switch (verdictOf(failure)) {
     case "document":
@@ -108,7 +108,7 @@ function outcomeOf({ action }: Operation, failure: Failure): Outcome | undefined
     case "conflict":
       // An update has lost a race, and dropping it would lose its fields.
       if (action === "update") return undefined;
-      return { kind: "conflict", failure };
+      return hasOwnId ? APPLIED : { kind: "conflict", failure };
     case "retry":
     case "setup":
       return undefined;

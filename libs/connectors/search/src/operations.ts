@@ -11,6 +11,8 @@ export interface Operation {
   readonly target: Target;
   /** The index and the ID. Operations on one document must stay in order. */
   readonly document: string;
+  /** No other record has this ID, so an existing document is this record. */
+  readonly hasOwnId: boolean;
   /** The action and its source, each with a newline. */
   readonly lines: string;
   /** What the mapping of a new index is derived from. */
@@ -58,7 +60,7 @@ export function operationsOf(config: SearchConfig): (record: SinkRecord) => Oper
       lines += action === "update" ? `{"doc":${source},"doc_as_upsert":true}\n` : `${source}\n`;
     }
     const mapped = !ignoresSchema && valueSchema?.type === "struct" ? { schema: valueSchema, options } : undefined;
-    return { record, action, target, document: `${target.name}/${id}`, lines, mapped };
+    return { record, action, target, document: `${target.name}/${id}`, hasOwnId: ignoresKey, lines, mapped };
   };
 }
 

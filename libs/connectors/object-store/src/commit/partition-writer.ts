@@ -19,6 +19,8 @@ import { OpenFile } from "./open-file";
 import type { Rotation, Span } from "./rotation";
 
 const FILES_IN_FLIGHT_MAX = 4;
+/** A commit, and its recovery, must end before the worker takes the task for hung. */
+const OPEN_FILES_MAX = 5000;
 
 /** What the partitions of a task share. */
 export interface Sink {
@@ -96,7 +98,7 @@ export class PartitionWriter {
   }
 
   sealIfDue(nowMs: number): void {
-    if (this.span && this.sink.rotation.isDue(this.span, nowMs)) this.seal();
+    if (this.open.length >= OPEN_FILES_MAX || (this.span && this.sink.rotation.isDue(this.span, nowMs))) this.seal();
   }
 
   seal(): void {
