@@ -58,6 +58,7 @@ export class WebHdfsClient {
     if (exception === "" && response.status < 500) {
       throw new ConfigError(`${what}. Check that hdfs.url is a WebHDFS server.`, { key: "hdfs.url" });
     }
+    if (exception === "") throw new RetriableError(`${what}. The server's log has the cause.`);
     const { delegation } = this.identity;
     const text = `${what} ${exception}: ${delegation ? message.replaceAll(delegation, "[hidden]") : message}`;
     throw new (PERMANENT.includes(exception) ? ConfigError : RetriableError)(
