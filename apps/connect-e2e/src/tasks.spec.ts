@@ -45,7 +45,7 @@ async function committed(name: string): Promise<number | undefined> {
 }
 
 describe("validation", () => {
-  test("reports all problems, each beside its key", async () => {
+  test.concurrent("reports all problems, each beside its key", async () => {
     const { keys } = await runtime.validate({
       properties: source("v", { count: "many", cuont: "1", ...picky("drop", 1.5), "value.converter": "JsonConvertor" }),
     });
@@ -60,7 +60,7 @@ describe("validation", () => {
     ]);
   });
 
-  test("tests the connection, and hides the password", async () => {
+  test.concurrent("tests the connection, and hides the password", async () => {
     const { keys } = await runtime.validate({ properties: source("v", { password: "wrong-password" }) });
     expect(keys.find(({ name }) => name === "password")).toMatchObject({
       value: "[hidden]",
@@ -68,7 +68,7 @@ describe("validation", () => {
     });
   });
 
-  test("a dry run shows ten records and the failures, and writes nothing", async () => {
+  test.concurrent("a dry run shows ten records and the failures, and writes nothing", async () => {
     const { records, errors } = await runtime.dryRun({
       properties: source("dry", { count: "50", ...picky("reject", 1) }),
     });
@@ -81,28 +81,33 @@ describe("validation", () => {
 });
 
 describe("a source", () => {
-  test("continues from Java's offsets, restarts after a failure, and has offsets that can be changed", async () => {
-    await fixture.send("offsets", ['{"next":2}'], '["resume",{"table":"t","db":"d"}]');
-    const properties = source("resume", { password: "hunter2", ...fault("resume", "throw") });
-    const { task, statuses, topics, failure } = fixture.start(runtime, properties, { isPaused: true });
-    await eventually(() => expect(statuses).toEqual([{ state: "PAUSED" }]));
-    task.setPaused(false);
-    expect(await failure()).toBe("the connection with the password [hidden] was lost.");
-    await eventually(async () => expect(await fixture.numbers("resume")).toEqual(range(10, 2)));
-    await task.stop();
-    expect(JSON.stringify([statuses, fixture.logs])).not.toContain("hunter2");
-    expect([task.statistics(), topics[0]]).toMatchObject([{ records: 8, restarts: 1 }, "resume"]);
+  test.concurrent(
+    "continues from Java's offsets, restarts after a failure, and has offsets that can be changed",
+    async () => {
+      await fixture.send("offsets", ['{"next":2}'], '["resume",{"table":"t","db":"d"}]');
+      const properties = source("resume", { password: "hunter2", ...fault("resume", "throw") });
+      const { task, statuses, topics, failure } = fixture.start(runtime, properties, { isPaused: true });
+      await eventually(() => expect(statuses).toEqual([{ state: "PAUSED" }]));
+      task.setPaused(false);
+      expect(await failure()).toBe("the connection with the password [hidden] was lost.");
+      await eventually(async () => expect(await fixture.numbers("resume")).toEqual(range(10, 2)));
+      await task.stop();
+      expect(JSON.stringify([statuses, fixture.logs])).not.toContain("hunter2");
+      expect([task.statistics(), topics[0]]).toMatchObject([{ records: 8, restarts: 1 }, "resume"]);
 
-    const partition = { db: "d", table: "t" };
-    expect(await runtime.offsets({ properties })).toEqual([{ partition, offset: { next: 10 } }]);
-    await runtime.alterOffsets({ properties }, [{ partition, offset: { next: 2n ** 60n } }]);
-    expect(await runtime.offsets({ properties })).toEqual([{ partition, offset: { next: 2n ** 60n } }]);
-    await expect(runtime.alterOffsets({ properties }, [{ partition }])).rejects.toMatchObject({ name: "ConfigError" });
-    await runtime.resetOffsets({ properties });
-    expect(await runtime.offsets({ properties })).toEqual([]);
-  });
+      const partition = { db: "d", table: "t" };
+      expect(await runtime.offsets({ properties })).toEqual([{ partition, offset: { next: 10 } }]);
+      await runtime.alterOffsets({ properties }, [{ partition, offset: { next: 2n ** 60n } }]);
+      expect(await runtime.offsets({ properties })).toEqual([{ partition, offset: { next: 2n ** 60n } }]);
+      await expect(runtime.alterOffsets({ properties }, [{ partition }])).rejects.toMatchObject({
+        name: "ConfigError",
+      });
+      await runtime.resetOffsets({ properties });
+      expect(await runtime.offsets({ properties })).toEqual([]);
+    },
+  );
 
-  test("writes dead letters, which a replay processes after the cause is fixed", async () => {
+  test.concurrent("writes dead letters, which a replay processes after the cause is fixed", async () => {
     const base = source("letters", {
       ...tolerant("letters"),
       "large.at": "6",
@@ -120,7 +125,7 @@ describe("a source", () => {
     expect((await fixture.numbers("letters")).slice(8)).toEqual([3, 6]);
   });
 
-  test("delivers exactly once, although its thread ends between two offsets", async () => {
+  test.concurrent("delivers exactly once, although its thread ends between two offsets", async () => {
     const exact = fixture.runtime({ "exactly.once.source.support": "enabled" });
     const properties = source("once", { count: "12", "offset.every": "4", "fault.at": "6", ...fault("once", "exit") });
     const { task, failure } = fixture.start(exact, properties);
@@ -134,7 +139,7 @@ describe("a source", () => {
     ).toBeGreaterThan(14);
   });
 
-  test.each([
+  test.concurrent.each([
     ["leak", { "task.memory.max.mb": "96" }, /more than 96 MB of memory/],
     ["spin", { "task.hang.timeout.ms": "1000" }, /blocked its thread/],
   ])("%s: its thread is ended", async (kind, keys, expected) => {
@@ -146,7 +151,7 @@ describe("a source", () => {
 });
 
 describe("a sink", () => {
-  test("outlasts an outage without dead letters, isolates bad records, and replays them", async () => {
+  test.concurrent("outlasts an outage without dead letters, isolates bad records, and replays them", async () => {
     const properties = sink("isolate", {
       ...tolerant("isolate"),
       "errors.retry.delay.max.ms": "20",
@@ -182,7 +187,7 @@ describe("a sink", () => {
     expect(fixture.lines(properties.file!).slice(18)).toEqual([4, 17]);
   });
 
-  test("without tolerance, stops exactly at the bad record, which the offsets API can skip", async () => {
+  test.concurrent("without tolerance, stops exactly at the bad record, which the offsets API can skip", async () => {
     const properties = sink("strict", { reject: "5" });
     await fixture.send("strict", range(8));
     const { task, failure } = fixture.start(fixture.runtime({ "task.restart.backoff.ms": "30000" }), properties);
@@ -200,7 +205,7 @@ describe("a sink", () => {
     expect(await runtime.offsets({ properties })).toEqual([]);
   });
 
-  test("starts where the target says, and commits only what the target has confirmed", async () => {
+  test.concurrent("starts where the target says, and commits only what the target has confirmed", async () => {
     const properties = sink("held", { "start.at": "2", "hold.from": "6" });
     await fixture.send("held", range(10));
     const { task } = fixture.start(runtime, properties);
@@ -210,7 +215,7 @@ describe("a sink", () => {
   });
 });
 
-test("a record's trace starts at the source and ends at the sink", async () => {
+test.concurrent("a record's trace starts at the source and ends at the sink", async () => {
   type Span = { name: string; traceId: string; spanId: string; parentSpanId?: string };
   const spans: Span[] = [];
   const collector = createServer((request, response) => {

@@ -147,7 +147,9 @@ class Runtime implements TaskRuntime {
 
   private async secretsOf({ properties, secrets = [] }: ResolvedConfig): Promise<string[]> {
     const catalog = await this.catalog();
-    return [...secrets, ...secretsOf(properties, catalog), ...secretsOf(this.options.properties, catalog)];
+    const { sasl } = this.options.client;
+    const own = sasl && "password" in sasl ? [sasl.password] : [];
+    return [...secrets, ...own, ...secretsOf(properties, catalog), ...secretsOf(this.options.properties, catalog)];
   }
 
   private async run<N extends ShortJob>(name: N, config: ResolvedConfig, input: InputOf<N>): Promise<ResultOf<N>> {

@@ -42,9 +42,8 @@ class PendingOffsets {
     else this.offsets.set(partitionId(partition), (this.last = { partition, offset }));
   }
 
-  /** The offsets are copied, because a source may go on changing its object. */
   take(): SourceOffset[] {
-    const taken = [...this.offsets.values()].map(({ partition, offset }) => ({ partition, offset: { ...offset } }));
+    const taken = [...this.offsets.values()];
     this.offsets = new Map();
     this.last = undefined;
     return taken;

@@ -22,7 +22,7 @@ const KINDS: readonly unknown[] = ["source", "sink", "transformation", "predicat
 
 /** A folder that cannot be loaded is a problem of the catalog, so that other connectors keep working. */
 export async function loadPlugins(paths: readonly string[]): Promise<Catalog<Plugin>> {
-  const builtIn = BUILT_IN.flatMap((each: object) => ("plugins" in each ? (each.plugins as Plugin[]) : []));
+  const builtIn = BUILT_IN.flatMap((each): readonly Plugin[] => each.plugins);
   const plugins = new Map(builtIn.map((plugin) => [plugin.name, plugin]));
   const problems: string[] = [];
   for (const path of paths.filter((each) => each !== "")) {
