@@ -1,8 +1,9 @@
 import { createServiceMetrics, type ServiceMetrics } from "@moldau/services-kit";
 import type { Herder } from "./herder/herder";
+import type { Dispatcher } from "./http/dispatcher";
 import { addTaskMetrics } from "./task-metrics";
 
-export function createWorkerMetrics(herder: Herder, forwarded: () => number): ServiceMetrics {
+export function createWorkerMetrics(herder: Herder, dispatcher: Dispatcher): ServiceMetrics {
   const { group, store, tasks } = herder;
   const metrics = createServiceMetrics("moldau_connect");
   metrics.gauge("is_leader", "1 in the worker that writes configurations.", () => Number(group.isLeader));
@@ -19,7 +20,7 @@ export function createWorkerMetrics(herder: Herder, forwarded: () => number): Se
     () => group.assignment?.held.length ?? 0,
   );
   metrics.counter("rebalances_total", "Rebalances in which this worker took part.", () => group.rebalances);
-  metrics.counter("forwarded_total", "Requests that this worker forwarded to another.", forwarded);
+  metrics.counter("forwarded_total", "Requests that this worker forwarded to another.", () => dispatcher.forwarded);
 
   addTaskMetrics(metrics.registry, herder);
   return metrics;

@@ -61,7 +61,7 @@ export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
   }
 
   const dispatcher = new Dispatcher(herder, forwarder);
-  const metrics = createWorkerMetrics(herder, () => dispatcher.forwarded);
+  const metrics = createWorkerMetrics(herder, dispatcher);
   const routes: WorkerRoute[] = [
     {
       method: "GET",

@@ -91,7 +91,8 @@ function compareValidations(expected: Validation, actual: Validation): string[] 
     isValid: others.error_count === 0,
     invalidKeys: configs.flatMap(({ value }) => (value?.errors.length ? value.name : [])),
   });
-  const definitions = ({ configs }: Validation) => configs.flatMap(({ definition }) => definition ?? []);
+  const definitions = ({ configs }: Validation) =>
+    configs.flatMap(({ definition }) => (definition ? [definition] : []));
   return [
     ...differences(view({ ...expected }), view({ ...actual })),
     ...compareKeys(definitions(expected), definitions(actual)),

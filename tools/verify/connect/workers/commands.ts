@@ -21,7 +21,7 @@ export async function checkCommands(folder: string, { isSecure }: { isSecure: bo
   const moldau = async (...words: string[]): Promise<string> => {
     const target = isSecure ? ["--command-config", join(data, "security/admin/client.properties")] : [];
     const env = { ...process.env, MOLDAU_CONNECT: await cluster.serviceUrl("connect") };
-    const program = Program.node([launcher, "--bootstrap-server", cluster.bootstrap.join(), ...target, ...words], { env });
+    const program = Program.node([launcher, "--bootstrap", cluster.bootstrap.join(), ...target, ...words], { env });
     assert.equal(await program.ended, 0, `moldau ${words.join(" ")}: ${program.output}`);
     return program.output;
   };

@@ -31,15 +31,15 @@ const logins = "-o listeners=SASL_PLAINTEXT://:9092 sasl.enabled.mechanisms=SCRA
 const open = "--http-host 0.0.0.0 -o listeners=PLAINTEXT://:9092";
 
 it.each([
-  ["--split", /^registry:8081 rest:8082 sql:8088$/],
-  ["--port 19092", /^registry:0 rest:0 sql:0$/],
-  ["-o listeners=PLAINTEXT://:19092", /^registry:0 rest:0 sql:0$/],
-  ["--no-registry --no-sql --rest-port 80", /^rest:80$/],
+  ["--split", /^registry:8081 rest:8082 sql:8088 connect:8083$/],
+  ["--port 19092", /^registry:0 rest:0 sql:0 connect:0$/],
+  ["-o listeners=PLAINTEXT://:19092", /^registry:0 rest:0 sql:0 connect:0$/],
+  ["--no-registry --no-sql --no-connect --rest-port 80", /^rest:80$/],
   [logins, /^none$/],
   [`--rest-port 80 ${logins}`, /run moldau rest/],
   ["--http-host 0.0.0.0", /the cluster itself does not listen there/],
   ["--http-host 0.0.0.0 --no-registry --no-rest", /^none$/],
-  [open, /^registry:8081 rest:8082 sql:8088$/],
+  [open, /^registry:8081 rest:8082 sql:8088 connect:8083$/],
   [`${open} authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer`, /ACLs/],
 ])("plans %s", (line, expected) => {
   expect(planned(line)).toMatch(expected);
