@@ -114,6 +114,17 @@ it("sends a tombstone when a row leaves the result of a push query", async () =>
   ]);
 });
 
+it("names the window in a tombstone", async () => {
+  const query = `SELECT WINDOWEND - WINDOWSTART, WINDOWSTART, SUM(n) FROM sales WINDOW TUMBLING (SIZE 1 SECOND)
+    GROUP BY item HAVING SUM(n) > 0 EMIT CHANGES LIMIT 2;`;
+  const result = await post("/query", { ksql: query });
+  await sql.run([1, -1].map((n) => `INSERT INTO sales (ROWTIME, item, n) VALUES (5500, 'ale', ${n});`).join(""));
+  expect(((await result.json()) as unknown[]).slice(1, 3)).toEqual([
+    { row: { columns: [1000, 5000, 1] } },
+    { row: { columns: [null, 5000, null], tombstone: true } },
+  ]);
+});
+
 it("limits the number of push queries, which end on request and when their client leaves", async () => {
   const start = () => post("/query-stream", { sql: "SELECT * FROM sales EMIT CHANGES;" });
   const [closed, abandoned] = [await start(), await start()];

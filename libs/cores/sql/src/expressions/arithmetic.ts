@@ -80,6 +80,8 @@ function concatenate(a: string, b: string): string {
 
 export function compileArithmetic(node: ExpressionOf<"arithmetic">, context: Context): Operand {
   const { operator, at } = node;
+  const bare = [node.left, node.right].find((each) => each.kind === "literal" && each.value === null);
+  if (bare) throw new SqlError(`Cannot apply ${operator} to a NULL without a type. Use CAST(NULL AS …).`, bare.at);
   const [left, right] = [context.compile(node.left, context), context.compile(node.right, context)];
   const [a, b] = [left.type ?? right.type, right.type ?? left.type];
   const apply = (type: DataType, operation: Operation, leftType = type, rightType = type): Operand => ({

@@ -1,5 +1,6 @@
 // Table functions and select lists, for topologies and for queries that evaluate rows themselves.
 import { type Field, type Row, type Value, ValueError } from "@moldau/rows";
+import type { Window } from "@moldau/topology";
 import { type Analysis, analyze } from "../analysis/analyze";
 import { idOf } from "../analysis/inputs";
 import type { Source } from "../catalog";
@@ -41,10 +42,15 @@ export function expansion(
   };
 }
 
+const BOUNDS = new Map<string, keyof Window>([
+  ["WINDOWSTART", "startMs"],
+  ["WINDOWEND", "endMs"],
+]);
+
 export interface Projection extends SelectShape {
   project(row: Row): Row;
   /** The row that reports the deletion of a key. */
-  tombstoneOf(key: Row | null): Row;
+  tombstoneOf(key: Row | null, window: Window | undefined): Row;
 }
 
 export function projection(compiler: Compiler, { selected, orderBy, keys }: Analysis): Projection {
@@ -58,6 +64,7 @@ export function projection(compiler: Compiler, { selected, orderBy, keys }: Anal
   const unordered = orderBy.find((_, index) => isContainer(compiled[sortKeys[index]!.index]!.type));
   if (unordered) throw new SqlError("An ARRAY, MAP or STRUCT has no order.", unordered.at);
   const keyIds = keys.map((key) => key.map(idOf));
+  const bounds = expressions.map((each) => (each.kind === "column" ? BOUNDS.get(each.name) : undefined));
   const keyIndexes = ids.map((id) => keyIds.findIndex((each) => each.includes(id)));
   return {
     columns: selected.map(({ name }, index) => ({
@@ -67,7 +74,11 @@ export function projection(compiler: Compiler, { selected, orderBy, keys }: Anal
     })),
     sortKeys,
     project: rowBuilder(compiled),
-    tombstoneOf: (key) => keyIndexes.map((index) => key?.[index] ?? null),
+    tombstoneOf: (key, window) =>
+      keyIndexes.map((keyIndex, index) => {
+        const bound = bounds[index];
+        return (bound ? window?.[bound] : key?.[keyIndex]) ?? null;
+      }),
   };
 }
 
@@ -76,7 +87,7 @@ export interface Selection extends SelectShape {
   matches(sourceRow: Row): boolean;
   /** Does not apply WHERE. @throws ValueError if table functions return too many rows */
   project(sourceRow: Row): Row[];
-  /** The result for a tombstone, with only its key columns. */
+  /** The result for a tombstone, with only its key columns and the bounds of its window. */
   keyOnly(sourceRow: Row): Row;
 }
 
@@ -97,6 +108,7 @@ export function compileSelection(query: Query, source: Source, context: QueryCon
     sortKeys,
     matches: where ? compiler.predicate(where) : () => true,
     project: tableFunctions.length === 0 ? (row) => [project(row)] : (row) => expand(row).map(project),
-    keyOnly: (row) => tombstoneOf(keyOf(row)),
+    keyOnly: (row) =>
+      tombstoneOf(keyOf(row), source.window && { startMs: row.at(-2) as number, endMs: row.at(-1) as number }),
   };
 }

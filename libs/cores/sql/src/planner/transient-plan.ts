@@ -52,7 +52,7 @@ export function planTransient(query: Query, sources: readonly Source[], context:
       streamOf(flow).processValues(() => ({
         process({ key, value, timestampMs }) {
           if (value === null && resultKind === "STREAM") return;
-          const row = value ? project(value) : tombstoneOf(keyRowOf(key));
+          const row = value ? project(value) : tombstoneOf(keyRowOf(key), windowOf(key));
           onRow({ row, isTombstone: value === null, key: keyRowOf(key), window: windowOf(key), timestampMs });
         },
       }));
