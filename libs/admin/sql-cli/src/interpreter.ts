@@ -22,6 +22,7 @@ export class Interpreter {
   /** By their names in upper case. */
   readonly variables = new Map<string, string>();
   readonly properties = new Map<string, string>();
+  private readonly warnings = new Set<string>();
   /** Makes any server wait until it has applied this session's last command. */
   private commandSequenceNumber: number | undefined;
 
@@ -93,7 +94,9 @@ export class Interpreter {
     for (const entity of entities) {
       this.commandSequenceNumber = (entity.commandSequenceNumber as number | undefined) ?? this.commandSequenceNumber;
       for (const { message } of (entity.warnings ?? []) as { message: string }[]) {
-        await terminal.notes.write(`warning: ${printable(message)}\n`);
+        // The server repeats a warning about a property for each statement.
+        if (!this.warnings.has(message)) await terminal.notes.write(`warning: ${printable(message)}\n`);
+        this.warnings.add(message);
       }
       const isJson = this.session.settings().output === "json";
       await terminal.output.write(`${isJson ? JSON.stringify(entity) : entityText(entity)}\n`);

@@ -5,6 +5,7 @@ import { isArray, isObject, type Json, type JsonObject, printJson } from "@molda
 import type { RegistryClient } from "@moldau/serdes";
 import { quoteName, type Statement } from "@moldau/sql";
 import type { SqlClient } from "../../sql-client";
+import { integerOf } from "../test-file";
 
 export interface TestTarget {
   readonly sql: SqlClient;
@@ -18,6 +19,8 @@ const SCHEMA_TYPES: Readonly<Record<string, string>> = {
   JSON: "JSON",
   JSON_SR: "JSON",
 };
+/** Of a topic for which the case gives no number. */
+const PARTITIONS = 4;
 const CLEAN_UP_MS = 60_000;
 
 export class CaseResources {
@@ -44,7 +47,7 @@ export class CaseResources {
   async createTopic(topic: JsonObject): Promise<void> {
     const name = topic.get("name") as string;
     this.claimTopic(name);
-    await this.target.admin.createTopic({ name, partitions: Number(printJson(topic.get("partitions") ?? null)) || 1 });
+    await this.target.admin.createTopic({ name, partitions: integerOf(topic, "partitions") ?? PARTITIONS });
     for (const part of ["key", "value"]) {
       const schema = topic.get(`${part}Schema`);
       if (schema === undefined) continue;
@@ -66,7 +69,7 @@ export class CaseResources {
     else if (property("KAFKA_TOPIC") && !property("RETENTION_MS")) {
       await this.target.admin.createTopic({
         name: topic,
-        partitions: Number(property("PARTITIONS")?.value.value ?? 1),
+        partitions: Number(property("PARTITIONS")?.value.value ?? PARTITIONS),
       });
     }
   }

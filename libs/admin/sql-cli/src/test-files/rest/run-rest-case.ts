@@ -96,7 +96,7 @@ class CaseRun {
       throw new Difference("the case expects more results than it has queries");
     }
     const isFinal = this.queryIds.length === 0 || queries.some(({ statement }) => statement.emit !== undefined);
-    if (!isFinal && !body.has("expectedError")) await this.untilProcessed();
+    if (this.queryIds.length > 0 && !waitsForQuery && !body.has("expectedError")) await this.untilProcessed();
     await this.eventually(isFinal ? 0 : SETTLE_MS, async () => {
       for (const [index, { text, statement }] of queries.entries()) {
         const isOrdered = statement.emit !== undefined || statement.orderBy.length > 0;
