@@ -5,7 +5,15 @@ import { shop } from "./testing/workbench";
 const TOTALS = "TABLE t AS SELECT item, SUM(n) total FROM orders GROUP BY item";
 const MATCHES = "STREAM t AS SELECT o.id, o.n, r.n FROM orders o JOIN returns r WITHIN 1 HOUR ON o.id = r.id";
 
+const windowed = (grace: string) =>
+  TOTALS.replace("GROUP", `WINDOW TUMBLING (SIZE 1 DAY, GRACE PERIOD ${grace}) GROUP`);
+
 describe("CREATE OR REPLACE", () => {
+  it("accepts a shorter grace period", async () => {
+    const bench = await shop(`CREATE ${windowed("2 HOURS")}; CREATE OR REPLACE ${windowed("1 HOUR")};`);
+    expect(bench.catalog.queries.get("CTAS_T_0")?.select).toContain("GRACE PERIOD 1 HOUR");
+  });
+
   it("keeps the aggregates when filters and results change", async () => {
     const bench = await shop(`
       CREATE ${TOTALS};
@@ -35,6 +43,7 @@ describe("CREATE OR REPLACE", () => {
     [TOTALS, TOTALS.replace("total", "total, COUNT(*) c"), "have no value for COUNT"],
     [TOTALS, TOTALS.replace("item,", "UCASE(item) item,").replace("BY item", "BY UCASE(item)"), "the GROUP BY clause"],
     [TOTALS, TOTALS.replace("total", "renamed"), "column TOTAL would be removed"],
+    [windowed("1 HOUR"), windowed("2 HOURS"), "a longer GRACE PERIOD"],
     [MATCHES, MATCHES.replace("1 HOUR", "2 HOURS"), "the WITHIN clause"],
     [MATCHES, `${MATCHES} WHERE o.n > 1`, "the conditions of WHERE that concern one stream"],
     ["STREAM t AS SELECT id, n FROM orders", "STREAM t AS SELECT id, n FROM returns", "would read stream returns"],

@@ -54,6 +54,7 @@ export function aggregate(planning: Planning, input: Flow, analysis: Analysis): 
   const initial: Row = functions.map((each) => each.initial);
   const add = stepOf(functions.map((each) => each.add));
 
+  const windowing = window && windowsOf(window, emit === "FINAL");
   let table: unknown;
   if (input.table) {
     const undo = stepOf(functions.map((each, index) => undoOf(each, calls[index]!.call)));
@@ -74,9 +75,9 @@ export function aggregate(planning: Planning, input: Flow, analysis: Analysis): 
     const grouped = stream.groupByKey();
     const options = { emit: emit === "FINAL" ? "onWindowClose" : "onWindowUpdate" } as const;
     const untyped = store as never;
-    if (!window) table = grouped.aggregate<Row | null>(() => initial, add, untyped);
+    if (!windowing) table = grouped.aggregate<Row | null>(() => initial, add, untyped);
     else {
-      const { windows, retentionMs } = windowsOf(window, emit === "FINAL");
+      const { windows, retentionMs } = windowing;
       const retained = { ...store, retentionMs } as never;
       const merge = (_key: unknown, a: Row | null, b: Row | null) =>
         functions.map((each, i) => each.merge(a![i]!, b![i]!));
@@ -103,6 +104,7 @@ export function aggregate(planning: Planning, input: Flow, analysis: Analysis): 
       // Rows that a table has added must be subtracted under the same condition.
       "the WHERE clause of a table's aggregation": input.table && analysis.where ? idOf(analysis.where) : "",
     },
+    { durationsMs: windowing && { "GRACE PERIOD": windowing.windows.graceMs, RETENTION: windowing.retentionMs } },
   );
   const results: Layout = [
     ...keys,

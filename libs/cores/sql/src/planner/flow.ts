@@ -56,6 +56,8 @@ export interface StateDescription {
   readonly slots: readonly string[];
   /** Slots may be added at the end, and are null in earlier rows. */
   readonly isExtensible?: boolean;
+  /** How long windows are open and kept. Neither may grow: closed windows would reopen without their data. */
+  readonly durationsMs?: Readonly<Record<"GRACE PERIOD" | "RETENTION", number>> | undefined;
 }
 
 /** A topology under construction. */
@@ -91,14 +93,14 @@ export class Planning {
     name: string,
     { layout, keying }: Records,
     aspects: StateDescription["aspects"],
-    isExtensible = false,
+    options: Pick<StateDescription, "isExtensible" | "durationsMs"> = {},
   ): void {
     const key = JSON.stringify([keying.types.map((type) => formatType(type)), keying.encoding]);
     this.state.push({
       name,
       aspects: { ...aspects, "the format of its key": key },
       slots: layout.map(describeSlot),
-      isExtensible,
+      ...options,
     });
   }
 }

@@ -97,7 +97,7 @@ export function toTable(
 ): TableFlow {
   if (store === undefined) return { table: stream.toTable() as Table, layout, keying, stored: undefined };
   planning.steps.push(`Keep the latest row of each key in store ${store}`);
-  planning.addState(store, { layout, keying }, {}, true);
+  planning.addState(store, { layout, keying }, {}, { isExtensible: true });
   const table = stream.toTable({ name: store, key: keySerdeOf(keying), value: planning.serde(layout) }) as Table;
   return { table, layout, keying, stored: storedIn(store) };
 }

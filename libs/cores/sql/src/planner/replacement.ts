@@ -26,6 +26,10 @@ function stateProblem(before: StateDescription, after: StateDescription): string
   const { name } = before;
   const changed = Object.keys(before.aspects).find((aspect) => before.aspects[aspect] !== after.aspects[aspect]);
   if (changed !== undefined) return `the data in ${name} depends on ${changed}, which would change`;
+  const longer = (["GRACE PERIOD", "RETENTION"] as const).find(
+    (clause) => (after.durationsMs?.[clause] ?? 0) > (before.durationsMs?.[clause] ?? 0),
+  );
+  if (longer) return `${name} has already discarded windows that a longer ${longer} would need`;
   const isPrefix = before.slots.every((slot, index) => slot === after.slots[index]);
   if (isPrefix && (after.isExtensible || after.slots.length === before.slots.length)) return undefined;
   const missing = after.slots.find((slot) => !before.slots.includes(slot));
