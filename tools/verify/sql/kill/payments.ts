@@ -11,12 +11,12 @@ const FIRST_MS = Date.now() - 6 * 3_600_000;
 
 /** The aggregation of `totals` needs a repartition topic; that of `minutes` uses the key of the stream. */
 export const statementsOf = (name: string): string => `
-  CREATE STREAM payments (shop STRING KEY, id INT, account STRING, units BIGINT, price DECIMAL(18, 2))
+  CREATE STREAM IF NOT EXISTS payments (shop STRING KEY, id INT, account STRING, units BIGINT, price DECIMAL(18, 2))
     WITH (kafka_topic='${name}', partitions=6, value_format='JSON');
-  CREATE STREAM ids WITH (kafka_topic='${name}-ids', value_format='DELIMITED') AS SELECT shop, id FROM payments;
-  CREATE TABLE totals WITH (kafka_topic='${name}-totals', value_format='DELIMITED') AS
+  CREATE STREAM IF NOT EXISTS ids WITH (kafka_topic='${name}-ids', value_format='DELIMITED') AS SELECT shop, id FROM payments;
+  CREATE TABLE IF NOT EXISTS totals WITH (kafka_topic='${name}-totals', value_format='DELIMITED') AS
     SELECT account, COUNT(*) AS n, SUM(units) AS units, SUM(price) AS price FROM payments GROUP BY account;
-  CREATE TABLE minutes WITH (kafka_topic='${name}-minutes') AS
+  CREATE TABLE IF NOT EXISTS minutes WITH (kafka_topic='${name}-minutes') AS
     SELECT shop, COUNT(*) AS n FROM payments WINDOW TUMBLING (SIZE 1 MINUTE) GROUP BY shop;`;
 
 const decimal = (cents: number): string => `${Math.floor(cents / 100)}.${`${cents % 100}`.padStart(2, "0")}`;

@@ -39,7 +39,8 @@ export async function runScenario({ bootstrap, folder, serverCount, kills }: Sce
     const start = async (i: number) =>
       servers.push(await ServerProcess.start(bootstrap, join(folder, `${name}-${i}`), env));
     await Promise.all(Array.from({ length: serverCount }, (_, i) => start(i)));
-    await servers[0]!.run(statementsOf(name));
+    // A statement can fail with 503 while a server joins the election.
+    await eventually(() => servers[0]!.run(statementsOf(name)), patience);
     const killAll = async (): Promise<void> => {
       for (let round = 0; round < kills; round++) await killOne(servers, round, payments);
     };
