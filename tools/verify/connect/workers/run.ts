@@ -20,7 +20,14 @@ const parts: Record<string, (folder: string) => Promise<void>> = {
     const missing = prepareReference();
     if (missing) return console.log(`  SKIPPED: ${missing}`);
     console.log(`  Apache Kafka ${referenceVersion}`);
-    const cluster = new ReferenceCluster({ dir: join(folder, "kafka") });
+    const options = {
+      "offsets.topic.replication.factor": 1,
+      "offsets.topic.num.partitions": 1,
+      "transaction.state.log.replication.factor": 1,
+      "transaction.state.log.num.partitions": 1,
+      "transaction.state.log.min.isr": 1,
+    };
+    const cluster = new ReferenceCluster({ dir: join(folder, "kafka"), options });
     await cluster.start();
     await checkTakeover(cluster.bootstrap, folder, ["SIGTERM", "SIGKILL"]).finally(() => cluster.stop());
   },
