@@ -10,8 +10,6 @@ export interface Slot {
   readonly confirmedLsn: Lsn;
   /** The server has deleted WAL that the slot needs. */
   readonly isInvalidated: boolean;
-  /** The server process that is streaming from the slot. */
-  readonly activePid: number | null;
 }
 
 /** A snapshot that contains exactly the transactions that committed before `lsn`. */
@@ -29,10 +27,9 @@ export async function findSlot(connection: Connection, config: PostgresConfig): 
     isHere: boolean | null;
     lsn: string | null;
     status: string | null;
-    pid: number | null;
   }>(
-    `SELECT plugin, database = current_database() AS "isHere", confirmed_flush_lsn AS lsn, wal_status AS status,
-       active_pid AS pid FROM pg_replication_slots WHERE slot_name = $1`,
+    `SELECT plugin, database = current_database() AS "isHere", confirmed_flush_lsn AS lsn, wal_status AS status
+     FROM pg_replication_slots WHERE slot_name = $1`,
     [name],
   );
   if (row === undefined) return undefined;
@@ -50,7 +47,7 @@ export async function findSlot(connection: Connection, config: PostgresConfig): 
       `The replication slot ${name} is still being created. It waits for the running transactions to end.`,
     );
   }
-  return { confirmedLsn: parseLsn(row.lsn), isInvalidated: row.status === "lost", activePid: row.pid };
+  return { confirmedLsn: parseLsn(row.lsn), isInvalidated: row.status === "lost" };
 }
 
 /** It waits until the transactions that are writing have ended. */

@@ -49,7 +49,8 @@ function restrict(
   if (before === undefined) return keepsAfter ? change : undefined;
 
   const [oldKey, newKey] = [keyOf(scan, relation, before), after && keyOf(scan, relation, after)];
-  const vacatesKey = newKey === undefined || oldKey.some((text, index) => text !== newKey[index]);
+  const vacatesKey =
+    newKey === undefined || oldKey.length === 0 || oldKey.some((text, index) => text !== newKey[index]);
   const keepsBefore = read.has(before) || (keepsDeletions && vacatesKey);
   if (keepsAfter) return keepsBefore ? change : { ...change, kind: "INSERT", before: undefined };
   return keepsBefore ? { ...change, kind: "DELETE", after: undefined } : undefined;
