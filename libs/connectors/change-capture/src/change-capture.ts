@@ -34,7 +34,10 @@ const heartbeatValueSchema = Schemas.struct(
   { name: "io.debezium.connector.common.Heartbeat", version: 1 },
 );
 
-/** Applies a connector's configuration: which tables and columns are captured, and which records their changes become. */
+/**
+ * Applies a connector's configuration: which tables and columns are captured, and which records their changes
+ * become.
+ */
 export class ChangeCapture {
   /** @throws ConfigError, so `validate` calls it too */
   static async create(options: ChangeCaptureOptions): Promise<ChangeCapture> {

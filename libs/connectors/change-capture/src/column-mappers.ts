@@ -91,7 +91,10 @@ function truncate(length: number): Mapper {
   };
 }
 
-/** The first version of hashing digests what Java's ObjectOutputStream writes: a header, a length and modified UTF-8. */
+/**
+ * The first version of hashing digests what Java's ObjectOutputStream writes: a header, a length and modified
+ * UTF-8.
+ */
 function javaSerialized(text: string): Buffer {
   const bytes: number[] = [];
   for (let index = 0; index < text.length; index++) {

@@ -1,3 +1,4 @@
+import type { Position } from "@moldau/connect";
 import { formatLsn, parseLsn } from "./lsn";
 import { changeOffset, commitOffset, parseOffset } from "./offsets";
 
@@ -27,7 +28,7 @@ describe("offsets", () => {
     expect(parseOffset(stored)).toEqual(expected);
   });
 
-  it.each([{}, { lsn: "0/16" }, { lsn: -1 }, { lsn: 1, snapshot: true, snapshot_key: "[1]" }])(
+  it.each<Position>([{}, { lsn: "0/16" }, { lsn: -1 }, { lsn: 1, snapshot: true, snapshot_key: "[1]" }])(
     "rejects %j",
     (stored) => {
       expect(() => parseOffset(stored)).toThrow(/offset must/);

@@ -20,7 +20,10 @@ export interface CatalogColumn {
   readonly typeModifier: number;
   readonly isRequired: boolean;
   readonly defaultExpression: string | null;
-  /** SQL that follows a text value to give it the column's type and collation. Null if its operators are not visible. */
+  /**
+   * SQL that follows a text value to give it the column's type and collation. Null if its operators are not
+   * visible.
+   */
   readonly cast: string | null;
 }
 

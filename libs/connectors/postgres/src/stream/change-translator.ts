@@ -145,7 +145,10 @@ export class ChangeTranslator {
   }
 }
 
-/** A column of the record key that the replica identity lacks is taken from the new row, so that it does not seem changed. */
+/**
+ * A column of the record key that the replica identity lacks is taken from the new row, so that it does not seem
+ * changed.
+ */
 function withRecordKey({ keyIndexes }: CapturedTable, { before, after, isKeyOnly }: RowChange): Tuple {
   if (!isKeyOnly || after === undefined) return before!;
   return before!.map((text, index) => text ?? (keyIndexes.includes(index) ? after[index] : null));

@@ -74,7 +74,10 @@ export class PgoutputDecoder {
   private changeLsn = 0;
   private ordinal = 0;
 
-  /** Decodes the message at `start`. Undefined if it only describes a table or a type. Nothing refers to `bytes` afterwards. */
+  /**
+   * Decodes the message at `start`. Undefined if it only describes a table or a type. Nothing refers to `bytes`
+   * afterwards.
+   */
   decode(bytes: Buffer, start: number, lsn: Lsn): WalMessage | undefined {
     this.bytes = bytes;
     this.at = start;

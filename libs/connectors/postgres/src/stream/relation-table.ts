@@ -6,8 +6,8 @@ import type { TaskScope } from "../events/task-scope";
 import type { Relation } from "./pgoutput";
 
 /**
- * The stream has the names and types of the columns at the time of a change. Only the catalog has defaults and NOT NULL,
- * but it describes the present, so it applies only to the columns that still have the same name and type.
+ * The stream has the names and types of the columns at the time of a change. Only the catalog has defaults and
+ * NOT NULL, but it describes the present, so it applies only to the columns that still have the same name and type.
  */
 export function tableOfRelation(
   scope: TaskScope,

@@ -1,7 +1,4 @@
 import type { SourceItem } from "@moldau/connect";
-import { describeTable } from "../catalog/tables";
-import { describeTypes } from "../catalog/types";
-import { Connection } from "../connection/connection";
 import { codeOf } from "../connection/remedies";
 import type { CapturedTable } from "../events/captured-table";
 import type { TaskScope } from "../events/task-scope";
@@ -9,8 +6,8 @@ import type { Lsn } from "../lsn";
 import { type Offset, parseOffset } from "../offsets";
 import { ChangeTranslator } from "./change-translator";
 import type { Relation, WalMessage } from "./pgoutput";
-import { tableOfRelation } from "./relation-table";
 import { ReplicationStream } from "./replication-stream";
+import { SideConnection } from "./side-connection";
 
 export interface StreamOptions {
   readonly from: Offset & { readonly previousCommitLsn?: Lsn | undefined };
@@ -24,13 +21,17 @@ const OBJECT_IN_USE = "55006";
 const SLOT_ATTEMPTS = 25;
 const SLOT_PAUSE_MS = 200;
 
-/** Yields the records for the changes in the slot, and confirms each position to the server once Kafka has stored it. */
+/**
+ * Yields the records for the changes in the slot, and confirms each position to the server once Kafka has stored
+ * it.
+ */
 export async function* streamChanges(scope: TaskScope, options: StreamOptions): AsyncGenerator<SourceItem[]> {
   const { context, config, capture } = scope;
   const { from, untilLsn = Infinity } = options;
   const tables = new WeakMap<Relation, CapturedTable | null>();
   const translator = new ChangeTranslator(scope, from, (relation) => tables.get(relation)!);
   const side = new SideConnection(scope);
+  const describe = (relation: Relation) => side.describe(relation, translator.transaction!.txId);
   const { stream, first } = await openStream(scope, from.lsn);
   // The server forgets recent confirmations when it restarts.
   const stored = context.offset(capture.sourcePartition);
@@ -46,10 +47,10 @@ export async function* streamChanges(scope: TaskScope, options: StreamOptions): 
         isComplete = translator.transaction === undefined && isBeyond(message, untilLsn);
         if (isComplete) break;
         if ("relation" in message) {
-          if (!tables.has(message.relation)) tables.set(message.relation, await side.describe(message.relation));
+          if (!tables.has(message.relation)) tables.set(message.relation, await describe(message.relation));
         } else if (message.kind === "TRUNCATE") {
           for (const relation of message.relations)
-            if (!tables.has(relation)) tables.set(relation, await side.describe(relation));
+            if (!tables.has(relation)) tables.set(relation, await describe(relation));
         }
         translator.translate(out, message);
       }
@@ -96,37 +97,5 @@ async function openStream({ context, config }: TaskScope, lsn: Lsn) {
       }
       await context.sleep(SLOT_PAUSE_MS);
     }
-  }
-}
-
-/** The connection for SQL beside the stream. It is idle for long periods, so it is reopened if the server has closed it. */
-class SideConnection {
-  private connection: Connection | undefined;
-
-  constructor(private readonly scope: TaskScope) {}
-
-  /** Null for a table that is not captured. */
-  async describe(relation: Relation): Promise<CapturedTable | null> {
-    if (!this.scope.capture.captures(relation)) return null;
-    const connection = await this.open();
-    const types = await describeTypes(
-      connection,
-      relation.columns.map(({ typeOid }) => typeOid),
-    );
-    return tableOfRelation(this.scope, relation, await describeTable(connection, relation.oid), types);
-  }
-
-  async run(sql: string): Promise<void> {
-    await (await this.open()).client.query(sql);
-  }
-
-  async close(): Promise<void> {
-    await this.connection?.close();
-  }
-
-  private async open(): Promise<Connection> {
-    if (this.connection?.isOpen) return this.connection;
-    await this.close();
-    return (this.connection = await Connection.open(this.scope.context));
   }
 }
