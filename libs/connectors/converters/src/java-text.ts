@@ -24,7 +24,6 @@ export function decimalText(value: Decimal): string {
   return `${String(value.unscaled).replace(/\d(?=\d)/, "$&.")}E${exponent < 0 ? "" : "+"}${exponent}`;
 }
 
-/* eslint-disable no-control-regex */
 const NEEDS_ESCAPE = /["\\\u0000-\u001f\ud800-\udfff]/;
 const ALL_ESCAPED = new RegExp(NEEDS_ESCAPE, "g");
 const SHORT_ESCAPES = new Map([...'"\\\b\t\n\f\r'].map((each) => [each, JSON.stringify(each).slice(1, -1)]));
