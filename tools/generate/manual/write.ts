@@ -1,11 +1,12 @@
 // Generates the reference pages of the manual from the source.
 //   npm run generate:manual             writes them
 //   npm run generate:manual -- --check  exits with status 1 and lists outdated pages
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { apiTable } from "./apis";
 import { cliPage } from "./cli";
 import { configurationPage, keysWithoutEffectPage } from "./configuration";
+import { withKeys } from "./connector-keys";
 import { root } from "./markdown";
 import { metricsPage } from "./metrics";
 import { sqlFunctionsPage } from "./sql-functions";
@@ -31,6 +32,12 @@ async function main(check: boolean): Promise<void> {
     "keys-without-effect.md": keysWithoutEffectPage(),
     "metrics.md": metricsPage(),
     "../sql/functions.md": sqlFunctionsPage(),
+    ...Object.fromEntries(
+      readdirSync(join(root, "docs/connect")).map((page) => [
+        `../connect/${page}`,
+        withKeys(readFileSync(join(root, "docs/connect", page), "utf8")),
+      ]),
+    ),
   };
   for (const [name, text] of Object.entries(pages)) {
     const file = join(root, folder, name);

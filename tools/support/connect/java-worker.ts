@@ -14,9 +14,9 @@ export const javaWorkerVersion = versionOf("worker");
 export const debeziumVersion = versionOf("debezium");
 
 const cache = join(__dirname, "../apache-kafka/.work");
-const workerJars = join(cache, `connect-${javaWorkerVersion}`);
+export const workerJars = join(cache, `connect-${javaWorkerVersion}`);
 const workerClasses = `${workerJars}-classes`;
-const pluginPath = join(cache, `debezium-${debeziumVersion}`);
+export const pluginPath = join(cache, `debezium-${debeziumVersion}`);
 
 const CHEAP_FLAGS = ["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
 /** The defaults of Kafka's `connect-distributed.sh` and `kafka-run-class.sh`. */

@@ -1,0 +1,60 @@
+import { appendFileSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ConfigError, type SourceHarness, testSink, testSource } from "@moldau/connect";
+import { fileSink, fileSource } from "./index";
+
+const folder = mkdtempSync(join(tmpdir(), "moldau-file-"));
+const file = join(folder, "lines.txt");
+const config = { file, topic: "lines" };
+const take = async (source: SourceHarness, count: number) => (await source.take(count)).map(({ value }) => value);
+
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const text = "\uFEFFž\u0A00\u0100\r\n\r\n😀\n";
+it.each([
+  ["UTF-8", Buffer.from(text.slice(1))],
+  ["UTF-8 with a byte order mark", Buffer.from(text)],
+  ["UTF-16LE", Buffer.from(text, "utf16le")],
+  ["UTF-16BE", Buffer.from(text, "utf16le").swap16()],
+])("reads %s, also after a restart", async (_, bytes) => {
+  writeFileSync(file, bytes);
+  const first = await testSource(fileSource, { config });
+  expect(await take(first, 1)).toEqual(["ž\u0A00\u0100"]);
+  const second = await testSource(fileSource, { config, offsets: first.commit() });
+  expect(await take(second, 2)).toEqual(["", "😀"]);
+  await Promise.all([first.close(), second.close()]);
+});
+
+it("waits for the end of a line, and follows a rotation", async () => {
+  writeFileSync(file, "a\nb");
+  const source = await testSource(fileSource, { config });
+  expect(await take(source, 1)).toEqual(["a"]);
+  appendFileSync(file, "c\n");
+  renameSync(file, `${file}.1`);
+  writeFileSync(file, "new and longer\n");
+  expect(await take(source, 2)).toEqual(["bc", "new and longer"]);
+  await source.close();
+});
+
+it("rejects a line that is not text, and goes on", async () => {
+  writeFileSync(file, Buffer.from("a\n\xff\nb\n", "latin1"));
+  const source = await testSource(fileSource, { config, tolerateErrors: true });
+  expect(await take(source, 2)).toEqual(["a", "b"]);
+  expect(source.rejected.map(({ value }) => [...value])).toEqual([[0xff]]);
+  await source.close();
+});
+
+it("appends strings as they are, and other values as JSON", async () => {
+  writeFileSync(file, "old\n");
+  const sink = await testSink(fileSink, { config: { file } });
+  await sink.put([{ value: "text" }, { value: { id: 2n ** 60n } }]);
+  await sink.close();
+  expect(readFileSync(file, "utf8")).toBe('old\ntext\n{"id":1152921504606846976}\n');
+});
+
+it("opens only what the operator allows", async () => {
+  const access = { path: () => Promise.reject(new ConfigError("not allowed")), address: () => undefined };
+  await expect(testSource(fileSource, { config, access })).rejects.toThrow("not allowed");
+  await expect(testSink(fileSink, { config: { file }, access })).rejects.toThrow("not allowed");
+});

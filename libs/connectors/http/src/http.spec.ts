@@ -1,0 +1,130 @@
+import { once } from "node:events";
+import { createServer, type IncomingHttpHeaders } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import { ConfigError, type StoredOffset, testSink, testSource } from "@moldau/connect";
+import { httpSink, httpSource } from "./index";
+
+interface Request {
+  readonly method: string;
+  readonly url: string;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: string;
+}
+
+let respond: (request: Request) => { status?: number; headers?: Record<string, string>; body?: unknown };
+let requests: Request[];
+let origin: string;
+const server = createServer((incoming, outgoing) => {
+  void text(incoming).then((body) => {
+    const request = { method: incoming.method!, url: incoming.url!, headers: incoming.headers, body };
+    if (request.method === "OPTIONS") return outgoing.writeHead(405).end();
+    requests.push(request);
+    const response = respond(request);
+    return outgoing.writeHead(response.status ?? 200, response.headers).end(JSON.stringify(response.body));
+  });
+});
+
+beforeAll(async () => {
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+});
+beforeEach(() => {
+  requests = [];
+  respond = () => ({});
+});
+afterAll(() => void server.close());
+
+describe("the source", () => {
+  const open = (config: Record<string, string>, offsets?: StoredOffset[]) =>
+    testSource(httpSource, {
+      config: { url: `${origin}/?at=\${offset}`, "topic.name.pattern": "t", "request.interval.ms": 1, "http.response.data.json.pointer": "/items", ...config },
+      offsets,
+    });
+
+  it.each<[string, Record<string, string>]>([
+    ["SIMPLE_INCREMENTING", {}],
+    ["CHAINING", { "http.offset.json.pointer": "/id" }],
+    ["CURSOR_PAGINATION", { "http.next.page.json.pointer": "/next" }],
+    ["LINK_HEADER", {}],
+  ])("reads each record once with %s, across restarts and a growing last page", async (mode, config) => {
+    const items: { id: number }[] = [];
+    respond = ({ url }) => {
+      // For CHAINING, this API also returns the record at the offset.
+      const start = Number(url.split("=")[1]);
+      const next = start + 3 < items.length ? start + 3 : null;
+      return { headers: { link: next ? `</>; rel="first", <?at=${next}>; rel="next"` : "" }, body: { items: items.slice(start, start + 3), next } };
+    };
+    const seen = [];
+    let offsets: StoredOffset[] = [];
+    for (const [added, taken] of [[5, 2], [0, 2], [0, 1], [4, 4]] as const) {
+      for (let i = 0; i < added; i++) items.push({ id: items.length });
+      const source = await open({ "http.offset.mode": mode, ...config }, offsets);
+      seen.push(...(await source.take(taken)).map(({ value }) => value));
+      offsets = source.commit();
+      await source.close();
+    }
+    expect(seen).toEqual(items);
+  });
+
+  it("does not follow a link to another server", async () => {
+    respond = () => ({ headers: { link: '<http://127.0.0.1:1/>; rel="next"' }, body: { items: [] } });
+    await expect((await open({ "http.offset.mode": "LINK_HEADER" })).take(1)).rejects.toThrow("The next page is at");
+  });
+
+  it("rejects a request that would repeat for ever", async () => {
+    await expect(open({ url: origin })).rejects.toThrow("SNAPSHOT");
+  });
+});
+
+describe("the sink", () => {
+  const open = (config: Record<string, string | number>) => testSink(httpSink, { config: { "http.api.url": origin, ...config }, tolerateErrors: true });
+
+  it("keeps keys inside their path segment, and deletes for tombstones", async () => {
+    const sink = await open({ "http.api.url": `${origin}/items/\${key}`, "behavior.on.null.values": "delete" });
+    await sink.put([{ key: "../a?b", value: "x" }, { key: "..", value: "x" }, { key: "", value: null }, { key: 7, value: null }]);
+    await sink.close();
+    expect(requests.map(({ method, url }) => `${method} ${url}`)).toEqual(["POST /items/..%2Fa%3Fb", "DELETE /items/7"]);
+    expect(sink.rejected.map(({ record }) => record.key)).toEqual(["..", ""]);
+  });
+
+  it("finds the record that the server rejects", async () => {
+    respond = ({ body }) => ({ status: body.includes("2") ? 422 : 200 });
+    const sink = await open({ "request.body.format": "json", "batch.max.size": 4 });
+    await sink.put([0, 1, 2, 3].map((value) => ({ value })));
+    await sink.close();
+    expect(requests.map(({ body }) => body)).toEqual(["[0,1,2,3]", "[0,1]", "[2,3]", "[2]", "[3]"]);
+    expect(sink.rejected.map(({ record }) => record.value)).toEqual([2]);
+  });
+
+  it.each([
+    [429, { name: "RetriableError", retryAfterMs: 2000 }],
+    [503, { name: "RetriableError" }],
+    [403, { name: "ConfigError" }],
+  ])("does not blame a record for status %i", async (status, error) => {
+    respond = () => ({ status, headers: { "retry-after": "2" } });
+    const sink = await open({});
+    await expect(sink.put([{ value: "x" }])).rejects.toMatchObject(error);
+    await sink.close();
+  });
+
+  it("renews an OAuth token that has expired", async () => {
+    let token = 0;
+    respond = ({ url, headers }) =>
+      url === "/token" ? { body: { access_token: `t${token}` } } : { status: headers.authorization === `Bearer t${token}` ? 200 : 401 };
+    const sink = await open({ "auth.type": "OAUTH2", "oauth2.token.url": `${origin}/token`, "oauth2.client.id": "a", "oauth2.client.secret": "b" });
+    await sink.put([{ value: "x" }]);
+    token++;
+    await sink.put([{ value: "y" }]);
+    await sink.close();
+    expect(requests.at(-1)).toMatchObject({ body: "y", headers: { authorization: "Bearer t1" } });
+  });
+
+  it.each(["127.0.0.1", "localhost"])("asks the worker before it connects to %s", async (host) => {
+    const address = (): never => {
+      throw new ConfigError("not allowed");
+    };
+    const options = { config: { "http.api.url": origin.replace("127.0.0.1", host) }, access: { address, path: () => Promise.resolve("") } };
+    await expect(testSink(httpSink, options)).rejects.toThrow("not allowed");
+  });
+});

@@ -1,0 +1,21 @@
+import { parseJdbcUrl } from "./jdbc-url";
+
+it.each([
+  ["jdbc:postgresql://db/shop?user=a&password=p%26w", { host: "db", port: 5432, user: "a", password: "p&w", tlsMode: "prefer" }],
+  ["jdbc:postgresql://[::1]:1/shop?ssl=true&currentSchema=s", { host: "::1", tlsMode: "verify-full", currentSchema: "s" }],
+  ["jdbc:mysql://db/shop?useSSL=false&useUnicode=true", { port: 3306, tlsMode: "disable", unusedParameters: ["useUnicode"] }],
+  ["jdbc:mysql://db/shop?sslMode=VERIFY_IDENTITY", { tlsMode: "verify-full" }],
+  ["jdbc:mariadb://db/shop?useSsl=true&serverSslCert=ca.pem", { dialect: "mysql", tlsMode: "verify-full", tlsFiles: { ca: "ca.pem" } }],
+])("parses %s", (url, expected) => {
+  expect(parseJdbcUrl(url)).toMatchObject(expected);
+});
+
+it.each([
+  ["jdbc:oracle:thin:a/secret@db", "must start with"],
+  ["jdbc:postgresql://a:1,b:2/shop?password=secret", "one host"],
+  ["jdbc:mysql://db?password=secret", "must name a database"],
+  ["jdbc:mysql://db/shop?trustCertificateKeyStorePassword=secret", "not supported"],
+])("rejects %s without repeating the password", (url, message) => {
+  expect(() => parseJdbcUrl(url)).toThrow(message);
+  expect(() => parseJdbcUrl(url)).not.toThrow("secret");
+});

@@ -1,0 +1,31 @@
+import { parseConfig } from "./parse-config";
+
+const plugin = {
+  config: {
+    host: { type: "string", required: true, aliases: ["server"] },
+    port: { type: "int", default: 80, max: 65_535 },
+    mode: { type: "string", values: ["FAST", "SAFE"] },
+    tags: { type: "list", default: [] },
+    secret: { type: "password", check: () => "It is too short." },
+  },
+  ignoredKeys: ["pool.*"],
+  unsupportedKeys: { rounding: ["none"] },
+} as const;
+
+it("parses values, aliases and defaults", () => {
+  expect(parseConfig(plugin, { server: " db ", mode: "safe", tags: "a, b", rounding: "NONE" })).toEqual({
+    config: { host: "db", port: 80, mode: "SAFE", tags: ["a", "b"] },
+    errors: [],
+    warnings: [],
+  });
+});
+
+it("reports every problem, and no password", () => {
+  const { errors, warnings } = parseConfig(plugin, { port: "70000", secret: "hunter2", rounding: "up", "pool.size": "1", mdoe: "x" });
+  expect(errors.map(({ key }) => key)).toEqual(["host", "port", "secret", "rounding"]);
+  expect(JSON.stringify(errors)).not.toContain("hunter2");
+  expect(warnings.map(({ message }) => message)).toEqual([
+    "pool.size has no effect in Moldau.",
+    "mdoe is unknown and has no effect. Did you mean mode?",
+  ]);
+});
