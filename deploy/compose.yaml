@@ -1,4 +1,4 @@
-# A cluster for a laptop, with a schema registry and a REST proxy. It has no logins, so its ports are published on loopback only.
+# A cluster for a laptop, with a schema registry, a REST proxy, SQL and Connect. It has no authentication, so its ports are published on loopback only.
 #
 #   npm pack --pack-destination deploy/image
 #   docker compose -f deploy/compose.yaml up --build --wait
@@ -25,6 +25,8 @@ services:
       MOLDAU_ADVERTISED_LISTENERS: HOST://127.0.0.1:9092,CONTAINERS://moldau:29092
       MOLDAU_LISTENER_SECURITY_PROTOCOL_MAP: HOST:PLAINTEXT,CONTAINERS:PLAINTEXT
       MOLDAU_CONSOLE_SCHEMA_REGISTRY_URL: http://registry:8081
+      MOLDAU_CONSOLE_SQL_URL: http://sql:8088
+      MOLDAU_CONSOLE_CONNECT_URL: http://connect:8083
       READY_URL: http://127.0.0.1:9644/readyz
     ports: ["127.0.0.1:9092:9092", "127.0.0.1:9644:9644"]
     volumes: ["data:/var/lib/moldau"]
@@ -46,5 +48,31 @@ services:
     healthcheck: *ready
     depends_on: { registry: { condition: service_healthy } }
 
+  sql:
+    <<: *moldau
+    command: [sql, server, "--bootstrap=moldau:29092", "--listen=0.0.0.0:8088", "--state-dir=/var/lib/moldau"]
+    environment:
+      KSQL_KSQL_SCHEMA_REGISTRY_URL: http://registry:8081
+      READY_URL: http://127.0.0.1:8088/readyz
+    ports: ["127.0.0.1:8088:8088"]
+    volumes: ["sql:/var/lib/moldau"]
+    healthcheck: *ready
+    depends_on: { registry: { condition: service_healthy } }
+
+  connect:
+    <<: *moldau
+    command: [connect, worker, "--bootstrap=moldau:29092", "--listen=0.0.0.0:8083"]
+    environment:
+      CONNECT_GROUP_ID: moldau-connect
+      CONNECT_CONFIG_STORAGE_TOPIC: _moldau-connect-configs
+      CONNECT_OFFSET_STORAGE_TOPIC: _moldau-connect-offsets
+      CONNECT_STATUS_STORAGE_TOPIC: _moldau-connect-status
+      CONNECT_REST_ADVERTISED_HOST_NAME: connect
+      READY_URL: http://127.0.0.1:8083/readyz
+    ports: ["127.0.0.1:8083:8083"]
+    healthcheck: *ready
+    depends_on: { moldau: { condition: service_healthy } }
+
 volumes:
   data:
+  sql:

@@ -158,9 +158,37 @@ rest:
   # Additional command-line options for `moldau rest`.
   args: []
 
+sql:
+  enabled: false
+  replicas: 2
+  cpu: 500m
+  memory: 2Gi
+  gracePeriodSeconds: 60
+  preStopSeconds: 5
+  # A Secret with the `client.properties` of the user that runs the queries. Default: the user admin.
+  clientSecret: ""
+  # Keys of docs/sql/server.md.
+  config: {}
+
+connect:
+  enabled: false
+  replicas: 2
+  cpu: 500m
+  memory: 2Gi
+  gracePeriodSeconds: 60
+  preStopSeconds: 5
+  # A Secret with the `client.properties` of the user that the workers connect as. Default: the user admin.
+  clientSecret: ""
+  # With podMonitor on a secured cluster: a Secret with the `username` and `password` of any user of the cluster.
+  metricsSecret: ""
+  # NetworkPolicy egress rules for the systems that connectors use. Without them, workers reach only this release.
+  egress: []
+  # Keys of docs/connect/worker.md.
+  config: {}
+
 networkPolicy:
   enabled: true
-  # Peers that can connect to the gateways' internal ports, the registry and the REST proxy. An empty list allows all.
+  # Peers that can connect to the gateways' internal ports and the HTTP services. An empty list allows all.
   clientsFrom: []
   # Peers that can connect to the admin ports. An empty list allows none. Probes and port-forwarding need no rule.
   adminFrom:

@@ -36,7 +36,7 @@ export async function kubernetesSecrets(request: SecretsRequest): Promise<string
       (role) => [role, nodeRequest({ clusterId: undefined, roles: [role], nodeId: undefined }, [], days)] as const,
     ),
     ["internal", serverRequest(ofService(release), days)],
-    ...["registry", "rest"].map((part) => {
+    ...["registry", "rest", "sql", "connect"].map((part) => {
       const name = `${release}-${part}`;
       return [part, serverRequest([...ofService(name), `*.${name}-pods.${zone}`], days)] as const;
     }),

@@ -6,7 +6,13 @@
 {{- $memoryMi := mul (regexFind "^[0-9]+" $own.memory) (hasSuffix "Gi" $own.memory | ternary 1024 1) -}}
 - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
 - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
+{{- /* The flag would override the memory limit of each Connect task. */}}
+{{- if ne $role "connect" }}
 - { name: NODE_OPTIONS, value: --max-old-space-size={{ div $memoryMi 2 }} }
+{{- end }}
+{{- if eq $role "connect" }}
+- { name: CONNECT_REST_ADVERTISED_HOST_NAME, value: "$(POD_NAME).{{ $.Release.Name }}-connect-pods.{{ include "moldau.zone" $ }}" }
+{{- end }}
 {{- if eq $role "broker" }}
 - { name: ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }
 {{- end }}

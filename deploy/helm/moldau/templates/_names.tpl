@@ -5,7 +5,7 @@ Ports and node ids. Clients reach node n at a bootstrap port + n, so the ids of 
 ranges below the admin port and the system's ephemeral ports.
 */}}
 {{- define "moldau.layout" -}}
-ports: { internal: 9092, admin: 9644, rpc: 19092, external: 29092, registry: 8081, rest: 8082 }
+ports: { internal: 9092, admin: 9644, rpc: 19092, external: 29092, registry: 8081, rest: 8082, connect: 8083, sql: 8088 }
 firstId: { broker: 1, coordinator: 401, controller: 1001, gateway: 2001 }
 span: 500
 {{- end }}
@@ -24,7 +24,14 @@ span: 500
 {{- end }}
 
 {{- define "moldau.httpRoles" -}}
-{{ list (ternary "registry" "" .Values.registry.enabled) (ternary "rest" "" .Values.rest.enabled) | compact | toJson }}
+{{- $enabled := list }}
+{{- range list "registry" "rest" "sql" "connect" }}{{ if (get $.Values .).enabled }}{{ $enabled = append $enabled . }}{{ end }}{{ end }}
+{{- toJson $enabled }}
+{{- end }}
+
+{{/* "true" or empty: whether a role reads a properties file. The registry and the REST proxy take flags. */}}
+{{- define "moldau.hasFile" -}}
+{{- if not (has . (list "registry" "rest")) }}true{{ end }}
 {{- end }}
 
 {{- define "moldau.roles" -}}
@@ -69,8 +76,9 @@ labels: {{- include "moldau.releaseLabels" $ | nindent 2 }}
 {{ .Release.Name }}.{{ include "moldau.zone" . }}:{{ include "moldau.port" "internal" }}
 {{- end }}
 
-{{- define "moldau.registryUrl" -}}
-{{ ternary "https" "http" .Values.security.enabled }}://{{ .Release.Name }}-registry.{{ include "moldau.zone" . }}:{{ include "moldau.port" "registry" }}
+{{- define "moldau.url" -}}
+{{- $ := first . -}}
+{{ ternary "https" "http" $.Values.security.enabled }}://{{ $.Release.Name }}-{{ last . }}.{{ include "moldau.zone" $ }}:{{ include "moldau.port" (last .) }}
 {{- end }}
 
 {{- define "moldau.externalPort" -}}

@@ -4,7 +4,7 @@
 {{- $role := last . }}
 {{- $name := $.Release.Name }}
 {{- $isNode := has $role (include "moldau.nodeRoles" $ | fromJsonArray) }}
-{{- if $isNode }}
+{{- if include "moldau.hasFile" $role }}
 config: { configMap: { name: {{ $name }}-{{ $role }} } }
 {{- end }}
 {{- if $.Values.security.enabled }}
@@ -28,7 +28,7 @@ profiles: { secret: { secretName: {{ include "moldau.adminSecret" $ }}, items: [
 {{- end }}
 {{- end }}
 
-{{/* The arguments of the registry or the REST proxy. */}}
+{{/* The arguments of an HTTP service. */}}
 {{- define "moldau.httpArguments" -}}
 {{- $ := first . }}
 {{- $role := last . }}
@@ -36,17 +36,26 @@ profiles: { secret: { secretName: {{ include "moldau.adminSecret" $ }}, items: [
 {{- $zone := include "moldau.zone" $ }}
 {{- $port := include "moldau.port" $role }}
 {{- $scheme := ternary "https" "http" $.Values.security.enabled -}}
+{{- $hasFile := include "moldau.hasFile" $role -}}
 - {{ $role }}
+{{- if $hasFile }}
+- {{ eq $role "sql" | ternary "server" "worker" }}
+- /etc/moldau/config/{{ $role }}.properties
+{{- end }}
 - --bootstrap={{ include "moldau.bootstrap" $ }}
-- --listen=:{{ $port }}
+- --listen={{ if $hasFile }}{{ $scheme }}://{{ end }}:{{ $port }}
+{{- if ne $role "connect" }}
 - --advertise={{ $scheme }}://$(POD_NAME).{{ $name }}-pods.{{ $zone }}:{{ $port }}
+{{- end }}
 {{- if $.Values.security.enabled }}
 - --command-config=/etc/moldau/client/client.properties
+{{- end }}
+{{- if and $.Values.security.enabled (not $hasFile) }}
 - --tls-keystore=/etc/moldau/http-tls
 - --tls-truststore=/etc/moldau/http-tls/ca.crt
 {{- end }}
 {{- if and (eq $role "rest") $.Values.registry.enabled }}
-- --registry={{ include "moldau.registryUrl" $ }}
+- --registry={{ include "moldau.url" (list $ "registry") }}
 {{- end }}
 {{- range (get $.Values $role).args }}
 - {{ quote . }}
@@ -79,7 +88,12 @@ terminationMessagePolicy: FallbackToLogsOnError
 {{- $files := include "moldau.files" . | fromYaml }}
 {{- $labels := include "moldau.roleLabels" . | fromYaml }}
 {{- $annotations := deepCopy $own.annotations }}
-{{- if $isNode }}{{ $_ := set $annotations "checksum/config" (include "moldau.properties" . | sha256sum) }}{{ end }}
+{{- if include "moldau.hasFile" $role }}{{ $_ := set $annotations "checksum/config" (include "moldau.properties" . | sha256sum) }}{{ end }}
+{{- /* The local state of queries, which is rebuilt from topics, and the temporary files of connectors. */}}
+{{- if has $role (list "sql" "connect") }}
+{{- $_ := set $own "volumes" (append $own.volumes (dict "name" "tmp" "emptyDir" dict)) }}
+{{- $_ := set $own "volumeMounts" (append $own.volumeMounts (dict "name" "tmp" "mountPath" "/tmp")) }}
+{{- end }}
 {{- $probe := ternary "port: admin" (print "port: http, scheme: " (ternary "HTTPS" "HTTP" $.Values.security.enabled)) $isNode }}
 {{- /* OpenShift assigns each namespace a range of ids, and its default constraints reject pods that ask for others. */}}
 {{- if include "moldau.isOpenShift" $ }}

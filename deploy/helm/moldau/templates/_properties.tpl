@@ -84,7 +84,12 @@ moldau.ready.isr.timeout.ms: {{ max -1 (mul 1000 $.Values.broker.inSyncTimeoutSe
 listener.security.protocol.map: INTERNAL:{{ $protocol }},EXTERNAL:{{ $protocol }}
 moldau.console.access: network
 {{- if $.Values.registry.enabled }}
-moldau.console.schema.registry.url: {{ include "moldau.registryUrl" $ }}
+moldau.console.schema.registry.url: {{ include "moldau.url" (list $ "registry") }}
+{{- end }}
+{{- range list "sql" "connect" }}
+{{- if (get $.Values .).enabled }}
+moldau.console.{{ . }}.url: {{ include "moldau.url" (list $ .) }}
+{{- end }}
 {{- end }}
 moldau.connection.max.age.ms: {{ mul 1000 $.Values.gateway.connectionMaxAgeSeconds }}
 {{- if $.Values.security.enabled }}
@@ -96,12 +101,41 @@ ssl.allow.san.changes: true
 {{- end }}
 {{- end }}
 
+{{/* The defaults of the SQL server and the Connect worker. */}}
+{{- define "moldau.serviceDefaults" -}}
+{{- $ := first . }}
+{{- $isSql := eq (last .) "sql" }}
+{{- if $.Values.security.enabled }}
+{{ ternary "" "listeners.https." $isSql }}ssl.keystore.location: /etc/moldau/http-tls
+{{ ternary "" "listeners.https." $isSql }}ssl.truststore.location: /etc/moldau/http-tls/ca.crt
+{{- end }}
+{{- if and $isSql $.Values.registry.enabled }}
+ksql.schema.registry.url: {{ include "moldau.url" (list $ "registry") }}
+{{- end }}
+{{- if not $isSql }}
+group.id: moldau-connect
+config.storage.topic: _moldau-connect-configs
+offset.storage.topic: _moldau-connect-offsets
+status.storage.topic: _moldau-connect-status
+{{- range list "config" "offset" "status" }}
+{{ . }}.storage.replication.factor: -1
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{/* The configuration file of a role. */}}
 {{- define "moldau.properties" -}}
 {{- $ := first . }}
-{{- $wiring := include "moldau.wiring" . | fromYaml }}
-{{- $all := merge (include "moldau.defaults" . | fromYaml) $wiring }}
-{{- range list $.Values.config (get $.Values (last .)).config }}
+{{- $isNode := has (last .) (include "moldau.nodeRoles" $ | fromJsonArray) }}
+{{- $wiring := dict "bootstrap.servers" "" "listeners" "" }}
+{{- $all := dict }}
+{{- if $isNode }}
+{{- $wiring = include "moldau.wiring" . | fromYaml }}
+{{- $all = merge (include "moldau.defaults" . | fromYaml) $wiring }}
+{{- else }}
+{{- $all = include "moldau.serviceDefaults" . | fromYaml }}
+{{- end }}
+{{- range list (ternary $.Values.config dict $isNode) (get $.Values (last .)).config }}
 {{- range $key, $value := . }}
 {{- if or (hasKey $wiring $key) (has $key (list "node.id" "broker.id" "moldau.advertise.sni.host")) }}
 {{- fail (printf "config: the chart chooses %s itself; leave it out" $key) }}

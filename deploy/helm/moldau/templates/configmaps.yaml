@@ -1,8 +1,10 @@
-{{- range $role := include "moldau.nodeRoles" . | fromJsonArray }}
+{{- range $role := include "moldau.roles" . | fromJsonArray }}
+{{- if include "moldau.hasFile" $role }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata: {{- include "moldau.metadata" (list $ $role) | nindent 2 }}
 data:
-  server.properties: | {{- include "moldau.properties" (list $ $role) | trim | nindent 4 }}
+  {{ has $role (list "sql" "connect") | ternary $role "server" }}.properties: | {{- include "moldau.properties" (list $ $role) | trim | nindent 4 }}
+{{- end }}
 {{- end }}

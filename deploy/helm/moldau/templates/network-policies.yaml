@@ -73,5 +73,20 @@ spec:
   ingress:
     - ports: [{ port: {{ include "moldau.port" $role }} }]
       {{- include "moldau.clients" $ }}
+    {{- if and $.Values.podMonitor.enabled $.Values.networkPolicy.clientsFrom $.Values.networkPolicy.adminFrom (has $role (list "sql" "connect")) }}
+    - ports: [{ port: {{ include "moldau.port" $role }} }]
+      from: {{- toYaml $.Values.networkPolicy.adminFrom | nindent 8 }}
+    {{- end }}
+{{- end }}
+{{- if and .Values.connect.enabled .Values.connect.egress }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "moldau.metadata" (list $ "connect-egress") | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "moldau.roleLabels" (list $ "connect") | nindent 6 }}
+  policyTypes: [Egress]
+  egress: {{- toYaml .Values.connect.egress | nindent 4 }}
 {{- end }}
 {{- end }}

@@ -30,4 +30,36 @@ spec:
         - { targetLabel: kubernetes_pod_name, sourceLabels: [__meta_kubernetes_pod_name] }
         - { targetLabel: node_name, sourceLabels: [__meta_kubernetes_pod_node_name] }
         - { targetLabel: node_ip, sourceLabels: [__meta_kubernetes_pod_host_ip] }
+{{- range $role := list "sql" "connect" }}
+{{- $own := get $.Values $role }}
+{{- if $own.enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata: {{- include "moldau.metadata" (list $ $role) | nindent 2 }}
+    {{- with $.Values.podMonitor.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  selector:
+    matchLabels: {{- include "moldau.roleLabels" (list $ $role) | nindent 6 }}
+  jobLabel: app.kubernetes.io/component
+  podMetricsEndpoints:
+    - port: http
+      path: /metrics
+      interval: {{ $.Values.podMonitor.interval }}
+      {{- if $.Values.security.enabled }}
+      scheme: https
+      tlsConfig:
+        serverName: {{ $name }}-{{ $role }}
+        ca: { secret: { name: {{ $name }}-{{ $role }}-tls, key: ca.crt } }
+      {{- if eq $role "connect" }}
+      {{- $secret := required "connect.metricsSecret is not set: Prometheus needs a user to read Connect's metrics" $own.metricsSecret }}
+      basicAuth:
+        username: { name: {{ $secret }}, key: username }
+        password: { name: {{ $secret }}, key: password }
+      {{- end }}
+      {{- end }}
+{{- end }}
+{{- end }}
 {{- end }}

@@ -17,7 +17,7 @@ interface Pod {
   readonly name: string;
   readonly labels: Labels;
   readonly spec: PodSpec;
-  /** Undefined for the registry and the REST proxy. */
+  /** Undefined for the HTTP services. */
   readonly config: Config | undefined;
 }
 

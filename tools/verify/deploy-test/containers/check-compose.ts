@@ -9,7 +9,7 @@ import { balance } from "../sandbox/load-balancer";
 import type { Network } from "../sandbox/network";
 import type { Task } from "../sandbox/sandbox";
 import { moldauOf } from "./build-image";
-import { produceWithSchema } from "./http-services";
+import { generateAndCount, produceWithSchema } from "./http-services";
 
 interface Service {
   command: string[] | null;
@@ -44,6 +44,7 @@ export async function checkCompose(task: Task, network: Network): Promise<void> 
     for (const name of Object.keys(services)) await up(name);
     await moldauOf(task.image)("topic", "create", "orders");
     await produceWithSchema({ rest: "http://127.0.0.1:8082", registry: "http://127.0.0.1:8081", topic: "orders" });
+    await generateAndCount({ connect: "http://127.0.0.1:8083", sql: "http://127.0.0.1:8088" });
     await ask("http://127.0.0.1:9644/console/api/topics");
     for (const container of [...started.values()].reverse()) await container.stop(10);
     return [...started.keys()].join(", ");

@@ -10,7 +10,7 @@ import { delay, sh } from "../../chaos/cluster/machine";
 import { RELEASE, render, valuesOf } from "../chart/render";
 import { check } from "../check";
 import { moldauOf } from "../containers/build-image";
-import { produceWithSchema } from "../containers/http-services";
+import { generateAndCount, produceWithSchema } from "../containers/http-services";
 import { ask } from "../sandbox/http";
 import { type Network, ROUTER } from "../sandbox/network";
 import type { Task } from "../sandbox/sandbox";
@@ -31,7 +31,7 @@ export async function checkKubernetes(task: Task, network: Network): Promise<voi
   await step("other pods reach the clients' port only", policiesHold);
   await step("renewed certificates are used without a restart", renewCertificates);
   await step("all roles roll under load", roll);
-  await step("registry, REST proxy and console serve users who log in", httpServices);
+  await step("the HTTP services and the console serve users who authenticate", httpServices);
   if (task.brief) return;
   await step("a broker with a new disk holds up evictions until it is in sync", replaceDisk);
   await step("volumes grow and a broker joins, without a restart", grow);
@@ -143,6 +143,11 @@ async function httpServices(release: Release): Promise<void> {
   for (const pod of [`${RELEASE}-registry-0`, `${RELEASE}-registry-1`]) {
     const url = `https://${pod}.${RELEASE}-registry-pods.${ZONE}:8081/subjects/${pod}/versions`;
     await ask(url, { body: { schema: '"int"' }, ...login });
+  }
+  for (const n of [0, 1]) {
+    const urlOf = (role: string, port: number) => `https://${RELEASE}-${role}-${n}.${RELEASE}-${role}-pods.${ZONE}:${port}`;
+    await generateAndCount({ connect: urlOf("connect", 8083), sql: urlOf("sql", 8088) }, login);
+    await ask(`${urlOf("sql", 8088)}/ksql`, { body: { ksql: `CREATE STREAM visits_${n} AS SELECT * FROM visits;` }, ...login });
   }
   const body = { user: "admin", password: release.secret("admin", "password") };
   await ask(`https://${release.pod("gateway-0").address}:9644/console/api/login`, { body, ca, servername: "moldau" });

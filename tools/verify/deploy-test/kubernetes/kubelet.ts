@@ -71,7 +71,7 @@ export class Kubelet {
     await this.plane.call(`${CORE}/pods/${name}?gracePeriodSeconds=0`, { method: "DELETE" });
   }
 
-  /** Until the startup probe answers. Registry and REST proxy end while there is no cluster yet, and are started again. */
+  /** Until the startup probe answers. The HTTP services end while there is no cluster yet, and are started again. */
   private async start(pod: Of<"Pod">, place: Place): Promise<Container> {
     const [spec] = pod.spec.containers;
     const env = environmentOf(pod, place.address);
@@ -128,6 +128,7 @@ export class Kubelet {
     const { objects } = this.plane;
     return (container.volumeMounts ?? []).map(({ name, mountPath: target, readOnly }) => {
       const given = spec.volumes!.find((each) => each.name === name)!;
+      if (given.emptyDir) return { source: volume(this.task, `${metadata.uid}-${name}`, spec.securityContext.runAsUser), target };
       if (given.persistentVolumeClaim === undefined) {
         const source = join(this.task.directory, "pods", metadata.uid, name);
         projectVolume(source, given, objects);

@@ -36,6 +36,7 @@ export interface ContainerSpec {
 export interface Volume {
   name: string;
   configMap?: { name: string };
+  emptyDir?: object;
   secret?: { secretName: string; items?: { key: string; path: string }[] };
   persistentVolumeClaim?: { claimName: string };
 }

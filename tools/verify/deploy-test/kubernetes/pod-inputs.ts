@@ -14,7 +14,7 @@ export function environmentOf({ metadata, spec }: Of<"Pod">, address: string): R
   return Object.fromEntries(
     spec.containers[0].env.map(({ name, value, valueFrom }) => [
       name,
-      value ?? fields.get(valueFrom!.fieldRef.fieldPath) ?? "",
+      value?.replaceAll("$(POD_NAME)", metadata.name) ?? fields.get(valueFrom!.fieldRef.fieldPath) ?? "",
     ]),
   );
 }

@@ -1,0 +1,9 @@
+image: { repository: registry.example/moldau }
+registry: { enabled: true }
+sql: { enabled: true, config: { ksql.service.id: billing } }
+connect:
+  enabled: true
+  metricsSecret: prometheus-user
+  egress: [{ ports: [{ port: 5432 }] }]
+  config: { exactly.once.source.support: enabled }
+podMonitor: { enabled: true }
