@@ -17,14 +17,28 @@ import { code, table } from "./markdown";
 type Plugin = PluginDescription<ConfigDefinition>;
 
 const worker = { name: "worker", config: { ...workerKeys, ...runtimeKeys } };
-const plugins = [worker, converters, datagen, file, http, jdbc, mysql, objectStore, postgres, search].flat() as readonly Plugin[];
+const plugins = [
+  worker,
+  converters,
+  datagen,
+  file,
+  http,
+  jdbc,
+  mysql,
+  objectStore,
+  postgres,
+  search,
+].flat() as readonly Plugin[];
 
 /** Replaces what follows each `<!-- keys: CLASS -->`, up to the next section or the end of the page. */
 export function withKeys(page: string): string {
-  return page.replace(/^(<!-- keys: (\S+) -->)\n[^]*?(?=^## |^<!-- keys|(?![^]))/gm, (all: string, marker: string, name: string, at: number) => {
-    const text = name === "transforms" ? transformSections() : keysOf(pluginOf(name));
-    return `${marker}\n\n${text}\n${at + all.length < page.length ? "\n" : ""}`;
-  });
+  return page.replace(
+    /^(<!-- keys: (\S+) -->)\n[^]*?(?=^## |^<!-- keys|(?![^]))/gm,
+    (all: string, marker: string, name: string, at: number) => {
+      const text = name === "transforms" ? transformSections() : keysOf(pluginOf(name));
+      return `${marker}\n\n${text}\n${at + all.length < page.length ? "\n" : ""}`;
+    },
+  );
 }
 
 function pluginOf(name: string): Plugin {
@@ -39,7 +53,9 @@ function transformSections(): string {
     .map((plugin) => {
       const [name] = plugin.name.split("$") as [string];
       const classes = name === plugin.name ? code(name) : `${code(`${name}$Key`)} or ${code("$Value")}`;
-      return [`### ${name.split(".").at(-1)}`, `${classes}. ${plugin.documentation}`, keysOf(plugin)].join("\n\n").trim();
+      return [`### ${name.split(".").at(-1)}`, `${classes}. ${plugin.documentation}`, keysOf(plugin)]
+        .join("\n\n")
+        .trim();
     });
   return sections.join("\n\n");
 }
@@ -51,7 +67,8 @@ function keysOf({ config = {}, ignoredKeys = [], unsupportedKeys = {} }: Plugin)
   );
   return [
     rows.length > 0 && table(["Key", "Default", "Description"], rows),
-    unsupported.length > 0 && `These keys fail validation, because ignoring them would change the data: ${unsupported.join(", ")}.`,
+    unsupported.length > 0 &&
+      `These keys fail validation, because ignoring them would change the data: ${unsupported.join(", ")}.`,
     ignoredKeys.length > 0 && `These keys have no effect, and cause a warning: ${ignoredKeys.map(code).join(", ")}.`,
   ]
     .filter(Boolean)

@@ -23,17 +23,24 @@ it("follows the annotations of a schema", async () => {
     { name: "n", type: { type: "int", "arg.properties": { range: { min: 3, max: 5 } } } },
     { name: "tags", type: { type: "array", items: { type: "enum", symbols: ["A"] }, "arg.properties": { length: 2 } } },
   ];
-  const source = await open({ "schema.string": JSON.stringify({ type: "record", name: "r", fields }), "schema.keyfield": "id", "random.seed": 1 });
+  const source = await open({
+    "schema.string": JSON.stringify({ type: "record", name: "r", fields }),
+    "schema.keyfield": "id",
+    "random.seed": 1,
+  });
   const records = await source.take(20);
   expect(records.slice(0, 3).map(({ key }) => key)).toEqual([10, 15, 10]);
   expect(new Set(records.map(({ value }) => (value as Struct).n))).toEqual(new Set([3, 4]));
   expect((records[0]!.value as Struct).tags).toEqual(["A", "A"]);
 });
 
-it.each(["User_[1-9]{0,2}", "(ab|c(d|e))+\\.\\d{3}", "^[a-c_\\-\\w]*x?$"])("generates strings that match %s", (pattern) => {
-  const [generate, random] = [compilePattern(pattern), new SeededRandom(1)];
-  for (let i = 0; i < 100; i++) expect(generate(() => random.next())).toMatch(new RegExp(`^(?:${pattern})$`));
-});
+it.each(["User_[1-9]{0,2}", "(ab|c(d|e))+\\.\\d{3}", "^[a-c_\\-\\w]*x?$"])(
+  "generates strings that match %s",
+  (pattern) => {
+    const [generate, random] = [compilePattern(pattern), new SeededRandom(1)];
+    for (let i = 0; i < 100; i++) expect(generate(() => random.next())).toMatch(new RegExp(`^(?:${pattern})$`));
+  },
+);
 
 it.each([
   [{}, "Set one of"],

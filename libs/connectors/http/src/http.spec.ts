@@ -38,7 +38,13 @@ afterAll(() => void server.close());
 describe("the source", () => {
   const open = (config: Record<string, string>, offsets?: StoredOffset[]) =>
     testSource(httpSource, {
-      config: { url: `${origin}/?at=\${offset}`, "topic.name.pattern": "t", "request.interval.ms": 1, "http.response.data.json.pointer": "/items", ...config },
+      config: {
+        url: `${origin}/?at=\${offset}`,
+        "topic.name.pattern": "t",
+        "request.interval.ms": 1,
+        "http.response.data.json.pointer": "/items",
+        ...config,
+      },
       offsets,
     });
 
@@ -53,11 +59,19 @@ describe("the source", () => {
       // For CHAINING, this API also returns the record at the offset.
       const start = Number(url.split("=")[1]);
       const next = start + 3 < items.length ? start + 3 : null;
-      return { headers: { link: next ? `</>; rel="first", <?at=${next}>; rel="next"` : "" }, body: { items: items.slice(start, start + 3), next } };
+      return {
+        headers: { link: next ? `</>; rel="first", <?at=${next}>; rel="next"` : "" },
+        body: { items: items.slice(start, start + 3), next },
+      };
     };
     const seen = [];
     let offsets: StoredOffset[] = [];
-    for (const [added, taken] of [[5, 2], [0, 2], [0, 1], [4, 4]] as const) {
+    for (const [added, taken] of [
+      [5, 2],
+      [0, 2],
+      [0, 1],
+      [4, 4],
+    ] as const) {
       for (let i = 0; i < added; i++) items.push({ id: items.length });
       const source = await open({ "http.offset.mode": mode, ...config }, offsets);
       seen.push(...(await source.take(taken)).map(({ value }) => value));
@@ -78,13 +92,22 @@ describe("the source", () => {
 });
 
 describe("the sink", () => {
-  const open = (config: Record<string, string | number>) => testSink(httpSink, { config: { "http.api.url": origin, ...config }, tolerateErrors: true });
+  const open = (config: Record<string, string | number>) =>
+    testSink(httpSink, { config: { "http.api.url": origin, ...config }, tolerateErrors: true });
 
   it("keeps keys inside their path segment, and deletes for tombstones", async () => {
     const sink = await open({ "http.api.url": `${origin}/items/\${key}`, "behavior.on.null.values": "delete" });
-    await sink.put([{ key: "../a?b", value: "x" }, { key: "..", value: "x" }, { key: "", value: null }, { key: 7, value: null }]);
+    await sink.put([
+      { key: "../a?b", value: "x" },
+      { key: "..", value: "x" },
+      { key: "", value: null },
+      { key: 7, value: null },
+    ]);
     await sink.close();
-    expect(requests.map(({ method, url }) => `${method} ${url}`)).toEqual(["POST /items/..%2Fa%3Fb", "DELETE /items/7"]);
+    expect(requests.map(({ method, url }) => `${method} ${url}`)).toEqual([
+      "POST /items/..%2Fa%3Fb",
+      "DELETE /items/7",
+    ]);
     expect(sink.rejected.map(({ record }) => record.key)).toEqual(["..", ""]);
   });
 
@@ -111,8 +134,15 @@ describe("the sink", () => {
   it("renews an OAuth token that has expired", async () => {
     let token = 0;
     respond = ({ url, headers }) =>
-      url === "/token" ? { body: { access_token: `t${token}` } } : { status: headers.authorization === `Bearer t${token}` ? 200 : 401 };
-    const sink = await open({ "auth.type": "OAUTH2", "oauth2.token.url": `${origin}/token`, "oauth2.client.id": "a", "oauth2.client.secret": "b" });
+      url === "/token"
+        ? { body: { access_token: `t${token}` } }
+        : { status: headers.authorization === `Bearer t${token}` ? 200 : 401 };
+    const sink = await open({
+      "auth.type": "OAUTH2",
+      "oauth2.token.url": `${origin}/token`,
+      "oauth2.client.id": "a",
+      "oauth2.client.secret": "b",
+    });
     await sink.put([{ value: "x" }]);
     token++;
     await sink.put([{ value: "y" }]);
@@ -124,7 +154,10 @@ describe("the sink", () => {
     const address = (): never => {
       throw new ConfigError("not allowed");
     };
-    const options = { config: { "http.api.url": origin.replace("127.0.0.1", host) }, access: { address, path: () => Promise.resolve("") } };
+    const options = {
+      config: { "http.api.url": origin.replace("127.0.0.1", host) },
+      access: { address, path: () => Promise.resolve("") },
+    };
     await expect(testSink(httpSink, options)).rejects.toThrow("not allowed");
   });
 });

@@ -20,7 +20,13 @@ async function main(): Promise<void> {
     try {
       await runChecks(
         { ...sourceChecks, ...sinkChecks },
-        { isPostgres, config, query: (sql) => server.query(sql), kill: () => server.kill(), restart: () => server.restart() },
+        {
+          isPostgres,
+          config,
+          query: (sql) => server.query(sql),
+          kill: () => server.kill(),
+          restart: () => server.restart(),
+        },
       );
     } finally {
       await server.stop();

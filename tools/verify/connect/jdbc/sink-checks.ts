@@ -5,14 +5,28 @@ import { debeziumSink, jdbcSink } from "@moldau/connectors-jdbc";
 import type { Checks } from "../../../support/cluster";
 import { keySchema, recordOf, rowsOf, type Subject } from "./subject";
 
-const upserts = { "insert.mode": "upsert", "pk.mode": "record_key", "delete.enabled": true, "auto.create": true, "auto.evolve": true };
-const open = (db: Subject, config = {}) => testSink(jdbcSink, { config: { ...db.config, ...upserts, ...config }, tolerateErrors: true });
+const upserts = {
+  "insert.mode": "upsert",
+  "pk.mode": "record_key",
+  "delete.enabled": true,
+  "auto.create": true,
+  "auto.evolve": true,
+};
+const open = (db: Subject, config = {}) =>
+  testSink(jdbcSink, { config: { ...db.config, ...upserts, ...config }, tolerateErrors: true });
 const text = Schemas.string({ optional: true });
-const debezium = (type: "int32" | "int64" | "string" | "bytes", name: string, parameters = {}): Schema => ({ type, name: `io.debezium.${name}`, parameters });
+const debezium = (type: "int32" | "int64" | "string" | "bytes", name: string, parameters = {}): Schema => ({
+  type,
+  name: `io.debezium.${name}`,
+  parameters,
+});
 
 export const sinkChecks: Checks<Subject> = {
   async "the sink keeps every type exactly"(db) {
-    const variable = Schemas.struct({ scale: Schemas.int32(), value: Schemas.bytes() }, { name: "io.debezium.data.VariableScaleDecimal" });
+    const variable = Schemas.struct(
+      { scale: Schemas.int32(), value: Schemas.bytes() },
+      { name: "io.debezium.data.VariableScaleDecimal" },
+    );
     const fields: Record<string, [Schema, Value, postgres: string, mysql?: string]> = {
       big: [Schemas.int64(), 2n ** 63n - 1n, "9223372036854775807"],
       dbl: [Schemas.float64(), 0.1 + 0.2, "0.30000000000000004"],
@@ -24,11 +38,22 @@ export const sinkChecks: Checks<Subject> = {
       day: [Schemas.date(), -1, "1969-12-31"],
       at: [debezium("int64", "time.MicroTimestamp"), -1, "1969-12-31 23:59:59.999999"],
       tod: [debezium("int64", "time.MicroTime"), 3_600_000_001, "01:00:00.000001"],
-      zoned: [debezium("string", "time.ZonedTimestamp"), "2040-01-01T02:00:00.000001+02:00", "2040-01-01 00:00:00.000001+00", "2040-01-01 00:00:00.000001"],
+      zoned: [
+        debezium("string", "time.ZonedTimestamp"),
+        "2040-01-01T02:00:00.000001+02:00",
+        "2040-01-01 00:00:00.000001+00",
+        "2040-01-01 00:00:00.000001",
+      ],
       list: [Schemas.array(text), ['a"b,\\'], '{"a\\"b,\\\\"}', '["a\\"b,\\\\"]'],
     };
     const sink = await open(db);
-    await sink.put([recordOf("types", 1, Object.fromEntries(Object.entries(fields).map(([name, [schema, value]]) => [name, [schema, value]])))]);
+    await sink.put([
+      recordOf(
+        "types",
+        1,
+        Object.fromEntries(Object.entries(fields).map(([name, [schema, value]]) => [name, [schema, value]])),
+      ),
+    ]);
     await sink.close();
     assert.deepEqual(sink.rejected, []);
     for (const [name, [, , postgres, mysql = postgres]] of Object.entries(fields)) {
@@ -58,25 +83,57 @@ export const sinkChecks: Checks<Subject> = {
     const name = "a\"`'; DROP TABLE names; -- ?";
     const sink = await open(db, { "pk.fields": "k" });
     const keys = ["a", "A", "a "];
-    await sink.put([...keys.map((key) => ({ topic: "names", key, value: { n: 1 } })), { topic: "names", key: "b", value: { n: 1.5, [name]: name } }]);
+    await sink.put([
+      ...keys.map((key) => ({ topic: "names", key, value: { n: 1 } })),
+      { topic: "names", key: "b", value: { n: 1.5, [name]: name } },
+    ]);
     await sink.close();
     const rows = await db.query("SELECT * FROM names");
-    assert.deepEqual(rows.map((row) => [row.k, Number(row.n), row[name]]).sort(), [...keys.map((key) => [key, 1, null]), ["b", 1.5, name]].sort());
+    assert.deepEqual(
+      rows.map((row) => [row.k, Number(row.n), row[name]]).sort(),
+      [...keys.map((key) => [key, 1, null]), ["b", 1.5, name]].sort(),
+    );
   },
 
   async "only the bad records of a batch are rejected"(db) {
     await db.query("CREATE TABLE strict (id bigint PRIMARY KEY, n int NOT NULL, s varchar(3), d decimal(5, 2))");
-    const values = [{ n: 1 }, { n: 2 ** 40 }, { n: null }, { n: 1.5 }, { n: 1, s: "long" }, { n: "x" }, { n: 1, d: Decimal.parse("1.005") }, { n: 1, new: 1 }, "text", { n: 2 }];
+    const values = [
+      { n: 1 },
+      { n: 2 ** 40 },
+      { n: null },
+      { n: 1.5 },
+      { n: 1, s: "long" },
+      { n: "x" },
+      { n: 1, d: Decimal.parse("1.005") },
+      { n: 1, new: 1 },
+      "text",
+      { n: 2 },
+    ];
     const sink = await open(db, { "auto.evolve": false });
     await sink.put(values.map((value, id) => ({ topic: "strict", key: { id }, value })));
     await sink.close();
-    assert.deepEqual(sink.rejected.map(({ record }) => record.offset), [1, 2, 3, 4, 5, 6, 7, 8]);
+    assert.deepEqual(
+      sink.rejected.map(({ record }) => record.offset),
+      [1, 2, 3, 4, 5, 6, 7, 8],
+    );
     assert.deepEqual(await rowsOf(db, "SELECT id, n FROM strict ORDER BY id"), ["0|1", "9|2"]);
   },
 
   async "change events need no transform, and keep unchanged TOAST values"(db) {
-    const config = { ...db.config, "insert.mode": "upsert", "primary.key.mode": "record_key", "schema.evolution": "basic", "delete.enabled": true, "truncate.enabled": true };
-    const event = (op: string, id: number, after: Value) => ({ topic: "shop.public.Docs", key: { id }, keySchema, value: { op, after, source: { connector: "postgresql" } } });
+    const config = {
+      ...db.config,
+      "insert.mode": "upsert",
+      "primary.key.mode": "record_key",
+      "schema.evolution": "basic",
+      "delete.enabled": true,
+      "truncate.enabled": true,
+    };
+    const event = (op: string, id: number, after: Value) => ({
+      topic: "shop.public.Docs",
+      key: { id },
+      keySchema,
+      value: { op, after, source: { connector: "postgresql" } },
+    });
     const sink = await testSink(debeziumSink, { config });
     await sink.put([event("c", 9, { id: 9, title: "old", body: "old" }), event("t", 0, null)]);
     await sink.put([1, 2].map((id) => event("r", id, { id, title: "a", body: "large" })));

@@ -5,21 +5,48 @@ import type { Checks } from "../../../support/cluster";
 import type { Subject } from "./subject";
 
 const open = (db: Subject, config: Record<string, string | number>, offsets?: StoredOffset[]) =>
-  testSource(jdbcSource, { config: { ...db.config, "poll.interval.ms": 20, ...config }, offsets, tolerateErrors: true });
+  testSource(jdbcSource, {
+    config: { ...db.config, "poll.interval.ms": 20, ...config },
+    offsets,
+    tolerateErrors: true,
+  });
 const idsOf = (records: { value: unknown }[]) => records.map(({ value }) => (value as Struct).id);
 const timestampType = (db: Subject): string => (db.isPostgres ? "timestamp" : "datetime(6)");
 
 export const sourceChecks: Checks<Subject> = {
   async "the source maps types, and follows new rows and columns"(db) {
     const [float, text, bytes] = db.isPostgres ? ["real", "text", "bytea"] : ["float", "text charset utf8mb4", "blob"];
-    await db.query(`CREATE TABLE items (id bigint PRIMARY KEY, f ${float}, n decimal(30, 2), s ${text}, b ${bytes}, d date, t ${timestampType(db)})`);
-    await db.query("INSERT INTO items VALUES (9007199254740993, 1234567.5, 1234567890123456789012.50, 'ž😀', 'ab', '1969-12-31', '2024-07-01 12:00:00.5')");
-    const source = await open(db, { mode: "incrementing", "incrementing.column.name": "id", "table.whitelist": "items", "topic.prefix": "db-", "db.timezone": "Europe/Prague" });
+    await db.query(
+      `CREATE TABLE items (id bigint PRIMARY KEY, f ${float}, n decimal(30, 2), s ${text}, b ${bytes}, d date, t ${timestampType(db)})`,
+    );
+    await db.query(
+      "INSERT INTO items VALUES (9007199254740993, 1234567.5, 1234567890123456789012.50, 'ž😀', 'ab', '1969-12-31', '2024-07-01 12:00:00.5')",
+    );
+    const source = await open(db, {
+      mode: "incrementing",
+      "incrementing.column.name": "id",
+      "table.whitelist": "items",
+      "topic.prefix": "db-",
+      "db.timezone": "Europe/Prague",
+    });
     const [first] = await source.take(1);
     const n = Decimal.parse("1234567890123456789012.50");
-    assert.deepEqual(first!.value, { id: 9007199254740993n, f: 1234567.5, n, s: "ž😀", b: Buffer.from("ab"), d: -1, t: Date.UTC(2024, 6, 1, 10, 0, 0, 500) });
-    const types = (first!.valueSchema as StructSchema).fields.map(({ schema }) => `${schema.type}${schema.optional ? "?" : ""}`);
-    assert.deepEqual([first!.topic, ...types], ["db-items", "int64", "float32?", "bytes?", "string?", "bytes?", "int32?", "int64?"]);
+    assert.deepEqual(first!.value, {
+      id: 9007199254740993n,
+      f: 1234567.5,
+      n,
+      s: "ž😀",
+      b: Buffer.from("ab"),
+      d: -1,
+      t: Date.UTC(2024, 6, 1, 10, 0, 0, 500),
+    });
+    const types = (first!.valueSchema as StructSchema).fields.map(
+      ({ schema }) => `${schema.type}${schema.optional ? "?" : ""}`,
+    );
+    assert.deepEqual(
+      [first!.topic, ...types],
+      ["db-items", "int64", "float32?", "bytes?", "string?", "bytes?", "int32?", "int64?"],
+    );
 
     const next = source.take(1);
     await db.query("ALTER TABLE items ADD extra int");
@@ -31,9 +58,18 @@ export const sourceChecks: Checks<Subject> = {
   async "a restart after any row skips nothing, although rows share timestamps"(db) {
     await db.query(`CREATE TABLE events (id int PRIMARY KEY, at ${timestampType(db)} NOT NULL)`);
     const ids = [1, 2, 3, 4, 5, 6];
-    await db.query(`INSERT INTO events VALUES ${ids.map((id) => `(${id}, '2024-01-01 00:00:00.00000${Math.ceil(id / 2)}')`).join()}`);
+    await db.query(
+      `INSERT INTO events VALUES ${ids.map((id) => `(${id}, '2024-01-01 00:00:00.00000${Math.ceil(id / 2)}')`).join()}`,
+    );
     for (const mode of ["timestamp+incrementing", "timestamp"]) {
-      const config = { mode, query: "SELECT * FROM events WHERE id > 0;", "topic.prefix": "e", "incrementing.column.name": "id", "timestamp.column.name": "at", "batch.max.rows": 3 };
+      const config = {
+        mode,
+        query: "SELECT * FROM events WHERE id > 0;",
+        "topic.prefix": "e",
+        "incrementing.column.name": "id",
+        "timestamp.column.name": "at",
+        "batch.max.rows": 3,
+      };
       for (const count of [1, 2, 3, 4, 5]) {
         const first = await open(db, config);
         await first.take(count);
@@ -49,7 +85,9 @@ export const sourceChecks: Checks<Subject> = {
 
   async "a row that has no exact value is rejected alone"(db) {
     await db.query("CREATE TABLE odd (id int PRIMARY KEY, d date)");
-    await db.query(`INSERT ${db.isPostgres ? "" : "IGNORE"} INTO odd VALUES (1, NULL), (2, '${db.isPostgres ? "infinity" : "0000-00-00"}'), (3, NULL)`);
+    await db.query(
+      `INSERT ${db.isPostgres ? "" : "IGNORE"} INTO odd VALUES (1, NULL), (2, '${db.isPostgres ? "infinity" : "0000-00-00"}'), (3, NULL)`,
+    );
     const source = await open(db, { mode: "bulk", "table.whitelist": "odd" });
     assert.deepEqual(idsOf(await source.take(4)), [1, 3, 1, 3]);
     await source.close();

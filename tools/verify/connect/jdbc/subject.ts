@@ -18,9 +18,19 @@ export async function rowsOf(subject: Subject, sql: string): Promise<string[]> {
 export const keySchema = Schemas.struct({ id: Schemas.int64() });
 
 /** A record with the key `id`. Without fields, it is a tombstone. */
-export function recordOf(topic: string, id: number | bigint, fields?: Record<string, [Schema, Value]>): Partial<SinkRecord> {
+export function recordOf(
+  topic: string,
+  id: number | bigint,
+  fields?: Record<string, [Schema, Value]>,
+): Partial<SinkRecord> {
   if (!fields) return { topic, key: { id }, keySchema, value: null };
   const entries = Object.entries(fields);
   const valueSchema = Schemas.struct(entries.map(([name, [schema]]) => ({ name, schema })));
-  return { topic, key: { id }, keySchema, valueSchema, value: Object.fromEntries(entries.map(([name, [, value]]) => [name, value])) };
+  return {
+    topic,
+    key: { id },
+    keySchema,
+    valueSchema,
+    value: Object.fromEntries(entries.map(([name, [, value]]) => [name, value])),
+  };
 }

@@ -6,7 +6,9 @@ import type { Case } from "./cases";
 const converter = new JsonConverter({ part: "value", hasEnvelope: true, decimalFormat: "BASE64", replacesNull: false });
 const read = (json: unknown) => converter.deserialize("", json === null ? null : Buffer.from(JSON.stringify(json)));
 const write = (schema: Schema | undefined, value: Value | undefined): unknown =>
-  value === null || value === undefined ? null : JSON.parse(Buffer.from(converter.serialize("", value, schema)!).toString());
+  value === null || value === undefined
+    ? null
+    : JSON.parse(Buffer.from(converter.serialize("", value, schema)!).toString());
 
 /** The record after our transform, null if it is dropped, or "error". */
 export function apply(test: Case): unknown {

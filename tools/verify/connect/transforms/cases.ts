@@ -11,7 +11,10 @@ type Json = Record<string, unknown>;
 
 const field = (name: string, type: string, rest: Json = {}): Json => ({ field: name, type, optional: false, ...rest });
 const optional = { optional: true };
-const key = { schema: { type: "struct", name: "shop.public.orders.Key", fields: [field("id", "int32")] }, payload: { id: 7 } };
+const key = {
+  schema: { type: "struct", name: "shop.public.orders.Key", fields: [field("id", "int32")] },
+  payload: { id: 7 },
+};
 const order = {
   schema: {
     type: "struct",
@@ -41,7 +44,10 @@ const KAFKA: readonly [string, Record<string, string>][] = [
   ["Flatten$Value", { delimiter: "_" }],
   ["HeaderFrom$Value", { fields: "id,total", headers: "a,b", operation: "move" }],
   ["HoistField$Key", { field: "k" }],
-  ["InsertField$Value", { "topic.field": "t!", "partition.field": "p", "offset.field": "o?", "static.field": "s", "static.value": "x" }],
+  [
+    "InsertField$Value",
+    { "topic.field": "t!", "partition.field": "p", "offset.field": "o?", "static.field": "s", "static.value": "x" },
+  ],
   ["InsertField$Value", { "timestamp.field": "ts" }],
   ["InsertHeader", { header: "n", "value.literal": "some text" }],
   ["MaskField$Value", { fields: "id,total,at" }],
@@ -59,8 +65,17 @@ const KAFKA: readonly [string, Record<string, string>][] = [
 
 function event(op: string, fields: Json[], before: Json | null, after: Json | null): Json {
   const row = { ...optional, name: "shop.public.orders.Value", fields };
-  const source = field("source", "struct", { name: "Source", fields: [field("table", "string"), field("ts_ms", "int64")] });
-  const parts = [field("before", "struct", row), field("after", "struct", row), source, field("op", "string"), field("ts_ms", "int64", optional)];
+  const source = field("source", "struct", {
+    name: "Source",
+    fields: [field("table", "string"), field("ts_ms", "int64")],
+  });
+  const parts = [
+    field("before", "struct", row),
+    field("after", "struct", row),
+    source,
+    field("op", "string"),
+    field("ts_ms", "int64", optional),
+  ];
   return {
     schema: { type: "struct", name: "shop.public.orders.Envelope", fields: parts },
     payload: { before, after, source: { table: "orders", ts_ms: 5 }, op, ts_ms: 6 },
@@ -68,18 +83,37 @@ function event(op: string, fields: Json[], before: Json | null, after: Json | nu
 }
 
 const columns = [field("id", "int32"), field("state", "string", optional)];
-const changes = [event("u", columns, null, { id: 7, state: "paid" }), event("d", columns, { id: 7, state: null }, null), null];
+const changes = [
+  event("u", columns, null, { id: 7, state: "paid" }),
+  event("d", columns, { id: 7, state: null }, null),
+  null,
+];
 const DEBEZIUM: readonly [string, Record<string, string>][] = [
   ["ExtractNewRecordState", {}],
   ["ExtractNewRecordState", { "delete.tombstone.handling.mode": "drop", "route.by.field": "state" }],
-  ["ExtractNewRecordState", { "delete.tombstone.handling.mode": "rewrite", "add.fields": "op,table,source.ts_ms:changed" }],
+  [
+    "ExtractNewRecordState",
+    { "delete.tombstone.handling.mode": "rewrite", "add.fields": "op,table,source.ts_ms:changed" },
+  ],
   ["ExtractNewRecordState", { "delete.tombstone.handling.mode": "rewrite-with-tombstone", "add.headers": "op" }],
   ["ByLogicalTableRouter", { "topic.regex": "(.*)\\.public\\.(.*)", "topic.replacement": "$1.all" }],
   ["ByLogicalTableRouter", { "topic.regex": "(.*)", "topic.replacement": "all", "key.enforce.uniqueness": "false" }],
 ];
 
-const outboxRow = { id: "e1", aggregatetype: "order", aggregateid: "7", type: "Paid", payload: '{"n":1,"tags":["a"],"in":{"x":1.5},"no":null}' };
-const outbox = (op: string): Json => event(op, Object.keys(outboxRow).map((name) => field(name, "string")), null, outboxRow);
+const outboxRow = {
+  id: "e1",
+  aggregatetype: "order",
+  aggregateid: "7",
+  type: "Paid",
+  payload: '{"n":1,"tags":["a"],"in":{"x":1.5},"no":null}',
+};
+const outbox = (op: string): Json =>
+  event(
+    op,
+    Object.keys(outboxRow).map((name) => field(name, "string")),
+    null,
+    outboxRow,
+  );
 const OUTBOX: readonly Record<string, string>[] = [
   {},
   { "table.expand.json.payload": "true", "route.topic.replacement": "${routedByValue}.events" },
@@ -97,8 +131,15 @@ export const cases: readonly Case[] = [
       ...(name.startsWith("MaskField") ? [] : [{ type, config, key, value: null }]),
     ];
   }),
-  { type: "org.apache.kafka.connect.transforms.TimestampConverter$Value", config: { field: "at", "target.type": "Date" }, key, value: order },
-  ...DEBEZIUM.flatMap(([name, config]) => changes.map((value) => ({ type: `io.debezium.transforms.${name}`, config, key, value }))),
+  {
+    type: "org.apache.kafka.connect.transforms.TimestampConverter$Value",
+    config: { field: "at", "target.type": "Date" },
+    key,
+    value: order,
+  },
+  ...DEBEZIUM.flatMap(([name, config]) =>
+    changes.map((value) => ({ type: `io.debezium.transforms.${name}`, config, key, value })),
+  ),
   ...OUTBOX.flatMap((config) =>
     ["c", "u"].map((op) => ({ type: "io.debezium.transforms.outbox.EventRouter", config, key, value: outbox(op) })),
   ),

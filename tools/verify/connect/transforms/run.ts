@@ -16,6 +16,8 @@ else {
   const results = execFileSync("java", [...options, join(__dirname, "Apply.java")], { input, encoding: "utf8" });
   if (process.argv.includes("--write")) writeFileSync(file, results);
   const isCurrent = readFileSync(file, "utf8") === results;
-  console.log(isCurrent ? `ok      ${cases.length} recorded results are those of Java` : "FAILED  Java returns other results.");
+  console.log(
+    isCurrent ? `ok      ${cases.length} recorded results are those of Java` : "FAILED  Java returns other results.",
+  );
   process.exitCode = Number(!isCurrent);
 }

@@ -1,11 +1,23 @@
 import { parseJdbcUrl } from "./jdbc-url";
 
 it.each([
-  ["jdbc:postgresql://db/shop?user=a&password=p%26w", { host: "db", port: 5432, user: "a", password: "p&w", tlsMode: "prefer" }],
-  ["jdbc:postgresql://[::1]:1/shop?ssl=true&currentSchema=s", { host: "::1", tlsMode: "verify-full", currentSchema: "s" }],
-  ["jdbc:mysql://db/shop?useSSL=false&useUnicode=true", { port: 3306, tlsMode: "disable", unusedParameters: ["useUnicode"] }],
+  [
+    "jdbc:postgresql://db/shop?user=a&password=p%26w",
+    { host: "db", port: 5432, user: "a", password: "p&w", tlsMode: "prefer" },
+  ],
+  [
+    "jdbc:postgresql://[::1]:1/shop?ssl=true&currentSchema=s",
+    { host: "::1", tlsMode: "verify-full", currentSchema: "s" },
+  ],
+  [
+    "jdbc:mysql://db/shop?useSSL=false&useUnicode=true",
+    { port: 3306, tlsMode: "disable", unusedParameters: ["useUnicode"] },
+  ],
   ["jdbc:mysql://db/shop?sslMode=VERIFY_IDENTITY", { tlsMode: "verify-full" }],
-  ["jdbc:mariadb://db/shop?useSsl=true&serverSslCert=ca.pem", { dialect: "mysql", tlsMode: "verify-full", tlsFiles: { ca: "ca.pem" } }],
+  [
+    "jdbc:mariadb://db/shop?useSsl=true&serverSslCert=ca.pem",
+    { dialect: "mysql", tlsMode: "verify-full", tlsFiles: { ca: "ca.pem" } },
+  ],
 ])("parses %s", (url, expected) => {
   expect(parseJdbcUrl(url)).toMatchObject(expected);
 });

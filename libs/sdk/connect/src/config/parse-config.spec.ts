@@ -21,7 +21,13 @@ it("parses values, aliases and defaults", () => {
 });
 
 it("reports every problem, and no password", () => {
-  const { errors, warnings } = parseConfig(plugin, { port: "70000", secret: "hunter2", rounding: "up", "pool.size": "1", mdoe: "x" });
+  const { errors, warnings } = parseConfig(plugin, {
+    port: "70000",
+    secret: "hunter2",
+    rounding: "up",
+    "pool.size": "1",
+    mdoe: "x",
+  });
   expect(errors.map(({ key }) => key)).toEqual(["host", "port", "secret", "rounding"]);
   expect(JSON.stringify(errors)).not.toContain("hunter2");
   expect(warnings.map(({ message }) => message)).toEqual([

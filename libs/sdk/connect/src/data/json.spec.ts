@@ -9,5 +9,7 @@ it.each([
 });
 
 it("writes what JSON has no form for", () => {
-  expect(formatJson([NaN, Uint8Array.of(1), new Map([[1, "a"]]), new Map([["k", null]])])).toBe('["NaN","AQ==",[[1,"a"]],{"k":null}]');
+  expect(formatJson([NaN, Uint8Array.of(1), new Map([[1, "a"]]), new Map([["k", null]])])).toBe(
+    '["NaN","AQ==",[[1,"a"]],{"k":null}]',
+  );
 });
