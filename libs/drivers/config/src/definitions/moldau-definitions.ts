@@ -103,7 +103,8 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "boolean",
     "moldau.console.writes",
     "false",
-    "Whether the console may change offsets, configurations, quotas, users and ACLs, within the permissions of its user.",
+    "Whether the console may change offsets, configurations, quotas, users, ACLs, " +
+      "SQL streams and connectors, within the permissions of its user.",
   ),
   define(
     "list",
@@ -123,6 +124,20 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "moldau.console.schema.registry.url",
     "",
     "The schema registry with which the console lists schemas and decodes records; moldau up uses its own.",
+    { check: url },
+  ),
+  define(
+    "string",
+    "moldau.console.sql.url",
+    "",
+    "The SQL server to which the console sends statements, with each user's credentials; moldau up uses its own.",
+    { check: url },
+  ),
+  define(
+    "string",
+    "moldau.console.connect.url",
+    "",
+    "The Connect worker whose connectors the console shows, with each user's credentials; moldau up uses its own.",
     { check: url },
   ),
   define(
