@@ -49,6 +49,10 @@ function keptApart(filter: RegExp, path: string): Plugin {
 
 const late = Object.keys(lateFolders) as (keyof typeof lateFolders)[];
 
+/** The libraries and the services use one copy of the client, which would otherwise be a third of the package. */
+const sharedClient = keptApart(/^@moldau\/client$/, "./client.js");
+const embedded = { ...embeddedSources, plugins: [sharedClient, ...embeddedSources.plugins] };
+
 /**
  * Bundles sources of this repository, by the name of the bundle; third-party modules and the packages in `apart` stay
  * outside. The bundles of one call share the parsing of their sources.
@@ -157,10 +161,10 @@ async function main(): Promise<void> {
       },
       ".cjs",
     ),
-    bundleSources(libraries, ".js", embeddedSources),
+    bundleSources(libraries, ".js", embedded),
     bundleSources(Object.fromEntries(late.map((name) => [name, `${lateFolders[name]}/src/index.ts`])), ".cjs", {
       apart: [],
-      ...embeddedSources,
+      ...embedded,
     }),
     bundleForBrowsers(),
     ...bundled.map(bundleModules),
