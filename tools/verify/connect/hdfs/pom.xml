@@ -4,7 +4,6 @@
   <artifactId>hdfs-test</artifactId>
   <version>1</version>
   <dependencies>
-    <!-- The shaded hadoop-client-minicluster responds to WebHDFS requests with status 500. -->
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-common</artifactId><version>3.4.1</version></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-common</artifactId><version>3.4.1</version><classifier>tests</classifier></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-hdfs</artifactId><version>3.4.1</version></dependency>
