@@ -34,6 +34,8 @@ async function main(): Promise<void> {
   if (missing) return console.log(`SKIPPED: ${missing}`);
   const scratch = mkdtempSync(join(tmpdir(), "moldau-hdfs-"));
   const options = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", `-Djava.io.tmpdir=${scratch}`];
+  // WebHDFS uses a version of JAXB that needs this from Java 17 on.
+  options.push("--add-opens=java.base/java.lang=ALL-UNNAMED");
   const args = [...options, "-cp", join(JARS, "*"), join(__dirname, "MiniCluster.java"), join(scratch, "dfs")];
   const cluster = new Program(spawn("java", args, { cwd: scratch, env: { ...process.env, LC_ALL: "C.UTF-8" } }));
   let commandCount = 0;
