@@ -2,11 +2,14 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
+import { libraries } from "../../build/package/contents";
 import { byName, code, codeBlock, generatedFrom, root } from "./markdown";
 
 const modules = [
   { name: "client", guide: "[client guide](../guides/client.md)" },
+  { name: "connect", guide: "[guide to custom connectors](../connect/custom-connectors.md)" },
   { name: "serdes", guide: "[serializers guide](../guides/serializers.md)" },
+  { name: "sql", guide: "[guide to custom functions](../sql/custom-functions.md)" },
   { name: "streams", guide: "[package overview](../package.md)" },
   { name: "testkit", guide: "[testing guide](../guides/testing.md)" },
 ];
@@ -20,7 +23,7 @@ export const sourceOptions: ts.CompilerOptions = {
 
 /** The source file behind each module that users import, by its public name. */
 export const entryFiles: ReadonlyMap<string, string> = new Map(
-  modules.map(({ name }) => [`moldau/${name}`, realpathSync(join(root, "node_modules/@moldau", name, "src/index.ts"))]),
+  Object.entries(libraries).map(([name, source]) => [`moldau/${name}`, realpathSync(join(root, source))]),
 );
 
 export function typeScriptPage(): string {

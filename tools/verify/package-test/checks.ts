@@ -155,6 +155,20 @@ export const sql: Check = {
   },
 };
 
+export const connect: Check = {
+  what: "the Connect worker of moldau up, with a source that imports moldau/connect",
+  async run(place) {
+    const lake = mkdtempSync(join(place.folder, "lake-"));
+    const cluster = await up(place, "--connect-plugins", "connect-plugins", "--connect-allow", lake);
+    try {
+      const lines = await run(place, "node", ["connect.mjs", await cluster.serviceUrl("connect"), lake]);
+      expectThat(lines === "1\n", `it printed ${lines}`);
+    } finally {
+      await cluster.stop();
+    }
+  },
+};
+
 /** Least of three: what else runs on the machine only adds to a time. */
 async function least(measure: () => Promise<number>): Promise<number> {
   const times: number[] = [];

@@ -8,6 +8,7 @@ import { bundledClient, bundledTestkit, openTelemetry } from "./bundles";
 import {
   type Check,
   commands,
+  connect,
   jest,
   lateModules,
   olderTypes,
@@ -114,7 +115,7 @@ async function fromTarball(): Promise<void> {
   writeFileSync(join(work, "package.json"), "{}\n");
   await run(here, "npm", ["install", ...testTools, ...(values.brief ? [] : nestPackages)]);
 
-  const all = [size, lateModules, commands, programs, serdes, sql, types, jest, vitest, bundledClient, bundledTestkit];
+  const all = [size, lateModules, commands, programs, serdes, sql, connect, types, jest, vitest, bundledClient, bundledTestkit];
   const once = [
     speed,
     serviceExamples,
