@@ -16,6 +16,8 @@ export function nameOf(path) {
 /** The name in nx: `broker` for apps/broker, `roles-broker` for libs/roles/broker, `tools-chaos` for tools/verify/chaos. */
 export function projectNameOf(path) {
   const [top, ...rest] = path.split("/");
+  // A suite and its support code can have the same name.
+  if (top === "tools" && rest[0] === "support") return rest.join("-");
   // apps/sql and apps/connect have the names of libraries.
   const isTaken = rooms.some(([other]) => other.startsWith("libs/") && nameOf(other) === rest[0]);
   return top === "libs" || isTaken ? nameOf(path) : top === "apps" ? rest[0] : `tools-${rest[1]}`;
