@@ -58,6 +58,16 @@ it("shares tasks, forwards requests, and moves only what must move", async () =>
   await eventually(async () => expect((await second.call("GET /metrics")).text).toContain("moldau_connect_tasks 0"));
 });
 
+it("never shows the states of the previous configuration after a change", async () => {
+  const { call } = await start({ "group.id": "changed" });
+  await call("PUT /connectors/u/config", configOf(1));
+  await untilStates(call, "u", "RUNNING RUNNING");
+  takeEvents();
+  await call("PATCH /connectors/u/config", { other: "value" });
+  await untilStates(call, "u", "RUNNING RUNNING");
+  expect(takeEvents()).toEqual(["start u-0", "stop u-0"]);
+});
+
 it("fences the producers of earlier tasks before new ones start", async () => {
   const { call } = await start({ "group.id": "exact", "exactly.once.source.support": "enabled" });
   await call("PUT /connectors/e/config", configOf(2));

@@ -18,6 +18,7 @@ export class ConnectorSupervisor {
   /** The last result of the plug-in. `dueMs` is when it is asked again. */
   private generated: { revision: number; tasks: readonly Properties[]; dueMs: number } | undefined;
   private version: string | undefined;
+  private configOffset: number | undefined;
   private lastProblem: string | undefined;
   private isClosed = false;
   private readonly reconciler: Reconciler;
@@ -56,6 +57,7 @@ export class ConnectorSupervisor {
 
   private async reconcile(): Promise<number | undefined> {
     const connector = this.seen!;
+    this.configOffset = connector.revision;
     const plugin = await pluginOf(this.services, connector.config);
     this.version = plugin?.version;
     // As in Kafka, a paused connector gets its first tasks when it is resumed.
@@ -115,8 +117,11 @@ export class ConnectorSupervisor {
 
   private report(state: State, trace?: string): void {
     if (this.isClosed) return;
-    const { services, version } = this;
+    const { services, version, configOffset } = this;
     this.state = state;
-    services.statusWriter.keep(StatusKey.connector(this.name), statusOf(services, { state, trace, version }));
+    services.statusWriter.keep(
+      StatusKey.connector(this.name),
+      statusOf(services, { state, trace, version, configOffset }),
+    );
   }
 }

@@ -14,6 +14,7 @@ export class LocalTask {
   state: State = "UNASSIGNED";
   private isAssigned = true;
   private version: string | undefined;
+  private configOffset: number | undefined;
   private running: { readonly task: RunningTask; readonly generation: number; isPaused: boolean } | undefined;
   private readonly reconciler: Reconciler;
 
@@ -76,6 +77,7 @@ export class LocalTask {
     const config = tasks[this.task]!;
     const plugin = await pluginOf(services, config);
     this.version = plugin?.version;
+    this.configOffset = generation;
     // The status names this worker as the holder, which keeps the task from others if this worker is cut off.
     this.report("UNASSIGNED");
     const keys = [StatusKey.task(this.id)];
@@ -110,7 +112,7 @@ export class LocalTask {
   private report(state: State, trace?: string): void {
     const { services } = this;
     this.state = state;
-    const status = statusOf(services, { state, trace, version: this.version });
+    const status = statusOf(services, { state, trace, version: this.version, configOffset: this.configOffset });
     services.statusWriter.keep(StatusKey.task(this.id), { ...status, holder: services.settings.instanceId });
   }
 

@@ -26,15 +26,20 @@ export function pluginOf({ runtime }: Services, config: Properties): Promise<Plu
 
 const TRACE_LENGTH_MAX = 16_384;
 
-export function statusOf(
-  { settings, group }: Services,
-  { state, trace, version }: { state: State; trace?: string | undefined; version?: string | undefined },
-): Status {
+interface StatusReport {
+  readonly state: State;
+  readonly trace?: string | undefined;
+  readonly version?: string | undefined;
+  readonly configOffset?: number | undefined;
+}
+
+export function statusOf({ settings, group }: Services, { state, trace, version, configOffset }: StatusReport): Status {
   return {
     state,
     trace: trace?.slice(0, TRACE_LENGTH_MAX) ?? null,
     worker_id: settings.workerId,
     generation: group.generation,
     version: version ?? null,
+    config_offset: configOffset,
   };
 }

@@ -27,10 +27,10 @@ export async function infoView(herder: Herder, { name, config, tasks }: StoredCo
   };
 }
 
-export async function statusView(herder: Herder, { name, config, tasks }: StoredConnector) {
+export async function statusView(herder: Herder, { name, config, revision, tasks }: StoredConnector) {
   return {
     name,
-    connector: viewOf(herder.store.statuses.connectors.get(name)),
+    connector: viewOf(asOf(revision, herder.store.statuses.connectors.get(name))),
     tasks: tasks.map((_, task) => taskStatusView(herder, name, task)),
     type: await typeOf(herder, config),
   };
@@ -38,10 +38,16 @@ export async function statusView(herder: Herder, { name, config, tasks }: Stored
 
 export function taskStatusView({ store, group }: Herder, connector: string, task: number): StatusView & { id: number } {
   const id = taskIdOf(connector, task);
-  const status = store.statuses.tasks.get(id);
+  const status = asOf(store.config.connectors.get(connector)?.taskGeneration ?? -1, store.statuses.tasks.get(id));
   // A dead worker cannot report that its tasks no longer run.
   const isHeld = status !== undefined && group.assignment?.held.includes(id);
   return { id: task, ...viewOf(isHeld ? { ...status, state: "UNASSIGNED", trace: null } : status) };
+}
+
+/** After a change of the configuration, neither the success nor the failure of the previous one is shown. */
+function asOf(configOffset: number, status: Status | undefined): Status | undefined {
+  const isOutdated = status?.config_offset !== undefined && status.config_offset < configOffset;
+  return isOutdated ? { ...status, state: "RESTARTING", trace: null } : status;
 }
 
 function viewOf(status: Status | undefined): StatusView {

@@ -15,6 +15,8 @@ export interface Status {
    * removes it after the task has stopped.
    */
   readonly holder?: string | undefined;
+  /** The configuration that the status is about: a connector's `revision`, or a task's `taskGeneration`. */
+  readonly config_offset?: number | undefined;
 }
 
 const CONNECTOR = "status-connector-";
