@@ -35,10 +35,11 @@ export class Catalog<P extends Named> {
     const likely = plugins.filter((plugin) =>
       shortNamesOf(plugin).some((each) => each === nearest || each.startsWith(`${simpleName(name)}$`)),
     );
+    const available = new Set(plugins.map((each) => simpleName(each.name)));
     const remedy =
       likely.length > 0
         ? `Did you mean ${likely.map((each) => each.name).join(" or ")}?`
-        : `Java classes cannot be loaded. The available plug-ins are ${plugins.map((each) => simpleName(each.name)).join(", ")}.`;
+        : `Java classes cannot be loaded. The available plug-ins are ${[...available].join(", ")}.`;
     throw new ConfigError([`There is no such plug-in: ${name}.`, ...this.problems, remedy].join(" "));
   }
 

@@ -18,5 +18,9 @@ it("loads TypeScript with its imports, and names a file that fails", async () =>
   expect((await loadModules(folder, provided)).map(({ exports }) => exports.default)).toEqual([43]);
   writeFileSync(join(folder, "b.ts"), "export const = 1;");
   await expect(loadModules(folder, provided)).rejects.toThrow(/cannot load .*b\.ts: .*\(1:14\)/);
+  writeFileSync(join(folder, "c.ts"), "import './b';");
+  const errors: string[] = [];
+  expect(await loadModules(folder, provided, ({ message }) => errors.push(message))).toHaveLength(1);
+  expect(errors).toEqual([expect.stringMatching(/^cannot load \S*b\.ts/), expect.stringMatching(/c\.ts: .*b\.ts/)]);
   await expect(loadModules(join(folder, "absent"))).rejects.toThrow(/cannot read the folder/);
 });

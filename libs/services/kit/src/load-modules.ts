@@ -23,9 +23,14 @@ const NOT_ENTRY = /^[._]|\.(?:d|spec|test)\.[cm]?[jt]s$/;
 /**
  * Runs the source files directly in `folder` in the order of their names, or the one file that `folder` names. Tests,
  * declarations and names that begin with `_` or `.` are skipped. The files may import each other and installed
- * packages, but cannot use top-level `await` or `import.meta`. Rejects with an error that names the file.
+ * packages, but cannot use top-level `await` or `import.meta`. Rejects with an error that names the file; with
+ * `onError`, a file that fails is reported and skipped instead.
  */
-export async function loadModules(folder: string, provided: ProvidedModules = {}): Promise<LoadedModule[]> {
+export async function loadModules(
+  folder: string,
+  provided: ProvidedModules = {},
+  onError?: (error: Error) => void,
+): Promise<LoadedModule[]> {
   const { transform } = await import("sucrase");
   const modules = new Map<string, { exports: Record<string, unknown> }>();
 
@@ -35,6 +40,16 @@ export async function loadModules(folder: string, provided: ProvidedModules = {}
     if (known !== undefined) return known.exports;
     const module = { exports: {} };
     modules.set(file, module);
+    try {
+      return evaluate(file, module);
+    } catch (error) {
+      // Another file that imports this one must fail too, instead of getting incomplete exports.
+      modules.delete(file);
+      throw error;
+    }
+  }
+
+  function evaluate(file: string, module: { exports: Record<string, unknown> }): Record<string, unknown> {
     const bytes = readFileSync(file);
     const { code } = transform(new TextDecoder(encodingOf(bytes)).decode(bytes), {
       transforms: file.endsWith("ts") ? ["typescript", "imports"] : ["imports"],
@@ -52,11 +67,16 @@ export async function loadModules(folder: string, provided: ProvidedModules = {}
     return module.exports;
   }
 
-  return entriesOf(resolve(folder)).map((file) => {
+  return entriesOf(resolve(folder)).flatMap((file) => {
     try {
-      return { file, exports: load(file) };
+      return [{ file, exports: load(file) }];
     } catch (cause) {
-      throw new Error(`cannot load ${file}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+      const error = new Error(`cannot load ${file}: ${cause instanceof Error ? cause.message : String(cause)}`, {
+        cause,
+      });
+      if (onError === undefined) throw error;
+      onError(error);
+      return [];
     }
   });
 }

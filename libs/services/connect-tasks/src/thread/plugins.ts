@@ -20,22 +20,23 @@ const BUILT_IN = [postgres, mysql, jdbc, objectStore, search, http, file, datage
 const BUILT_IN_VERSION = "0.1.0";
 const KINDS: readonly unknown[] = ["source", "sink", "transformation", "predicate"] satisfies Plugin["kind"][];
 
-/** A folder that cannot be loaded is a problem of the catalog, so that other connectors keep working. */
+/** A file or folder that cannot be loaded is a problem of the catalog, so that other connectors keep working. */
 export async function loadPlugins(paths: readonly string[]): Promise<Catalog<Plugin>> {
   const builtIn = BUILT_IN.flatMap((each): readonly Plugin[] => each.plugins);
   const plugins = new Map(builtIn.map((plugin) => [plugin.name, plugin]));
   const problems: string[] = [];
+  const report = ({ message }: Error): void => void problems.push(`plugin.path: ${message}.`);
   for (const path of paths.filter((each) => each !== "")) {
     try {
       const { loadModules } = await import("@moldau/services-kit");
-      for (const { file, exports } of await loadModules(path, { "moldau/connect": connect })) {
+      for (const { file, exports } of await loadModules(path, { "moldau/connect": connect }, report)) {
         for (const plugin of [exports, ...Object.values(exports)].flat().filter(isPlugin)) {
           if ((plugins.get(plugin.name) ?? plugin) === plugin) plugins.set(plugin.name, plugin);
           else problems.push(`plugin.path: ${file} defines ${plugin.name}, but another plug-in has that name.`);
         }
       }
     } catch (error) {
-      problems.push(`plugin.path: ${(error as Error).message}.`);
+      report(error as Error);
     }
   }
   return new Catalog([...plugins.values()], problems);
