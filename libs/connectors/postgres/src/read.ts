@@ -1,8 +1,8 @@
 // The life of a task: publication, slot, catch-up, snapshot and stream.
-import type { SourceContext, SourceItem } from "@moldau/connect";
+import { ConfigError, type SourceContext, type SourceItem } from "@moldau/connect";
 import { ensurePublication, publicationWarnings } from "./catalog/publication";
 import { checkServer } from "./catalog/server";
-import { createSlot, createTemporarySlot, dropSlot, findSlot } from "./catalog/slot";
+import { createSlot, createTemporarySlot, dropSlot, findSlot, slotConflict } from "./catalog/slot";
 import { listTables } from "./catalog/tables";
 import type { PostgresConfig } from "./config";
 import { Connection } from "./connection/connection";
@@ -54,6 +54,9 @@ async function* readWithSlot(scope: TaskScope, stored: Offset | undefined, serve
   const { context, config, capture } = scope;
   const { slot, plan } = await Connection.use(context, "sql", async (connection) => {
     const slot = await findSlot(connection, config);
+    // A new connector must not change the publication of the connector that owns the slot.
+    const conflict = stored === undefined ? await slotConflict(connection, config) : undefined;
+    if (conflict) throw new ConfigError(conflict, { key: "slot.name" });
     const plan = planStart({ config, stored, slot, serverLsn });
     const tables = await listTables(connection);
     const captures = capture.captures.bind(capture);

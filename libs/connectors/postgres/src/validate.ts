@@ -1,13 +1,15 @@
 import { ConfigError, type Context, errorKindOf } from "@moldau/connect";
 import {
+  expectedPublication,
   findPublication,
   listOf,
   publicationDenied,
   publicationStatement,
+  publicationWarnings,
   reportedTables,
 } from "./catalog/publication";
 import { checkServer } from "./catalog/server";
-import { findSlot } from "./catalog/slot";
+import { findSlot, slotConflict } from "./catalog/slot";
 import { type ListedTable, listTables } from "./catalog/tables";
 import type { PostgresConfig } from "./config";
 import { Connection } from "./connection/connection";
@@ -15,16 +17,16 @@ import { createCapture } from "./events/capture";
 
 /** Tests everything that a task needs from the server, and changes nothing. @throws ConfigError */
 export async function validate(context: Context<PostgresConfig>): Promise<void> {
-  const { config } = context;
+  const { config, log } = context;
   const { capture } = await createCapture(context);
   const mode = config["snapshot.mode"];
   try {
     await Connection.use(context, "sql", async (connection) => {
       const server = await checkServer(connection, config);
       const publication = await findPublication(connection, config);
-      const tables = reportedTables(await listTables(connection), publication, config).filter((each) =>
-        capture.captures(each),
-      );
+      const all = await listTables(connection);
+      const captures = capture.captures.bind(capture);
+      const tables = reportedTables(all, publication, config).filter(captures);
 
       if (mode !== "initial_only") {
         await Connection.use(context, "replication", (replication) => replication.query("IDENTIFY_SYSTEM"));
@@ -35,6 +37,12 @@ export async function validate(context: Context<PostgresConfig>): Promise<void> 
         }
         const statement = publicationStatement(config, publication, tables);
         if (statement && !(await mayPublish(connection, config, tables))) throw publicationDenied(statement);
+
+        // It is no error, because a configuration is validated while the connector that it replaces still runs.
+        const conflict = await slotConflict(connection, config);
+        if (conflict) log.warn(conflict);
+        const expected = expectedPublication(config, publication, { all, captured: tables });
+        for (const warning of publicationWarnings(config, expected, all, captures)) log.warn(warning);
       }
 
       const unreadable = tables.filter(

@@ -36,6 +36,27 @@ export const validationChecks: Record<string, Check> = {
     assert.equal(task.events.length, 1);
   },
 
+  async "validation warns of empty filters, of tables without a key, and of another connector's slot"(server) {
+    const { config, sql } = await prepare(server, "CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE keyless (n int)");
+    const warningsOf = async (own: Record<string, string>): Promise<string> => {
+      const lines: string[] = [];
+      await testSource(postgresConnector, { config: { ...config, ...own }, onLog: (_, line) => lines.push(line) });
+      return lines.join("\n");
+    };
+    assert.match(await warningsOf({ "table.include.list": "t" }), /No table matches.*rejects UPDATE.*public.keyless/s);
+
+    const filtered = { "publication.autocreate.mode": "filtered", "table.include.list": "public.t" };
+    const task = await RunningTask.start({ config: { ...config, ...filtered } });
+    await sql("INSERT INTO t VALUES (1)");
+    await task.untilEvents(1);
+    assert.equal(await warningsOf(filtered), "");
+    const second = { ...filtered, name: "second", "table.include.list": "public.keyless" };
+    assert.match(await warningsOf(second), /is in use by "moldau .*own slot.name/);
+    await assert.rejects(RunningTask.start({ config: { ...config, ...second } }), /is in use by/);
+    assert.deepEqual(await sql("SELECT tablename FROM pg_publication_tables"), [{ tablename: "t" }]);
+    await task.stop();
+  },
+
   async "the worker's limits on addresses and files apply"(server) {
     const { config } = await prepare(server, "");
     const deny = (): never => {

@@ -81,6 +81,23 @@ export function publicationStatement(
   }
 }
 
+/** The publication as `publicationStatement` will leave it. */
+export function expectedPublication(
+  config: PostgresConfig,
+  existing: Publication | undefined,
+  { all, captured }: { all: readonly ListedTable[]; captured: readonly ListedTable[] },
+): Publication {
+  const mode = config["publication.autocreate.mode"];
+  if (existing && (mode !== "filtered" || existing.hasAllTables)) return existing;
+  const hasAllTables = mode === "all_tables";
+  const tables = hasAllTables ? reportedTables(all, existing, config) : mode === "filtered" ? captured : [];
+  return {
+    hasAllTables,
+    isViaRoot: existing?.isViaRoot ?? config["publish.via.partition.root"],
+    tableOids: tables.filter(({ isLogged }) => isLogged).map(({ oid }) => oid),
+  };
+}
+
 export function publicationDenied(statement: string, cause?: unknown): ConfigError {
   const remedy = "Run it as a superuser, or set publication.autocreate.mode to filtered for tables that the role owns.";
   const shown = statement.length > 300 ? `${statement.slice(0, 300)}…` : statement;

@@ -50,6 +50,19 @@ export async function findSlot(connection: Connection, config: PostgresConfig): 
   return { confirmedLsn: parseLsn(row.lsn), isInvalidated: row.status === "lost" };
 }
 
+/** Describes the conflict if a client other than this connector is reading the slot. */
+export async function slotConflict(connection: Connection, config: PostgresConfig): Promise<string | undefined> {
+  const name = config["slot.name"];
+  const [reader] = await connection.query<{ client: string }>(
+    `SELECT application_name AS client FROM pg_replication_slots JOIN pg_stat_activity ON pid = active_pid
+     WHERE slot_name = $1 AND application_name <> current_setting('application_name')`,
+    [name],
+  );
+  return (
+    reader && `The replication slot ${name} is in use by "${reader.client}". Give each connector its own slot.name.`
+  );
+}
+
 /** It waits until the transactions that are writing have ended. */
 export function createSlot(replication: Connection, config: PostgresConfig): Promise<ExportedSnapshot> {
   const options = config["slot.failover"] ? "(SNAPSHOT 'export', FAILOVER)" : "EXPORT_SNAPSHOT";
