@@ -68,6 +68,16 @@ describe("validation", () => {
     });
   });
 
+  test.concurrent("returns the warnings that a plug-in logs", async () => {
+    const { warnings } = await runtime.validate({ properties: source("v", { password: "weak-password" }) });
+    expect(warnings).toEqual(["[hidden] is weak."]);
+  });
+
+  test.concurrent("warns of a sink's missing topics", async () => {
+    const { warnings } = await runtime.validate({ properties: sink("misspelled") });
+    expect(warnings).toEqual([expect.stringMatching(/will wait for these topics.*: misspelled\.$/)]);
+  });
+
   test.concurrent("a dry run shows ten records and the failures, and writes nothing", async () => {
     const { records, errors } = await runtime.dryRun({
       properties: source("dry", { count: "50", ...picky("reject", 1) }),

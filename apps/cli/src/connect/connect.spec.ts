@@ -23,6 +23,15 @@ const statistics = {
 const responses: Record<string, unknown> = {
   "GET /connectors?expand=status&expand=info&expand=statistics": { "a b": { status, info, statistics } },
   "POST /connectors": info,
+  "PUT /connector-plugins/Copy/config/validate": {
+    configs: [{ value: { name: "tpics", errors: [], warnings: ["tpics is unknown."] } }],
+  },
+  "PUT /connector-plugins/Bad/config/validate": {
+    configs: [
+      { value: { name: "port", errors: ["It must be a number."] } },
+      { value: { name: "password", errors: ["password: cannot resolve it"] } },
+    ],
+  },
   "GET /connectors/a%20b": info,
   "GET /connectors/a%20b/status": status,
   "GET /connectors/a%20b/statistics": statistics,
@@ -30,6 +39,7 @@ const responses: Record<string, unknown> = {
 };
 const bodies: string[] = [];
 const server = createServer((request, response) => {
+  if (request.url === "/connectors/reset") return void request.destroy();
   void text(request).then((body) => {
     if (body !== "") bodies.push(body);
     const found = responses[`${request.method} ${request.url}`];
@@ -57,7 +67,7 @@ it("shows the cause and the last error's record, without control characters", as
   expect(out).toContain("Bad value (record t/0/7:  [2J)");
 });
 
-it("exits with status 1 if a new connector fails", async () => {
+it("prints the warnings about a new connector, and exits with status 1 if it fails", async () => {
   const { exitCode, err } = await moldau(["create", "-", "--name", "a b", "-c", "topics=t"], "connector.class=Copy");
   expect(JSON.parse(bodies.pop()!)).toEqual({
     name: "a b",
@@ -65,8 +75,17 @@ it("exits with status 1 if a new connector fails", async () => {
   });
   expect([exitCode, err]).toEqual([
     1,
-    "moldau: Created connector a b, but it has failed: The table is missing. Create it.\n",
+    "warning: tpics is unknown.\nmoldau: Created connector a b, but it has failed: The table is missing. Create it.\n",
   ]);
+});
+
+it("names the key of each error once", async () => {
+  const { err } = await moldau(["create", "--name", "a b", "-c", "connector.class=Bad"]);
+  expect(err).toBe("moldau: the configuration is invalid: port: It must be a number. password: cannot resolve it\n");
+});
+
+it("suggests TLS if the worker closes a plain connection", async () => {
+  expect((await moldau(["show", "reset"])).err).toContain("if it uses TLS, pass --command-config");
 });
 
 it("sends offsets with all their digits", async () => {

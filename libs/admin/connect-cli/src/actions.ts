@@ -8,6 +8,7 @@ import {
   listText,
   type Overview,
   printable,
+  problemText,
   type RecordError,
   showText,
   type Status,
@@ -41,6 +42,7 @@ export async function create(call: Invocation): Promise<void> {
   const { session, api, options } = call;
   const { config, state: stateInFile } = await configOf(call);
   const [name, state] = [config.name!, (options.state ?? stateInFile)?.toUpperCase()];
+  await checkBeforeStoring(call, config);
   const exists = options.replace && (await api.call<string[]>("GET", "/connectors")).includes(name);
   if (exists) await api.call("PUT", `${pathOf(name)}/config`, config);
   else {
@@ -56,6 +58,13 @@ export async function create(call: Invocation): Promise<void> {
   if (failure) throw new CliError(`${done}, but it has failed: ${causeOf(failure)}`);
   const detail = status ? `: ${status.connector.state}, ${plural(status.tasks.length, "task")}` : "";
   await session.print({ data: status ?? { name }, text: () => `${done}${detail}.` });
+}
+
+/** Only validation returns warnings, such as one about a misspelled key, and the key of each error. */
+async function checkBeforeStoring({ session, api }: Invocation, config: ConnectorFile["config"]): Promise<void> {
+  const { errors, warnings } = await problemsOf(api, config);
+  for (const { message } of warnings) await session.terminal.notes.write(`warning: ${printable(message)}\n`);
+  if (errors.length > 0) throw new CliError(`the configuration is invalid: ${errors.map(problemText).join(" ")}`);
 }
 
 /** The last status, once nothing is starting or when `--timeout` has passed. */
@@ -114,15 +123,9 @@ async function act({ session, api, argument: name }: Invocation, request: string
 export async function validate(call: Invocation): Promise<void> {
   const { session, api } = call;
   const { config } = await configOf(call);
-  if (!config["connector.class"]) throw usageError("the configuration has no connector.class");
-  const path = `/connector-plugins/${encodeURIComponent(config["connector.class"])}/config/validate`;
-  type Value = { name: string; errors: string[]; warnings?: string[] };
-  const { configs } = await api.call<{ configs: { value: Value | null }[] }>("PUT", path, config);
-  const problems = (kind: "errors" | "warnings") =>
-    configs.flatMap(({ value }) => value?.[kind]?.map((message) => ({ key: value.name, message })) ?? []);
-  const data = { errors: problems("errors"), warnings: problems("warnings") };
+  const data = await problemsOf(api, config);
   const lines = [
-    ...data.errors.map(({ key, message }) => `error: ${key}: ${message}`),
+    ...data.errors.map((error) => `error: ${problemText(error)}`),
     ...data.warnings.map(({ message }) => `warning: ${message}`),
     data.errors.length > 0
       ? `The configuration has ${plural(data.errors.length, "error")}.`
@@ -130,6 +133,16 @@ export async function validate(call: Invocation): Promise<void> {
   ];
   if (data.errors.length > 0) session.exitCode = 1;
   await session.print({ data, text: () => lines.map(printable).join("\n") });
+}
+
+async function problemsOf(api: WorkerApi, config: ConnectorFile["config"]) {
+  if (!config["connector.class"]) throw usageError("the configuration has no connector.class");
+  const path = `/connector-plugins/${encodeURIComponent(config["connector.class"])}/config/validate`;
+  type Value = { name: string; errors: string[]; warnings?: string[] };
+  const { configs } = await api.call<{ configs: { value: Value | null }[] }>("PUT", path, config);
+  const problems = (kind: "errors" | "warnings") =>
+    configs.flatMap(({ value }) => value?.[kind]?.map((message) => ({ key: value.name, message })) ?? []);
+  return { errors: problems("errors"), warnings: problems("warnings") };
 }
 
 export async function dryRun(call: Invocation): Promise<void> {
@@ -156,7 +169,12 @@ export async function offsets({ session, api, argument, options }: Invocation): 
   if (options.set === undefined && !options.reset)
     return session.terminal.output.write(`${await api.send("GET", path)}\n`);
   const body = options.set === undefined ? undefined : await readInput(session, options.set);
-  const data = JSON.parse(await api.send(options.reset ? "DELETE" : "PATCH", path, body)) as { message: string };
+  const response = await api.send(options.reset ? "DELETE" : "PATCH", path, body).catch((error: Error) => {
+    throw /must be in the STOPPED state/.test(error.message)
+      ? new CliError(`only the offsets of a stopped connector can be changed; run moldau connect stop ${argument}`)
+      : error;
+  });
+  const data = JSON.parse(response) as { message: string };
   await session.print({ data, text: () => data.message });
 }
 
@@ -180,9 +198,11 @@ export async function plugins({ session, api, argument }: Invocation): Promise<v
 export async function replay({ session, api, argument }: Invocation): Promise<void> {
   const data = await api.call<{ replayed: number; failed: number }>("POST", `${pathOf(argument)}/replay`);
   if (data.failed > 0) session.exitCode = 1;
+  const causes =
+    data.failed > 0 ? " Each dead letter has its cause in the header __connect.errors.exception.message." : "";
   await session.print({
     data,
-    text: () => `Replayed ${plural(data.replayed, "record")}; ${data.failed} failed again.`,
+    text: () => `Replayed ${plural(data.replayed, "record")}; ${data.failed} failed again.${causes}`,
   });
 }
 

@@ -47,6 +47,11 @@ export const failureOf = ({ connector, tasks }: Status): StatusEntry | undefined
 
 export const causeOf = ({ trace = "" }: StatusEntry): string => printable(trace.split("\n")[0]!);
 
+/** A failed connection test that names no key is reported for `connector.class`, which is not its cause. */
+export function problemText({ key, message }: { key: string; message: string }): string {
+  return printable(key === "connector.class" || message.startsWith(`${key}:`) ? message : `${key}: ${message}`);
+}
+
 export function listText(connectors: readonly Overview[]): Promise<string> {
   const rows = connectors.map(({ status, statistics }) => [
     status.name,

@@ -58,9 +58,7 @@ export class WorkerApi {
     request.on("timeout", () => request.destroy(new Error("no response")));
     request.setHeader("content-length", Buffer.byteLength(body ?? ""));
     const [response] = (await once(request.end(body), "response").catch((error: Error) => {
-      throw new CliError(
-        `cannot reach a Connect worker at ${origin} (${error.message}); start one with moldau up, or name it with --url`,
-      );
+      throw new CliError(`cannot reach a Connect worker at ${origin} (${error.message}); ${remedyOf(error, origin)}`);
     })) as [IncomingMessage];
     const [status, content] = [response.statusCode!, await text(response)];
     if (status < 300) return content;
@@ -68,6 +66,13 @@ export class WorkerApi {
       status === 401 ? "; put credentials and connect.url in the --command-config file or in a profile" : "";
     throw new ResponseError(status, (messageOf(content) ?? `${origin} responded with status ${status}`) + remedy);
   }
+}
+
+function remedyOf({ code = "" }: NodeJS.ErrnoException, origin: string): string {
+  const file = "pass --command-config or --profile";
+  if (/CERT|SIGNATURE/.test(code)) return `${file} with the CA that issued the worker's certificate for this host`;
+  if (code === "ECONNRESET" && origin.startsWith("http:")) return `if it uses TLS, ${file}, and use https in its URL`;
+  return "start one with moldau up, or name it with --url";
 }
 
 function messageOf(body: string): string | undefined {

@@ -38,9 +38,10 @@ export const fileSource = defineSource({
   config: keys,
   exactlyOnce: () => true,
 
-  async validate({ config, access }) {
+  async validate({ config, access, log }) {
     const status = await stat(await access.path(config.file)).catch(() => undefined);
-    if (status?.isFile() === false) throw new ConfigError(`${config.file} is not a regular file.`, { key: "file" });
+    if (status === undefined) log.warn(`${config.file} does not exist on this worker. The task will wait for it.`);
+    else if (!status.isFile()) throw new ConfigError(`${config.file} is not a regular file.`, { key: "file" });
   },
 
   alterOffsets(_, offsets) {

@@ -58,3 +58,9 @@ it("opens only what the operator allows", async () => {
   await expect(testSource(fileSource, { config, access })).rejects.toThrow("not allowed");
   await expect(testSink(fileSink, { config: { file }, access })).rejects.toThrow("not allowed");
 });
+
+it("warns during validation if the source's file is missing", async () => {
+  const onLog = jest.fn();
+  await testSource(fileSource, { config: { file: join(tmpdir(), "moldau-no-such-file"), topic: "t" }, onLog });
+  expect(onLog.mock.calls).toEqual([["warn", expect.stringContaining("does not exist on this worker")]]);
+});

@@ -14,6 +14,13 @@ const idsOf = (records: { value: unknown }[]) => records.map(({ value }) => (val
 const timestampType = (db: Subject): string => (db.isPostgres ? "timestamp" : "datetime(6)");
 
 export const sourceChecks: Checks<Subject> = {
+  async "validation warns of a missing table"(db) {
+    const lines: string[] = [];
+    const config = { ...db.config, mode: "bulk", "table.whitelist": "misspelled" };
+    await testSource(jdbcSource, { config, onLog: (_, line) => lines.push(line) });
+    assert.match(lines.join(), /Some tables do not exist/);
+  },
+
   async "the source maps types, and follows new rows and columns"(db) {
     const [float, text, bytes] = db.isPostgres ? ["real", "text", "bytea"] : ["float", "text charset utf8mb4", "blob"];
     await db.query(

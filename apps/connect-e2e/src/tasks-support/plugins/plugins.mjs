@@ -38,7 +38,8 @@ export const counter = defineSource({
     "fault.file": { type: "string", documentation: "The fault occurs once, if this file exists." },
   },
   exactlyOnce: () => true,
-  async validate({ config }) {
+  async validate({ config, log }) {
+    if (config.password === "weak-password") log.warn(`${config.password} is weak.`);
     if (config.password === "wrong-password")
       throw new ConfigError(`${config.password} was rejected.`, { key: "password" });
   },

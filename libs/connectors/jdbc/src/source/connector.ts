@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import { ConfigError, defineSource } from "@moldau/connect";
+import { ConfigError, type Context, defineSource } from "@moldau/connect";
 import { connect, ignoredConnectionKeys, withDatabase } from "../database/connect";
-import { sourceKeys } from "./config";
-import { columnsOf, cursorOf, originsOf } from "./origins";
+import { sourceKeys, type SourceSettings } from "./config";
+import { columnsOf, cursorOf, type Origin, originsOf } from "./origins";
 import { Poller } from "./poller";
 
 export const jdbcSource = defineSource({
@@ -38,8 +38,9 @@ export const jdbcSource = defineSource({
       throw new ConfigError("Set either query or a list of tables.", { key: "query" });
     }
     await withDatabase(context, async (database) => {
-      for (const origin of await originsOf(database, config))
-        cursorOf(origin, await columnsOf(database, origin), config);
+      const origins = await originsOf(database, config);
+      warnOfMissingTables(origins, context);
+      for (const origin of origins) cursorOf(origin, await columnsOf(database, origin), config);
     });
   },
 
@@ -49,16 +50,13 @@ export const jdbcSource = defineSource({
   },
 
   async *read(context) {
-    const { config, signal, log, taskId, taskCount } = context;
+    const { config, signal, taskId, taskCount } = context;
     const database = await connect(context);
     const pollers = new Map<string, Poller>();
     try {
       for (let isFirst = true; !signal.aborted; isFirst = false) {
         const origins = await originsOf(database, config);
-        if (isFirst && origins.length < Math.max(1, config["table.whitelist"].length)) {
-          const found = origins.map(({ name }) => name).join(", ") || "none";
-          log.warn(`Some tables do not exist or cannot be read, and the task waits for them. Found: ${found}.`);
-        }
+        if (isFirst) warnOfMissingTables(origins, context);
         for (const origin of origins) {
           // A table stays with its task when others are created, so that no two tasks read it.
           if (createHash("sha256").update(origin.name).digest().readUInt32BE() % taskCount !== taskId) continue;
@@ -74,3 +72,9 @@ export const jdbcSource = defineSource({
     }
   },
 });
+
+function warnOfMissingTables(origins: readonly Origin[], { config, log }: Context<SourceSettings>): void {
+  if (origins.length >= Math.max(1, config["table.whitelist"].length)) return;
+  const found = origins.map(({ name }) => name).join(", ") || "none";
+  log.warn(`Some tables do not exist or cannot be read, and the task waits for them. Found: ${found}.`);
+}

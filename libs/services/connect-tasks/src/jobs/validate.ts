@@ -1,9 +1,9 @@
 import type { ConfigProblem, Properties } from "@moldau/connect";
 import type { KeyInfo, ValidatedKey, Validation } from "../api";
-import { assemble, type Connector } from "../connector/connector";
+import { assemble, type Connector, readsTopic } from "../connector/connector";
 import type { Findings } from "../connector/findings";
 import { describePlugin } from "../thread/plugins";
-import type { Scope } from "../thread/scope";
+import { briefly, type Scope } from "../thread/scope";
 import { withinTimeLimit } from "./task-configs";
 
 export async function validate(
@@ -12,7 +12,9 @@ export async function validate(
   { connect }: { connect: boolean },
 ): Promise<Validation> {
   const { findings, plugin, connector } = await assemble(properties, scope);
-  if (connector && connect) await testConnections(connector, findings);
+  if (connector && connect) {
+    await Promise.all([testConnections(connector, findings), briefly(warnOfMissingTopics(connector, findings))]);
+  }
   const { errors, warnings } = findings;
   const definitions = new Map<string, KeyInfo | undefined>(findings.keys.map((key) => [key.name, key]));
   for (const { key } of [...errors, ...warnings]) definitions.set(key, definitions.get(key));
@@ -42,11 +44,27 @@ async function testConnections({ plugin, context, codec, admin, scope }: Connect
   const override = Object.keys(context.properties).find((key) =>
     /^admin\.override\.(?:bootstrap|sasl|ssl|security)\./.test(key),
   );
+  // The caller gets the plug-in's warnings, which would otherwise be only in the worker's log.
+  const warn = (message: string) => void findings.warnings.push({ key: "connector.class", message: String(message) });
   await Promise.all([
-    test({ key: "connector.class" }, () => plugin.validate?.(context)),
+    test({ key: "connector.class" }, () => plugin.validate?.({ ...context, log: { ...context.log, warn } })),
     ...(["key", "value"] as const).map((part) =>
       test({ key: `${part}.converter`, prefix: `${part}.converter.` }, () => codec.steps[part].converter.check?.()),
     ),
     override && test({ key: override }, () => admin.describeCluster()),
   ]);
+}
+
+/** A sink waits for its topics without an error, which would hide a misspelled name. */
+async function warnOfMissingTopics({ plugin, common, admin }: Connector, { warnings }: Findings): Promise<void> {
+  if (plugin.kind !== "sink") return;
+  const names = (await admin.listTopics().catch(() => undefined))?.map(({ name }) => name);
+  if (names === undefined) return;
+  const missing = common.topics.filter((topic) => !names.includes(topic));
+  if (missing.length > 0) {
+    const message = `The connector will wait for these topics, which do not exist or which it may not describe: ${missing.join(", ")}.`;
+    warnings.push({ key: "topics", message });
+  } else if (!names.some((name) => readsTopic(common, name))) {
+    warnings.push({ key: "topics.regex", message: "No topic matches topics.regex yet. It must match a whole name." });
+  }
 }

@@ -29,7 +29,9 @@ export function readTopicGroups(names: readonly string[], properties: Properties
   const keys = Object.keys(properties).filter((key) => key.startsWith(PREFIX) && key !== `${PREFIX}groups`);
   const all = [...names.filter((name) => name !== "default"), "default"];
   for (const key of keys.filter((each) => !all.some((name) => each.startsWith(`${PREFIX}${name}.`)))) {
-    findings.warnings.push({ key, message: `${key} has no effect, because ${PREFIX}groups does not list its group.` });
+    const cause =
+      key === `${PREFIX}enable` ? "it is not a key of connectors" : `${PREFIX}groups does not list its group`;
+    findings.warnings.push({ key, message: `${key} has no effect, because ${cause}.` });
   }
   if (!keys.some((key) => all.some((name) => key.startsWith(`${PREFIX}${name}.`)))) return [];
 
