@@ -296,6 +296,8 @@ describe("in a pod", () => {
       MOLDAU_SERVICE_PORT_NODE_1: "9093",
       MOLDAU_CONTROLLER_0_PORT: "tcp://10.96.0.13:19092",
       MOLDAU_PROFILE: "admin",
+      MOLDAU_CONNECT: "http://connect:8083",
+      MOLDAU_SQL_SERVER: "http://sql:8088",
     };
     expect(loadConfig({ env }).warnings()).toEqual([]);
   });
