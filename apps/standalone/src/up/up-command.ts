@@ -107,6 +107,10 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         bootstrap: () => ready.then(() => cluster.bootstrap()),
         subjectClaim: listenerSecurity(gateway, "SASL_SSL").read("sasl.oauthbearer.sub.claim.name", "OAUTHBEARER"),
         connect: options.connect,
+        traces: {
+          endpoint: configs[0]!.config.string("moldau.otlp.endpoint"),
+          sampleRatio: configs[0]!.config.number("moldau.trace.sample.ratio"),
+        },
         secure: secure && { ...secure.certificates, username: ADMINISTRATOR, readPassword: secure.readPassword },
       });
       const stop = async () => {

@@ -1,6 +1,9 @@
 // A user's path through `moldau up` and `moldau connect`.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { eventually, launcher, Program, startLocalCluster, until } from "../../../support/cluster";
 
@@ -16,7 +19,17 @@ export async function checkCommands(folder: string, { isSecure }: { isSecure: bo
     ["name=in", "connector.class=FileStreamSource", `file=${input}`, "topic=lines", avro].join("\r\n"),
   );
   const args = ["--connect-allow", files, ...(isSecure ? ["--secure"] : [])];
-  const up = () => startLocalCluster({ data, args, config: { "group.initial.rebalance.delay.ms": 0 } });
+  let traces = "";
+  const collector = createServer((request, response) => {
+    request.on("data", (chunk) => (traces += String(chunk))).on("end", () => response.end("{}"));
+  }).unref();
+  await once(collector.listen(0, "127.0.0.1"), "listening");
+  const config = {
+    "group.initial.rebalance.delay.ms": 0,
+    "moldau.otlp.endpoint": `http://127.0.0.1:${(collector.address() as AddressInfo).port}`,
+    "moldau.trace.sample.ratio": 1,
+  };
+  const up = () => startLocalCluster({ data, args, config });
   let cluster = await up();
   const moldau = async (...words: string[]): Promise<string> => {
     const target = isSecure ? ["--command-config", join(data, "security/admin/client.properties")] : [];
@@ -40,6 +53,9 @@ export async function checkCommands(folder: string, { isSecure }: { isSecure: bo
     const sink = ["connector.class=FileStreamSink", `file=${output}`, "topics=lines", avro];
     await moldau("connect", "create", "--name", "out", ...sink.flatMap((pair) => ["-c", pair]));
     await copied("one\n");
+    await until("the cluster's collector has the sink's span", () => traces.includes('"process lines"'), {
+      timeoutMs: 60_000,
+    });
     await moldau("connect", "pause", "in");
     await eventually(async () => assert.match(await moldau("connect", "list"), /^in +source +PAUSED/m), {
       timeoutMs: 30_000,
@@ -60,5 +76,6 @@ export async function checkCommands(folder: string, { isSecure }: { isSecure: bo
     throw error;
   } finally {
     await cluster.stop();
+    collector.close();
   }
 }

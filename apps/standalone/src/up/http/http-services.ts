@@ -5,7 +5,7 @@ import { KafkaError } from "@moldau/base";
 import { isEveryAddress, limitHeapGrowth, UsageError } from "@moldau/host";
 import { type Logger, writeStandard } from "@moldau/telemetry";
 import type { TlsSettings } from "@moldau/tls";
-import { CONNECT_CONFIG_TOPIC, type ConnectFlags, openConnect } from "./open-connect";
+import { CONNECT_CONFIG_TOPIC, type ConnectFlags, openConnect, type Traces } from "./open-connect";
 import { type ServiceName, serviceNames, type ServicePlan, services } from "./plan-services";
 import { type Service, ServicePort, type ServicePortOptions } from "./service-port";
 import { StoredWork } from "./stored-work";
@@ -22,6 +22,7 @@ export interface ServiceEnvironment {
   /** The claim of a token that names the user. */
   readonly subjectClaim?: string | undefined;
   readonly connect?: ConnectFlags;
+  readonly traces?: Traces;
   /** Of a secure cluster: the server's certificate, its authority, and the administrator's login. */
   readonly secure: { tls: TlsSettings; ca: string; username: string; readPassword(): string } | undefined;
 }
@@ -155,10 +156,10 @@ export class HttpServices {
   }
 
   private async openConnect(onWork: (hasWork: boolean) => void): Promise<Service> {
-    const { connect: flags, secure, log, subjectClaim } = this.around;
+    const { connect: flags, secure, log, subjectClaim, traces } = this.around;
     const client = await this.administrator("moldau-connect");
     const { connect: url, registry: registryUrl } = this.urls;
-    return openConnect({ ...flags, client, url: url!, registryUrl, ca: secure?.ca, subjectClaim, log, onWork });
+    return openConnect({ ...flags, client, url: url!, registryUrl, ca: secure?.ca, subjectClaim, traces, log, onWork });
   }
 
   /** The password is read at each call, so a changed one needs no restart of the cluster. */

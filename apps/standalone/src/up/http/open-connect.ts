@@ -10,6 +10,12 @@ export interface ConnectFlags {
   readonly configFile?: string | undefined;
 }
 
+/** The cluster's collector, which is empty if there is none. */
+export interface Traces {
+  readonly endpoint: string;
+  readonly sampleRatio: number;
+}
+
 export interface ConnectEnvironment extends ConnectFlags {
   readonly client: WorkerConfig["client"];
   readonly url: string;
@@ -17,6 +23,7 @@ export interface ConnectEnvironment extends ConnectFlags {
   /** The CA of a secured cluster, as PEM text or as a path. */
   readonly ca: string | undefined;
   readonly subjectClaim: string | undefined;
+  readonly traces: Traces | undefined;
   readonly log: Logger;
   onWork(this: void, hasConnectors: boolean): void;
 }
@@ -29,7 +36,7 @@ const OWN_KEYS =
 
 /** Opens the Connect worker of `moldau up`. It creates its topics with the first connector. */
 export async function openConnect(around: ConnectEnvironment): Promise<Service> {
-  const { client, url, configFile, onWork } = around;
+  const { client, url, configFile, traces, onWork } = around;
   const { openWorker, readSettings } = await import("@moldau/connect-worker");
   const log = (level: "debug" | "info" | "warn", message: string): void => around.log[level](`connect: ${message}`);
   const text = configFile === undefined ? "" : textOf(await readFile(configFile));
@@ -52,6 +59,10 @@ export async function openConnect(around: ConnectEnvironment): Promise<Service> 
       "status.storage.topic": "_moldau-connect-status",
       "status.storage.partitions": "1",
       "sasl.oauthbearer.sub.claim.name": around.subjectClaim ?? "",
+      ...(traces?.endpoint && {
+        "moldau.otlp.endpoint": traces.endpoint,
+        "moldau.trace.sample.ratio": String(traces.sampleRatio),
+      }),
     },
   });
   for (const [, key] of text.matchAll(OWN_KEYS)) warnings.push(`${key} has no effect in moldau up`);
