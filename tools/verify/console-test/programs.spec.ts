@@ -100,6 +100,14 @@ it.each(["reset", "config", "quota", "user", "add-acl", "remove-acl"])("refuses 
   expect([answer.status, await answer.text()]).toEqual([403, expect.stringContaining("moldau.console.writes=true")]);
 });
 
+it.each(["sql", "validate-connector", "dry-run-connector", "save-connector", "control-connector"])(
+  "rejects %s in a read-only console",
+  async (name) => {
+    const response = await post(`${consoles.standalone}api/${name}`, {});
+    expect([response.status, await response.text()]).toEqual([403, expect.stringContaining("read-only")]);
+  },
+);
+
 it("is not opened to the network without logins", async () => {
   expect((await read("broker", "nodes")).message).toContain("needs a SASL listener");
 });
@@ -119,6 +127,9 @@ it.each([
   ["record", "topic=orders&partition=1&offset=0", "partition must be"],
   ["record", "topic=orders&partition=0&offset=99", "no record at offset 99"],
   ["subjects", "", "moldau.console.schema.registry.url"],
+  ["queries", "", "moldau.console.sql.url"],
+  ["connectors", "", "moldau.console.connect.url"],
+  ["connector", "name=..", "name must be a name other than"],
   ["acls", "", "authorizer.class.name"],
 ] as const)("explains what is wrong with %s?%s", async (name, query, expected) => {
   expect((await read("standalone", name, query)).message).toContain(expected);

@@ -1,5 +1,6 @@
 // The built programs, started as users start them.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { get, type OutgoingHttpHeaders } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,6 +13,7 @@ export interface Cluster {
   readonly url: string;
   readonly client: ClientOptions;
   readonly admin: Admin;
+  serviceUrl(name: "sql" | "connect"): Promise<string>;
   stop(): Promise<unknown>;
 }
 
@@ -27,19 +29,26 @@ export function start(app: string, argsOf: (data: string) => string[]): Program 
   return program;
 }
 
+/** A folder that is deleted after the programs have stopped. */
+export function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), "moldau-console-"));
+  stops.push(() => rm(folder, { recursive: true, force: true }));
+  return folder;
+}
+
 export async function stopPrograms(): Promise<void> {
   for (const stop of stops) await stop();
 }
 
 export async function up(...args: string[]): Promise<Cluster> {
-  const { bootstrap, adminUrl, data, stop } = await startLocalCluster({ args });
+  const { bootstrap, adminUrl, data, serviceUrl, stop } = await startLocalCluster({ args });
   stops.unshift(stop);
   const properties = args.includes("--secure")
     ? readFileSync(join(data, "security/admin/client.properties"), "utf8")
     : "";
   const client = { ...(await optionsFromProperties(properties)), bootstrap, timeoutMs: CLIENT_TIMEOUT_MS };
   const admin = createAdmin(client);
-  return { data, client, admin, url: `${adminUrl}/console/`, stop: () => admin.close().then(() => stop()) };
+  return { data, client, admin, serviceUrl, url: `${adminUrl}/console/`, stop: () => admin.close().then(() => stop()) };
 }
 
 /** `fetch` does not let a caller set `Host`. */

@@ -2,25 +2,30 @@ import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { findChromium, Tester } from "./browser";
 import { checkChanges } from "./checks/changes";
+import { checkConnect } from "./checks/connect";
 import { checkPages } from "./checks/pages";
 import { checkRecords } from "./checks/records";
 import { checkRights } from "./checks/rights";
+import { checkServiceAccess } from "./checks/service-access";
 import { checkSites } from "./checks/sites";
+import { checkSql } from "./checks/sql";
 import { createBulk } from "./data/bulk";
 import { openShop } from "./data/shop";
-import { stopPrograms, up } from "./programs";
+import { stopPrograms, temporaryFolder, up } from "./programs";
 import { record } from "./recording";
 
 const help = `Tests the console in Chromium, against moldau up.
 
   npm run console-test                       10 million records, 5,000 topics
   npm run console-test -- --topics 10000     also --records N
-  npm run console-test -- --brief            100,000 records, 100 topics
-  npm run console-test -- --only pages       pages (their times), use or rights
+  npm run console-test -- --brief            100,000 records, 100 topics, and the basics of SQL and Connect
+  npm run console-test -- --only pages       pages (their times), use, services, rights or service-access
   npm run console-test -- --shots DIR        also screenshots: light, dark and narrow
   npm run console-test -- --warm 300         first so many seconds of traffic, for the charts
   npm run console-test -- --record           only the recording for the README
   npm run console-test -- --serve            only a cluster with data, until Ctrl-C`;
+
+const PARTS = ["pages", "use", "services", "rights", "service-access"];
 
 const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
 
@@ -51,16 +56,20 @@ async function main(): Promise<void> {
   };
   const warmSeconds = whole("warm", 0, values.record ? 300 : 0);
   const { only } = values;
-  if (only !== undefined && !["pages", "use", "rights"].includes(only))
-    throw new Error("--only needs pages, use or rights");
+  if (only !== undefined && !PARTS.includes(only)) throw new Error(`--only needs one of ${PARTS.join(", ")}`);
+  const wants = (part: string) => (only ?? part) === part;
+  const isBrief = values.brief === true;
   const chromium = findChromium();
   if (chromium === undefined && !values.serve)
     return console.log("SKIPPED console-test: no chromium on PATH (Debian: apt-get install chromium)");
   let tester: Tester | undefined;
   const browser = async () => (tester ??= await Tester.launch(chromium!, values.shots));
   try {
-    if (only !== "rights") {
+    if (["pages", "use", "services"].some(wants)) {
+      const folder = temporaryFolder();
       const cluster = await up(
+        "--connect-allow",
+        folder,
         "--brokers",
         "3",
         "-o",
@@ -69,22 +78,27 @@ async function main(): Promise<void> {
         "offsets.topic.num.partitions=3",
       );
       // Its burst would flatten the charts of the recording.
-      if (!values.record) await createBulk(cluster, size);
+      if (!values.record && only !== "services") await createBulk(cluster, size);
       const shop = await openShop(cluster);
       console.log(`console: ${cluster.url}${warmSeconds > 0 ? `; ${warmSeconds} s of traffic` : ""}`);
       await (values.serve ? new Promise(() => undefined) : delay(1000 * warmSeconds));
       if (values.record) return await record(await browser(), cluster);
-      if (only !== "use") await checkPages(await browser(), cluster, size);
+      if (wants("pages")) await checkPages(await browser(), cluster, size);
       await shop.pause();
-      if (only !== "pages") {
+      if (wants("use")) {
         await checkRecords(await browser(), cluster, size);
         await checkChanges(await browser(), cluster);
         await checkSites(await browser(), cluster);
       }
+      if (wants("services")) {
+        await checkSql(await browser(), cluster, { isBrief });
+        await checkConnect(await browser(), cluster, { folder, isBrief });
+      }
       await shop.close();
       await cluster.stop();
     }
-    if (only === undefined || only === "rights") await checkRights(await browser());
+    if (wants("rights")) await checkRights(await browser());
+    if (isBrief ? only === "service-access" : wants("service-access")) await checkServiceAccess(await browser());
     const { passed, failed } = await browser();
     console.log(`${passed} passed, ${failed} failed`);
     if (failed > 0) process.exitCode = 1;

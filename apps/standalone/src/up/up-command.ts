@@ -125,7 +125,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
           config: gateway,
           log: telemetry.log,
           cluster,
-          registryUrl: () => services.urls.registry,
+          serviceUrls: () => services.urls,
         });
         const names = gateway.list("moldau.admin.hosts");
         admin = await startAdminServer({ host: "127.0.0.1", port: options.adminPort, names, source: cluster, console });

@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { formatAddress, timerMs } from "@moldau/base";
 import { isForeignHost } from "@moldau/net";
 import type { ClusterTls } from "@moldau/rpc";
+import { PROLONG_EVENT } from "@moldau/console-api";
 import type { FinishedSpan, SpanQuery } from "@moldau/telemetry";
 import { type ConsoleMount, isForConsole } from "./console/mount-console";
 import { adminAccess } from "./protection/admin-access";
@@ -60,7 +61,7 @@ export async function startAdminServer(options: {
   const metrics = oneAtATime(async () => Buffer.from(await options.source.metrics()));
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
     const late = setTimeout(() => request.socket.destroy(), ANSWER_MS).unref();
-    response.once("close", () => clearTimeout(late));
+    response.once("close", () => clearTimeout(late)).on(PROLONG_EVENT, () => late.refresh());
     const [path, query] = (request.url ?? "/").split("?");
     const answer = (status: number, body: string | Buffer, type = "text/plain; charset=utf-8") => {
       response.writeHead(status, { "content-type": type, "content-length": Buffer.byteLength(body) });

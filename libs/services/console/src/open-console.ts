@@ -1,10 +1,14 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { PROLONG_EVENT } from "@moldau/console-api";
 import { createHandler, HttpError, readJson, type Route } from "@moldau/services-kit";
 import { guard } from "./access/guard";
+import type { UserContext } from "./access/user-context";
 import { UserContexts } from "./access/user-contexts";
 import { assetRoutes } from "./assets";
 import { httpErrorOf } from "./errors";
 import { ClusterReports, type Options } from "./cluster-reports";
+import { connectorConfigReads, connectorRuns } from "./connect/configuration";
+import { connectorReads } from "./connect/status";
 import { clusterReads } from "./pages/cluster";
 import { groupReads, groupWrites } from "./pages/groups";
 import type { Readers, Writers } from "./pages/page";
@@ -13,6 +17,8 @@ import { settingReads, settingWrites } from "./pages/settings";
 import { topicReads } from "./pages/topics";
 import { traceReads } from "./pages/traces";
 import { recordReads, Searches } from "./records/searches";
+import { sqlReads } from "./sql/catalog";
+import { Scripts } from "./sql/scripts";
 
 const reads: Readers = {
   ...clusterReads,
@@ -22,11 +28,15 @@ const reads: Readers = {
   ...settingReads,
   ...schemaReads,
   ...traceReads,
+  ...sqlReads,
+  ...connectorReads,
+  ...connectorConfigReads,
 };
 const writes: Writers = { ...groupWrites, ...settingWrites };
 
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
 const LOGIN_BYTES_MAX = 16 * 1024;
+const PROLONG_MS = 10_000;
 
 /**
  * The console as a request handler. It connects to the cluster with each user's own credentials, so the cluster
@@ -40,6 +50,15 @@ export function openConsole(options: Options): {
   const clusterReports = new ClusterReports(options.cluster);
   const contexts = new UserContexts(settings, clusterReports);
   const searches = new Searches();
+  const scripts = new Scripts();
+  const runnerOf = async (request: IncomingMessage): Promise<UserContext> => {
+    const ctx = await contexts.of(request);
+    if (ctx.whyCannotRun !== undefined) throw new HttpError(403, ctx.whyCannotRun);
+    return ctx;
+  };
+  // Both services use their own connections to the cluster, so its audit log does not name the user.
+  const logRun = (run: string, { principal }: UserContext, request: IncomingMessage): void =>
+    log.info({ run, principal, from: request.socket.remoteAddress }, "requested in the console");
   const bodyOf = (request: IncomingMessage, bytesMax = BODY_BYTES_MAX) => readJson(request, bytesMax);
   const routes = [
     ...assetRoutes(),
@@ -48,6 +67,27 @@ export function openConsole(options: Options): {
     api("POST", "logout", ({ request }) => contexts.logOut(request)),
     api("POST", "search", async ({ request, response }) =>
       searches.stream(await contexts.of(request), await bodyOf(request), response),
+    ),
+    api("POST", "sql", async ({ request, response }) => {
+      const ctx = await runnerOf(request);
+      const input = await bodyOf(request);
+      logRun("sql", ctx, request);
+      await scripts.stream({ ctx, input, response, confirmSession: () => contexts.of(request) });
+    }),
+    ...Object.entries(connectorRuns).map(([name, run]) =>
+      api("POST", name, async ({ request, response }) => {
+        const ctx = await runnerOf(request);
+        const input = await bodyOf(request);
+        logRun(name, ctx, request);
+        // A connection test can take longer than the admin port waits. The request to the worker has its own limit.
+        const prolonging = setInterval(() => response.emit(PROLONG_EVENT), PROLONG_MS);
+        try {
+          return await run(input, ctx);
+        } finally {
+          clearInterval(prolonging);
+          ctx.cache.clear();
+        }
+      }),
     ),
     ...Object.entries(reads).map(([name, read]) =>
       api("GET", name, async ({ request, query }) => read(query, await contexts.of(request))),
@@ -77,7 +117,10 @@ export function openConsole(options: Options): {
         return known;
       },
     }),
-    close: () => contexts.close(),
+    close() {
+      scripts.close();
+      return contexts.close();
+    },
   };
 }
 

@@ -61,6 +61,8 @@ export interface ClusterSource<Span> {
 export interface ConsoleSettings {
   /** Visitors must log in, and those from other machines must use HTTPS. */
   requiresLogin: boolean;
+  /** `moldau.console.access=network`. */
+  isForNetwork: boolean;
   allowsWrites: boolean;
   /** DNS names that `Host` may have. */
   hosts: string[];
@@ -73,7 +75,14 @@ export interface ConsoleSettings {
   authority: string;
   /** Empty for none. */
   registryUrl: string;
+  /** Of a SQL server; empty for none. */
+  sqlUrl: string;
+  /** Of a Connect worker; empty for none. */
+  connectUrl: string;
 }
+
+/** The admin port closes a response after 30 s. The console emits this event on a response to start that time again. */
+export const PROLONG_EVENT = "prolong";
 
 export interface ConsoleOptions<Span> {
   settings: ConsoleSettings;

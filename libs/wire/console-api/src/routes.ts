@@ -1,6 +1,8 @@
 // The routes below /console/api/.
+import type * as Connect from "./connect";
 import type { LoadSample } from "./process";
 import type { RecordDetail, WantedFormat } from "./records";
+import type { QueryRow, SqlCatalog } from "./sql";
 import type * as View from "./views";
 
 export interface PageQuery {
@@ -43,6 +45,21 @@ export interface Reads {
   schema: Route<{ subject: string; version?: number }, View.Schema>;
   traces: Route<PageQuery & { sample?: boolean }, Page<View.TraceRow>>;
   trace: Route<{ id: string }, View.Trace>;
+  "sql-catalog": Route<object, SqlCatalog>;
+  queries: Route<PageQuery, Page<QueryRow>>;
+  connectors: Route<PageQuery, Page<Connect.ConnectorRow>>;
+  connector: Route<{ name: string }, Connect.Connector>;
+  "connector-plugins": Route<object, Connect.ConnectorPlugin[]>;
+  "connector-keys": Route<{ className: string }, Connect.ConnectorKey[]>;
+}
+
+/** POST, with this body. They run a connector's code or control it, so they need `Session.whyCannotRun` to be null. */
+export interface Runs {
+  "validate-connector": Route<{ config: Connect.ConnectorConfig }, Connect.ConnectorKey[]>;
+  "dry-run-connector": Route<{ config: Connect.ConnectorConfig }, Connect.DryRun>;
+  /** A new connector does not replace one with the same name. */
+  "save-connector": Route<{ config: Connect.ConnectorConfig; isNew: boolean }, void>;
+  "control-connector": Route<{ name: string; action: Connect.ConnectorAction }, void>;
 }
 
 /** POST, with this body. They need `moldau.console.writes`. Null removes. */
@@ -62,6 +79,8 @@ export interface Session {
   /** Null before a login. */
   user: string | null;
   allowsWrites: boolean;
+  /** Why this console runs neither SQL statements nor connectors; null if it runs them. */
+  whyCannotRun: string | null;
 }
 
 /** POST login; the answer is `{ session }`, to be sent in the header `Moldau-Session`. */

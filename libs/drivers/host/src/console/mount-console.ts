@@ -9,6 +9,8 @@ interface OpenConsole {
   close(): Promise<void>;
 }
 
+type ServiceUrls = Partial<Record<"registry" | "sql" | "connect", string>>;
+
 /** `() => import("@moldau/console")`. The console is a client of the cluster, which the host may not import. */
 export type LoadConsole = () => Promise<{ openConsole(options: ConsoleOptions<FinishedSpan>): OpenConsole }>;
 
@@ -27,14 +29,14 @@ export function mountConsole(
   load: LoadConsole,
   {
     config,
-    registryUrl,
+    serviceUrls,
     ...parts
   }: {
     config: Config;
     cluster: ClusterSource<FinishedSpan>;
     log: Logger;
-    /** Unless the configuration names one. */
-    registryUrl?: () => string | undefined;
+    /** Used for each service that the configuration does not name. */
+    serviceUrls?: () => ServiceUrls;
   },
 ): ConsoleMount {
   const access = config.string("moldau.console.access");
@@ -47,7 +49,7 @@ export function mountConsole(
     },
     async handle(request, response) {
       opened ??= load().then(({ openConsole }) =>
-        openConsole({ ...parts, settings: settingsOf(config, registryUrl?.()) }),
+        openConsole({ ...parts, settings: settingsOf(config, serviceUrls?.()) }),
       );
       await (await opened).handle(request, response);
     },
@@ -55,11 +57,12 @@ export function mountConsole(
   };
 }
 
-function settingsOf(config: Config, registryUrl = ""): ConsoleSettings {
+function settingsOf(config: Config, { registry = "", sql = "", connect = "" }: ServiceUrls = {}): ConsoleSettings {
   const isForNetwork = config.string("moldau.console.access") === "network";
   const certificates = config.string("moldau.cluster.certificates");
   return {
     requiresLogin: isForNetwork && !config.boolean("moldau.cluster.insecure"),
+    isForNetwork,
     allowsWrites: config.boolean("moldau.console.writes"),
     hosts: isForNetwork ? config.list("moldau.console.hosts") : [],
     hasAuthorizer: config.string("authorizer.class.name") !== "",
@@ -67,6 +70,8 @@ function settingsOf(config: Config, registryUrl = ""): ConsoleSettings {
       listenerSecurity(config, listener).read("sasl.oauthbearer.sub.claim.name", "OAUTHBEARER"),
     clientConfig: config.string("moldau.console.client.config"),
     authority: certificates && join(certificates, "ca.crt"),
-    registryUrl: config.string("moldau.console.schema.registry.url") || registryUrl,
+    registryUrl: config.string("moldau.console.schema.registry.url") || registry,
+    sqlUrl: config.string("moldau.console.sql.url") || sql,
+    connectUrl: config.string("moldau.console.connect.url") || connect,
   };
 }

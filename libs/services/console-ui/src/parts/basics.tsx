@@ -30,6 +30,14 @@ export function Badge({ tone, children }: Parent & { tone?: Tone }) {
   return <span class={`badge ${tone ?? ""}`}>{children}</span>;
 }
 
+const stateTones: Partial<Record<string, Tone>> = { RUNNING: "good", FAILED: "bad", ERROR: "bad" };
+
+/** The state of a query, a connector or a task. */
+export function RunState({ of }: { of: string }) {
+  const isIdle = of === "PAUSED" || of === "STOPPED";
+  return <Badge tone={stateTones[of] ?? (isIdle ? undefined : "warn")}>{of.toLowerCase()}</Badge>;
+}
+
 export function Link({ to }: { to: [section: string, name: string | number] }) {
   return <a href={href(to)}>{visible(String(to[1]))}</a>;
 }

@@ -92,6 +92,8 @@ export interface ListProps<Name extends ListName> extends TableProps<RowOf<Name>
   params: Reads[Name]["request"];
   /** The text for an empty list. */
   empty: ComponentChildren;
+  /** Shown above the table. */
+  summary?: (rows: readonly RowOf<Name>[]) => ComponentChildren;
 }
 
 /** One page of a list that the server filters, sorts and cuts. Children are further controls. */
@@ -99,6 +101,7 @@ export function List<Name extends ListName>({
   name,
   params,
   empty,
+  summary,
   children,
   noun = name,
   ...table
@@ -125,6 +128,7 @@ export function List<Name extends ListName>({
             <p class="empty">{q === "" ? empty : `No ${noun} contain “${q}”.`}</p>
           ) : (
             <>
+              {summary?.(found.rows)}
               <Table<RowOf<Name>> {...table} rows={found.rows} sort={sort} />
               <Pager of={found} go={(page) => setQuery({ page })} />
             </>

@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Badge, Heading, Problem } from "../parts/basics";
 import { READ_ONLY } from "../parts/forms";
 import { type ApiError, events, logOut, readSession } from "../state/api";
-import { AllowsWrites, useEvent } from "../state/hooks";
+import { AllowsWrites, useEvent, WhyCannotRun } from "../state/hooks";
 import { href, useRoute } from "../state/route";
 import { Keyboard } from "./keyboard";
 import { Login } from "./login";
@@ -16,7 +16,11 @@ export function App() {
   const [{ session, error }, setState] = useState<{ session?: Session; error?: ApiError }>({});
   const load = (): void =>
     void readSession().then(
-      (session) => setState({ session }),
+      (session) => {
+        // Stored statements can contain data that the next user must not see.
+        if (session.user === null) sessionStorage.clear();
+        setState({ session });
+      },
       (error: ApiError) => {
         setState({ error });
         setTimeout(load, RETRY_MS);
@@ -83,9 +87,11 @@ function Shell({ session }: { session: Session }) {
       </aside>
       <main ref={main} tabIndex={-1}>
         <AllowsWrites.Provider key={`${path}/${name}`} value={session.allowsWrites}>
-          {section?.page(name, tab) ?? (
-            <Heading title="No such page" note="The address may be cut off, or be from another release." />
-          )}
+          <WhyCannotRun.Provider value={session.whyCannotRun}>
+            {section?.page(name, tab) ?? (
+              <Heading title="No such page" note="The address may be cut off, or be from another release." />
+            )}
+          </WhyCannotRun.Provider>
         </AllowsWrites.Provider>
       </main>
     </div>

@@ -5,11 +5,12 @@ import { href } from "../state/route";
 import { sections } from "./sections";
 
 const keys = [
-  ["/", "Filter or search"],
+  ["/", "Filter, search or edit SQL"],
   ["j k", "Next and previous row"],
   ["Enter", "Open the row"],
   ["[ ]", "Previous and next page"],
-  ["Esc", "Close, or stop a search"],
+  ["Esc", "Close, or stop a search or a query"],
+  ["Ctrl Enter", "Run the SQL script, or its selected part"],
   ...sections.map(({ key, title }) => [`g ${key}`, title] as const),
 ] as const;
 
@@ -23,7 +24,7 @@ export function Keyboard() {
     isAfterG.current = key === "g" && section === undefined;
     if (section !== undefined) location.hash = href([section.path]);
     else if (key === "j" || key === "k") moveFocus(key === "j" ? 1 : -1);
-    else if (control instanceof HTMLInputElement) control.focus();
+    else if (control?.matches("input, textarea")) control.focus();
     else if (control !== null) control.click();
     else return false;
     return true;
@@ -31,7 +32,7 @@ export function Keyboard() {
   useEvent(document, "keydown", (event: KeyboardEvent) => {
     // Many layouts need Alt or AltGr for brackets.
     if (event.metaKey || (event.ctrlKey && !event.altKey) || document.querySelector("dialog[open]") !== null) return;
-    const field = (event.target as Element).closest<HTMLElement>("input, select");
+    const field = (event.target as Element).closest<HTMLElement>("input, select, textarea");
     if (field !== null && event.key !== "Escape") return;
     field?.blur();
     if (act(event.key) || field !== null) event.preventDefault();

@@ -1,11 +1,13 @@
 import type { ComponentChildren } from "preact";
 import { AccessPage } from "../pages/access";
 import { ConfigurationPage } from "../pages/configs";
+import { ConnectorsSection } from "../pages/connect/connectors";
 import { GroupPage, GroupsPage } from "../pages/groups";
 import { NodePage, NodesPage } from "../pages/nodes";
 import { OverviewPage } from "../pages/overview";
 import { QuotasPage } from "../pages/quotas";
 import { SchemaPage, SchemasPage } from "../pages/schemas";
+import { SqlPage } from "../pages/sql/sql-page";
 import { TopicPage, TopicsPage } from "../pages/topics";
 import { TracePage, TracesPage } from "../pages/traces";
 
@@ -41,6 +43,20 @@ export const sections: readonly Section[] = [
     key: "s",
     icon: "M7.5 3C3 3 7 10 3 10c4 0 0 7 4.5 7M12.5 3C17 3 13 10 17 10c-4 0 0 7-4.5 7",
     page: (name) => (name ? <SchemaPage subject={name} /> : <SchemasPage />),
+  },
+  {
+    path: "sql",
+    title: "SQL",
+    key: "l",
+    icon: "M3.5 5.5L8 10l-4.5 4.5M10.5 14.5h6",
+    page: (tab) => <SqlPage tab={tab} />,
+  },
+  {
+    path: "connectors",
+    title: "Connectors",
+    key: "e",
+    icon: "M7.5 2.5v4M12.5 2.5v4M5 6.5h10V9a5 5 0 01-10 0zM10 14v3.5",
+    page: (name, tab) => <ConnectorsSection name={name} tab={tab} />,
   },
   {
     path: "nodes",

@@ -1,4 +1,15 @@
-import type { Failure, Login, Reads, SearchProgress, SearchRequest, Session, Writes } from "@moldau/console-api";
+import type {
+  Failure,
+  Login,
+  Reads,
+  Runs,
+  ScriptEvent,
+  ScriptRequest,
+  SearchProgress,
+  SearchRequest,
+  Session,
+  Writes,
+} from "@moldau/console-api";
 
 const SESSION = "moldau-session";
 
@@ -53,6 +64,16 @@ export async function write<Name extends keyof Writes>(name: Name, body: Writes[
   events.dispatchEvent(new Event("changed"));
 }
 
+export async function run<Name extends keyof Runs>(
+  name: Name,
+  body: Runs[Name]["request"],
+): Promise<Runs[Name]["response"]> {
+  const response = await send(name, { body });
+  if (response.status !== 204) return response.json();
+  events.dispatchEvent(new Event("changed"));
+  return undefined;
+}
+
 export async function readSession(): Promise<Session> {
   return (await send("session")).json();
 }
@@ -69,17 +90,25 @@ export async function logOut(): Promise<void> {
   location.reload();
 }
 
-/** The lines of one response, as they arrive. */
 export async function* search(body: SearchRequest, signal: AbortSignal): AsyncGenerator<SearchProgress> {
-  const reader = (await send("search", { body, signal })).body!.pipeThrough(new TextDecoderStream()).getReader();
+  for await (const line of linesOf<SearchProgress | Failure>(await send("search", { body, signal }))) {
+    if ("message" in line) throw new ApiError(500, line.message);
+    yield line;
+  }
+}
+
+export async function* runScript(body: ScriptRequest, signal: AbortSignal): AsyncGenerator<ScriptEvent> {
+  yield* linesOf<ScriptEvent>(await send("sql", { body, signal }));
+}
+
+/** The lines of one response, as they arrive. */
+async function* linesOf<Line>(response: Response): AsyncGenerator<Line> {
+  const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
   let begun = "";
   for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
-    const lines = (begun + chunk.value).split("\n");
+    const lines = chunk.value.split("\n");
+    lines[0] = begun + lines[0];
     begun = lines.pop()!;
-    for (const text of lines) {
-      const line = JSON.parse(text) as SearchProgress | Failure;
-      if ("message" in line) throw new ApiError(500, line.message);
-      yield line;
-    }
+    for (const text of lines) yield JSON.parse(text) as Line;
   }
 }

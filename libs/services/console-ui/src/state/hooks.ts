@@ -1,4 +1,4 @@
-import type { Reads } from "@moldau/console-api";
+import type { Reads, Session } from "@moldau/console-api";
 import { createContext } from "preact";
 import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { type ApiError, events, queryText, read } from "./api";
@@ -6,6 +6,7 @@ import { type ApiError, events, queryText, read } from "./api";
 const REFRESH_MS = 5_000;
 
 export const AllowsWrites = createContext(false);
+export const WhyCannotRun = createContext<Session["whyCannotRun"]>(null);
 
 export interface Loaded<T> {
   /** Kept while the next response is pending, and while the cluster is unavailable. */
@@ -55,6 +56,20 @@ export function useEvent<E extends Event>(target: EventTarget, type: string, lis
     target.addEventListener(type, listener as EventListener);
     return () => target.removeEventListener(type, listener as EventListener);
   });
+}
+
+/** State that lasts until the browser's tab is closed, or the session ends. */
+export function useStored<T>(key: string, initial: T): [T, (value: T) => void] {
+  const [value, setValue] = useState(() => (JSON.parse(sessionStorage.getItem(key) ?? "null") as T | null) ?? initial);
+  const store = (changed: T) => {
+    setValue(changed);
+    try {
+      sessionStorage.setItem(key, JSON.stringify(changed));
+    } catch {
+      // The storage is full, so the value lasts only as long as the page.
+    }
+  };
+  return [value, store];
 }
 
 const TYPING_MS = 150;

@@ -8,7 +8,7 @@ export function visible(text: string): string {
   );
 }
 
-export type Token = [text: string, kind?: "name" | "string" | "literal"];
+export type Token = [text: string, kind?: "name" | "string" | "literal" | "comment"];
 
 const INDENT_MAX = 20;
 

@@ -6,16 +6,19 @@ import { createRegistryClient, type RegistryClient } from "@moldau/serdes";
 import { hasCode } from "../errors";
 import type { ClusterReports } from "../cluster-reports";
 import { TtlCache } from "../ttl-cache";
+import { ServiceClient } from "../service-client";
 import { rememberingTimestamps } from "../records/timestamps";
 
 const REGISTRY_TIMEOUT_MS = 8_000;
 const SCHEMA_BYTES_MAX = 8 * 1024 * 1024;
 
-/** One user's clients of the cluster and the registry. Nothing that they fetch is shared with other users. */
+/** One user's clients of the cluster and its services. Nothing that they fetch is shared with other users. */
 export class UserContext {
   readonly principal: string;
   readonly admin: Admin;
   readonly registry: RegistryClient | undefined;
+  readonly sql: ServiceClient;
+  readonly connect: ServiceClient;
   readonly cache = new TtlCache();
 
   constructor(
@@ -45,6 +48,30 @@ export class UserContext {
             timeoutMs: REGISTRY_TIMEOUT_MS,
             cacheBytesMax: SCHEMA_BYTES_MAX,
           });
+    const credentials = { authorization, tls: caller.client.tls };
+    this.sql = new ServiceClient({
+      title: "SQL server",
+      key: "moldau.console.sql.url",
+      url: settings.sqlUrl,
+      ...credentials,
+    });
+    this.connect = new ServiceClient({
+      title: "Connect worker",
+      key: "moldau.console.connect.url",
+      url: settings.connectUrl,
+      ...credentials,
+    });
+  }
+
+  /** Why this user may run neither SQL statements nor connectors in this console; undefined if the user may. */
+  get whyCannotRun(): string | undefined {
+    const { settings, authorization } = this.parts;
+    // Both services may listen on loopback only, and a connector can reach other systems.
+    if (settings.isForNetwork && authorization === undefined)
+      return "this console is open to the network without authentication, so it runs no statements or connectors; use moldau sql and moldau connect, or add a SASL listener";
+    if (!settings.allowsWrites)
+      return "this console is read-only, so it runs no statements or connectors; moldau.console.writes=true allows them";
+    return undefined;
   }
 
   async topic(name: string): Promise<TopicDescription> {

@@ -1,4 +1,4 @@
-import type { Page, Reads, Writes } from "@moldau/console-api";
+import type { Page, Reads, Runs, Writes } from "@moldau/console-api";
 import { validateInput } from "@moldau/services-kit";
 import { integerLike, Type } from "@moldau/validation";
 import type { UserContext } from "../access/user-context";
@@ -10,6 +10,10 @@ export type Readers<Name extends keyof Reads = keyof Reads> = {
 
 export type Writers<Name extends keyof Writes = keyof Writes> = {
   [K in Name]: (input: unknown, ctx: UserContext) => Promise<void>;
+};
+
+export type Runners = {
+  [K in keyof Runs]: (input: unknown, ctx: UserContext) => Promise<Runs[K]["response"]>;
 };
 
 const pageInput = Type.Object({

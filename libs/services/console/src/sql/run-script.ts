@@ -1,0 +1,130 @@
+// Runs the statements of a script one after another. The server has no sessions, and separate routes for queries.
+import type { ScriptEvent, ScriptRequest, TextRange } from "@moldau/console-api";
+import {
+  type ErrorPosition,
+  parseStatement,
+  splitScript,
+  SqlError,
+  type Statement,
+  substituteVariables,
+  tokensOf,
+} from "@moldau/sql";
+import { ServiceError } from "../service-client";
+import { type Entity, eventsOf } from "./entities";
+import { type ScriptRun, streamQuery } from "./query-rows";
+
+interface Step {
+  at: TextRange;
+  /** With the values of its variables. */
+  ksql: string;
+  statement: Statement;
+  variables: Record<string, string>;
+}
+
+/** Resolves with the last event, and never rejects. A syntax error in any statement prevents all of them. */
+export async function runScript({ script, offsetReset }: ScriptRequest, run: ScriptRun): Promise<ScriptEvent> {
+  let current: { at: TextRange; ksql: string } | undefined;
+  try {
+    const variables = new Map<string, string>();
+    const steps = rangesOf(script).map((at): Step => {
+      current = { at, ksql: script.slice(at.start, at.end) };
+      current.ksql = substituteVariables(current.ksql, variables);
+      const statement = parseStatement(current.ksql);
+      if (statement.kind === "define") variables.set(statement.name.text.toUpperCase(), statement.value);
+      if (statement.kind === "undefine") variables.delete(statement.name.text.toUpperCase());
+      return { ...current, statement, variables: statement.kind === "show" ? Object.fromEntries(variables) : {} };
+    });
+    if (steps.length === 0) return { type: "error", text: "There is no statement to run." };
+    const session = new ScriptSession(run, offsetReset);
+    for (const step of steps) {
+      current = step;
+      await run.events.drained();
+      run.signal.throwIfAborted();
+      await session.run(step);
+    }
+    return { type: "end" };
+  } catch (error) {
+    return errorEventOf(error as Error, script, current);
+  }
+}
+
+/** What a statement passes on to the later ones. */
+class ScriptSession {
+  private readonly properties = new Map<string, string>();
+  private readonly warnings = new Set<string>();
+  /** Makes any server wait until it has applied this script's last command. */
+  private commandSequenceNumber: number | undefined;
+
+  constructor(
+    private readonly parts: ScriptRun,
+    offsetReset: string,
+  ) {
+    this.properties.set("auto.offset.reset", offsetReset);
+  }
+
+  async run({ at, ksql, statement, variables }: Step): Promise<void> {
+    const { parts, properties, commandSequenceNumber } = this;
+    const { sql, events, signal } = parts;
+    if (statement.kind === "define" || statement.kind === "undefine") return;
+    if (statement.kind === "unset") return void properties.delete(statement.name.text);
+    const streamsProperties = Object.fromEntries(properties);
+    const body = {
+      ksql: ksql.replace(/;?$/, ";"),
+      streamsProperties,
+      sessionVariables: variables,
+      commandSequenceNumber,
+    };
+    if (statement.kind === "set") {
+      // The server checks the property.
+      await sql.json("/ksql", { body, signal });
+      return void properties.set(statement.name.text, statement.value);
+    }
+    events.send({ type: "statement", at });
+    if (statement.kind === "query" || statement.kind === "print") {
+      const isPush = statement.kind === "print" || statement.emit !== undefined;
+      return streamQuery({ body, isPush, warn: (text) => this.warn(text) }, parts);
+    }
+    const entities = await sql.json<Entity[]>("/ksql", { body, signal });
+    if (statement.kind === "insertValues") events.send({ type: "message", text: "Inserted one row." });
+    for (const entity of entities) {
+      this.commandSequenceNumber = entity.commandSequenceNumber ?? this.commandSequenceNumber;
+      for (const { message } of entity.warnings ?? []) this.warn(message);
+      for (const event of eventsOf(entity)) events.send(event);
+    }
+  }
+
+  /** The server repeats a warning about a property for each statement. */
+  private warn(text: string): void {
+    if (!this.warnings.has(text)) this.parts.events.send({ type: "warning", text });
+    this.warnings.add(text);
+  }
+}
+
+function rangesOf(script: string): TextRange[] {
+  let end = 0;
+  return splitScript(script).map(({ text }) => {
+    let start = end;
+    for (const token of tokensOf(script.slice(end))) {
+      start = end + token.start;
+      if (script[start] !== ";") break;
+    }
+    end = start + text.length;
+    return { start, end };
+  });
+}
+
+/** Turns a position in a statement into a range of the script. The page shows the position and the excerpt itself. */
+function errorEventOf(error: Error, script: string, failed?: { at: TextRange; ksql: string }): ScriptEvent {
+  const { position }: { position?: ErrorPosition | undefined } =
+    error instanceof SqlError ? error : error instanceof ServiceError ? error.body : {};
+  if (failed === undefined || !position) return { type: "error", text: error.message };
+  const { at, ksql } = failed;
+  const text = error.message.replace(/^line \d+:\d+: /, "").replace(`\n${position.excerpt}`, "");
+  // The values of variables have moved the words.
+  if (ksql !== script.slice(at.start, at.end)) return { type: "error", text, at };
+  const linesBefore = ksql.split("\n").slice(0, position.line - 1);
+  const start = linesBefore.reduce((sum, line) => sum + line.length + 1, at.start + position.column - 1);
+  const carets = position.excerpt.split("\n").at(-1)!.trim().length;
+  // A statement that ends too early has its last character marked.
+  return { type: "error", text, at: { start: Math.min(start, at.end - 1), end: Math.min(start + carets, at.end) } };
+}

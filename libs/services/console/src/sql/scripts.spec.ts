@@ -1,0 +1,137 @@
+// Scripts between two HTTP servers: one with the console's route, and one that stands in for the SQL server.
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+import { RESULT_ROWS_MAX, type ScriptEvent } from "@moldau/console-api";
+import { ServiceClient } from "../service-client";
+import { Scripts } from "./scripts";
+
+const servers: Server[] = [];
+const requests: { path: string | undefined; authorization: string | undefined; body: unknown }[] = [];
+let respond: (response: ServerResponse, path: string | undefined) => void;
+let url: string;
+
+async function serve(handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>): Promise<string> {
+  const server = createServer((request, response) => void handle(request, response)).listen(0, "127.0.0.1");
+  servers.push(server);
+  await once(server, "listening");
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+beforeAll(async () => {
+  const sqlUrl = await serve(async (request, response) => {
+    requests.push({ path: request.url, authorization: request.headers.authorization, body: await json(request) });
+    respond(response, request.url);
+  });
+  const sql = new ServiceClient({
+    title: "SQL server",
+    key: "KEY",
+    url: `${sqlUrl}/prefix/`,
+    authorization: "Bearer a",
+    tls: undefined,
+  });
+  const scripts = new Scripts();
+  url = await serve(async (request, response) =>
+    scripts.stream({ ctx: { sql }, input: await json(request), response, confirmSession: () => Promise.resolve() }),
+  );
+});
+beforeEach(() => void requests.splice(0));
+afterAll(() => servers.forEach((server) => server.close().closeAllConnections()));
+
+const start = (script: string, signal?: AbortSignal) =>
+  fetch(url, { method: "POST", body: JSON.stringify({ script, offsetReset: "latest" }), signal });
+
+async function run(script: string): Promise<ScriptEvent[]> {
+  const lines = (await (await start(script)).text()).trim().split("\n");
+  return lines.map((line) => JSON.parse(line) as ScriptEvent).filter(({ type }) => type !== "heartbeat");
+}
+
+const header = (schema: string) => `${JSON.stringify({ header: { schema } })}\n`;
+const rowsOf = (events: ScriptEvent[]) => events.flatMap((event) => (event.type === "rows" ? event.rows : []));
+
+it("passes the user's credentials, properties, variables and the last command on to each statement", async () => {
+  const status = { "@type": "currentStatus", commandSequenceNumber: 7, commandStatus: { message: "Dropped." } };
+  respond = (response, path) =>
+    void response.end(path === "/prefix/ksql" ? JSON.stringify([status]) : header("`A` INT"));
+  const events = await run("SET 'auto.offset.reset' = 'earliest'; DEFINE s = 'b'; DROP STREAM a; SELECT * FROM ${s}");
+  expect(events.map(({ type }) => type)).toEqual(["statement", "message", "statement", "columns", "end"]);
+  expect(requests.at(-1)).toMatchObject({
+    path: "/prefix/query",
+    authorization: "Bearer a",
+    body: {
+      ksql: "SELECT * FROM b;",
+      streamsProperties: { "auto.offset.reset": "earliest" },
+      commandSequenceNumber: 7,
+    },
+  });
+});
+
+it("runs nothing if a statement has a syntax error, and marks the word", async () => {
+  const script = "DROP STREAM a;; -- SHOW STRAMS;\r\n/* SHOW STRAMS; */ SHOW\r\n STRAMS;";
+  const at = { start: script.length - 7, end: script.length - 1 };
+  expect(await run(script)).toEqual([{ type: "error", text: expect.not.stringContaining("^") as string, at }]);
+  expect(requests).toEqual([]);
+});
+
+it("keeps all digits, and identifies the rows of a changing table by their key", async () => {
+  respond = (response) => {
+    response
+      .setHeader("moldau-key-columns", "[0]")
+      .write(header("`K,` BIGINT KEY, `V` STRUCT<`A` DECIMAL(4, 2), `B` INT>"));
+    response.write(
+      '{"row":{"columns":[9007199254740993,{"A":1.50}]}}\n{"row":{"columns":[2,null],"tombstone":true}}\n',
+    );
+    response.end('{"errorMessage":{"message":"The topic was deleted."}}\n');
+  };
+  const events = await run("SELECT * FROM t EMIT CHANGES;");
+  expect(events[1]).toEqual({
+    type: "columns",
+    kind: "table",
+    columns: [
+      { name: "K,", type: "BIGINT KEY" },
+      { name: "V", type: "STRUCT<`A` DECIMAL(4, 2), `B` INT>" },
+    ],
+  });
+  expect(rowsOf(events)).toEqual([
+    { id: "[9007199254740993]", cells: ["9007199254740993", '{"A":1.50}'] },
+    { id: "[2]", cells: ["2", null], isDeleted: true },
+  ]);
+  expect(events.at(-1)).toEqual({ type: "error", text: "The topic was deleted." });
+});
+
+it("ends a long pull query with a warning, and sends only the last rows of a fast push query", async () => {
+  const rows = Array.from({ length: 2_000 }, (_, i) => `{"row":{"columns":[${i}]}}\n`);
+  respond = (response) => void response.end(header("`A` INT") + rows.join(""));
+  const pulled = await run("SELECT * FROM s;");
+  expect([rowsOf(pulled).length, pulled.at(-2)!.type]).toEqual([RESULT_ROWS_MAX, "warning"]);
+  const pushed = (await run("SELECT * FROM s EMIT CHANGES;")).filter((event) => event.type === "rows");
+  expect(pushed.reduce((sum, { count }) => sum + count, 0)).toBe(rows.length);
+  expect(Math.max(...pushed.map(({ rows }) => rows.length))).toBe(RESULT_ROWS_MAX);
+  expect(rowsOf(pushed).at(-1)!.cells).toEqual(["1999"]);
+});
+
+it("closes the query and skips the rest of the script when the browser has gone", async () => {
+  const browser = new AbortController();
+  const closed = new Promise((resolve) => {
+    respond = (response) => {
+      response.once("close", resolve).write(header("`A` INT"));
+      browser.abort();
+    };
+  });
+  await start("SELECT * FROM s EMIT CHANGES; DROP STREAM s;", browser.signal).catch(() => undefined);
+  await closed;
+  expect(requests.map(({ path }) => path)).toEqual(["/prefix/query"]);
+});
+
+it.each([
+  [401, '{"message":"no"}', "rejected the credentials"],
+  [302, "", "status 302; check KEY"],
+  [200, "<html>", "not JSON; check KEY"],
+])("explains a response with status %i and the body %j", async (status, body, expected) => {
+  respond = (response) => void response.writeHead(status).end(body);
+  expect((await run("SHOW STREAMS;")).at(-1)).toEqual({
+    type: "error",
+    text: expect.stringContaining(expected) as string,
+  });
+});
