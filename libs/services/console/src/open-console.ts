@@ -56,7 +56,7 @@ export function openConsole(options: Options): {
     if (ctx.whyCannotRun !== undefined) throw new HttpError(403, ctx.whyCannotRun);
     return ctx;
   };
-  // Both services use their own connections to the cluster, so its audit log does not name the user.
+  // The services see the console's address instead of the browser's.
   const logRun = (run: string, { principal }: UserContext, request: IncomingMessage): void =>
     log.info({ run, principal, from: request.socket.remoteAddress }, "requested in the console");
   const bodyOf = (request: IncomingMessage, bytesMax = BODY_BYTES_MAX) => readJson(request, bytesMax);

@@ -7,6 +7,7 @@ import type { EventStream } from "./event-stream";
 
 const DELIMITED = "application/vnd.ksqlapi.delimited.v1";
 const CELL_LENGTH_MAX = 2_000;
+const NESTING: Partial<Record<string, number>> = { "<": 1, "(": 1, ">": -1, ")": -1 };
 
 export interface ScriptRun {
   sql: ServiceClient;
@@ -73,7 +74,7 @@ function columnsOf(schema: string): ResultColumn[] {
     } else if (kind === "symbol" && value === "," && depth === 0) {
       typeStart = undefined;
     } else {
-      if (kind === "symbol") depth += value === "<>" ? 0 : "<(".includes(value) ? 1 : ">)".includes(value) ? -1 : 0;
+      if (kind === "symbol") depth += NESTING[value] ?? 0;
       columns.at(-1)!.type = schema.slice(typeStart, end).trim();
     }
   }

@@ -1,5 +1,5 @@
 import type { Connector, ConnectorAction, TaskRow } from "@moldau/console-api";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { Await, Facts, Heading, Link, Problem, RunState, Tabs } from "../../parts/basics";
 import { Dialog, Form } from "../../parts/forms";
 import { type Column, Table } from "../../parts/table";
@@ -29,11 +29,17 @@ const topicColumns: Column<string>[] = [
   { title: "Topic", look: "long", cell: (topic) => <Link to={["topics", topic]} /> },
 ];
 
+/** By then the page has refreshed the state. */
+const CONFIRMATION_MS = 6_000;
 const confirmations = { pause: "Pause requested.", resume: "Resume requested.", restart: "Restart requested." };
 
 export function ConnectorPage({ name, tab }: { name: string; tab: string | undefined }) {
   const loaded = useRead("connector", { name });
   const [{ note, error }, setOutcome] = useState<{ note?: string; error?: ApiError }>({});
+  useEffect(() => {
+    const timer = note === undefined ? undefined : setTimeout(() => setOutcome({}), CONFIRMATION_MS);
+    return () => clearTimeout(timer);
+  }, [note]);
   const control = (action: Exclude<ConnectorAction, "delete">) => () =>
     void run("control-connector", { name, action }).then(
       () => setOutcome({ note: confirmations[action] }),

@@ -4,6 +4,8 @@ import { useId, useRef, useState } from "preact/hooks";
 import { Badge, type Parent } from "../../parts/basics";
 import { visible } from "../../text/layout";
 
+const UNGROUPED = "More keys";
+
 interface KeyFieldsProps {
   keys: ConnectorKey[];
   config: ConnectorConfig;
@@ -17,10 +19,13 @@ export function KeyFields({ keys, config, isNew, edit }: KeyFieldsProps) {
   const [pinned, setPinned] = useState(Object.keys(config));
   const byName = new Map(keys.map((key) => [key.name, key]));
   for (const name of [...pinned, ...Object.keys(config)]) if (!byName.has(name)) byName.set(name, undefinedKey(name));
-  const groups = new Map<string, ConnectorKey[]>([["", []]]);
+  const groups = new Map<string, ConnectorKey[]>([
+    ["", []],
+    [UNGROUPED, []],
+  ]);
   for (const key of byName.values()) {
     const isFirst = key.isRequired || key.isImportant || pinned.includes(key.name);
-    const group = isFirst ? "" : (key.group ?? "More keys");
+    const group = isFirst ? "" : (key.group ?? UNGROUPED);
     groups.set(group, [...(groups.get(group) ?? []), key]);
   }
   const fieldsOf = (group: ConnectorKey[]) =>
@@ -35,15 +40,17 @@ export function KeyFields({ keys, config, isNew, edit }: KeyFieldsProps) {
     ));
   return (
     <>
-      {[...groups].map(([title, group]) =>
-        title === "" ? (
-          <div key={title}>{fieldsOf(group)}</div>
-        ) : (
-          <Group key={title} title={title} keys={group}>
-            {fieldsOf(group)}
-          </Group>
-        ),
-      )}
+      {[...groups]
+        .filter(([, group]) => group.length > 0)
+        .map(([title, group]) =>
+          title === "" ? (
+            <div key={title}>{fieldsOf(group)}</div>
+          ) : (
+            <Group key={title} title={title} keys={group}>
+              {fieldsOf(group)}
+            </Group>
+          ),
+        )}
       <AddKey add={(name) => setPinned([...pinned, name])} />
     </>
   );

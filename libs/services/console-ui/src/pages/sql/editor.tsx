@@ -129,11 +129,11 @@ function Suggestions({
   const rest = useRef<HTMLElement>(null);
   const list = useRef<HTMLUListElement>(null);
   useLayoutEffect(() => {
-    const { style, offsetWidth, parentElement } = list.current!;
+    const { style, parentElement } = list.current!;
     const editor = parentElement!.getBoundingClientRect();
     const word = rest.current!.getClientRects()[0]!;
     style.top = `${word.bottom - editor.top + 4}px`;
-    style.left = `${Math.max(0, Math.min(word.left - editor.left - 11, editor.width - offsetWidth))}px`;
+    style.setProperty("--word-left", `${word.left - editor.left}px`);
   });
   return (
     <>

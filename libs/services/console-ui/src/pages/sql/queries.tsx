@@ -1,7 +1,9 @@
 import type { QueryRow, QueryTopic } from "@moldau/console-api";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Facts, RunState } from "../../parts/basics";
 import { Dialog } from "../../parts/forms";
 import { type Column, List } from "../../parts/table";
+import { useEvent } from "../../state/hooks";
 import { href, hrefWith, setQuery, useRoute } from "../../state/route";
 import { visible } from "../../text/layout";
 import { count, perSecond } from "../../text/units";
@@ -9,8 +11,11 @@ import { Sql } from "./editor";
 import { type Cell, type Edge, layOut } from "./graph-layout";
 
 /** In pixels. */
-const BOX = { width: 192, height: 62 };
-const GAP = { x: 42, y: 26 };
+const BOX = { width: 180, height: 62 };
+const GAP = { x: 32, y: 26 };
+const PADDING = 24;
+/** A wide picture shrinks this far before it scrolls. */
+const ZOOM_MIN = 0.75;
 
 const columns: Column<QueryRow>[] = [
   {
@@ -62,13 +67,19 @@ function Graph({ queries }: { queries: readonly QueryRow[] }) {
   const uses = queries.flatMap(({ reads, writes }) => [...reads, writes]);
   const { cells, routes, columnCount, rowCount } = layOut(edges);
   const size = { width: xOf(columnCount) - GAP.x, height: yOf(rowCount) - GAP.y };
+  const frame = useRef<HTMLDivElement>(null);
+  const [frameWidth, setFrameWidth] = useState(Infinity);
+  const measure = () => setFrameWidth(frame.current!.clientWidth - 2 * PADDING);
+  useLayoutEffect(measure, []);
+  useEvent(window, "resize", measure);
+  const zoom = Math.max(ZOOM_MIN, Math.min(1, frameWidth / (size.width + 1)));
   const styleOf = (id: string) => {
     const { column, row } = cells.get(id)!;
     return inPixels({ ...BOX, left: xOf(column), top: yOf(row) });
   };
   return (
-    <div class="graph scroll" role="group" aria-label="How topics and queries connect">
-      <div style={inPixels(size)}>
+    <div ref={frame} class="graph scroll" role="group" aria-label="How topics and queries connect">
+      <div style={{ ...inPixels(size), zoom: String(zoom) }}>
         <svg {...size} aria-hidden>
           {routes.map((route) => (
             <path d={pathOf(route)} />
@@ -89,7 +100,7 @@ function Graph({ queries }: { queries: readonly QueryRow[] }) {
         {queries.map(({ id, state, rate, lag }) => (
           <a
             key={`query ${id}`}
-            class={`query ${state === "RUNNING" ? "accent" : state === "ERROR" ? "bad" : "warn"}`}
+            class={`query ${state === "RUNNING" ? "accent" : state === "ERROR" ? "bad" : ""}`}
             href={hrefWith({ query: id })}
             style={styleOf(`query ${id}`)}
             title={id}
