@@ -10,3 +10,4 @@ export { commonType } from "./values/common-type";
 export { compareValues, identityOf, valuesEqual } from "./values/compare";
 export { type Converter, converterOf } from "./values/convert";
 export { textOf } from "./values/text";
+export { budgetOf } from "./values/row-budget";

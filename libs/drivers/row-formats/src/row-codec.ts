@@ -46,7 +46,7 @@ interface PayloadCodec {
 function payloadCodec(format: RowFormat, columns: readonly Field[], given: RowSchema | undefined): PayloadCodec {
   const type = payloadType(format, columns);
   const isJson = format.name === "JSON" || format.name === "JSON_SR";
-  const readJson = isJson ? jsonPayloadReader(type) : undefined;
+  const readJson = isJson ? jsonPayloadReader(type, format) : undefined;
   if (readJson && !given) return { read: readJson, write: jsonWriter(type) };
   const schema = given ?? generatedSchema(format, columns);
   const [toColumns, toSchema] = [conversion(schema.type, type), conversion(type, schema.type)];
@@ -56,9 +56,9 @@ function payloadCodec(format: RowFormat, columns: readonly Field[], given: RowSc
   };
 }
 
-function jsonPayloadReader(type: DataType): PayloadCodec["read"] {
-  const read = jsonReader(type);
-  const scan = type.kind === "STRUCT" ? jsonScanner(type.fields) : undefined;
+function jsonPayloadReader(type: DataType, format: RowFormat): PayloadCodec["read"] {
+  const read = jsonReader(type, format);
+  const scan = type.kind === "STRUCT" ? jsonScanner(type.fields, format) : undefined;
   return (payload) => scan?.(payload) ?? read(textOf(payload));
 }
 

@@ -4,6 +4,7 @@ import {
   type CatalogChange,
   checkFormat,
   checkReplacement,
+  checkRowSize,
   claimColumnName,
   type Column,
   columnsOf,
@@ -137,6 +138,7 @@ export async function draftAlteration(
   if (old.valueFormat.unwrapped)
     throw new SqlError(`The values of ${quoteName(old.name)} are bare, so they hold only one column.`, at);
   const columns = declaredColumns(statement.addColumns, old.kind, session.catalog.types, old.columns);
+  checkRowSize(columns, at);
   const valueFormat = { ...old.valueFormat, schemaId: undefined };
   checkFormat("VALUE", valueFormat, columnsOf({ columns }, "value"), at);
   const source = { ...old, columns, valueFormat, statement: `${old.statement}\n${text}` };

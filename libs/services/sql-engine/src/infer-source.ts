@@ -111,7 +111,8 @@ function valueOfSamples(topic: string, samples: readonly Sample[]): Inferred {
   const unwrapped = type.kind !== "STRUCT" || type.fields.length === 0;
   const fields = unwrapped ? [{ name: "ROWVAL", type }] : type.fields;
   return {
-    format: { name: "JSON", unwrapped },
+    // The samples of a column may all have been whole numbers by chance.
+    format: { name: "JSON", unwrapped, rejectsFractions: true },
     columns: inUpperCase(fields).map((field) => ({ ...field, role: "value" })),
   };
 }

@@ -1,6 +1,7 @@
 // Rows that a client inserts.
 import { type Row, Types, type Value, ValueError } from "@moldau/rows";
 import {
+  budgetOf,
   columnsOf,
   compileAssignment,
   type Name,
@@ -88,15 +89,18 @@ export async function recordOfValues(statement: StatementOf<"insertValues">, ses
         : error;
     }
   };
-  for (const [index, name] of names.entries()) {
-    const type = types.get(name.text);
-    if (!type) throw unknownName("Column", name, types.keys());
-    if (row.has(name.text)) throw new SqlError(`The statement names column ${quoteName(name.text)} twice.`, name.at);
-    row.set(
-      name.text,
-      asSqlError(values[index]!.at, () => compileAssignment(values[index]!, type, scope)([])),
-    );
-  }
+  const budget = budgetOf(environment);
+  budget.once(() => {
+    for (const [index, name] of names.entries()) {
+      const type = types.get(name.text);
+      if (!type) throw unknownName("Column", name, types.keys());
+      if (row.has(name.text)) throw new SqlError(`The statement names column ${quoteName(name.text)} twice.`, name.at);
+      row.set(
+        name.text,
+        asSqlError(values[index]!.at, () => compileAssignment(values[index]!, type, scope)([])),
+      );
+    }
+  });
   const write = await rowWriter(source, session.ports.registry);
   return asSqlError(target.at, () => write(row));
 }

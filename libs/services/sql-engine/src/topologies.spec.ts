@@ -100,6 +100,17 @@ describe("a record that fails", () => {
     expect((await bench.rowsOf("T")).at(-1)).toEqual([1, 7]);
   });
 
+  it.each([
+    ["many calls", `ARRAY[${"LEN(REPEAT(item, n)), ".repeat(30)}  0]`],
+    ["many columns", `${"LEN(REPEAT(item, n)), ".repeat(30)} item`],
+    ["many rows", "EXPLODE(GENERATE_SERIES(1, 30)), LEN(REPEAT(item, n))"],
+  ])("cannot multiply its size through %s", async (_, select) => {
+    const bench = await shop(`CREATE STREAM s AS SELECT id, ${select} FROM orders;`);
+    await bench.run("INSERT INTO orders VALUES (1, 'x', 8000000); INSERT INTO orders VALUES (2, 'x', 1);");
+    expect(bench.log).toMatchObject([{ message: expect.stringContaining("results for one record") }]);
+    expect((await bench.rowsOf("S")).at(-1)![0]).toBe(2);
+  });
+
   it("stops the query if the registry is at fault, because every record would be lost", () => {
     const error = Object.create(SchemaRegistryError.prototype) as unknown;
     expect(failureHandler(jest.fn())({ stage: "deserialization", error } as never)).toBe("fail");

@@ -2,6 +2,7 @@
 import { containsType, type DataType, type Field, formatType, Types, typesEqual } from "@moldau/rows";
 import { timestampParser } from "../functions";
 import {
+  checkRowSize,
   type ColumnDefinition,
   type Name,
   nearest,
@@ -73,6 +74,7 @@ export function defineSource(draft: Source, clause: WithClause, properties: Prop
   const [keys, values] = [columnsOf(draft, "key"), columnsOf(draft, "value")];
   if (keys.length === 0 && draft.kind === "TABLE") throw new SqlError("A table needs a PRIMARY KEY column.", at);
   if (keys.length === 0 && draft.window) throw new SqlError("A windowed stream needs a KEY column.", at);
+  checkRowSize(draft.columns, at);
   for (const key of keys) checkKeyType(key, at);
   const keyFormat = keyFormatFor(draft.keyFormat, keys, draft.name);
   const valueFormat = valueFormatFor(draft.valueFormat, values, clause, properties);

@@ -7,7 +7,19 @@ import { type Call, type Expression, type Lambda, SqlError, UNIT_MS } from "../s
 import { commonType, typeName } from "../values/common-type";
 import { converterOf } from "../values/convert";
 import { StepCounter } from "../values/limits";
-import { atCompileTime, coerce, compileGuarded, constant, type Context, mismatch, type Operand } from "./operand";
+import { budgetOf } from "../values/row-budget";
+import {
+  atCompileTime,
+  coerce,
+  compileGuarded,
+  constant,
+  type Context,
+  fixedStepsOf,
+  hasSize,
+  metered,
+  mismatch,
+  type Operand,
+} from "./operand";
 import type { Evaluate } from "./scope";
 
 /** Nested lambdas can double the size of a type at each level. */
@@ -30,7 +42,7 @@ export function bindCall<Bound>(node: Call, variants: readonly Variant<Bound>[],
   const operands = parameters.map(({ pattern }, index) => {
     if (pattern.kind === "lambda") return compileLambda(node.args[index] as Lambda, pattern, bindings, context);
     const operand = coerce(given[index]!, instantiate(pattern, bindings, given[index]!.type));
-    return { ...operand, evaluate: counted(operand.evaluate, context) };
+    return { ...operand, evaluate: counted(metered(operand, context).evaluate, context) };
   });
   const types = operands.map(({ type }) => type!);
   const type = variant.resultType?.(types) ?? instantiate(parseTypePattern(variant.returns), bindings);
@@ -70,12 +82,14 @@ function compileLambda(
   const narrow = body.type?.kind === "DECIMAL" ? converterOf(body.type, type) : undefined;
   const evaluate: Evaluate = narrow ? (row) => narrow(body.evaluate(row)) : coerce(body, type).evaluate;
   const isOutermost = context.lambda === undefined;
+  const [budget, fixedSteps] = [budgetOf(context.scope.environment), fixedStepsOf(node)];
   const close = (row: Row) => {
     if (isOutermost) steps.reset();
     return (a: Value, b: Value, c: Value) => {
       slots[0] = a;
       slots[1] = b;
       slots[2] = c;
+      budget.charge(fixedSteps);
       return steps.count(evaluate(row));
     };
   };
@@ -159,5 +173,7 @@ export function functionOf<Kind extends FunctionDefinition["kind"]>(node: Call, 
 export function compileScalarCall(node: Call, context: Context): Operand {
   const { name, variants } = functionOf(node, "SCALAR", context);
   const call = bindCall(node, variants, context);
-  return { type: call.type, evaluate: counted(invocation(name, call), context), at: node.at };
+  const invoke = counted(invocation(name, call), context);
+  const budget = budgetOf(context.scope.environment);
+  return { type: call.type, evaluate: hasSize(call.type) ? (row) => budget.produce(invoke(row)) : invoke, at: node.at };
 }

@@ -7,7 +7,7 @@ import { converterOf, unchanged } from "../values/convert";
 import { compileArithmetic, compileSign } from "./arithmetic";
 import { compileScalarCall } from "./calls";
 import { compileArray, compileField, compileMap, compileStruct, compileSubscript } from "./containers";
-import { coerce, compileKind, constant, type Context, mismatch, type Operand } from "./operand";
+import { coerce, compileKind, constant, type Context, metered, mismatch, type Operand } from "./operand";
 import { compileBetween, compileComparison, compileIn, compileLike, compileLogical } from "./predicates";
 import type { Evaluate } from "./scope";
 import { unify } from "./unify";
@@ -86,7 +86,7 @@ function stringLiteral(value: string): Expression {
 
 function compileCast(node: ExpressionOf<"cast">, context: Context): Operand {
   const { at } = node;
-  const operand = compileNode(node.operand, context);
+  const operand = metered(compileNode(node.operand, context), context);
   const type = resolveType(node.type, context.scope.customTypes);
   const convert = operand.type === null ? unchanged : converterOf(operand.type, type);
   if (convert === undefined) {
@@ -123,7 +123,9 @@ function branchChooser({ operand, branches }: ExpressionOf<"case">, context: Con
     const conditions = branches.map(({ when }) => compileKind(when, "BOOLEAN", context));
     return (row: Row) => conditions.findIndex((condition) => condition(row) === true);
   }
-  const operands = [operand, ...branches.map(({ when }) => when)].map((each) => compileNode(each, context));
+  const operands = [operand, ...branches.map(({ when }) => when)].map((each) =>
+    metered(compileNode(each, context), context),
+  );
   const type = unify(operands) ?? Types.STRING;
   const [subject, ...candidates] = operands.map((each) => coerce(each, type).evaluate);
   return (row: Row) => {

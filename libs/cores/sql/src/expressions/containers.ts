@@ -1,6 +1,6 @@
 // Constructing arrays, maps and structs, and reading from them.
 import { type DataType, Types } from "@moldau/rows";
-import { abbreviate, type ExpressionOf, nearest, quoteName, type Span, SqlError } from "../syntax";
+import { abbreviate, checkTypeSize, type ExpressionOf, nearest, quoteName, type Span, SqlError } from "../syntax";
 import { commonType, typeName } from "../values/common-type";
 import { type Dictionary, type List, lookUp, mapOf } from "../values/compare";
 import { coerce, compileGuarded, compileKind, type Context, mismatch, type Operand } from "./operand";
@@ -39,6 +39,7 @@ export function compileStruct({ fields, at }: ExpressionOf<"struct">, context: C
   const type = Types.struct(
     fields.map(({ name }, i) => ({ name: name.text, type: elementType([parts[i]!], "the field", name.at) })),
   );
+  checkTypeSize(type, at);
   const values = parts.map(({ evaluate }) => evaluate);
   return { type, evaluate: (row) => values.map((value) => value(row)), parts, at };
 }

@@ -2,8 +2,10 @@
 import { type DataType, type Value, ValueError } from "@moldau/rows";
 import { type Expression, type Span, SqlError } from "../syntax";
 import { typeName } from "../values/common-type";
+import { isContainer } from "../values/compare";
 import { converterOf, unchanged } from "../values/convert";
 import type { StepCounter } from "../values/limits";
+import { budgetOf } from "../values/row-budget";
 import type { CompiledExpression, Evaluate, Scope } from "./scope";
 
 /** A compiled subexpression. */
@@ -78,4 +80,22 @@ export function compileGuarded(node: Expression, context: Context): Operand {
       }
     },
   };
+}
+
+/** Whether the values of the type have no fixed size. */
+export function hasSize(type: DataType | null): boolean {
+  return type !== null && (type.kind === "STRING" || type.kind === "BYTES" || isContainer(type));
+}
+
+/** For an operand that an operation reads in full, which counts toward the row's budget. */
+export function metered(operand: Operand, { scope }: Context): Operand {
+  if (operand.constant !== undefined || !hasSize(operand.type)) return operand;
+  const { evaluate } = operand;
+  const budget = budgetOf(scope.environment);
+  return { ...operand, evaluate: (row) => budget.read(evaluate(row)) };
+}
+
+/** The steps of an expression apart from the sizes of its values. They follow from the length of its text. */
+export function fixedStepsOf({ at }: Expression): number {
+  return 1 + ((at.end - at.start) >> 2);
 }

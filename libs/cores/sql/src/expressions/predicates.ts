@@ -4,8 +4,9 @@ import { rememberLast } from "../functions/definition";
 import { type ComparisonOperator, type Expression, type ExpressionOf, type Span, SqlError } from "../syntax";
 import { commonType, isTemporal, typeName } from "../values/common-type";
 import { compareValues, identityOf, isContainer, isPrimitive, valuesEqual } from "../values/compare";
+import { budgetOf } from "../values/row-budget";
 import { likeMatcher } from "./like";
-import { atCompileTime, coerce, compileKind, constant, type Context, type Operand } from "./operand";
+import { atCompileTime, coerce, compileKind, constant, type Context, metered, type Operand } from "./operand";
 import type { Evaluate } from "./scope";
 import { unify } from "./unify";
 
@@ -33,7 +34,7 @@ const TIME_COLUMNS = new Set(["ROWTIME", "WINDOWSTART", "WINDOWEND"]);
 
 /** Compiles what `other` is compared with. The BIGINT time columns can be compared with an ISO 8601 string. */
 function compileBeside(node: Expression, other: Expression, context: Context): Operand {
-  const operand = context.compile(node, context);
+  const operand = metered(context.compile(node, context), context);
   const text = operand.constant;
   if (typeof text !== "string" || other.kind !== "column" || !TIME_COLUMNS.has(other.name)) return operand;
   return atCompileTime(node.at, () => constant(Types.BIGINT, parseTimestamp(text), node.at));
@@ -82,7 +83,7 @@ export function compileComparison(node: ExpressionOf<"comparison">, context: Con
 
 export function compileBetween(node: ExpressionOf<"between">, context: Context): Evaluate {
   const bounds = [node.low, node.high].map((bound) => compileBeside(bound, node.operand, context));
-  const operands = [context.compile(node.operand, context), ...bounds];
+  const operands = [metered(context.compile(node.operand, context), context), ...bounds];
   const type = comparisonType("<=", operands, node.at);
   const [operand, low, high] = operands.map((each) => coerce(each, type).evaluate) as [Evaluate, Evaluate, Evaluate];
   const test = testOf("<=", type);
@@ -96,7 +97,7 @@ export function compileBetween(node: ExpressionOf<"between">, context: Context):
 
 export function compileIn(node: ExpressionOf<"in">, context: Context): Evaluate {
   const list = node.list.map((item) => compileBeside(item, node.operand, context));
-  const subject = context.compile(node.operand, context);
+  const subject = metered(context.compile(node.operand, context), context);
   const type = unify([subject, ...list]) ?? Types.STRING;
   const { evaluate } = coerce(subject, type);
   const constants = new Set<Value>();
@@ -116,12 +117,15 @@ export function compileIn(node: ExpressionOf<"in">, context: Context): Evaluate 
 export function compileLike(node: ExpressionOf<"like">, context: Context): Evaluate {
   const operand = compileKind(node.operand, "STRING", context);
   const pattern = compileKind(node.pattern, "STRING", context);
+  const budget = budgetOf(context.scope.environment);
   const matcherOf = rememberLast((text) => likeMatcher(text, node.escape));
   const { negated } = node;
   return (row) => {
     const text = operand(row) as string | null;
     const like = pattern(row) as string | null;
-    return text === null || like === null ? null : matcherOf(like)(text) !== negated;
+    if (text === null || like === null) return null;
+    budget.charge(((1 + text.length) * like.length) / 16);
+    return matcherOf(like)(text) !== negated;
   };
 }
 

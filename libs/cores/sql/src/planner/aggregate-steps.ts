@@ -4,8 +4,9 @@ import { SessionWindows, TimeWindows } from "@moldau/topology";
 import type { Analysis } from "../analysis/analyze";
 import { columnsIn, idOf } from "../analysis/inputs";
 import { checkKeyType, type KeyWindow, WINDOW_COLUMNS } from "../catalog";
-import { compileAggregate, type CompiledAggregate } from "../expressions";
+import { compileAggregate, type CompiledAggregate, withWideSum } from "../expressions";
 import { type Call, childrenOf, type Expression, SqlError, type Window } from "../syntax";
+import type { RowBudget } from "../values/row-budget";
 import {
   type Flow,
   mapRows,
@@ -17,7 +18,7 @@ import {
   type TableFlow,
 } from "./flow";
 import { DEFAULT_LIFETIME_MS } from "./join-steps";
-import { compareIds, type Layout, narrowing, rowBuilder } from "./layout";
+import { compareIds, type Layout, narrowing } from "./layout";
 import { type Key, keyRowOf, windowOf } from "./record-rows";
 
 const STORE = "aggregate";
@@ -48,16 +49,26 @@ export function aggregate(planning: Planning, input: Flow, analysis: Analysis): 
     ? { layout: input.layout, narrow: undefined }
     : narrowing(input.layout, inputsOf(analysis));
   const compiler = planning.compiler({ layout });
-  const functions = calls.map(({ call }) => compileAggregate(call, compiler.scope(call)));
+  const isPull = !planning.isPersistent && emit === undefined;
+  const functions = calls.map(({ call }) => {
+    const scope = compiler.scope(call);
+    return compileAggregate(isPull ? withWideSum(call, scope) : call, scope);
+  });
   const states = calls.map(({ id }, index) => ({ id, type: functions[index]!.stateType }));
   const store = { name: STORE, key: keying.serde, value: planning.serde(states) };
   const initial: Row = functions.map((each) => each.initial);
-  const add = stepOf(functions.map((each) => each.add));
+  const add = stepOf(
+    functions.map((each) => each.add),
+    compiler.budget,
+  );
 
   const windowing = window && windowsOf(window, emit === "FINAL");
   let table: unknown;
   if (input.table) {
-    const undo = stepOf(functions.map((each, index) => undoOf(each, calls[index]!.call)));
+    const undo = stepOf(
+      functions.map((each, index) => undoOf(each, calls[index]!.call)),
+      compiler.budget,
+    );
     planning.addState(`${STORE}-repartition`, { layout, keying }, { "its key": keyedBy });
     table = input.table
       .groupBy((_key, row) => [keyOf(row!), narrow!(row!)], {
@@ -137,7 +148,7 @@ function groupKeysOf(planning: Planning, input: Flow, groupBy: readonly Expressi
   const compiler = planning.compiler(input);
   const compiled = groupBy.map((expression) => compiler.value(expression));
   for (const [index, key] of compiled.entries()) checkKeyType(key, groupBy[index]!.at);
-  const build = rowBuilder(compiled);
+  const build = compiler.row(compiled);
   const keyOf = (row: Row): Row | null => {
     const key = build(row);
     if (!hasNull(key)) return key;
@@ -160,12 +171,16 @@ function undoOf({ name, undo }: CompiledAggregate, call: Call): CompiledAggregat
   throw new SqlError(`${name} cannot aggregate a table, because it cannot take back a row that has changed.`, call.at);
 }
 
-function stepOf(steps: readonly CompiledAggregate["add"][]): (key: unknown, row: Row | null, state: Row | null) => Row {
-  return (_key, row, state) => {
+function stepOf(
+  steps: readonly CompiledAggregate["add"][],
+  budget: RowBudget,
+): (key: unknown, row: Row | null, state: Row | null) => Row {
+  const step = budget.perCall((row: Row | null, state: Row | null) => {
     const next = new Array<Value>(steps.length);
     for (let index = 0; index < steps.length; index++) next[index] = steps[index]!(state![index]!, row!);
     return next;
-  };
+  });
+  return (_key, row, state) => step(row, state);
 }
 
 function resultOf(functions: readonly CompiledAggregate[], state: Row, key: Key): Row {

@@ -3,6 +3,7 @@ import { type DataType, type Row, type Value, ValueError } from "@moldau/rows";
 import { idOf } from "../analysis/inputs";
 import { columnAt, type CompiledExpression, compileExpression, compilePredicate, type Scope } from "../expressions";
 import { abbreviate, type Expression, SqlError } from "../syntax";
+import { budgetOf, type RowBudget } from "../values/row-budget";
 import { languageOf, type QueryContext } from "./context";
 
 export interface Slot {
@@ -16,6 +17,7 @@ export type Layout = readonly Slot[];
 
 /** Compiles expressions over the rows of one layout. As in ksqlDB, one that fails for a row is logged and counts as NULL. */
 export class Compiler {
+  readonly budget: RowBudget;
   private readonly indexes: ReadonlyMap<string, number>;
   private readonly hasComputed: boolean;
 
@@ -23,6 +25,7 @@ export class Compiler {
     readonly layout: Layout,
     private readonly context: QueryContext,
   ) {
+    this.budget = budgetOf(context.environment);
     this.indexes = new Map(layout.map(({ id }, index) => [id, index]));
     this.hasComputed = layout.some(({ isComputed }) => isComputed);
   }
@@ -52,6 +55,13 @@ export class Compiler {
     return this.guarded(expression, compilePredicate(expression, this.scope(expression)), false);
   }
 
+  /** Evaluates a select list or a key. Its expressions share one budget, and so does the size of the new row. */
+  row(expressions: readonly Pick<CompiledExpression, "evaluate">[]): (row: Row) => Value[] {
+    const { budget } = this;
+    const build = rowBuilder(expressions);
+    return budget.perCall((row) => budget.produce(build(row)));
+  }
+
   guarded<T>(expression: Expression, evaluate: (row: Row) => T, fallback: T): (row: Row) => T {
     return (row) => {
       try {
@@ -75,7 +85,7 @@ export class Compiler {
 }
 
 /** Evaluates several expressions into a new row. */
-export function rowBuilder(expressions: readonly Pick<CompiledExpression, "evaluate">[]): (row: Row) => Value[] {
+function rowBuilder(expressions: readonly Pick<CompiledExpression, "evaluate">[]): (row: Row) => Value[] {
   const evaluators = expressions.map(({ evaluate }) => evaluate);
   return (row) => {
     const result = new Array<Value>(evaluators.length);

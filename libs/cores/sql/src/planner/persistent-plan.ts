@@ -16,7 +16,7 @@ import { type Expression, type Query, quoteName, type SourceKind, SqlError } fro
 import { isNumeric } from "../values/common-type";
 import { languageOf, type PlanContext } from "./context";
 import { type Flow, mapRows, Planning, type StateDescription, type Stream, streamOf, withWindow } from "./flow";
-import { type Compiler, rowBuilder } from "./layout";
+import type { Compiler } from "./layout";
 import { querySteps } from "./query-steps";
 import { fieldReader, recordReader, timestampReader } from "./record-rows";
 
@@ -96,7 +96,7 @@ export function planPersistent(
         type: fitted[index - keys.length]?.type ?? column.type,
       }));
       if (writes) checkFits({ columns: actual, window }, sink, query);
-      const result = mapRows(flow, [], rowBuilder(fitted));
+      const result = mapRows(flow, [], compiler.row(fitted));
       if (writes) write(planning, streamOf(result), sink);
       const materialization = materializationOf(
         result,

@@ -5,11 +5,11 @@ import { type Analysis, analyze } from "../analysis/analyze";
 import { idOf } from "../analysis/inputs";
 import type { Source } from "../catalog";
 import { compileTableFunction } from "../expressions";
-import { type Call, type Query, type SortKey, SqlError } from "../syntax";
+import { type Call, checkRowSize, type Query, type SortKey, SqlError } from "../syntax";
 import { isContainer } from "../values/compare";
 import { languageOf, type QueryContext } from "./context";
 import { FAN_OUT_MAX } from "./fan-out";
-import { Compiler, type Layout, rowBuilder } from "./layout";
+import { Compiler, type Layout } from "./layout";
 
 /** The result of a SELECT that has no sink. */
 export interface SelectShape {
@@ -37,6 +37,7 @@ export function expansion(
       const lists = evaluators.map((evaluate) => evaluate(row));
       const length = lists.reduce((longest, list) => Math.max(longest, list.length), 0);
       if (length > rowsMax) throw new ValueError(`A table function returned more than ${rowsMax} rows for one record.`);
+      compiler.budget.allocate(length * (row.length + lists.length));
       return Array.from({ length }, (_, index) => [...row, ...lists.map((list) => list[index] ?? null)]);
     },
   };
@@ -61,6 +62,7 @@ export function projection(compiler: Compiler, { selected, orderBy, keys }: Anal
     return { index: ids.indexOf(idOf(expression)), descending, nulls };
   });
   const compiled = expressions.map((expression) => compiler.value(expression));
+  checkRowSize(compiled, expressions[0]!.at);
   const unordered = orderBy.find((_, index) => isContainer(compiled[sortKeys[index]!.index]!.type));
   if (unordered) throw new SqlError("An ARRAY, MAP or STRUCT has no order.", unordered.at);
   const keyIds = keys.map((key) => key.map(idOf));
@@ -73,7 +75,7 @@ export function projection(compiler: Compiler, { selected, orderBy, keys }: Anal
       isKey: keyIndexes[index]! >= 0,
     })),
     sortKeys,
-    project: rowBuilder(compiled),
+    project: compiler.row(compiled),
     tombstoneOf: (key, window) =>
       keyIndexes.map((keyIndex, index) => {
         const bound = bounds[index];
@@ -102,12 +104,15 @@ export function compileSelection(query: Query, source: Source, context: QueryCon
   );
   const { layout, expand } = expansion(compiler, tableFunctions, FAN_OUT_MAX);
   const { columns, sortKeys, project, tombstoneOf } = projection(new Compiler(layout, context), analysis);
-  const keyOf = rowBuilder(keys.map(([key]) => compiler.value(key!)));
+  const keyOf = compiler.row(keys.map(([key]) => compiler.value(key!)));
   return {
     columns,
     sortKeys,
     matches: where ? compiler.predicate(where) : () => true,
-    project: tableFunctions.length === 0 ? (row) => [project(row)] : (row) => expand(row).map(project),
+    project:
+      tableFunctions.length === 0
+        ? (row) => [project(row)]
+        : compiler.budget.perCall((row: Row) => expand(row).map((each) => project(each))),
     keyOnly: (row) =>
       tombstoneOf(keyOf(row), source.window && { startMs: row.at(-2) as number, endMs: row.at(-1) as number }),
   };

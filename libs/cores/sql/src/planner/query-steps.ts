@@ -6,9 +6,8 @@ import { checkKeyType } from "../catalog";
 import type { Call, Expression } from "../syntax";
 import { aggregate, windowsPerRecord } from "./aggregate-steps";
 import { FanOut } from "./fan-out";
-import { filterRows, type Flow, mapRows, type Planning, type Stream, type StreamFlow } from "./flow";
+import { filterRows, type Flow, mapRows, type Planning, type StreamFlow } from "./flow";
 import { join } from "./join-steps";
-import { rowBuilder } from "./layout";
 import { expansion } from "./projection";
 import { readSource, toTable } from "./read-source";
 import { type Key, keyRowOf } from "./record-rows";
@@ -25,13 +24,18 @@ export function querySteps(planning: Planning, analysis: Analysis, results: read
 }
 
 function expanded(planning: Planning, flow: StreamFlow, calls: readonly Call[], fanOut: FanOut): StreamFlow {
-  const { layout, expand } = expansion(planning.compiler(flow), calls, fanOut.rowsMax);
+  const compiler = planning.compiler(flow);
+  const { layout, expand } = expansion(compiler, calls, fanOut.rowsMax);
   planning.steps.push(`Expand ${calls.map(idOf).join(", ")}`);
-  const stream = flow.stream.flatMapValues((row) => {
-    const rows = row ? expand(row) : [];
-    if (flow.isCounted) fanOut.add(rows.length);
-    return rows;
-  }) as Stream;
+  // The later steps run within `forward`, so all rows of a record share one budget.
+  const stream = flow.stream.processValues<Row | null>((step) => ({
+    process: compiler.budget.perCall(({ value: row }: { readonly value: Row | null }) => {
+      const rows = row ? expand(row) : [];
+      if (flow.isCounted) fanOut.add(rows.length);
+      // A step reports its own failure, and `forward` returns.
+      for (const value of rows) if (!compiler.budget.isExhausted) step.forward({ value });
+    }),
+  }));
   return { ...flow, layout, stream };
 }
 
@@ -108,13 +112,13 @@ function rekey(planning: Planning, flow: StreamFlow, partitionBy: readonly Expre
   const compiler = planning.compiler(flow);
   const keys = partitionBy.map((expression) => compiler.value(expression));
   for (const [index, key] of keys.entries()) checkKeyType(key, partitionBy[index]!.at);
-  const keyOf = rowBuilder(keys);
+  const keyOf = compiler.row(keys);
   // A record without a value still has the parts of the new key that follow from its old key.
   const keyIndexOf = (id: string) => keying.ids.findIndex((ids) => ids.includes(id));
   const keyIndexes = layout.map(({ id }) => keyIndexOf(id));
   const usesOnlyKey = (expression: Expression) =>
     columnsIn([expression]).every((column) => keyIndexOf(idOf(column)) >= 0);
-  const keyOfKey = rowBuilder(
+  const keyOfKey = compiler.row(
     keys.map((key, index) => (usesOnlyKey(partitionBy[index]!) ? key : { evaluate: () => null })),
   );
   const select = (key: Key, row: Row | null): Key =>

@@ -10,3 +10,4 @@ export { DECIMAL_PRECISION_MAX, resolveType } from "./parse-type";
 export { isComplete, type ScriptStatement, splitScript, substituteVariables } from "./script";
 export { abbreviate, type ErrorPosition, NO_SPAN, type Span, SqlError } from "./sql-error";
 export { childrenOf, descendantsOf, mapChildren, rewrite } from "./traverse";
+export { checkRowSize, checkTypeSize } from "./type-size";

@@ -2,6 +2,10 @@ import type { Duration, Expression, Join, Name, Query, Relation, SelectItem, Sor
 import { type Cursor, isToken } from "./cursor";
 import { parseExpressionAt } from "./parse-expression";
 import { parseDuration } from "./parse-literal";
+import { SqlError } from "./sql-error";
+
+/** For GROUP BY, PARTITION BY and ORDER BY, whose analysis is quadratic. */
+const KEYS_MAX = 1000;
 
 export function parseQuery(cursor: Cursor): Query {
   const first = cursor.token;
@@ -17,6 +21,8 @@ export function parseQuery(cursor: Cursor): Query {
   const partitionBy = cursor.accept("PARTITION", "BY") ? parseKeys(cursor) : [];
   const having = cursor.accept("HAVING") ? parseExpressionAt(cursor) : undefined;
   const orderBy = cursor.accept("ORDER", "BY") ? cursor.list(() => parseSortKey(cursor)) : [];
+  const excess = groupBy[KEYS_MAX] ?? partitionBy[KEYS_MAX] ?? orderBy[KEYS_MAX];
+  if (excess) throw new SqlError(`A clause can have at most ${KEYS_MAX} keys.`, excess.at);
   const emit = cursor.accept("EMIT") ? cursor.expectOneOf("CHANGES", "FINAL") : undefined;
   const limit = cursor.accept("LIMIT") ? cursor.integer() : undefined;
   const at = cursor.since(first);

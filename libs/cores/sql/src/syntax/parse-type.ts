@@ -3,6 +3,7 @@ import type { TypeNode } from "./ast";
 import { type Cursor, requireDistinct } from "./cursor";
 import { nearest } from "./nearest";
 import { abbreviate, SqlError } from "./sql-error";
+import { checkTypeSize } from "./type-size";
 
 /** ksqlDB has no limit. This one bounds the cost of arithmetic. */
 export const DECIMAL_PRECISION_MAX = 1000;
@@ -71,7 +72,13 @@ function parseDecimal(cursor: Cursor): TypeNode {
 
 /** The type that a node names. `customTypes` are those of CREATE TYPE. */
 export function resolveType(node: TypeNode, customTypes?: ReadonlyMap<string, DataType>): DataType {
-  const resolve = (child: TypeNode) => resolveType(child, customTypes);
+  const type = typeOf(node, customTypes);
+  checkTypeSize(type, node.at);
+  return type;
+}
+
+function typeOf(node: TypeNode, customTypes: ReadonlyMap<string, DataType> | undefined): DataType {
+  const resolve = (child: TypeNode) => typeOf(child, customTypes);
   switch (node.kind) {
     case "DECIMAL":
       return { kind: "DECIMAL", precision: node.precision, scale: node.scale };

@@ -7,6 +7,7 @@ import type { QueryContext } from "../planner";
 import { type ComparisonOperator, descendantsOf, type Expression, type Query, SqlError } from "../syntax";
 import { compareValues, distinct } from "../values/compare";
 import { converterOf } from "../values/convert";
+import { budgetOf } from "../values/row-budget";
 
 /** Both ends are included, and an absent end is open. */
 export interface Range<T = number> {
@@ -44,7 +45,8 @@ interface Allowed extends Range<Value> {
 
 /** WHERE must have passed the type check. @throws SqlError if a key is compared with NULL */
 export function planAccess({ where }: Query, source: Source, context: QueryContext): Access {
-  const allowed = (column: Field): Allowed => (where ? allowedBy(where, column, context) : {});
+  const budget = budgetOf(context.environment);
+  const allowed = (column: Field): Allowed => (where ? budget.once(() => allowedBy(where, column, context)) : {});
   const numbers = (name: string): Range => {
     const { from, to } = allowed({ name, type: Types.BIGINT });
     return { from: typeof from === "number" ? from : undefined, to: typeof to === "number" ? to : undefined };
@@ -124,6 +126,7 @@ function sortedEnds(parts: readonly Allowed[], end: keyof Range): Value[] {
 
 /** The expression as a value of the column's type; undefined if it depends on the row, or has no such value. */
 function constantOf(node: Expression, column: Field, context: QueryContext): Value | undefined {
+  if (budgetOf(context.environment).isExhausted) return undefined;
   if (descendantsOf(node).some(({ kind }) => kind === "column")) return undefined;
   if (node.kind === "literal" && node.value === null) {
     throw new SqlError(`Comparison of ${column.name} with NULL is not supported. Use IS NULL.`, node.at);

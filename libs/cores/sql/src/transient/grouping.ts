@@ -12,10 +12,12 @@ import {
   type Evaluate,
   resolverOf,
   type Scope,
+  withWideSum,
 } from "../expressions";
 import type { QueryContext, SelectShape } from "../planner";
-import { type Expression, formatExpression, type Query, quoteName, rewrite, SqlError } from "../syntax";
+import { checkRowSize, type Expression, formatExpression, type Query, quoteName, rewrite, SqlError } from "../syntax";
 import { canonicalText, isContainer } from "../values/compare";
+import { budgetOf, type RowBudget } from "../values/row-budget";
 import { bytesOfValue, type Memory } from "./memory";
 
 export interface Grouping extends SelectShape {
@@ -36,6 +38,7 @@ interface Layout {
   readonly having: ((group: Row) => boolean) | undefined;
   readonly outputs: readonly Evaluate[];
   readonly log: (error: ValueError) => void;
+  readonly budget: RowBudget;
 }
 
 /** @throws SqlError */
@@ -66,7 +69,7 @@ export function planGrouping(query: Query, source: Source, context: QueryContext
     substitute(node) {
       const text = formatExpression(node);
       if (!shared.has(text) && node.kind === "call" && functions.find(node.name.text)?.kind === "AGGREGATE") {
-        const aggregate = compileAggregate(node, input);
+        const aggregate = compileAggregate(withWideSum(node, input), input);
         const index = keys.length + aggregates.push(aggregate) - 1;
         shared.set(text, { type: aggregate.type, evaluate: (row) => aggregate.result(row[index]!) });
       }
@@ -74,6 +77,7 @@ export function planGrouping(query: Query, source: Source, context: QueryContext
     },
   };
   const outputs = items.map(({ expression }) => compileExpression(expression, group));
+  checkRowSize(outputs, query.at);
   const names = columnNames(items);
   const columns = outputs.map(({ type }, index) => ({ name: names[index]!, type, isKey: false }));
   const sortKeys = query.orderBy.map(({ expression, descending, nulls, at }) => {
@@ -84,7 +88,14 @@ export function planGrouping(query: Query, source: Source, context: QueryContext
     return { index, descending, nulls };
   });
   const having = query.having && compilePredicate(unqualified(query.having), group);
-  const layout = { keys, aggregates, having, outputs: outputs.map(({ evaluate }) => evaluate), log };
+  const layout = {
+    keys,
+    aggregates,
+    having,
+    outputs: outputs.map(({ evaluate }) => evaluate),
+    log,
+    budget: budgetOf(environment),
+  };
   return { columns, sortKeys, start: (memory) => new HashGroups(layout, memory) };
 }
 
@@ -117,8 +128,12 @@ class HashGroups implements Groups {
   }
 
   add(row: Row): void {
-    const { keys, aggregates } = this.layout;
-    const group = this.groupOf(keys.map(({ evaluate }) => this.orNull(evaluate, row)));
+    this.layout.budget.once(() => this.addToGroup(row));
+  }
+
+  private addToGroup(row: Row): void {
+    const { keys, aggregates, budget } = this.layout;
+    const group = this.groupOf(budget.produce(keys.map(({ evaluate }) => this.orNull(evaluate, row))));
     aggregates.forEach(({ add }, position) => {
       const index = keys.length + position;
       const before = group[index]!;
@@ -132,10 +147,13 @@ class HashGroups implements Groups {
   }
 
   *results(): Iterable<Row | undefined> {
-    const { having, outputs } = this.layout;
+    const { having, outputs, budget } = this.layout;
+    const resultOf = budget.perCall((group: Row) =>
+      budget.produce(outputs.map((evaluate) => this.orNull(evaluate, group))),
+    );
     for (const group of this.groups.values()) {
       const isKept = having === undefined || this.orNull(having, group) === true;
-      yield isKept ? outputs.map((evaluate) => this.orNull(evaluate, group)) : undefined;
+      yield isKept ? resultOf(group) : undefined;
     }
   }
 

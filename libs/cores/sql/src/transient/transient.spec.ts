@@ -104,6 +104,12 @@ describe("planGrouping", () => {
     ]);
   });
 
+  it("sums beyond the type of the values", () => {
+    const large = [2_000_000_000, "99.5"];
+    const [sums] = resultOf("SELECT SUM(k), SUM(CAST(v AS DECIMAL(3, 1))) FROM s", [large, large]);
+    expect(sums!.map(String)).toEqual(["4000000000", "199.0"]);
+  });
+
   it("returns one row for no input, unless there is GROUP BY", () => {
     expect(resultOf("SELECT COUNT(*) FROM s", [])).toEqual([[0]]);
     expect(resultOf("SELECT COUNT(*) FROM s GROUP BY v", [])).toEqual([]);

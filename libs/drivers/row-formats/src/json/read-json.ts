@@ -1,6 +1,16 @@
 // JSON.parse is several times faster than an exact parser, but rounds numbers. So a text is parsed a second time, exactly, only if a
 // column needs digits that a double may have lost.
-import { checkedInt64, containsType, type DataType, Decimal, type Field, type Value, ValueError } from "@moldau/rows";
+import {
+  checkedInt64,
+  containsType,
+  type DataType,
+  Decimal,
+  excerpt,
+  type Field,
+  type RowFormat,
+  type Value,
+  ValueError,
+} from "@moldau/rows";
 import { type Json, JsonNumber, parseJson, printJson } from "@moldau/schema-language";
 import { inField } from "../conversion";
 import { checkedInteger, parseScalar } from "../scalars";
@@ -8,11 +18,13 @@ import { checkedInteger, parseScalar } from "../scalars";
 /** Takes a result of either parser. */
 type Reader = (json: unknown) => Value;
 
+export type JsonOptions = Pick<RowFormat, "rejectsFractions">;
+
 const NEEDS_DIGITS = new Error("the value must be parsed exactly");
 
 /** Fields are matched by name, first exactly and then in upper case. The result throws `ValueError`. */
-export function jsonReader(type: DataType): (text: string) => Value {
-  const read = readerOf(type);
+export function jsonReader(type: DataType, options: JsonOptions = {}): (text: string) => Value {
+  const read = readerOf(type, options);
   const isAlwaysExact = containsType(type, ({ kind }) => kind === "DECIMAL");
   return (text) => {
     if (!isAlwaysExact) {
@@ -28,7 +40,7 @@ export function jsonReader(type: DataType): (text: string) => Value {
 
 /** For JSON that has been parsed with `exactDecimals`. The result throws `ValueError`. */
 export function parsedJsonReader(type: DataType): (json: Json) => Value {
-  return readerOf(type);
+  return readerOf(type, {});
 }
 
 export function parseExactly(text: string): Json {
@@ -39,7 +51,7 @@ export function parseExactly(text: string): Json {
   }
 }
 
-function readerOf(type: DataType): Reader {
+function readerOf(type: DataType, options: JsonOptions): Reader {
   switch (type.kind) {
     case "STRING":
       return (json) => (json === null || typeof json === "string" ? json : textOfOther(json));
@@ -51,31 +63,35 @@ function readerOf(type: DataType): Reader {
     case "DECIMAL":
       return (json) => (json === null ? null : fromText(type, json));
     case "ARRAY": {
-      const element = readerOf(type.element);
+      const element = readerOf(type.element, options);
       return (json) => (json === null ? null : Array.isArray(json) ? json.map(element) : mismatch(type, json));
     }
     case "MAP": {
-      const entry = readerOf(type.value);
+      const entry = readerOf(type.value, options);
       return (json) =>
         json === null
           ? null
           : new Map(Array.from(membersOf(type, json), ([key, value]) => [parseScalar(type.key, key), entry(value)]));
     }
     case "STRUCT":
-      return structReader(type, type.fields);
+      return structReader(type, type.fields, options);
     default:
       return (json) => {
         if (json === null) return null;
         if (Number.isSafeInteger(json)) return checkedInteger(type, (json as number) + 0);
-        // As in ksqlDB, the fraction of a number is dropped for an integer column.
-        if (json instanceof JsonNumber) return checkedInteger(type, checkedInt64(Decimal.parse(json.text).toBigInt()));
-        return fromText(type, json);
+        if (!(json instanceof JsonNumber)) return fromText(type, json);
+        const number = Decimal.parse(json.text);
+        const whole = number.toBigInt();
+        if (options.rejectsFractions && number.compare(Decimal.of(whole)) !== 0) {
+          throw new ValueError(`${excerpt(json.text)} is not an integer; declare the column as DOUBLE or DECIMAL`);
+        }
+        return checkedInteger(type, checkedInt64(whole));
       };
   }
 }
 
-function structReader(type: DataType, fields: readonly Field[]): Reader {
-  const readers = fields.map((field) => readerOf(field.type));
+function structReader(type: DataType, fields: readonly Field[], options: JsonOptions): Reader {
+  const readers = fields.map((field) => readerOf(field.type, options));
   const indexes = new Map(fields.map(({ name }, index) => [name, index]));
   // Records of a topic nearly always have the same keys in the same order, so the last record's matches are kept by position.
   let keys: readonly string[] = [];

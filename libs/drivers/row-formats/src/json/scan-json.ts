@@ -3,7 +3,7 @@
 import { isUtf8 } from "node:buffer";
 import { type DataType, type Field, type Row, type Value, ValueError } from "@moldau/rows";
 import { bufferOf } from "../bytes";
-import { jsonReader } from "./read-json";
+import { type JsonOptions, jsonReader } from "./read-json";
 
 const [QUOTE, COMMA, MINUS, DOT, ZERO, NINE, COLON, BACKSLASH] = [0x22, 0x2c, 0x2d, 0x2e, 0x30, 0x39, 0x3a, 0x5c];
 const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d];
@@ -139,8 +139,11 @@ function startsNumber(byte: number): boolean {
 type Scan = (scanner: Scanner) => Value;
 
 /** The result is undefined for a payload that `jsonReader` must read, and otherwise equal to that reader's. */
-export function jsonScanner(fields: readonly Field[]): (payload: Uint8Array) => Row | undefined {
-  const scan = structScan(fields);
+export function jsonScanner(
+  fields: readonly Field[],
+  options: JsonOptions = {},
+): (payload: Uint8Array) => Row | undefined {
+  const scan = structScan(fields, options);
   return (payload) => {
     const scanner = new Scanner(bufferOf(payload));
     if (scanner.peek() !== OPEN_OBJECT) return undefined;
@@ -154,9 +157,9 @@ export function jsonScanner(fields: readonly Field[]): (payload: Uint8Array) => 
   };
 }
 
-function scanOf(type: DataType): Scan {
+function scanOf(type: DataType, options: JsonOptions): Scan {
   const { kind } = type;
-  const struct = kind === "STRUCT" ? structScan(type.fields) : undefined;
+  const struct = kind === "STRUCT" ? structScan(type.fields, options) : undefined;
   const isNumber = kind === "INTEGER" || kind === "BIGINT" || kind === "TIMESTAMP" || kind === "DOUBLE";
   let read: ((text: string) => Value) | undefined;
   return (scanner) => {
@@ -169,12 +172,12 @@ function scanOf(type: DataType): Scan {
     else if (byte === OPEN_OBJECT && struct) return struct(scanner);
     else if (scanner.acceptAll(LITERALS.null)) return null;
     else scanner.skipValue();
-    return (read ??= jsonReader(type))(scanner.bytes.toString("utf8", start, scanner.at));
+    return (read ??= jsonReader(type, options))(scanner.bytes.toString("utf8", start, scanner.at));
   };
 }
 
-function structScan(fields: readonly Field[]): (scanner: Scanner) => Row {
-  const scans = fields.map(({ type }) => scanOf(type));
+function structScan(fields: readonly Field[], options: JsonOptions): (scanner: Scanner) => Row {
+  const scans = fields.map(({ type }) => scanOf(type, options));
   const indexes = new Map(fields.map(({ name }, index) => [name, index]));
   // The records of a topic nearly always have the same names in the same order. A name is remembered with its quotes.
   const remembered: ({ readonly name: Uint8Array; readonly index: number } | undefined)[] = [];

@@ -2,6 +2,7 @@
 import { excerpt, type Value, ValueError } from "@moldau/rows";
 import { RE2JS, RE2JSException } from "re2js";
 import { checkElements, checkLength } from "../../values/limits";
+import { budgetOf } from "../../values/row-budget";
 import { type CallSite, type Implementation, rememberLast, scalarsOf, type Variant } from "../definition";
 import { split } from "./strings";
 
@@ -11,8 +12,6 @@ const PATTERN_LENGTH_MAX = 2000;
 const PROGRAM_SIZE_MAX = 10_000;
 /** One search costs at most the size of the program times the length of the text. */
 const SEARCH_STEPS_MAX = 20_000_000;
-/** Each search is linear, but all searches in a text together can be quadratic. */
-const SEARCHES_MS_MAX = 1000;
 
 type Matcher = ReturnType<RE2JS["matcher"]>;
 
@@ -67,6 +66,7 @@ function withPattern(
 ) {
   const bindSite = ({ constants, environment }: CallSite) => {
     const programOf = rememberLast(compile);
+    const budget = budgetOf(environment);
     const known = constants[patternIndex];
     if (typeof known === "string") programOf(known);
     return bind(function* (pattern, text) {
@@ -74,14 +74,10 @@ function withPattern(
       if (program.programSize() * text.length > SEARCH_STEPS_MAX) {
         throw new ValueError("the text is too long for this regular expression");
       }
-      const deadline = environment.now() + SEARCHES_MS_MAX;
+      // Each search is linear, but all searches in a text together can be quadratic. The pattern may also be new.
+      const steps = program.programSize() * (1 + text.length / 16);
       const matcher = program.matcher(text);
-      for (let count = 1; matcher.find(); count++) {
-        yield matcher;
-        const isLong = count * text.length * program.programSize() > SEARCH_STEPS_MAX;
-        if (isLong && environment.now() > deadline)
-          throw new ValueError(`matching took more than ${SEARCHES_MS_MAX} ms`);
-      }
+      for (budget.charge(steps); matcher.find(); budget.charge(steps)) yield matcher;
     });
   };
   return { parameters, returns, bind: bindSite } satisfies Variant<Implementation>;
