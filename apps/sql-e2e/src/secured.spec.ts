@@ -1,3 +1,8 @@
+import { generateKeyPairSync, sign } from "node:crypto";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { Acl } from "@moldau/client";
 import { eventually } from "@moldau/e2e-support";
 import { tlsSettingsOf } from "@moldau/services-kit";
@@ -8,10 +13,17 @@ import { Fixture, SqlCaller } from "./testing/fixture";
 // Two servers with HTTPS, whose own user has only the ACLs that the manual lists. Requests go to the follower.
 
 const saslOf = (username: string) => ({ mechanism: "PLAIN", username, password: "secret" }) as const;
-const passwords = ["admin", "sql", "alice", "bob"].map((user) => `user_${user}="secret"`).join(" ");
+const passwords = ["admin", "sql", "alice", "bob", "carol"].map((user) => `user_${user}="secret"`).join(" ");
+const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+const folder = mkdtempSync(join(tmpdir(), "moldau-sql-keys-"));
+writeFileSync(join(folder, "jwks"), JSON.stringify({ keys: [{ kid: "k", ...publicKey.export({ format: "jwk" }) }] }));
+afterAll(() => rmSync(folder, { recursive: true }));
 const config = {
   "listener.security.protocol.map": "PLAINTEXT:SASL_PLAINTEXT",
-  "sasl.enabled.mechanisms": "PLAIN",
+  "sasl.enabled.mechanisms": "PLAIN,OAUTHBEARER",
+  "sasl.oauthbearer.expected.audience": "kafka",
+  "sasl.oauthbearer.expected.issuer": "spec",
+  "sasl.oauthbearer.jwks.endpoint.url": pathToFileURL(join(folder, "jwks")).href,
   "listener.name.plaintext.plain.sasl.jaas.config": `org.apache.kafka.common.security.plain.PlainLoginModule required ${passwords};`,
   "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
   "super.users": "User:admin",
@@ -97,6 +109,10 @@ it.each([
   ["alice", "INSERT INTO salaries SELECT * FROM orders;"],
   ["alice", "INSERT INTO orders VALUES (1, 1);"],
   ["alice", "DESCRIBE salaries;"],
+  // The errors of these statements would name the columns.
+  ["alice", "CREATE STREAM s WITH (kafka_topic='alice-copy') AS SELECT id, amont FROM salaries;"],
+  ["alice", "INSERT INTO salaries SELECT id, 'a' AS other FROM orders;"],
+  ["alice", "EXPLAIN INSERT INTO salaries SELECT id, 'a' AS other FROM orders;"],
   ["alice", "DROP STREAM salaries;"],
   ["bob", "CREATE STREAM s (id INT KEY) WITH (kafka_topic='orders', value_format='JSON');"],
   ["bob", "CREATE OR REPLACE TABLE totals AS SELECT id, SUM(amount) AS total FROM orders GROUP BY id;"],
@@ -118,7 +134,40 @@ it("shows callers only what they may describe", async () => {
   expect((await as("alice").request("POST /ksql/terminate", {})).status).toBe(403);
 });
 
-it("suspends a persistent query while its owner lacks a permission", async () => {
+it("accepts a token, also for forwarded statements and pull queries", async () => {
+  const withToken = (lifeSeconds: number, line: string, ksql: string) => {
+    const now = Math.floor(Date.now() / 1000);
+    const claims = { iss: "spec", aud: "kafka", sub: "alice", iat: now - 7200, exp: now + lifeSeconds };
+    const parts = [{ alg: "ES256", kid: "k" }, claims];
+    const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
+    const signature = sign("sha256", Buffer.from(signed), { key: privateKey, dsaEncoding: "ieee-p1363" });
+    const authorization = `Bearer ${signed}.${signature.toString("base64url")}`;
+    return new SqlCaller(servers[1]!.url, { ca }).request(line, { ksql }, { authorization });
+  };
+  expect((await withToken(3600, "POST /query", TOTALS)).body).toHaveLength(5);
+  expect((await withToken(3600, "POST /ksql", "RESUME ALL;")).status).toBe(200);
+  expect((await withToken(3600, "POST /query", "SELECT * FROM salaries;")).status).toBe(403);
+  expect((await withToken(-3600, "POST /query", TOTALS)).status).toBe(401);
+});
+
+it("shows the error of a query, which can quote a record, only to callers who may read its sources", async () => {
+  await fixture.admin.createAcls([allow("carol", "describe", "*")]);
+  await as("admin").run(`
+    CREATE STREAM pins (pin INT) WITH (kafka_topic='pins', partitions=1, value_format='JSON');
+    SET 'ksql.fail.on.deserialization.error' = 'true';
+    CREATE STREAM copies AS SELECT * FROM pins;`);
+  await fixture.producer.send({ topic: "pins", value: '{"pin":"confidential"}' });
+  const shownTo = async (user: string) => JSON.stringify(await as(user).run("SHOW QUERIES EXTENDED;"));
+  await eventually(async () => expect(await shownTo("admin")).toContain("confidential"));
+  const shown = await shownTo("carol");
+  expect(shown).toContain("requires the read permission");
+  expect(shown).not.toContain("confidential");
+  await as("admin").run("DROP STREAM copies;");
+});
+
+it("suspends a persistent query and ends a push query when their owner loses a permission", async () => {
+  const pushed = as("alice").query("SELECT * FROM orders EMIT CHANGES;");
+  await eventually(async () => expect(JSON.stringify(await as("alice").run("SHOW QUERIES;"))).toContain("PUSH"));
   await fixture.admin.deleteAcls([{ principal: "User:alice", resourceName: "orders" }]);
   await eventually(async () =>
     expect(await as("admin").writerOf("TOTALS")).toMatchObject({ statusCount: { ERROR: 2 } }),
@@ -128,6 +177,7 @@ it("suspends a persistent query while its owner lacks a permission", async () =>
     { error: expect.stringContaining("User:alice has lost the read permission on the topic orders") },
   ]);
   await expectTotals(1);
+  expect((await pushed).text).toMatch(/"error_code":40301.*\n$/);
   await fixture.admin.createAcls([aliceReadsOrders]);
   await expectTotals(3);
 });

@@ -126,6 +126,37 @@ it("logs the records that cannot be read or written, and continues", async () =>
   );
 });
 
+it("does not log the errors of queries on the log, or on a copy of it", async () => {
+  const logged = () => sql.rows("SELECT COUNT(*) FROM ksql_processing_log WHERE query_id != 'transient';");
+  const before = await logged();
+  await sql.run(`
+    CREATE STREAM entries AS SELECT source_offset FROM ksql_processing_log;
+    CREATE STREAM failing AS SELECT source_offset / 0 FROM entries;`);
+  await sql.rows("SELECT * FROM failing EMIT CHANGES LIMIT 3;");
+  await sql.run("DROP STREAM failing; DROP STREAM entries;");
+  expect(await logged()).toEqual(before);
+});
+
+it.each(["SELECT text FROM notes;", "SELECT text FROM notes EMIT CHANGES LIMIT 1;"])(
+  "fails %s at an invalid record on request",
+  async (ksql) => {
+    const properties = { "auto.offset.reset": "earliest", "ksql.fail.on.deserialization.error": true };
+    expect((await sql.request("POST /query", { ksql, properties })).text).toMatch(/"error_code":4000/);
+  },
+);
+
+it("runs statements while another server joins and leaves", async () => {
+  let hasLeft = false;
+  const visit = async () => {
+    const other = await fixture.start("b", { functionsDir });
+    await new SqlCaller(other.url).run("CREATE TYPE visitor AS INT;");
+    await other.close();
+  };
+  const visited = visit().finally(() => (hasLeft = true));
+  while (!hasLeft) await sql.run("CREATE TYPE t AS INT; DROP TYPE t;".repeat(20));
+  await visited;
+});
+
 it("starts a query at the end of its stream by default, and pauses and resumes it", async () => {
   await sql.request("POST /ksql", { ksql: "CREATE STREAM recent AS SELECT * FROM orders;" });
   const { id } = await sql.writerOf("RECENT");

@@ -71,8 +71,11 @@ export class Interpreter {
         // The server checks the property.
         await this.print(await client.execute(request, signal));
         return void properties.set(statement.name.text, statement.value);
-      case "query":
-        return printRows(await client.query(request, signal), statement, session);
+      case "query": {
+        const response = await client.query(request, signal);
+        if (response.warning !== undefined) await this.warn(response.warning);
+        return printRows(response, statement, session);
+      }
       case "print":
         for await (const lines of (await client.query(request, signal)).batches) {
           const format = session.settings().output === "json" ? (line: string) => JSON.stringify({ line }) : printable;
@@ -93,13 +96,15 @@ export class Interpreter {
     const { terminal } = this.session;
     for (const entity of entities) {
       this.commandSequenceNumber = (entity.commandSequenceNumber as number | undefined) ?? this.commandSequenceNumber;
-      for (const { message } of (entity.warnings ?? []) as { message: string }[]) {
-        // The server repeats a warning about a property for each statement.
-        if (!this.warnings.has(message)) await terminal.notes.write(`warning: ${printable(message)}\n`);
-        this.warnings.add(message);
-      }
+      for (const { message } of (entity.warnings ?? []) as { message: string }[]) await this.warn(message);
       const isJson = this.session.settings().output === "json";
       await terminal.output.write(`${isJson ? JSON.stringify(entity) : entityText(entity)}\n`);
     }
+  }
+
+  /** The server repeats a warning about a property for each statement. */
+  private async warn(message: string): Promise<void> {
+    if (!this.warnings.has(message)) await this.session.terminal.notes.write(`warning: ${printable(message)}\n`);
+    this.warnings.add(message);
   }
 }

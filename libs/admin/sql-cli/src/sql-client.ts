@@ -43,6 +43,8 @@ export interface Request {
 export interface QueryResponse {
   /** Set if each row replaces the earlier one with the same values in these columns. */
   readonly keyColumns: readonly number[] | undefined;
+  /** About properties that have no effect. */
+  readonly warning?: string | undefined;
   /** The lines that have arrived together. */
   readonly batches: AsyncIterable<readonly string[]>;
 }
@@ -81,7 +83,11 @@ export class SqlClient {
   async query(request: Request, signal: AbortSignal, accept = DELIMITED): Promise<QueryResponse> {
     const response = await this.post("/query", request, accept, signal);
     const keys = response.headers["moldau-key-columns"] as string | undefined;
-    return { keyColumns: keys === undefined ? undefined : (JSON.parse(keys) as number[]), batches: linesOf(response) };
+    return {
+      keyColumns: keys === undefined ? undefined : (JSON.parse(keys) as number[]),
+      warning: response.headers["moldau-warning"] as string | undefined,
+      batches: linesOf(response),
+    };
   }
 
   close(): void {

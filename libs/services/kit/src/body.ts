@@ -55,3 +55,29 @@ export function parseJson(body: Buffer, parse: (text: string) => unknown = JSON.
 export async function readJson(request: IncomingMessage, bytesMax: number): Promise<unknown> {
   return parseJson(await readBody(request, bytesMax));
 }
+
+/** Always accepted, so that large requests cannot keep small ones out. The number of connections bounds these. */
+const SMALL_BODY_BYTES = 16 * 1024;
+
+/** Limits the memory of the bodies of all requests in progress. */
+export class BodyBudget {
+  private heldBytes = 0;
+
+  constructor(private readonly limits: { readonly bodyBytesMax: number; readonly heldBytesMax: number }) {}
+
+  /** Reads the body, which counts until `use` has ended. Rejects with 413 or 429. */
+  async withBody<Result>(request: IncomingMessage, use: (body: Buffer) => Result | Promise<Result>): Promise<Result> {
+    let bytes = 0;
+    const count = (length: number): void => {
+      bytes += length;
+      this.heldBytes += length;
+      if (bytes <= SMALL_BODY_BYTES || this.heldBytes <= this.limits.heldBytesMax) return;
+      throw new HttpError(429, "too many large requests are in progress; try again");
+    };
+    try {
+      return await use(await readBody(request, this.limits.bodyBytesMax, count));
+    } finally {
+      this.heldBytes -= bytes;
+    }
+  }
+}

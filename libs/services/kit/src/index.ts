@@ -1,4 +1,4 @@
-export { encodingOf, parseJson, readBody, readJson } from "./body";
+export { BodyBudget, encodingOf, parseJson, readBody, readJson } from "./body";
 export { createForwarder, type Forwarder, type ForwardOptions, isForwarded } from "./forward";
 export { HttpError } from "./http-error";
 export {
@@ -40,7 +40,7 @@ export { CompactedTopic, type CompactedTopicOptions, type StoredRecord, type Wri
 export { Condition } from "./store/condition";
 export { ensureCompactedTopic, type TopicLayout } from "./store/ensure-topic";
 export { type Candidate, type ElectionProtocol, stickyElection } from "./store/election-protocol";
-export { type CreateError, NotLeader, type StoreFailure } from "./store/failures";
+export { type CreateError, createHttpError, NotLeader, type StoreFailure } from "./store/failures";
 export { type ElectionOptions, LeaderElection } from "./store/leader-election";
 export { LeaderForwarder, type LeaderForwarderOptions } from "./store/leader-forwarder";
 export { type StoreTopic, TopicStore, type TopicStoreOptions } from "./store/topic-store";

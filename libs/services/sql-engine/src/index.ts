@@ -8,5 +8,5 @@ export { codecOf, formatOfRole, type Role } from "./row-serde";
 export { typeInUpperCase } from "./schemas";
 export { contextOf, type Session } from "./session";
 export { type SourceCodec, sourceCodec, type SourceRecord } from "./source-codec";
-export { failureHandler, planSelect, topologyOf, type TopologyOptions } from "./topologies";
+export { failsQuery, failureHandler, planSelect, topologyOf, type TopologyOptions } from "./topologies";
 export type { Materialization } from "@moldau/sql";

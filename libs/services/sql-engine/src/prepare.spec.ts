@@ -1,4 +1,4 @@
-import { parseStatement, type SqlError } from "@moldau/sql";
+import { EMPTY_CATALOG, parseStatement, type SqlError } from "@moldau/sql";
 import { deleteTopicOf, prepare } from "./index";
 import { shop } from "./testing/workbench";
 
@@ -56,14 +56,28 @@ describe("the effects of a statement", () => {
       { "cleanup.policy": "compact" },
     ]);
     expect((await registry.latest("T-value"))?.schema).toContain('"name":"N"');
-    await deleteTopicOf(await prepare(parseStatement("DROP TABLE t DELETE TOPIC;"), bench.session), bench.ports);
+    await deleteTopicOf(await prepare(parseStatement("DROP TABLE t DELETE TOPIC;"), bench.session), {
+      ...bench.session,
+      catalog: EMPTY_CATALOG,
+    });
     expect([await topics.describe("T"), await registry.latest("T-value")]).toEqual([undefined, undefined]);
+  });
+
+  it("do not include the deletion of a topic that is in use, also since the statement", async () => {
+    const bench = await shop();
+    const drop = await prepare(parseStatement("DROP STREAM returns DELETE TOPIC;"), bench.session);
+    bench.ports.topics.samples.set("returns", [{ key: null, value: Buffer.from('{"n":1}') }]);
+    await bench.run("CREATE STREAM s AS SELECT * FROM `returns`;");
+    await expect(bench.run("DROP STREAM returns DELETE TOPIC;")).rejects.toThrow("CSAS_S_0 also uses it");
+    await bench.run("DROP STREAM returns;");
+    await expect(deleteTopicOf(drop, bench.session)).rejects.toThrow("CSAS_S_0 also uses it");
+    expect(await bench.ports.topics.list()).toContain("returns");
   });
 
   it("do not occur in a dry run, or without authorization", async () => {
     const { session, ports } = await shop();
     await prepare(totals, session, { dryRun: true });
-    const authorize = jest.fn().mockRejectedValue(new Error("denied"));
+    const authorize = jest.fn().mockResolvedValueOnce(undefined).mockRejectedValue(new Error("denied"));
     await expect(prepare(totals, session, { authorize })).rejects.toThrow("denied");
     expect(authorize).toHaveBeenCalledWith({ reads: ["orders"], writes: ["T"], deletes: [] });
     expect([await ports.topics.describe("T"), await ports.registry.latest("T-value")]).toEqual([undefined, undefined]);
@@ -95,6 +109,21 @@ describe("columns", () => {
     bench.ports.topics.samples.set("clicks", [record]);
     await bench.run("CREATE STREAM s AS SELECT rowkey, ms + 1 FROM clicks;");
     await bench.produce({ ...record, topic: "clicks", timestampMs: 0, headers: [] });
+    await bench.produce({ ...record, value: '{"ms":1.5}', topic: "clicks", timestampMs: 0, headers: [] });
     expect(await bench.rowsOf("S")).toEqual([["k", 13]]);
+    expect(bench.log).toMatchObject([{ message: expect.stringContaining("is not an integer") }]);
+  });
+});
+
+describe("a type of exponential size", () => {
+  const tenOf = (type: string) => Array.from({ length: 10 }, (_, index) => `f${index} ${type}`).join(", ");
+  const types = [0, 1, 2, 3].map((n) => `CREATE TYPE t${n + 1} AS STRUCT<${tenOf(n ? `t${n}` : "INT")}>;`).join("");
+
+  it.each([
+    `CREATE TYPE t5 AS STRUCT<${tenOf("t4")}>;`,
+    `CREATE STREAM s (${tenOf("t4")}) WITH (${JSON_TOPIC});`,
+    `CREATE STREAM s AS SELECT id${", CAST(NULL AS t4)".repeat(10)} FROM orders;`,
+  ])("is rejected in %s", async (statement) => {
+    await expect(shop(types + statement)).rejects.toThrow("more than 100000 fields");
   });
 });

@@ -1,16 +1,20 @@
 // From a statement to the command that is stored and applied.
 import {
   applyCommand,
+  type Catalog,
   type CatalogChange,
   type Command,
   COMMAND_VERSION,
   formatStatement,
+  type Name,
   nounOf,
   queryOf,
   quoteName,
   resolveType,
   type Source,
+  sourceNamesOf,
   sourceOf,
+  type Span,
   SqlError,
   type Statement,
   type StatementOf,
@@ -20,7 +24,7 @@ import {
 import { draftCreateAs, draftInsert } from "./create-query";
 import { draftAlteration, draftSource } from "./create-source";
 import type { Draft } from "./draft";
-import { type Ports, subjectOf } from "./ports";
+import { subjectOf } from "./ports";
 import { formatOfRole } from "./row-serde";
 import { hasSchemas } from "./schemas";
 import type { Session } from "./session";
@@ -48,7 +52,7 @@ export interface PrepareOptions {
   readonly text?: string | undefined;
   /** Checks the statement, but creates no topic and registers no schema. */
   readonly dryRun?: boolean | undefined;
-  /** Called before anything is changed. It rejects to forbid the statement. */
+  /** Called with the topics of declared sources, and with all topics before anything is changed. It rejects to forbid the statement. */
   authorize?(topics: ReturnType<typeof topicsOf>): Promise<void>;
 }
 
@@ -58,10 +62,21 @@ export async function prepare(statement: Statement, session: Session, options: P
     throw new SqlError("This statement does not change streams, tables, types or queries.", statement.at);
   const { text = formatStatement(statement) } = options;
   const commandOf = (change: CatalogChange): Command => ({ ...change, version: COMMAND_VERSION, statement: text });
+  // The errors of a plan name columns and types, so the sources are authorized before they are analyzed.
+  await options.authorize?.(declaredTopicsOf(statement, session));
   const draft = await draftOf(statement, text.trim(), session);
   await options.authorize?.(topicsOf(draft.change));
   applyCommand(session.catalog, commandOf(draft.change));
   return commandOf(draft.complete && !options.dryRun ? await draft.complete() : draft.change);
+}
+
+function declaredTopicsOf(statement: CommandStatement, { catalog }: Session): ReturnType<typeof topicsOf> {
+  const topicOf = ({ text }: Name) => catalog.sources.get(text)?.topic ?? [];
+  return {
+    reads: "query" in statement ? sourceNamesOf(statement.query).flatMap(topicOf) : [],
+    writes: statement.kind === "insertSelect" ? [statement.target].flatMap(topicOf) : [],
+    deletes: [],
+  };
 }
 
 function nothing(message: string): Draft {
@@ -113,26 +128,37 @@ function sourceOfKind({ name, sourceKind }: StatementOf<"alterSource" | "dropSou
 
 function draftDrop(statement: StatementOf<"dropSource">, session: Session): Draft {
   const { name, ifExists, deleteTopic } = statement;
-  const { sources } = session.catalog;
-  if (ifExists && !sources.has(name.text)) return nothing(`Source ${quoteName(name.text)} does not exist.`);
+  if (ifExists && !session.catalog.sources.has(name.text))
+    return nothing(`Source ${quoteName(name.text)} does not exist.`);
   const source = sourceOfKind(statement, session);
   if (deleteTopic) {
     if (source.readOnly)
       throw new SqlError(`${quoteName(name.text)} is read-only, so its topic cannot be deleted.`, name.at);
-    const other = [...sources.values()].find((each) => each !== source && each.topic === source.topic);
-    if (other)
-      throw new SqlError(
-        `Topic ${source.topic} cannot be deleted, because ${quoteName(other.name)} also uses it.`,
-        name.at,
-      );
+    checkTopicIsUnused(source, session.catalog, name.at);
   }
   return { change: { kind: "dropSource", source, deletesTopic: deleteTopic } };
 }
 
+/** A query can read a topic without a declaration. `dropped` need not be in the catalog any more. */
+function checkTopicIsUnused(dropped: Source, { sources, queries }: Catalog, at?: Span): void {
+  const { topic } = dropped;
+  const other = [...sources.values()].find((each) => each !== dropped && each.topic === topic);
+  const reader = [...queries.values()].find((query) =>
+    query.sources.some((each) => each.isInferred && each.topic === topic),
+  );
+  const user = other ? quoteName(other.name) : reader?.id;
+  if (user !== undefined) throw new SqlError(`Topic ${topic} cannot be deleted, because ${user} also uses it.`, at);
+}
+
 /** Completes DROP … DELETE TOPIC once the command has been applied. Other commands need nothing. */
-export async function deleteTopicOf(command: Command, { topics, registry }: Ports): Promise<void> {
+export async function deleteTopicOf(
+  command: Command,
+  { catalog, ports: { topics, registry } }: Pick<Session, "catalog" | "ports">,
+): Promise<void> {
   if (command.kind !== "dropSource" || !command.deletesTopic) return;
   const { source } = command;
+  // Another statement may have begun to use the topic since the command.
+  checkTopicIsUnused(source, catalog);
   await topics.delete(source.topic);
   for (const role of ["key", "value"] as const) {
     if (hasSchemas(formatOfRole(source, role))) await registry?.delete(subjectOf(source.topic, role));

@@ -11,7 +11,7 @@ import {
   timestampReader,
   withWindow,
 } from "@moldau/sql";
-import { type InputRecord, isPromise, toBytes } from "@moldau/topology";
+import { type InputRecord, isPromise } from "@moldau/topology";
 import type { RegistryPort } from "./ports";
 import { rowSerde } from "./row-serde";
 
@@ -26,15 +26,12 @@ export interface SourceRecord {
 export interface SourceCodec {
   /** A promise only if the record names a new schema. @throws ValueError */
   read(record: InputRecord): SourceRecord | Promise<SourceRecord>;
-  /** Without a window. */
-  keyBytes(key: Row): Promise<Uint8Array | null>;
 }
 
 export function sourceCodec(source: Source, registry?: RegistryPort): SourceCodec {
   const { topic } = source;
   const columns = columnsOf(source, "value");
-  const bareKeys = rowSerde(source, "key", columnsOf(source, "key"), registry);
-  const keys = withWindow(bareKeys, source.window);
+  const keys = withWindow(rowSerde(source, "key", columnsOf(source, "key"), registry), source.window);
   const values = rowSerde(source, "value", columns, registry);
   const rowOf = recordReader(rowFieldsOf(source).map(({ name }) => fieldReader(source, columns, name)));
   const timestampOf = source.timestamp && timestampReader(source, columns, source.timestamp);
@@ -51,10 +48,6 @@ export function sourceCodec(source: Source, registry?: RegistryPort): SourceCode
     read(record) {
       const key = record.key && keys.deserialize(record.key, { topic, isKey: true, headers: record.headers });
       return isPromise(key) ? key.then((decoded) => withKey(decoded, record)) : withKey(key, record);
-    },
-    async keyBytes(key) {
-      const data = await bareKeys.serialize(key, { topic, isKey: true });
-      return data === null ? null : toBytes(data);
     },
   };
 }

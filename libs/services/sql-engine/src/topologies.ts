@@ -45,12 +45,17 @@ export function failureHandler(
   log: (entry: LogEntry) => void,
   properties: Properties = {},
 ): (failure: RecordFailure) => "fail" | "continue" {
-  const isSet = (name: string) => properties[name]?.toLowerCase() === "true";
   return ({ stage, record, error }) => {
     if (error instanceof SchemaRegistryError) return "fail";
     const message = error instanceof Error ? error.message : String(error);
     log({ stage, message, topic: record?.topic, partition: record?.partition, offset: record?.offset });
-    if (error instanceof TimestampError) return isSet("ksql.timestamp.throw.on.invalid") ? "fail" : "continue";
-    return stage === "deserialization" && isSet("ksql.fail.on.deserialization.error") ? "fail" : "continue";
+    return failsQuery({ stage, error }, properties) ? "fail" : "continue";
   };
+}
+
+/** Whether the properties request that a query fails instead of skipping the record. */
+export function failsQuery({ stage, error }: Pick<RecordFailure, "stage" | "error">, properties: Properties): boolean {
+  const isSet = (name: string) => properties[name]?.toLowerCase() === "true";
+  if (error instanceof TimestampError) return isSet("ksql.timestamp.throw.on.invalid");
+  return stage === "deserialization" && isSet("ksql.fail.on.deserialization.error");
 }

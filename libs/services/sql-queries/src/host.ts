@@ -11,6 +11,13 @@ export interface RunningTable {
   readonly topology: RunningTopology;
 }
 
+/** How recent a session's catalog must be. */
+export interface CatalogNeeds {
+  /** Streams and tables that another server may just have created. A missing name could be mistaken for a topic. */
+  readonly names?: readonly string[];
+  readonly commandSequenceNumber?: number | undefined;
+}
+
 /** What transient queries need from the server. */
 export interface QueryHost {
   /** The server's own credentials. Reads are shared between callers, so they are made with these. */
@@ -19,15 +26,15 @@ export interface QueryHost {
   readonly registry?: RegistryPort | undefined;
   /** For requests to other servers. */
   readonly tls?: TlsSettings | undefined;
-  /** The server's configuration. */
-  readonly properties: Readonly<Record<string, string>>;
+  /** The server's values for `LIMIT_KEYS`. */
+  readonly limits: Readonly<Record<string, string>>;
   readonly log: Log;
   readonly metrics: ServiceMetrics;
   authenticate(request: IncomingMessage): Promise<Caller>;
   /** Returns the properties of a request that take effect, and a warning for each other one. @throws HttpError */
-  acceptProperties?(given: Readonly<Record<string, string>>): { accepted: Record<string, string>; warnings: string[] };
-  /** Resolves when the commands up to that number are applied. The session's ports use the caller's credentials. */
-  session(caller: Caller, commandSequenceNumber?: number): Promise<Session>;
+  acceptProperties(given: Readonly<Record<string, string>>): { accepted: Record<string, string>; warnings: string[] };
+  /** The session's ports use the caller's credentials. */
+  session(caller: Caller, needs?: CatalogNeeds): Promise<Session>;
   /** Rejects unless the caller's ACLs allow the operation. It is called for every query, and must cache briefly. */
   authorize(caller: Caller, operation: "READ" | "WRITE", topics: string[]): Promise<void>;
   /** Produces with the caller's credentials, in the order of the calls. */
@@ -36,6 +43,6 @@ export interface QueryHost {
   runningQueryOf(table: string): RunningTable | undefined;
   /** Whether the URL belongs to a server of this service, and may receive a caller's credentials. */
   isPeer(url: string): boolean | Promise<boolean>;
-  /** Writes to the processing log. */
-  onRecordError?(entry: LogEntry): void;
+  /** Writes to the processing log. `topics` are those that the query reads. */
+  onRecordError(entry: LogEntry, topics: readonly string[]): void;
 }

@@ -1,2 +1,3 @@
 export type { QueryHost, RunningTable } from "./host";
 export { TransientQueries } from "./transient-queries";
+export { LIMIT_KEYS } from "./settings";

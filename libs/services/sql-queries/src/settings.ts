@@ -1,5 +1,3 @@
-import { HttpError } from "@moldau/services-kit";
-
 type Properties = Readonly<Record<string, string>>;
 
 export interface Limits {
@@ -48,17 +46,11 @@ export function limitsOf(properties: Properties): Limits {
   };
 }
 
-/** The properties of a request take precedence over the server's. */
-export function querySettingsOf(request: Properties, server: Properties): QuerySettings {
-  const word = (keys: readonly string[], words: readonly [preset: string, other: string]): string => {
-    const [text = words[0]] = [request, server].flatMap((given) => keys.flatMap((key) => given[key] ?? []));
-    if (words.includes(text.toLowerCase())) return text.toLowerCase();
-    throw new HttpError(400, `${keys[0]} must be ${words.join(" or ")}.`);
-  };
-  const isEnabled = (feature: string) => word([`ksql.query.pull.${feature}.enabled`], ["true", "false"]) === "true";
-  const resetKeys = ["", "ksql.streams.", "ksql.streams.consumer."].map((prefix) => `${prefix}auto.offset.reset`);
+/** The properties are those of the server and the request together, after `QueryHost.acceptProperties`. */
+export function querySettingsOf(properties: Properties = {}): QuerySettings {
+  const isEnabled = (feature: string) => properties[`ksql.query.pull.${feature}.enabled`] !== "false";
   return {
-    startsAtEarliest: word(resetKeys, ["latest", "earliest"]) === "earliest",
+    startsAtEarliest: properties["auto.offset.reset"] === "earliest",
     allowsTableScan: isEnabled("table.scan"),
     allowsRangeScan: isEnabled("range.scan"),
     allowsStreams: isEnabled("stream"),

@@ -2,12 +2,20 @@
 import { randomBytes } from "node:crypto";
 import type { ServerResponse } from "node:http";
 import { type Admin, createAdmin, createPartitionReaders } from "@moldau/client";
-import { type Caller, type Exchange, HttpError, Reply, type Route } from "@moldau/services-kit";
-import { abbreviate, parseStatement, rowFieldsOf, sourceOf, SqlError, type StatementOf } from "@moldau/sql";
+import { BodyBudget, type Caller, type Exchange, HttpError, Reply, type Route } from "@moldau/services-kit";
+import {
+  abbreviate,
+  parseStatement,
+  rowFieldsOf,
+  sourceNamesOf,
+  sourceOf,
+  SqlError,
+  type StatementOf,
+} from "@moldau/sql";
 import { contextOf, recordOfValues, resolveSources, type Session } from "@moldau/sql-engine";
-import type { QueryHost } from "./host";
+import type { CatalogNeeds, QueryHost } from "./host";
 import { insertsStream } from "./http/inserts-stream";
-import { readCloseRequest, readQueryRequest, readTableRowsRequest } from "./http/requests";
+import { BODY_LIMITS, parseCloseRequest, parseQueryRequest, parseTableRowsRequest } from "./http/requests";
 import {
   negotiate,
   objectLines,
@@ -34,6 +42,8 @@ import { TimeSlices } from "./running/time-slices";
 import { limitsOf, querySettingsOf } from "./settings";
 
 const WARNING_LENGTH_MAX = 1000;
+/** An estimate of the syntax tree and the plan that a running query keeps. */
+const BYTES_PER_CHARACTER = 32;
 
 interface Execution extends Omit<QueryInfo, "id" | "kind"> {
   readonly query: PreparedQuery;
@@ -54,15 +64,16 @@ export class TransientQueries {
   private readonly reads: SharedReads;
   private readonly running: RunningQueries;
   private readonly services: Services;
+  private readonly bodies = new BodyBudget(BODY_LIMITS);
   private readonly slices = new TimeSlices();
   /** Keeps the ids of different servers apart. */
   private readonly instance = randomBytes(4).toString("hex").toUpperCase();
   private queryCount = 0;
 
-  /** @throws RangeError for an invalid limit in the host's properties */
+  /** @throws RangeError for an invalid limit of the host */
   constructor(private readonly host: QueryHost) {
     const { client, log, metrics } = host;
-    const limits = limitsOf(host.properties);
+    const limits = limitsOf(host.limits);
     const admin = (this.admin = createAdmin(client));
     const createReaders = (onReadable: () => void) =>
       createPartitionReaders({ ...client, isolation: "read_committed", onReadable });
@@ -108,11 +119,17 @@ export class TransientQueries {
   private async query(path: QueryPath, { request, response }: Exchange): Promise<void> {
     const { host, services } = this;
     const caller = await host.authenticate(request);
-    const { sql, statement, properties: given, commandSequenceNumber } = await readQueryRequest(request);
-    const { accepted: properties, warnings } = host.acceptProperties?.(given) ?? { accepted: given, warnings: [] };
+    const {
+      sql,
+      statement,
+      properties: given,
+      commandSequenceNumber,
+    } = await this.bodies.withBody(request, parseQueryRequest);
+    const { accepted: properties, warnings } = host.acceptProperties(given);
     // The formats of results have no place for warnings.
     if (warnings.length > 0) response.setHeader("moldau-warning", headerText(warnings.join(" ")));
-    const session = await this.session(caller, properties, commandSequenceNumber);
+    const names = statement.kind === "query" ? sourceNamesOf(statement).map(({ text }) => text) : [];
+    const session = await this.session(caller, properties, { names, commandSequenceNumber });
     if (statement.kind === "print") {
       const topics = [await printedTopic(statement, session)];
       await host.authorize(caller, "READ", topics);
@@ -124,15 +141,19 @@ export class TransientQueries {
       throw new SqlError(`${path} runs only SELECT and PRINT. Send other statements to /ksql.`, statement.at);
     }
     const contentType = negotiate(path, request.headers.accept);
-    const settings = querySettingsOf(properties, host.properties);
+    const settings = querySettingsOf(session.properties);
     const sources = await resolveSources(statement, session);
     const topics = sources.map(({ topic }) => topic);
     await host.authorize(caller, "READ", topics);
     const { authorization } = request.headers;
     const prepare = statement.emit ? preparePush : preparePull;
-    const query = prepare(statement, { caller, authorization, session, settings, sources }, services);
+    const query = prepare(
+      statement,
+      { caller, authorization, session: this.withLog(session, topics), settings, sources },
+      services,
+    );
     const formatOf = (id: string) => resultFormat(path, contentType, id, query);
-    const names = sources.map(({ name }) => name);
+
     await this.run(response, { query, limit: statement.limit, sql, caller, topics, sources: names, formatOf });
   }
 
@@ -140,14 +161,14 @@ export class TransientQueries {
   private async tableRows({ request, response }: Exchange): Promise<void> {
     const { host } = this;
     const caller = await host.authenticate(request);
-    const { sql, partition } = await readTableRowsRequest(request);
+    const { sql, partition } = await this.bodies.withBody(request, parseTableRowsRequest);
     const statement = parseStatement(sql);
     if (statement.kind !== "query") throw new HttpError(400, "The statement must be a query.");
     const session = await this.session(caller, {});
     const source = session.catalog.sources.get(statement.from.name.text);
     if (source === undefined) throw new HttpError(503, "this server does not know the table yet");
     await host.authorize(caller, "READ", [source.topic]);
-    const scan = scanOf(statement, source, contextOf(session));
+    const scan = scanOf(statement, source, contextOf(this.withLog(session, [source.topic])));
     const columns = rowFieldsOf(source);
     const execute = (run: QueryRun) => readLocalPartition(scan, partition, host, run);
     const query = { kind: "pull", idPrefix: "FORWARDED", columns, hasFinalMessage: false, execute } as const;
@@ -157,15 +178,18 @@ export class TransientQueries {
 
   private async closeQuery({ request }: Exchange): Promise<Reply> {
     const caller = await this.host.authenticate(request);
-    const id = await readCloseRequest(request);
+    const id = await this.bodies.withBody(request, parseCloseRequest);
     if (this.terminate(id, caller)) return new Reply(200);
     throw new HttpError(400, `No query with id ${abbreviate(id)} is running for this user on this server.`);
   }
 
-  private async session(caller: Caller, properties: Session["properties"], sequenceNumber?: number): Promise<Session> {
-    const session = await this.host.session(caller, sequenceNumber);
-    const log: Session["log"] = (entry) => this.host.onRecordError?.(entry);
-    return { ...session, log, properties: { ...session.properties, ...properties } };
+  private async session(caller: Caller, properties: Session["properties"], needs?: CatalogNeeds): Promise<Session> {
+    const session = await this.host.session(caller, needs);
+    return { ...session, properties: { ...session.properties, ...properties } };
+  }
+
+  private withLog(session: Session, topics: readonly string[]): Session {
+    return { ...session, log: (entry) => this.host.onRecordError(entry, topics) };
   }
 
   private async run(response: ServerResponse, { query, limit = Infinity, formatOf, ...info }: Execution) {
@@ -179,6 +203,7 @@ export class TransientQueries {
     const finish = (message: string) => result.end(query.hasFinalMessage ? message : undefined);
     try {
       if (response.destroyed) return;
+      memory.charge(BYTES_PER_CHARACTER * info.sql.length);
       if (query.keyColumns) response.setHeader("moldau-key-columns", JSON.stringify(query.keyColumns));
       const run = new QueryRun(result, limit, memory, control.signal, this.slices);
       if (limit > 0) await query.execute(run);

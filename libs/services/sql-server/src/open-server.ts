@@ -109,7 +109,7 @@ async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtim
     });
   const internalTopicConfigs = await internalTopicConfigsOf(store);
   const clients = new CallerClients(settings);
-  const processingLog = new ProcessingLog(settings);
+  const processingLog = new ProcessingLog(settings, store.state);
   const acls = new AclWatch(store.admin);
   const { registry } = clients.own.ports;
   const node = {

@@ -11,13 +11,14 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
     client: settings.client,
     registry: clients.own.ports.registry,
     tls: settings.tls,
-    properties: { ...settings.properties, ...settings.limits },
+    limits: settings.limits,
     log: settings.log,
     metrics,
     authenticate: (request) => node.authenticator.authenticate(request),
     acceptProperties: queryPropertiesOf,
-    async session(caller, commandSequenceNumber = -1) {
+    async session(caller, { names = [], commandSequenceNumber = -1 } = {}) {
       await Promise.all([caughtUp(), store.reach(commandSequenceNumber)]);
+      if (names.some((name) => !store.state.catalog.sources.has(name))) await store.refresh();
       return sessionOf(node, caller, {});
     },
     authorize: (caller, operation, topics) =>
@@ -34,6 +35,6 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
       return materialization && { materialization, topology: running.topology };
     },
     isPeer: (url) => store.isServer(url),
-    onRecordError: (entry) => node.processingLog.write("transient", entry),
+    onRecordError: (entry, topics) => node.processingLog.write("transient", entry, topics),
   };
 }

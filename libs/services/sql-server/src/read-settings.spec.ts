@@ -25,6 +25,25 @@ it("reads ksqlDB's keys, prefers variables, and reports keys without effect", as
 });
 
 it.each([
+  "ksql.query.pull.max.qps",
+  "ksql.query.push.v2.enabled",
+  "ksql.persistence.default.format.vaule",
+  "ksql.functions.topk.limit",
+  "moldau.sql.transient.max.bytes",
+])("reports %s, which only resembles a key with an effect", async (key) => {
+  expect((await read(`${key}=1`)).warnings).toEqual([`${key} has no effect here`]);
+});
+
+it("keeps limits apart from the properties that a request can override", async () => {
+  const { options } = await read("ksql.query.pull.max.concurrent.requests=7", { KSQL_KSQL_MAX_PUSH_QUERIES: "8" });
+  expect([options.limits, options.properties]).toEqual([
+    { "ksql.query.pull.max.concurrent.requests": "7", "ksql.max.push.queries": "8" },
+    {},
+  ]);
+});
+
+it.each([
+  "ksql.fail.on.deserialization.error=yes",
   "authentication.roles=admin",
   "ksql.queries.file=queries.sql",
   "ksql.service.id=a/b",

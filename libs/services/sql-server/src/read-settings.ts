@@ -12,6 +12,7 @@ import {
   Properties,
   type SettingSources,
 } from "@moldau/services-kit";
+import { LIMIT_KEYS } from "@moldau/sql-queries";
 import { defaultSettings, type RuntimeOptions } from "./options";
 import type { SqlServerOptions } from "./start-server";
 import { CACHE_BYTES, QUERY_PROPERTY, queryPropertiesOf } from "./statements/query-properties";
@@ -83,7 +84,7 @@ export async function readSettings(
     processingLogStream: text("ksql.logging.processing.stream.name"),
     createsProcessingLogStream: flag("ksql.logging.processing.stream.auto.create"),
     properties: queryDefaults,
-    limits: Object.fromEntries(properties.under("", /^(?:ksql\.max\.push\.queries$|moldau\.sql\.transient\.)/)),
+    limits: Object.fromEntries(Object.values(LIMIT_KEYS).flatMap((key) => (text(key) ? [[key, text(key)!]] : []))),
   };
   // The topic is always created.
   if (text("ksql.logging.processing.topic.auto.create") === "false") {

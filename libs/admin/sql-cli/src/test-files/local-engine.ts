@@ -50,7 +50,7 @@ export class LocalEngine {
     }
     const command = await prepare(statement, session, { text });
     ({ catalog: this.catalog } = applyCommand(this.catalog, command));
-    await deleteTopicOf(command, this.ports);
+    await deleteTopicOf(command, this);
   }
 
   /** Starts the queries of the catalog. Call it once, after the last statement. */

@@ -76,8 +76,9 @@ function insertUntilInvalid(lines: readonly string[], insert: Insert): Promise<u
 
 async function inserterOf(firstLine: string, caller: Caller, host: QueryHost): Promise<Insert> {
   const { target } = validateInput(TargetLine, parseJson(Buffer.from(firstLine)));
-  const session = await host.session(caller);
-  const source = sourceOf(session.catalog, { text: unquoted(target) ?? target.toUpperCase(), at: NO_SPAN });
+  const name = unquoted(target) ?? target.toUpperCase();
+  const session = await host.session(caller, { names: [name] });
+  const source = sourceOf(session.catalog, { text: name, at: NO_SPAN });
   await host.authorize(caller, "WRITE", [source.topic]);
   const write = await rowWriter(source, session.ports.registry);
   const read = valuesReader(source);

@@ -1,11 +1,10 @@
 // The bodies of requests. /query and /query-stream have different names for the same fields, and each accepts both.
-import type { IncomingMessage } from "node:http";
-import { HttpError, readJson, validateInput } from "@moldau/services-kit";
+import { HttpError, parseJson, validateInput } from "@moldau/services-kit";
 import { parseStatement, splitScript, STATEMENT_LENGTH_MAX, type Statement, substituteVariables } from "@moldau/sql";
 import { nullish, stringMap, Type } from "@moldau/validation";
 
 /** JSON can take six bytes for one character of a statement. */
-const BODY_BYTES_MAX = 6 * STATEMENT_LENGTH_MAX;
+export const BODY_LIMITS = { bodyBytesMax: 6 * STATEMENT_LENGTH_MAX, heldBytesMax: 32 * 1024 * 1024 };
 
 const Settings = nullish(stringMap(Type.Unknown()));
 const QueryBody = Type.Object({
@@ -26,8 +25,8 @@ export interface StatementRequest {
   readonly commandSequenceNumber: number | undefined;
 }
 
-export async function readQueryRequest(request: IncomingMessage): Promise<StatementRequest> {
-  const body = validateInput(QueryBody, await readJson(request, BODY_BYTES_MAX));
+export function parseQueryRequest(bytes: Buffer): StatementRequest {
+  const body = validateInput(QueryBody, parseJson(bytes));
   const [first, second] = splitScript(body.sql ?? body.ksql ?? "");
   if (first === undefined || second !== undefined) throw new HttpError(400, "The request must have exactly one query.");
   const variables = new Map(Object.entries(textsOf(body.sessionVariables)));
@@ -40,12 +39,12 @@ export async function readQueryRequest(request: IncomingMessage): Promise<Statem
   };
 }
 
-export async function readCloseRequest(request: IncomingMessage): Promise<string> {
-  return validateInput(CloseBody, await readJson(request, BODY_BYTES_MAX)).queryId;
+export function parseCloseRequest(bytes: Buffer): string {
+  return validateInput(CloseBody, parseJson(bytes)).queryId;
 }
 
-export async function readTableRowsRequest(request: IncomingMessage): Promise<{ sql: string; partition: number }> {
-  return validateInput(TableRowsBody, await readJson(request, BODY_BYTES_MAX));
+export function parseTableRowsRequest(bytes: Buffer): { sql: string; partition: number } {
+  return validateInput(TableRowsBody, parseJson(bytes));
 }
 
 function textsOf(settings: Readonly<Record<string, unknown>> | null | undefined): Record<string, string> {

@@ -30,7 +30,7 @@ export function windowedAggregate(query: Query, { session, sources }: QueryReque
         bytes = 0;
         run.memory.charge(total);
       };
-      const onFailure = failureHandler((entry) => host.onRecordError?.(entry), session.properties);
+      const onFailure = failureHandler((entry) => session.log?.(entry), session.properties);
       const task = await MemoryTask.start(topology, { charge }, onFailure);
       try {
         const spans = await reader.spansOf(source.topic, { start: "earliest", ...access });

@@ -58,7 +58,7 @@ function selection(
   const time = source.kind === "STREAM" ? planAccess(query, source, context).time : undefined;
   const execute = async (run: QueryRun): Promise<void> => {
     const visible = source.kind === "TABLE" && query.where ? new VisibleKeys(run) : undefined;
-    const visit = decoding(source, { host, recent }, ({ row, key, isTombstone }) => {
+    const visit = decoding(source, { host, recent, properties: session.properties }, ({ row, key, isTombstone }) => {
       if (source.kind === "STREAM" ? isTombstone : key === null) return;
       const isMatch = !isTombstone && matches(row);
       const wasVisible = visible?.update([key, source.window ? row.slice(-2) : null], isMatch) ?? true;
@@ -97,7 +97,7 @@ function stateful(query: Query, { session, sources, settings }: QueryRequest, { 
     const spans = await spansOf(topics, start);
     let isLoading = true;
     const topology = plan.topology(({ row, isTombstone }) => (isLoading ? undefined : run.emit(row, isTombstone)));
-    const onFailure = failureHandler((entry) => host.onRecordError?.(entry), session.properties);
+    const onFailure = failureHandler((entry) => session.log?.(entry), session.properties);
     const task = await MemoryTask.start(topology, run.memory, onFailure);
     try {
       const visit: RecordVisitor = (record) => task.process(record, run);

@@ -1,4 +1,5 @@
 import type { IncomingRecord } from "@moldau/client";
+import type { ValueError } from "@moldau/rows";
 import type { SourceRecord } from "@moldau/sql-engine";
 import { bytesOf } from "./shared-reads";
 
@@ -8,8 +9,7 @@ const GENERATION_BYTES = 1024 * 1024;
 interface Decoded {
   /** The definition of the stream or table, because several can have one topic. */
   readonly definition: string;
-  /** Null if the record could not be decoded. */
-  readonly result: SourceRecord | null;
+  readonly result: SourceRecord | ValueError;
 }
 
 /** The rows of the records that were decoded last, so that the push queries on a source decode each record once. */
@@ -18,12 +18,12 @@ export class RecentRows {
   private old = new Map<IncomingRecord, Decoded>();
   private bytes = 0;
 
-  get(record: IncomingRecord, definition: string): SourceRecord | null | undefined {
+  get(record: IncomingRecord, definition: string): SourceRecord | ValueError | undefined {
     const known = this.young.get(record) ?? this.old.get(record);
     return known?.definition === definition ? known.result : undefined;
   }
 
-  set(record: IncomingRecord, definition: string, result: SourceRecord | null): void {
+  set(record: IncomingRecord, definition: string, result: SourceRecord | ValueError): void {
     if (this.bytes > GENERATION_BYTES) [this.old, this.young, this.bytes] = [this.young, new Map(), 0];
     this.young.set(record, { definition, result });
     this.bytes += bytesOf(record);

@@ -1,17 +1,26 @@
 import { type Admin, createProducer, type Producer } from "@moldau/client";
-import { Condition, HttpError, type LeaderElection, type StoredRecord, TopicStore } from "@moldau/services-kit";
+import {
+  Condition,
+  createHttpError,
+  HttpError,
+  type LeaderElection,
+  NotLeader,
+  type StoredRecord,
+  TopicStore,
+  type Write,
+} from "@moldau/services-kit";
 import type { NodeSettings } from "../options";
 import {
   type CommandRecord,
   commandRecord,
-  FORMAT_VERSION,
   parseRecord,
   type ServerRecord,
   serverRecord,
+  whyUnreadable,
 } from "./records";
 import { ServiceState } from "./service-state";
 
-/** Stores a command, and resolves with its number when this server has applied it. */
+/** Stores the one command of a change, and resolves with its number when this server has applied it. */
 export type Append = (record: Omit<CommandRecord, "version" | "sequence">) => Promise<number>;
 
 export interface StoreEvents {
@@ -22,6 +31,7 @@ export interface StoreEvents {
 
 const CATCH_UP_MS = 5_000;
 const SIGN_OFF_MS = 1_000;
+const ELECTION_POLL_MS = 100;
 
 /** The command topic: the service's statements, which only the leader writes, and one record of each server. */
 export class CommandStore {
@@ -36,8 +46,9 @@ export class CommandStore {
   events: StoreEvents | undefined;
   private topics!: TopicStore<"commands">;
   private readonly producer: Producer;
-  private incompatibility: Error | undefined;
-  private onIncompatible: ((error: Error) => void) | undefined;
+  private failure: Error | undefined;
+  private isClosed = false;
+  private onFailure: ((error: Error) => void) | undefined;
 
   private constructor(private readonly settings: NodeSettings) {
     this.producer = createProducer({ ...settings.client, lingerMs: 0 });
@@ -51,15 +62,13 @@ export class CommandStore {
       groupId: store.groupId,
       topics: { commands: { name: store.topic, apply: (record) => store.apply(record) } },
       onElected: () => store.events?.onElected(),
+      createError: (failure, message) => (failure === "noLeader" ? new NotLeader() : createHttpError(failure, message)),
     });
-    store.failed = Promise.race([
-      store.topics.failed,
-      new Promise<never>((_, reject) => (store.onIncompatible = reject)),
-    ]);
+    store.failed = Promise.race([store.topics.failed, new Promise<never>((_, reject) => (store.onFailure = reject))]);
     store.failed.catch(() => undefined);
-    if (store.incompatibility === undefined) return store;
+    if (store.failure === undefined) return store;
     await store.close();
-    throw store.incompatibility;
+    throw store.failure;
   }
 
   get topic(): string {
@@ -90,16 +99,24 @@ export class CommandStore {
     );
   }
 
-  /** Runs `work` on the latest state, while no other change runs. @throws NotLeader */
-  change<Result>(work: (append: Append) => Promise<Result>): Promise<Result> {
-    return this.topics.change("commands", (write) =>
-      work(async (record) => {
-        if (this.incompatibility !== undefined) throw this.incompatibility;
-        const sequence = this.state.sequence + 1;
-        await write([commandRecord({ sequence, ...record })]);
-        return sequence;
-      }),
-    );
+  /**
+   * Runs `work` on the latest state, while no other change runs. Every server that joins or leaves causes an election,
+   * which the leader usually wins again. `work` is then repeated, unless it has stored its command.
+   * @throws NotLeader
+   */
+  async change<Result>(work: (append: Append) => Promise<Result>): Promise<Result> {
+    const { election } = this;
+    const deadlineMs = performance.now() + 2 * election.sessionTimeoutMs;
+    for (;;) {
+      try {
+        return await this.topics.change("commands", (write) => work(this.appendWith(write)));
+      } catch (error) {
+        const mayLead = election.leader === undefined || election.leader === election.url;
+        if (!(error instanceof NotLeader) || !mayLead || this.isClosed || performance.now() > deadlineMs) throw error;
+      }
+      const { term } = election;
+      await election.changed.until(() => election.term !== term, ELECTION_POLL_MS);
+    }
   }
 
   /** Writes this server's record. The write proves to the other servers that it belongs to the service. */
@@ -122,6 +139,7 @@ export class CommandStore {
 
   async close(): Promise<void> {
     this.events = undefined;
+    this.isClosed = true;
     const { nodeName } = this.settings;
     if (this.servers.has(nodeName)) this.send(serverRecord(nodeName, null)).catch(() => undefined);
     await this.changed.until(() => !this.servers.has(nodeName), SIGN_OFF_MS);
@@ -139,7 +157,7 @@ export class CommandStore {
   /** Returns whether the record is a command; other records do not disturb the leader's writes. */
   private apply(stored: StoredRecord): boolean {
     const record = parseRecord(stored);
-    if (record.kind === "unknown" || this.incompatibility !== undefined) return false;
+    if (record.kind === "unknown" || this.failure !== undefined) return false;
     try {
       if (record.kind === "command") this.applyCommand(record.value);
       else if (record.value === null) this.servers.delete(record.name);
@@ -151,13 +169,21 @@ export class CommandStore {
     return record.kind === "command";
   }
 
-  /** Skipping a command of a later release would give this server another catalog than the others. */
+  /** The number is taken before the command is decided. If a former leader uses it meanwhile, this command is ignored. */
+  private appendWith(write: Write): Append {
+    const sequence = this.state.sequence + 1;
+    return async (record) => {
+      if (this.failure !== undefined) throw this.failure;
+      await write([commandRecord({ sequence, ...record })]);
+      return sequence;
+    };
+  }
+
   private applyCommand(record: CommandRecord): void {
-    const version = Math.max(record.version, record.command.version);
-    if (version > FORMAT_VERSION) {
-      const message = `${this.topic} has a command of format ${version}, but this release reads format ${FORMAT_VERSION}; upgrade this server`;
-      this.incompatibility = new Error(message);
-      return this.onIncompatible?.(this.incompatibility);
+    const problem = whyUnreadable(record, this.state.sequence);
+    if (problem !== undefined) {
+      this.failure = new Error(`${this.topic} ${problem}`);
+      return this.onFailure?.(this.failure);
     }
     this.state.apply(record);
     this.events?.onCommand();

@@ -4,11 +4,11 @@ import type { StoredRecord } from "@moldau/services-kit";
 import type { Command } from "@moldau/sql";
 import type { Grant } from "../security/acl-grants";
 
-export const FORMAT_VERSION = 1;
+const FORMAT_VERSION = 1;
 
 export interface CommandRecord {
   readonly version: number;
-  /** From 0, without gaps. A record with another number is a late write of a former leader, and is ignored. */
+  /** From 0, without gaps. A record with an earlier number is a late write of a former leader, and is ignored. */
   readonly sequence: number;
   /** ksqlDB's id of a command, such as ``stream/`ORDERS`/create``. */
   readonly commandId: string;
@@ -49,4 +49,18 @@ export function parseRecord({ key, value }: StoredRecord): ParsedRecord {
   if (kind === "server") return { kind, name, value: JSON.parse(value ?? "null") as ServerRecord | null };
   if (kind === "command" && value !== null) return { kind, value: JSON.parse(value) as CommandRecord };
   return { kind: "unknown" };
+}
+
+/**
+ * Why a server must stop at a command. Skipping it would give the server another catalog than the others, and as the
+ * leader it would then reuse the numbers of commands. `applied` is the number of the last command.
+ */
+export function whyUnreadable(record: CommandRecord, applied: number): string | undefined {
+  // A later format may have other fields.
+  const version = record.version > FORMAT_VERSION ? record.version : record.command.version;
+  if (version > FORMAT_VERSION) {
+    return `has a command of format ${version}, but this release reads format ${FORMAT_VERSION}; upgrade this server`;
+  }
+  if (record.sequence <= applied + 1) return undefined;
+  return `has lost the commands ${applied + 1} to ${record.sequence - 1}; restore the topic, or delete it and run the statements again`;
 }

@@ -1,4 +1,4 @@
-import { type CommandRecord, parseRecord } from "./records";
+import { type CommandRecord, parseRecord, whyUnreadable } from "./records";
 import { ServiceState } from "./service-state";
 
 /** As the first release stores it. */
@@ -25,4 +25,10 @@ it("counts a command that conflicts with the catalog, and reports its error", ()
   expect(() => state.apply(stored(1, "A"))).toThrow("already exists");
   expect(state.sequence).toBe(1);
   expect(state.statuses.get("type/A/create")).toMatchObject({ status: "ERROR" });
+});
+
+it("stops at a gap in the numbers and at a later format, but not at a late write", () => {
+  expect([0, 1, 2].map((sequence) => whyUnreadable(stored(sequence, "A"), 1))).toEqual(Array(3).fill(undefined));
+  expect(whyUnreadable(stored(5, "A"), -1)).toContain("lost the commands 0 to 4");
+  expect(whyUnreadable({ version: 2 } as CommandRecord, -1)).toContain("upgrade this server");
 });

@@ -3,7 +3,7 @@ import { KafkaError } from "@moldau/base";
 import { KafkaClientError } from "@moldau/client";
 import { ValueError } from "@moldau/rows";
 import { SchemaRegistryError } from "@moldau/serdes";
-import { HttpError } from "@moldau/services-kit";
+import { HttpError, NotLeader } from "@moldau/services-kit";
 import { type ErrorPosition, SqlError } from "@moldau/sql";
 
 /** A statement has failed. `entities` are the results of the statements before it. */
@@ -25,6 +25,7 @@ const denials: readonly number[] = [
 /** Undefined for an error that indicates a defect. */
 export function httpErrorOf(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
+  if (error instanceof NotLeader) return new HttpError(503, "The leader has changed; try again.");
   if (error instanceof SqlError || error instanceof ValueError) {
     const position = error instanceof SqlError ? error.position : undefined;
     return new StatementError(new HttpError(40001, error.message), { statementText: "", entities: [], position });

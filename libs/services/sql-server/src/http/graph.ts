@@ -38,7 +38,7 @@ export async function graphOf(node: SqlNode, caller: Caller, authorization: stri
   // A query can read a topic for which no source was created.
   const used = queries.flatMap(({ sources, sink }) => [...sources, sink]);
   const sources = [...new Map([...used, ...defined].map((source): [string, Source] => [source.name, source])).values()];
-  const statusOf = await collectStatus(node, authorization);
+  const statusOf = await collectStatus({ node, caller, authorization });
   return {
     topics: [...new Map(sources.map(({ topic, partitions }) => [topic, { name: topic, partitions }])).values()],
     sources: sources.map(({ name, kind, topic, columns }) => ({

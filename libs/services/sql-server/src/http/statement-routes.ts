@@ -1,6 +1,7 @@
 // POST /ksql, and the routes that are shorthands for statements.
 import { setImmediate as nextIteration } from "node:timers/promises";
 import {
+  BodyBudget,
   type Caller,
   CLUSTER,
   type Exchange,
@@ -8,7 +9,6 @@ import {
   LeaderForwarder,
   NotLeader,
   parseJson,
-  readBody,
   type Route,
   validateInput,
 } from "@moldau/services-kit";
@@ -21,11 +21,7 @@ import { readScript, type ScriptStep } from "../statements/read-script";
 import { needsLeader, runStatement } from "../statements/run-statement";
 import { statementErrorOf } from "./errors";
 
-const BODY_BYTES_MAX = 4 * 1024 * 1024;
-/** The limit for the bodies of all requests in progress. */
-const HELD_BYTES_MAX = 32 * 1024 * 1024;
-/** Always accepted, so that large requests cannot keep small ones out. */
-const SMALL_BODY_BYTES = 16 * 1024;
+const BODY_LIMITS = { bodyBytesMax: 4 * 1024 * 1024, heldBytesMax: 32 * 1024 * 1024 };
 
 const anyValues = nullish(stringMap(Type.Unknown()));
 const ksqlRequest = Type.Object({
@@ -44,7 +40,7 @@ export class StatementRoutes {
   readonly leader: LeaderForwarder;
   /** Resolves when this server has applied the commands of the requests that it has forwarded. */
   caughtUp: Promise<void> = Promise.resolve();
-  private heldBytes = 0;
+  private readonly bodies = new BodyBudget(BODY_LIMITS);
 
   constructor(
     private readonly node: SqlNode,
@@ -125,8 +121,9 @@ export class StatementRoutes {
         const reported = warnings.splice(0).map((message) => ({ message }));
         entities.push({ ...entity, statementText: step.text, warnings: reported });
       } catch (error) {
-        const cause = error instanceof NotLeader ? new HttpError(503, "The leader has changed; try again.") : error;
-        throw statementErrorOf(cause, step.text, entities);
+        // Nothing has run yet, so the whole request can still go to the new leader.
+        if (error instanceof NotLeader && step === steps[0]) throw error;
+        throw statementErrorOf(error, step.text, entities);
       } finally {
         await nextIteration();
       }
@@ -136,17 +133,6 @@ export class StatementRoutes {
 
   private async withBody(exchange: Exchange, use: StatementRoutes["runScript"]): Promise<unknown> {
     const caller = await this.node.authenticator.authenticate(exchange.request);
-    let bytes = 0;
-    const count = (length: number): void => {
-      bytes += length;
-      this.heldBytes += length;
-      if (bytes <= SMALL_BODY_BYTES || this.heldBytes <= HELD_BYTES_MAX) return;
-      throw new HttpError(429, "Too many large requests are in progress; try again.");
-    };
-    try {
-      return await use.call(this, exchange, caller, await readBody(exchange.request, BODY_BYTES_MAX, count));
-    } finally {
-      this.heldBytes -= bytes;
-    }
+    return this.bodies.withBody(exchange.request, (body) => use.call(this, exchange, caller, body));
   }
 }

@@ -126,9 +126,10 @@ export class HostedQuery {
   private start(): RunningQuery {
     const { query } = this;
     const { runtime, functions, registry, processingLog, settings, internalTopicConfigs } = this.services;
+    const inputs = query.sources.map(({ topic }) => topic);
     const log = (entry: LogEntry): void => {
       this.failedRecords++;
-      processingLog.write(query.id, entry);
+      processingLog.write(query.id, entry, inputs);
     };
     const plan = topologyOf(query, { functions, registry, log });
     const topology: RunningTopology = runtime.add(query.applicationId, plan.topology, {
@@ -169,6 +170,6 @@ export class HostedQuery {
     const { settings, processingLog } = this.services;
     this.errors = [...this.errors, { timestamp: Date.now(), errorMessage, type }].slice(-ERRORS_MAX);
     settings.log("warn", `the query ${this.query.id} has stopped: ${errorMessage}`);
-    processingLog.write(this.query.id, { stage: "failure", message: errorMessage });
+    processingLog.write(this.query.id, { stage: "failure", message: errorMessage }, []);
   }
 }

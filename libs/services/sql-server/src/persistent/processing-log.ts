@@ -1,6 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import { type Admin, createProducer, KafkaClientError, type Producer, type ProducerQueue } from "@moldau/client";
 import { type LogEntry, quoteName, quoteString } from "@moldau/sql";
+import type { ServiceState } from "../commands/service-state";
 import type { NodeSettings } from "../options";
 
 /** The columns that ksqlDB's documentation gives the log, and the position of the record that has failed. */
@@ -30,6 +31,7 @@ export class ProcessingLog {
   lost = 0;
   private readonly producer: Producer & ProducerQueue;
   private hasWarned = false;
+  private derived: { readonly sequence: number; readonly topics: ReadonlySet<string> } | undefined;
   private readonly listener = {
     onAcknowledged: (): void => {
       this.written++;
@@ -38,7 +40,10 @@ export class ProcessingLog {
     onFailed: ({ message }: Error): void => this.lose(message),
   };
 
-  constructor(private readonly settings: NodeSettings) {
+  constructor(
+    private readonly settings: NodeSettings,
+    private readonly state: ServiceState,
+  ) {
     this.producer = createProducer({ ...settings.client, compression: "none", lingerMs: 20 });
   }
 
@@ -59,11 +64,16 @@ export class ProcessingLog {
     });
   }
 
-  write(queryId: string, entry: Omit<LogEntry, "stage"> & { stage: keyof typeof kinds }): void {
+  /** `inputs` are the topics from which the failed record may have come. */
+  write(
+    queryId: string,
+    entry: Omit<LogEntry, "stage"> & { stage: keyof typeof kinds },
+    inputs: readonly string[],
+  ): void {
     const { processingLogTopic } = this.settings;
     const { stage, message, topic, partition, offset } = entry;
     // A query that fails on the log's own records would otherwise feed itself.
-    if (topic === processingLogTopic) return;
+    if (inputs.some((input) => this.derivedTopics().has(input))) return;
     if (this.producer.pendingBytes > PENDING_BYTES_MAX) return this.lose("its buffer is full");
     const { type, field } = kinds[stage];
     const value = JSON.stringify({
@@ -85,6 +95,20 @@ export class ProcessingLog {
 
   async close(): Promise<void> {
     await this.producer.close().catch(() => undefined);
+  }
+
+  /** The log's topic, and the topics into which queries copy it. */
+  private derivedTopics(): ReadonlySet<string> {
+    const { sequence, queries } = this.state;
+    if (this.derived?.sequence === sequence) return this.derived.topics;
+    const topics = new Set([this.settings.processingLogTopic]);
+    for (const topic of topics) {
+      for (const { sources, sink } of queries.values()) {
+        if (sources.some((source) => source.topic === topic)) topics.add(sink.topic);
+      }
+    }
+    this.derived = { sequence, topics };
+    return topics;
   }
 
   private lose(reason: string): void {

@@ -1,6 +1,8 @@
 // The status of the persistent queries on all servers.
 import type { Caller } from "@moldau/services-kit";
+import { topicsOfQuery } from "../security/authorizer";
 import type { SqlNode } from "../sql-node";
+import type { StatementContext } from "../statements/statement-context";
 import type { QueryError, QueryStatus } from "./hosted-query";
 
 export const STATUS_PATH = "/internal/query-status";
@@ -10,6 +12,7 @@ export interface ServiceQueryStatus extends QueryStatus {
   readonly hosts: Readonly<Record<string, QueryStatus["state"] | "UNRESPONSIVE">>;
 }
 
+const HIDDEN = "The query has failed. Its error requires the read permission on the topics that it reads.";
 const TIMEOUT_MS = 2_000;
 const RESPONSE_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -19,10 +22,12 @@ export function hostOf(url: string): string {
 }
 
 /** Requests the other servers' status with the caller's credentials. Returns the status of a query, by its id. */
-export async function collectStatus(
-  { store, runner, settings, forwarder }: SqlNode,
-  authorization: string | undefined,
-): Promise<(id: string) => ServiceQueryStatus> {
+export async function collectStatus({
+  node,
+  caller,
+  authorization,
+}: Pick<StatementContext, "node" | "caller" | "authorization">): Promise<(id: string) => ServiceQueryStatus> {
+  const { store, settings, forwarder } = node;
   const servers = await store.liveServers().catch(() => []);
   const options = { headers: authorization === undefined ? {} : { authorization }, bytesMax: RESPONSE_BYTES_MAX };
   const request = async (url: string): Promise<Record<string, QueryStatus> | undefined> => {
@@ -31,7 +36,7 @@ export async function collectStatus(
   };
   const others = servers.filter(({ url }) => url !== settings.url);
   const reports = [
-    { url: settings.url, queries: runner.statuses() },
+    { url: settings.url, queries: await localStatus(node, caller) },
     ...(await Promise.all(
       others.map(async ({ url }) => ({ url, queries: await request(url).catch(() => undefined) })),
     )),
@@ -55,12 +60,19 @@ export async function collectStatus(
   };
 }
 
-/** The response at `STATUS_PATH`. */
+/** The response at `STATUS_PATH`. The error of a failed query can quote a record, so its text requires Read. */
 export async function localStatus(
   { store, runner, authorizer }: SqlNode,
   caller: Caller,
 ): Promise<Record<string, QueryStatus>> {
   const visible = await authorizer.visibleQueries(caller, store.state.queries.values());
-  const all = runner.statuses();
-  return Object.fromEntries(visible.flatMap(({ id }) => (all[id] === undefined ? [] : [[id, all[id]]])));
+  const readable = new Set(await authorizer.permitted(caller, "read", visible, (query) => topicsOfQuery(query).reads));
+  const redact = (error: QueryError): QueryError =>
+    error.type === "USER" ? error : { ...error, errorMessage: HIDDEN };
+  const entries = visible.flatMap((query) => {
+    const status = runner.queries.get(query.id)?.status();
+    if (status === undefined) return [];
+    return [[query.id, readable.has(query) ? status : { ...status, errors: status.errors.map(redact) }] as const];
+  });
+  return Object.fromEntries(entries);
 }

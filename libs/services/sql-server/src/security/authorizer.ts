@@ -54,10 +54,19 @@ export class Authorizer {
   }
 
   /** The items whose topics the caller may all describe. */
-  async visible<Item>(caller: Caller, items: Iterable<Item>, topicsOf: (item: Item) => string[]): Promise<Item[]> {
+  visible<Item>(caller: Caller, items: Iterable<Item>, topicsOf: (item: Item) => string[]): Promise<Item[]> {
+    return this.permitted(caller, "describe", items, topicsOf);
+  }
+
+  async permitted<Item>(
+    caller: Caller,
+    operation: AclOperation,
+    items: Iterable<Item>,
+    topicsOf: (item: Item) => string[],
+  ): Promise<Item[]> {
     const all = [...items];
     const may = await this.lookUp(caller, all.flatMap(topicsOf));
-    return all.filter((item) => topicsOf(item).every((topic) => may("describe", topic)));
+    return all.filter((item) => topicsOf(item).every((topic) => may(operation, topic)));
   }
 
   visibleQueries(caller: Caller, queries: Iterable<StoredQuery>): Promise<StoredQuery[]> {

@@ -54,9 +54,9 @@ async function descriptionsOf(
   extended: boolean,
   context: StatementContext,
 ): Promise<object[]> {
-  const { node, caller, authorization } = context;
+  const { node, caller } = context;
   const queries = await node.authorizer.visibleQueries(caller, node.store.state.queries.values());
-  const statusOf = await collectStatus(node, authorization);
+  const statusOf = await collectStatus(context);
   const infoOf = (query: StoredQuery): object => queryInfoOf(query, statusOf(query.id));
   const descriptions: object[] = [];
   for (const source of sources) {

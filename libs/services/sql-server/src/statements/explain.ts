@@ -49,7 +49,7 @@ export async function explainQuery(
   if (query.owner !== caller.principal) {
     await node.authorizer.require(caller, "describe", Object.values(topicsOfQuery(query)).flat());
   }
-  const statusOf = await collectStatus(node, authorization);
+  const statusOf = await collectStatus({ node, caller, authorization });
   return entityOf(describePersistent(query, statusOf(query.id), node));
 }
 
@@ -59,6 +59,9 @@ export async function explainStatement(statement: Statement, context: StatementC
   if (statement.kind === "query") return explainSelect(statement, context);
   if (!("query" in statement)) throw new SqlError("Only a statement with a SELECT can be explained.", statement.at);
   const session = sessionOf(node, caller, properties);
+  // An error can describe the source that the statement would replace or insert into.
+  const target = session.catalog.sources.get(("target" in statement ? statement.target : statement.name).text);
+  if (target !== undefined) await node.authorizer.require(caller, "describe", [target.topic]);
   const command = await prepare(statement, session, {
     text,
     dryRun: true,

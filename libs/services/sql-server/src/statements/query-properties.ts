@@ -5,10 +5,37 @@ import { abbreviate } from "@moldau/sql";
 export const OFFSET_RESET = "auto.offset.reset";
 export const CACHE_BYTES = "cache.max.bytes.buffering";
 
-/** The properties that take effect. */
-export const QUERY_PROPERTY =
-  /^(?:(?:ksql\.streams\.(?:consumer\.)?)?auto\.offset\.reset|(?:ksql\.streams\.)?(?:cache\.max\.bytes\.buffering|statestore\.cache\.max\.bytes)|ksql\.functions\.[\w.]+\.limit|ksql\.persistence\.[\w.]+|ksql\.output\.topic\.name\.prefix|ksql\.fail\.on\.deserialization\.error|ksql\.timestamp\.throw\.on\.invalid|ksql\.query\.(?:pull|push)\.[\w.]+)$/;
+interface Rule {
+  readonly names: RegExp;
+  /** Replaces the alternative names of a property. */
+  readonly name?: string;
+  /** Absent if the statement that uses the property checks it. Accepted values are put in lower case. */
+  readonly values?: readonly [pattern: RegExp, description: string];
+}
 
+const FLAG = [/^(?:true|false)$/i, "true or false"] as const;
+const NUMBER = [/^\d{1,15}$/, "a whole number"] as const;
+
+const RULES: readonly Rule[] = [
+  {
+    names: /^(?:ksql\.streams\.(?:consumer\.)?)?auto\.offset\.reset$/,
+    name: OFFSET_RESET,
+    values: [/^(?:earliest|latest)$/i, "earliest or latest"],
+  },
+  {
+    names: /^(?:ksql\.streams\.)?(?:cache\.max\.bytes\.buffering|statestore\.cache\.max\.bytes)$/,
+    name: CACHE_BYTES,
+    values: NUMBER,
+  },
+  { names: /^ksql\.functions\.collect_(?:list|set)\.limit$/, values: NUMBER },
+  { names: /^ksql\.query\.pull\.(?:table\.scan|range\.scan|stream|limit\.clause)\.enabled$/, values: FLAG },
+  { names: /^ksql\.(?:fail\.on\.deserialization\.error|timestamp\.throw\.on\.invalid)$/, values: FLAG },
+  { names: /^ksql\.persistence\.wrap\.single\.values$/, values: FLAG },
+  { names: /^ksql\.(?:persistence\.default\.format\.(?:key|value)|output\.topic\.name\.prefix)$/ },
+];
+
+/** The properties that take effect. */
+export const QUERY_PROPERTY = new RegExp(RULES.map(({ names }) => names.source).join("|"));
 /** Settings that name addresses, files, code or credentials. */
 const SERVER_PROPERTY =
   /bootstrap|listener|security|sasl|ssl|password|auth|service\.id|application\.id|group\.id|\.(?:url|dir|file|location|class|classes)$/;
@@ -24,7 +51,8 @@ export function queryPropertiesOf(given: Readonly<Record<string, unknown>>): {
   const warnings: string[] = [];
   for (const [name, raw] of Object.entries(given)) {
     if (raw === null || raw === undefined) continue;
-    if (!QUERY_PROPERTY.test(name)) {
+    const rule = RULES.find(({ names }) => names.test(name));
+    if (rule === undefined) {
       if (SERVER_PROPERTY.test(name.toLowerCase()))
         throw invalid(name, "can be set only in the server's configuration");
       warnings.push(`The property ${abbreviate(name)} has no effect.`);
@@ -32,13 +60,9 @@ export function queryPropertiesOf(given: Readonly<Record<string, unknown>>): {
     }
     const value = typeof raw === "object" ? undefined : `${raw as string}`;
     if (value === undefined || value.length > VALUE_LENGTH_MAX) throw invalid(name, "must be a short string");
-    if (name.endsWith(OFFSET_RESET)) {
-      if (!/^(?:earliest|latest)$/i.test(value)) throw invalid(name, "must be earliest or latest");
-      accepted[OFFSET_RESET] = value.toLowerCase();
-    } else if (name.includes("cache.max.bytes")) {
-      if (!/^\d{1,15}$/.test(value)) throw invalid(name, "must be a whole number");
-      accepted[CACHE_BYTES] = value;
-    } else accepted[name] = value;
+    const { values } = rule;
+    if (values !== undefined && !values[0].test(value)) throw invalid(name, `must be ${values[1]}`);
+    accepted[rule.name ?? name] = values === undefined ? value : value.toLowerCase();
   }
   return { accepted, warnings };
 }

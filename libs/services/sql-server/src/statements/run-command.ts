@@ -40,7 +40,7 @@ export async function runCommand(statement: Statement, context: StatementContext
   if (sequence !== undefined && topicsOf(command).deletes.length > 0) {
     // A query that still used the topic could block its server, or create the topic again.
     await node.cleaner.awaitRelease(store.state.lastTermination);
-    await deleteTopicOf(command, node.clients.of(caller).ports);
+    await deleteTopicOf(command, sessionOf(node, caller, {}));
   }
   return {
     "@type": "currentStatus",

@@ -63,9 +63,9 @@ async function showTopics(admin: Admin, { all, extended }: { all: boolean; exten
 }
 
 async function showQueries(extended: boolean, context: StatementContext, transient: TransientQueries): Promise<Entity> {
-  const { node, caller, authorization } = context;
+  const { node, caller } = context;
   const persistent = await node.authorizer.visibleQueries(caller, node.store.state.queries.values());
-  const statusOf = await collectStatus(node, authorization);
+  const statusOf = await collectStatus(context);
   const push = transient.list(caller);
   if (extended) {
     const queryDescriptions = [
