@@ -2,6 +2,8 @@
 import type { StoreKey } from "../ports";
 
 const TWO_32 = 2 ** 32;
+/** Integer keys consist mostly of zeros, for each of which `replaceAll` would concatenate strings. */
+const SHORT_KEY_MAX = 16;
 
 export function writeInt32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at] = value >> 24;
@@ -46,7 +48,16 @@ export function int64OfKey(key: StoreKey, at: number): number {
 
 /** Ends a key so that fields can follow it, and keeps the order of keys. No such key is a prefix of another. */
 export function delimited(key: StoreKey): StoreKey {
-  return (key.includes("\0") ? key.replaceAll("\0", "\0\xff") : key) + "\0\0";
+  if (!key.includes("\0")) return `${key}\0\0`;
+  if (key.length > SHORT_KEY_MAX) return `${key.replaceAll("\0", "\0\xff")}\0\0`;
+  const codes: number[] = [];
+  for (let i = 0; i < key.length; i++) {
+    const code = key.charCodeAt(i);
+    codes.push(code);
+    if (code === 0) codes.push(0xff);
+  }
+  codes.push(0, 0);
+  return String.fromCharCode.apply(null, codes);
 }
 
 export function undelimited(key: StoreKey): StoreKey {

@@ -78,8 +78,8 @@ function shapeOf(
   }
   const { windows, emitsOnClose } = windowing;
   const shared = { initializer, oldValues, emitsOnClose };
-  // As in Java, final results are cached only for tumbling and hopping windows.
-  const caching = (!emitsOnClose || windows.kind === "time") && (options.caching ?? true);
+  // As in Java, the final results of sliding windows are not cached. Those of sessions have a cache that changes no result.
+  const caching = (!emitsOnClose || windows.kind !== "sliding") && (options.caching ?? true);
   const typed = { ...options, ...serdes, caching };
   if (windows.kind === "session") {
     const graceMs = windows.inactivityGapMs + windows.graceMs;

@@ -131,6 +131,29 @@ it("sessions are the runs of records without a gap", () =>
     },
   ));
 
+describe("final results of sessions", () => {
+  const build = (builder: StreamsBuilder, caching = true) => {
+    const windows = SessionWindows.of({ inactivityGapMs: 2, graceMs: 30 });
+    write(grouped(builder).windowedBy(windows, { emit: "onWindowClose" }).count({ name: "s", caching }));
+    return builder;
+  };
+
+  it("do not depend on the cache, on commits or on restarts", () =>
+    check(build, (harness, events) => {
+      const plain = new Harness(build(new StreamsBuilder(), false));
+      for (const { topic, key, value, ms } of events) plain.pipe(topic, key, value, ms);
+      for (const each of [plain, harness]) each.pipe("a", "closing", "", 1000);
+      expect(harness.output()).toEqual(plain.output());
+    }));
+
+  it("log a growing session once in each commit", () => {
+    const harness = new Harness(build(new StreamsBuilder()));
+    for (let ms = 0; ms < 20; ms++) harness.add("a", "x", "", ms);
+    harness.commit();
+    expect(harness.output("app-s-changelog")).toHaveLength(1);
+  });
+});
+
 it("a join of streams pairs the records within its window", () =>
   check(
     (builder) => {

@@ -73,7 +73,7 @@ export function streamJoin(join: StreamJoin): readonly [Operator, Operator] {
           emitClosed(step, timestampMs, headers);
         const storeKey = other.keys.storeKey(key);
         const toMs = Math.max(0, timestampMs + afterMs);
-        const partners = other.fetch(storeKey, timestampMs - beforeMs, toMs);
+        const partners = other.search(storeKey, timestampMs - beforeMs, toMs);
         for (let i = 0; i < partners.length; i++) {
           const partner = partners[i]!;
           const partnerMs = other.layout.timeOf(partner[0]);

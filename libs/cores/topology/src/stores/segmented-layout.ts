@@ -7,6 +7,7 @@
 import { ByteReader, ByteWriter, delimited, int64Key, int64OfKey, undelimited } from "../bytes/binary";
 import type { ByteStore, KeyRange, StoreKey } from "../ports";
 import type { Layout, StoredEntry } from "./layout";
+import { RECENT_ENTRIES_MAX, RecentKeys } from "./recent-keys";
 
 const META = "\0";
 const DATA = "\x01";
@@ -27,6 +28,7 @@ export interface SegmentedOptions {
 }
 
 export class SegmentedLayout implements Layout {
+  readonly recent = new RecentKeys();
   private readonly segmentMs: number;
   private readonly tailLength: number;
   private observedMs = -1;
@@ -36,6 +38,8 @@ export class SegmentedLayout implements Layout {
   /** All earlier segments have been deleted. */
   private firstSegment = 0;
   private writes = 0;
+  /** The last result of `prefixOf`. The windows of a record share it, and so do consecutive records of a key. */
+  private located = { key: "", segment: -1, prefix: "" };
 
   constructor(
     private readonly bytes: ByteStore,
@@ -68,7 +72,7 @@ export class SegmentedLayout implements Layout {
 
   get(id: StoreKey): Uint8Array | undefined {
     const timeMs = this.timeOf(id);
-    return timeMs < this.firstLiveMs ? undefined : this.bytes.get(this.locate(id, timeMs));
+    return timeMs < this.firstLiveMs || timeMs > this.latestMs ? undefined : this.bytes.get(this.locate(id, timeMs));
   }
 
   write(id: StoreKey, stored: Uint8Array | undefined): void {
@@ -77,6 +81,7 @@ export class SegmentedLayout implements Layout {
     if (stored) this.firstSegment = Math.min(this.firstSegment, this.segmentOf(timeMs));
     if (timeMs > this.latestMs) this.latestMs = timeMs;
     this.writes++;
+    this.recent.update(this.keyOf(id), timeMs, id, stored);
     if (stored) this.bytes.put(this.locate(id, timeMs), stored);
     else this.bytes.delete(this.locate(id, timeMs));
     if (!this.options.isIndexed) return;
@@ -91,24 +96,40 @@ export class SegmentedLayout implements Layout {
   }
 
   /** The entries of a key in the order of time, including expired ones that have not been deleted. */
-  fetch(key: StoreKey, fromMs: number, toMs: number): StoredEntry[] {
+  fetch(key: StoreKey, fromMs: number, toMs: number, countMax = Infinity): StoredEntry[] {
     const found: StoredEntry[] = [];
     const firstMs = Math.max(fromMs, 0);
     const lastMs = Math.min(toMs, this.latestMs);
     if (firstMs > lastMs) return found;
-    const keyPart = delimited(key);
     const fromPart = int64Key(firstMs);
     const toPart = int64Key(lastMs + 1);
     const last = this.segmentOf(lastMs);
     for (let segment = this.segmentOf(firstMs); segment <= last; segment++) {
       if (last - segment >= SEGMENTS_TRIED_MAX) segment = this.existingSegment(segment);
       if (segment > last) break;
-      const prefix = DATA + int64Key(segment) + keyPart;
+      const prefix = this.prefixOf(key, segment);
       const range = { from: prefix + fromPart, to: prefix + toPart };
-      for (const [location, stored] of this.bytes.range(range))
-        found.push([key + location.slice(prefix.length), stored]);
+      for (const [location, stored] of this.bytes.range(range)) {
+        if (found.push([key + location.slice(prefix.length), stored]) === countMax) return found;
+      }
     }
     return found;
+  }
+
+  /** As `fetch`, and keeps the key's entries until the next checkpoint. All writes must pass through this object. */
+  search(key: StoreKey, fromMs: number, toMs: number): StoredEntry[] {
+    const firstMs = Math.max(fromMs, 0);
+    let recent = this.recent.find(key, firstMs);
+    if (recent === undefined) {
+      // The whole segment, because the next record of the key may be earlier.
+      const startMs = this.segmentOf(firstMs) * this.segmentMs;
+      recent = this.recent.add(key, startMs, this.fetch(key, startMs, Infinity, RECENT_ENTRIES_MAX + 1));
+    }
+    if (recent.entries === undefined) return this.fetch(key, fromMs, toMs);
+    return recent.entries.filter((entry) => {
+      const timeMs = this.timeOf(entry[0]);
+      return timeMs >= firstMs && timeMs <= toMs;
+    });
   }
 
   /** The live entries of all keys, ordered by segment, key and time. */
@@ -134,6 +155,7 @@ export class SegmentedLayout implements Layout {
   }
 
   checkpoint(): void {
+    this.recent.clear();
     if (this.observedMs !== this.savedMs) {
       this.savedMs = this.observedMs;
       this.bytes.put(META, new ByteWriter().int64(this.observedMs).int64(this.segmentMs).finish());
@@ -167,6 +189,13 @@ export class SegmentedLayout implements Layout {
   }
 
   private locate(id: StoreKey, timeMs: number): StoreKey {
-    return DATA + int64Key(this.segmentOf(timeMs)) + delimited(this.keyOf(id)) + id.slice(-this.tailLength);
+    return this.prefixOf(this.keyOf(id), this.segmentOf(timeMs)) + id.slice(-this.tailLength);
+  }
+
+  private prefixOf(key: StoreKey, segment: number): StoreKey {
+    if (this.located.key !== key || this.located.segment !== segment) {
+      this.located = { key, segment, prefix: DATA + int64Key(segment) + delimited(key) };
+    }
+    return this.located.prefix;
   }
 }

@@ -1,8 +1,9 @@
 import { int32Key, int64Key, int64OfKey } from "../bytes/binary";
-import type { Header, StoreKey, WindowEntry } from "../ports";
+import type { Header, StoreKey, Timestamped, WindowEntry } from "../ports";
 import type { Formats } from "../serdes/codec";
 import type { Window, Windowed } from "../serdes/windowed";
 import type { SessionStore, WindowStore } from "./api";
+import { DeferredWrites } from "./deferred-writes";
 import { type Mark, NO_HEADERS, type StoreContext } from "./definition";
 import type { StoredEntry } from "./layout";
 import { RecordStore } from "./record-store";
@@ -33,6 +34,18 @@ export abstract class SegmentedRecords extends RecordStore<SegmentedLayout> {
     const layout = this.current();
     if (!this.isCached) return layout.fetch(key, Math.max(fromMs, layout.firstLiveMs), toMs);
     return layout.fetch(key, fromMs, toMs).filter(([id]) => layout.isLive(id) || this.isInCache(id));
+  }
+
+  /** As `fetch`, for an operator that searches the same keys again and again. */
+  search(key: StoreKey, fromMs: number, toMs: number): StoredEntry[] {
+    const layout = this.currentFor(key, fromMs);
+    if (!this.isCached) return layout.search(key, Math.max(fromMs, layout.firstLiveMs), toMs);
+    return layout.search(key, fromMs, toMs).filter(([id]) => layout.isLive(id) || this.isInCache(id));
+  }
+
+  /** The layout with the updates that a search of this key needs. */
+  protected currentFor(_key: StoreKey, _fromMs: number): SegmentedLayout {
+    return this.current();
   }
 
   protected *entriesOf(stored: Iterable<StoredEntry>): Iterable<Entry> {
@@ -126,7 +139,7 @@ export class SessionRecords extends SegmentedRecords {
     get: (key, window) => this.peek(this.idOf({ key, window }))?.value ?? null,
     fetch: (key) => this.api.findSessions(key, {}),
     findSessions: (key, { fromMs = 0, toMs = Infinity }) =>
-      this.entriesOf(this.overlapping(this.keys.storeKey(key), fromMs, toMs)),
+      this.entriesOf(this.startingBy(toMs, this.fetch(this.keys.storeKey(key), fromMs, Infinity))),
     all: () => this.entriesOf(this.current().scan(0, Infinity)),
     put: (key, value, window) => {
       if (checkedTime(window.startMs) > checkedTime(window.endMs))
@@ -135,9 +148,41 @@ export class SessionRecords extends SegmentedRecords {
     },
     remove: (key, window) => this.api.put(key, null, window),
   };
+  private readonly deferred: DeferredWrites | undefined;
 
   constructor(context: StoreContext, formats: Formats, shape: SessionStoreShape, isCached: boolean) {
-    super(context, formats, sessionLayout(context.bytes, shape), isCached);
+    super(context, formats, sessionLayout(context.bytes, shape), isCached && !shape.isIndexed);
+    if (isCached && shape.isIndexed) this.deferred = new DeferredWrites(this.layout, this.log, this.scope.cache);
+  }
+
+  override get(id: StoreKey): Timestamped<unknown> | null {
+    this.deferred?.writeLayout();
+    return super.get(id);
+  }
+
+  override peek(id: StoreKey): Timestamped<unknown> | null {
+    this.deferred?.writeLayout();
+    return super.peek(id);
+  }
+
+  override putBytes(
+    id: StoreKey,
+    data: Uint8Array | string | null,
+    timestampMs: number,
+    headers: readonly Header[],
+  ): void {
+    if (this.deferred && this.scope.cache.bytesMax > 0) return this.deferred.put(id, data, timestampMs);
+    this.deferred?.flush();
+    super.putBytes(id, data, timestampMs, headers);
+  }
+
+  override current(): SegmentedLayout {
+    this.deferred?.writeLayout();
+    return super.current();
+  }
+
+  override flushCache(): boolean {
+    return this.deferred ? this.deferred.flush() : super.flushCache();
   }
 
   windowId(key: StoreKey, { startMs, endMs }: Window): StoreKey {
@@ -153,6 +198,18 @@ export class SessionRecords extends SegmentedRecords {
   }
 
   overlapping(key: StoreKey, fromMs: number, toMs: number): StoredEntry[] {
-    return this.fetch(key, fromMs, Infinity).filter(([id]) => this.windowOf(id).startMs <= toMs);
+    return this.startingBy(toMs, this.search(key, fromMs, Infinity));
+  }
+
+  /** Deferred writes are applied to the layout's recent keys at once. */
+  protected override currentFor(key: StoreKey, fromMs: number): SegmentedLayout {
+    const { deferred, layout } = this;
+    if (!deferred) return this.current();
+    const isRecent = layout.recent.find(key, Math.max(fromMs, layout.firstLiveMs))?.entries !== undefined;
+    return isRecent || !deferred.concerns(key) ? layout : this.current();
+  }
+
+  private startingBy(toMs: number, sessions: readonly StoredEntry[]): StoredEntry[] {
+    return sessions.filter(([id]) => this.windowOf(id).startMs <= toMs);
   }
 }
