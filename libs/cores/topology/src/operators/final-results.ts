@@ -1,5 +1,5 @@
 import type { Step } from "../graph/step";
-import type { Header } from "../ports";
+import type { Header, StoreKey, Timestamped } from "../ports";
 import { change } from "../serdes/change";
 import type { Mark } from "../stores/definition";
 import type { SegmentedRecords } from "../stores/window-store";
@@ -33,11 +33,18 @@ export class FinalResults {
     emitted.value = closeMs;
     if (closeMs < this.dueMs) return;
     this.dueMs = Infinity;
-    for (const [id, stored] of store.current().scanByTime(fromMs)) {
+    for (const id of store.current().idsByTime(fromMs)) {
       const timeMs = store.layout.timeOf(id);
       if (timeMs + closesAfterMs > closeMs) return this.add(timeMs);
-      const { value, timestampMs } = store.decode(stored);
+      const result = store.peek(id) ?? this.expired(id);
+      if (!result) continue;
+      const { value, timestampMs } = result;
       this.step.forward(store.keyOf(id), change(value, null), store.forwardedTime(id, timestampMs), headers);
     }
+  }
+
+  private expired(id: StoreKey): Timestamped<unknown> | undefined {
+    const stored = this.store.layout.getExpired(id);
+    return stored && this.store.decode(stored);
   }
 }

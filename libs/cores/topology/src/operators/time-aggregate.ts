@@ -7,6 +7,7 @@ import type { SegmentedRecords, WindowRecords } from "../stores/window-store";
 import type { Aggregation } from "./aggregate";
 import { FinalResults } from "./final-results";
 import { TableWriter } from "./table-store";
+import { WindowIds } from "./window-ids";
 import type { TimeWindows } from "./windows";
 
 export interface WindowedAggregation<S extends SegmentedRecords> extends Aggregation<S> {
@@ -35,6 +36,7 @@ export function timeAggregate(aggregation: WindowedAggregation<WindowRecords>, w
   return (step) => {
     const { writer, streamTime, finals } = openWindows(step, aggregation, sizeMs);
     const { counters } = step.task;
+    const windowIds = new WindowIds(writer.store, windows);
     return (key, input, recordMs, headers) => {
       if (key === null) return void counters.droppedInvalid++;
       const storeKey = writer.store.keys.storeKey(key);
@@ -42,12 +44,13 @@ export function timeAggregate(aggregation: WindowedAggregation<WindowRecords>, w
       const closeMs = streamTime.value - graceMs;
       try {
         const firstMs = Math.floor(Math.max(0, recordMs - sizeMs + advanceMs) / advanceMs) * advanceMs;
-        for (let startMs = firstMs; startMs <= recordMs; startMs += advanceMs) {
+        const ids = windowIds.of(storeKey, firstMs, recordMs);
+        for (let index = 0, startMs = firstMs; startMs <= recordMs; index++, startMs += advanceMs) {
           if (startMs + sizeMs <= closeMs) {
             counters.droppedLate++;
             continue;
           }
-          const id = writer.store.startId(storeKey, startMs);
+          const id = ids[index]!;
           const old = writer.get(id);
           const forwardedOld = writer.needsOldValue ? (writer.get(id)?.value ?? initializer()) : null;
           const value = synchronous(aggregator(key, input, old ? old.value : synchronous(initializer())));

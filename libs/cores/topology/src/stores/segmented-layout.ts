@@ -75,6 +75,11 @@ export class SegmentedLayout implements Layout {
     return timeMs < this.firstLiveMs || timeMs > this.latestMs ? undefined : this.bytes.get(this.locate(id, timeMs));
   }
 
+  /** As `get`, for an entry that has expired and has not been deleted yet. */
+  getExpired(id: StoreKey): Uint8Array | undefined {
+    return this.bytes.get(this.locate(id, this.timeOf(id)));
+  }
+
   write(id: StoreKey, stored: Uint8Array | undefined): void {
     const timeMs = this.timeOf(id);
     // A cache may still serve an expired entry. The next checkpoint deletes it.
@@ -145,12 +150,10 @@ export class SegmentedLayout implements Layout {
     }
   }
 
-  /** The entries of an indexed store from a time on, including those that have expired since the last checkpoint. */
-  *scanByTime(fromMs: number): Iterable<StoredEntry> {
+  /** The ids of an indexed store from a time on, including those that have expired since the last checkpoint. */
+  *idsByTime(fromMs: number): Iterable<StoreKey> {
     for (const [indexKey] of this.bytes.range({ from: INDEX + int64Key(Math.max(fromMs, 0)) })) {
-      const id = indexKey.slice(1 + this.tailLength) + indexKey.slice(1, 1 + this.tailLength);
-      const stored = this.bytes.get(this.locate(id, this.timeOf(id)));
-      if (stored) yield [id, stored];
+      yield indexKey.slice(1 + this.tailLength) + indexKey.slice(1, 1 + this.tailLength);
     }
   }
 
