@@ -42,6 +42,7 @@ Sub-commands with options of their own (--help):
   npm run bench -- compaction   effect of compaction on other clients
   npm run bench -- logins       effect of many logins on producers
   npm run bench -- --streams    moldau/streams beside Kafka Streams
+  npm run bench -- --sql        the SQL server beside Flink SQL
 
 Examples:
   npm run bench -- --quick

@@ -5,6 +5,7 @@
 //   npm run bench -- recovery …       workloads/recovery.ts: start after kill -9, produce and fetch during the recovery of another broker
 //   npm run bench -- clients …        node-clients/run.ts: moldau/client beside other clients for Node
 //   npm run bench -- streams …        streams/run.ts: moldau/streams beside Kafka Streams
+//   npm run bench -- sql …            sql/run.ts: the SQL server beside Flink SQL, and the latency of pull queries
 //   npm run bench -- tracing …        workloads/tracing.ts: CPU time that tracing adds to a request
 //   npm run bench -- logins …         workloads/logins.ts: what producers notice of many logins
 import { spawn } from "node:child_process";
@@ -20,6 +21,8 @@ const others = {
   "--clients": "node-clients/run.ts",
   streams: "streams/run.ts",
   "--streams": "streams/run.ts",
+  sql: "sql/run.ts",
+  "--sql": "sql/run.ts",
   tracing: "workloads/tracing.ts",
   logins: "workloads/logins.ts",
 };

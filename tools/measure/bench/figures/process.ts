@@ -16,9 +16,10 @@ const V8_THREADS = 5;
 export function compilerSeconds(pid: number): number {
   const isNode = readlinkSync(`/proc/${pid}/exe`) === process.execPath;
   let seconds = 0;
+  // Thread ids wrap around, so a later thread can have a lower id than the process.
   const threads = readdirSync(`/proc/${pid}/task`)
     .map(Number)
-    .sort((a, b) => a - b);
+    .sort((a, b) => ((a - pid) >>> 0) - ((b - pid) >>> 0));
   for (const [i, thread] of threads.entries()) {
     try {
       const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, "utf8");
