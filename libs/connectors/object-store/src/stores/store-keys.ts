@@ -35,7 +35,9 @@ export const s3Keys = {
   "aws.access.key.id": {
     type: "string",
     group,
-    documentation: "The access key. Without it, the worker's AWS credentials are used.",
+    replacesWorkerCredentials: true,
+    documentation:
+      "The access key. Without it, the worker's AWS credentials are used, which only an administrator may choose.",
   },
   "aws.secret.access.key": { type: "password", group, documentation: "The secret of the access key." },
   "aws.session.token": { type: "password", importance: "low", group, documentation: "The token of a temporary key." },

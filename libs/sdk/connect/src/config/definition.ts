@@ -32,6 +32,8 @@ interface KeyOf<T extends KeyType> {
   /** Forms show the keys of high importance first. The default is high for a required key, and otherwise medium. */
   readonly importance?: "high" | "medium" | "low";
   readonly group?: string;
+  /** Without this key, the connector uses credentials of the worker, so only an administrator may leave it out. */
+  readonly replacesWorkerCredentials?: boolean;
   /** Returns what is wrong with the value, as a sentence. */
   check?(this: void, value: ValueTypes[T]): string | undefined;
 }

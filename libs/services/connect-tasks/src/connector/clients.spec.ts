@@ -58,3 +58,15 @@ test.each<[Properties, Properties, string]>([
     errors: [expect.stringContaining(message)],
   });
 });
+
+test("a connector with its own credentials does not get the token in the worker's file", async () => {
+  const login = { "sasl.mechanism": "OAUTHBEARER", "sasl.jaas.config": "OAuthBearerLoginModule required;" };
+  const worker = {
+    "producer.sasl.mechanism": "OAUTHBEARER",
+    "producer.sasl.oauthbearer.token.endpoint.url": "file:///token",
+  };
+  expect(await resolve(login, worker)).toMatchObject({
+    producer: undefined,
+    errors: [expect.stringContaining("token.endpoint.url")],
+  });
+});

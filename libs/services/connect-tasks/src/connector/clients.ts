@@ -114,8 +114,10 @@ async function resolveClient<R extends ClientRole>(
       const base = await connectionOf(worker.client, defaults);
       // The worker's credentials go only where the worker sends them, and in the way in which it sends them.
       const movesConnection = Object.keys(checked).some((key) => !key.startsWith("sasl."));
+      // An issuer takes the connector's own credentials, but a file holds the worker's token.
+      const issuer = defaults[TOKEN_URL]?.trim();
       const tokenUrl =
-        defaults[TOKEN_URL] && "sasl.jaas.config" in checked ? { [TOKEN_URL]: defaults[TOKEN_URL] } : undefined;
+        issuer && !issuer.startsWith("file:") && "sasl.jaas.config" in checked ? { [TOKEN_URL]: issuer } : undefined;
       return connectionOf(
         movesConnection ? withoutCredentials(base) : base,
         { ...checked, ...tokenUrl },

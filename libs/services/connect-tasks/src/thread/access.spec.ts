@@ -5,7 +5,11 @@ import { createAccess } from "./access";
 
 const root = realpathSync.native(mkdtempSync(join(tmpdir(), "moldau-access-")));
 const allowed = join(root, "data");
-const access = createAccess({ "connector.allowed.paths": [allowed, ""], "connector.allow.link.local": false });
+const access = createAccess({
+  "connector.allowed.paths": [allowed, ""],
+  "connector.allow.link.local": false,
+  "plugin.path": [],
+});
 
 beforeAll(() => {
   mkdirSync(allowed);
@@ -25,6 +29,17 @@ test.each(["data/../x", "data-2/x", "data/up/x", "data/dangling", "data/dangling
   },
 );
 
+test("a connector cannot write code that the worker would load", async () => {
+  const guarded = createAccess({
+    "connector.allowed.paths": [allowed],
+    "connector.allow.link.local": false,
+    "plugin.path": [join(allowed, "plugins")],
+  });
+  for (const path of ["plugins/new.mjs", ""])
+    await expect(guarded.path(join(allowed, path))).rejects.toThrow("plugin.path");
+  expect(await guarded.path(join(allowed, "out.txt"))).toBe(join(allowed, "out.txt"));
+});
+
 test("an empty element of the list does not allow the working directory", async () => {
   await expect(access.path("file")).rejects.toThrow("connector.allowed.paths");
 });
@@ -34,7 +49,9 @@ test.each(["169.254.1.1", "::ffff:169.254.1.1", "::ffff:a9fe:101", "fe80::1%eth0
   (address) => {
     expect(() => access.address(address)).toThrow("link-local");
     expect(() =>
-      createAccess({ "connector.allowed.paths": [], "connector.allow.link.local": true }).address(address),
+      createAccess({ "connector.allowed.paths": [], "connector.allow.link.local": true, "plugin.path": [] }).address(
+        address,
+      ),
     ).not.toThrow();
   },
 );

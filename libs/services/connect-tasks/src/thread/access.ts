@@ -16,15 +16,22 @@ function linkLocalAddresses(): BlockList {
 }
 
 export function createAccess(
-  config: Pick<RuntimeConfig, "connector.allowed.paths" | "connector.allow.link.local">,
+  config: Pick<RuntimeConfig, "connector.allowed.paths" | "connector.allow.link.local" | "plugin.path">,
 ): Access {
   const linkLocal = linkLocalAddresses();
   return {
     async path(path) {
       const real = await realPathOf(resolve(path));
-      for (const folder of config["connector.allowed.paths"]) {
-        const root = folder === "" ? undefined : await realPathOf(resolve(folder));
-        if (real !== undefined && root !== undefined && isInside(real, { root })) return real;
+      const [allowed, plugins] = [
+        await rootsOf(config["connector.allowed.paths"]),
+        await rootsOf(config["plugin.path"]),
+      ];
+      if (real !== undefined && allowed.some((root) => isInside(real, { root }))) {
+        // A sink that writes a file there could make the worker run it.
+        if (!plugins.some((root) => isInside(real, { root }) || isInside(root, { root: real }))) return real;
+        throw new ConfigError(
+          `The path ${path} overlaps the worker's plugin.path, which connectors may not use. Keep plug-ins in a separate folder.`,
+        );
       }
       throw new ConfigError(
         `The path ${path} is outside the folders that connectors may use. Add its folder to the worker's connector.allowed.paths.`,
@@ -49,6 +56,13 @@ async function realPathOf(path: string): Promise<string | undefined> {
     const parent = exists || dirname(path) === path ? undefined : await realPathOf(dirname(path));
     return parent && join(parent, basename(path));
   }
+}
+
+async function rootsOf(folders: readonly string[]): Promise<string[]> {
+  const roots = await Promise.all(
+    folders.filter((folder) => folder !== "").map((folder) => realPathOf(resolve(folder))),
+  );
+  return roots.filter((root) => root !== undefined);
 }
 
 function isInside(path: string, { root }: { root: string }): boolean {

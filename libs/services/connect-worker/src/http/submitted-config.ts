@@ -2,6 +2,7 @@
 import type { ConfigProblem, Properties } from "@moldau/connect";
 import type { ResolvedConfig, ValidatedKey, Validation } from "@moldau/connect-tasks";
 import { HttpError } from "@moldau/services-kit";
+import { pluginOf } from "../herder/services";
 import { resolveConfig } from "../security/resolve-config";
 import { maskConfig, unmaskConfig } from "../security/secrets";
 import type { Call } from "./call";
@@ -22,7 +23,7 @@ export async function submit({ herder, permissions }: Call, given: Properties): 
   const unmasked = unmaskConfig(given, stored, await herder.runtime.secretKeys(stored));
   if (unmasked.problem) return { config: given, resolved: { properties: given }, problems: [unmasked.problem] };
   const { config, restoredKeys } = unmasked;
-  await permissions.requireOwnCredentials(config, restoredKeys);
+  await permissions.requireOwnCredentials(config, restoredKeys, await pluginOf(herder, config));
   const { config: resolved, problems } = resolveConfig(config, herder.settings);
   // Clients remove the segments `.` and `..` from a URL, so such a connector could not be deleted.
   if (/\p{Cc}|^\.\.?$/u.test(name)) {

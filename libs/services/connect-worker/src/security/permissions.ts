@@ -6,6 +6,7 @@
 import { topicNameProblem } from "@moldau/base";
 import type { AclOperation } from "@moldau/client";
 import type { Properties } from "@moldau/connect";
+import type { PluginInfo } from "@moldau/connect-tasks";
 import { type Caller, CLUSTER, HttpError, type PermissionCache } from "@moldau/services-kit";
 import { REFERENCE } from "./secrets";
 
@@ -50,7 +51,11 @@ export class Permissions {
   }
 
   /** Rejects a configuration that would let the caller use credentials that they do not know. */
-  async requireOwnCredentials(config: Properties, restoredKeys: readonly string[]): Promise<void> {
+  async requireOwnCredentials(
+    config: Properties,
+    restoredKeys: readonly string[],
+    plugin: PluginInfo | undefined,
+  ): Promise<void> {
     if (await this.isAdministrator()) return;
     const { principal, client } = this.of!.caller;
     const reference = Object.keys(config).find((key) => config[key]!.search(REFERENCE) >= 0);
@@ -60,6 +65,11 @@ export class Permissions {
     if (client.sasl === undefined || CREDENTIAL_KEYS.some((key) => !config[key]?.trim())) {
       throw this.forbidden(`may not use the worker's credentials. Set ${CREDENTIAL_KEYS.join(", ")}`);
     }
+    const missing = plugin?.keys.find(
+      ({ name, aliases = [], replacesWorkerCredentials }) =>
+        replacesWorkerCredentials && ![name, ...aliases].some((key) => config[key]?.trim()),
+    );
+    if (missing !== undefined) throw this.forbidden(`may not use the worker's credentials. Set ${missing.name}`);
     const userOf = (key: string) => /\susername\s*=\s*"([^"]*)"/.exec(config[key]!)?.[1];
     const foreign = CREDENTIAL_KEYS.find((key) => restoredKeys.includes(key) && `User:${userOf(key)}` !== principal);
     if (foreign !== undefined) {
