@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import type { FromThread, Job, JobEvent, JobName, Outcome, Request, ResultOf, ThreadData, ToThread } from "../messages";
+import { applyHeapLimit } from "./heap-limit";
 
 export interface JobListener {
   onEvent(event: JobEvent): void;
@@ -25,7 +26,7 @@ export class Thread {
   private ended: Promise<unknown> | undefined;
 
   constructor(private readonly options: ThreadOptions) {
-    const limitMb = options.data.config["task.memory.max.mb"];
+    const limitMb = applyHeapLimit(options.data.config["task.memory.max.mb"]);
     this.worker = startWorker(options.data, limitMb);
     this.worker.on("message", (message: FromThread) => this.receive(message));
     this.worker.on("exit", (status) => void this.end(`A plug-in ended its thread with status ${status}.`));
