@@ -76,8 +76,15 @@ const REQUIRED_KEYS = {
   OAUTH2: ["oauth2.token.url", "oauth2.client.id", "oauth2.client.secret"],
 } as const;
 
+const EXCERPT_LENGTH = 200;
+/** Enough for a long token that starts within the excerpt. */
+const SCANNED_BYTES = 32 << 10;
+const CREDENTIAL_NAME = /auth|key|token|secret|pass|sig|cookie|credential|session/i;
+
 export class ApiClient {
   private token: string | undefined;
+  /** Of the last request. */
+  private credentials: readonly string[] = [];
 
   private constructor(
     private readonly http: HttpClient,
@@ -95,15 +102,12 @@ export class ApiClient {
   /** @throws RetriableError for an outage or a rate limit */
   async request(request: HttpRequest): Promise<HttpResponse> {
     const hadToken = this.token !== undefined;
-    const response = await this.http.request({
-      ...request,
-      headers: { ...request.headers, ...(await this.authorization()) },
-    });
+    const response = await this.send({ ...request, headers: { ...request.headers, ...(await this.authorization()) } });
     if (response.status === 401 && hadToken) {
       this.token = undefined;
       return this.request(request);
     }
-    return checkAvailable(response, request.url);
+    return response;
   }
 
   /** Tests the connection and the token endpoint. Any response counts, and the request changes nothing. */
@@ -118,6 +122,24 @@ export class ApiClient {
 
   close(): void {
     this.http.close();
+  }
+
+  /** For the last response. A server may quote the credentials that it was sent. */
+  statusMessage({ status, body }: HttpResponse, url: URL): string {
+    const text = this.credentials.reduce(
+      (text, secret) => text.replaceAll(secret, "[hidden]"),
+      body.toString("utf8", 0, SCANNED_BYTES),
+    );
+    const excerpt = text.slice(0, EXCERPT_LENGTH).replace(/\s+/g, " ").trim();
+    const redirect = status >= 300 && status < 400 ? " Redirects are not followed; set the final URL." : "";
+    return `${url.origin} responded with status ${status}${excerpt ? `: ${excerpt}` : "."}${redirect}`;
+  }
+
+  private async send(request: HttpRequest): Promise<HttpResponse> {
+    this.credentials = credentialsOf(request);
+    const response = await this.http.request(request);
+    if (response.status < 500 && ![408, 425, 429].includes(response.status)) return response;
+    throw new RetriableError(this.statusMessage(response, request.url), { retryAfterMs: retryAfterMs(response) });
   }
 
   private async authorization(): Promise<Record<string, string>> {
@@ -144,13 +166,13 @@ export class ApiClient {
       ...(scope && { scope }),
       ...(isInForm && { client_id: id!, client_secret: secret! }),
     };
-    const response = await this.http.request({
+    const { status, body } = await this.send({
       method: "POST",
       url,
       headers: { "content-type": "application/x-www-form-urlencoded", ...(!isInForm && basic(id!, secret!)) },
       body: new URLSearchParams(form).toString(),
     });
-    const { status, body } = checkAvailable(response, url);
+
     try {
       const token = (JSON.parse(body.toString()) as Record<string, unknown>)[this.config["oauth2.token.property"]];
       if (typeof token === "string") return token;
@@ -163,15 +185,11 @@ export class ApiClient {
   }
 }
 
-export function statusMessage({ status, body }: HttpResponse, url: URL): string {
-  const excerpt = body.toString("utf8", 0, 200).replace(/\s+/g, " ").trim();
-  const redirect = status >= 300 && status < 400 ? " Redirects are not followed; set the final URL." : "";
-  return `${url.origin} responded with status ${status}${excerpt ? `: ${excerpt}` : "."}${redirect}`;
-}
-
-function checkAvailable(response: HttpResponse, url: URL): HttpResponse {
-  if (response.status < 500 && ![408, 425, 429].includes(response.status)) return response;
-  throw new RetriableError(statusMessage(response, url), { retryAfterMs: retryAfterMs(response) });
+/** The worker knows only whole settings as secrets, and neither one header of several nor a token from an issuer. */
+function credentialsOf({ headers = {}, url }: HttpRequest): string[] {
+  return [...Object.entries(headers), ...url.searchParams].flatMap(
+    ([name, value]) => (CREDENTIAL_NAME.test(name) && value.replace(/^\w+ /, "")) || [],
+  );
 }
 
 function basic(user: string, password: string): Record<string, string> {

@@ -10,7 +10,7 @@ import {
   type SinkRecord,
   type Value,
 } from "@moldau/connect";
-import { ApiClient, apiKeys, ignoredApiKeys, statusMessage, unsupportedApiKeys } from "./api-client";
+import { ApiClient, apiKeys, ignoredApiKeys, unsupportedApiKeys } from "./api-client";
 import { checkUrlTemplate, expandUrl, parseHeaders } from "./templates";
 
 const keys = {
@@ -101,18 +101,24 @@ export const httpSink = defineSink({
     const { config } = context;
     const api = await ApiClient.open(context);
     const headers = headersOf(config);
+    // A batch can need several requests. When it comes again, those that succeeded must not be repeated.
+    const sent = new WeakSet<SinkRecord>();
     return {
       batchSizeMax: config["batch.max.size"],
       close: () => api.close(),
       async put(records) {
-        for (const { url, method, records: batch } of requestsOf(records, context)) {
+        const unsent = records.filter((record) => !sent.has(record));
+        for (const { url, method, records: batch } of requestsOf(unsent, context)) {
           const body = method === "DELETE" ? undefined : bodyOf(batch, config);
           const response = await api.request({ method, url, headers, body });
-          if (response.status < 300 || (method === "DELETE" && response.status === 404)) continue;
-          const message = statusMessage(response, url);
-          if (!STATUSES_OF_RECORDS.includes(response.status)) throw new ConfigError(message);
-          if (config["behavior.on.error"] === "fail") throw new DataError(message);
-          context.log.warn(`${batch.length} records from ${positionOf(batch[0]!)} are skipped. ${message}`);
+          if (response.status >= 300 && !(method === "DELETE" && response.status === 404)) {
+            const message = api.statusMessage(response, url);
+            if (!STATUSES_OF_RECORDS.includes(response.status)) throw new ConfigError(message);
+            // The worker splits the batch, so that only the record at fault is skipped.
+            if (config["behavior.on.error"] === "fail" || batch.length > 1) throw new DataError(message);
+            context.log.warn(`The record at ${positionOf(batch[0]!)} is skipped. ${message}`);
+          }
+          for (const record of batch) sent.add(record);
         }
       },
     };

@@ -1,8 +1,11 @@
 import { ConfigError, defineSource, errorKindOf, parseJson, type RetriableError, type Value } from "@moldau/connect";
-import { ApiClient, ignoredApiKeys, statusMessage, unsupportedApiKeys } from "./api-client";
+import { ApiClient, ignoredApiKeys, unsupportedApiKeys } from "./api-client";
 import { nextLinkOf, type Page, pageOf, type PagePosition } from "./paging";
 import { sourceKeys, type SourceSettings } from "./source-config";
 import { expand, expandUrl, parseHeaders } from "./templates";
+
+/** Some APIs return a new cursor with every empty page. */
+const EMPTY_PAGE_PAUSE_MS = 1_000;
 
 export const httpSource = defineSource({
   name: "io.confluent.connect.http.HttpSourceConnector",
@@ -57,7 +60,8 @@ export const httpSource = defineSource({
           }));
           if (batch.length > 0 || hasMore) yield [...batch, { sourcePartition, sourceOffset: next }];
           entity.position = next;
-          entity.dueMs = performance.now() + (hasMore ? 0 : config["request.interval.ms"]);
+          const nextPageMs = records.length > 0 ? 0 : Math.min(EMPTY_PAGE_PAUSE_MS, config["request.interval.ms"]);
+          entity.dueMs = performance.now() + (hasMore ? nextPageMs : config["request.interval.ms"]);
         } catch (error) {
           if (signal.aborted) return;
           // The worker restarts the task after other errors, but it would not wait as long as a rate limit requires.
@@ -137,7 +141,7 @@ async function requestPage(
     },
     body: template && expand(template, (name) => JSON.stringify(variables(name)).slice(1, -1)),
   });
-  if (response.status >= 300) throw new ConfigError(statusMessage(response, url));
+  if (response.status >= 300) throw new ConfigError(api.statusMessage(response, url));
   if (response.body.length === 0) return { records: [], next: position, hasMore: false };
 
   let body: Value;

@@ -86,6 +86,28 @@ describe("the source", () => {
     await expect((await open({ "http.offset.mode": "LINK_HEADER" })).take(1)).rejects.toThrow("The next page is at");
   });
 
+  it("pauses after an empty page that has a new cursor", async () => {
+    const timesMs: number[] = [];
+    respond = () => ({ body: { items: timesMs.push(performance.now()) < 3 ? [] : [1], next: timesMs.length } });
+    const source = await open({
+      "http.offset.mode": "CURSOR_PAGINATION",
+      "http.next.page.json.pointer": "/next",
+      "request.interval.ms": "60",
+    });
+    await source.take(1);
+    await source.close();
+    expect(timesMs[2]! - timesMs[1]!).toBeGreaterThan(50);
+  });
+
+  it("hides the credentials that a response quotes", async () => {
+    respond = ({ url, headers }) => ({ status: 403, body: [url, headers["x-api-key"], headers.authorization] });
+    const source = await open({
+      "http.request.parameters": "api_key=first",
+      "http.request.headers": "X-Api-Key: second|Authorization: Token third",
+    });
+    await expect(source.take(1)).rejects.toThrow('["/?at=0&api_key=[hidden]","[hidden]","Token [hidden]"]');
+  });
+
   it("rejects a request that would repeat for ever", async () => {
     await expect(open({ url: origin })).rejects.toThrow("SNAPSHOT");
   });
@@ -118,6 +140,23 @@ describe("the sink", () => {
     await sink.close();
     expect(requests.map(({ body }) => body)).toEqual(["[0,1,2,3]", "[0,1]", "[2,3]", "[2]", "[3]"]);
     expect(sink.rejected.map(({ record }) => record.value)).toEqual([2]);
+  });
+
+  it("skips only the rejected record with behavior.on.error=log", async () => {
+    respond = ({ body }) => ({ status: body.includes("2") ? 422 : 200 });
+    const sink = await open({ "batch.max.size": 4, "behavior.on.error": "log" });
+    await sink.put([0, 1, 2, 3].map((value) => ({ value })));
+    await sink.close();
+    expect(requests.map(({ body }) => body).filter((body) => !body.includes("2"))).toEqual(["0,1", "3"]);
+    expect(sink.rejected).toEqual([]);
+  });
+
+  it("does not repeat the successful requests of a batch that is split", async () => {
+    respond = ({ url }) => ({ status: url === "/c" ? 400 : 200 });
+    const sink = await open({ "http.api.url": `${origin}/\${key}`, "batch.max.size": 4 });
+    await sink.put([..."abcd"].map((key) => ({ key, value: "x" })));
+    await sink.close();
+    expect(requests.map(({ url }) => url).filter((url) => url !== "/c")).toEqual(["/a", "/b", "/d"]);
   });
 
   it.each([

@@ -45,7 +45,7 @@ export const sourceKeys = {
   },
   "http.request.method": { type: "string", values: ["GET", "POST"], default: "GET", documentation: "The method." },
   "http.request.parameters": {
-    type: "string",
+    type: "password",
     default: "",
     documentation: "Query parameters, as `name=value&name=value`.",
   },
