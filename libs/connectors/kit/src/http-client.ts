@@ -1,11 +1,11 @@
 // HTTP for connectors. It does not use fetch, because the address must be checked after the name is resolved.
-import { lookup, type LookupAddress } from "node:dns";
 import http from "node:http";
 import https from "node:https";
-import { isIP, type LookupFunction } from "node:net";
+import { isIP } from "node:net";
 import { createGunzip } from "node:zlib";
 import { timerMs } from "@moldau/base";
 import { type Access, ConfigError, errorKindOf, RetriableError } from "@moldau/connect";
+import { checkedLookup } from "./sockets";
 
 export interface HttpClientOptions {
   readonly access: Access;
@@ -100,22 +100,6 @@ export class HttpClient {
     }
     return { status: incoming.statusCode!, headers: incoming.headers, body: Buffer.concat(chunks) };
   }
-}
-
-/** A `lookup` for sockets that rejects a name if one of its addresses is not allowed. */
-export function checkedLookup(access: Access): LookupFunction {
-  return (hostname, options, callback) => {
-    lookup(hostname, { ...options, all: true }, (error, addresses: LookupAddress[]) => {
-      if (error) return callback(error, []);
-      try {
-        for (const { address } of addresses) access.address(address);
-      } catch (rejection) {
-        return callback(rejection as Error, []);
-      }
-      if (options.all) callback(null, addresses);
-      else callback(null, addresses[0]!.address, addresses[0]!.family);
-    });
-  };
 }
 
 /** The pause that a response requests with `Retry-After` (RFC 9110, section 10.2.3). */

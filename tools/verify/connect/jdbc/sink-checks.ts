@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { SeededRandom } from "@moldau/base";
-import { Decimal, type Schema, Schemas, testSink, type Value } from "@moldau/connect";
+import { ConfigError, Decimal, type Schema, Schemas, testSink, type Value } from "@moldau/connect";
 import { debeziumSink, jdbcSink } from "@moldau/connectors-jdbc";
 import type { Checks } from "../../../support/cluster";
 import { keySchema, recordOf, rowsOf, type Subject } from "./subject";
@@ -146,6 +146,18 @@ export const sinkChecks: Checks<Subject> = {
     await assert.rejects(open(db, { "connection.password": "wrong" }), { name: "ConfigError", key: "connection.user" });
     const url = db.config["connection.url"]!.replace(/:\d+/, ":1");
     await assert.rejects(open(db, { "connection.url": url }), { name: "ConfigError", message: /ECONNREFUSED/ });
+  },
+
+  async "the worker can forbid an address"(db) {
+    const address = (): never => {
+      throw new ConfigError("not allowed");
+    };
+    for (const host of ["127.0.0.1", "localhost"]) {
+      const config = { ...db.config, "connection.url": db.config["connection.url"]!.replace(/\/\/[^:]+/, `//${host}`) };
+      await assert.rejects(testSink(jdbcSink, { config, access: { address, path: address } }), {
+        message: "not allowed",
+      });
+    }
   },
 
   async "an outage is retried, and rejects nothing"(db) {

@@ -68,7 +68,14 @@ export async function connect({ config, access, signal, log }: ConnectionContext
     cert: await read(url.tlsFiles.cert),
     key: await read(url.tlsFiles.key),
   };
-  const login: Login = { ...url, user, password: config["connection.password"] ?? url.password ?? "", pem, signal };
+  const login: Login = {
+    ...url,
+    user,
+    password: config["connection.password"] ?? url.password ?? "",
+    pem,
+    access,
+    signal,
+  };
   return url.dialect === "postgresql"
     ? (await import("./postgresql.js")).connectPostgresql(login)
     : (await import("./mysql.js")).connectMysql(login);

@@ -1,3 +1,4 @@
+import type { Access } from "@moldau/connect";
 import type { JdbcUrl } from "./jdbc-url";
 
 export const CONNECT_TIMEOUT_MS = 10_000;
@@ -7,6 +8,7 @@ export interface Login extends JdbcUrl {
   readonly user: string;
   readonly password: string;
   readonly pem: Readonly<Record<"ca" | "cert" | "key", string | undefined>>;
+  readonly access: Access;
   /** Closes the connection, also during a statement. */
   readonly signal: AbortSignal;
 }

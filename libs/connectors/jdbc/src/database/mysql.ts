@@ -1,12 +1,17 @@
 // MySQL and MariaDB.
-import { ConfigError, DataError, RetriableError } from "@moldau/connect";
+import { ConfigError, DataError, errorKindOf, RetriableError } from "@moldau/connect";
+import { checkedSocket } from "@moldau/connectors-kit";
 import mysql from "mysql2";
 import type { Cell, Column, ColumnType, Database, Rows, TableName } from "./database";
 import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login, verifiesCertificate } from "./login";
 import { columnOfField, typeNameOf, typeOfName } from "./mysql-types";
 
-/** Strict mode rejects values that would be cut. The mode also excludes NO_BACKSLASH_ESCAPES, which `literal` relies on. */
-const SESSION = "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO'";
+/**
+ * Strict mode rejects values that would be cut. The mode also excludes NO_BACKSLASH_ESCAPES, which `literal` relies on.
+ * A paused source reads nothing, and the server would end its result after a minute.
+ */
+const SESSION =
+  "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO', net_write_timeout = 2147483";
 const NUMBER = /^-?\d+(\.\d+)?$/;
 
 /** Errors of values that have no SQLSTATE of class 22 or 23: wrong text, no default, a check, a name, a signal. */
@@ -22,6 +27,7 @@ export async function connectMysql(login: Login, usesTls = login.tlsMode !== "di
     verifyIdentity: tlsMode === "verify-full",
   };
   const client = mysql.createConnection({
+    stream: checkedSocket(login.access, login).connect().setNoDelay().setKeepAlive(true, KEEP_ALIVE_MS),
     host,
     port,
     database,
@@ -31,7 +37,6 @@ export async function connectMysql(login: Login, usesTls = login.tlsMode !== "di
     ...(usesTls && { ssl }),
     flags: ["-LOCAL_FILES"],
     connectTimeout: CONNECT_TIMEOUT_MS,
-    keepAliveInitialDelay: KEEP_ALIVE_MS,
     maxPreparedStatements: 8,
     disableEval: true,
     rowsAsArray: true,
@@ -149,6 +154,7 @@ class Mysql implements Database {
 }
 
 function classify(cause: unknown, { host, port }: Login): Error {
+  if (errorKindOf(cause)) return cause as Error;
   const { message, code, errno = 0, sqlState } = cause as mysql.QueryError;
   if (sqlState === undefined) {
     return new RetriableError(`The connection to MySQL at ${host}:${port} failed: ${message || code}.`, { cause });

@@ -1,4 +1,5 @@
-import { ConfigError, DataError, RetriableError } from "@moldau/connect";
+import { ConfigError, DataError, errorKindOf, RetriableError } from "@moldau/connect";
+import { checkedSocket } from "@moldau/connectors-kit";
 import pg from "pg";
 import {
   type Cell,
@@ -40,6 +41,7 @@ const TYPES = {
 export async function connectPostgresql(login: Login, usesTls = login.tlsMode !== "disable"): Promise<Database> {
   const { host, port, database, user, password, tlsMode, currentSchema } = login;
   const client = new pg.Client({
+    stream: () => checkedSocket(login.access, login),
     host,
     port,
     database,
@@ -190,6 +192,7 @@ function typeOf(oid: number, modifier: number): ColumnType {
 
 /** By SQLSTATE (appendix A of PostgreSQL's manual). */
 function classify(cause: unknown, { host, port }: Login): Error {
+  if (errorKindOf(cause)) return cause as Error;
   if (!(cause instanceof pg.DatabaseError)) {
     const { message, code } = cause as NodeJS.ErrnoException;
     return new RetriableError(`The connection to PostgreSQL at ${host}:${port} failed: ${message || code}.`, { cause });

@@ -1,6 +1,5 @@
-import { lookup } from "node:dns/promises";
-import { connect as connectSocket, type LookupFunction } from "node:net";
 import { ConfigError, errorKindOf } from "@moldau/connect";
+import { checkedSocket } from "@moldau/connectors-kit";
 import { createConnection, type SslOptions } from "mysql2";
 import type { ConnectorContext, MysqlConfig } from "../config";
 import { Connection } from "./connection";
@@ -32,15 +31,8 @@ export async function connect(context: ConnectorContext): Promise<Connection> {
 async function open({ config, access, signal }: ConnectorContext, ssl: SslOptions | undefined): Promise<Connection> {
   const host = config["database.hostname"];
   const port = config["database.port"];
-  const addresses = await lookup(host, { all: true });
-  for (const { address } of addresses) access.address(address);
   signal.throwIfAborted();
-
-  const checked: LookupFunction = (_host, _options, callback) => callback(null, addresses);
-  const socket = connectSocket({ host, port, lookup: checked, autoSelectFamily: true });
-  socket.setNoDelay().setKeepAlive(true, 30_000);
-  // mysql2 passes no host to TLS. Without this, Node.js would verify an IP address against the name `localhost`.
-  Object.assign(socket, { _host: host });
+  const socket = checkedSocket(access, { host, port }).connect().setNoDelay().setKeepAlive(true, 30_000);
   const abort = (): void => void socket.destroy();
   signal.addEventListener("abort", abort);
   try {

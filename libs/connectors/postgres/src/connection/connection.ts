@@ -1,8 +1,8 @@
-import { isIP, Socket } from "node:net";
+import type { Socket } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import { offAbort, onAbort } from "@moldau/base";
 import type { Context } from "@moldau/connect";
-import { checkedLookup } from "@moldau/connectors-kit";
+import { checkedSocket } from "@moldau/connectors-kit";
 import { Client, type ClientConfig } from "pg";
 import type { PostgresConfig } from "../config";
 import { codeOf, connectionError, NO_TLS } from "./remedies";
@@ -62,7 +62,7 @@ export class Connection {
   readonly client: Client;
   /** False after the server or the network has ended the connection. */
   isOpen = true;
-  private readonly socket = new Socket();
+  private readonly socket: Socket;
   private readonly abort = (): void => void this.socket.destroy();
 
   private constructor(
@@ -72,10 +72,7 @@ export class Connection {
   ) {
     const { config, access } = context;
     const [host, port] = [config["database.hostname"], config["database.port"]];
-    if (isIP(host)) access.address(host);
-    // The driver has no option for a lookup function.
-    const connect = this.socket.connect.bind(this.socket);
-    this.socket.connect = () => connect({ host, port, lookup: checkedLookup(access) });
+    this.socket = checkedSocket(access, { host, port });
     // For a missing value, the driver would read the worker's environment and its .pgpass file.
     this.client = new Client({
       host,
