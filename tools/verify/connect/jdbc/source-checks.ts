@@ -62,6 +62,18 @@ export const sourceChecks: Checks<Subject> = {
     await source.close();
   },
 
+  async "a timestamp that is not a date is a bad record, and the current day is not read yet"(db) {
+    await db.query("CREATE TABLE days (id int PRIMARY KEY, day date NOT NULL)");
+    const [insert, never] = db.isPostgres ? ["INSERT", "-infinity"] : ["INSERT IGNORE", "0000-00-00"];
+    const today = new Date(Date.now() + 60_000).toISOString().slice(0, 10);
+    await db.query(`${insert} INTO days VALUES (1, '${never}'), (2, '2024-01-01'), (3, '${today}')`);
+    const source = await open(db, { mode: "timestamp", "timestamp.column.name": "day", "table.whitelist": "days" });
+    assert.deepEqual([idsOf(await source.take(1)), source.rejected.length], [[2], 1]);
+    await db.query("INSERT INTO days VALUES (4, '2024-01-02')");
+    assert.deepEqual(idsOf(await source.take(1)), [4]);
+    await source.close();
+  },
+
   async "a restart after any row skips nothing, although rows share timestamps"(db) {
     await db.query(`CREATE TABLE events (id int PRIMARY KEY, at ${timestampType(db)} NOT NULL)`);
     const ids = [1, 2, 3, 4, 5, 6];

@@ -13,6 +13,7 @@ it.each([
     "jdbc:mysql://db/shop?useSSL=false&useUnicode=true",
     { port: 3306, tlsMode: "disable", unusedParameters: ["useUnicode"] },
   ],
+  ["jdbc:mysql://db/shop?serverTimezone=UTC", { unusedParameters: ["serverTimezone"] }],
   ["jdbc:mysql://db/shop?sslMode=VERIFY_IDENTITY", { tlsMode: "verify-full" }],
   [
     "jdbc:mariadb://db/shop?useSsl=true&serverSslCert=ca.pem",
@@ -27,6 +28,8 @@ it.each([
   ["jdbc:postgresql://a:1,b:2/shop?password=secret", "one host"],
   ["jdbc:mysql://db?password=secret", "must name a database"],
   ["jdbc:mysql://db/shop?trustCertificateKeyStorePassword=secret", "not supported"],
+  ["jdbc:postgresql://db/shop?options=-c%20search_path=other&password=secret", "would change the data"],
+  ["jdbc:mysql://db/shop?serverTimezone=Asia/Shanghai", "Set db.timezone"],
 ])("rejects %s without repeating the password", (url, message) => {
   expect(() => parseJdbcUrl(url)).toThrow(message);
   expect(() => parseJdbcUrl(url)).not.toThrow("secret");

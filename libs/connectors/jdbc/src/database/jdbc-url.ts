@@ -72,6 +72,18 @@ export function parseJdbcUrl(text: string): JdbcUrl {
     throw invalid(
       `has ${ofTls}, which is not supported. Use sslmode, and PEM files in sslrootcert, sslcert and sslkey.`,
     );
+  for (const [key, { name, value }] of parameters) {
+    if (/^(options|sessionvariables|initsql)$/.test(key)) {
+      throw invalid(
+        `has ${name}, which is not supported, and ignoring it would change the data. Remove it; currentSchema selects a schema.`,
+      );
+    }
+    if (/^(server|connection)?timezone$/.test(key) && !/^((Etc\/)?(UTC|GMT)|[+ ]00:00)$/i.test(value)) {
+      throw invalid(
+        `has ${name}, which is not supported, and ignoring it would change the data. Set db.timezone instead.`,
+      );
+    }
+  }
   return { ...parsed, unusedParameters };
 }
 

@@ -10,9 +10,9 @@ import {
   type StructSchema,
   type Value,
 } from "@moldau/connect";
-import { int64, type Zone, zoneOf } from "@moldau/rows";
+import { DAY_MS, int64, type Zone, zoneOf } from "@moldau/rows";
 import type { Cell, Column, Database } from "../database/database";
-import { formatTimestamp, type Instant } from "../database/times";
+import { formatDate, formatTimestamp, type Instant } from "../database/times";
 import type { SourceSettings } from "./config";
 import { type FieldReader, readerOf, readInstant } from "./fields";
 import { columnsOf, type Cursor, cursorOf, type Origin } from "./origins";
@@ -54,7 +54,7 @@ export class Poller {
     for await (const { rows } of database.select(sql, config["batch.max.rows"])) {
       let batch: SourceItem[] = [];
       for (const row of rows) {
-        const offset = this.offsetOf(row, layout);
+        const offset = this.offsetOf(row, layout) ?? this.offset;
         // Rows can share a timestamp, so that offset counts only after the last of them.
         if (!layout.incrementing && this.offset !== offsetAtStart && !isSameTime(offset, this.offset)) {
           batch.push({ sourcePartition, sourceOffset: this.offset });
@@ -124,7 +124,11 @@ export class Poller {
     const time = quoted.length === 1 ? quoted[0]! : `COALESCE(${quoted.join(", ")})`;
     const literal = ({ ms, nanos }: Instant): string => {
       const local = timestamps[0]!.kind === "instant" ? ms : ms + zone.offsetMs(ms);
-      return database.literal(formatTimestamp({ ms: local, nanos }), { kind: "timestamp" });
+      // The current day can still get rows, so dates are compared without a time.
+      const isDate = timestamps.every(({ kind }) => kind === "date");
+      return database.literal(isDate ? formatDate(Math.floor(local / DAY_MS)) : formatTimestamp({ ms: local, nanos }), {
+        kind: "timestamp",
+      });
     };
     const conditions = [`${time} < ${literal(upperBound)}`];
     if (offset.timestamp !== undefined) {
@@ -134,17 +138,19 @@ export class Poller {
     return ` WHERE ${conditions.join(" AND ")} ORDER BY ${time}${id ? `, ${id}` : ""}`;
   }
 
-  private offsetOf(row: readonly Cell[], { columns, incrementing, timestamps }: Layout): Position {
+  /** Undefined if the row's timestamp is not a date, such as MySQL's zero date. Reading its value then rejects the row. */
+  private offsetOf(row: readonly Cell[], { columns, incrementing, timestamps }: Layout): Position | undefined {
     const textOf = (column: Column): string => row[columns.indexOf(column)] as string;
     const offset: Record<string, number | bigint> = {};
     if (incrementing) offset.incrementing = int64(BigInt(textOf(incrementing) ?? 0));
     const column = timestamps.find((each) => textOf(each) !== null);
-    if (column) {
+    if (!column) return offset;
+    try {
       const { ms, nanos } = readInstant(textOf(column), column, this.zone);
-      offset.timestamp = ms;
-      offset.timestamp_nanos = (((ms % 1000) + 1000) % 1000) * 1e6 + nanos;
+      return { ...offset, timestamp: ms, timestamp_nanos: (((ms % 1000) + 1000) % 1000) * 1e6 + nanos };
+    } catch {
+      return undefined;
     }
-    return offset;
   }
 }
 
