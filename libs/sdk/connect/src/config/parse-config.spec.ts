@@ -35,3 +35,10 @@ it("reports every problem, and no password", () => {
     "mdoe is unknown and has no effect. Did you mean mode?",
   ]);
 });
+
+it("reports an alias that contradicts its key", () => {
+  expect(parseConfig(plugin, { host: "a", server: "b" })).toMatchObject({
+    config: { host: "a" },
+    warnings: [{ message: "server has no effect, because host is set." }],
+  });
+});

@@ -27,7 +27,10 @@ export function parseConfig<D extends ConfigDefinition>(
   for (const [name, definition] of Object.entries<KeyDefinition>(plugin.config ?? {})) {
     const names = [name, ...(definition.aliases ?? [])];
     for (const each of names) known.add(each);
-    const given = names.find((each) => Object.hasOwn(properties, each));
+    const [given, ...others] = names.filter((each) => Object.hasOwn(properties, each));
+    for (const key of others.filter((each) => properties[each] !== properties[given!])) {
+      warnings.push({ key, message: `${key} has no effect, because ${given} is set.` });
+    }
     try {
       config[name] = parseKey(name, definition, given === undefined ? undefined : properties[given]);
     } catch (error) {
