@@ -1,4 +1,8 @@
+import { generateKeyPairSync, sign } from "node:crypto";
+import { once } from "node:events";
 import { appendFileSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createAdmin } from "@moldau/client";
@@ -22,16 +26,35 @@ const credentialsOf = (user: string) =>
     ["producer", "consumer", "admin"].map((client) => [`${client}.override.sasl.jaas.config`, loginOf(user)]),
   );
 
+const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+const issuer = createServer((_, response) =>
+  response.end(JSON.stringify({ keys: [{ kid: "k", ...publicKey.export({ format: "jwk" }) }] })),
+);
+
+function tokenOf(sub: string, lifeSeconds: number): string {
+  const now = Math.floor(Date.now() / 1000);
+  const parts = [
+    { alg: "ES256", kid: "k" },
+    { iss: "spec", aud: "kafka", sub, iat: now - 7200, exp: now + lifeSeconds },
+  ];
+  const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
+  return `${signed}.${sign("sha256", Buffer.from(signed), { key: privateKey, dsaEncoding: "ieee-p1363" }).toString("base64url")}`;
+}
+
 jest.setTimeout(90_000);
 
 beforeAll(async () => {
   writeFileSync(file, "one\ntwo\n");
+  await once(issuer.listen(0, "127.0.0.1"), "listening");
   cluster = await startCluster({
     direct: true,
     offsetsTopic: false,
     config: {
       "listener.security.protocol.map": "PLAINTEXT:SASL_PLAINTEXT",
-      "sasl.enabled.mechanisms": "PLAIN",
+      "sasl.enabled.mechanisms": "PLAIN,OAUTHBEARER",
+      "sasl.oauthbearer.expected.audience": "kafka",
+      "sasl.oauthbearer.expected.issuer": "spec",
+      "sasl.oauthbearer.jwks.endpoint.url": `http://127.0.0.1:${(issuer.address() as AddressInfo).port}`,
       "listener.name.plaintext.plain.sasl.jaas.config":
         'org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="admin-secret" user_ann="ann-secret";',
       "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -63,6 +86,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await worker.close();
   await cluster.stop();
+  issuer.close();
   rmSync(folder, { recursive: true });
 });
 
@@ -103,12 +127,16 @@ it("requires credentials, and rejects requests of other sites", async () => {
 
 it("limits a caller to their connectors and to their own credentials", async () => {
   const own = { ...source, ...credentialsOf("ann") };
+  // It has no bucket, so it would not connect even if it were allowed.
+  const s3 = { "connector.class": "S3SinkConnector", topics: "lines" };
   const rejections: [string, unknown, string][] = [
     ["GET /connectors/in/config", "", "describe permission on the topic workers.in"],
     ["PUT /connectors/other/config", own, "alter permission on the topic workers.other"],
     ["PUT /connectors/anns-1/config", source, "may not use the worker's credentials"],
     ["POST /connectors/anns-1/dry-run", source, "may not use the worker's credentials"],
     ["PUT /connectors/anns-1/config", { ...own, topic: "${env:OUT_NAME}" }, "to use a config provider"],
+    ["PUT /connectors/anns-1/config", { ...s3, ...credentialsOf("ann") }, "Set aws.access.key.id"],
+    ["POST /connectors/in/replay", "", "alter permission on the topic workers.in"],
     ["PUT /admin/loggers/root", { level: "DEBUG" }, "alter permission on the cluster"],
   ];
   for (const [request, body, message] of rejections) {
@@ -123,6 +151,44 @@ it("limits a caller to their connectors and to their own credentials", async () 
   expect(all.text).toMatch(/authoriz/i);
   const shown = [all.text, (await ann("GET /connectors/anns-1/tasks")).text, ...worker.logLines].join("\n");
   expect(shown).not.toMatch(/-secret|provided-name/);
+});
+
+it("gives the bearer of a token the permissions of its subject", async () => {
+  const call = (request: string, token: string) => worker.call(request, "", { authorization: `Bearer ${token}` });
+  const forged = tokenOf("admin", 3600).replace(/[^.]+$/, tokenOf("ann", 3600).split(".")[2]!);
+  const responses = await Promise.all([
+    call("GET /connectors/in/config", tokenOf("admin", 3600)),
+    call("GET /connectors/in/config", tokenOf("ann", 3600)),
+    call("GET /connectors/anns-none/config", tokenOf("ann", 3600)),
+    call("GET /connectors", tokenOf("admin", -3600)),
+    call("GET /connectors", forged),
+  ]);
+  expect(responses.map(({ status }) => status)).toEqual([200, 403, 404, 401, 401]);
+});
+
+it("replays dead letters once", async () => {
+  const output = join(folder, "fixed.txt");
+  const sink = {
+    "connector.class": "FileStreamSink",
+    file: output,
+    topics: "lines",
+    "errors.tolerance": "all",
+    "errors.deadletterqueue.topic.name": "dead",
+  };
+  const failing = { transforms: "f", "transforms.f.type": "ExtractField$Value", "transforms.f.field": "absent" };
+  await admin("PUT /connectors/fixed/config", { ...sink, ...failing });
+  await eventually(async () =>
+    expect((await admin("GET /connectors/fixed/statistics")).body).toMatchObject({ dead_letters: 4 }),
+  );
+  await admin("PUT /connectors/fixed/stop");
+  await admin("PUT /connectors/fixed/config", sink);
+  const replays = await Promise.all([1, 2].map(() => admin("POST /connectors/fixed/replay")));
+  expect(replays.map(({ text }) => text).sort()).toEqual(['{"replayed":0,"failed":0}', '{"replayed":4,"failed":0}']);
+  expect(readFileSync(output, "utf8")).toBe("one\ntwo\ntwo\nthree\n");
+  expect((await admin("POST /connectors/out/replay")).body).toMatchObject({
+    error_code: 400,
+    message: expect.stringContaining("has no dead-letter topic"),
+  });
 });
 
 it("reads no file outside the allowed folders", async () => {

@@ -196,7 +196,9 @@ export async function plugins({ session, api, argument }: Invocation): Promise<v
 }
 
 export async function replay({ session, api, argument }: Invocation): Promise<void> {
-  const data = await api.call<{ replayed: number; failed: number }>("POST", `${pathOf(argument)}/replay`);
+  const data = await api
+    .withoutTimeout()
+    .call<{ replayed: number; failed: number }>("POST", `${pathOf(argument)}/replay`);
   if (data.failed > 0) session.exitCode = 1;
   const causes =
     data.failed > 0 ? " Each dead letter has its cause in the header __connect.errors.exception.message." : "";

@@ -44,6 +44,11 @@ export class WorkerApi {
     return new WorkerApi([url].flat()[0]!.replace(/\/$/, ""), { ...secure, headers, timeout, agent: false });
   }
 
+  /** For requests whose duration depends on the amount of data. The worker limits them itself. */
+  withoutTimeout(): WorkerApi {
+    return new WorkerApi(this.url, { ...this.options, timeout: 0 });
+  }
+
   async call<T>(method: string, path: string, body?: unknown): Promise<T> {
     const response = await this.send(method, path, body === undefined ? undefined : JSON.stringify(body));
     return (response === "" ? undefined : JSON.parse(response)) as T;

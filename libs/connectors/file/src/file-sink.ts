@@ -21,7 +21,7 @@ export const fileSink = defineSink({
       throw new ConfigError(`The folder of ${file} does not exist. Create it.`, { key: "file" });
   },
 
-  async start({ config, access, log, taskCount }) {
+  async start({ config, access, log, taskCount, isReplay }) {
     if (!config.file) return { put: (records) => records.forEach((record) => log.info(lineOf(record))) };
     const file = await open(await access.path(config.file), "a");
     return {
@@ -35,7 +35,7 @@ export const fileSink = defineSink({
           await file.datasync();
         } catch (cause) {
           // The batch comes again. With other tasks, the end of the file may be theirs.
-          if (taskCount === 1) await file.truncate(size).catch(() => undefined);
+          if (taskCount === 1 && !isReplay) await file.truncate(size).catch(() => undefined);
           throw new RetriableError(`${config.file} cannot be written: ${(cause as Error).message}.`, { cause });
         }
       },

@@ -1,4 +1,5 @@
 export type * from "./api";
 export { commonKeys } from "./keys/common-keys";
-export { isRuntimeKey, runtimeKeys } from "./keys/runtime-keys";
+export { isRuntimeKey, readRuntimeConfig, runtimeKeys } from "./keys/runtime-keys";
 export { createTaskRuntime } from "./runtime";
+export { REPLAY_MS } from "./supervisor/thread-pool";

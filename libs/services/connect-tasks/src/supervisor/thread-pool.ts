@@ -6,7 +6,7 @@ const JOBS_MAX = 4;
 const IDLE_MS = 5_000;
 /** What a job may take beyond the time limit that it applies itself: the start of its thread, and requests to Kafka. */
 const GRACE_MS = 45_000;
-const REPLAY_MS = 3_600_000;
+export const REPLAY_MS = 3_600_000;
 
 /**
  * Keeps the thread of a short job for a few seconds. A new connector is therefore validated, divided into tasks and started in one

@@ -17,6 +17,8 @@ export interface WorkerRoute {
   readonly path: string;
   /** The permission that the caller needs for the connector in the path. Routes without one check for themselves. */
   readonly needs?: ConnectorOperation;
+  /** How long a forwarded request may take, if that is longer than usual. */
+  readonly timeoutMs?: number;
   /** It may throw `Elsewhere`, and then runs again on another worker. */
   handle(call: Call): unknown;
 }

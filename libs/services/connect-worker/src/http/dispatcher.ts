@@ -62,7 +62,7 @@ export class Dispatcher {
         return await route.handle({ herder, permissions, params, query, body, getFrom });
       } catch (error) {
         if (!(error instanceof Elsewhere)) throw error;
-        const problem = await this.forward(exchange, body, error.url);
+        const problem = await this.forward(exchange, body, error.url, route.timeoutMs);
         if (problem === undefined) return undefined;
         if (performance.now() > deadlineMs || response.destroyed) throw new HttpError(409, problem);
         await delay(RETRY_MS);
@@ -71,7 +71,12 @@ export class Dispatcher {
   }
 
   /** Resolves with a reason if the request was not sent. */
-  private async forward(exchange: Exchange, body: Buffer, to: string): Promise<string | undefined> {
+  private async forward(
+    exchange: Exchange,
+    body: Buffer,
+    to: string,
+    timeoutMs = FORWARD_TIMEOUT_MS,
+  ): Promise<string | undefined> {
     const hops = Number(exchange.request.headers[HOPS_HEADER] ?? 0);
     if (!(hops < HOPS_MAX) || exchange.query.get("forward") === "false") {
       throw new HttpError(409, "Cannot complete request because of a conflicting operation (e.g. worker rebalance)");
@@ -79,7 +84,7 @@ export class Dispatcher {
     if (!this.isTrusted(to)) return `Cannot forward to ${to}, which has not written to the status topic`;
     try {
       const headers = { [HOPS_HEADER]: hops + 1 };
-      await this.forwarder.forward(exchange, { to, body, headers, timeoutMs: FORWARD_TIMEOUT_MS });
+      await this.forwarder.forward(exchange, { to, body, headers, timeoutMs });
       this.forwarded++;
       return undefined;
     } catch (error) {

@@ -1,4 +1,5 @@
 // Dry runs, and the replay of dead letters. Kafka has neither.
+import { REPLAY_MS } from "@moldau/connect-tasks";
 import { connectorOf, type Call, type WorkerRoute } from "../http/call";
 import { configOf, settingsBody, withName } from "../http/request-bodies";
 import { rejectErrors, submit, validate } from "../http/submitted-config";
@@ -7,7 +8,7 @@ import { errorView } from "./statistics";
 
 export const recordRoutes: readonly WorkerRoute[] = [
   { method: "POST", path: "/connectors/:connector/dry-run", needs: "alter", handle: dryRun },
-  { method: "POST", path: "/connectors/:connector/replay", needs: "alter", handle: replay },
+  { method: "POST", path: "/connectors/:connector/replay", needs: "alter", timeoutMs: REPLAY_MS, handle: replay },
 ];
 
 /** Without a body, it runs the stored configuration, with the same checks as if the caller had sent it. */
