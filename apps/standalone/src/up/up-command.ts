@@ -25,6 +25,7 @@ import { createTelemetry, type FinishedSpan, writeStandard } from "@moldau/telem
 import { allRoles } from "../all-roles";
 import { checkAdminPort } from "./admin-port";
 import { HttpServices } from "./http/http-services";
+import { checkConnectFlags } from "./http/open-connect";
 import { planServices } from "./http/plan-services";
 import { scatteredLogs } from "./scattered-logs";
 import { ADMINISTRATOR, findSecureCluster } from "./secure/secure-cluster";
@@ -69,6 +70,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   for (const { config } of configs) refuseDataOfKafka(config);
   const gateway = configs.find(({ plan }) => plan.roles.includes("gateway"))!.config;
   const servicePlans = planServices(options.http, { gateway, isSecure: secure !== undefined });
+  for (const warning of await checkConnectFlags(options.connect)) writeStandard(2, `warning: ${warning}\n`);
   const release = await claimDataDirectory(options.dataDir);
   const password = await secure?.create(plans);
   const telemetry = createTelemetry({

@@ -5,11 +5,13 @@ import { join } from "node:path";
 import { prepareReference, ReferenceCluster, referenceVersion } from "../../../support/apache-kafka/reference.mjs";
 import { startLocalCluster } from "../../../support/cluster";
 import { checkCommands } from "./commands";
+import { checkReplay } from "./replay";
 import { checkTakeover } from "./takeover";
 
 const parts: Record<string, (folder: string) => Promise<void>> = {
   up: (folder) => checkCommands(folder, { isSecure: false }),
   secure: (folder) => checkCommands(folder, { isSecure: true }),
+  replay: checkReplay,
   async takeover(folder) {
     const cluster = await startLocalCluster();
     await checkTakeover(cluster.bootstrap.join(), folder, ["SIGTERM", "SIGKILL", "SIGSTOP"]).finally(() =>

@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { textOf } from "@moldau/config";
 import type { WorkerConfig } from "@moldau/connect-worker";
+import { UsageError } from "@moldau/host";
 import type { Logger } from "@moldau/telemetry";
 import type { Service } from "./service-port";
 
@@ -34,11 +35,42 @@ export const CONNECT_CONFIG_TOPIC = "_moldau-connect-configs";
 const OWN_KEYS =
   /^\s*(bootstrap\.servers|config\.storage\.topic|listeners|rest\.(?:port|host\.name|advertised\.[\w.]+))\s*[=:\s]/gm;
 
+/**
+ * Reads `--connect-config` before the cluster starts, because the worker itself opens only on first use. Returns the warnings.
+ * @throws UsageError
+ */
+export async function checkConnectFlags(flags: ConnectFlags): Promise<string[]> {
+  if (flags.configFile === undefined) return [];
+  const { warnings } = await settingsOf(flags).catch(({ message }: Error) => {
+    throw new UsageError(`--connect-config ${flags.configFile}: ${message}`);
+  });
+  return warnings.map((warning) => `--connect-config: ${warning}`);
+}
+
 /** Opens the Connect worker of `moldau up`. It creates its topics with the first connector. */
 export async function openConnect(around: ConnectEnvironment): Promise<Service> {
-  const { client, url, configFile, traces, onWork } = around;
-  const { openWorker, readSettings } = await import("@moldau/connect-worker");
+  const { url, onWork } = around;
+  const { openWorker } = await import("@moldau/connect-worker");
   const log = (level: "debug" | "info" | "warn", message: string): void => around.log[level](`connect: ${message}`);
+  const { config, warnings } = await settingsOf(around);
+  for (const warning of warnings) log("warn", warning);
+  const defaultRegistry = await registryKeysOf(around);
+  // The port may differ at each start, and the worker must still be recognized as its own successor.
+  return openWorker({
+    ...config,
+    env: process.env,
+    url,
+    instanceId: "moldau-up",
+    startsOnDemand: true,
+    defaultRegistry,
+    log,
+    onWork,
+  });
+}
+
+async function settingsOf(around: Partial<ConnectEnvironment>) {
+  const { client, configFile, traces } = around;
+  const { readSettings } = await import("@moldau/connect-worker");
   const text = configFile === undefined ? "" : textOf(await readFile(configFile));
   const { config, warnings } = await readSettings({
     text,
@@ -66,19 +98,7 @@ export async function openConnect(around: ConnectEnvironment): Promise<Service> 
     },
   });
   for (const [, key] of text.matchAll(OWN_KEYS)) warnings.push(`${key} has no effect in moldau up`);
-  for (const warning of warnings) log("warn", warning);
-  const defaultRegistry = await registryKeysOf(around);
-  // The port may differ at each start, and the worker must still be recognized as its own successor.
-  return openWorker({
-    ...config,
-    env: process.env,
-    url,
-    instanceId: "moldau-up",
-    startsOnDemand: true,
-    defaultRegistry,
-    log,
-    onWork,
-  });
+  return { config, warnings };
 }
 
 async function registryKeysOf({ registryUrl, ca, client: { sasl } }: ConnectEnvironment) {

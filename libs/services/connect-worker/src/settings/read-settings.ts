@@ -1,6 +1,6 @@
 import { nearestName } from "@moldau/base";
 import { type ConfigOf, requireConfig } from "@moldau/connect";
-import { isRuntimeKey, runtimeKeys } from "@moldau/connect-tasks";
+import { isRuntimeKey, readRuntimeConfig, runtimeKeys } from "@moldau/connect-tasks";
 import {
   clientOf,
   type Endpoint,
@@ -66,6 +66,8 @@ export async function readSettings(sources: WorkerSources): Promise<{ config: Wo
   });
   const listeners = endpointsOf(properties, keys);
   const runtimeProperties = valuesOf(properties, properties.unread().filter(isRuntimeKey));
+  // The runtime reads these keys again, and reports their warnings.
+  readRuntimeConfig(runtimeProperties);
   const config: WorkerConfig = {
     client: { ...cluster, clientId: keys["client.id"] },
     groupId: keys["group.id"],
