@@ -149,6 +149,44 @@ describe("a source", () => {
     ).toBeGreaterThan(14);
   });
 
+  test.concurrent("commits where the connector's transactions end, in its own offsets topic", async () => {
+    const exact = fixture.runtime({ "exactly.once.source.support": "enabled", "task.restart.backoff.ms": "30000" });
+    const shared = source("bounds", { count: "8", "transaction.boundary": "connector", "transaction.every": "4" });
+    const properties = { ...shared, "offsets.storage.topic": "bounds.offsets" };
+    const { task, failure } = fixture.start(exact, { ...properties, "fault.at": "7", ...fault("bounds", "throw") });
+    await failure();
+    // The first transaction of the source may share its Kafka transaction with the second.
+    expect([[], range(4)]).toContainEqual(await fixture.numbers("bounds"));
+    await task.restart();
+    await eventually(async () => expect(await fixture.numbers("bounds")).toEqual(range(8)));
+    const offsets = [{ partition: { db: "d", table: "t" }, offset: { next: 8 } }];
+    await eventually(async () => expect(await exact.offsets({ properties: shared })).toEqual(offsets));
+    await task.stop();
+    expect(Buffer.from((await fixture.read("bounds.offsets")).at(-1)!.value!).toString()).toBe('{"next":8}');
+    await exact.resetOffsets({ properties });
+    expect([await exact.offsets({ properties }), await exact.offsets({ properties: shared })]).toEqual([[], []]);
+  });
+
+  test.concurrent("a fenced task cannot commit the records of its interval", async () => {
+    const exact = fixture.runtime({ "exactly.once.source.support": "enabled" });
+    const every = (ms: number) =>
+      source("fenced", {
+        "transaction.boundary": "interval",
+        "transaction.boundary.interval.ms": `${ms}`,
+        count: "4",
+        stays: "true",
+      });
+    expect((await exact.validate({ properties: every(300_000) })).errors).toEqual([
+      expect.stringContaining("must be less than"),
+    ]);
+    const properties = every(200_000);
+    const { task } = fixture.start(exact, properties);
+    await eventually(() => expect(task.statistics().records).toBe(4));
+    await exact.fence({ properties }, 1);
+    await task.stop();
+    expect(await fixture.numbers("fenced")).toEqual([]);
+  });
+
   test.concurrent.each([
     ["leak", { "task.memory.max.mb": "96" }, /more than 96 MB of memory/],
     ["spin", { "task.hang.timeout.ms": "1000" }, /blocked its thread/],
@@ -214,6 +252,27 @@ describe("a sink", () => {
     await runtime.resetOffsets({ properties });
     expect(await runtime.offsets({ properties })).toEqual([]);
   });
+
+  test.concurrent(
+    "a slow sink commits, and hands partitions over, before it has written all that it has polled",
+    async () => {
+      await fixture.admin.createTopic({ name: "slow", partitions: 2 });
+      await fixture.send("slow", range(200), undefined, 2);
+      const keys = { "consumer.override.max.poll.records": "200", "consumer.override.heartbeat.interval.ms": "100" };
+      const properties = sink("slow", keys);
+      const slow = fixture.start(runtime, { ...properties, "put.ms": "300" }, { taskCount: 2 });
+      await eventually(async () => expect(await committed("slow")).toBeGreaterThan(0));
+      const fast = fixture.start(runtime, properties, { taskId: 1, taskCount: 2 });
+      await eventually(() => expect(fast.task.statistics().records).toBeGreaterThan(0));
+      await slow.task.stop();
+      await eventually(() => expect(new Set(fixture.lines(properties.file!)).size).toBe(200));
+      await fast.task.stop();
+      const lines = fixture.lines(properties.file!);
+      for (const partition of [0, 1]) {
+        expect(lines.filter((n) => n % 2 === partition)).toEqual(range(200).filter((n) => n % 2 === partition));
+      }
+    },
+  );
 
   test.concurrent("starts where the target says, and commits only what the target has confirmed", async () => {
     const properties = sink("held", { "start.at": "2", "hold.from": "6" });

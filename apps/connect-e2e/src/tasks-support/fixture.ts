@@ -69,12 +69,16 @@ export class Fixture {
     return runtime;
   }
 
-  start(runtime: TaskRuntime, properties: Properties, { isPaused = false } = {}): ObservedTask {
+  start(
+    runtime: TaskRuntime,
+    properties: Properties,
+    { isPaused = false, taskId = 0, taskCount = 1 } = {},
+  ): ObservedTask {
     const [statuses, topics]: [TaskStatus[], string[]] = [[], []];
     const task = runtime.startTask({
       connectorName: properties.name!,
-      taskId: 0,
-      taskCount: 1,
+      taskId,
+      taskCount,
       isPaused,
       config: () => Promise.resolve({ properties }),
       onStatus: (status) => statuses.push(status),
@@ -87,12 +91,14 @@ export class Fixture {
     return { task, statuses, topics, failure };
   }
 
-  /** A number stands for `{"n": number}`. */
-  async send(topic: string, values: readonly (number | string)[], key?: string): Promise<void> {
+  /** A number stands for `{"n": number}`. With `partitions`, the values go to that many partitions in turn. */
+  async send(topic: string, values: readonly (number | string)[], key?: string, partitions?: number): Promise<void> {
     const producer = createProducer(this.client);
     const textOf = (value: number | string) => (typeof value === "string" ? value : JSON.stringify({ n: value }));
     await producer
-      .sendAll(values.map((value) => ({ topic, key, value: textOf(value) })))
+      .sendAll(
+        values.map((value, i) => ({ topic, key, partition: partitions && i % partitions, value: textOf(value) })),
+      )
       .finally(() => producer.close());
   }
 

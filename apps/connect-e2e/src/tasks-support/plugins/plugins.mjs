@@ -1,5 +1,6 @@
 // Plug-ins that misbehave on request. Files stand for the other system, because a spec shares no memory with a task's thread.
 import { appendFileSync, existsSync, rmSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
 import {
   ConfigError,
   DataError,
@@ -32,12 +33,15 @@ export const counter = defineSource({
     count: { type: "int", default: 10 },
     password: { type: "password" },
     "large.at": { type: "int" },
+    stays: { type: "boolean", documentation: "The source does not return after its last record." },
     "offset.every": { type: "int", default: 1 },
+    "transaction.every": { type: "int", default: 1 },
     fault: { type: "string", values: Object.keys(faults) },
     "fault.at": { type: "int", default: 5 },
     "fault.file": { type: "string", documentation: "The fault occurs once, if this file exists." },
   },
   exactlyOnce: () => true,
+  definesTransactions: true,
   async validate({ config, log }) {
     if (config.password === "weak-password") log.warn(`${config.password} is weak.`);
     if (config.password === "wrong-password")
@@ -56,8 +60,10 @@ export const counter = defineSource({
         valueSchema: schema,
         sourcePartition: { db: "d", table: "t" },
         sourceOffset: (n + 1) % config["offset.every"] === 0 ? { next: n + 1 } : undefined,
+        endsTransaction: (n + 1) % config["transaction.every"] === 0,
       };
     }
+    if (config.stays) await sleep(3_600_000);
   },
 });
 
@@ -68,12 +74,15 @@ export const lines = defineSink({
     reject: { type: "list", default: [] },
     "hold.from": { type: "int", documentation: "Records from this offset on are accepted, but never confirmed." },
     "start.at": { type: "int" },
+    "put.ms": { type: "int", documentation: "Each record is a batch, and takes this long." },
   },
   start({ config }) {
     const holds = config["hold.from"] !== undefined;
     const confirmed = new Map();
     return {
-      put(records) {
+      batchSizeMax: config["put.ms"] && 1,
+      async put(records) {
+        if (config["put.ms"]) await delay(config["put.ms"]);
         if (existsSync(`${config.file}.down`)) throw new RetriableError("The disk is full.");
         if (records.some(({ value }) => config.reject.includes(String(value.n))))
           throw new DataError("n is not welcome");

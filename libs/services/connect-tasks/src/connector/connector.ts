@@ -80,6 +80,7 @@ export async function assemble(properties: Properties, scope: Scope): Promise<As
   await findings.attempt({ key: "connector.class" }, () =>
     plugin.kind === "sink" ? checkTopics(common) : config && checkExactlyOnce(plugin, config, common, scope),
   );
+  if (plugin.kind === "source" && clients) checkInterval(common, clients, scope, findings);
   if (findings.errors.length > 0 || !config || !codec || !clients) return { findings, plugin };
 
   const { name } = common;
@@ -142,4 +143,28 @@ function checkExactlyOnce(
   if (!source.exactlyOnce?.(config)) {
     throw new ConfigError("This connector cannot deliver exactly once with this configuration.", { key });
   }
+}
+
+/** Kafka would abort every transaction. */
+function checkInterval(
+  common: CommonConfig,
+  { transactionTimeoutMs }: Clients,
+  scope: Scope,
+  findings: Findings,
+): void {
+  if (
+    !isExactlyOnce(scope) ||
+    common["transaction.boundary"] !== "interval" ||
+    boundaryIntervalMs(common, scope) < transactionTimeoutMs
+  )
+    return;
+  const key = "transaction.boundary.interval.ms";
+  findings.errors.push({
+    key,
+    message: `${key} must be less than producer.override.transaction.timeout.ms, which is ${transactionTimeoutMs}.`,
+  });
+}
+
+export function boundaryIntervalMs(common: CommonConfig, { worker }: Scope): number {
+  return common["transaction.boundary.interval.ms"] ?? worker.config["offset.flush.interval.ms"];
 }

@@ -16,6 +16,8 @@ import { BATCH_RECORDS, SinkWriter } from "./sink-writer";
 /** The longest time until the loop notices a command. */
 const POLL_MS = 100;
 const FLUSH_MS = 1_000;
+/** A slow sink must not keep the task from commits, pauses and rebalances until all records of a poll are written. */
+const DRAIN_MS = 1_000;
 const REBALANCE_ERRORS = [
   KafkaError.REBALANCE_IN_PROGRESS,
   KafkaError.ILLEGAL_GENERATION,
@@ -88,8 +90,9 @@ export class SinkLoop {
     const isReady = this.retryAtMs === undefined && this.unannounced.length === 0 && writer.oldest === undefined;
     this.setFetching(isReady && !this.scope.isPaused);
     const recordsMax = this.task.connector.clients.pollRecordsMax ?? writer.sink.batchSizeMax ?? BATCH_RECORDS;
+    const hasWork = writer.oldest !== undefined && this.retryAtMs === undefined && !this.scope.isPaused;
     try {
-      return await consumer.poll(POLL_MS, recordsMax);
+      return await consumer.poll(hasWork ? 0 : POLL_MS, recordsMax);
     } catch (error) {
       if (!(error instanceof KafkaClientError && error.retriable)) throw error;
       this.task.reportKafkaProblem(error);
@@ -128,7 +131,7 @@ export class SinkLoop {
 
   private async write(): Promise<void> {
     if (this.unannounced.length > 0) await this.announce();
-    if (!this.scope.isPaused) await this.writer.drain();
+    if (!this.scope.isPaused) await this.writer.drain(DRAIN_MS);
     if (performance.now() - this.flushedMs < FLUSH_MS) return;
     // No poll has run since `add`, so the consumer's positions are those after the writer's records.
     if (this.writer.size === 0) this.progress.handledUpTo(this.positions());

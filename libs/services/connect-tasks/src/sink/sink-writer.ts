@@ -106,10 +106,14 @@ export class SinkWriter {
       .filter((batch) => batch.length > 0);
   }
 
-  /** The records before a bad one are written first, so that a restart continues at that record. It ends early if the task stops. */
-  async drain(): Promise<void> {
+  /**
+   * The records before a bad one are written first, so that a restart continues at that record.
+   * It ends early if the task stops, and starts no `put` after `limitMs`.
+   */
+  async drain(limitMs = Infinity): Promise<void> {
+    const endMs = performance.now() + limitMs;
     const { scope } = this.task.connector;
-    while (this.oldest !== undefined && !scope.isStopping) {
+    while (this.oldest !== undefined && !scope.isStopping && performance.now() < endMs) {
       if (this.batches.length > 0) await this.putFirst();
       else await this.convertBatch();
     }

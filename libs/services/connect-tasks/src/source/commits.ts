@@ -2,7 +2,7 @@
 import { timerMs } from "@moldau/base";
 import { createProducer, createTransactionalProducer } from "@moldau/client";
 import { formatJson, type Position, type SourceConnector, type SourceItem } from "@moldau/connect";
-import type { Connector } from "../connector/connector";
+import { boundaryIntervalMs, type Connector } from "../connector/connector";
 import type { Task } from "../connector/task";
 import { type OffsetStore, partitionId } from "./offset-store";
 import { SourceWriter } from "./source-writer";
@@ -159,8 +159,7 @@ export class TransactionalCommits implements Commits {
     );
     this.writer = new SourceWriter(task, this.producer, true);
     const boundary = common["transaction.boundary"];
-    const intervalMs = common["transaction.boundary.interval.ms"] ?? scope.worker.config["offset.flush.interval.ms"];
-    this.intervalMs = boundary === "interval" ? intervalMs : POLL_INTERVAL_MS;
+    this.intervalMs = boundary === "interval" ? boundaryIntervalMs(common, scope) : POLL_INTERVAL_MS;
     this.needsEnd = boundary === "connector";
     // Other sources may never give an offset.
     this.needsOffset = plugin.exactlyOnce?.(context.config) ?? false;
@@ -174,6 +173,8 @@ export class TransactionalCommits implements Commits {
   async start(): Promise<void> {
     await this.producer.initTransactions();
     await this.task.connector.scope.worker.confirmOwnership();
+    // Only `interval` delays the first commit.
+    if (this.task.connector.common["transaction.boundary"] === "interval") this.committedMs = performance.now();
   }
 
   before(): Promise<void> | undefined {

@@ -3,6 +3,7 @@ import { type ClientOptions, createAdmin, createProducer, type OutgoingRecord } 
 import { formatJson, isStruct, parseJson, type Position, type Value } from "@moldau/connect";
 import type { ConnectorOffset } from "../api";
 import { type Connector, isExactlyOnce } from "../connector/connector";
+import { messageOf } from "../connector/failures";
 import { ensureTopic, partitionsOf, rangesOf, readRanges } from "../connector/topics";
 
 interface Location {
@@ -75,18 +76,51 @@ export class OffsetStore {
     return { topic: (this.own ?? this.shared).topic, key, value: offset && formatJson(offset) };
   }
 
-  /** Writes offsets that a user has edited. A deletion covers both topics, so that no older offset reappears. */
+  /**
+   * Returns a function that copies committed offsets from the connector's own topic to the worker's (KIP-618), so that the connector
+   * continues at them if `offsets.storage.topic` is removed. A failed copy loses no record, so it is only logged.
+   */
+  createMirror(): ((offsets: readonly ConnectorOffset[]) => void) | undefined {
+    const { own, shared } = this;
+    const { scope, clients } = this.connector;
+    const isSameCluster = clients.producer.bootstrap.join() === shared.writer.bootstrap.join();
+    if (own === undefined || (own.topic === shared.topic && isSameCluster)) return undefined;
+    const producer = scope.own(createProducer(shared.writer));
+    const latest = new Map<string, ConnectorOffset>();
+    let isSending = false;
+    // One request at a time, so that memory is bounded while the worker's cluster is unavailable.
+    const send = async (): Promise<void> => {
+      for (isSending = true; latest.size > 0;) {
+        const records = [...latest.values()].map((each) => ({ ...this.recordOf(each), topic: shared.topic }));
+        latest.clear();
+        await producer
+          .sendAll(records)
+          .catch((error: unknown) =>
+            scope.log.warn(`Offsets could not be copied to ${shared.topic}: ${messageOf(error)}`),
+          );
+      }
+      isSending = false;
+    };
+    return (offsets) => {
+      for (const each of offsets) latest.set(partitionId(each.partition), each);
+      if (!isSending) void send();
+    };
+  }
+
+  /** Writes offsets that a user has edited. It covers both topics, so that no older offset reappears. */
   async alter(offsets: readonly ConnectorOffset[]): Promise<void> {
     await this.createTopic();
     const deletedKeys = offsets.flatMap(({ partition, offset }) =>
       offset ? [] : [...(this.keys.get(partitionId(partition)) ?? [])],
     );
-    const changes = offsets.filter(({ offset }) => offset !== null).map((each) => this.recordOf(each));
+    const changes = [
+      ...deletedKeys.map((key) => ({ key, value: null })),
+      ...offsets.filter(({ offset }) => offset !== null).map((each) => this.recordOf(each)),
+    ];
     const locations = this.own ? [this.shared, this.own] : [this.shared];
     for (const location of locations) {
-      const deletions = deletedKeys.map((key) => ({ topic: location.topic, key, value: null }));
       const producer = this.connector.scope.own(createProducer(location.writer));
-      await producer.sendAll(location === locations.at(-1) ? [...deletions, ...changes] : deletions);
+      await producer.sendAll(changes.map((record) => ({ ...record, topic: location.topic })));
     }
   }
 

@@ -25,10 +25,12 @@ export function batchOf(value: SourceItem | readonly SourceItem[]): readonly Sou
 export async function runSource(task: Task<SourceConnector>): Promise<void> {
   const { scope, plugin } = task.connector;
   const listeners: ((offset: Position, partition: Position) => void)[] = [];
+  const store = new OffsetStore(task.connector);
+  const mirror = store.createMirror();
   const onCommitted = (offsets: readonly SourceOffset[]): void => {
+    mirror?.(offsets);
     for (const { offset, partition } of offsets) for (const listener of listeners) listener(offset, partition);
   };
-  const store = new OffsetStore(task.connector);
   const commits = new (isExactlyOnce(scope) ? TransactionalCommits : PeriodicCommits)(task, store, onCommitted);
   await store.createTopic();
   await commits.start();
