@@ -148,6 +148,10 @@ export async function checkSql(tester: Tester, cluster: Cluster, { isBrief }: { 
       boxes.some((b) => a !== b && Math.abs(a.x - b.x) < a.width && Math.abs(a.y - b.y) < a.height),
     );
     assert.deepEqual(overlapping, []);
+    assert(
+      boxes.every(({ x, width }) => x + width < page.viewportSize()!.width),
+      "the picture is cut off",
+    );
     await tester.look("sql queries");
     await picture.getByRole("link", { name: "CTAS_SPENDING" }).click();
     await tester.sees("GROUP BY", tester.dialog);

@@ -14,10 +14,10 @@ const NAMES_MAX = 10_000;
 
 export const sqlReads: Readers<"sql-catalog" | "queries"> = {
   async "sql-catalog"(_, ctx) {
-    const [{ sources, queries }, [{ topics }, { functions }], { quoteName }] = await Promise.all([
+    const [{ sources, queries }, [{ topics }, { functions }], { quoteName, quoteTopic }] = await Promise.all([
       graphOf(ctx),
       ctx.sql.json<Listings>("/ksql", { body: { ksql: "SHOW TOPICS; SHOW FUNCTIONS;" } }),
-      import("@moldau/sql"),
+      import("./names.js"),
     ]);
     const declared = sources.map(({ name, kind, columns }) => ({
       name: quoteName(name),
@@ -25,11 +25,9 @@ export const sqlReads: Readers<"sql-catalog" | "queries"> = {
       columns: columns.map(({ name, type }) => ({ name: quoteName(name), type })),
     }));
     const used = new Set(sources.map(({ topic }) => topic));
-    // The case of a topic's name does not matter in FROM.
-    const isPlain = (name: string): boolean => quoteName(name.toUpperCase()) === name.toUpperCase();
     const undeclared = topics
       .filter(({ name }) => !used.has(name) && !name.startsWith("_"))
-      .map(({ name }) => ({ name: isPlain(name) ? name : quoteName(name), kind: "topic" as const, columns: [] }));
+      .map(({ name }) => ({ name: quoteTopic(name), kind: "topic" as const, columns: [] }));
     return {
       sources: [...declared.sort((a, b) => a.name.localeCompare(b.name)), ...undeclared].slice(0, NAMES_MAX),
       functions: functions.map(({ name }) => name),

@@ -8,7 +8,7 @@ import { useRead } from "../../state/hooks";
 import { href } from "../../state/route";
 import { visible } from "../../text/layout";
 import { count, perSecond, time, UNKNOWN } from "../../text/units";
-import { lagOf, RecordProblem, RunButton } from "./parts";
+import { lagOf, RecordProblem, RunButton, shortName } from "./parts";
 
 const taskColumns: Column<TaskRow>[] = [
   { title: "Task", cell: ({ id }) => id },
@@ -48,7 +48,7 @@ export function ConnectorPage({ name, tab }: { name: string; tab: string | undef
   const { data } = loaded;
   return (
     <>
-      <Heading above="Connectors" title={name} note={data && visible(`${data.className} · ${data.type}`)}>
+      <Heading above="Connectors" title={name} note={data && visible(`${shortName(data.className)} · ${data.type}`)}>
         {data && (
           <div class="buttons">
             <span class="muted" role="status">

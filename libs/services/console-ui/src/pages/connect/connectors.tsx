@@ -79,7 +79,11 @@ function PluginsPage() {
 function NewPage({ className }: { className: string }) {
   return (
     <>
-      <Heading above="Connectors" title={`New ${shortName(className)} connector`} note={visible(className)} />
+      <Heading
+        above="Connectors"
+        title={`New ${shortName(className)} connector`}
+        note="An empty field keeps the default."
+      />
       <FormFor config={{ "connector.class": className }} isNew />
     </>
   );

@@ -1,0 +1,9 @@
+// A file of its own, so that only the SQL pages load the language.
+import { quoteName } from "@moldau/sql";
+
+export { quoteName };
+
+/** The case of a topic's name does not matter in FROM, so only other characters and reserved words need quotes. */
+export function quoteTopic(topic: string): string {
+  return quoteName(topic.toUpperCase()) === topic.toUpperCase() ? topic : quoteName(topic);
+}
