@@ -36,6 +36,29 @@ describe("JsonConverter", () => {
     expect(() => json.deserialize("t", Buffer.from(text))).toThrow(message);
   });
 
+  test("reuses the text of a repeated field only if the value is the same", async () => {
+    const json = await converterOf("Json", { "schemas.enable": "false" });
+    const schema = Schemas.struct({
+      'a"]': Schemas.float64(),
+      list: Schemas.array(Schemas.int8()),
+      none: Schemas.struct({}),
+    });
+    const list: number[] = [];
+    for (const [number, text] of [
+      [1, "1.0"],
+      [1, "1.0"],
+      [2, "2.0"],
+      [1, "1.0"],
+      [0, "0.0"],
+      [0, "0.0"],
+      [-0, "-0.0"],
+    ] as const) {
+      list.push(1);
+      const written = await textOf(json.serialize("t", { 'a"]': number, list, none: {} }, schema));
+      expect(written).toBe(`{"a\\"]":${text},"list":[${list.join()}],"none":{}}`);
+    }
+  });
+
   test("rejects a value that contradicts its schema", async () => {
     const json = await converterOf("Json");
     expect(() => json.serialize("t", { ...order, items: [{}] }, orderSchema)).toThrow("The field items.sku is null");

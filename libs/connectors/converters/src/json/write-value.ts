@@ -66,25 +66,19 @@ export function jsonWriters(dialect: JsonDialect): (schema: Schema) => Write {
     }
   }
 
-  function structWriter(schema: StructSchema): Write {
-    const fields = schema.fields.map(({ name, schema }, index) => ({
-      name,
-      isInherited: check.isInherited(name),
-      label: `${index === 0 ? "" : ","}${quoted(name)}:`,
-      write: writerOf(schema),
-    }));
-    return (value) => {
-      const struct = check.asStruct(value);
-      let text = "{";
-      for (const { name, isInherited, label, write } of fields) {
-        try {
-          text += label + write(isInherited ? fieldOf(struct, name) : (struct[name] ?? null));
-        } catch (error) {
-          throw check.Mismatch.inField(name, error);
-        }
-      }
-      return `${text}}`;
-    };
+  /** Generated code reads each field at a site of its own, which V8 optimizes. Names enter it only as JSON strings. */
+  function structWriter({ fields }: StructSchema): Write {
+    const writers = fields.map(({ name, schema }, index) =>
+      fieldWriter({ name, label: `${index === 0 ? "{" : ","}${quoted(name)}:` }, writerOf(schema)),
+    );
+    const calls = fields.map(({ name }, index) => {
+      const key = JSON.stringify(name);
+      const value = check.isInherited(name) ? `fieldOf(struct, ${key})` : `struct[${key}] ?? null`;
+      return `text += writers[${index}](${value});`;
+    });
+    const body = `const struct = asStruct(value); let text = ""; ${calls.join(" ")} return (text || "{") + "}";`;
+    const create = new Function("asStruct", "fieldOf", "writers", `return (value) => { ${body} };`);
+    return create(check.asStruct, fieldOf, writers) as Write;
   }
 
   function unionWriter({ fields }: StructSchema): Write {
@@ -96,6 +90,35 @@ export function jsonWriters(dialect: JsonDialect): (schema: Schema) => Write {
   }
 
   return writerOf;
+}
+
+/** Longer text is not worth keeping alive. */
+const REPEATED_LENGTH_MAX = 256;
+
+/** Many fields have the same value in consecutive records, as most of a change event does. Their text is reused. */
+function fieldWriter({ name, label }: { readonly name: string; readonly label: string }, write: Write): Write {
+  let previous: Value | undefined;
+  let repeated: Value | undefined;
+  let repeatedText = "";
+  return (value) => {
+    if (value === repeated) return repeatedText;
+    let text: string;
+    try {
+      text = write(value);
+    } catch (error) {
+      throw check.Mismatch.inField(name, error);
+    }
+    // An object may change, and 0 equals -0.
+    const isReusable =
+      value === null || (typeof value !== "object" && value !== 0 && text.length <= REPEATED_LENGTH_MAX);
+    if (isReusable && value === previous) {
+      repeated = value;
+      // Unlike `+`, `join` gives a flat string, which is copied into each record in one step.
+      return (repeatedText = [label, text].join(""));
+    }
+    if (isReusable) previous = value;
+    return label + text;
+  };
 }
 
 export function isObjectMap(keys: Schema, { isJsonSchema }: JsonDialect): boolean {
