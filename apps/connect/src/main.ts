@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { terminationSignal } from "@moldau/client";
 import { textOf } from "@moldau/config";
-import { readSettings, startWorker } from "@moldau/connect-worker";
+import { readSettings, startWorker, tuneHeap } from "@moldau/connect-worker";
 
 const usage = `Usage: moldau-connect [connect-distributed.properties]
 
@@ -19,6 +19,7 @@ async function main([file, ...more]: string[]): Promise<void> {
   if (file?.startsWith("-") || more.length > 0) throw new Error("expected one properties file, or none; see --help");
   const { config, warnings } = await readSettings({ text: file && textOf(await readFile(file)), env: process.env });
   for (const warning of warnings) log("warn", warning);
+  tuneHeap();
   const worker = await startWorker(config, log);
   const ended = once(terminationSignal(), "abort");
   process.stdout.write(`connect worker ready: ${worker.url}\n`);

@@ -25,7 +25,7 @@ async function run(session: Session, given: { file?: string; listen?: string; na
   const log = (level: string, message: string): void =>
     void terminal.notes.write(`${level === "warn" ? "warning: " : ""}${message}\n`);
   // Loaded only here, so that other commands start fast.
-  const { readSettings, startWorker } = await import("@moldau/connect-worker");
+  const { readSettings, startWorker, tuneHeap } = await import("@moldau/connect-worker");
   const client = await session.clientOptions();
   const { config, warnings } = await readSettings({
     text: given.file && (await terminal.readFile(given.file)),
@@ -35,6 +35,7 @@ async function run(session: Session, given: { file?: string; listen?: string; na
   }).catch((error: Error) => Promise.reject(usageError(error.message)));
   for (const warning of warnings) log("warn", warning);
   await terminal.reach(config.client.bootstrap);
+  tuneHeap();
   const worker = await startWorker(config, log).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "EADDRINUSE") throw error;
     throw usageError(`${error.message}; "moldau up" already includes a worker, and --listen chooses another port`);

@@ -4,3 +4,4 @@ export { readSettings, type WorkerSources } from "./settings/read-settings";
 export { workerKeys } from "./settings/worker-keys";
 export type { WorkerConfig } from "./settings/worker-settings";
 export { type RunningWorker, startWorker } from "./start-worker";
+export { tuneHeap } from "./tune-heap";

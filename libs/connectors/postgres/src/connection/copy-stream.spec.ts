@@ -23,6 +23,16 @@ describe("CopyStream", () => {
     expect(await last).toBeUndefined();
   });
 
+  it("divides a long queue into batches, and resumes the socket after the last one", async () => {
+    const { stream, copy } = start();
+    const lengths = Array.from({ length: 600 }, (_, index) => index);
+    for (const length of lengths) copy.handleCopyData({ chunk: Buffer.alloc(length) });
+    const batches = [];
+    while (stream.isPaused()) batches.push(await copy.next());
+    expect(batches.length).toBeGreaterThan(1);
+    expect(batches.flat()).toEqual(lengths);
+  });
+
   it("reports an error after the items before it", async () => {
     const { copy } = start();
     copy.handleCopyData({ chunk: Buffer.alloc(1) });

@@ -2,6 +2,8 @@ import type { Connection as Wire, Submittable } from "pg";
 
 /** The socket is paused while this much input waits for the reader. */
 const QUEUE_BYTES_MAX = 128 * 1024;
+/** The records of a larger batch would outlive more garbage collections, each of which copies them. */
+const BATCH_ITEMS_MAX = 250;
 
 /** The parts of the driver's connection that its type declarations omit. */
 type CopyWire = Wire & { sendCopyFromChunk(chunk: Buffer): void };
@@ -24,13 +26,14 @@ export class CopyStream<Item> implements Submittable {
     return this.queueBytes >= QUEUE_BYTES_MAX;
   }
 
-  /** Waits for items, and returns all that have arrived. Undefined after the last one. */
+  /** Waits for items, and returns a batch of those that have arrived. Undefined after the last one. */
   async next(): Promise<Item[] | undefined> {
     while (this.queue.length === 0 && this.outcome === undefined) await new Promise<void>((wake) => (this.wake = wake));
     if (this.queue.length === 0) {
       if (this.outcome instanceof Error) throw this.outcome;
       return undefined;
     }
+    if (this.queue.length > BATCH_ITEMS_MAX) return this.queue.splice(0, BATCH_ITEMS_MAX);
     const items = this.queue;
     this.queue = [];
     this.queueBytes = 0;

@@ -28,10 +28,13 @@ export async function tlsOptions({ config, access }: Context<PostgresConfig>): P
   }
 
   const mode = config["database.sslmode"];
+  const verifies = mode.startsWith("verify") || (mode === "require" && ca !== undefined);
+  // Parsing Node's own CAs would delay the first connection, even to a server without TLS.
+  const trusted = ca ?? (verifies ? undefined : []);
   try {
     return {
-      secureContext: createSecureContext({ ca, ...(key && clientIdentity(config, { key, cert })) }),
-      rejectUnauthorized: mode.startsWith("verify") || (mode === "require" && ca !== undefined),
+      secureContext: createSecureContext({ ca: trusted, ...(key && clientIdentity(config, { key, cert })) }),
+      rejectUnauthorized: verifies,
       ...(mode !== "verify-full" && { checkServerIdentity: () => undefined }),
     };
   } catch (cause) {

@@ -63,7 +63,7 @@ export class ReplicationStream {
     }, timerMs(intervalMs));
   }
 
-  /** Waits for messages, and returns all that have arrived. */
+  /** Waits for messages, and returns a batch of those that have arrived. */
   async next(): Promise<WalMessage[]> {
     const messages = await this.copy.next();
     if (messages === undefined)

@@ -21,7 +21,8 @@ type Connection = Pick<ClientOptions, "bootstrap" | "tls" | "sasl">;
 const DELIVERY_TIMEOUT_MS = 120_000;
 /** A transaction cannot end before the source gives an offset. The transaction of a dead task is ended by its successor. */
 const TRANSACTION_TIMEOUT_MS = 300_000;
-const PENDING_BYTES_MAX = 8 << 20;
+/** Every garbage collection copies the unacknowledged records, so a longer queue costs CPU time as well as memory. */
+const PENDING_BYTES_MAX = 2 << 20;
 const FETCH_BYTES_MAX = 4 << 20;
 /** The partitions of a dead worker's task must be free when another worker starts that task. */
 const SESSION = { timeoutMs: 10_000, heartbeatMs: 2_000 };
