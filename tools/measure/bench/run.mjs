@@ -6,6 +6,7 @@
 //   npm run bench -- clients …        node-clients/run.ts: moldau/client beside other clients for Node
 //   npm run bench -- streams …        streams/run.ts: moldau/streams beside Kafka Streams
 //   npm run bench -- sql …            sql/run.ts: the SQL server beside Flink SQL, and the latency of pull queries
+//   npm run bench -- connect …        connect/run.ts: change capture beside Debezium
 //   npm run bench -- tracing …        workloads/tracing.ts: CPU time that tracing adds to a request
 //   npm run bench -- logins …         workloads/logins.ts: what producers notice of many logins
 import { spawn } from "node:child_process";
@@ -23,6 +24,8 @@ const others = {
   "--streams": "streams/run.ts",
   sql: "sql/run.ts",
   "--sql": "sql/run.ts",
+  connect: "connect/run.ts",
+  "--connect": "connect/run.ts",
   tracing: "workloads/tracing.ts",
   logins: "workloads/logins.ts",
 };
