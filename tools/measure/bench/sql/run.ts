@@ -70,7 +70,17 @@ function compared([ours, theirs]: readonly number[]): string[] {
 }
 
 async function compare(cluster: Cluster, engines: Engine[], chosen: Query[], options: Options): Promise<void> {
-  const rows = [["Query", "Moldau", "Flink", "Ratio", "Moldau without compilers", "Flink without compilers", "Ratio"]];
+  const rows = [
+    [
+      "Records per CPU second",
+      "Moldau",
+      "Flink",
+      "Ratio",
+      "Moldau without compilers",
+      "Flink without compilers",
+      "Ratio",
+    ],
+  ];
   for (const query of chosen) {
     const sides = await measure(cluster, engines, query, options);
     if (sides.length === 1) continue;
@@ -82,7 +92,7 @@ async function compare(cluster: Cluster, engines: Engine[], chosen: Query[], opt
     ]);
   }
   if (engines.length === 1) return;
-  console.log(["", "Records per CPU second:", ...markdown(rows, 1)].join("\n"));
+  console.log(["", ...markdown(rows, 1)].join("\n"));
   const [ours, theirs, ratio] = compared(engines.map((engine) => peakRssMb(pidOf(engine))));
   console.log(`Peak RSS: Moldau ${ours} MB, Flink ${theirs} MB, ratio ${ratio}`);
 }
