@@ -115,7 +115,20 @@ async function fromTarball(): Promise<void> {
   writeFileSync(join(work, "package.json"), "{}\n");
   await run(here, "npm", ["install", ...testTools, ...(values.brief ? [] : nestPackages)]);
 
-  const all = [size, lateModules, commands, programs, serdes, sql, connect, types, jest, vitest, bundledClient, bundledTestkit];
+  const all = [
+    size,
+    lateModules,
+    commands,
+    programs,
+    serdes,
+    sql,
+    connect,
+    types,
+    jest,
+    vitest,
+    bundledClient,
+    bundledTestkit,
+  ];
   const once = [
     speed,
     serviceExamples,

@@ -14,7 +14,10 @@ export async function produceWithSchema(
 }
 
 /** Lets a connector write five generated records, and counts them with SQL. */
-export async function generateAndCount({ connect, sql }: { connect: string; sql: string }, options: HttpOptions = {}): Promise<void> {
+export async function generateAndCount(
+  { connect, sql }: { connect: string; sql: string },
+  options: HttpOptions = {},
+): Promise<void> {
   const config = {
     "connector.class": "DatagenConnector",
     "kafka.topic": "visits",

@@ -145,9 +145,13 @@ async function httpServices(release: Release): Promise<void> {
     await ask(url, { body: { schema: '"int"' }, ...login });
   }
   for (const n of [0, 1]) {
-    const urlOf = (role: string, port: number) => `https://${RELEASE}-${role}-${n}.${RELEASE}-${role}-pods.${ZONE}:${port}`;
+    const urlOf = (role: string, port: number) =>
+      `https://${RELEASE}-${role}-${n}.${RELEASE}-${role}-pods.${ZONE}:${port}`;
     await generateAndCount({ connect: urlOf("connect", 8083), sql: urlOf("sql", 8088) }, login);
-    await ask(`${urlOf("sql", 8088)}/ksql`, { body: { ksql: `CREATE STREAM visits_${n} AS SELECT * FROM visits;` }, ...login });
+    await ask(`${urlOf("sql", 8088)}/ksql`, {
+      body: { ksql: `CREATE STREAM visits_${n} AS SELECT * FROM visits;` },
+      ...login,
+    });
   }
   const body = { user: "admin", password: release.secret("admin", "password") };
   await ask(`https://${release.pod("gateway-0").address}:9644/console/api/login`, { body, ca, servername: "moldau" });

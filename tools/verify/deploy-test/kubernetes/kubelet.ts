@@ -128,7 +128,8 @@ export class Kubelet {
     const { objects } = this.plane;
     return (container.volumeMounts ?? []).map(({ name, mountPath: target, readOnly }) => {
       const given = spec.volumes!.find((each) => each.name === name)!;
-      if (given.emptyDir) return { source: volume(this.task, `${metadata.uid}-${name}`, spec.securityContext.runAsUser), target };
+      if (given.emptyDir)
+        return { source: volume(this.task, `${metadata.uid}-${name}`, spec.securityContext.runAsUser), target };
       if (given.persistentVolumeClaim === undefined) {
         const source = join(this.task.directory, "pods", metadata.uid, name);
         projectVolume(source, given, objects);
