@@ -100,7 +100,15 @@ it.each(["reset", "config", "quota", "user", "add-acl", "remove-acl"])("refuses 
   expect([answer.status, await answer.text()]).toEqual([403, expect.stringContaining("moldau.console.writes=true")]);
 });
 
-it.each(["sql", "validate-connector", "dry-run-connector", "save-connector", "control-connector"])(
+it("rejects a script with a change in a read-only console", async () => {
+  const response = await post(`${consoles.standalone}api/sql`, {
+    script: "SHOW TOPICS; DROP STREAM a;",
+    offsetReset: "latest",
+  });
+  expect(await response.text()).toMatch(/^{"type":"error","text":"this console is read-only/);
+});
+
+it.each(["validate-connector", "dry-run-connector", "save-connector", "control-connector"])(
   "rejects %s in a read-only console",
   async (name) => {
     const response = await post(`${consoles.standalone}api/${name}`, {});

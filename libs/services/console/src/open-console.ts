@@ -69,7 +69,8 @@ export function openConsole(options: Options): {
       searches.stream(await contexts.of(request), await bodyOf(request), response),
     ),
     api("POST", "sql", async ({ request, response }) => {
-      const ctx = await runnerOf(request);
+      const ctx = await contexts.of(request);
+      if (!ctx.mayQuery) throw new HttpError(403, ctx.whyCannotRun!);
       const input = await bodyOf(request);
       logRun("sql", ctx, request);
       await scripts.stream({ ctx, input, response, confirmSession: () => contexts.of(request) });

@@ -81,6 +81,8 @@ export interface Session {
   allowsWrites: boolean;
   /** Why this console runs neither SQL statements nor connectors; null if it runs them. */
   whyCannotRun: string | null;
+  /** Whether SQL statements that change nothing may run in spite of `whyCannotRun`. */
+  mayQuery: boolean;
 }
 
 /** POST login; the answer is `{ session }`, to be sent in the header `Moldau-Session`. */

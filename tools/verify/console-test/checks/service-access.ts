@@ -25,15 +25,20 @@ export async function checkServiceAccess(tester: Tester): Promise<void> {
 
 async function checkClosed(tester: Tester, reason: string, args: string[]): Promise<void> {
   const cluster = await up(...args);
-  await tester.check(`a console that is ${reason} runs nothing`, async () => {
-    for (const name of RUNS) {
+  await tester.check(`a console that is ${reason} changes nothing`, async () => {
+    const mayQuery = reason === "read-only";
+    for (const name of mayQuery ? RUNS.slice(1) : RUNS) {
       const response = await post(`${cluster.url}api/${name}`, {});
       assert.deepEqual([response.status, (await response.text()).includes(reason)], [403, true], name);
     }
     await tester.open(cluster, "sql");
     await tester.sees(reason, tester.page.locator("main"));
-    assert(await tester.page.getByRole("button", { name: "Run" }).isDisabled());
-    if (args.length === 0) await tester.look("sql read-only");
+    assert.equal(await tester.page.getByRole("button", { name: "Run" }).isEnabled(), mayQuery);
+    if (mayQuery) {
+      const response = await post(`${cluster.url}api/sql`, { script: "SHOW STREAMS;", offsetReset: "latest" });
+      assert.match(await response.text(), /{"type":"end"}/);
+      await tester.look("sql read-only");
+    }
     await tester.open(cluster, "connectors");
     await tester.sees("No connectors yet");
     assert(await tester.page.getByRole("button", { name: "New connector" }).isDisabled());

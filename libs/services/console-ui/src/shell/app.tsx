@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Badge, Heading, Problem } from "../parts/basics";
 import { READ_ONLY } from "../parts/forms";
 import { type ApiError, events, logOut, readSession } from "../state/api";
-import { AllowsWrites, useEvent, WhyCannotRun } from "../state/hooks";
+import { AllowsWrites, useEvent, RunRights } from "../state/hooks";
 import { href, useRoute } from "../state/route";
 import { Keyboard } from "./keyboard";
 import { Login } from "./login";
@@ -87,11 +87,11 @@ function Shell({ session }: { session: Session }) {
       </aside>
       <main ref={main} tabIndex={-1}>
         <AllowsWrites.Provider key={`${path}/${name}`} value={session.allowsWrites}>
-          <WhyCannotRun.Provider value={session.whyCannotRun}>
+          <RunRights.Provider value={session}>
             {section?.page(name, tab) ?? (
               <Heading title="No such page" note="The address may be cut off, or be from another release." />
             )}
-          </WhyCannotRun.Provider>
+          </RunRights.Provider>
         </AllowsWrites.Provider>
       </main>
     </div>

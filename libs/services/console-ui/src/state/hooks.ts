@@ -6,7 +6,10 @@ import { type ApiError, events, queryText, read } from "./api";
 const REFRESH_MS = 5_000;
 
 export const AllowsWrites = createContext(false);
-export const WhyCannotRun = createContext<Session["whyCannotRun"]>(null);
+export const RunRights = createContext<Pick<Session, "whyCannotRun" | "mayQuery">>({
+  whyCannotRun: null,
+  mayQuery: true,
+});
 
 export interface Loaded<T> {
   /** Kept while the next response is pending, and while the cluster is unavailable. */

@@ -63,14 +63,17 @@ export class UserContext {
     });
   }
 
-  /** Why this user may run neither SQL statements nor connectors in this console; undefined if the user may. */
+  /** Whether this user may run SQL statements that change nothing. The SQL server may listen on loopback only. */
+  get mayQuery(): boolean {
+    return !this.parts.settings.isForNetwork || this.parts.authorization !== undefined;
+  }
+
+  /** Why this user may run neither other statements nor connectors in this console; undefined if the user may. */
   get whyCannotRun(): string | undefined {
-    const { settings, authorization } = this.parts;
-    // Both services may listen on loopback only, and a connector can reach other systems.
-    if (settings.isForNetwork && authorization === undefined)
+    if (!this.mayQuery)
       return "this console is open to the network without authentication, so it runs no statements or connectors; use moldau sql and moldau connect, or add a SASL listener";
-    if (!settings.allowsWrites)
-      return "this console is read-only, so it runs no statements or connectors; moldau.console.writes=true allows them";
+    if (!this.parts.settings.allowsWrites)
+      return "this console is read-only; moldau.console.writes=true allows changes to streams, tables and connectors";
     return undefined;
   }
 

@@ -54,6 +54,7 @@ export class UserContexts {
       hasLogins: (await this.authenticator()).required,
       user: ctx?.principal.replace(/^User:/, "") ?? null,
       allowsWrites: this.settings.allowsWrites,
+      mayQuery: ctx?.mayQuery ?? false,
       whyCannotRun: ctx?.whyCannotRun ?? null,
     };
   }

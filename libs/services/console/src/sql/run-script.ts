@@ -21,8 +21,27 @@ interface Step {
   variables: Record<string, string>;
 }
 
-/** Resolves with the last event, and never rejects. A syntax error in any statement prevents all of them. */
-export async function runScript({ script, offsetReset }: ScriptRequest, run: ScriptRun): Promise<ScriptEvent> {
+const READS: readonly Statement["kind"][] = [
+  "query",
+  "print",
+  "show",
+  "describeSource",
+  "describeSources",
+  "describeFunction",
+  "explainQuery",
+  "explain",
+  "set",
+  "unset",
+  "define",
+  "undefine",
+];
+
+/** Resolves with the last event, and never rejects. A syntax error or a forbidden change prevents all statements. */
+export async function runScript(
+  { script, offsetReset }: ScriptRequest,
+  run: ScriptRun,
+  whyReadOnly?: string,
+): Promise<ScriptEvent> {
   let current: { at: TextRange; ksql: string } | undefined;
   try {
     const variables = new Map<string, string>();
@@ -30,6 +49,7 @@ export async function runScript({ script, offsetReset }: ScriptRequest, run: Scr
       current = { at, ksql: script.slice(at.start, at.end) };
       current.ksql = substituteVariables(current.ksql, variables);
       const statement = parseStatement(current.ksql);
+      if (whyReadOnly !== undefined && !READS.includes(statement.kind)) throw new Error(whyReadOnly);
       if (statement.kind === "define") variables.set(statement.name.text.toUpperCase(), statement.value);
       if (statement.kind === "undefine") variables.delete(statement.name.text.toUpperCase());
       return { ...current, statement, variables: statement.kind === "show" ? Object.fromEntries(variables) : {} };

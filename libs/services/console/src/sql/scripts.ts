@@ -15,7 +15,7 @@ const scriptInput = Type.Object({
 });
 
 interface ScriptCall {
-  ctx: Pick<UserContext, "sql">;
+  ctx: Pick<UserContext, "sql"> & { readonly whyCannotRun?: string | undefined };
   input: unknown;
   response: ServerResponse;
   /** Rejects with 401 when the user's session has ended. */
@@ -45,7 +45,7 @@ export class Scripts {
         if (error.status === 401) ending.abort(new Error("the session has ended"));
       });
     }, HEARTBEAT_MS);
-    const last = await runScript(request, { sql: ctx.sql, events, signal });
+    const last = await runScript(request, { sql: ctx.sql, events, signal }, ctx.whyCannotRun);
     clearInterval(heartbeat);
     this.running.delete(ending);
     events.end(signal.aborted ? { type: "error", text: (signal.reason as Error).message } : last);

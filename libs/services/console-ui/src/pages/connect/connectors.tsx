@@ -2,7 +2,7 @@ import type { ConnectorRow } from "@moldau/console-api";
 import { useContext } from "preact/hooks";
 import { Await, Heading, Link, RunState } from "../../parts/basics";
 import { type Column, List } from "../../parts/table";
-import { useRead, WhyCannotRun } from "../../state/hooks";
+import { useRead, RunRights } from "../../state/hooks";
 import { href, useRoute } from "../../state/route";
 import { visible } from "../../text/layout";
 import { perSecond } from "../../text/units";
@@ -104,7 +104,7 @@ function EditPage({ name }: { name: string }) {
 }
 
 function FormFor({ config, isNew }: { config: Record<string, string>; isNew: boolean }) {
-  const whyCannotRun = useContext(WhyCannotRun);
+  const { whyCannotRun } = useContext(RunRights);
   const loaded = useRead("connector-keys", { className: config["connector.class"] ?? "" }, { refreshes: false });
   if (whyCannotRun !== null) return <p class="notice">{whyCannotRun}.</p>;
   return <Await loaded={loaded}>{(keys) => <ConnectorForm initial={config} definitions={keys} isNew={isNew} />}</Await>;

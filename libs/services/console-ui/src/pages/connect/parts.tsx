@@ -1,7 +1,7 @@
 import type { ConnectFigures, ConnectorError } from "@moldau/console-api";
 import { useContext } from "preact/hooks";
 import { Json, type Parent } from "../../parts/basics";
-import { WhyCannotRun } from "../../state/hooks";
+import { RunRights } from "../../state/hooks";
 import { href } from "../../state/route";
 import { visible } from "../../text/layout";
 import { seconds } from "../../text/units";
@@ -19,7 +19,7 @@ export function lagOf({ lagSeconds }: ConnectFigures) {
 
 /** A button that explains why it is disabled in a console that runs no connectors. */
 export function RunButton({ isMain, onClick, children }: Parent & { isMain?: boolean; onClick: () => void }) {
-  const whyCannotRun = useContext(WhyCannotRun);
+  const { whyCannotRun } = useContext(RunRights);
   return (
     <button
       class={isMain ? "primary" : undefined}

@@ -2,7 +2,7 @@ import type { ScriptRequest, SqlCatalog } from "@moldau/console-api";
 import { useContext, useRef, useState } from "preact/hooks";
 import { Await, Badge } from "../../parts/basics";
 import { closeDialog, Dialog, Select } from "../../parts/forms";
-import { useRead, useStored, WhyCannotRun } from "../../state/hooks";
+import { useRead, useStored, RunRights } from "../../state/hooks";
 import { type ScriptState, useScript } from "../../state/use-script";
 import { visible } from "../../text/layout";
 import { placeOf } from "../../text/sql";
@@ -19,7 +19,7 @@ interface HistoryEntry {
 }
 
 export function Workbench() {
-  const whyCannotRun = useContext(WhyCannotRun);
+  const { whyCannotRun, mayQuery } = useContext(RunRights);
   const catalog = useRead("sql-catalog", {}, { refreshes: false });
   const [text, setText] = useStored("sql-text", "");
   const [offsetReset, setOffsetReset] = useStored<ScriptRequest["offsetReset"]>("sql-offset-reset", "latest");
@@ -31,7 +31,7 @@ export function Workbench() {
     const part =
       selectionStart < selectionEnd ? { start: selectionStart, end: selectionEnd } : { start: 0, end: value.length };
     const script = value.slice(part.start, part.end).trim();
-    if (whyCannotRun !== null || script === "") return;
+    if (!mayQuery || script === "") return;
     setHistory(
       [{ script, atMs: Date.now() }, ...history.filter((each) => each.script !== script)].slice(0, HISTORY_MAX),
     );
@@ -56,7 +56,7 @@ export function Workbench() {
             onRun={run}
           />
           <div class="toolbar">
-            <button class="primary" disabled={whyCannotRun !== null} title="Ctrl+Enter" onClick={run}>
+            <button class="primary" disabled={!mayQuery} title="Ctrl+Enter" onClick={run}>
               Run
             </button>
             <button disabled={state.phase !== "running"} aria-keyshortcuts="Escape" onClick={stop}>
