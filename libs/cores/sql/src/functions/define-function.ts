@@ -3,7 +3,7 @@ import { type DataType, Types, type Value, ValueError } from "@moldau/rows";
 import { parseType, quoteName, resolveType } from "../syntax";
 import type { Aggregator, CallSite, FunctionDefinition } from "./definition";
 import { parseParameters } from "./signature";
-import { fromUserValue, toUserValue, type UserValue } from "./user-values";
+import { fromUserValue, ignorePromises, toUserValue, type UserValue } from "./user-values";
 
 type Arguments<Parameters extends readonly string[]> = {
   -readonly [Index in keyof Parameters]: Parameters[Index] extends `${string} ${infer Type}` ? UserValue<Type> : never;
@@ -50,7 +50,7 @@ type AnyFunction = UserScalar<string[], string> | UserTable<string[], string> | 
 /**
  * Declares a function. Functions are synchronous; an exception fails the row, not the query. Several declarations of
  * one name and kind are its variants.
- * @throws Error for an invalid name or type
+ * @throws Error for an invalid name or type, or for a missing or asynchronous method
  */
 export function defineFunction<const P extends readonly string[], R extends string>(
   scalar: UserScalar<P, R>,
@@ -63,6 +63,7 @@ export function defineFunction<const P extends readonly string[], R extends stri
 ): FunctionDefinition;
 export function defineFunction(declaration: Declaration<readonly string[], string>): FunctionDefinition {
   const user = declaration as AnyFunction;
+  checkMembers(user);
   const name = user.name.toUpperCase();
   if (quoteName(name) !== name) throw new Error(`"${user.name}" cannot be the name of a function.`);
   const signature = { parameters: user.parameters.join(", "), returns: user.returns };
@@ -87,11 +88,32 @@ export function defineFunction(declaration: Declaration<readonly string[], strin
   return { ...about, kind: "SCALAR", variants: [{ ...signature, bind }] };
 }
 
+/** Nothing checks the types of a file before it is loaded. */
+function checkMembers(user: AnyFunction): void {
+  if (typeof user.name !== "string") throw new Error("A function needs a name.");
+  const invalid = (problem: string) => new Error(`The function ${user.name} ${problem}.`);
+  if (!["scalar", "table", "aggregate"].includes(user.kind ?? "scalar")) {
+    throw invalid('needs the kind "scalar", "table" or "aggregate"');
+  }
+  if (!Array.isArray(user.parameters)) throw invalid('needs a list of parameters, such as ["text STRING"]');
+  if (typeof user.returns !== "string") throw invalid('needs the type of its result, such as returns: "STRING"');
+  if (user.kind === "aggregate" && typeof user.state !== "string") throw invalid("needs the type of its state");
+  const methods = user.kind === "aggregate" ? ["add", "merge", "result", ...(user.undo ? ["undo"] : [])] : ["evaluate"];
+  for (const method of methods) {
+    const run: unknown = Reflect.get(user, method);
+    if (typeof run !== "function") throw invalid(`needs the method ${method}`);
+    if (run.constructor.name.startsWith("Async")) throw invalid(`must be synchronous, but ${method} is async`);
+  }
+}
+
 function adapt(run: (...args: never[]) => unknown, types: readonly DataType[], resultType: DataType) {
   return (...args: Value[]): Value => {
+    let result: unknown;
     try {
-      return fromUserValue(run(...args.map((arg, index) => toUserValue(arg, types[index]!) as never)), resultType);
+      result = run(...args.map((arg, index) => toUserValue(arg, types[index]!) as never));
+      return fromUserValue(result, resultType);
     } catch (error) {
+      ignorePromises(result);
       throw new ValueError(error instanceof Error ? error.message : String(error), { cause: error });
     }
   };

@@ -172,6 +172,29 @@ describe("defineFunction", () => {
     expect([result(rows.reduce<Value>(add, initial)), undo]).toEqual(["=192", undefined]);
   });
 
+  it.each([
+    [{ evaluate: async () => Promise.resolve(1) }, "must be synchronous, but evaluate is async"],
+    [{ evaluate: undefined }, "needs the method evaluate"],
+    [{ kind: "aggregate", state: "INT", add: () => 1 }, "needs the method merge"],
+    [{ parameters: "n INT" }, "needs a list of parameters"],
+  ])("rejects the declaration %j", (members, reason) => {
+    const declaration = { name: "f", parameters: [], returns: "INT", evaluate: () => 1, ...members };
+    expect(() => defineFunction(declaration as never)).toThrow(reason);
+  });
+
+  it("fails the row for promises in a result, and handles their rejections", () => {
+    const promises = [Promise.reject(new Error("first")), Promise.reject(new Error("second"))];
+    const handlers = promises.map((promise) => jest.spyOn(promise, "catch"));
+    const later = defineFunction({
+      name: "f",
+      parameters: [],
+      returns: "ARRAY<INT>",
+      evaluate: () => promises as never,
+    });
+    expect(evaluate("F()", { ...scope, functions: new FunctionRegistry([later]) }, [])).toContain("returned a promise");
+    for (const handler of handlers) expect(handler).toHaveBeenCalled();
+  });
+
   it("does not replace a built-in function", () => {
     const abs = defineFunction({ name: "abs", parameters: [], returns: "INT", evaluate: () => 1 });
     expect(() => new FunctionRegistry([abs])).toThrow("ABS is a built-in function");

@@ -50,10 +50,22 @@ export function toUserValue(value: Value, type: DataType): unknown {
 /** @throws ValueError */
 export function fromUserValue(value: unknown, type: DataType): Value {
   if (value === null || value === undefined) return null;
+  if (value instanceof Promise) throw new ValueError("the function returned a promise, but it must be synchronous");
   const converted = convert(value, type);
   if (converted === undefined)
     throw new ValueError(`the function returned a value that is not of type ${formatType(type)}`);
   return converted;
+}
+
+/** For a result that is discarded. The rejection of a promise in it would otherwise end the process. */
+export function ignorePromises(result: unknown): void {
+  const found = new Set([result]);
+  for (const value of found) {
+    if (value instanceof Promise) value.catch(() => undefined);
+    else if (typeof value === "object" && value !== null && !ArrayBuffer.isView(value)) {
+      for (const member of value instanceof Map ? value.values() : Object.values(value)) found.add(member);
+    }
+  }
 }
 
 function convert(value: NonNullable<unknown>, type: DataType): Value | undefined {
@@ -88,7 +100,7 @@ function convert(value: NonNullable<unknown>, type: DataType): Value | undefined
       checkElements(value.size);
       return mapOf([...value].map(([k, v]) => [fromUserValue(k, type.key), fromUserValue(v, type.value)]));
     case "STRUCT": {
-      if (typeof value !== "object" || Array.isArray(value) || value instanceof Promise) return undefined;
+      if (typeof value !== "object" || Array.isArray(value)) return undefined;
       const members = new Map(Object.entries(value));
       const fields = type.fields.map((field) => {
         const member: unknown = members.get(field.name);
