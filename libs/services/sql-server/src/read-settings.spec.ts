@@ -24,6 +24,14 @@ it("reads ksqlDB's keys, prefers variables, and reports keys without effect", as
   expect(warnings).toEqual(["ksql.streams.num.stream.threads has no effect here"]);
 });
 
+it("accepts the other spellings and the switch of the processing log that real files have", async () => {
+  const { options, warnings } = await read(
+    "advertised.listener=http://sql-1:8088\nstate.dir=state\nksql.logging.processing.topic.auto.create=false",
+  );
+  expect(options).toMatchObject({ url: "http://sql-1:8088", stateDir: "state" });
+  expect(warnings).toEqual([expect.stringContaining("the topic is always created")]);
+});
+
 it.each([
   "ksql.query.pull.max.qps",
   "ksql.query.push.v2.enabled",

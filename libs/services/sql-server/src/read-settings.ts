@@ -46,7 +46,8 @@ export async function readSettings(
   if (!/^[\w.-]{1,100}$/.test(serviceId)) {
     throw new Error(`ksql.service.id=${serviceId}: expected up to 100 letters, digits, '.', '_' and '-'`);
   }
-  const url = text("ksql.advertised.listener")?.replace(/\/$/, "");
+  // The second name is the one in the file that ksqlDB ships.
+  const url = (text("ksql.advertised.listener") ?? text("advertised.listener"))?.replace(/\/$/, "");
   if (url !== undefined && !(/^https?:\/\//.test(url) && URL.canParse(url))) {
     throw new Error(`ksql.advertised.listener=${url}: expected http://host:port or https://host:port`);
   }
@@ -68,7 +69,7 @@ export async function readSettings(
     requiresAuthentication,
     subjectClaim: text("sasl.oauthbearer.sub.claim.name"),
     serviceId,
-    stateDir: text("ksql.streams.state.dir") ?? join(tmpdir(), `moldau-sql-${own.port}`),
+    stateDir: text("ksql.streams.state.dir") ?? text("state.dir") ?? join(tmpdir(), `moldau-sql-${own.port}`),
     functionsDir: flag("ksql.udfs.enabled") === false ? undefined : functionsDir,
     registry: await registryOf(properties, client),
     forwardsCredentials: flag("moldau.schema.registry.forward.credentials"),
@@ -86,12 +87,11 @@ export async function readSettings(
     properties: queryDefaults,
     limits: Object.fromEntries(Object.values(LIMIT_KEYS).flatMap((key) => (text(key) ? [[key, text(key)!]] : []))),
   };
-  // The topic is always created.
-  if (text("ksql.logging.processing.topic.auto.create") === "false") {
-    throw new Error("ksql.logging.processing.topic.auto.create=false is not supported; remove it");
-  }
+  const createsLogTopic = flag("ksql.logging.processing.topic.auto.create") ?? true;
   // Clients read KSQL_URL, often from the same environment.
   const warnings = properties.unread().flatMap((key) => (key === "url" ? [] : `${key} has no effect here`));
+  if (!createsLogTopic)
+    warnings.push("ksql.logging.processing.topic.auto.create has no effect; the topic is always created");
   return { options, warnings: requiresAuthentication ? [...warnings, ...exposedPasswords(listeners)] : warnings };
 }
 
