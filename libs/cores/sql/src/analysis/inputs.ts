@@ -89,16 +89,27 @@ export function qualify(
   return rewrite(expression, (node) => {
     if (node.kind !== "column") return undefined;
     const { source, name, at } = node;
+    const isStruct = (input: Input) => input.types.get(source!)?.kind === "STRUCT";
+    if (inputs.some(isStruct) && !inputs.some((input) => input.alias === source || input.source.name === source)) {
+      throw unknownColumn(node, [source!]);
+    }
     const candidates = source === undefined ? inputs : [inputNamed(inputs, { text: source, at })];
     if (generated.includes(name) && candidates.length === inputs.length) return { kind: "column", name, at };
     const owners = candidates.filter(({ types }) => types.has(name));
     if (owners.length === 1) return owners[0]!.reference(name, at);
     if (owners.length === 0) {
-      throw unknownColumn(node, [...generated, ...candidates.flatMap(({ types }) => [...types.keys()])]);
+      const known = [...generated, ...candidates.flatMap(({ types }) => [...types.keys()])];
+      throw unknownColumn(node, known, candidates.map((input) => samplingNoteOf(input.source)).find(Boolean));
     }
     const choices = owners.map((owner) => idOf(owner.reference(name))).join(" or ");
     throw new SqlError(`Column ${quoteName(name)} is ambiguous. Write ${choices}.`, at);
   });
+}
+
+/** Explains why a source can lack a column that some of its records have. */
+export function samplingNoteOf({ isInferred, valueFormat, topic }: Source): string | undefined {
+  if (!isInferred || valueFormat.name !== "JSON") return undefined;
+  return `The columns come from the first and last records of topic ${topic}; declare others with CREATE STREAM.`;
 }
 
 export function columnsIn(expressions: readonly (Expression | undefined)[]): ColumnReference[] {

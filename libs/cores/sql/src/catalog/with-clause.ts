@@ -34,6 +34,10 @@ export class WithClause {
     const known = PROPERTIES[statement.kind];
     for (const property of statement.properties) {
       const name = property.name.text.toUpperCase();
+      if (name === "KEY") {
+        const reason = "The property KEY is from older versions of ksqlDB. Declare the column with KEY or PRIMARY KEY.";
+        throw new SqlError(reason, property.name.at);
+      }
       if (!known.includes(name)) {
         throw new SqlError(
           `This statement has no property ${abbreviate(name)}.`,

@@ -30,18 +30,31 @@ export function columnAt(index: number, type: DataType): CompiledExpression {
   return { type, evaluate: (row) => row[index]! };
 }
 
-export function unknownColumn({ source, name, at }: ColumnReference, known: Iterable<string>): SqlError {
-  const suggestion = nearest(name, known);
+/** `remedy` is shown if no likelier mistake explains the name. */
+export function unknownColumn(
+  { source, name, at }: ColumnReference,
+  known: Iterable<string>,
+  remedy?: string,
+): SqlError {
+  const names = [...known];
   const written = source === undefined ? quoteName(name) : `${quoteName(source)}.${quoteName(name)}`;
-  return new SqlError(`Column ${abbreviate(written)} cannot be resolved.`, at, suggestion && quoteName(suggestion));
+  const reason = `Column ${abbreviate(written)} cannot be resolved.`;
+  if (source !== undefined && names.includes(source)) {
+    return new SqlError(reason, at, `${quoteName(source)}->${abbreviate(quoteName(name))}`);
+  }
+  const suggestion = nearest(name, names);
+  if (suggestion !== undefined) return new SqlError(reason, at, quoteName(suggestion));
+  const advice =
+    at.source.text[at.start] === '"' ? "Double quotes enclose a name; a string needs single quotes." : remedy;
+  return new SqlError(advice ? `${reason} ${advice}` : reason, at);
 }
 
 /** Resolves unqualified names in a row that has these columns. */
-export function resolverOf(columns: readonly Field[]): Scope["column"] {
+export function resolverOf(columns: readonly Field[], remedy?: string): Scope["column"] {
   const byName = new Map(columns.map(({ name, type }, index) => [name, columnAt(index, type)]));
   return (reference) => {
     const column = reference.source === undefined ? byName.get(reference.name) : undefined;
-    if (column === undefined) throw unknownColumn(reference, byName.keys());
+    if (column === undefined) throw unknownColumn(reference, byName.keys(), remedy);
     return column;
   };
 }

@@ -1,4 +1,4 @@
-import { abbreviate, type Name, nearest, SqlError } from "../syntax";
+import { abbreviate, FUNCTION_EQUIVALENTS, type Name, nearest, SqlError } from "../syntax";
 import { aggregateFunctions } from "./aggregate";
 import type { FunctionDefinition } from "./definition";
 import { scalarFunctions } from "./scalar";
@@ -31,7 +31,8 @@ export class FunctionRegistry {
   get({ text, at }: Name): FunctionDefinition {
     const definition = this.find(text);
     if (definition) return definition;
-    throw new SqlError(`Unknown function ${abbreviate(text)}.`, at, nearest(text, this.functions.keys()));
+    const suggestion = FUNCTION_EQUIVALENTS.get(text) ?? nearest(text, this.functions.keys());
+    throw new SqlError(`Unknown function ${abbreviate(text)}.`, at, suggestion);
   }
 
   /** Sorted by name. */

@@ -1,6 +1,7 @@
 import type { Name } from "./ast";
 import { nextToken, RESERVED_WORDS, type Token } from "./lexer";
 import { nearest } from "./nearest";
+import { remedyFor } from "./other-dialects";
 import { abbreviate, type Source, type Span, SqlError } from "./sql-error";
 
 /** In UTF-16 code units. */
@@ -150,6 +151,8 @@ export class Cursor {
     const { token, previous } = this;
     if (token.kind === "unterminated") throw this.error(`Syntax error: this ${token.value} is never closed.`);
     if (token.kind === "variable") throw this.error(`The variable ${abbreviate(token.value)} is not defined.`);
+    const remedy = remedyFor(token, previous);
+    if (remedy) throw this.error(`Syntax error at "${token.value}". ${remedy}`);
     const tried = [...new Set(this.expected)];
     const keywords = tried.filter((text) => /^\w/.test(text));
     const suggestionFor = (word?: Token) =>

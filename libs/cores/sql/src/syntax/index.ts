@@ -4,6 +4,7 @@ export { formatExpression, formatTypeNode, quoteName, quoteString } from "./form
 export { formatStatement } from "./format-statement";
 export { RESERVED_WORDS, type Token, type TokenKind, tokensOf } from "./lexer";
 export { nearest } from "./nearest";
+export { FUNCTION_EQUIVALENTS } from "./other-dialects";
 export { UNIT_MS } from "./parse-literal";
 export { parseColumns, parseExpression, parseStatement, parseType } from "./parse-statement";
 export { DECIMAL_PRECISION_MAX, resolveType } from "./parse-type";

@@ -25,6 +25,7 @@ export function parseQuery(cursor: Cursor): Query {
   if (excess) throw new SqlError(`A clause can have at most ${KEYS_MAX} keys.`, excess.at);
   const emit = cursor.accept("EMIT") ? cursor.expectOneOf("CHANGES", "FINAL") : undefined;
   const limit = cursor.accept("LIMIT") ? cursor.integer() : undefined;
+  if (!emit && cursor.sees("EMIT")) throw cursor.error("EMIT must come before LIMIT.");
   const at = cursor.since(first);
   return { kind: "query", select, from, joins, window, where, groupBy, partitionBy, having, emit, orderBy, limit, at };
 }
@@ -48,7 +49,17 @@ function acceptAlias(cursor: Cursor): Name | undefined {
   return cursor.seesName() && !isToken(cursor.peek(), "BY") ? cursor.name() : undefined;
 }
 
+/** A name with hyphens or dots, which many topics have. */
+const UNQUOTED_TOPIC = /^\w+(?:[.-]\w+)+/;
+const TOPIC_LENGTH_MAX = 249;
+
 function parseRelation(cursor: Cursor): Relation {
+  const { source, token } = cursor;
+  const topic = UNQUOTED_TOPIC.exec(source.text.slice(token.start, token.start + TOPIC_LENGTH_MAX))?.[0];
+  if (topic !== undefined) {
+    const at = { source, start: token.start, end: token.start + topic.length };
+    throw new SqlError(`A name with "-" or "." needs backticks. Write \`${topic}\`.`, at);
+  }
   const name = cursor.name("the name of a stream, table or topic");
   return { name, alias: acceptAlias(cursor), at: cursor.since(name.at) };
 }

@@ -139,7 +139,9 @@ function insert(cursor: Cursor): Body {
   if (cursor.sees("WITH") || cursor.sees("SELECT")) {
     return { kind: "insertSelect", target, properties: properties(cursor), query: parseQuery(cursor) };
   }
-  return { kind: "insertValues", target, ...row(cursor, "VALUES") };
+  const values = row(cursor, "VALUES");
+  if (cursor.sees(",")) throw cursor.error("INSERT takes one row. Write a statement for each row.");
+  return { kind: "insertValues", target, ...values };
 }
 
 function row(cursor: Cursor, keyword: string) {

@@ -2,6 +2,7 @@ import type { DataType, PrimitiveKind } from "@moldau/rows";
 import type { TypeNode } from "./ast";
 import { type Cursor, requireDistinct } from "./cursor";
 import { nearest } from "./nearest";
+import { TYPE_EQUIVALENTS } from "./other-dialects";
 import { abbreviate, SqlError } from "./sql-error";
 import { checkTypeSize } from "./type-size";
 
@@ -94,7 +95,10 @@ function typeOf(node: TypeNode, customTypes: ReadonlyMap<string, DataType> | und
     case "CUSTOM": {
       const type = customTypes?.get(node.name);
       if (type) return type;
-      const suggestion = nearest(node.name, [...PRIMITIVES.keys(), ...(customTypes?.keys() ?? [])]);
+      const suggestion =
+        nearest(node.name, customTypes?.keys() ?? []) ??
+        TYPE_EQUIVALENTS.get(node.name) ??
+        nearest(node.name, PRIMITIVES.keys());
       throw new SqlError(`Unknown type ${abbreviate(node.name)}.`, node.at, suggestion);
     }
     default:

@@ -80,6 +80,15 @@ describe("errors", () => {
       SELECT 9223372036854775808 FROM t        ==> does not fit in a BIGINT
       SELECT 1e999 FROM t                      ==> does not fit in a DOUBLE
       SELECT f(a, x => g(x => x)) FROM t       ==> already has a parameter X
+      SELECT * FROM db.public.page-views       ==> Write \`db.public.page-views\`.
+      SELECT DISTINCT a FROM t                 ==> Use GROUP BY
+      SELECT COUNT(DISTINCT a) FROM t          ==> Use COUNT_DISTINCT
+      SELECT a::INT FROM t                     ==> Use CAST
+      SELECT ‘a’ FROM t                        ==> straight single quotes
+      SELECT a FROM t LIMIT 1 EMIT CHANGES     ==> EMIT must come before LIMIT
+      INSERT INTO t VALUES (1), (2)            ==> INSERT takes one row
+      UPDATE t SET a = 1                       ==> insert a row with the same key
+      CREATE STREAM s (a VARCHAR(20))          ==> VARCHAR has no length
       SELECT \${a} FROM t                      ==> is not defined
     `),
   )("%s: %s", (text, reason) => expect(() => parseStatement(text)).toThrow(reason));

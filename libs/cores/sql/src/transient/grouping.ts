@@ -1,6 +1,7 @@
 // GROUP BY and aggregates over an input that ends. Unlike in a stream, NULL forms a group, and aggregates without
 // GROUP BY return one row even if there is no input.
 import { type Row, type Value, ValueError } from "@moldau/rows";
+import { samplingNoteOf } from "../analysis/inputs";
 import { rowFieldsOf, type Source } from "../catalog";
 import {
   columnAt,
@@ -15,7 +16,16 @@ import {
   withWideSum,
 } from "../expressions";
 import type { QueryContext, SelectShape } from "../planner";
-import { checkRowSize, type Expression, formatExpression, type Query, quoteName, rewrite, SqlError } from "../syntax";
+import {
+  checkRowSize,
+  descendantsOf,
+  type Expression,
+  formatExpression,
+  type Query,
+  quoteName,
+  rewrite,
+  SqlError,
+} from "../syntax";
 import { canonicalText, isContainer } from "../values/compare";
 import { budgetOf, type RowBudget } from "../values/row-budget";
 import { bytesOfValue, type Memory } from "./memory";
@@ -54,8 +64,26 @@ export function planGrouping(query: Query, source: Source, context: QueryContext
     if (item.kind === "expression") return { expression: unqualified(item.expression), alias: item.alias?.text };
     throw new SqlError("A query with GROUP BY or aggregates cannot select *. Name the columns.", item.at);
   });
-  const input: Scope = { functions, environment, customTypes, column: resolverOf(rowFieldsOf(source)), onError: log };
-  const groupBy = query.groupBy.map(unqualified);
+  const fields = rowFieldsOf(source);
+  const column = resolverOf(fields, samplingNoteOf(source));
+  const input: Scope = { functions, environment, customTypes, column, onError: log };
+  const isAggregate = (node: Expression) =>
+    node.kind === "call" && functions.find(node.name.text)?.kind === "AGGREGATE";
+  // A column of the source takes precedence over an alias.
+  const aliases = new Map(items.map(({ alias, expression }) => [alias, expression]));
+  for (const { name } of fields) aliases.delete(name);
+  const aliased = (node: Expression) =>
+    node.kind === "column" && node.source === undefined ? aliases.get(node.name) : undefined;
+  // In ksqlDB, SELECT COUNT(*) … GROUP BY 1 is the way to aggregate all rows.
+  const groupable = new Set(
+    items.flatMap(({ expression }) => (descendantsOf(expression).some(isAggregate) ? [] : [expression])),
+  );
+  const keyOf = (node: Expression): Expression => {
+    const isPosition = node.kind === "literal" && node.type?.kind === "INTEGER";
+    const selected = isPosition ? items[(node.value as number) - 1]?.expression : aliased(node);
+    return selected && groupable.has(selected) ? selected : unqualified(node);
+  };
+  const groupBy = [...new Set(query.groupBy.map(keyOf))];
   const keys = groupBy.map((node) => compileExpression(node, input));
   const keyTexts = groupBy.map((node) => formatExpression(node));
   const aggregates: CompiledAggregate[] = [];
@@ -68,7 +96,7 @@ export function planGrouping(query: Query, source: Source, context: QueryContext
     },
     substitute(node) {
       const text = formatExpression(node);
-      if (!shared.has(text) && node.kind === "call" && functions.find(node.name.text)?.kind === "AGGREGATE") {
+      if (!shared.has(text) && node.kind === "call" && isAggregate(node)) {
         const aggregate = compileAggregate(withWideSum(node, input), input);
         const index = keys.length + aggregates.push(aggregate) - 1;
         shared.set(text, { type: aggregate.type, evaluate: (row) => aggregate.result(row[index]!) });
@@ -87,7 +115,12 @@ export function planGrouping(query: Query, source: Source, context: QueryContext
     if (isContainer(type)) throw new SqlError(`Values of type ${type.kind} cannot be sorted.`, at);
     return { index, descending, nulls };
   });
-  const having = query.having && compilePredicate(unqualified(query.having), group);
+  // An alias refers to its compiled output, so that a condition that repeats it does not copy the expression.
+  const withAliases: Scope = {
+    ...group,
+    column: (reference) => (aliased(reference) ? outputs[names.lastIndexOf(reference.name)]! : group.column(reference)),
+  };
+  const having = query.having && compilePredicate(unqualified(query.having), withAliases);
   const layout = {
     keys,
     aggregates,

@@ -104,6 +104,16 @@ describe("planGrouping", () => {
     ]);
   });
 
+  it.each(["1", "name"])("groups by %s, and filters by an alias", (key) => {
+    const sql = `SELECT UCASE(v) name, COUNT(*) n FROM s GROUP BY ${key} HAVING n > 1 AND name IS NOT NULL`;
+    expect(resultOf(sql, rows)).toEqual([["A", 2]]);
+  });
+
+  it("prefers a column to an alias, and reads the position of an aggregate as a constant", () => {
+    expect(resultOf("SELECT COUNT(*) v FROM s GROUP BY v HAVING v = 'b'", rows)).toEqual([[1]]);
+    expect(resultOf("SELECT COUNT(*) FROM s GROUP BY 1", rows)).toEqual([[5]]);
+  });
+
   it("sums beyond the type of the values", () => {
     const large = [2_000_000_000, "99.5"];
     const [sums] = resultOf("SELECT SUM(k), SUM(CAST(v AS DECIMAL(3, 1))) FROM s", [large, large]);
