@@ -14,9 +14,9 @@ const START_MS = Date.now();
 let url: string;
 let sql: SqlCaller;
 
-function post(path: string, body: object | string): Promise<Response> {
+function post(path: string, body: object | string, more = {}): Promise<Response> {
   const text = typeof body === "string" ? body : JSON.stringify(body);
-  return fetch(url + path, { method: "POST", headers: { "content-type": "application/json" }, body: text });
+  return fetch(url + path, { method: "POST", headers: { "content-type": "application/json", ...more }, body: text });
 }
 
 async function itemsOf(response: Response): Promise<unknown[]> {
@@ -58,6 +58,44 @@ it("groups, sorts and limits a topic that has no declaration", async () => {
     ["p2", 666],
     ["p1", 667],
   ]);
+});
+
+describe("a record that cannot be read", () => {
+  const skipped = "The record at offset 0 of mixed-0 was skipped";
+
+  beforeAll(async () => {
+    await sql.run("CREATE STREAM mixed (n INT) WITH (kafka_topic='mixed', partitions=1, value_format='JSON');");
+    for (const value of ["no JSON", '{"n":"x"}', '{"n":1}']) await fixture.producer.send({ topic: "mixed", value });
+  });
+
+  it("is reported in a header, without changing ksqlDB's format", async () => {
+    const response = await post("/query-stream", { sql: "SELECT COUNT(*) FROM mixed;" });
+    expect(response.headers.get("moldau-warning")).toMatch(new RegExp(`^${skipped}.* all 2 errors`));
+    expect((await itemsOf(response)).slice(1)).toEqual([[1]]);
+  });
+
+  it("is reported among the rows on request, at once in a push query", async () => {
+    const body = { sql: "SELECT n FROM mixed EMIT CHANGES LIMIT 1;", properties: { "auto.offset.reset": "earliest" } };
+    const items = await itemsOf(await post("/query-stream", body, { "moldau-inline-warnings": "true" }));
+    const warningWith = (text: string) => ({ warning: expect.stringContaining(text) as string });
+    expect(items.slice(1)).toEqual([warningWith(skipped), [1], warningWith("all 2 errors")]);
+  });
+
+  it("includes a record without a key in a table", async () => {
+    await sql.run("CREATE TABLE keyless (k INT PRIMARY KEY, n INT) WITH (kafka_topic='mixed', value_format='JSON');");
+    const response = await post("/query-stream", { sql: "SELECT * FROM keyless;" });
+    expect(response.headers.get("moldau-warning")).toContain("all 3 errors");
+  });
+
+  it("ends the query if a property demands it", async () => {
+    const properties = { "ksql.fail.on.deserialization.error": "true" };
+    const response = await post("/query-stream", { sql: "SELECT n FROM mixed;", properties });
+    expect([response.status, await response.text()]).toEqual([400, expect.stringContaining("JSON")]);
+  });
+});
+
+it("tells how to see the columns of a topic that has no declaration", async () => {
+  await expect(sql.run("DESCRIBE `page-views`;")).rejects.toThrow("EXPLAIN SELECT * FROM `page-views`");
 });
 
 it("seeks by time, partition and offset", async () => {
@@ -102,6 +140,12 @@ it("joins new records with the whole of a table, and stops inserting at the firs
   ]);
   expect(await result.text()).toMatch(/\n\[9007199254740993\]\n$/);
   expect(await sql.rows("SELECT COUNT(*) FROM sales;")).toEqual([[1]]);
+});
+
+it("rejects an inserted number that would lose its fraction", async () => {
+  expect(await itemsOf(await post("/inserts-stream", '{"target":"sales"}\n{"item":"tea","n":1.5}\n'))).toMatchObject([
+    { status: "error", seq: 0, message: expect.stringContaining("is not an integer") as string },
+  ]);
 });
 
 it("sends a tombstone when a row leaves the result of a push query", async () => {

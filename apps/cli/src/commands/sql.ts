@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
 import { collect, examples, registryOption, type Session, usageError } from "@moldau/admin-kit";
 import { sqlServer } from "./sql-server";
 
@@ -18,8 +18,8 @@ export function sqlCommands(program: Command, session: Session): void {
       "--server <url>",
       "address of the SQL server; env MOLDAU_SQL_SERVER, else the profile's ksql.server.url, else http://127.0.0.1:8088",
     )
-    .option("-e, --execute <text>", "run these statements and exit")
-    .option("-f, --file <file>", "run the statements of this file and exit; - is standard input")
+    .option("-e, --execute <text>", "run these statements and exit", once)
+    .option("-f, --file <file>", "run the statements of this file and exit; - is standard input", once)
     .option("-d, --define <name=value>", "a variable for ${name}; repeat it", collect)
     .option("--from-beginning", "start new queries at the earliest offset, as SET 'auto.offset.reset'='earliest' does")
     .addHelpText(
@@ -31,7 +31,12 @@ export function sqlCommands(program: Command, session: Session): void {
         ["moldau sql -f pipeline.sql -d env=prod", "stops at the first error, with exit status 1"],
       ]),
     )
-    .action((options: Options) => run(session, options));
+    .action((options: Options, { args: [argument] }: Command) => {
+      if (argument === undefined) return run(session, options);
+      throw usageError(
+        `unexpected argument ${argument}; pass statements with -e, a file with -f, and a server with --server`,
+      );
+    });
   sql
     .command("test")
     .description("run test files in ksqlDB's JSON format")
@@ -50,6 +55,16 @@ export function sqlCommands(program: Command, session: Session): void {
       await runSqlTests(session, files, { ...options, server: sql.opts<Options>().server });
     });
   sqlServer(program, sql, session);
+  // Set last, because subcommands would inherit it.
+  sql.allowExcessArguments();
+}
+
+/** A second value would replace the first one, whose statements would not run. */
+function once(value: string, earlier: string | undefined): string {
+  if (earlier === undefined) return value;
+  throw new InvalidArgumentError(
+    "Pass the option once; separate statements with semicolons, and use RUN SCRIPT for files.",
+  );
 }
 
 async function run(session: Session, { define = [], ...options }: Options): Promise<void> {

@@ -79,7 +79,7 @@ export class SqlClient {
     return JSON.parse(await text(await this.post("/ksql", request, "application/json", signal))) as Entity[];
   }
 
-  /** For SELECT, each line is an item for `parseItem`. For PRINT it is text. */
+  /** For SELECT, each line is an item for `parseItem`, which can also be a warning. For PRINT it is text. */
   async query(request: Request, signal: AbortSignal, accept = DELIMITED): Promise<QueryResponse> {
     const response = await this.post("/query", request, accept, signal);
     const keys = response.headers["moldau-key-columns"] as string | undefined;
@@ -96,7 +96,12 @@ export class SqlClient {
 
   private async post(path: string, body: Request, accept: string, signal: AbortSignal): Promise<IncomingMessage> {
     const authorization = await authorizationOf(this.address.auth);
-    const headers = { "content-type": "application/json", accept, ...(authorization && { authorization }) };
+    const headers = {
+      "content-type": "application/json",
+      accept,
+      "moldau-inline-warnings": "true",
+      ...(authorization && { authorization }),
+    };
     const options = { ...(await this.tlsOptions?.()), method: "POST", agent: this.agent, headers, signal };
     const request = this.transport.request(this.url + path, options);
     // The response also reports errors that occur within its body.
@@ -104,14 +109,16 @@ export class SqlClient {
     const [response] = (await once(request, "response").catch((error: NodeJS.ErrnoException) => {
       signal.throwIfAborted();
       const why = error.code === "ECONNREFUSED" ? "connection refused" : error.message.trim();
-      throw new Error(`cannot reach ${this.url} (${why}): start a SQL server with moldau up, or name it with --server`);
+      throw new Error(`cannot reach ${this.url} (${why}): ${remedyOf(error, this.url)}`);
     })) as [IncomingMessage];
     if (response.statusCode === 200) return response;
     const status = response.statusCode!;
-    const hint =
-      status === 401 ? "; put the credentials and ksql.server.url in a profile or a --command-config file" : "";
+    const hints: Record<number, string> = {
+      401: "; put the credentials and ksql.server.url in a profile or a --command-config file",
+      404: `; check that ${this.url} is a SQL server`,
+    };
     throw new ServerError(
-      `${messageOf(await text(response)) ?? `${this.url} responded with ${status}`}${hint}`,
+      `${messageOf(await text(response)) ?? `${this.url} responded with ${status}`}${hints[status] ?? ""}`,
       status,
     );
   }
@@ -127,6 +134,16 @@ export function parseItem(line: string): JsonObject {
 export function throwIfError(item: Json): void {
   const error = isObject(item) ? item.get("errorMessage") : undefined;
   if (isObject(error)) throw new ServerError(error.get("message") as string, 200);
+}
+
+function remedyOf({ code = "" }: NodeJS.ErrnoException, url: string): string {
+  if (code === "ERR_TLS_CERT_ALTNAME_INVALID") return "use a name that the server's certificate contains";
+  if (/SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY)/.test(code)) {
+    return "pass the cluster's CA and credentials with --command-config or a profile";
+  }
+  if (code === "ECONNRESET" && url.startsWith("http:")) return "if the server uses TLS, write https:// in its address";
+  if (code === "EPROTO") return "if the server does not use TLS, write http:// in its address";
+  return "start a SQL server with moldau up, or name it with --server";
 }
 
 function messageOf(body: string): string | undefined {

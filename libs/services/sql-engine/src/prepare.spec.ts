@@ -9,6 +9,10 @@ describe("an invalid statement", () => {
   it.each([
     ["CREATE STREAM s AS SELECT id, §itme FROM orders", "Did you mean ITEM?"],
     ["CREATE STREAM s AS SELECT id, §UCASEE(item) FROM orders", "Did you mean UCASE?"],
+    ["CREATE STREAM s AS SELECT id, §UPPER(item) FROM orders", "Did you mean UCASE?"],
+    ['CREATE STREAM s AS SELECT * FROM orders WHERE item = §"coffee"', "a string needs single quotes"],
+    [`CREATE STREAM s (a §FLOAT) WITH (${JSON_TOPIC})`, "Did you mean DOUBLE?"],
+    [`CREATE TABLE t (a INT) WITH (${JSON_TOPIC}, §key='a')`, "Declare the column with KEY or PRIMARY KEY"],
     ["CREATE STREAM s AS SELECT * FROM §ordrs", "Did you mean ORDERS?"],
     ["CREATE STREAM s WITH (§partitons=1) AS SELECT * FROM orders", "Did you mean PARTITIONS?"],
     ["CREATE STREAM s WITH (format=§'ARVO') AS SELECT * FROM orders", "Did you mean AVRO?"],
@@ -82,6 +86,13 @@ describe("the effects of a statement", () => {
     expect(authorize).toHaveBeenCalledWith({ reads: ["orders"], writes: ["T"], deletes: [] });
     expect([await ports.topics.describe("T"), await ports.registry.latest("T-value")]).toEqual([undefined, undefined]);
   });
+
+  it("are authorized before an error can reveal the columns of a source", async () => {
+    const authorize = jest.fn().mockRejectedValue(new Error("denied"));
+    const statement = parseStatement("INSERT INTO returns SELECT id, itme FROM orders;");
+    await expect(prepare(statement, (await shop()).session, { authorize })).rejects.toThrow("denied");
+    expect(authorize).toHaveBeenCalledWith({ reads: ["orders"], writes: ["returns"], deletes: [] });
+  });
 });
 
 describe("columns", () => {
@@ -125,5 +136,19 @@ describe("a type of exponential size", () => {
     `CREATE STREAM s AS SELECT id${", CAST(NULL AS t4)".repeat(10)} FROM orders;`,
   ])("is rejected in %s", async (statement) => {
     await expect(shop(types + statement)).rejects.toThrow("more than 100000 fields");
+  });
+
+  it("that are inferred from samples neither truncate a later value, nor hide that they are a guess", async () => {
+    const bench = await shop();
+    await bench.ports.topics.create("clicks", {});
+    bench.ports.topics.samples.set("clicks", [{ key: null, value: Buffer.from('{"ms":12,"user":{"id":1}}') }]);
+    await expect(bench.run("CREATE STREAM s AS SELECT rare FROM clicks;")).rejects.toThrow("first and last records");
+    await expect(bench.run("CREATE STREAM s AS SELECT user.id FROM clicks;")).rejects.toThrow("Did you mean USER->ID?");
+    await bench.run("CREATE STREAM s AS SELECT ms FROM clicks;");
+    for (const value of ['{"ms":1.5}', '{"ms":2.0}']) {
+      await bench.produce({ topic: "clicks", key: null, value: Buffer.from(value), timestampMs: 0, headers: [] });
+    }
+    expect(await bench.rowsOf("S")).toEqual([[2]]);
+    expect(bench.log).toMatchObject([{ message: expect.stringContaining("is not an integer") as string }]);
   });
 });

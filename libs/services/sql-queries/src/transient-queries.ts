@@ -23,8 +23,9 @@ import {
   type ResultFormat,
   resultFormat,
   TEXT_LINES,
+  withWarnings,
 } from "./http/result-formats";
-import { ResultStream } from "./http/result-stream";
+import { addWarningHeader, ResultStream } from "./http/result-stream";
 import type { PreparedQuery, Services } from "./prepared-query";
 import { preparePrint, printedTopic } from "./print-topic";
 import { PeerClient, TABLE_ROWS_PATH } from "./pull/peer-client";
@@ -37,17 +38,18 @@ import { RecentRows } from "./reads/recent-rows";
 import { SharedReads } from "./reads/shared-reads";
 import { TopicReader } from "./reads/topic-reader";
 import { QueryRun } from "./running/query-run";
+import { RecordErrors } from "./running/record-errors";
 import { QueryClosed, type QueryInfo, RunningQueries } from "./running/running-queries";
 import { TimeSlices } from "./running/time-slices";
 import { limitsOf, querySettingsOf } from "./settings";
 
-const WARNING_LENGTH_MAX = 1000;
 /** An estimate of the syntax tree and the plan that a running query keeps. */
 const BYTES_PER_CHARACTER = 32;
 
 interface Execution extends Omit<QueryInfo, "id" | "kind"> {
   readonly query: PreparedQuery;
   readonly limit?: number | undefined;
+  readonly errors?: RecordErrors;
   formatOf(id: string): ResultFormat;
 }
 
@@ -126,8 +128,7 @@ export class TransientQueries {
       commandSequenceNumber,
     } = await this.bodies.withBody(request, parseQueryRequest);
     const { accepted: properties, warnings } = host.acceptProperties(given);
-    // The formats of results have no place for warnings.
-    if (warnings.length > 0) response.setHeader("moldau-warning", headerText(warnings.join(" ")));
+    if (warnings.length > 0) addWarningHeader(response, warnings.join(" "));
     const names = statement.kind === "query" ? sourceNamesOf(statement).map(({ text }) => text) : [];
     const session = await this.session(caller, properties, { names, commandSequenceNumber });
     if (statement.kind === "print") {
@@ -147,14 +148,17 @@ export class TransientQueries {
     await host.authorize(caller, "READ", topics);
     const { authorization } = request.headers;
     const prepare = statement.emit ? preparePush : preparePull;
+    const errors = new RecordErrors((entry) => host.onRecordError(entry, topics));
     const query = prepare(
       statement,
-      { caller, authorization, session: this.withLog(session, topics), settings, sources },
+      { caller, authorization, session: { ...session, log: errors.log }, settings, sources },
       services,
     );
-    const formatOf = (id: string) => resultFormat(path, contentType, id, query);
-
-    await this.run(response, { query, limit: statement.limit, sql, caller, topics, sources: names, formatOf });
+    const formatOf = (id: string) => {
+      const format = resultFormat(path, contentType, id, query);
+      return request.headers["moldau-inline-warnings"] === "true" ? withWarnings(format) : format;
+    };
+    await this.run(response, { query, limit: statement.limit, sql, caller, topics, sources: names, errors, formatOf });
   }
 
   /** Any caller may use this route, because it returns no more than a pull query would. */
@@ -192,7 +196,7 @@ export class TransientQueries {
     return { ...session, log: (entry) => this.host.onRecordError(entry, topics) };
   }
 
-  private async run(response: ServerResponse, { query, limit = Infinity, formatOf, ...info }: Execution) {
+  private async run(response: ServerResponse, { query, limit = Infinity, errors, formatOf, ...info }: Execution) {
     const id = `${query.idPrefix}_${this.instance}_${this.queryCount++}`;
     const format = formatOf(id);
     const control = new AbortController();
@@ -205,9 +209,13 @@ export class TransientQueries {
       if (response.destroyed) return;
       memory.charge(BYTES_PER_CHARACTER * info.sql.length);
       if (query.keyColumns) response.setHeader("moldau-key-columns", JSON.stringify(query.keyColumns));
-      const run = new QueryRun(result, limit, memory, control.signal, this.slices);
+      const run = new QueryRun(result, limit, memory, control.signal, this.slices, errors);
+      const warn = (): void => result.warn(run.errors.takeWarning());
+      // A push query may never end.
+      if (query.kind === "push") run.errors.onFirst = warn;
       if (limit > 0) await query.execute(run);
       control.signal.throwIfAborted();
+      warn();
       await result.sendFrames();
       finish(run.isSatisfied ? "Limit Reached" : "Query Completed");
     } catch (thrown) {
@@ -222,8 +230,4 @@ export class TransientQueries {
       release();
     }
   }
-}
-
-function headerText(text: string): string {
-  return text.slice(0, WARNING_LENGTH_MAX).replace(/[^ -~]/g, "?");
 }

@@ -1,4 +1,4 @@
-import type { Output } from "@moldau/admin-kit";
+import { type Output, plural } from "@moldau/admin-kit";
 import type { TextTable } from "./text-table";
 
 const REDRAW_MS = 100;
@@ -44,7 +44,7 @@ export class LiveTable {
     this.timer = undefined;
     const rows = [...this.rows.values()].sort((a, b) => a.position - b.position).map(({ cells }) => cells);
     const table = this.table.fit(rows);
-    const status = `${this.changeCount} changes${this.hasOverflowed ? "; only the latest keys are shown" : ""}`;
+    const status = `${plural(this.changeCount, "change")}${this.hasOverflowed ? "; only the latest keys are shown" : ""}`;
     const lines = [...[table.head, ...rows].map((row) => table.line(row)), status];
     const back = this.drawnLines > 0 ? `\x1b[${this.drawnLines}F\x1b[J` : "";
     this.drawnLines = lines.length;

@@ -8,8 +8,9 @@ const row = (columns: string, more = "") => `{"row":{"columns":[${columns}]${mor
 
 async function print(lines: string[], { format = "table", isTerminal = false } = {}): Promise<string> {
   let text = "";
+  const write = (chunk: string) => Promise.resolve(void (text += chunk));
   const session = {
-    terminal: { output: { isTerminal, write: (chunk: string) => Promise.resolve(void (text += chunk)) } },
+    terminal: { output: { isTerminal, write }, notes: { write } },
     settings: () => ({ output: format }),
     note: () => Promise.resolve(),
   } as unknown as Session;
@@ -33,6 +34,10 @@ it("keeps all digits in JSON, and marks deletions", async () => {
 
 it("prints the rows before an error", async () => {
   expect(await print([row('"a",1'), '{"errorMessage":{"message":"too large"}}'])).toBe("K  N\na  1\nfailed: too large");
+});
+
+it("prints a warning after the rows", async () => {
+  expect(await print([row('"a",1'), '{"warning":"skipped"}'])).toBe("K  N\na  1\nwarning: skipped\n");
 });
 
 it("redraws a table on a terminal, with the last row of each key", async () => {

@@ -19,6 +19,8 @@ interface Column {
 interface Printer {
   print(rows: readonly ResultRow[]): Promise<void> | void;
   end?(): Promise<void> | void;
+  /** Whether it redraws its lines, so that nothing else may be printed before its end. */
+  readonly isLive?: boolean;
 }
 
 export async function printRows({ batches, keyColumns }: QueryResponse, query: Query, session: Session): Promise<void> {
@@ -33,6 +35,10 @@ export async function printRows({ batches, keyColumns }: QueryResponse, query: Q
   };
   let printer: Printer | undefined;
   let count = 0;
+  const warnings: string[] = [];
+  const printWarnings = async (): Promise<void> => {
+    for (const warning of warnings.splice(0)) await session.terminal.notes.write(`warning: ${printable(warning)}\n`);
+  };
   if (query.emit && query.limit === undefined) await session.note("Press Ctrl-C to end the query.");
   try {
     for await (const lines of batches) {
@@ -41,16 +47,19 @@ export async function printRows({ batches, keyColumns }: QueryResponse, query: Q
         for (const line of lines) {
           const item = parseItem(line);
           const [header, row] = [item.get("header"), item.get("row")] as (JsonObject | undefined)[];
+          if (item.has("warning")) warnings.push(item.get("warning") as string);
           if (header) printer = printerOf(columnsOf(header.get("schema") as string));
           if (row) rows.push({ values: row.get("columns") as Json[], isTombstone: row.get("tombstone") === true });
         }
       } finally {
         count += rows.length;
         await printer?.print(rows);
+        if (query.emit && !printer?.isLive) await printWarnings();
       }
     }
   } finally {
     await printer?.end?.();
+    await printWarnings();
   }
   if (output.isTerminal && !keyColumns) await session.note(`(${plural(count, "row")})`);
 }
@@ -107,6 +116,7 @@ function livePrinter(table: TextTable, keyColumns: readonly number[], output: Ou
       }
     },
     end: () => live.draw(),
+    isLive: true,
   };
 }
 

@@ -1,5 +1,8 @@
-import { readdir, readFile, stat } from "node:fs/promises";
+import { createReadStream } from "node:fs";
+import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { asUtf8 } from "@moldau/admin-kit";
 import type { FunctionRegistry } from "@moldau/sql";
 import { runQueryCase } from "./query-case";
 import { readTestFile, type TestCase } from "./test-file";
@@ -29,7 +32,9 @@ export async function runTestFiles(
   };
   for (const path of paths) {
     for (const file of (await attempt(path, () => filesAt(path))) ?? []) {
-      for (const testCase of (await attempt(file, async () => readTestFile(await readFile(file, "utf8")))) ?? []) {
+      for (const testCase of (await attempt(file, async () =>
+        readTestFile(await text(asUtf8(createReadStream(file)))),
+      )) ?? []) {
         await attempt(`${file}: ${testCase.name}`, async () => {
           await (options.runCase?.(testCase) ?? runQueryCase(testCase.body, options));
           totals.passed++;

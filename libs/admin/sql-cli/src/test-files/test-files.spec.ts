@@ -51,12 +51,13 @@ it("runs a folder, and counts an unreadable file as a failure", async () => {
     const relaxed = fileOf({ format: ["A", "B"] }, { outputs: [] }).replace(/]}$/, ',\r\n]} // a "comment');
     await writeFile(join(folder, "a.json"), `\uFEFF${relaxed}`);
     await writeFile(join(folder, "b.json"), "{");
+    await writeFile(join(folder, "c.json"), `\uFEFF${fileOf({})}`, "utf16le");
     const lines: string[] = [];
     await runTestFiles([folder], { print: (line) => lines.push(line.split("\n")[0]!) });
     expect(lines).toEqual([
       `FAILED ${join(folder, "a.json")}: counts`,
       `FAILED ${join(folder, "b.json")}`,
-      "2 passed, 2 failed",
+      "3 passed, 2 failed",
     ]);
   } finally {
     await rm(folder, { recursive: true });

@@ -39,8 +39,8 @@ export function jsonReader(type: DataType, options: JsonOptions = {}): (text: st
 }
 
 /** For JSON that has been parsed with `exactDecimals`. The result throws `ValueError`. */
-export function parsedJsonReader(type: DataType): (json: Json) => Value {
-  return readerOf(type, {});
+export function parsedJsonReader(type: DataType, options: JsonOptions = {}): (json: Json) => Value {
+  return readerOf(type, options);
 }
 
 export function parseExactly(text: string): Json {

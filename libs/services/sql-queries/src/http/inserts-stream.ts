@@ -88,7 +88,7 @@ async function inserterOf(firstLine: string, caller: Caller, host: QueryHost): P
 /** The result throws `ValueError`, also for a name that is not a column, whose value would be lost. */
 function valuesReader({ name: sourceName, columns }: Source): (line: string) => Map<string, Value> {
   const fields: Field[] = [...columns, { name: "ROWTIME", type: Types.BIGINT }];
-  const readers = fields.map(({ type }) => parsedJsonReader(type));
+  const readers = fields.map(({ type }) => parsedJsonReader(type, { rejectsFractions: true }));
   return (line) => {
     const json = parseExactly(line);
     if (!isObject(json)) throw new ValueError("A row must be a JSON object.");

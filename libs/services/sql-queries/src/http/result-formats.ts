@@ -12,6 +12,8 @@ export interface ResultFormat {
   /** Sent while a push query has no rows, if the format allows white space. */
   readonly heartbeat?: string;
   row(row: Row, isTombstone: boolean): string;
+  /** Present if the client has asked for warnings among the rows. */
+  warning?(message: string): string;
   /** Ends a complete result. `message` tells why it has ended. */
   end(message: string | undefined): string;
   /** Ends a result that has failed. Absent if the format cannot express that, so the connection is aborted. */
@@ -49,6 +51,12 @@ export function resultFormat(
   const items = isV1 ? v1Items(queryId, query.columns, contentType === PROTOBUF) : plainItems(queryId, query.columns);
   if (contentType === DELIMITED) return { ...asLines(contentType, items), isFramed: !isV1 };
   return isV1 && query.kind === "push" ? asEndlessArray(contentType, items) : asArray(contentType, items);
+}
+
+/** ksqlDB has no such item, so only a client that asks for it receives it. It needs a format of lines. */
+export function withWarnings(format: ResultFormat): ResultFormat {
+  if (format.contentType !== DELIMITED) return format;
+  return { ...format, warning: (warning) => `${JSON.stringify({ warning })}\n` };
 }
 
 /** For PRINT, whose rows have one column of text. */

@@ -9,6 +9,7 @@ import type { ResultFormat } from "./result-formats";
 /** A query stops after this many characters until its client has read them. */
 const BUFFER_LENGTH = 32 * 1024;
 const HEARTBEAT_MS = 5000;
+const WARNING_LENGTH_MAX = 1000;
 
 /**
  * Writes a result to a response. The status is sent with the first flush, so a query that fails early gets an error
@@ -45,6 +46,14 @@ export class ResultStream implements RowSink {
     } catch (error) {
       this.control.abort(error);
     }
+  }
+
+  /** A warning is an item of the result if the format has one, and otherwise a header while that is possible. */
+  warn(message: string | undefined): void {
+    const { format, response } = this;
+    if (message === undefined) return;
+    if (format.warning) this.text += format.warning(message);
+    else if (!response.headersSent) addWarningHeader(response, message);
   }
 
   flush(): Promise<void> | undefined {
@@ -107,6 +116,12 @@ export class ResultStream implements RowSink {
     this.response.setHeader("x-content-type-options", "nosniff");
     this.response.setHeader("cache-control", "no-store");
   }
+}
+
+export function addWarningHeader(response: ServerResponse, message: string): void {
+  const earlier = response.getHeader("moldau-warning") as string | undefined;
+  const text = earlier === undefined ? message : `${earlier} ${message}`;
+  response.setHeader("moldau-warning", text.slice(0, WARNING_LENGTH_MAX).replace(/[^ -~]/g, "?"));
 }
 
 export function asHttpError(error: unknown): HttpError {

@@ -72,8 +72,10 @@ async function readRows(scan: RowScan, request: QueryRequest, services: Services
     return isMaterialized ? readStores(scan, request, services, run, visit) : tables.read(scan, run, visit);
   }
   const spans = await reader.spansOf(source.topic, { start: "earliest", ...access });
-  const each = decoding(source, { host, properties: request.session.properties }, ({ row, isTombstone }) =>
-    !isTombstone && matches(row) ? visit(row) : undefined,
+  const each = decoding(
+    source,
+    { host, errors: run.errors, properties: request.session.properties },
+    ({ row, isTombstone }) => (!isTombstone && matches(row) ? visit(row) : undefined),
   );
   await reader.scan(spans, run, each);
 }

@@ -126,7 +126,7 @@ export class TableCache {
     if (rows === undefined) return undefined;
     const missing = spans.map((span) => ({ ...span, from: Math.max(span.from, offsets.get(span.partition) ?? 0) }));
     if (missing.every(({ from, to }) => from >= to)) return rows;
-    const apply = decoding(source, { host: this.host }, (decoded, { partition, offset }) => {
+    const apply = decoding(source, { host: this.host, errors: run.errors }, (decoded, { partition, offset }) => {
       if (offset < (offsets.get(partition) ?? 0)) return;
       offsets.set(partition, offset + 1);
       if (rows.apply(decoded) > 0) this.makeRoom(copy);
@@ -144,7 +144,7 @@ export class TableCache {
   /** Keeps only the rows that match WHERE, in the query's own memory. */
   private async matchingRows({ source, matches }: RowScan, spans: readonly PartitionSpan[], run: QueryRun) {
     const rows = new TableRows(source);
-    const apply = decoding(source, { host: this.host }, ({ key, row, isTombstone }) =>
+    const apply = decoding(source, { host: this.host, errors: run.errors }, ({ key, row, isTombstone }) =>
       run.memory.charge(rows.apply({ key, row, isTombstone: isTombstone || !matches(row) })),
     );
     await this.reader.scan(spans, run, apply);

@@ -58,13 +58,17 @@ function selection(
   const time = source.kind === "STREAM" ? planAccess(query, source, context).time : undefined;
   const execute = async (run: QueryRun): Promise<void> => {
     const visible = source.kind === "TABLE" && query.where ? new VisibleKeys(run) : undefined;
-    const visit = decoding(source, { host, recent, properties: session.properties }, ({ row, key, isTombstone }) => {
-      if (source.kind === "STREAM" ? isTombstone : key === null) return;
-      const isMatch = !isTombstone && matches(row);
-      const wasVisible = visible?.update([key, source.window ? row.slice(-2) : null], isMatch) ?? true;
-      if (isMatch) for (const result of project(row)) run.emit(result);
-      else if (source.kind === "TABLE" && wasVisible) run.emit(keyOnly(row), true);
-    });
+    const visit = decoding(
+      source,
+      { host, errors: run.errors, recent, properties: session.properties },
+      ({ row, key, isTombstone }) => {
+        if (source.kind === "STREAM" ? isTombstone : key === null) return;
+        const isMatch = !isTombstone && matches(row);
+        const wasVisible = visible?.update([key, source.window ? row.slice(-2) : null], isMatch) ?? true;
+        if (isMatch) for (const result of project(row)) run.emit(result);
+        else if (source.kind === "TABLE" && wasVisible) run.emit(keyOnly(row), true);
+      },
+    );
     await reader.follow(await reader.spansOf(source.topic, { start, time }), run, visit);
   };
   return { columns, keyCount: keyCountOf(source), execute };

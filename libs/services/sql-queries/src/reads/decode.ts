@@ -3,39 +3,49 @@ import { ValueError } from "@moldau/rows";
 import type { Source } from "@moldau/sql";
 import { failsQuery, type Session, sourceCodec, type SourceRecord } from "@moldau/sql-engine";
 import type { QueryHost } from "../host";
+import type { RecordErrors } from "../running/record-errors";
 import type { RecentRows } from "./recent-rows";
 import type { RecordVisitor } from "./topic-reader";
 
+const NO_KEY = "a row of a table needs a key";
+
 interface DecodingOptions extends Pick<Session, "properties"> {
   readonly host: Pick<QueryHost, "registry" | "onRecordError">;
+  readonly errors: RecordErrors;
   readonly recent?: RecentRows;
 }
 
 /** Decodes records for `visit`. A record that cannot be decoded is logged, and skipped unless the properties forbid that. */
 export function decoding(
   source: Source,
-  { host, recent, properties = {} }: DecodingOptions,
+  { host, errors, recent, properties = {} }: DecodingOptions,
   visit: (decoded: SourceRecord, record: IncomingRecord) => ReturnType<RecordVisitor>,
 ): RecordVisitor {
   const codec = sourceCodec(source, host.registry);
   const definition = recent ? JSON.stringify(source) : "";
+  const entryOf = (message: string, { topic, partition, offset }: IncomingRecord) =>
+    ({ stage: "deserialization", message, topic, partition, offset }) as const;
+  const lacksKey = ({ key }: SourceRecord) => key === null && source.kind === "TABLE";
+  const visitRow = (decoded: SourceRecord, record: IncomingRecord) =>
+    lacksKey(decoded) ? errors.count(entryOf(NO_KEY, record)) : visit(decoded, record);
   const accept = (decoded: SourceRecord, record: IncomingRecord) => {
     recent?.set(record, definition, decoded);
-    return visit(decoded, record);
+    if (lacksKey(decoded)) host.onRecordError(entryOf(NO_KEY, record), [record.topic]);
+    return visitRow(decoded, record);
   };
-  const skip = (error: ValueError): void => {
+  const skip = (error: ValueError, record: IncomingRecord): void => {
     if (failsQuery({ stage: "deserialization", error }, properties)) throw error;
+    errors.count(entryOf(error.message, record));
   };
   const reject = (error: unknown, record: IncomingRecord): void => {
     if (!(error instanceof ValueError)) throw error;
     recent?.set(record, definition, error);
-    const { topic, partition, offset } = record;
-    host.onRecordError({ stage: "deserialization", message: error.message, topic, partition, offset }, [topic]);
-    skip(error);
+    host.onRecordError(entryOf(error.message, record), [record.topic]);
+    skip(error, record);
   };
   return (record) => {
     const known = recent?.get(record, definition);
-    if (known !== undefined) return known instanceof ValueError ? skip(known) : visit(known, record);
+    if (known !== undefined) return known instanceof ValueError ? skip(known, record) : visitRow(known, record);
     let decoded: ReturnType<typeof codec.read>;
     try {
       decoded = codec.read(record);

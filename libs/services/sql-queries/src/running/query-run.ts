@@ -1,5 +1,6 @@
 import type { Row } from "@moldau/rows";
 import type { MemoryAccount } from "./memory-account";
+import { RecordErrors } from "./record-errors";
 import type { TimeSlices } from "./time-slices";
 
 /** Where a query's rows go. */
@@ -19,6 +20,7 @@ export class QueryRun {
     readonly memory: MemoryAccount,
     readonly signal: AbortSignal,
     private readonly slices: TimeSlices,
+    readonly errors = new RecordErrors(),
   ) {}
 
   /** Whether LIMIT has been reached. */

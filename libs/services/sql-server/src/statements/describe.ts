@@ -1,5 +1,14 @@
 import type { Admin } from "@moldau/client";
-import { describeVariants, type Source, type SourceKind, sourceOf, type StatementOf } from "@moldau/sql";
+import {
+  describeVariants,
+  type Name,
+  quoteName,
+  type Source,
+  type SourceKind,
+  sourceOf,
+  SqlError,
+  type StatementOf,
+} from "@moldau/sql";
 import type { StoredQuery } from "../commands/service-state";
 import { collectStatus, type ServiceQueryStatus } from "../persistent/service-status";
 import { byName, fieldOf, queryInfoOf } from "./entities";
@@ -15,10 +24,20 @@ export async function describeSource(
   context: StatementContext,
 ): Promise<Entity> {
   const { node, caller } = context;
+  if (!node.store.state.catalog.sources.has(name.text)) await rejectTopic(name, context);
   const source = sourceOf(node.store.state.catalog, name);
   await node.authorizer.require(caller, "describe", [source.topic]);
   const [sourceDescription] = await descriptionsOf([source], extended, context);
   return { "@type": "sourceDescription", sourceDescription };
+}
+
+/** Tools use DESCRIBE to test whether a source exists, so a topic that SELECT accepts is still an error. */
+async function rejectTopic({ text, at }: Name, { node, caller }: StatementContext): Promise<void> {
+  const topics = await node.clients.of(caller).ports.topics.list();
+  if (!topics.some((topic) => topic === text || topic.toUpperCase() === text)) return;
+  const name = quoteName(text);
+  const remedy = `To see the columns of the topic with this name, run EXPLAIN SELECT * FROM ${name};`;
+  throw new SqlError(`Stream or table ${name} does not exist. ${remedy}`, at);
 }
 
 export async function describeSources(

@@ -139,7 +139,7 @@ class CaseRun {
     }
     const items = parseJson(accept ? lines.join("") : `[${lines.join()}]`, { exactDecimals: true }) as Json[];
     items.forEach(throwIfError);
-    return items;
+    return items.filter((item) => !(item instanceof Map && item.has("warning")));
   }
 
   /** Waits until the queries have committed the inputs, so that an empty result does not pass by being early. */

@@ -1,0 +1,42 @@
+import type { LogEntry } from "@moldau/sql";
+
+const REASON_LENGTH_MAX = 300;
+
+/** The errors in the records of one query. Without a warning, its caller would take the result for complete. */
+export class RecordErrors {
+  private total = 0;
+  private first: string | undefined;
+  private reported = 0;
+  /** Called at the first error. */
+  onFirst: (() => void) | undefined;
+
+  constructor(private readonly processingLog?: (entry: LogEntry) => void) {}
+
+  readonly log = (entry: LogEntry): void => {
+    this.processingLog?.(entry);
+    this.count(entry);
+  };
+
+  /** For an error that is already in the processing log. */
+  readonly count = (entry: LogEntry): void => {
+    this.total++;
+    if (this.first !== undefined) return;
+    this.first = describe(entry);
+    this.onFirst?.();
+  };
+
+  /** Undefined if there has been no error since the last call. */
+  takeWarning(): string | undefined {
+    const { total, first } = this;
+    if (total === this.reported) return undefined;
+    this.reported = total;
+    return total === 1 ? first : `${first} The processing log has all ${total} errors of this query.`;
+  }
+}
+
+function describe({ stage, message, topic, partition, offset }: LogEntry): string {
+  const reason = message.slice(0, REASON_LENGTH_MAX).replace(/\.?$/, ".");
+  if (stage !== "deserialization") return `A row was skipped, or has NULL instead of a value: ${reason}`;
+  const record = offset === undefined ? "A record" : `The record at offset ${offset} of ${topic}-${partition}`;
+  return `${record} was skipped: ${reason}`;
+}
