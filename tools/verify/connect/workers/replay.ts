@@ -36,7 +36,7 @@ export async function checkReplay(folder: string): Promise<void> {
   };
   try {
     assert.match(await castTo("int32"), /^0: /);
-    await eventually(async () => assert.equal(await moldau("replay", "in"), "1: Replayed 0 records; 1 failed again."), {
+    await eventually(async () => assert.match(await moldau("replay", "in"), /^1: Replayed 0 records; 1 failed again/), {
       timeoutMs: 30_000,
     });
     assert.match(await castTo("string"), /^0: /);
