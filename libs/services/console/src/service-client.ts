@@ -21,6 +21,7 @@ interface ServiceRequest {
   method?: Method;
   body?: object;
   accept?: string;
+  headers?: Record<string, string>;
   signal?: AbortSignal;
 }
 
@@ -96,7 +97,12 @@ export class ServiceClient {
       ...secured,
       method,
       path: pathname.replace(/\/$/, "") + path,
-      headers: { accept, "content-type": "application/json", ...(authorization && { authorization }) },
+      headers: {
+        ...request.headers,
+        accept,
+        "content-type": "application/json",
+        ...(authorization && { authorization }),
+      },
       agent: false,
       signal,
     });

@@ -23,7 +23,12 @@ interface Query {
 
 /** Resolves when the query has finished, or when a pull query has more rows than the page shows. */
 export async function streamQuery({ body, isPush, warn }: Query, { sql, events, signal }: ScriptRun): Promise<void> {
-  const response = await sql.open("/query", { body, accept: DELIMITED, signal });
+  const response = await sql.open("/query", {
+    body,
+    accept: DELIMITED,
+    headers: { "moldau-inline-warnings": "true" },
+    signal,
+  });
   const headers = response.headers as Partial<Record<string, string>>;
   const { "moldau-warning": warning, "moldau-key-columns": keys } = headers;
   if (warning !== undefined) warn(warning);
@@ -40,6 +45,7 @@ export async function streamQuery({ body, isPush, warn }: Query, { sql, events, 
       const item = parseJson(line, { exactDecimals: true }) as JsonObject;
       const [header, row, error] = [item.get("header"), item.get("row"), item.get("errorMessage")];
       if (isObject(error)) throw new Error(error.get("message") as string);
+      if (item.has("warning")) warn(item.get("warning") as string);
       if (isObject(header)) {
         const kind = keyColumns ? "table" : isPush ? "stream" : "list";
         events.send({ type: "columns", kind, columns: columnsOf(header.get("schema") as string) });
