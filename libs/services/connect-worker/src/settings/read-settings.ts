@@ -65,7 +65,12 @@ export async function readSettings(sources: WorkerSources): Promise<{ config: Wo
     otherwise: sources.client,
   });
   const listeners = endpointsOf(properties, keys);
-  const runtimeProperties = valuesOf(properties, properties.unread().filter(isRuntimeKey));
+  const runtimeProperties = {
+    ...Object.fromEntries(
+      Object.entries(sources.defaults ?? {}).filter(([key]) => isRuntimeKey(key) && !Object.hasOwn(workerKeys, key)),
+    ),
+    ...valuesOf(properties, properties.unread().filter(isRuntimeKey)),
+  };
   // The runtime reads these keys again, and reports their warnings.
   readRuntimeConfig(runtimeProperties);
   const config: WorkerConfig = {
