@@ -68,6 +68,7 @@ beforeAll(async () => {
   const allow = { principal: "User:ann", host: "*", operation: "all", permission: "allow" } as const;
   await client.createAcls([
     { ...allow, resourceType: "topic", patternType: "prefixed", resourceName: "workers.anns-" },
+    { ...allow, operation: "describe", resourceType: "topic", patternType: "literal", resourceName: "workers.watched" },
   ]);
   await client.close();
   const keys = {
@@ -151,6 +152,20 @@ it("limits a caller to their connectors and to their own credentials", async () 
   expect(all.text).toMatch(/authoriz/i);
   const shown = [all.text, (await ann("GET /connectors/anns-1/tasks")).text, ...worker.logLines].join("\n");
   expect(shown).not.toMatch(/-secret|provided-name/);
+});
+
+it("hides a trace that quotes a record from a caller who may only describe the connector", async () => {
+  await admin("PUT /connectors/watched/config", {
+    "connector.class": "FileStreamSink",
+    topics: "lines",
+    "value.converter": "org.apache.kafka.connect.json.JsonConverter",
+  });
+  await untilStates(admin, "watched", "RUNNING FAILED");
+  for (const path of ["/watched/status", "/watched/tasks/0/status", "?expand=status"]) {
+    expect((await ann(`GET /connectors${path}`)).text).not.toContain("JSON");
+  }
+  await eventually(async () => expect((await admin("GET /connectors/watched/status")).text).toContain("JSON"));
+  await admin("DELETE /connectors/watched");
 });
 
 it("gives the bearer of a token the permissions of its subject", async () => {

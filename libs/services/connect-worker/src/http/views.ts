@@ -6,6 +6,7 @@ import { maskConfig } from "../security/secrets";
 import type { StoredConnector } from "../state/config-state";
 import type { State, Status } from "../state/status-state";
 import { taskIdOf } from "../state/task-id";
+import type { Call } from "./call";
 
 export interface StatusView {
   readonly state: State;
@@ -27,12 +28,27 @@ export async function infoView(herder: Herder, { name, config, tasks }: StoredCo
   };
 }
 
-export async function statusView(herder: Herder, { name, config, revision, tasks }: StoredConnector) {
+export async function statusView(call: Call, { name, config, revision, tasks }: StoredConnector) {
+  const { herder } = call;
   return {
     name,
     connector: viewOf(asOf(revision, herder.store.statuses.connectors.get(name))),
-    tasks: tasks.map((_, task) => taskStatusView(herder, name, task)),
+    tasks: await Promise.all(tasks.map((_, task) => visibleTaskStatus(call, name, task))),
     type: await typeOf(herder, config),
+  };
+}
+
+/** A task's trace can quote a record. */
+export async function visibleTaskStatus({ herder, permissions }: Call, connector: string, task: number) {
+  const view = taskStatusView(herder, connector, task);
+  if (
+    view.trace === undefined ||
+    (await permissions.maySeeRecords(connector, herder.store.statuses.topics.get(connector)))
+  )
+    return view;
+  return {
+    ...view,
+    trace: "The task failed. The cause needs the alter permission on the connector, and read on its topics.",
   };
 }
 

@@ -46,7 +46,7 @@ async function list(call: Call): Promise<unknown> {
   const wants = (expansion: string): boolean => query.getAll("expand").includes(expansion);
   const statistics = wants("statistics") ? await statisticsOf(call, connectors) : [];
   const entries = connectors.map(async (connector, i) => {
-    const status = wants("status") ? await statusView(herder, connector) : undefined;
+    const status = wants("status") ? await statusView(call, connector) : undefined;
     const info = wants("info") ? await infoView(herder, connector) : undefined;
     return [connector.name, { status, info, statistics: statistics[i] }] as const;
   });

@@ -2,7 +2,7 @@
 import { HttpError, Reply } from "@moldau/services-kit";
 import { Elsewhere } from "../herder/leadership";
 import { type Call, connectorOf, flagOf, type WorkerRoute } from "../http/call";
-import { type StatusView, statusView, taskStatusView } from "../http/views";
+import { type StatusView, statusView, visibleTaskStatus } from "../http/views";
 import { restartRecord, type TargetState, targetStateRecord, taskRecords } from "../state/config-records";
 import { StatusKey } from "../state/status-state";
 import { taskIdOf } from "../state/task-id";
@@ -22,12 +22,12 @@ export const lifecycleRoutes: readonly WorkerRoute[] = [
 ];
 
 function status(call: Call): unknown {
-  return statusView(call.herder, connectorOf(call, `No status found for connector ${call.params.connector}`));
+  return statusView(call, connectorOf(call, `No status found for connector ${call.params.connector}`));
 }
 
 function taskStatus(call: Call): unknown {
   const task = taskOf(call, "No status found for task");
-  return taskStatusView(call.herder, call.params.connector!, task);
+  return visibleTaskStatus(call, call.params.connector!, task);
 }
 
 function taskOf({ herder, params }: Call, message: string): number {
@@ -62,7 +62,7 @@ async function restart(call: Call): Promise<Reply> {
       herder.restartConnector(connector.name);
       return new Reply(204);
     }
-    const before = await statusView(herder, connector);
+    const before = await statusView(call, connector);
     await write([restartRecord(request)]);
     const planned = (view: StatusView): StatusView =>
       request.onlyFailed && view.state !== "FAILED" ? view : { ...view, state: "RESTARTING" };

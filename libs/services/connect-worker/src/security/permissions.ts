@@ -50,6 +50,13 @@ export class Permissions {
     return (await this.mayUse("read", [topic]))[0]!;
   }
 
+  /** A source that has not written a record yet has no topics, so the connector's own permission is needed too. */
+  async maySeeRecords(connector: string, topics: Iterable<string> = []): Promise<boolean> {
+    return (
+      (await this.filter("alter", [connector])).length > 0 && (await this.mayUse("read", [...topics])).every(Boolean)
+    );
+  }
+
   /** Rejects a configuration that would let the caller use credentials that they do not know. */
   async requireOwnCredentials(
     config: Properties,
