@@ -158,13 +158,15 @@ it("hides a trace that quotes a record from a caller who may only describe the c
   await admin("PUT /connectors/watched/config", {
     "connector.class": "FileStreamSink",
     topics: "lines",
-    "value.converter": "org.apache.kafka.connect.json.JsonConverter",
+    transforms: "f",
+    "transforms.f.type": "ExtractField$Value",
+    "transforms.f.field": "absent",
   });
   await untilStates(admin, "watched", "RUNNING FAILED");
   for (const path of ["/watched/status", "/watched/tasks/0/status", "?expand=status"]) {
-    expect((await ann(`GET /connectors${path}`)).text).not.toContain("JSON");
+    expect((await ann(`GET /connectors${path}`)).text).not.toContain("ExtractField");
   }
-  await eventually(async () => expect((await admin("GET /connectors/watched/status")).text).toContain("JSON"));
+  await eventually(async () => expect((await admin("GET /connectors/watched/status")).text).toContain("ExtractField"));
   await admin("DELETE /connectors/watched");
 });
 
