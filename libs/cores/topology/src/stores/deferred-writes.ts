@@ -12,6 +12,8 @@ interface Write {
   /** Whether the layout and the changelog may hold a value for the id. */
   isInLayout: boolean;
   readonly isInChangelog: boolean;
+  /** Java logs the deletion of a session also if one with the same bounds replaces it. */
+  wasDeleted?: boolean;
 }
 
 /**
@@ -46,6 +48,7 @@ export class DeferredWrites {
       this.unwritten.delete(id);
       return;
     }
+    write.wasDeleted ||= stored === undefined && write.isInChangelog;
     write.stored = stored;
     write.timestampMs = timestampMs;
     this.unwritten.set(id, write);
@@ -75,7 +78,8 @@ export class DeferredWrites {
   flush(): boolean {
     this.writeLayout();
     if (this.writes.size === 0) return false;
-    for (const [id, { stored, timestampMs }] of this.writes) {
+    for (const [id, { stored, timestampMs, wasDeleted }] of this.writes) {
+      if (stored && wasDeleted) this.log(id, null, timestampMs, NO_HEADERS);
       this.log(id, stored ? valueOf(stored) : null, timestampMs, NO_HEADERS);
     }
     this.writes.clear();
