@@ -33,10 +33,6 @@ const COORDINATES = [
   { name: "__connect_offset", schema: Schemas.int64() },
 ];
 
-/** What Debezium sends for a TOAST value that an update did not change. */
-const UNAVAILABLE = "__debezium_unavailable_value";
-const UNAVAILABLE_BYTES = Buffer.from(UNAVAILABLE);
-
 /** A string is the reason why the record changes nothing. @throws DataError */
 export function changeOf(record: SinkRecord, settings: SinkSettings): Change | string {
   const event = isChangeEvent(record) ? (record.value as Struct) : undefined;
@@ -64,7 +60,9 @@ export function changeOf(record: SinkRecord, settings: SinkSettings): Change | s
   const keys = keysOf(record, fields, settings);
   const others = fields.filter(
     ({ name, value }) =>
-      !keys.some((key) => key.name === name) && isSelected(name, record.topic, settings) && !isUnavailable(value),
+      !keys.some((key) => key.name === name) &&
+      isSelected(name, record.topic, settings) &&
+      !isUnavailable(value, settings["unavailable.value.placeholder"]),
   );
   return { table: tableOf(record, event, settings), kind: "write", keys, others };
 }
@@ -124,9 +122,9 @@ function isSelected(name: string, topic: string, settings: SinkSettings): boolea
   return (!included.some(applies) || included.some(matches)) && !excluded.some(matches);
 }
 
-function isUnavailable(value: Value): boolean {
-  if (Array.isArray(value)) return value.length === 1 && isUnavailable(value[0] as Value);
-  return value === UNAVAILABLE || (value instanceof Uint8Array && UNAVAILABLE_BYTES.equals(value));
+function isUnavailable(value: Value, placeholder: string): boolean {
+  if (Array.isArray(value)) return value.length === 1 && isUnavailable(value[0] as Value, placeholder);
+  return value === placeholder || (ArrayBuffer.isView(value) && Buffer.from(placeholder).equals(value));
 }
 
 function tableOf({ topic }: SinkRecord, event: Struct | undefined, settings: SinkSettings): string {

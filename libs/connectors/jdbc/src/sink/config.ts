@@ -60,6 +60,14 @@ export const sinkKeys = {
     documentation: "The fields of the value to write, each as `FIELD` or `TOPIC:FIELD`. The default is all.",
   },
   "field.exclude.list": { type: "list", default: [], importance: "low", documentation: "The fields not to write." },
+  "unavailable.value.placeholder": {
+    type: "string",
+    default: "__debezium_unavailable_value",
+    importance: "low",
+    documentation: "The source's text for a TOAST value that an update did not change. Such a field is not written.",
+    check: (text: string) =>
+      text === "" || text.startsWith("hex:") ? "The value must be plain text, and not empty." : undefined,
+  },
   "quote.sql.identifiers": {
     type: "string",
     values: ["always", "never"],

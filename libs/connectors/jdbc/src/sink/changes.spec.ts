@@ -1,0 +1,16 @@
+import { requireConfig } from "@moldau/connect";
+import { changeOf } from "./changes";
+import { sinkKeys } from "./config";
+
+it.each([
+  ["__debezium_unavailable_value", {}],
+  ["unchanged", { "unavailable.value.placeholder": "unchanged" }],
+])("does not overwrite a column with the placeholder %s", (placeholder, keys) => {
+  const settings = {
+    ...requireConfig({ config: sinkKeys }, { "connection.url": "unused", ...keys }),
+    isDebezium: false,
+  };
+  const value = { title: "new", text: placeholder, bytes: Buffer.from(placeholder), list: [placeholder] };
+  const change = changeOf({ topic: "t", originalTopic: "t", partition: 0, offset: 0, key: null, value }, settings);
+  expect(change).toMatchObject({ others: [{ name: "title" }] });
+});
