@@ -113,7 +113,7 @@ function aligned(
   return repartition(planning, { stream, layout, keying }, `join-${number}-${side}`, idOf(expression));
 }
 
-/** A table is only keyed anew after a FULL JOIN, by a column that is its key or null, so its tombstones keep their key. */
+/** A table is repartitioned only after a FULL JOIN, by a column that is its key or null, so its tombstones keep their key. */
 function keySelector(
   planning: Planning,
   flow: Flow,

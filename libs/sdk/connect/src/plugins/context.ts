@@ -6,7 +6,7 @@ export interface Log {
   warn(message: string): void;
 }
 
-/** What the worker's operator allows. Whoever can use the REST API chooses a connector's paths and hosts. */
+/** What the worker's operator allows. A caller of the REST API chooses a connector's paths and hosts. */
 export interface Access {
   /**
    * Resolves links, and returns the path to open. The file need not exist.
