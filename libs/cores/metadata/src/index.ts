@@ -1,4 +1,5 @@
 export * from "./accounts";
+export * from "./bucket-claim";
 export { applyRecords, ImageBuilder, imageOf, type ImagePosition, partitionAfter } from "./builder";
 export * from "./client-quotas";
 export { readMetadataRecord, writeMetadataRecord } from "./codec";

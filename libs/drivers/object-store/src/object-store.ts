@@ -48,6 +48,8 @@ export interface ObjectStore {
   swap(key: string, bytes: Uint8Array, options: CallOptions & { expected: string | null }): Promise<string | undefined>;
   /** Does nothing if the object does not exist. */
   delete(key: string, options?: CallOptions): Promise<void>;
+  /** Deletes in batches, in no particular order. After a failure, any of the objects may be left. */
+  deleteMany(keys: readonly string[], options?: CallOptions): Promise<void>;
   /**
    * The objects whose keys start with `prefix`, in no particular order. `unfinished` adds the temporary files of running or
    * interrupted writes to a directory, named `KEY.UUID.tmp`, so that the caller can delete them.

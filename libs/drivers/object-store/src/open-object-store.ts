@@ -1,4 +1,5 @@
 import { fileURLToPath } from "node:url";
+import { countedStore } from "./directory/counted-store";
 import { directoryStore } from "./directory/directory-store";
 import type { ObjectStore } from "./object-store";
 import { ObjectStoreError } from "./object-store-error";
@@ -19,7 +20,8 @@ export async function openObjectStore(location: string, options: S3Options = {})
       "a location is a directory, or s3://BUCKET/FOLDER; the URL of an S3 store is given separately, as its endpoint",
     );
   }
-  return directoryStore(path);
+  const store = directoryStore(path);
+  return options.onRequest ? countedStore(store, options.onRequest) : store;
 }
 
 function pathOf(url: string): string | undefined {

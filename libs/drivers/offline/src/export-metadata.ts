@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { Command } from "commander";
 import {
   applyRecords,
+  BUCKET_RESOURCE_TYPE,
   emptyImage,
   imageOf,
   type MetadataImage,
@@ -32,6 +33,7 @@ export function kafkaSnapshotOf(image: MetadataImage, nowMs: number): Uint8Array
 }
 
 function isOwn(record: MetadataRecord): boolean {
+  if (record.name === "ConfigRecord") return record.value.resourceType === BUCKET_RESOURCE_TYPE;
   return (
     OWN_RECORDS.has(record.name) || (record.name === "FeatureLevelRecord" && record.value.name === SECURITY_FEATURE)
   );

@@ -10,6 +10,10 @@ function loadParser(): XMLParser {
   return new library.XMLParser({ parseTagValue: false, trimValues: false, htmlEntities: true, removeNSPrefix: true });
 }
 
+export function escapeXml(text: string): string {
+  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+}
+
 /** An element of a parsed document. */
 export class XmlElement {
   private constructor(private readonly content: unknown) {}

@@ -163,6 +163,9 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
         return isWritten ? versionOf(bytes) : undefined;
       }),
     delete: (key, options = {}) => call(options, () => writer.remove(pathOf(key), options)),
+    async deleteMany(keys, options = {}) {
+      for (const key of keys) await call(options, () => writer.remove(pathOf(key), options));
+    },
     async *list(prefix, options = {}) {
       checkPrefix(prefix);
       yield* entriesIn(prefix.slice(0, prefix.lastIndexOf("/") + 1), prefix, options);

@@ -1,13 +1,13 @@
 // Sends one request to a bucket: signs it, corrects what the store objects to, and retries transient failures.
-import { createHash } from "node:crypto";
-import { setImmediate as nextIteration } from "node:timers/promises";
 import { isRegion } from "../aws/partitions";
-import { encode, sha256Of, signed } from "../aws/signing";
+import { encode, signed } from "../aws/signing";
 import type { Credentials } from "../credentials/credentials";
 import type { RenewedCredentials } from "../credentials/renewal";
 import { type HttpClient, type HttpRequest, type HttpResponse, TransportError } from "../http/http-client";
 import { backOff } from "../http/retries";
 import { type FailureKind, ObjectStoreError } from "../object-store-error";
+import type { StoreOperation } from "../requests";
+import { CRC_HEADER, digestsOf } from "./checksums";
 import { bucketUrlOf, canBeVirtual, type S3Endpoint, signingRegionOf } from "./s3-endpoint";
 import {
   describe,
@@ -16,10 +16,11 @@ import {
   kindOf,
   needsOtherRegion,
   needsVirtualHost,
+  rejectsChecksum,
   rejectsCredentials,
   type S3Failure,
 } from "./s3-errors";
-import type { OptionNames, S3Options } from "./s3-options";
+import type { Checksum, OptionNames, S3Options } from "./s3-options";
 
 export interface S3Request extends Pick<HttpRequest, "method" | "headers" | "body" | "signal" | "responseBytesMax"> {
   /** The complete key. Absent for a request to the bucket itself. */
@@ -36,9 +37,11 @@ export interface S3Response extends HttpResponse {
   failure?: S3Failure;
   /** An earlier attempt may have taken effect although it failed. */
   wasRetried: boolean;
+  /** The CRC-32C that was sent with the body, in base64. */
+  sentCrc?: string;
 }
 
-export interface S3ClientSettings extends Pick<S3Options, "objectHeaders" | "lookup"> {
+export interface S3ClientSettings extends Pick<S3Options, "objectHeaders" | "lookup" | "checksum" | "onRequest"> {
   location: string;
   endpoint: S3Endpoint;
   http: HttpClient;
@@ -47,17 +50,18 @@ export interface S3ClientSettings extends Pick<S3Options, "objectHeaders" | "loo
   names: OptionNames;
 }
 
-/** The region, the addressing style, the clock and the credentials can each need one correction. */
-const CORRECTIONS_MAX = 4;
-const MD5_SLICE_BYTES = 1024 * 1024;
+/** The region, the addressing style, the clock, the checksum and the credentials can each need one correction. */
+const CORRECTIONS_MAX = 5;
 
 export class S3Client {
   private endpoint: S3Endpoint;
   /** The store's clock minus this machine's. */
   private clockOffsetMs = 0;
+  private checksum: Checksum;
 
   constructor(private readonly settings: S3ClientSettings) {
     this.endpoint = settings.endpoint;
+    this.checksum = settings.checksum ?? "md5";
   }
 
   error(kind: FailureKind, problem: string): ObjectStoreError {
@@ -75,14 +79,12 @@ export class S3Client {
   /** @throws ObjectStoreError, or the signal's reason */
   async send(request: S3Request): Promise<S3Response> {
     const { method, signal } = request;
-    const { http, attemptsMax, names, objectHeaders, lookup } = this.settings;
+    const { http, attemptsMax, names, lookup } = this.settings;
     signal?.throwIfAborted();
-    const headers = {
-      ...(createsObject(request) && objectHeaders),
-      ...request.headers,
-      ...(await digestsOf(request.body)),
-    };
+    let { checksum } = this;
+    let headers = await this.headersOf(request, checksum);
     for (let attempt = 1, corrections = 0; ;) {
+      if (checksum !== this.checksum) headers = await this.headersOf(request, (checksum = this.checksum));
       const credentials = await this.settings.credentials.get(signal);
       const { endpoint } = this;
       const scope = {
@@ -91,11 +93,13 @@ export class S3Client {
         credentials,
         nowMs: Date.now() + this.clockOffsetMs,
       };
+      const startMs = performance.now();
       let response: HttpResponse;
       try {
         response = await http.send(await signed({ ...request, url: urlOf(endpoint, request), headers, lookup }, scope));
       } catch (error) {
         if (!(error instanceof TransportError)) throw error;
+        this.report(request, { startMs, isOk: false });
         if (!error.isRetriable || attempt >= attemptsMax) {
           const remedy = error.isUntrusted
             ? "if the store has a private CA, set AWS_CA_BUNDLE"
@@ -107,16 +111,17 @@ export class S3Client {
       }
 
       const failure = failureOf(method, response);
+      const isExpected = request.expected?.some((each) => each === failure?.code || each === failure?.status) ?? false;
+      this.report(request, { startMs, isOk: !failure || isExpected, response });
       if (!failure) {
-        if (request.isComplete?.(response) ?? true) return { wasRetried: attempt > 1, ...response };
+        if (request.isComplete?.(response) ?? true)
+          return { wasRetried: attempt > 1, sentCrc: headers[CRC_HEADER], ...response };
         if (attempt >= attemptsMax) throw this.notS3(`the response to ${method} is incomplete or malformed`);
       } else {
-        if (request.expected?.some((each) => each === failure.code || each === failure.status)) {
-          return { failure, wasRetried: attempt > 1, ...response };
-        }
+        if (isExpected) return { failure, wasRetried: attempt > 1, ...response };
         if (
           corrections < CORRECTIONS_MAX &&
-          (await this.correct(failure, response, { endpoint, credentials, signal }))
+          (await this.correct(failure, response, { endpoint, credentials, checksum, signal }))
         ) {
           corrections++;
           continue;
@@ -130,11 +135,32 @@ export class S3Client {
     }
   }
 
+  private async headersOf(request: S3Request, checksum: Checksum): Promise<Record<string, string>> {
+    const { method, query, body } = request;
+    return {
+      ...(createsObject(request) && this.settings.objectHeaders),
+      ...(checksum === "crc32c" && query && "uploads" in query && { "x-amz-checksum-algorithm": "CRC32C" }),
+      ...request.headers,
+      // On a POST, the CRC header would describe the object instead of the body.
+      ...(await digestsOf(body, method === "PUT" ? checksum : "md5")),
+    };
+  }
+
+  private report(request: S3Request, attempt: { startMs: number; isOk: boolean; response?: HttpResponse }): void {
+    this.settings.onRequest?.({
+      operation: operationOf(request),
+      outcome: attempt.isOk ? "ok" : "error",
+      sentBytes: request.body?.length ?? 0,
+      receivedBytes: attempt.response?.body.length ?? 0,
+      durationMs: performance.now() - attempt.startMs,
+    });
+  }
+
   /** Returns whether the request should be sent again at once. A correction also applies to all later requests. */
   private async correct(
     failure: S3Failure,
     response: HttpResponse,
-    sent: { endpoint: S3Endpoint; credentials: Credentials; signal?: AbortSignal },
+    sent: { endpoint: S3Endpoint; credentials: Credentials; checksum: Checksum; signal?: AbortSignal },
   ): Promise<boolean> {
     const { region = "" } = failure;
     if (needsOtherRegion(failure) && isRegion(region) && region !== sent.endpoint.region) {
@@ -143,6 +169,10 @@ export class S3Client {
     }
     if (needsVirtualHost(failure) && sent.endpoint.addressing === "auto" && canBeVirtual(sent.endpoint)) {
       this.endpoint = { ...this.endpoint, addressing: "virtual" };
+      return true;
+    }
+    if (sent.checksum === "crc32c" && rejectsChecksum(failure)) {
+      this.checksum = "md5";
       return true;
     }
     const storeTimeMs = Date.parse(response.headers.date ?? "");
@@ -159,24 +189,14 @@ function createsObject({ method, query }: S3Request): boolean {
   return query ? "uploads" in query : method === "PUT";
 }
 
+function operationOf({ method, key, query = {} }: S3Request): StoreOperation {
+  if (method === "DELETE" || "delete" in query) return "delete";
+  if (method === "PUT" || method === "POST") return "put";
+  return key === undefined ? "list" : "get";
+}
+
 function urlOf(endpoint: S3Endpoint, { key, query = {} }: S3Request): URL {
   const path = key === undefined ? "" : `/${key.split("/").map(encode).join("/")}`;
   const search = Object.entries(query).map(([name, value]) => `${name}=${encode(value)}`);
   return new URL(bucketUrlOf(endpoint) + path + (search.length > 0 ? `?${search.join("&")}` : ""));
-}
-
-/** With these, the store rejects a body that was damaged in transit. Every store checks MD5, and Object Lock requires it. */
-async function digestsOf(body: Uint8Array | undefined): Promise<Record<string, string>> {
-  const [sha256, md5] = await Promise.all([sha256Of(body), body && md5Of(body)]);
-  return { "x-amz-content-sha256": sha256, ...(md5 && { "content-md5": md5 }) };
-}
-
-/** Node cannot compute MD5 in the thread pool, so other work gets to run between slices. */
-async function md5Of(body: Uint8Array): Promise<string> {
-  const hash = createHash("md5");
-  for (let from = 0; from < body.length; from += MD5_SLICE_BYTES) {
-    if (from > 0) await nextIteration();
-    hash.update(body.subarray(from, from + MD5_SLICE_BYTES));
-  }
-  return hash.digest("base64");
 }

@@ -1,9 +1,16 @@
 import type { LookupFunction } from "node:net";
 import type { Role } from "../credentials/sts";
 import type { Environment } from "../http/proxies";
+import type { RequestListener } from "../requests";
 
 /** Where the bucket's name goes: in the path, or in the host name. */
 export type Addressing = "auto" | "path" | "virtual";
+
+/**
+ * How a store checks an upload. "md5" sends MD5 and signs the body's SHA-256, which every store supports. "crc32c" needs
+ * about a tenth of the CPU time, and falls back to "md5" if the store rejects it.
+ */
+export type Checksum = "md5" | "crc32c";
 
 /** An option takes precedence over AWS's variables and files. */
 export interface S3Options {
@@ -30,6 +37,10 @@ export interface S3Options {
   attemptTimeoutMs?: number;
   /** The size of the parts of a streamed upload or download. Default: 8 MiB. S3 rejects uploads in parts below 5 MiB. */
   partBytes?: number;
+  /** Default: "md5". */
+  checksum?: Checksum;
+  /** Called after each request, also for a directory. */
+  onRequest?: RequestListener;
   /** What the user calls these options, for messages. */
   optionNames?: Partial<OptionNames>;
 }

@@ -217,3 +217,43 @@ describe("a list", () => {
     await expect(keysOf(store)).rejects.toThrow(message);
   });
 });
+
+describe("CRC-32C", () => {
+  it("is sent instead of MD5, in S3's encoding", async () => {
+    const { store, requests } = await scene({ checksum: "crc32c", partBytes: 100 });
+    await store.put("new", Buffer.from("123456789"));
+    // E3069283 is the check value of CRC-32C.
+    expect(requests[0]!.headers).toMatchObject({ "x-amz-checksum-crc32c": "4waSgw==" });
+    expect(requests[0]!.headers["content-md5"]).toBeUndefined();
+  });
+
+  it("is replaced by MD5 once the store has rejected it", async () => {
+    const { store, faults, requests } = await scene({ checksum: "crc32c", partBytes: 100 });
+    faults.push(() => s3Error(400, "InvalidArgument", "<Message>Unsupported header x-amz-checksum-crc32c</Message>"));
+    for (const key of ["first", "second"]) await store.put(key, content);
+    expect(requests.map(({ headers }) => "content-md5" in headers)).toEqual([false, true, true]);
+  });
+});
+
+it.each<[string, Fault]>([
+  ["is not implemented", () => s3Error(501, "NotImplemented")],
+  ["leaves a key", () => ({ body: "<DeleteResult><Error><Key>a&amp;b/key</Key></Error></DeleteResult>" })],
+])("deletes one by one if a batch %s", async (_, fault) => {
+  const { store, faults } = await scene();
+  faults.push(fault);
+  await store.deleteMany(["key", "other"]);
+  expect(await keysOf(store)).toEqual([]);
+});
+
+it("reports each attempt", async () => {
+  const seen: string[] = [];
+  const { store, faults } = await scene({
+    onRequest: ({ operation, outcome, sentBytes }) => seen.push(`${operation} ${outcome} ${sentBytes}`),
+  });
+  faults.push(() => s3Error(503, "SlowDown"));
+  await store.get("missing");
+  await store.swap("key", content, { expected: null });
+  await keysOf(store);
+  await store.delete("key");
+  expect(seen).toEqual(["get error 0", "get ok 0", "put ok 10", "list ok 0", "delete ok 0"]);
+});

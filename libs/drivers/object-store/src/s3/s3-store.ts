@@ -9,6 +9,7 @@ import { trustIncluding } from "../http/trust";
 import { checkKey, checkPrefix } from "../keys";
 import type { CallOptions, ObjectStore } from "../object-store";
 import { ObjectStoreError } from "../object-store-error";
+import { deleteObject, deleteObjects } from "./deletions";
 import { download, downloadInParts } from "./downloads";
 import { listObjects } from "./listing";
 import { S3Client } from "./s3-client";
@@ -22,7 +23,7 @@ const ATTEMPT_TIMEOUT_MS = 5 * 60_000;
 const PART_BYTES = 8 * 1024 * 1024;
 
 export async function openS3Store(location: string, options: S3Options): Promise<ObjectStore> {
-  const { env = {}, keys, role, objectHeaders, lookup } = options;
+  const { env = {}, keys, role, objectHeaders, lookup, checksum, onRequest } = options;
   const { bucket, prefix } = parseLocation(location);
   const names = { ...DEFAULT_OPTION_NAMES, ...options.optionNames };
   const config = await AwsConfig.load(env, options.credentials);
@@ -48,7 +49,18 @@ export async function openS3Store(location: string, options: S3Options): Promise
       : await find(search);
     return role ? assumeRole(search, role, found) : found;
   });
-  const client = new S3Client({ location, endpoint, http, credentials, attemptsMax, names, objectHeaders, lookup });
+  const client = new S3Client({
+    location,
+    endpoint,
+    http,
+    credentials,
+    attemptsMax,
+    names,
+    objectHeaders,
+    lookup,
+    checksum,
+    onRequest,
+  });
 
   function fullKey(key: string): string {
     checkKey(key);
@@ -87,9 +99,8 @@ export async function openS3Store(location: string, options: S3Options): Promise
       const found = wasRetried ? await getVersioned(key, { signal }) : undefined;
       return found?.bytes.equals(body) ? found.version : undefined;
     },
-    async delete(key, { signal } = {}) {
-      await client.send({ method: "DELETE", key: fullKey(key), expected: ["NoSuchKey"], signal });
-    },
+    delete: async (key, call = {}) => deleteObject(client, fullKey(key), call),
+    deleteMany: async (keys, call = {}) => deleteObjects(client, keys.map(fullKey), call),
     async *list(start, call = {}) {
       checkPrefix(start);
       for await (const entry of listObjects(client, prefix + start, call)) {

@@ -1,6 +1,6 @@
 // Source: Amazon S3 User Guide, "Uploading and copying objects using multipart upload".
 import { randomUUID } from "node:crypto";
-import { XmlElement } from "../aws/xml";
+import { escapeXml, XmlElement } from "../aws/xml";
 import { chunksOf } from "../bodies";
 import type { HttpResponse } from "../http/http-client";
 import type { Body, CallOptions } from "../object-store";
@@ -75,7 +75,8 @@ async function* partsOf(
 }
 
 class MultipartUpload {
-  private readonly etags: string[] = [];
+  /** For each part, the elements that identify it in the request that completes the upload. */
+  private readonly parts: string[] = [];
 
   private constructor(
     private readonly client: S3Client,
@@ -101,10 +102,10 @@ class MultipartUpload {
   }
 
   async add(body: Uint8Array, signal: AbortSignal): Promise<void> {
-    const { client, key, uploadId, etags } = this;
-    const number = etags.push("");
+    const { client, key, uploadId, parts } = this;
+    const number = parts.push("");
     if (number > PARTS_MAX) throw client.error("rejected", `${key} needs more than ${PARTS_MAX} parts`);
-    const { headers } = await client.send({
+    const { headers, sentCrc } = await client.send({
       method: "PUT",
       key,
       query: { partNumber: String(number), uploadId },
@@ -112,15 +113,13 @@ class MultipartUpload {
       isComplete: (each) => Boolean(each.headers.etag),
       signal,
     });
-    etags[number - 1] = headers.etag!;
+    const checksum = sentCrc ? `<ChecksumCRC32C>${sentCrc}</ChecksumCRC32C>` : "";
+    parts[number - 1] = `<PartNumber>${number}</PartNumber><ETag>${escapeXml(headers.etag!)}</ETag>${checksum}`;
   }
 
   async complete(signal: AbortSignal): Promise<void> {
     const { client, key, uploadId } = this;
-    const escaped = (text: string) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
-    const parts = this.etags.map(
-      (etag, index) => `<Part><PartNumber>${index + 1}</PartNumber><ETag>${escaped(etag)}</ETag></Part>`,
-    );
+    const parts = this.parts.map((part) => `<Part>${part}</Part>`);
     const { failure } = await client.send({
       method: "POST",
       key,

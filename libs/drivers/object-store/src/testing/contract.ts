@@ -45,6 +45,14 @@ export const CONTRACT: Record<string, (subject: ContractSubject) => Promise<void
     await assert.rejects(collect(store.read("a/b")), { kind: "missing" });
   },
 
+  async "deletes many objects at once"({ store }) {
+    const keys = ["a&b/1", "a&b/2", "c d"];
+    await Promise.all([...keys, "kept"].map((key) => store.put(key, text(key))));
+    await store.deleteMany([]);
+    await store.deleteMany([...keys, "missing"]);
+    assert.deepEqual(await keysOf(store), ["kept"]);
+  },
+
   async "keeps keys exactly, and lists them by prefix"({ store }) {
     const keys = ["007", "a b+c/%20&amp;'(=;,@)!", "a/1", "a/b/2", "ab", "prüf/日本語#~"];
     await Promise.all(keys.map((key) => store.put(key, text(key))));

@@ -1,6 +1,8 @@
 // A bucket in memory, for faults that a real server cannot be made to show. The contract keeps it in line with a real server.
 import { createHash, randomUUID } from "node:crypto";
 import type { ServerResponse } from "node:http";
+import { crc32c } from "@moldau/record-batch";
+import { XmlElement } from "../aws/xml";
 import type { ObjectStore } from "../object-store";
 import { openObjectStore } from "../open-object-store";
 import type { S3Options } from "../s3/s3-options";
@@ -19,6 +21,12 @@ export function s3Error(status: number, code: string, more = ""): MockResponse {
 const md5Of = (bytes: Buffer) => createHash("md5").update(bytes);
 const escaped = (text: string): string => text.replace(/[^\w/]/gu, (sign) => `&#${sign.codePointAt(0)};`);
 
+function isIntact({ headers, body }: MockRequest): boolean {
+  const crc = headers["x-amz-checksum-crc32c"];
+  if (crc === undefined) return headers["content-md5"] === md5Of(body).digest("base64");
+  return Buffer.from(String(crc), "base64").readUInt32BE() === crc32c(body);
+}
+
 export class MockBucket {
   readonly objects = new Map<string, { bytes: Buffer; headers: Record<string, string> }>();
   readonly uploads = new Map<string, { mark: string; parts: Map<string, Buffer> }>();
@@ -34,7 +42,8 @@ export class MockBucket {
     const { method, headers, body } = request;
     const { pathname, searchParams: query } = new URL(request.target, "http://localhost");
     const key = decodeURIComponent(pathname.slice(headers.host!.startsWith("bucket.") ? 1 : "/bucket/".length));
-    if (method === "PUT" && headers["content-md5"] !== md5Of(body).digest("base64")) return s3Error(400, "BadDigest");
+    if (method === "PUT" && !isIntact(request)) return s3Error(400, "BadDigest");
+    if (query.has("delete")) return this.deleteMany(body);
     if (query.has("list-type")) return this.list(query.get("prefix")!, query.get("continuation-token") ?? "");
     if (query.has("uploads") || query.has("uploadId")) return this.multipart(request, key, query);
     const object = this.objects.get(key);
@@ -58,6 +67,12 @@ export class MockBucket {
     const headers = { etag: `"${md5Of(bytes).digest("hex")}"`, ...more };
     this.objects.set(key, { bytes, headers });
     return headers;
+  }
+
+  private deleteMany(body: Buffer): MockResponse {
+    for (const object of XmlElement.parse(body).child("Delete")!.children("Object"))
+      this.objects.delete(object.text("Key")!);
+    return { body: "<DeleteResult></DeleteResult>" };
   }
 
   private list(prefix: string, token: string): MockResponse {

@@ -1,0 +1,43 @@
+import type { MetadataImage } from "./image";
+import { type MetadataRecord, record } from "./records";
+
+/**
+ * The cluster's right to write to its bucket for tiered storage. The bucket stores the same two values, and a restore replaces
+ * them there, which fences the former cluster.
+ */
+export interface BucketClaim {
+  /** 0 for the cluster that began the bucket. Each restore increments it. */
+  readonly generation: number;
+  /** Random. It distinguishes two clusters with the same cluster id. */
+  readonly id: string;
+}
+
+/**
+ * The claim is stored as the configuration of a resource type that Kafka does not have. Nodes of every release apply such
+ * records, and no request can read or change them.
+ */
+export const BUCKET_RESOURCE_TYPE = 100;
+
+/** Undefined until the active controller has chosen a claim. */
+export function bucketClaimOf(image: Pick<MetadataImage, "configs">): BucketClaim | undefined {
+  const values = image.configs(BUCKET_RESOURCE_TYPE, "");
+  const id = values.get("id");
+  return id === undefined ? undefined : { generation: Number(values.get("generation")), id };
+}
+
+export function bucketClaimRecords({ generation, id }: BucketClaim): MetadataRecord[] {
+  return [valueRecord("generation", String(generation)), valueRecord("id", id)];
+}
+
+/** Whether a restore has written only a part of the metadata. */
+export function isRestoring(image: Pick<MetadataImage, "configs">): boolean {
+  return image.configs(BUCKET_RESOURCE_TYPE, "").has("restoring");
+}
+
+export function restoringRecord(isRunning: boolean): MetadataRecord {
+  return valueRecord("restoring", isRunning ? "true" : null);
+}
+
+function valueRecord(name: string, value: string | null): MetadataRecord {
+  return record("ConfigRecord", { resourceType: BUCKET_RESOURCE_TYPE, resourceName: "", name, value });
+}
