@@ -133,7 +133,7 @@ export interface Call<Q, S> {
 }
 
 /** `cap`: the highest version used, where this client lacks what a later one requires (the reason is beside each cap). */
-function call<Q, S>(
+export function call<Q, S>(
   key: number,
   write: (writer: Writer, message: Q, version: number) => void,
   read: (reader: Reader, version: number) => S,

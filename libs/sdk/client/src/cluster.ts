@@ -227,6 +227,12 @@ export class Cluster {
     });
   }
 
+  /** The connection of a lane to a node, for a session that the node ties to its connection. */
+  async connectionTo(nodeId: number, lane: Lane): Promise<Connection> {
+    const node = await this.node(nodeId);
+    return this.connection(laneKey(lane, node, nodeId), node);
+  }
+
   /** Sends a request that has no answer; resolves when it was written to the socket. */
   async callWithoutAnswer<Q, S>(
     nodeId: number,

@@ -4,6 +4,8 @@ export type * from "./api";
 export { KafkaClientError } from "./client-error";
 export { createConsumer } from "./consumer/create-consumer";
 export { createProducer, createTransactionalProducer } from "./producer/create-producer";
+export { createShareConsumer } from "./share/create-share-consumer";
+export { createWorker, RejectedJobError } from "./share/create-worker";
 export { terminationSignal } from "./termination-signal";
 export { type ConnectionSettings, optionsFromProperties } from "./properties/options-from-properties";
 export { type ConnectionReport, examineConnections } from "./security/examine-connections";

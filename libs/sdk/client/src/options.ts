@@ -6,7 +6,7 @@ import { warnOnce } from "./warn-once";
 
 /** Returns the value that is meant, or undefined if it cannot be told. */
 type Reading = (given: unknown) => unknown;
-interface Rule {
+export interface Rule {
   readonly read: Reading;
   readonly expected: string;
   /** An error must not show what was given. */
@@ -14,11 +14,11 @@ interface Rule {
 }
 
 const text: Rule = { read: (given) => (typeof given === "string" ? given : undefined), expected: "text" };
-const callback: Rule = {
+export const callback: Rule = {
   read: (given) => (typeof given === "function" ? given : undefined),
   expected: "a function",
 };
-const flag: Rule = {
+export const flag: Rule = {
   read: (given) =>
     typeof given === "boolean" ? given : given === "true" ? true : given === "false" ? false : undefined,
   expected: "true or false",
@@ -47,7 +47,7 @@ function limit(unit: string, smallest = 0): Rule {
 }
 
 /** One of these words, in any spelling of Kafka's: READ_COMMITTED, read-committed. */
-function word(...words: string[]): Rule {
+export function word(...words: string[]): Rule {
   return {
     read: (given) =>
       typeof given === "string" ? words.find((each) => each === given.toLowerCase().replaceAll("-", "_")) : undefined,
@@ -238,7 +238,7 @@ export function checkMayCommitAutomatically(options: object): void {
   }
 }
 
-function readOption(
+export function readOption(
   name: string,
   given: unknown,
   rule = Object.hasOwn(rules, name) ? rules[name] : undefined,

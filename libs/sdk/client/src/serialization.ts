@@ -99,7 +99,12 @@ async function readPart<T>(
   try {
     return await serde.deserialize(given, { topic: record.topic, isKey, headers: record.headers });
   } catch (cause) {
-    const what = `${partitionName(record)} at offset ${record.offset}: the ${isKey ? "key" : "value"} cannot be read`;
-    throw new KafkaClientError(`${what}: ${(cause as Error).message}`, KafkaError.INVALID_RECORD, { cause });
+    throw unreadable(record, isKey, cause);
   }
+}
+
+/** The error for a key or value whose deserializer has thrown `cause`. */
+export function unreadable(record: IncomingRecord, isKey: boolean, cause: unknown): KafkaClientError {
+  const what = `${partitionName(record)} at offset ${record.offset}: the ${isKey ? "key" : "value"} cannot be read`;
+  return new KafkaClientError(`${what}: ${(cause as Error).message}`, KafkaError.INVALID_RECORD, { cause });
 }

@@ -30,6 +30,12 @@ import { replicaBatches } from "./replica-batches";
 import { listReassignments, reassignPartitions } from "./reassignments";
 import { alterUserScramCredentials, describeUserScramCredentials } from "./scram-credentials";
 import {
+  alterShareGroupOffsets,
+  deleteShareGroupOffsets,
+  describeShareGroupOffsets,
+  describeShareGroups,
+} from "./share-groups";
+import {
   abortTransaction,
   describeProducers,
   describeTransactions,
@@ -71,6 +77,10 @@ export const createAdmin: CreateAdmin = (options): Admin => {
     deleteOffsets: (groupId, partitions) => deleteOffsets(cluster, groupId, partitions),
     committedOffsets: (groupId, options) => committedOffsets(cluster, groupId, options),
     commitOffsets: (groupId, offsets) => commitOffsets(cluster, groupId, offsets),
+    describeShareGroups: (ids) => describeShareGroups(cluster, ids),
+    describeShareGroupOffsets: (groupId, options) => describeShareGroupOffsets(cluster, groupId, options),
+    alterShareGroupOffsets: (groupId, offsets) => alterShareGroupOffsets(cluster, groupId, offsets),
+    deleteShareGroupOffsets: (groupId, topics) => deleteShareGroupOffsets(cluster, groupId, topics),
     recordTimestamps: (positions) => recordTimestamps(cluster, positions),
     readRecords: (position, options) => readRecords(cluster, position, options),
     replicaBatches: (nodeId, positions, options) => replicaBatches(cluster, nodeId, positions, options),

@@ -3,6 +3,7 @@ import type { RebalanceSummary } from "@moldau/protocol";
 import type { KafkaClientErrorShape, PartitionOutcome, TopicPartitionName } from "./outcomes";
 import type { IncomingRecord } from "./records";
 import type { SecurityAdmin } from "./security";
+import type { ShareGroupAdmin } from "./share-admin";
 
 export interface TopicDescription {
   name: string;
@@ -140,7 +141,7 @@ export interface ClusterNode {
   rack: string | null;
 }
 
-export interface Admin extends SecurityAdmin {
+export interface Admin extends SecurityAdmin, ShareGroupAdmin {
   /** The running brokers. As in Kafka, `controllerId` is a broker that forwards requests to the controller. */
   describeCluster(): Promise<{
     clusterId: string;

@@ -18,6 +18,8 @@ export type * from "./producing";
 export type * from "./records";
 export type * from "./security";
 export type * from "./serialization";
+export type * from "./share-admin";
+export type * from "./sharing";
 export type { RebalanceSummary } from "@moldau/protocol";
 
 export interface CreateAdmin {

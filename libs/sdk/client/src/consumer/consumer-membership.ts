@@ -195,7 +195,7 @@ export class ConsumerMembership implements GroupMembership {
 }
 
 /** Sixteen random bytes, as in Java's client. Source: KIP-1082, org.apache.kafka.common.Uuid. */
-function newMemberId(): Uuid {
+export function newMemberId(): Uuid {
   return Buffer.from(randomUUID().replaceAll("-", ""), "hex").toString("base64url") as Uuid;
 }
 

@@ -141,8 +141,8 @@ export class FetchedRecords {
  * Codecs return different kinds of arrays. Keys and values are views of what these return, and programs call `toString` on them: so they are
  * Buffers, whatever codec the producer used.
  */
-const decompressToBuffer: typeof decompress = (...given) => asBuffer(decompress(...given));
+export const decompressToBuffer: typeof decompress = (...given) => asBuffer(decompress(...given));
 
-function asBuffer(bytes: Uint8Array): Buffer {
+export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

@@ -1,0 +1,157 @@
+// The records that one fetch has acquired from one partition. Their locks start together, and are renewed and lost
+// together. A record is first unread, then taken by the application, then acknowledged, and then sent to the broker.
+import { setMaxListeners } from "node:events";
+import type { ShareRecord } from "../api";
+import type { KafkaClientError } from "../client-error";
+import { partitionName } from "../topic-partition";
+import { type AcknowledgedRange, addRange, type RangeType, type SharePartition } from "./acknowledgements";
+import {
+  type AcquiredRange,
+  AcquiredRecords,
+  type AcquiredRecordsOptions,
+  type SkipListener,
+} from "./acquired-records";
+
+export interface LeaseOwner {
+  /** The lease has acknowledgements to send, or wants a renewal. */
+  onPending(): void;
+  /** These acknowledgements cannot be sent, because the locks are lost. */
+  onUnsent(at: SharePartition, ranges: readonly AcknowledgedRange[], error: KafkaClientError): void;
+  warn(message: string): void;
+}
+
+export class Lease implements SkipListener {
+  readonly at: SharePartition;
+  /** When the locks were acquired or renewed, on the clock of `performance.now()`. */
+  lockedAtMs: number;
+  lockMs: number;
+  /** "requested": the application has asked for a renewal. "refused": the broker does not renew these locks. */
+  renewal: "none" | "requested" | "refused" = "none";
+  lostBy: KafkaClientError | undefined;
+  private unread: AcquiredRecords | undefined;
+  private readonly taken = new Set<number>();
+  private unsent: AcknowledgedRange[] = [];
+  private readonly firstOffset: number;
+  private readonly lastOffset: number;
+  private controller: AbortController | undefined;
+
+  constructor(
+    private readonly owner: LeaseOwner,
+    options: AcquiredRecordsOptions & { at: SharePartition; nowMs: number; lockMs: number },
+  ) {
+    this.at = options.at;
+    this.lockedAtMs = options.nowMs;
+    this.lockMs = options.lockMs;
+    this.unread = new AcquiredRecords(options, this);
+    const ranges = this.unread.remainingRanges();
+    this.firstOffset = ranges[0]!.firstOffset;
+    this.lastOffset = ranges.at(-1)!.lastOffset;
+  }
+
+  get unreadCount(): number {
+    return this.unread?.remaining ?? 0;
+  }
+
+  get unreadBytes(): number {
+    return this.unread?.sizeBytes ?? 0;
+  }
+
+  /** The number of records that the application has not acknowledged. */
+  get openCount(): number {
+    return this.unreadCount + this.taken.size;
+  }
+
+  get hasUnsent(): boolean {
+    return this.unsent.length > 0;
+  }
+
+  /** Aborted when the locks are lost. It is created on first use, because most handlers do not need it. */
+  get signal(): AbortSignal {
+    if (this.controller === undefined) {
+      this.controller = new AbortController();
+      setMaxListeners(0, this.controller.signal);
+      if (this.lostBy !== undefined) this.controller.abort(this.lostBy);
+    }
+    return this.controller.signal;
+  }
+
+  isExpired(nowMs: number): boolean {
+    return nowMs >= this.lockedAtMs + this.lockMs;
+  }
+
+  renewed(atMs: number, lockMs: number): void {
+    this.lockedAtMs = atMs;
+    this.lockMs = lockMs;
+    this.renewal = "none";
+  }
+
+  take(): ShareRecord | undefined {
+    const record = this.unread?.read();
+    if (this.unreadCount === 0) this.unread = undefined;
+    if (record !== undefined) this.taken.add(record.offset);
+    return record;
+  }
+
+  acknowledge(offset: number, type: RangeType): void {
+    if (type === "renew") {
+      if (this.renewal === "none") this.renewal = "requested";
+      return this.owner.onPending();
+    }
+    this.taken.delete(offset);
+    this.add(offset, offset, type);
+  }
+
+  takeUnsent(): AcknowledgedRange[] {
+    const { unsent } = this;
+    this.unsent = [];
+    return unsent;
+  }
+
+  /** The open records, as ranges for a renewal. */
+  openRanges(): AcknowledgedRange[] {
+    const ranges: AcknowledgedRange[] = [];
+    for (const offset of this.taken) addRange(ranges, offset, offset, "renew");
+    for (const { firstOffset, lastOffset } of this.unread?.remainingRanges() ?? []) {
+      addRange(ranges, firstOffset, lastOffset, "renew");
+    }
+    return ranges;
+  }
+
+  /** Whether this lease still counts on one of these offsets. If the broker delivers it again, the lock was lost. */
+  overlaps(acquired: readonly AcquiredRange[]): boolean {
+    const near = acquired.filter(
+      (range) => range.firstOffset <= this.lastOffset && range.lastOffset >= this.firstOffset,
+    );
+    if (near.length === 0) return false;
+    return [...this.openRanges(), ...this.unsent].some((own) =>
+      near.some((range) => range.firstOffset <= own.lastOffset && range.lastOffset >= own.firstOffset),
+    );
+  }
+
+  /**
+   * Gives up the records. Their acknowledgements are never sent: the broker would reject them together with the valid
+   * ones of the same request, or apply them to a later delivery.
+   */
+  lose(error: KafkaClientError): void {
+    this.lostBy = error;
+    this.unread = undefined;
+    if (this.hasUnsent) this.owner.onUnsent(this.at, this.takeUnsent(), error);
+    if (this.taken.size > 0) this.controller?.abort(error);
+  }
+
+  onSkipped(firstOffset: number, lastOffset: number, type: "gap" | "release"): void {
+    this.add(firstOffset, lastOffset, type);
+  }
+
+  onUnreadable(baseOffset: number, { message }: Error): void {
+    this.owner.warn(`${partitionName(this.at)}: released the unreadable batch at offset ${baseOffset}: ${message}`);
+  }
+
+  private add(firstOffset: number, lastOffset: number, type: RangeType): void {
+    if (this.lostBy !== undefined)
+      return this.owner.onUnsent(this.at, [{ firstOffset, lastOffset, type }], this.lostBy);
+    const isFirst = !this.hasUnsent;
+    addRange(this.unsent, firstOffset, lastOffset, type);
+    if (isFirst) this.owner.onPending();
+  }
+}

@@ -1,0 +1,79 @@
+// Reads the options of share consumers and workers, which may come from plain JavaScript.
+import { fieldsOf, KafkaError } from "@moldau/base";
+import type { ShareConsumerOptions, ShareMemberOptions, WorkerOptions } from "../api";
+import { KafkaClientError } from "../client-error";
+import { readSubscription } from "../consumer/read-arguments";
+import { callback, flag, readOption, readOptions, type Rule, word } from "../options";
+import { wholeNumberOf } from "../read-offsets";
+import { warnOnce } from "../warn-once";
+
+function count(min: number): Rule {
+  return {
+    read: (given) => ((wholeNumberOf(given) ?? -1) >= min ? wholeNumberOf(given) : undefined),
+    expected: `a whole number of at least ${min}`,
+  };
+}
+
+function objectWith(method: string, expected: string): Rule {
+  return {
+    read: (given) => (typeof (given as Record<string, unknown> | null)?.[method] === "function" ? given : undefined),
+    expected,
+  };
+}
+
+const serde = objectWith("deserialize", "a serde, such as text or json()");
+const memberRules = { onAcknowledged: callback, onWarning: callback };
+const consumerRules = { ...memberRules, acquireMode: word("record_limit", "batch_optimized"), renewLocks: flag };
+const workerRules = {
+  ...memberRules,
+  concurrency: count(1),
+  prefetchMax: count(0),
+  stopTimeoutMs: count(0),
+  signal: objectWith("addEventListener", "an AbortSignal"),
+  onFailure: callback,
+  key: serde,
+  value: serde,
+};
+
+/** Options of `createConsumer` that a share group has as settings of the group. */
+const groupSettings = {
+  isolation: "share.isolation.level",
+  sessionTimeoutMs: "share.session.timeout.ms",
+  heartbeatIntervalMs: "share.heartbeat.interval.ms",
+};
+
+export function readShareConsumerOptions(options: ShareConsumerOptions): ShareConsumerOptions {
+  return readMemberOptions(options, consumerRules);
+}
+
+export function readWorkerOptions<K, V>(options: WorkerOptions<K, V>): WorkerOptions<K, V> {
+  const read = readMemberOptions(options, workerRules);
+  const { topics, topic } = fieldsOf(options as { topics?: unknown; topic?: unknown }, ["topics", "topic"]);
+  if ((topics ?? topic) === undefined) throw invalid('topics: name the topics of the jobs, e.g. topics: ["emails"]');
+  return { ...read, topics: readShareTopics(topics ?? topic) };
+}
+
+/** @throws KafkaClientError */
+export function readShareTopics(given: unknown): string[] {
+  const { topics, pattern } = readSubscription(given as string[]);
+  if (pattern !== undefined) throw invalid("share groups do not support patterns; list the topics");
+  if (topics.length === 0) throw invalid("the list of topics is empty; name at least one topic");
+  return [...new Set(topics)];
+}
+
+function readMemberOptions<O extends ShareMemberOptions>(options: O, rules: Readonly<Record<string, Rule>>): O {
+  const read = readOptions(options) as O & Record<string, unknown>;
+  if (!read.groupId) throw invalid('groupId: name the share group, e.g. groupId: "mailers"');
+  if (read.offsetReset !== undefined) readOption("offsetReset", read.offsetReset, word("earliest", "latest"));
+  for (const [name, key] of Object.entries(groupSettings)) {
+    if (read[name] !== undefined) warnOnce(`${name} has no effect in a share group; set ${key} for the group instead`);
+  }
+  const own = Object.entries(fieldsOf(options as Record<string, unknown>, Object.keys(rules)))
+    .filter(([, given]) => given !== undefined)
+    .map(([name, given]) => [name, readOption(name, given, rules[name])] as const);
+  return { ...read, ...Object.fromEntries(own) };
+}
+
+export function invalid(what: string): KafkaClientError {
+  return new KafkaClientError(what, KafkaError.INVALID_REQUEST);
+}

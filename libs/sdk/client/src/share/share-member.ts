@@ -1,0 +1,273 @@
+// A member of a share group: its membership, a session for each leader, and the acquired records in order of arrival.
+// The share consumer and the worker differ in how many records they want, and in what they do with them.
+import { KafkaError } from "@moldau/base";
+import type { ShareConsumerOptions, ShareRecord } from "../api";
+import { isClientError, KafkaClientError } from "../client-error";
+import { Cluster } from "../cluster";
+import { newMemberId } from "../consumer/consumer-membership";
+import { LeaderRefresh } from "../leader-refresh";
+import { timedOut, within } from "../retry";
+import { isAuthenticationError } from "../security/authentication-error";
+import { partitionName, type TopicPartition } from "../topic-partition";
+import { warnOnce } from "../warn-once";
+import { type AcknowledgedRange, partitionKey, type SharePartition } from "./acknowledgements";
+import { setOffsetReset, skippedRecordsWarning } from "./group-start";
+import type { Lease } from "./lease";
+import { shareCalls } from "./share-calls";
+import { type ShareAssignment, ShareMembership, withoutShareGroups } from "./share-membership";
+import { type SessionHost, type SessionSettings, ShareSession } from "./share-session";
+
+export interface RecordTaker {
+  /** How many records the application can take now, including the records that are already fetched. */
+  recordsWanted(): number;
+  /** A fetch has ended. */
+  onFetched(): void;
+  /** The member cannot work until an operator acts, for example by granting a permission. */
+  onFatal(error: KafkaClientError): void;
+  onAcknowledgementFailed?(error: KafkaClientError): void;
+}
+
+export interface TakenRecord {
+  record: ShareRecord;
+  lease: Lease;
+}
+
+const DEFAULT_WAIT_MS = 500;
+const DEFAULT_FETCH_BYTES = 8 * 1024 * 1024;
+const INT32_MAX = 0x7fff_ffff;
+const REFRESH_PAUSE_MS = 100;
+/** An outage is reported as a warning after so many failures in a row, which take about five seconds. */
+const FAILURES_BEFORE_WARNING = 10;
+
+const fatalErrors: readonly number[] = [
+  KafkaError.TOPIC_AUTHORIZATION_FAILED,
+  KafkaError.GROUP_AUTHORIZATION_FAILED,
+  KafkaError.GROUP_ID_NOT_FOUND,
+  KafkaError.INVALID_GROUP_ID,
+  KafkaError.INVALID_REQUEST,
+];
+
+function isFatal(error: KafkaClientError): boolean {
+  return fatalErrors.includes(error.code) || isAuthenticationError(error);
+}
+
+export class ShareMember implements SessionHost {
+  private readonly cluster: Cluster;
+  private readonly settings: SessionSettings;
+  private readonly membership: ShareMembership;
+  private readonly sessions = new Map<number, ShareSession>();
+  private readonly refresh: LeaderRefresh;
+  private topics: readonly string[] = [];
+  private assigned: ShareAssignment = [];
+  private partitions: SharePartition[] = [];
+  /** The leases that have unread records. */
+  private unread: Lease[] = [];
+  private closing: Promise<void> | undefined;
+
+  constructor(
+    private readonly options: ShareConsumerOptions,
+    private readonly taker: RecordTaker,
+  ) {
+    this.cluster = new Cluster(options);
+    const identity = { groupId: options.groupId, memberId: newMemberId() };
+    this.settings = {
+      identity,
+      maxWaitMs: Math.min(options.maxWaitMs ?? DEFAULT_WAIT_MS, INT32_MAX),
+      fetchBytesMax: Math.min(Math.ceil(options.fetchBytesMax ?? DEFAULT_FETCH_BYTES), INT32_MAX),
+      decompressedBytesMax: options.decompressedBytesMax,
+      isRecordLimit: options.acquireMode !== "batch_optimized",
+      renewLocks: options.renewLocks ?? false,
+    };
+    this.refresh = new LeaderRefresh(this.cluster, () => this.route());
+    this.membership = new ShareMembership(
+      this.cluster,
+      { ...identity, rackId: options.rack ?? null },
+      {
+        onAssignment: (assignment) => {
+          this.assigned = assignment;
+          this.route();
+        },
+        onError: (error, attempt, pauseMs) => this.report(error, attempt, pauseMs),
+      },
+    );
+  }
+
+  get isFetching(): boolean {
+    return [...this.sessions.values()].some((session) => session.isFetching);
+  }
+
+  assignment(): TopicPartition[] {
+    return this.partitions.map(({ topic, partition }) => ({ topic, partition }));
+  }
+
+  async subscribe(topics: readonly string[]): Promise<void> {
+    const { cluster } = this;
+    const { groupId, offsetReset } = this.options;
+    const connection = await cluster.retry(() => cluster.anyConnection());
+    if (connection.versionOf(shareCalls.heartbeat) === undefined) {
+      const what = `${connection.address} does not support ShareGroupHeartbeat`;
+      throw withoutShareGroups(new KafkaClientError(what, KafkaError.UNSUPPORTED_VERSION));
+    }
+    for (const topic of topics) await this.lookUp(topic);
+    if (offsetReset !== undefined) await setOffsetReset(cluster, groupId, offsetReset);
+    else {
+      // A member needs no permission to describe its group's configuration.
+      const warning = await skippedRecordsWarning(cluster, groupId, topics).catch(() => undefined);
+      if (warning !== undefined) this.warn(warning);
+    }
+    this.topics = topics;
+    await this.membership.subscribe(topics);
+  }
+
+  /** The next acquired record whose lock has not expired. */
+  take(nowMs: number): TakenRecord | undefined {
+    for (let lease; (lease = this.unread[0]) !== undefined; this.unread.shift()) {
+      const record = lease.isExpired(nowMs) ? undefined : lease.take();
+      if (record !== undefined) return { record, lease };
+    }
+    return undefined;
+  }
+
+  /** Call this when the application wants more records than before. */
+  wake(): void {
+    for (const session of this.sessions.values()) session.wake();
+  }
+
+  async flush(): Promise<void> {
+    await Promise.all([...this.sessions.values()].map((session) => session.flush()));
+  }
+
+  close(): Promise<void> {
+    return (this.closing ??= this.leave());
+  }
+
+  /** The brokers that have records share the demand. An idle broker counts only for its own fetch. */
+  recordsWanted(asking: ShareSession): number {
+    let wanted = this.taker.recordsWanted();
+    let unreadBytes = 0;
+    for (const lease of this.unread) {
+      wanted -= lease.unreadCount;
+      unreadBytes += lease.unreadBytes;
+    }
+    if (wanted <= 0 || unreadBytes >= this.settings.fetchBytesMax) return 0;
+    const sharers = [...this.sessions.values()].filter((session) => session.isProductive || session === asking);
+    return Math.min(Math.ceil(wanted / sharers.length), INT32_MAX);
+  }
+
+  onFetched(leases: readonly Lease[]): void {
+    this.unread = [...this.unread.filter((lease) => lease.unreadCount > 0), ...leases];
+    this.taker.onFetched();
+  }
+
+  onAcknowledged(at: SharePartition, ranges: readonly AcknowledgedRange[], error: KafkaClientError | null): void {
+    const { topic, partition } = at;
+    if (error !== null) this.taker.onAcknowledgementFailed?.(error);
+    const { onAcknowledged } = this.options;
+    if (onAcknowledged === undefined) return;
+    for (const { firstOffset, lastOffset, type } of ranges) {
+      if (type === "gap" || type === "renew") continue;
+      this.guarded("onAcknowledged", () => onAcknowledged({ topic, partition, firstOffset, lastOffset, type, error }));
+    }
+  }
+
+  onError(error: KafkaClientError, attempt: number, pauseMs: number): void {
+    this.report(error, attempt, pauseMs);
+    // The response may have named the new leader.
+    this.route();
+    this.refresh.ofLeaderless(this.topics, REFRESH_PAUSE_MS);
+  }
+
+  warn(message: string): void {
+    const { onWarning } = this.options;
+    if (onWarning === undefined) process.emitWarning(message, "MoldauWarning");
+    else this.guarded("onWarning", () => onWarning(message));
+  }
+
+  /** Calls one of the application's callbacks, which must not disturb the member. */
+  guarded(option: string, callback: () => unknown): void {
+    const warn = (error: unknown): void => warnOnce(`the option ${option} threw ${String(error)}`);
+    try {
+      const result = callback();
+      if (result instanceof Promise) result.catch(warn);
+    } catch (error) {
+      warn(error);
+    }
+  }
+
+  private async lookUp(topic: string): Promise<void> {
+    const isMissing = (error: unknown) => isClientError(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
+    try {
+      // A node may not have heard of a new topic yet.
+      const again = (error: KafkaClientError, attempt: number) =>
+        error.retriable && !(isMissing(error) && attempt >= 2);
+      await this.cluster.retry(() => this.cluster.topicMetadata(topic), { again });
+    } catch (error) {
+      if (!isMissing(error)) throw error;
+      this.warn(`topic ${topic} does not exist; share group ${this.options.groupId} waits until it is created`);
+    }
+  }
+
+  private report(error: KafkaClientError, attempt: number, pauseMs: number): void {
+    if (isFatal(error)) return this.taker.onFatal(error);
+    this.cluster.events.emit({ type: "retry", error, attempt, pauseMs });
+    if (attempt === FAILURES_BEFORE_WARNING && pauseMs > 0) this.warn(`${error.message}; still retrying`);
+  }
+
+  /** Gives each assigned partition to the session of its leader. */
+  private route(): void {
+    if (this.closing !== undefined) return;
+    const byLeader = new Map<number, SharePartition[]>([...this.sessions.keys()].map((nodeId) => [nodeId, []]));
+    const known: SharePartition[] = [];
+    let isComplete = true;
+    for (const { topicId, partitions } of this.assigned) {
+      const topic = this.cluster.topicName(topicId);
+      for (const partition of partitions) {
+        const leader = topic === undefined ? -1 : (this.cluster.topic(topic)?.partitions[partition]?.leader ?? -1);
+        isComplete &&= leader >= 0;
+        if (topic === undefined) continue;
+        const at = { topic, partition, topicId, key: partitionKey(topicId, partition) };
+        known.push(at);
+        if (leader >= 0)
+          byLeader
+            .set(leader, byLeader.get(leader) ?? [])
+            .get(leader)!
+            .push(at);
+      }
+    }
+    for (const [nodeId, partitions] of byLeader) this.sessionOf(nodeId).assign(partitions);
+    this.announce(known);
+    if (!isComplete) this.refresh.ofLeaderless(this.topics, REFRESH_PAUSE_MS);
+  }
+
+  private sessionOf(nodeId: number): ShareSession {
+    let session = this.sessions.get(nodeId);
+    if (session === undefined) {
+      session = new ShareSession(this.cluster, nodeId, this.settings, this);
+      this.sessions.set(nodeId, session);
+    }
+    return session;
+  }
+
+  private announce(after: SharePartition[]): void {
+    const before = this.partitions;
+    this.partitions = after;
+    for (const [type, from, except] of [
+      ["revoked", before, after],
+      ["assigned", after, before],
+    ] as const) {
+      const names = new Set(except.map(partitionName));
+      const partitions = from.filter((at) => !names.has(partitionName(at)));
+      if (partitions.length === 0) continue;
+      this.cluster.events.emit({ type, partitions: partitions.map(({ topic, partition }) => ({ topic, partition })) });
+    }
+  }
+
+  private async leave(): Promise<void> {
+    const closed = Promise.all([...this.sessions.values()].map((session) => session.close()));
+    await within(performance.now() + this.cluster.timeoutMs, closed, () => timedOut("close")).catch(() => undefined);
+    await this.membership.leave();
+    await this.cluster.close();
+    await closed;
+    this.unread = [];
+  }
+}

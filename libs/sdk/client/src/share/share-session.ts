@@ -1,0 +1,402 @@
+// Fetches, acknowledges and renews at one broker, one request at a time. In order of priority, the next request
+//   1. renews the locks that are due,
+//   2. repeats acknowledgements that have failed with a retriable error,
+//   3. fetches if records are wanted, and carries the acknowledgements,
+//   4. or carries the acknowledgements alone.
+// A request that fails as a whole ends the session and loses its leases. The next fetch opens a new session.
+import { setImmediate as nextIteration } from "node:timers/promises";
+import { isRetriable, KafkaError, type Uuid } from "@moldau/base";
+import type { ShareAcknowledgeResponse, ShareFetchResponse, ShareFetchResponsePartitionData } from "@moldau/protocol";
+import { KafkaClientError, refused } from "../client-error";
+import type { Cluster } from "../cluster";
+import { Waker } from "../consumer/waker";
+import { backoffAfter, backoffMs, pause } from "../retry";
+import { partitionName } from "../topic-partition";
+import {
+  type AcknowledgedRange,
+  combined,
+  type PartitionAcknowledgements,
+  partitionKey,
+  type SharePartition,
+} from "./acknowledgements";
+import { Lease, type LeaseOwner } from "./lease";
+import { ShareChannel, type ShareIdentity } from "./share-channel";
+
+export interface SessionSettings {
+  identity: ShareIdentity;
+  maxWaitMs: number;
+  fetchBytesMax: number;
+  decompressedBytesMax: number | undefined;
+  isRecordLimit: boolean;
+  renewLocks: boolean;
+}
+
+export interface SessionHost {
+  /** How many records this session may acquire now. */
+  recordsWanted(session: ShareSession): number;
+  /** A fetch has ended, with or without records. */
+  onFetched(leases: readonly Lease[]): void;
+  onAcknowledged(at: SharePartition, ranges: readonly AcknowledgedRange[], error: KafkaClientError | null): void;
+  /** A request or one of its partitions has failed, and will be tried again after `pauseMs`. */
+  onError(error: KafkaClientError, attempt: number, pauseMs: number): void;
+  warn(message: string): void;
+}
+
+const DEFAULT_LOCK_MS = 30_000;
+/** Locks are renewed after a third of their duration. Locks of half that age join the request. */
+const RENEW_AFTER = 1 / 3;
+/** How often a session that holds records looks at its locks and its connection. */
+const CHECK_MS = 100;
+const IDLE_MS = 60_000;
+const WAIT_MS_MIN = 5;
+const EMPTY_FETCH_MS_MIN = 20;
+const ACKNOWLEDGE_ATTEMPTS = 6;
+
+/** After these errors the broker no longer knows the locks of a partition. */
+const leaderErrors: readonly number[] = [
+  KafkaError.NOT_LEADER_OR_FOLLOWER,
+  KafkaError.FENCED_LEADER_EPOCH,
+  KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
+  KafkaError.UNKNOWN_TOPIC_ID,
+];
+
+interface PartitionResult {
+  errorCode: number;
+  errorMessage: string | null;
+}
+
+export class ShareSession implements LeaseOwner {
+  isFetching = false;
+  /** Whether the last fetch has returned records. */
+  isProductive = false;
+  private partitions: ReadonlyMap<string, SharePartition> = new Map();
+  private readonly leases = new Set<Lease>();
+  private channel: ShareChannel | undefined;
+  /** They are repeated in a request of their own, since they may fail for good and would take others with them. */
+  private repeats: PartitionAcknowledgements[] = [];
+  private repeatCount = 0;
+  /** Callers of `flush`. */
+  private flushes: (() => void)[] = [];
+  private failures = 0;
+  private fetchNotBeforeMs = 0;
+  private activeAtMs = 0;
+  private isClosing = false;
+  private readonly waker = new Waker();
+  private readonly running: Promise<void>;
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly nodeId: number,
+    private readonly settings: SessionSettings,
+    private readonly host: SessionHost,
+  ) {
+    this.running = this.run();
+  }
+
+  /** Sets the partitions to fetch from. Records of other partitions can still be acknowledged. */
+  assign(partitions: readonly SharePartition[]): void {
+    this.partitions = new Map(partitions.map((at) => [at.key, at]));
+    this.wake();
+  }
+
+  wake(): void {
+    this.waker.wake();
+  }
+
+  /** Resolves when all acknowledgements so far have a result. */
+  flush(): Promise<void> {
+    if (this.isClosing) return this.running;
+    this.wake();
+    return new Promise((resolve) => this.flushes.push(resolve));
+  }
+
+  /** Sends the remaining acknowledgements, and releases all other records. */
+  close(): Promise<void> {
+    this.isClosing = true;
+    this.wake();
+    return this.running;
+  }
+
+  onPending(): void {
+    this.wake();
+  }
+
+  onUnsent(at: SharePartition, ranges: readonly AcknowledgedRange[], error: KafkaClientError): void {
+    this.host.onAcknowledged(at, ranges, error);
+  }
+
+  warn(message: string): void {
+    this.host.warn(message);
+  }
+
+  private async run(): Promise<void> {
+    for (;;) {
+      // Handlers that finish in this iteration of the event loop share the next request.
+      await nextIteration();
+      const nowMs = performance.now();
+      this.sweep(nowMs);
+      const request = this.nextRequest(nowMs);
+      if (request !== undefined) await request.catch((error: unknown) => this.failed(error));
+      else if (this.isClosing) break;
+      else await this.waker.sleep(this.sleepMs(nowMs));
+    }
+    const closed = new KafkaClientError("the member has left its share group", KafkaError.INVALID_RECORD_STATE);
+    for (const lease of this.leases) lease.lose(closed);
+    await this.channel?.close();
+  }
+
+  private nextRequest(nowMs: number): Promise<void> | undefined {
+    const leases = [...this.leases];
+    if (leases.some((lease) => this.isRenewalDue(lease, nowMs, RENEW_AFTER))) {
+      return this.renew(leases.filter((lease) => this.isRenewalDue(lease, nowMs, RENEW_AFTER / 2)));
+    }
+    if (this.repeats.length > 0) return this.repeat();
+    const pending = leases.filter((lease) => lease.hasUnsent);
+    const take = () => combined(pending.map((lease) => ({ at: lease.at, ranges: lease.takeUnsent() })));
+    const flushes = this.flushes.splice(0);
+    if (flushes.length > 0 && pending.length > 0) return this.acknowledgeFor(flushes, take());
+    for (const resolve of flushes) resolve();
+    const mayFetch = !this.isClosing && this.partitions.size > 0 && nowMs >= this.fetchNotBeforeMs;
+    const wanted = mayFetch ? this.host.recordsWanted(this) : 0;
+    if (wanted > 0 && pending.every(({ at }) => this.partitions.has(at.key))) return this.fetch(wanted, take(), nowMs);
+    if (pending.length > 0) return this.acknowledge(take());
+    const { channel } = this;
+    if (channel === undefined || this.partitions.size > 0 || leases.length > 0) return undefined;
+    this.channel = undefined;
+    return channel.close();
+  }
+
+  private sleepMs(nowMs: number): number {
+    const pauseMs = this.fetchNotBeforeMs > nowMs ? this.fetchNotBeforeMs - nowMs : IDLE_MS;
+    return this.leases.size > 0 ? Math.min(pauseMs, CHECK_MS) : pauseMs;
+  }
+
+  /** Drops the leases that are finished or lost. */
+  private sweep(nowMs: number): void {
+    if (this.channel?.isClosed) {
+      this.end(new KafkaClientError(`the connection to node ${this.nodeId} was closed`, KafkaError.NETWORK_EXCEPTION));
+    }
+    for (const lease of this.leases) {
+      if (lease.openCount === 0 && !lease.hasUnsent) this.leases.delete(lease);
+      else if (lease.isExpired(nowMs)) {
+        const what = `the lock has expired after ${lease.lockMs} ms (share.record.lock.duration.ms)`;
+        this.lose([lease], new KafkaClientError(what, KafkaError.INVALID_RECORD_STATE));
+      }
+    }
+  }
+
+  private async fetch(maxRecords: number, acknowledgements: PartitionAcknowledgements[], nowMs: number): Promise<void> {
+    const { partitions, settings } = this;
+    if (acknowledgements.length > 0) this.activeAtMs = nowMs;
+    const acquired: Lease[] = [];
+    this.isFetching = true;
+    try {
+      this.channel ??= await ShareChannel.open(this.cluster, this.nodeId, settings.identity);
+      const { fetchBytesMax: maxBytes, isRecordLimit } = settings;
+      const maxWaitMs = this.waitMs(nowMs);
+      const terms = { partitions, acknowledgements, maxRecords, maxBytes, maxWaitMs, isRecordLimit };
+      const response = await this.carrying(acknowledgements, this.channel.fetch(terms));
+      const results = byPartition(response.responses);
+      this.settle(acknowledgements, (key) => {
+        const data = results.get(key);
+        return data && { errorCode: data.acknowledgeErrorCode, errorMessage: data.acknowledgeErrorMessage };
+      });
+      let error: KafkaClientError | undefined;
+      for (const [key, data] of results) {
+        const at = partitions.get(key);
+        if (at === undefined) continue;
+        if (data.errorCode !== 0) error = this.partitionFailed(at, data, response);
+        else if (data.acquiredRecords.length > 0) acquired.push(this.lease(at, data, response));
+      }
+      if (error !== undefined) return this.backOff(error, acquired.length > 0);
+      this.failures = 0;
+      // A broker that responds at once without records, as while it stops, must not cause a busy loop.
+      if (acquired.length === 0) this.fetchNotBeforeMs = nowMs + Math.min(maxWaitMs, EMPTY_FETCH_MS_MIN);
+    } finally {
+      this.isFetching = false;
+      this.isProductive = acquired.length > 0;
+      this.host.onFetched(acquired);
+    }
+  }
+
+  /**
+   * Acknowledgements cannot overtake a fetch that waits. While records are open, the wait therefore grows with the
+   * time since the last activity, which keeps the delay of an acknowledgement in proportion to its job.
+   */
+  private waitMs(nowMs: number): number {
+    let waitMs = this.settings.maxWaitMs;
+    for (const lease of this.leases) {
+      if (lease.openCount === 0) continue;
+      waitMs = Math.min(waitMs, Math.max(WAIT_MS_MIN, (nowMs - this.activeAtMs) / 4), lease.lockMs / 10);
+    }
+    return Math.ceil(waitMs);
+  }
+
+  private lease(at: SharePartition, data: ShareFetchResponsePartitionData, response: ShareFetchResponse): Lease {
+    const ranges = data.acquiredRecords;
+    const stale = this.leasesOf(at).filter((lease) => lease.overlaps(ranges));
+    if (stale.length > 0) {
+      this.lose(stale, new KafkaClientError("the broker has delivered them again", KafkaError.INVALID_RECORD_STATE));
+    }
+    this.activeAtMs = performance.now();
+    const lease = new Lease(this, {
+      at,
+      ranges,
+      bytes: data.records ?? new Uint8Array(),
+      decompressedBytesMax: this.settings.decompressedBytesMax,
+      nowMs: this.activeAtMs,
+      lockMs: response.acquisitionLockTimeoutMs > 0 ? response.acquisitionLockTimeoutMs : DEFAULT_LOCK_MS,
+    });
+    this.leases.add(lease);
+    return lease;
+  }
+
+  private partitionFailed(
+    at: SharePartition,
+    data: ShareFetchResponsePartitionData,
+    { nodeEndpoints }: ShareFetchResponse,
+  ): KafkaClientError {
+    const error = refused(`share fetch from ${partitionName(at)}`, data.errorCode, data.errorMessage);
+    if (leaderErrors.includes(error.code)) {
+      this.cluster.followHint(at, data.currentLeader, nodeEndpoints);
+      this.lose(this.leasesOf(at), error);
+    }
+    return error;
+  }
+
+  private async acknowledge(all: PartitionAcknowledgements[]): Promise<void> {
+    const response = await this.carrying(all, this.channel!.acknowledge(all, false));
+    const results = byPartition(response.responses);
+    this.settle(all, (key) => results.get(key));
+  }
+
+  private async acknowledgeFor(flushes: readonly (() => void)[], all: PartitionAcknowledgements[]): Promise<void> {
+    try {
+      await this.acknowledge(all);
+    } finally {
+      if (this.repeats.length > 0) this.flushes.push(...flushes);
+      else for (const resolve of flushes) resolve();
+    }
+  }
+
+  private async repeat(): Promise<void> {
+    await pause(backoffMs(this.repeatCount++), this.cluster.signal);
+    await this.acknowledge(this.repeats.splice(0));
+  }
+
+  /** Reports the acknowledgements as failed if their request fails. */
+  private async carrying<T>(all: readonly PartitionAcknowledgements[], request: Promise<T>): Promise<T> {
+    try {
+      return await request;
+    } catch (error) {
+      for (const { at, ranges } of all) this.host.onAcknowledged(at, ranges, asClientError(error));
+      throw error;
+    }
+  }
+
+  private settle(all: PartitionAcknowledgements[], resultOf: (key: string) => PartitionResult | undefined): void {
+    for (const each of all) {
+      const { at, ranges } = each;
+      const error = errorOf(`acknowledge records of ${partitionName(at)}`, resultOf(at.key));
+      const hasMoved = error !== null && leaderErrors.includes(error.code);
+      if (hasMoved) this.lose(this.leasesOf(at), error);
+      const mayRepeat = error !== null && !hasMoved && this.repeatCount + 1 < ACKNOWLEDGE_ATTEMPTS;
+      if (mayRepeat && isRetriable(error.code)) this.repeats.push(each);
+      else this.host.onAcknowledged(at, ranges, error);
+    }
+    if (this.repeats.length === 0) this.repeatCount = 0;
+  }
+
+  private isRenewalDue(lease: Lease, nowMs: number, afterShare: number): boolean {
+    if (lease.renewal === "refused" || lease.openCount === 0) return false;
+    if (lease.renewal === "requested") return true;
+    return this.settings.renewLocks && nowMs - lease.lockedAtMs >= lease.lockMs * afterShare;
+  }
+
+  /** Renewals have a request of their own, because a group that forbids them would fail the acknowledgements too. */
+  private async renew(leases: readonly Lease[]): Promise<void> {
+    const channel = this.channel!;
+    const sentAtMs = performance.now();
+    const all = combined(leases.map((lease) => ({ at: lease.at, ranges: lease.openRanges() })));
+    const response: ShareAcknowledgeResponse | undefined = channel.canRenew
+      ? await channel.acknowledge(all, true)
+      : undefined;
+    const results = byPartition(response?.responses ?? []);
+    const unsupported = { errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage: "renewal requires Kafka 4.2" };
+    let isRetried = false;
+    for (const { at } of all) {
+      const error = errorOf(`renew locks of ${partitionName(at)}`, response ? results.get(at.key) : unsupported);
+      const own = leases.filter((lease) => lease.at.key === at.key);
+      if (error === null) {
+        const lockMs = response!.acquisitionLockTimeoutMs;
+        for (const lease of own) lease.renewed(sentAtMs, lockMs > 0 ? lockMs : lease.lockMs);
+      } else if (leaderErrors.includes(error.code)) this.lose(this.leasesOf(at), error);
+      else {
+        const isFinal = !error.retriable || own.some((lease) => lease.isExpired(performance.now() + lease.lockMs / 3));
+        isRetried ||= !isFinal;
+        if (!isFinal) continue;
+        for (const lease of own) lease.renewal = "refused";
+        this.warn(error.message);
+      }
+    }
+    if (isRetried) await pause(CHECK_MS, this.cluster.signal);
+  }
+
+  private failed(cause: unknown): void {
+    const error = asClientError(cause);
+    // The connection is open if the response could not be processed.
+    this.channel?.disconnect(error.message);
+    this.end(error);
+    this.backOff(error, false);
+  }
+
+  private end(error: KafkaClientError): void {
+    this.channel = undefined;
+    for (const { at, ranges } of this.repeats.splice(0)) this.host.onAcknowledged(at, ranges, error);
+    this.repeatCount = 0;
+    this.lose([...this.leases], error);
+  }
+
+  /** A partition that fails must not slow down the other partitions of the broker while they have records. */
+  private backOff(error: KafkaClientError, hasRecords: boolean): void {
+    const pauseMs = hasRecords ? 0 : backoffAfter(error.code, this.failures++);
+    this.fetchNotBeforeMs = performance.now() + pauseMs;
+    if (!this.isClosing) this.host.onError(error, this.failures, pauseMs);
+  }
+
+  private leasesOf({ key }: SharePartition): Lease[] {
+    return [...this.leases].filter(({ at }) => at.key === key);
+  }
+
+  private lose(leases: readonly Lease[], error: KafkaClientError): void {
+    const open = leases.filter((lease) => lease.openCount > 0);
+    const count = open.reduce((sum, lease) => sum + lease.openCount, 0);
+    for (const lease of leases) {
+      this.leases.delete(lease);
+      lease.lose(error);
+    }
+    if (count === 0) return;
+    const names = [...new Set(open.map(({ at }) => partitionName(at)))].join(", ");
+    this.warn(`lost the locks of ${count} record${count === 1 ? "" : "s"} of ${names}: ${error.message}`);
+  }
+}
+
+function byPartition<P extends { partitionIndex: number }>(
+  topics: readonly { topicId: Uuid; partitions: readonly P[] }[],
+): Map<string, P> {
+  const results = new Map<string, P>();
+  for (const { topicId, partitions } of topics) {
+    for (const data of partitions) results.set(partitionKey(topicId, data.partitionIndex), data);
+  }
+  return results;
+}
+
+function errorOf(what: string, result: PartitionResult | undefined): KafkaClientError | null {
+  if (result === undefined) return refused(what, KafkaError.UNKNOWN_SERVER_ERROR, "the response omits the partition");
+  return result.errorCode === 0 ? null : refused(what, result.errorCode, result.errorMessage);
+}
+
+function asClientError(cause: unknown): KafkaClientError {
+  if (cause instanceof KafkaClientError) return cause;
+  return new KafkaClientError(`share fetch: ${String(cause)}`, KafkaError.UNKNOWN_SERVER_ERROR, { cause });
+}
