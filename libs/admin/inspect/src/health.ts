@@ -1,5 +1,6 @@
 import type { Admin, ClusterNode, TopicDescription } from "@moldau/client";
 import { partitionName } from "./offsets";
+import { findStuckDeadLetters, type StuckDeadLetters } from "./stuck-dead-letters";
 
 export interface Health {
   /** degraded: all partitions can be read and written, but with less redundancy than configured. */
@@ -48,12 +49,13 @@ export interface HealthFacts {
   /** By topic; only for topics with replicas out of sync. */
   minInSync: ReadonlyMap<string, number>;
   fullLogDirs?: readonly FullLogDir[];
+  stuckDeadLetters?: readonly StuckDeadLetters[];
 }
 
 /** A controller that the leader has not heard from for so long is down or disconnected. */
 const SILENT_MS = 5000;
 /** A broker that was just killed is still listed, and must not delay the verdict for long. */
-const LOG_DIRS_WAIT_MS = 2000;
+const FINDINGS_WAIT_MS = 2000;
 /** As in marker.ts of the room `backup`, which is too large to load for a name. */
 const RESTORE_MARKER = "moldau-restore-unfinished-";
 
@@ -69,18 +71,34 @@ export async function examineHealth(admin: Admin): Promise<Health> {
   const values = await admin.topicConfigValues(names, "min.insync.replicas").catch(() => []);
   const minInSync = new Map([...values].map(([name, value]) => [name, Number(value)]));
   const brokers = nodes.filter(({ state, roles }) => state === "up" && roles.includes("broker"));
+  const stuck = orNothing(findStuckDeadLetters(admin, topics));
   const fullLogDirs = (await Promise.all(brokers.map(({ nodeId }) => fullLogDirsOf(admin, nodeId)))).flat();
-  return assessHealth({ nodes, controllerId, quorum, topics, reassigning, minInSync, fullLogDirs });
+  return assessHealth({
+    nodes,
+    controllerId,
+    quorum,
+    topics,
+    reassigning,
+    minInSync,
+    fullLogDirs,
+    stuckDeadLetters: await stuck,
+  });
 }
 
 /** Empty if the broker does not respond, or this user may not describe the cluster. */
 async function fullLogDirsOf(admin: Admin, brokerId: number): Promise<FullLogDir[]> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<[]>((resolve) => (timer = setTimeout(() => resolve([]), LOG_DIRS_WAIT_MS)));
-  const [broker] = await Promise.race([admin.describeLogDirs([brokerId]).catch(() => []), late]);
-  clearTimeout(timer);
+  const [broker] = await orNothing(admin.describeLogDirs([brokerId]));
   const full = broker?.dirs.filter(({ totalBytes, usableBytes }) => totalBytes > 0 && usableBytes === 0) ?? [];
   return full.map(({ path }) => ({ brokerId, path }));
+}
+
+/** Empty if the request fails or is slow. */
+async function orNothing<T>(findings: Promise<T[]>): Promise<T[]> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<[]>((resolve) => (timer = setTimeout(() => resolve([]), FINDINGS_WAIT_MS)));
+  const found = await Promise.race([findings.catch(() => []), late]);
+  clearTimeout(timer);
+  return found;
 }
 
 /** Assesses a cluster from what any client may ask for. */
@@ -143,6 +161,9 @@ export function assessHealth(facts: HealthFacts): Health {
   const silent =
     quorum?.voters.filter(({ behind, silentMs }) => behind < 0 || silentMs > SILENT_MS).map(({ id }) => id) ?? [];
   if (silent.length > 0) weak.push(`${count(silent.length, "controller")} not responding: ${silent.join(", ")}`);
+  for (const { groupId, records, reason } of facts.stuckDeadLetters ?? []) {
+    weak.push(`share group ${groupId} cannot write ${count(records, "dead letter")}: ${reason}`);
+  }
   for (const { name } of facts.topics) {
     if (name.startsWith(RESTORE_MARKER))
       weak.push(`a restore is unfinished (topic ${name}); moldau restore resumes it`);

@@ -1,5 +1,15 @@
+export { type DeadLetterOrigin, deadLetterOrigin } from "./dead-letter";
 export { type GroupLag, type PartitionLag, readGroupLag } from "./group-lag";
 export { examineHealth, type Health } from "./health";
 export { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName, type TopicPartition } from "./offsets";
+export {
+  type DeadLetterSummary,
+  deadLetterTopicOf,
+  type QueuePartition,
+  type QueueSummary,
+  readQueue,
+  shareGroupOf,
+} from "./queue";
+export { type RedriveOptions, type RedriveResult, redrive, RedriveError } from "./redrive";
 export { NothingToShift, planReset, type Reset, type ResetTarget } from "./reset-plan";
 export { CLI, labelOf, type Part, placeOf, type Span, type Trace, tracesOf, workMs } from "./trace";
