@@ -9,3 +9,4 @@ export type { AbortedTransaction } from "./transactions";
 export * from "./truncation";
 export type * from "./steps";
 export * from "./replication-throttle";
+export { ProducerState } from "./producer-state";

@@ -1,0 +1,64 @@
+/** The keys of a partition's objects. They are in lower case, so that a directory on macOS or Windows can hold them. */
+import type { Uuid } from "@moldau/base";
+
+export const MANIFESTS_PREFIX = "manifests/";
+export const SEGMENTS_PREFIX = "segments/";
+
+/** A partition as the bucket names it. */
+export interface BucketPartition {
+  /** The topic id as 32 hexadecimal digits. */
+  readonly topicKey: string;
+  readonly partition: number;
+}
+
+export type ObjectKind = "log" | "index" | "page";
+
+const BASE64URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+export function topicKeyOf(topicId: Uuid): string {
+  const bits = [...topicId].map((digit) => BASE64URL.indexOf(digit).toString(2).padStart(6, "0")).join("");
+  return BigInt(`0b${bits.slice(0, 128)}`)
+    .toString(16)
+    .padStart(32, "0");
+}
+
+export function bucketPartitionOf({ topicId, partition }: { topicId: Uuid; partition: number }): BucketPartition {
+  return { topicKey: topicKeyOf(topicId), partition };
+}
+
+export function manifestKey({ topicKey, partition }: BucketPartition): string {
+  return `${MANIFESTS_PREFIX}${topicKey}/${partition}.json`;
+}
+
+/** The prefix of all objects of the partition except its manifest. */
+export function objectsPrefix({ topicKey, partition }: BucketPartition): string {
+  return `${SEGMENTS_PREFIX}${topicKey}/${partition}/`;
+}
+
+export function objectKey(partition: BucketPartition, name: string, kind: ObjectKind): string {
+  return `${objectsPrefix(partition)}${name}.${kind}`;
+}
+
+/**
+ * A name for a new segment or page. Each attempt has its own, so an object is never overwritten.
+ * @param random from 0 to 1, exclusive
+ */
+export function objectName(of: { baseOffset: number; claimNumber: number; random: number }): string {
+  const suffix = Math.floor(of.random * 2 ** 32).toString(16);
+  return `${String(of.baseOffset).padStart(20, "0")}-${of.claimNumber}-${suffix.padStart(8, "0")}`;
+}
+
+/** The partition that a manifest or an object belongs to; undefined for a key of another form. */
+export function partitionOfKey(key: string): BucketPartition | undefined {
+  const match = /^(?:manifests|segments)\/([0-9a-f]{32})\/(\d+)(?:\.json|\/)/.exec(key);
+  return match ? { topicKey: match[1]!, partition: Number(match[2]) } : undefined;
+}
+
+/**
+ * Whether the holder of claim `claimNumber` may delete the object, given the keys that its manifest references. The
+ * manifest of a later claim adds only objects of that claim, so it cannot reference this one either.
+ */
+export function isOrphan(key: string, holder: { claimNumber: number; referenced: ReadonlySet<string> }): boolean {
+  const match = /\/\d{20}-(\d+)-[0-9a-f]{8}\.(?:log|index|page)[^/]*$/.exec(key);
+  return match !== null && Number(match[1]) <= holder.claimNumber && !holder.referenced.has(key);
+}

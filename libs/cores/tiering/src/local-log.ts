@@ -1,0 +1,36 @@
+import { epochAt, type Extent, type Manifest } from "./manifest";
+
+export interface LocalSegment extends Extent {
+  readonly modifiedMs: number;
+}
+
+/** The leader's log on its disk. */
+export interface LocalLog {
+  /** The local log start offset. */
+  readonly logStartOffset: number;
+  readonly highWatermark: number;
+  readonly lastStableOffset: number;
+  /** How far the log is compacted; 0 if it is not. */
+  readonly cleanOffset: number;
+  /** Oldest first. The last one is active, and ends at the log end offset. */
+  readonly segments: readonly LocalSegment[];
+}
+
+/** A segment with timestamps in the future must not stay on the disk until then. */
+export function localAgeOf({ maxTimestamp, modifiedMs }: LocalSegment, nowMs: number): number {
+  return nowMs - (maxTimestamp >= 0 && maxTimestamp <= nowMs ? maxTimestamp : modifiedMs);
+}
+
+/**
+ * How a new leader's log relates to the bucket. After a clean election it always `continues` the bucket's records,
+ * because only committed records are uploaded.
+ */
+export function relationTo(
+  manifest: Manifest,
+  log: { logStartOffset: number; logEndOffset: number; epochForOffset(offset: number): number | undefined },
+): "continues" | "behind" | "diverged" {
+  const { logStartOffset, endOffset } = manifest;
+  if (log.logEndOffset < endOffset) return "behind";
+  if (log.logStartOffset >= endOffset || logStartOffset === endOffset) return "continues";
+  return log.epochForOffset(endOffset - 1) === epochAt(manifest, endOffset - 1) ? "continues" : "diverged";
+}

@@ -1,0 +1,138 @@
+import { type AbortedTransaction, type ProducerSnapshotEntry, ProducerState } from "@moldau/partition";
+import { batchesOf, checkCrc, crc32c, isControl, lastOffset, readControlMarker } from "@moldau/record-batch";
+import { type EpochStart, type Extent, maxTimestampOf, type RemoteSegment, sizeOf } from "./manifest";
+
+/** Whole batches: the unit in which a segment is downloaded, verified and cached. */
+export interface Chunk extends Extent {
+  readonly position: number;
+  readonly crc32c: number;
+}
+
+export interface SegmentIndex {
+  readonly name: string;
+  /** They cover the segment's bytes and offsets. A segment without batches has none. */
+  readonly chunks: readonly Chunk[];
+  /**
+   * All aborted transactions with records in the segment, wherever their markers are. A segment ends at or below the
+   * last stable offset, so they are known at its upload, and a reader needs no later segment.
+   */
+  readonly aborted: readonly AbortedTransaction[];
+  /** The state of the producers at the segment's end, for a replica that begins there. */
+  readonly producers: readonly ProducerSnapshotEntry[];
+}
+
+export interface IndexedSegment {
+  readonly segment: RemoteSegment;
+  readonly index: SegmentIndex;
+  readonly epochs: readonly EpochStart[];
+}
+
+export interface IndexerOptions {
+  name: string;
+  baseOffset: number;
+  /** The state at `baseOffset`. */
+  producers: readonly ProducerSnapshotEntry[];
+  /** A chunk is larger only if it has a single batch. */
+  chunkBytes: number;
+  nowMs: number;
+}
+
+type OpenChunk = { -readonly [Field in keyof Chunk]: Chunk[Field] };
+
+/** Builds the index and the manifest's entry from the batches of a segment, while they are uploaded. */
+export class SegmentIndexer {
+  readonly #options: IndexerOptions;
+  readonly #chunks: OpenChunk[] = [];
+  readonly #epochs: EpochStart[] = [];
+  readonly #producers = new ProducerState();
+
+  constructor(options: IndexerOptions) {
+    this.#options = options;
+    this.#producers.import(options.producers, options.nowMs);
+  }
+
+  /** Adds the next whole batches. Returns the base offset of a batch with a wrong CRC, which ends the upload. */
+  add(bytes: Uint8Array): number | undefined {
+    let chunk = this.#chunks.at(-1);
+    let summedUpTo = 0;
+    const sumUpTo = (end: number) => {
+      if (chunk && end > summedUpTo) chunk.crc32c = crc32c(bytes, summedUpTo, end, chunk.crc32c);
+      summedUpTo = end;
+    };
+    for (const { header, position } of batchesOf(bytes)) {
+      if (!checkCrc(bytes, position, header)) return header.baseOffset;
+      if (!chunk || chunk.sizeBytes + header.sizeBytes > this.#options.chunkBytes) {
+        sumUpTo(position);
+        chunk = this.#beginChunk();
+      }
+      chunk.endOffset = lastOffset(header) + 1;
+      chunk.sizeBytes += header.sizeBytes;
+      chunk.maxTimestamp = Math.max(chunk.maxTimestamp, header.maxTimestamp);
+      if (header.partitionLeaderEpoch > (this.#epochs.at(-1)?.epoch ?? -1)) {
+        this.#epochs.push({ epoch: header.partitionLeaderEpoch, startOffset: header.baseOffset });
+      }
+      const marker = isControl(header.attributes) ? readControlMarker(bytes, position, header) : undefined;
+      this.#producers.apply(header, marker, this.#options.nowMs);
+    }
+    sumUpTo(bytes.length);
+    this.#producers.onHighWatermark(Infinity);
+    return undefined;
+  }
+
+  /** `isExpired`: the leader has forgotten this producer, so later indexes need not carry it. */
+  finish(end: {
+    endOffset: number;
+    aborted: readonly AbortedTransaction[];
+    isExpired?: (producerId: number) => boolean;
+  }): IndexedSegment {
+    const { name, baseOffset, nowMs } = this.#options;
+    const { endOffset, aborted, isExpired = () => false } = end;
+    const chunks = this.#chunks;
+    // Compaction may have removed the last batches.
+    if (chunks.length > 0) chunks.at(-1)!.endOffset = endOffset;
+    const producers = this.#producers
+      .export()
+      .filter(({ producerId, currentTxnFirstOffset }) => currentTxnFirstOffset >= 0 || !isExpired(producerId));
+    const [sizeBytes, maxTimestamp] = [sizeOf(chunks), maxTimestampOf(chunks)];
+    return {
+      segment: { name, baseOffset, endOffset, sizeBytes, maxTimestamp, uploadedMs: nowMs },
+      index: { name, chunks, aborted, producers },
+      epochs: this.#epochs,
+    };
+  }
+
+  #beginChunk(): OpenChunk {
+    const last = this.#chunks.at(-1);
+    const baseOffset = last?.endOffset ?? this.#options.baseOffset;
+    const position = last ? last.position + last.sizeBytes : 0;
+    const chunk = { baseOffset, endOffset: baseOffset, position, sizeBytes: 0, maxTimestamp: -1, crc32c: 0 };
+    this.#chunks.push(chunk);
+    return chunk;
+  }
+}
+
+/** The aborted transactions with records in [from, to), which lies within the segment. */
+export function abortedIn(
+  { aborted }: Pick<SegmentIndex, "aborted">,
+  { from, to }: { from: number; to: number },
+): AbortedTransaction[] {
+  return aborted.filter(({ firstOffset, lastOffset: markerOffset }) => markerOffset >= from && firstOffset < to);
+}
+
+/** A transaction whose marker follows the segment. */
+export interface OpenTransaction {
+  readonly producer: ProducerSnapshotEntry;
+  readonly outcome: "commit" | "abort";
+}
+
+export function openTransactionsOf({ producers, aborted }: SegmentIndex): OpenTransaction[] {
+  return producers
+    .filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0)
+    .map((producer) => {
+      const isAborted = aborted.some(
+        ({ producerId, lastOffset: markerOffset }) =>
+          producerId === producer.producerId && markerOffset > producer.currentTxnFirstOffset,
+      );
+      return { producer, outcome: isAborted ? "abort" : "commit" };
+    });
+}

@@ -1,0 +1,48 @@
+/** Limits on a log's age and size; -1 for none. */
+export interface RetentionLimits {
+  readonly retentionMs: number;
+  readonly retentionBytes: number;
+}
+
+/** A topic's keys for tiered storage, with -2 and -1 resolved. Source: KIP-405, KIP-950. */
+export interface TierSettings {
+  /** remote.storage.enable */
+  readonly isTiered: boolean;
+  /** remote.log.copy.disable */
+  readonly isCopyDisabled: boolean;
+  /** For both tiers together. */
+  readonly total: RetentionLimits;
+  readonly local: RetentionLimits;
+  /** A closed segment is uploaded when it has this age, or this many bytes follow it. Infinity: never. */
+  readonly copyLagMs: number;
+  readonly copyLagBytes: number;
+  /** After this long without an upload, the active segment's new records are uploaded. Infinity: never. */
+  readonly uploadIntervalMs: number;
+}
+
+const FOLLOWS_TOTAL = -2;
+
+/** `given` returns the value of a topic's key, or the broker's default for it. */
+export function readTierSettings(given: (key: string) => string | undefined, total: RetentionLimits): TierSettings {
+  const isOn = (key: string) => given(key)?.toLowerCase() === "true";
+  const number = (key: string, otherwise: number) => Number(given(key) ?? otherwise);
+  const localLimit = (key: string, ofTotal: number) => {
+    const value = number(key, FOLLOWS_TOTAL);
+    return value === FOLLOWS_TOTAL ? ofTotal : value;
+  };
+  const local = {
+    retentionMs: localLimit("local.retention.ms", total.retentionMs),
+    retentionBytes: localLimit("local.retention.bytes", total.retentionBytes),
+  };
+  const orNever = (value: number) => (value < 0 ? Infinity : value);
+  const lag = (value: number, ofLocal: number) => (value < 0 ? orNever(ofLocal) : value);
+  return {
+    isTiered: isOn("remote.storage.enable"),
+    isCopyDisabled: isOn("remote.log.copy.disable"),
+    total,
+    local,
+    copyLagMs: lag(number("remote.copy.lag.ms", 0), local.retentionMs),
+    copyLagBytes: lag(number("remote.copy.lag.bytes", -1), local.retentionBytes),
+    uploadIntervalMs: orNever(number("moldau.remote.upload.interval.ms", 300_000)),
+  };
+}
