@@ -113,12 +113,15 @@ export function ensureBuilt() {
   const late = Object.keys(folders);
   const lateBundleOf = (name) => `${folders[name]}/dist/${name}.cjs`;
   const toLate = Object.fromEntries(late.map((name) => [`@moldau/${name}`, `../../../${lateBundleOf(name)}`]));
-  const validator = "libs/drivers/schema-validation/src/thread/main.ts";
+  const threadsOf = (app) => [
+    ["libs/drivers/schema-validation/src/thread/main.ts", `apps/${app}/dist/schema-validator.cjs`],
+    ["libs/drivers/object-store/src/thread/main.ts", `apps/${app}/dist/object-store-thread.cjs`],
+  ];
   // Bundles of one build share the parsing of their sources.
   const builds = [
     [late.map((name) => [`${folders[name]}/src/index.ts`, lateBundleOf(name)])],
     [programs.map((app) => [`apps/${app}/src/main.ts`, relative(root, bundleOf(app))]), toLate],
-    [["standalone", "broker"].map((app) => [validator, `apps/${app}/dist/schema-validator.cjs`])],
+    [["standalone", "broker"].flatMap(threadsOf)],
   ];
   for (const [bundles, alias] of builds) {
     buildSync({

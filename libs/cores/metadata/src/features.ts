@@ -7,6 +7,14 @@ export interface FeatureRange {
   readonly initial: number;
 }
 
+/** At level 1, every broker implements tiered storage, so topics may use it. */
+export const TIERING_FEATURE = "moldau.tiering.version";
+
+/** Whether Apache Kafka does not know the feature. */
+export function isOwnFeature(name: string): boolean {
+  return name === SECURITY_FEATURE || name === TIERING_FEATURE;
+}
+
 /**
  * The features that ApiVersions lists and UpdateFeatures accepts. Raise a maximum only when the behaviour of that level is
  * implemented: Java producers, for example, switch to transactions v2 as soon as transaction.version 2 is finalized.
@@ -20,6 +28,7 @@ export const clusterFeatures: ReadonlyMap<string, FeatureRange> = new Map([
   ["eligible.leader.replicas.version", { min: 0, max: 1, initial: 1 }],
   // Not one of Kafka's: Moldau 0.x nodes without access rights stop at the records that level 1 allows.
   [SECURITY_FEATURE, { min: 0, max: 1, initial: 1 }],
+  [TIERING_FEATURE, { min: 0, max: 1, initial: 1 }],
 ]);
 
 /**

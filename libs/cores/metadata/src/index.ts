@@ -6,7 +6,7 @@ export { readMetadataRecord, writeMetadataRecord } from "./codec";
 export * from "./delta";
 export { diffImages } from "./diff";
 export { packEntry, unpackEntry } from "./entry";
-export { BROKERS_ONLY_MARKER, clusterFeatures, type FeatureRange } from "./features";
+export { BROKERS_ONLY_MARKER, clusterFeatures, type FeatureRange, isOwnFeature, TIERING_FEATURE } from "./features";
 export * from "./image";
 export { emptyImage } from "./image-data";
 export * from "./records";

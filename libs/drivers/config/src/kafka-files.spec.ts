@@ -25,10 +25,7 @@ const cases: Record<string, Case> = {
   "controller.properties": { values: { listeners: "CONTROLLER://:9093" } },
   "broker.properties": {
     values: { "connections.max.idle.ms": "-1", "inter.broker.listener.name": "IN-HOUSE" },
-    warnings: [
-      "listener.name.external.max.connections has no effect: all listeners share max.connections",
-      "remote.log.storage.system.enable has no effect",
-    ],
+    warnings: ["listener.name.external.max.connections has no effect: all listeners share max.connections"],
   },
   "zookeeper.properties": {
     values: { "node.id": "3", "num.partitions": "12" },

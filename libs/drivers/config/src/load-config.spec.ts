@@ -200,7 +200,7 @@ describe("refuses", () => {
     ["listener.name.a.plain.sasl.server.callback.handler.class", "a.B", "for passwords, create SCRAM users"],
     ["authorizer.class.name", "a.B", "the Java class a.B cannot be loaded"],
     ["super.users", "User:a;b", '"b" is not TYPE:NAME'],
-    ["remote.log.storage.system.enable", "true", "tiered storage is not supported"],
+    ["remote.log.storage.system.enable", "true", "needs moldau.remote.storage.url"],
     ["zookeeper.connect", "x:2181", "ZooKeeper is not supported"],
     ["retention.ms", "1", "topic configuration; the default for all topics is log.retention.ms"],
     ["moldau.admin.listener", "9644", "is not host:port"],

@@ -15,6 +15,7 @@ import { listenerKeyOf } from "./definitions/listener-keys";
 import { judgementOf } from "./definitions/refused-keys";
 import { listenerProblems, protocolsOf } from "./checks/listener-problems";
 import { securityProblems } from "./checks/security-problems";
+import { remoteStorageProblems } from "./checks/tiering-problems";
 import { directoriesProblem, joinDirectories, splitDirectories } from "./directory-lists";
 import { otelFallbacks } from "./otel-environment";
 import { applyBitnamiVariables } from "./sources/bitnami-image";
@@ -255,7 +256,8 @@ function contradictions(given: ReadonlyMap<string, ExplicitValue>): string[] {
     problems.push(...wrong.map((each) => `${key}: ${each} (${found.where})`));
   }
   if (problems.length === 0) {
-    problems.push(...securityProblems(configOf(new Map([...given].map(([key, { value: text }]) => [key, text])))));
+    const config = configOf(new Map([...given].map(([key, { value: text }]) => [key, text])));
+    problems.push(...securityProblems(config), ...remoteStorageProblems(config));
   }
   const [nodeId, brokerId] = [given.get("node.id"), given.get("broker.id")];
   if (nodeId && brokerId && nodeId.value.trim() !== brokerId.value.trim()) {

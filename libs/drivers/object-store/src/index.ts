@@ -6,3 +6,4 @@ export { type FailureKind, ObjectStoreError } from "./object-store-error";
 export { openObjectStore } from "./open-object-store";
 export type { RequestListener, StoreOperation, StoreRequest } from "./requests";
 export type { Addressing, Checksum, S3Options } from "./s3/s3-options";
+export { openRemoteStorage, type RemoteStorageOptions } from "./remote-storage";

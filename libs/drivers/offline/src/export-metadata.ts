@@ -10,7 +10,7 @@ import {
   type MetadataRecord,
   readMetadataRecord,
   recordsOf,
-  SECURITY_FEATURE,
+  isOwnFeature,
   unpackEntry,
 } from "@moldau/metadata";
 import type { Output } from "./dump/dump-command";
@@ -34,9 +34,7 @@ export function kafkaSnapshotOf(image: MetadataImage, nowMs: number): Uint8Array
 
 function isOwn(record: MetadataRecord): boolean {
   if (record.name === "ConfigRecord") return record.value.resourceType === BUCKET_RESOURCE_TYPE;
-  return (
-    OWN_RECORDS.has(record.name) || (record.name === "FeatureLevelRecord" && record.value.name === SECURITY_FEATURE)
-  );
+  return OWN_RECORDS.has(record.name) || (record.name === "FeatureLevelRecord" && isOwnFeature(record.value.name));
 }
 
 /** The metadata in a controller's directory. @throws OfflineError if there is none */

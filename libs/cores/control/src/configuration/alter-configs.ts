@@ -4,6 +4,7 @@ import type { AlterConfigsRequest, IncrementalAlterConfigsRequest } from "@molda
 import { type ApiError, apiError, type Decision, noError, WrittenRecords } from "../decision";
 import { elrAfterMinIsrChange, MIN_ISR } from "../replicas/eligible-replicas";
 import { type ControlSettings, elrEnabled } from "./settings";
+import { tieringUnavailable } from "./tiering";
 
 type ConfigSettings = Pick<ControlSettings, "configRules" | "topicDefaults">;
 
@@ -155,7 +156,9 @@ function* alter<C>(
     const values = wanted as ReadonlyMap<string, string>;
     const unsafe = elrEnabled(image) ? unsafeMinIsr(resource, current, values) : undefined;
     if (unsafe !== undefined) return answer(apiError(KafkaError.INVALID_CONFIG, unsafe));
-    const invalid = settings.configRules.validate(resourceType, resourceName, values, current);
+    const invalid =
+      settings.configRules.validate(resourceType, resourceName, values, current) ??
+      (resourceType === ConfigResourceType.TOPIC ? tieringUnavailable(image, values) : undefined);
     if (invalid !== undefined) return answer(invalid);
     const changes: MetadataRecord[] = [];
     for (const name of current.keys()) {

@@ -1,5 +1,13 @@
 import { atOnce, KafkaError, type Steps, type Uuid } from "@moldau/base";
-import { clusterFeatures, type MetadataImage, type MetadataRecord, record, SECURITY_FEATURE } from "@moldau/metadata";
+import {
+  clusterFeatures,
+  isOwnFeature,
+  type MetadataImage,
+  type MetadataRecord,
+  record,
+  SECURITY_FEATURE,
+  TIERING_FEATURE,
+} from "@moldau/metadata";
 import type { UpdateFeaturesRequest } from "@moldau/protocol";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
 import { elrSafetyRecords, clearElrs } from "../replicas/eligible-replicas";
@@ -26,8 +34,8 @@ export function bootstrapRecords(
   for (const { name, value } of formatted)
     if (name === "FeatureLevelRecord") chosen.set(value.name, value.featureLevel);
   for (const [name, { min, max, initial }] of clusterFeatures) {
-    // A newer Kafka may have chosen levels that do not exist here. It knows nothing of Moldau's own feature.
-    const isChosen = chosen.size > 0 && name !== SECURITY_FEATURE && name !== KRAFT_FEATURE;
+    // A newer Kafka may have chosen levels that do not exist here. It knows nothing of Moldau's own features.
+    const isChosen = chosen.size > 0 && !isOwnFeature(name) && name !== KRAFT_FEATURE;
     const featureLevel = isChosen ? Math.min(max, Math.max(min, chosen.get(name) ?? 0)) : initial;
     if (featureLevel > 0) records.push(record("FeatureLevelRecord", { name, featureLevel }));
     if (name === ELR_FEATURE && featureLevel > 0) records.push(...elrSafetyRecords(image, settings));
@@ -96,6 +104,11 @@ export function* updateFeaturesInSteps(
     }
     if (level < current && feature === SECURITY_FEATURE) {
       return refuse("It cannot be lowered: the log may contain users and ACLs, which older releases cannot read.");
+    }
+    if (level < current && feature === TIERING_FEATURE) {
+      return refuse(
+        "It cannot be lowered: topics may have records in remote storage, which older releases cannot read.",
+      );
     }
     if (level !== current) records.push(record("FeatureLevelRecord", { name: feature, featureLevel: level }));
     return { feature, ...noError };

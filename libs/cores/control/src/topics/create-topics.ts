@@ -30,6 +30,7 @@ import { AclOperation } from "@moldau/security";
 import { type MayUseTopic, mayUseAnyTopic } from "./topic-authorization";
 import { placeReplicas } from "./placement";
 import type { ControlSettings, NewUuid } from "../configuration/settings";
+import { tieringUnavailable } from "../configuration/tiering";
 import { collisionFinder } from "./topic-collisions";
 
 /** The name of the metadata log, which is not a topic. */
@@ -134,7 +135,9 @@ function* createTopic(
   }
   const configs = readConfigs(request);
   if ("error" in configs) return configs;
-  const configProblem = settings.configRules.validate(ConfigResourceType.TOPIC, name, configs.values);
+  const configProblem =
+    settings.configRules.validate(ConfigResourceType.TOPIC, name, configs.values) ??
+    tieringUnavailable(image, configs.values);
   if (configProblem !== undefined) return { error: configProblem };
 
   // Checked before the replicas are placed, since one request could cause that work for thousands of topics.

@@ -1,6 +1,7 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import type { Config } from "../config";
 import { brokerProblem } from "./broker-problem";
+import { tieredTopicProblem } from "./tiering-problems";
 import {
   brokerConfigDefinitions,
   clientMetricsConfigDefinitions,
@@ -72,7 +73,7 @@ export function resourceProblem(
     type === resource.group
       ? groupContradiction(values, config)
       : type === resource.topic
-        ? topicContradiction(values, config.topicDefaults())
+        ? (topicContradiction(values, config.topicDefaults()) ?? tieredTopicProblem({ values, current }, config))
         : undefined;
   return message === undefined ? undefined : problem(KafkaError.INVALID_CONFIG, message);
 }

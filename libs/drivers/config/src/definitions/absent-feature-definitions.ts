@@ -3,7 +3,6 @@ import { define, INT_MAX, type ConfigDefinition, type ConfigType } from "./defin
 /** Keys of Kafka's for features that do not exist here. They are accepted, so that files with them work. */
 const noShareGroups = "share groups are not supported";
 const noStreamsGroups = "streams groups are not supported";
-const notTiered = "tiered storage is not supported";
 const atOnce = "an assignment is computed as soon as members or topics change";
 const dynamic = { mode: "cluster-wide" } as const;
 
@@ -91,20 +90,6 @@ export const absentBrokerRows: readonly ConfigDefinition[] = [
       0,
     ],
   ]),
-  define("boolean", "follower.fetch.last.tiered.offset.enable", false, "Whether a new replica skips tiered records.", {
-    ...dynamic,
-    inert: notTiered,
-  }),
-  define("long", "log.remote.copy.lag.ms", 0, "Default of remote.copy.lag.ms.", {
-    ...dynamic,
-    min: -1,
-    inert: notTiered,
-  }),
-  define("long", "log.remote.copy.lag.bytes", -1, "Default of remote.copy.lag.bytes.", {
-    ...dynamic,
-    min: -1,
-    inert: notTiered,
-  }),
   define(
     "boolean",
     "errors.deadletterqueue.auto.create.topics.enable",
@@ -197,16 +182,6 @@ export const absentTopicRows: readonly ConfigDefinition[] = [
       "Whether share groups may use this topic for dead letters.",
     ],
   ]),
-  define("long", "remote.copy.lag.ms", 0, "With tiered storage: age at which a segment is copied.", {
-    min: -1,
-    synonyms: [{ key: "log.remote.copy.lag.ms", scale: 1 }],
-    inert: notTiered,
-  }),
-  define("long", "remote.copy.lag.bytes", -1, "With tiered storage: bytes after a segment at which it is copied.", {
-    min: -1,
-    synonyms: [{ key: "log.remote.copy.lag.bytes", scale: 1 }],
-    inert: notTiered,
-  }),
 ];
 
 export const absentGroupRows: readonly ConfigDefinition[] = [

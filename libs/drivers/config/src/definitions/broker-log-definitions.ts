@@ -3,7 +3,6 @@ import { define, LONG_MAX, type ConfigDefinition } from "./definition";
 const dynamic = { mode: "cluster-wide" } as const;
 const high = { importance: "high" } as const;
 const oneThread = "one thread does this work";
-const notTiered = "tiered storage is not supported";
 
 /** Keys about topics and their logs. Source: ServerLogConfigs, CleanerConfig, KafkaConfig. */
 export const brokerLogRows: readonly ConfigDefinition[] = [
@@ -348,16 +347,6 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "Default maximum time that a record remains ineligible for compaction.",
     { ...dynamic, min: 1 },
   ),
-  define("long", "log.local.retention.ms", -2, "Default of local.retention.ms.", {
-    ...dynamic,
-    min: -2,
-    inert: notTiered,
-  }),
-  define("long", "log.local.retention.bytes", -2, "Default of local.retention.bytes.", {
-    ...dynamic,
-    min: -2,
-    inert: notTiered,
-  }),
   define(
     "int",
     "producer.id.expiration.ms",

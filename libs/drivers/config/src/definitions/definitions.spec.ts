@@ -59,7 +59,7 @@ describe("validation of changes", () => {
     expect(validateTopicConfig("cleanup.policy", "compact,odd")).toContain(
       "Invalid value odd for configuration cleanup",
     );
-    expect(validateTopicConfig("remote.storage.enable", "true")).toContain("tiered storage");
+    expect(validateTopicConfig("remote.storage.enable", "true")).toBeUndefined();
     expect(validateTopicConfig("leader.replication.throttled.replicas", "0:1,1:2")).toBeUndefined();
     expect(validateTopicConfig("leader.replication.throttled.replicas", "x")).toContain("partition:broker");
     expect(validateGroupConfig("consumer.session.timeout.ms", "0")).toContain("Value must be at least 1");

@@ -14,6 +14,7 @@ import { loginRows } from "./login-definitions";
 import { moldauRows } from "./moldau-definitions";
 import { requestRows } from "./request-definitions";
 import { schemaBrokerRows, schemaTopicRows } from "./schema-definitions";
+import { tieringBrokerRows, tieringTopicRows } from "./tiering-definitions";
 import { tlsRows } from "./tls-definitions";
 import { topicRows } from "./topic-definitions";
 
@@ -29,7 +30,12 @@ function table(...parts: (readonly ConfigDefinition[])[]): ConfigDefinitions {
 }
 
 /** Keys of a topic, by name, in alphabetical order. */
-export const topicConfigDefinitions: ConfigDefinitions = table(topicRows, schemaTopicRows, absentTopicRows);
+export const topicConfigDefinitions: ConfigDefinitions = table(
+  topicRows,
+  schemaTopicRows,
+  tieringTopicRows,
+  absentTopicRows,
+);
 
 /** Keys of a node (any role), by name, in alphabetical order. */
 export const brokerConfigDefinitions: ConfigDefinitions = table(
@@ -45,6 +51,7 @@ export const brokerConfigDefinitions: ConfigDefinitions = table(
   moldauRows,
   requestRows,
   schemaBrokerRows,
+  tieringBrokerRows,
   tlsRows,
 );
 

@@ -15,6 +15,8 @@ const limitsMessages = { roles: roleNames, effect: "raises the size limit of mes
 /** The first match counts. Every process reads the keys that match none. `readers.spec.ts` compares this with the code. */
 const readers: readonly (readonly [RegExp, KeyReaders])[] = [
   [/^(log\.dirs?|min\.insync\.replicas|moldau\.disk\.reserve\.bytes)$/, { roles: ["controller", "broker"] }],
+  [/^moldau\.remote\.storage\.(cache|sweep)\./, { roles: ["broker"] }],
+  [/^(remote\.log\.storage\.system\.enable$|moldau\.remote\.storage\.)/, { roles: ["controller", "broker"] }],
   [/^delegation\.token\.secret\.key$/, { roles: ["controller", "gateway"] }],
   [/^transaction\.partition\.verification\./, { roles: ["broker", "coordinator"] }],
   [/^broker\.(rack|heartbeat\.)/, { roles: ["broker", "coordinator", "gateway"] }],
@@ -95,11 +97,13 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
     "max.decompressed.",
     "message.",
     "moldau.durability",
+    "moldau.log.",
     "moldau.max.decompressed.",
     "moldau.ready.",
     "moldau.schema.",
     "num.recovery.",
     "producer.",
+    "remote.",
     "replica.",
     "replication.",
     "request.timeout.",

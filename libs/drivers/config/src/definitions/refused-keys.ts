@@ -18,7 +18,7 @@ const on = (value: string): boolean => /^true$/i.test(value);
 
 const plugins = "Java plugins are not supported";
 const metrics = "metrics are at /metrics";
-const tiers = "tiered storage is not supported";
+const tiers = "tiered storage is built in, and has no such setting; see moldau.remote.storage.url";
 const shares = "share groups are not supported yet";
 const zooKeeper = "ZooKeeper is not supported; set process.roles and controller.quorum.voters";
 const removed = "Apache Kafka 4 has no such key";
@@ -38,7 +38,6 @@ const rules: readonly Rule[] = [
   { keys: /^(create\.topic|alter\.config)\.policy\.class\.name$/, asks: any, reason: plugins },
   { keys: /^client\.quota\.callback\.class$/, asks: any, reason: plugins },
   { keys: /^kafka\.metrics\./, reason: metrics },
-  { keys: /^remote\.log\.storage\.system\.enable$/, asks: on, reason: tiers },
   { keys: /^(remote\.(log|fetch|list|partition)|rlmm|rsm)\./, reason: tiers },
   { keys: /^group\.share\.enable$/, asks: on, reason: shares },
   { keys: /^(group\.)?share\./, reason: shares },

@@ -3,9 +3,6 @@ import { define, LONG_MAX, SEGMENT_BYTES_MIN, splitList, type ConfigDefinition, 
 const same = (key: string): Synonym[] => [{ key, scale: 1 }];
 const compressions = ["uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"];
 
-const notTiered = (value: string): string | undefined =>
-  value.toLowerCase() === "true" ? "tiered storage is not supported" : undefined;
-
 const throttled = (value: string): string | undefined =>
   value === "*" || splitList(value).every((item) => /^\d+:\d+$/.test(item))
     ? undefined
@@ -108,22 +105,6 @@ export const topicRows: readonly ConfigDefinition[] = [
       check: throttled,
     },
   ),
-  define(
-    "long",
-    "local.retention.bytes",
-    -2,
-    "With tiered storage: bytes kept on the broker; -2 follows retention.bytes.",
-    {
-      min: -2,
-      synonyms: same("log.local.retention.bytes"),
-      inert: "tiered storage is not supported",
-    },
-  ),
-  define("long", "local.retention.ms", -2, "With tiered storage: time kept on the broker; -2 follows retention.ms.", {
-    min: -2,
-    synonyms: same("log.local.retention.ms"),
-    inert: "tiered storage is not supported",
-  }),
   define("long", "max.compaction.lag.ms", LONG_MAX, "Maximum time that a record remains ineligible for compaction.", {
     min: 1,
     synonyms: same("log.cleaner.max.compaction.lag.ms"),
@@ -204,28 +185,6 @@ export const topicRows: readonly ConfigDefinition[] = [
   define("boolean", "preallocate", false, "Whether the file of a new segment is preallocated.", {
     synonyms: same("log.preallocate"),
     inert: "files grow as they are written",
-  }),
-  define(
-    "boolean",
-    "remote.log.copy.disable",
-    false,
-    "With tiered storage: whether copying to the remote tier has stopped.",
-    {
-      inert: "tiered storage is not supported",
-    },
-  ),
-  define(
-    "boolean",
-    "remote.log.delete.on.disable",
-    false,
-    "With tiered storage: whether remote data is deleted when the topic leaves the tier.",
-    {
-      inert: "tiered storage is not supported",
-    },
-  ),
-  define("boolean", "remote.storage.enable", false, "Whether old segments move to a remote tier.", {
-    check: notTiered,
-    inert: "tiered storage is not supported",
   }),
   define(
     "long",

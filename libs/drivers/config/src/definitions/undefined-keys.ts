@@ -3,9 +3,8 @@ import { judgementOf } from "./refused-keys";
 
 /** Keys of Kafka's that have no definition here, but may change in Kafka while its brokers run. */
 const clusterWide: readonly RegExp[] = [
-  /^remote\.(fetch\.max\.wait\.ms|list\.offsets\.request\.timeout\.ms)$/,
-  /^remote\.log\.(index\.file\.cache\.total\.size\.bytes|reader\.threads)$/,
-  /^remote\.log\.manager\.((copy|fetch)\.max\.bytes\.per\.second|(copier|expiration|follower)\.thread\.pool\.size)$/,
+  /^remote\.log\.index\.file\.cache\.total\.size\.bytes$/,
+  /^remote\.log\.manager\.(expiration|follower)\.thread\.pool\.size$/,
   /^(group\.share\.assignment\.interval\.ms|share\.coordinator\.cached\.buffer\.max\.bytes)$/,
 ];
 

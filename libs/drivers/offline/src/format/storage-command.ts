@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { Command } from "commander";
 import type { Uuid } from "@moldau/base";
 import { ConfigError, loadConfig, type LoadedConfig, loadStorageConfig } from "@moldau/config";
-import { clusterFeatures, record, SECURITY_FEATURE } from "@moldau/metadata";
+import { clusterFeatures, isOwnFeature, record } from "@moldau/metadata";
 import type { Output } from "../dump/dump-command";
 import { OfflineError } from "../errors";
 import { parseCommand } from "../parse-command";
@@ -168,7 +168,5 @@ function levelsOf(given: readonly string[]): ReadonlyMap<string, number> {
     }
     levels.set(name, Number(level));
   }
-  return new Map(
-    [...levels].filter(([name, level]) => level > 0 && name !== KRAFT_VERSION && name !== SECURITY_FEATURE),
-  );
+  return new Map([...levels].filter(([name, level]) => level > 0 && name !== KRAFT_VERSION && !isOwnFeature(name)));
 }

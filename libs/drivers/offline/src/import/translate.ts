@@ -7,6 +7,7 @@ import {
   record,
   recordsOf,
   SECURITY_FEATURE,
+  TIERING_FEATURE,
 } from "@moldau/metadata";
 import type { ImportPlan } from "./plan";
 
@@ -41,7 +42,8 @@ export function translate(
     if (level > range.max) notes.push(`feature ${name} is lowered from level ${level} to ${range.max}`);
     records.push(record("FeatureLevelRecord", { name, featureLevel: Math.min(level, range.max) }));
   }
-  records.push(record("FeatureLevelRecord", { name: SECURITY_FEATURE, featureLevel: 1 }));
+  for (const name of [SECURITY_FEATURE, TIERING_FEATURE])
+    records.push(record("FeatureLevelRecord", { name, featureLevel: 1 }));
   for (const each of recordsOf(image)) {
     switch (each.name) {
       case "TopicRecord": {

@@ -1,0 +1,42 @@
+import type { Config } from "@moldau/config";
+import type { ObjectStore } from "./object-store";
+import { openObjectStore } from "./open-object-store";
+import type { RequestListener } from "./requests";
+import type { Addressing, S3Options } from "./s3/s3-options";
+import { threadedStore } from "./thread/threaded-store";
+
+export interface RemoteStorageOptions {
+  onRequest?: RequestListener;
+  /** Sends the requests to S3 from a worker thread. Only the broker's and the standalone program include that thread. */
+  inThread?: boolean;
+}
+
+/**
+ * Opens the store of a cluster's tiered storage. Like `openObjectStore`, it sends no request.
+ * @throws ObjectStoreError if a setting is invalid
+ */
+export async function openRemoteStorage(
+  config: Pick<Config, "string">,
+  { onRequest, inThread = false }: RemoteStorageOptions = {},
+): Promise<ObjectStore> {
+  const url = config.string("moldau.remote.storage.url");
+  const id = config.string("moldau.remote.storage.access.key.id");
+  const secret = config.string("moldau.remote.storage.secret.access.key");
+  const addressing = config.string("moldau.remote.storage.addressing") as Addressing;
+  const options: S3Options = {
+    endpoint: config.string("moldau.remote.storage.endpoint") || undefined,
+    region: config.string("moldau.remote.storage.region") || undefined,
+    addressing: addressing === "auto" ? undefined : addressing,
+    keys: id === "" ? undefined : { source: "moldau.remote.storage.access.key.id", id, secret },
+    env: { ...process.env },
+    checksum: "crc32c",
+    optionNames: {
+      endpoint: "moldau.remote.storage.endpoint",
+      region: "moldau.remote.storage.region",
+      addressing: "moldau.remote.storage.addressing",
+    },
+  };
+  // A directory needs no thread of its own, because Node's thread pool does its I/O.
+  if (inThread && /^s3:/i.test(url)) return threadedStore({ location: url, options }, onRequest);
+  return openObjectStore(url, { onRequest, ...options });
+}
