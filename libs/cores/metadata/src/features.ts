@@ -1,5 +1,8 @@
 import { SECURITY_FEATURE } from "./accounts";
 
+/** Level 1 enables share groups (KIP-932), and level 2 their dead-letter topics (KIP-1191). */
+export const SHARE_FEATURE = "share.version";
+
 /** The levels of a feature that this build supports, and the level that a new cluster starts with. */
 export interface FeatureRange {
   readonly min: number;
@@ -26,6 +29,7 @@ export const clusterFeatures: ReadonlyMap<string, FeatureRange> = new Map([
   ["group.version", { min: 0, max: 1, initial: 1 }],
   ["transaction.version", { min: 0, max: 2, initial: 2 }],
   ["eligible.leader.replicas.version", { min: 0, max: 1, initial: 1 }],
+  [SHARE_FEATURE, { min: 0, max: 2, initial: 2 }],
   // Not one of Kafka's: Moldau 0.x nodes without access rights stop at the records that level 1 allows.
   [SECURITY_FEATURE, { min: 0, max: 1, initial: 1 }],
   [TIERING_FEATURE, { min: 0, max: 1, initial: 1 }],

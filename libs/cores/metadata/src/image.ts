@@ -49,7 +49,7 @@ export interface PartitionImage {
 export interface TopicImage {
   readonly name: string;
   readonly id: Uuid;
-  /** `__consumer_offsets` and `__transaction_state`. */
+  /** `__consumer_offsets`, `__transaction_state` and `__share_group_state`. */
   readonly internal: boolean;
   /** Index = partition id; ids are dense. */
   readonly partitions: readonly PartitionImage[];
@@ -111,9 +111,10 @@ export interface MetadataImage {
 /** Topics whose partitions are coordinator shards; clients may not write to them. */
 export const GROUP_METADATA_TOPIC = "__consumer_offsets";
 export const TRANSACTION_STATE_TOPIC = "__transaction_state";
+export const SHARE_GROUP_STATE_TOPIC = "__share_group_state";
 
 export function isInternalTopic(name: string): boolean {
-  return name === GROUP_METADATA_TOPIC || name === TRANSACTION_STATE_TOPIC;
+  return name === GROUP_METADATA_TOPIC || name === TRANSACTION_STATE_TOPIC || name === SHARE_GROUP_STATE_TOPIC;
 }
 
 /** Whether a node may be given work now: it is registered, not fenced, and not shutting down. */

@@ -6,10 +6,18 @@ export { readMetadataRecord, writeMetadataRecord } from "./codec";
 export * from "./delta";
 export { diffImages } from "./diff";
 export { packEntry, unpackEntry } from "./entry";
-export { BROKERS_ONLY_MARKER, clusterFeatures, type FeatureRange, isOwnFeature, TIERING_FEATURE } from "./features";
+export {
+  BROKERS_ONLY_MARKER,
+  clusterFeatures,
+  type FeatureRange,
+  isOwnFeature,
+  SHARE_FEATURE,
+  TIERING_FEATURE,
+} from "./features";
 export * from "./image";
 export { emptyImage } from "./image-data";
 export * from "./records";
 export { commitPreparedChange } from "./prepared-change";
 export { type ShardMove, shardMoves } from "./shard-moves";
+export { type SharePartitionId, shareStateKey, shareStateOwner } from "./share-state-route";
 export { recordsOf } from "./snapshot";

@@ -37,3 +37,5 @@ export { mountedJaasFile } from "./sources/mounted-files";
 export { textOf } from "./sources/read-config-file";
 export { inHomeDirectory } from "./sources/home-directory";
 export { definitionsOf, resourceProblem, type ResourceProblem } from "./checks/resource-problem";
+export { type ShareGroupConfig, shareGroupConfigOf } from "./share-group-config";
+export type { ShareOffsetReset } from "./definitions/offset-reset";

@@ -20,7 +20,7 @@ interface Case {
 const cases: Record<string, Case> = {
   "quickstart.properties": {
     values: { "log.dirs": "/tmp/kraft-combined-logs", "process.roles": "broker,controller", "node.id": "1" },
-    warnings: ["share.coordinator.state.topic.min.isr has no effect: share groups are not supported yet"],
+    warnings: [],
   },
   "controller.properties": { values: { listeners: "CONTROLLER://:9093" } },
   "broker.properties": {

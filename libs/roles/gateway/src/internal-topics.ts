@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import { GROUP_METADATA_TOPIC, type MetadataImage } from "@moldau/metadata";
+import { GROUP_METADATA_TOPIC, type MetadataImage, SHARE_FEATURE, SHARE_GROUP_STATE_TOPIC } from "@moldau/metadata";
 import { ApiKey, Reader, readCreateTopicsResponse, Writer, writeCreateTopicsRequest } from "@moldau/protocol";
 import { NODE_PRINCIPAL } from "@moldau/security";
 import { rateLimited } from "@moldau/telemetry";
@@ -124,6 +124,7 @@ function lacksOwners(image: MetadataImage, name: string): boolean {
 /** The settings are Kafka's. */
 function createShardTopic(gateway: Gateway, name: string): Promise<number> {
   const { config } = gateway;
+  if (name === SHARE_GROUP_STATE_TOPIC) return createShareStateTopic(gateway);
   if (name === GROUP_METADATA_TOPIC) {
     return createTopicOnce(gateway, {
       name,
@@ -147,6 +148,35 @@ function createShardTopic(gateway: Gateway, name: string): Promise<number> {
       ["compression.type", "uncompressed"],
       ["min.insync.replicas", String(config.number("transaction.state.log.min.isr"))],
       ["unclean.leader.election.enable", "false"],
+    ],
+  });
+}
+
+/**
+ * The coordinators prune this topic themselves. Its size follows that of the offsets topic unless it is set, so that
+ * the configuration of a small cluster needs no change. Source: ShareCoordinatorService.shareGroupStateTopicConfigs.
+ */
+function createShareStateTopic(gateway: Gateway): Promise<number> {
+  const { config, image } = gateway;
+  // Until the feature is finalized, a coordinator of an older release could be given a shard.
+  if (!image.features.has(SHARE_FEATURE)) return Promise.resolve(KafkaError.UNSUPPORTED_VERSION);
+  const setOr = (key: string, otherwise: number) => (config.isSet(key) ? config.number(key) : otherwise);
+  const replicationFactor = setOr(
+    "share.coordinator.state.topic.replication.factor",
+    config.number("offsets.topic.replication.factor"),
+  );
+  const minIsr = setOr("share.coordinator.state.topic.min.isr", Math.min(2, replicationFactor));
+  return createTopicOnce(gateway, {
+    name: SHARE_GROUP_STATE_TOPIC,
+    numPartitions: setOr("share.coordinator.state.topic.num.partitions", config.number("offsets.topic.num.partitions")),
+    replicationFactor,
+    configs: [
+      ["cleanup.policy", "delete"],
+      ["retention.ms", "-1"],
+      ["retention.bytes", "-1"],
+      segmentBytes(config.number("share.coordinator.state.topic.segment.bytes")),
+      ["compression.type", "producer"],
+      ["min.insync.replicas", String(minIsr)],
     ],
   });
 }

@@ -2,6 +2,7 @@ import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import type { Config } from "../config";
 import { brokerProblem } from "./broker-problem";
 import { tieredTopicProblem } from "./tiering-problems";
+import { shareGroupProblem } from "./share-group-problem";
 import {
   brokerConfigDefinitions,
   clientMetricsConfigDefinitions,
@@ -71,7 +72,7 @@ export function resourceProblem(
   }
   const message =
     type === resource.group
-      ? groupContradiction(values, config)
+      ? (groupContradiction(values, config) ?? shareGroupProblem({ values, changed }, config))
       : type === resource.topic
         ? (topicContradiction(values, config.topicDefaults()) ?? tieredTopicProblem({ values, current }, config))
         : undefined;

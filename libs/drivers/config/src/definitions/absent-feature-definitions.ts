@@ -1,7 +1,6 @@
 import { define, INT_MAX, type ConfigDefinition, type ConfigType } from "./definition";
 
 /** Keys of Kafka's for features that do not exist here. They are accepted, so that files with them work. */
-const noShareGroups = "share groups are not supported";
 const noStreamsGroups = "streams groups are not supported";
 const atOnce = "an assignment is computed as soon as members or topics change";
 const dynamic = { mode: "cluster-wide" } as const;
@@ -91,20 +90,6 @@ export const absentBrokerRows: readonly ConfigDefinition[] = [
     ],
   ]),
   define(
-    "boolean",
-    "errors.deadletterqueue.auto.create.topics.enable",
-    false,
-    "Whether dead-letter topics are created.",
-    {
-      ...dynamic,
-      inert: noShareGroups,
-    },
-  ),
-  define("string", "errors.deadletterqueue.topic.name.prefix", "dlq.", "Prefix of the names of dead-letter topics.", {
-    ...dynamic,
-    inert: noShareGroups,
-  }),
-  define(
     "int",
     "group.streams.assignment.interval.ms",
     1000,
@@ -173,17 +158,6 @@ export const absentBrokerRows: readonly ConfigDefinition[] = [
   ]),
 ];
 
-export const absentTopicRows: readonly ConfigDefinition[] = [
-  ...rows(noShareGroups, [
-    [
-      "boolean",
-      "errors.deadletterqueue.group.enable",
-      false,
-      "Whether share groups may use this topic for dead letters.",
-    ],
-  ]),
-];
-
 export const absentGroupRows: readonly ConfigDefinition[] = [
   define(
     "int",
@@ -196,42 +170,6 @@ export const absentGroupRows: readonly ConfigDefinition[] = [
       inert: atOnce,
     },
   ),
-  ...rows(noShareGroups, [
-    [
-      "boolean",
-      "errors.deadletterqueue.copy.record.enable",
-      false,
-      "Whether a dead letter includes a copy of the original record.",
-    ],
-    [
-      "string",
-      "errors.deadletterqueue.topic.name",
-      "",
-      "Dead-letter topic for records that this share group cannot deliver.",
-    ],
-    ["boolean", "share.renew.acknowledge.enable", true, "Whether a member may renew its lock on a record."],
-  ]),
-  ...rows(noShareGroups, [
-    ["int", "share.assignment.interval.ms", 1000, "Interval between assignment updates of this share group.", 0],
-    [
-      "int",
-      "share.delivery.count.limit",
-      5,
-      "Maximum number of delivery attempts for a record in this share group.",
-      2,
-    ],
-    [
-      "int",
-      "share.partition.max.record.locks",
-      2000,
-      "Maximum number of record locks per partition for this share group.",
-      100,
-    ],
-  ]).map(withBrokerKey),
-  define("string", "share.isolation.level", "read_uncommitted", "Isolation level of this share group.", {
-    allowed: ["read_committed", "read_uncommitted"],
-    inert: noShareGroups,
-  }),
   define("list", "streams.rack.aware.assignment.tags", "", "Client tags across which standby tasks are distributed.", {
     importance: "low",
     synonyms: [{ key: "group.streams.rack.aware.assignment.tags", scale: 1 }],

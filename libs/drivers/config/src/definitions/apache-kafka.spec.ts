@@ -98,6 +98,6 @@ it("every key is defined as in Apache Kafka, or differences.json has the reason"
 it("keys without a definition may change in a running cluster as in Apache Kafka", () => {
   const missing = kafkaKeys.filter((each) => each.resource === "broker" && !brokerConfigDefinitions.has(each.key));
   const refused = missing.filter(({ isInternal }) => !isInternal);
-  expect(refused.length).toBeGreaterThan(50);
+  expect(refused.length).toBeGreaterThan(10);
   for (const { key, mode } of refused) expect([key, modeOfUndefined(key)]).toEqual([key, mode]);
 });

@@ -25,8 +25,7 @@ describe("the table", () => {
     if (definition.default !== null) expect(validateValue(definition, definition.default)).toBeUndefined();
     expect(definition.documentation).toMatch(/^\S.*\.$/s);
     for (const { key, scale } of definition.synonyms) {
-      // The broker's keys of share groups are refused.
-      if (!key.startsWith("group.share.")) expect(brokerConfigDefinitions.get(key)?.name).toBe(key);
+      expect(brokerConfigDefinitions.get(key)?.name).toBe(key);
       expect(scale).toBeGreaterThanOrEqual(1);
     }
   });

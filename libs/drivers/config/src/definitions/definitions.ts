@@ -1,5 +1,5 @@
 import { accessRows } from "./access-definitions";
-import { absentBrokerRows, absentGroupRows, absentTopicRows } from "./absent-feature-definitions";
+import { absentBrokerRows, absentGroupRows } from "./absent-feature-definitions";
 import { brokerClusterRows } from "./broker-cluster-definitions";
 import { brokerGroupRows } from "./broker-group-definitions";
 import { brokerLogRows } from "./broker-log-definitions";
@@ -15,6 +15,7 @@ import { moldauRows } from "./moldau-definitions";
 import { requestRows } from "./request-definitions";
 import { schemaBrokerRows, schemaTopicRows } from "./schema-definitions";
 import { tieringBrokerRows, tieringTopicRows } from "./tiering-definitions";
+import { shareBrokerRows, shareGroupRows, shareTopicRows } from "./share-definitions";
 import { tlsRows } from "./tls-definitions";
 import { topicRows } from "./topic-definitions";
 
@@ -34,7 +35,7 @@ export const topicConfigDefinitions: ConfigDefinitions = table(
   topicRows,
   schemaTopicRows,
   tieringTopicRows,
-  absentTopicRows,
+  shareTopicRows,
 );
 
 /** Keys of a node (any role), by name, in alphabetical order. */
@@ -52,6 +53,7 @@ export const brokerConfigDefinitions: ConfigDefinitions = table(
   requestRows,
   schemaBrokerRows,
   tieringBrokerRows,
+  shareBrokerRows,
   tlsRows,
 );
 
@@ -66,7 +68,7 @@ export function isSecretKey(key: string): boolean {
 }
 
 /** Keys of a group, by name, in alphabetical order. */
-export const groupConfigDefinitions: ConfigDefinitions = table(groupRows, absentGroupRows);
+export const groupConfigDefinitions: ConfigDefinitions = table(groupRows, shareGroupRows, absentGroupRows);
 
 /** Keys of a client metrics subscription, by name, in alphabetical order. */
 export const clientMetricsConfigDefinitions: ConfigDefinitions = table(clientMetricsRows);

@@ -19,7 +19,6 @@ const on = (value: string): boolean => /^true$/i.test(value);
 const plugins = "Java plugins are not supported";
 const metrics = "metrics are at /metrics";
 const tiers = "tiered storage is built in, and has no such setting; see moldau.remote.storage.url";
-const shares = "share groups are not supported yet";
 const zooKeeper = "ZooKeeper is not supported; set process.roles and controller.quorum.voters";
 const removed = "Apache Kafka 4 has no such key";
 
@@ -39,8 +38,9 @@ const rules: readonly Rule[] = [
   { keys: /^client\.quota\.callback\.class$/, asks: any, reason: plugins },
   { keys: /^kafka\.metrics\./, reason: metrics },
   { keys: /^(remote\.(log|fetch|list|partition)|rlmm|rsm)\./, reason: tiers },
-  { keys: /^group\.share\.enable$/, asks: on, reason: shares },
-  { keys: /^(group\.)?share\./, reason: shares },
+  { keys: /^group\.share\.enable$/, reason: "the feature share.version enables share groups" },
+  { keys: /^group\.share\..*\.class\.name$/, reason: plugins },
+  { keys: /^(group\.)?share\./, reason: "share groups do not need this setting" },
   { keys: /^unstable\./, asks: on, reason: "unstable versions cannot be enabled" },
 
   { keys: /^zookeeper\./, unknown: true, reason: zooKeeper },

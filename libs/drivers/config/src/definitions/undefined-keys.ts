@@ -5,7 +5,7 @@ import { judgementOf } from "./refused-keys";
 const clusterWide: readonly RegExp[] = [
   /^remote\.log\.index\.file\.cache\.total\.size\.bytes$/,
   /^remote\.log\.manager\.(expiration|follower)\.thread\.pool\.size$/,
-  /^(group\.share\.assignment\.interval\.ms|share\.coordinator\.cached\.buffer\.max\.bytes)$/,
+  /^share\.coordinator\.cached\.buffer\.max\.bytes$/,
 ];
 
 /** Keys that only Kafka's authorizer reads, at its start: as dynamic keys its brokers take them without an effect. */

@@ -7,6 +7,7 @@ import type { Writer } from "../writer";
 export interface InitializeShareGroupStateRequest {
   groupId: string;
   topics: InitializeShareGroupStateRequestInitializeStateData[];
+  keepExisting: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -35,11 +36,24 @@ export function readInitializeShareGroupStateRequest(reader: Reader, version: nu
     for (let i = 0; i < topicsLength; i++) list.push(readInitializeShareGroupStateRequestInitializeStateData(reader, version));
     topics = list;
   }
+  let keepExisting: boolean = false;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      keepExisting = reader.bool();
+      reader.endTag(tagEnd, "keepExisting");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: InitializeShareGroupStateRequest = {
     groupId,
     topics,
+    keepExisting,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -57,7 +71,20 @@ export function writeInitializeShareGroupStateRequest(writer: Writer, message: D
     writer.compactLength(topics.length);
     for (const item of topics) writeInitializeShareGroupStateRequestInitializeStateData(writer, item, version);
   }
-  writer.unknownTags(message.unknownTags);
+  const keepExisting = message.keepExisting;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasKeepExisting = keepExisting !== undefined && keepExisting !== false;
+  if (hasKeepExisting) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasKeepExisting) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(keepExisting ?? false);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 function readInitializeShareGroupStateRequestInitializeStateData(reader: Reader, version: number): InitializeShareGroupStateRequestInitializeStateData {

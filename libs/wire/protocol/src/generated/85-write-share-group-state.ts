@@ -31,6 +31,7 @@ export interface WriteShareGroupStateRequestStateBatch {
   lastOffset: number;
   deliveryState: number;
   deliveryCount: number;
+  notBeforeMs: number;
   unknownTags?: TaggedField[];
 }
 
@@ -112,7 +113,7 @@ function readWriteShareGroupStateRequestPartitionData(reader: Reader, version: n
   const startOffset: number = reader.int64();
   const deliveryCompleteCount: number = version >= 1 ? reader.int32() : -1;
   let stateBatches: WriteShareGroupStateRequestStateBatch[];
-  const stateBatchesLength = reader.compactArrayLength(20, 104);
+  const stateBatchesLength = reader.compactArrayLength(20, 128);
   if (stateBatchesLength < 0) throw reader.nullError("stateBatches");
   {
     const list: WriteShareGroupStateRequestStateBatch[] = [];
@@ -162,13 +163,26 @@ function readWriteShareGroupStateRequestStateBatch(reader: Reader, _version: num
   const lastOffset: number = reader.int64();
   const deliveryState: number = reader.int8();
   const deliveryCount: number = reader.int16();
+  let notBeforeMs: number = 0;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      notBeforeMs = reader.int64();
+      reader.endTag(tagEnd, "notBeforeMs");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: WriteShareGroupStateRequestStateBatch = {
     firstOffset,
     lastOffset,
     deliveryState,
     deliveryCount,
+    notBeforeMs,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -183,7 +197,20 @@ function writeWriteShareGroupStateRequestStateBatch(writer: Writer, message: Dra
   writer.int8(deliveryState ?? 0);
   const deliveryCount = message.deliveryCount;
   writer.int16(deliveryCount ?? 0);
-  writer.unknownTags(message.unknownTags);
+  const notBeforeMs = message.notBeforeMs;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasNotBeforeMs = notBeforeMs !== undefined && notBeforeMs !== 0;
+  if (hasNotBeforeMs) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasNotBeforeMs) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.int64(notBeforeMs ?? 0);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 export interface WriteShareGroupStateResponse {

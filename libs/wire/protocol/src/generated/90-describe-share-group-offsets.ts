@@ -6,6 +6,7 @@ import type { Writer } from "../writer";
 
 export interface DescribeShareGroupOffsetsRequest {
   groups: DescribeShareGroupOffsetsRequestGroup[];
+  includeQueueFigures: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -32,10 +33,23 @@ export function readDescribeShareGroupOffsetsRequest(reader: Reader, version: nu
     for (let i = 0; i < groupsLength; i++) list.push(readDescribeShareGroupOffsetsRequestGroup(reader, version));
     groups = list;
   }
+  let includeQueueFigures: boolean = false;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      includeQueueFigures = reader.bool();
+      reader.endTag(tagEnd, "includeQueueFigures");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: DescribeShareGroupOffsetsRequest = {
     groups,
+    includeQueueFigures,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -51,7 +65,20 @@ export function writeDescribeShareGroupOffsetsRequest(writer: Writer, message: D
     writer.compactLength(groups.length);
     for (const item of groups) writeDescribeShareGroupOffsetsRequestGroup(writer, item, version);
   }
-  writer.unknownTags(message.unknownTags);
+  const includeQueueFigures = message.includeQueueFigures;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasIncludeQueueFigures = includeQueueFigures !== undefined && includeQueueFigures !== false;
+  if (hasIncludeQueueFigures) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasIncludeQueueFigures) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(includeQueueFigures ?? false);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 function readDescribeShareGroupOffsetsRequestGroup(reader: Reader, version: number): DescribeShareGroupOffsetsRequestGroup {
@@ -155,6 +182,12 @@ export interface DescribeShareGroupOffsetsResponsePartition {
   lag: number;
   errorCode: number;
   errorMessage: string | null;
+  waiting: number;
+  running: number;
+  delayed: number;
+  deadLettersPending: number;
+  oldestTimestampMs: number;
+  deadLetterProblem: string;
   unknownTags?: TaggedField[];
 }
 
@@ -241,7 +274,7 @@ function readDescribeShareGroupOffsetsResponseTopic(reader: Reader, version: num
   const topicName: string = reader.compactString();
   const topicId: Uuid = reader.uuid();
   let partitions: DescribeShareGroupOffsetsResponsePartition[];
-  const partitionsLength = reader.compactArrayLength(20, 152);
+  const partitionsLength = reader.compactArrayLength(20, 312);
   if (partitionsLength < 0) throw reader.nullError("partitions");
   {
     const list: DescribeShareGroupOffsetsResponsePartition[] = [];
@@ -282,8 +315,50 @@ function readDescribeShareGroupOffsetsResponsePartition(reader: Reader, version:
   const lag: number = version >= 1 ? reader.int64() : -1;
   const errorCode: number = reader.int16();
   const errorMessage: string | null = reader.compactNullableString();
+  let waiting: number = -1;
+  let running: number = -1;
+  let delayed: number = -1;
+  let deadLettersPending: number = -1;
+  let oldestTimestampMs: number = -1;
+  let deadLetterProblem: string = "";
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      waiting = reader.int64();
+      reader.endTag(tagEnd, "waiting");
+    }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      running = reader.int64();
+      reader.endTag(tagEnd, "running");
+    }
+    else if (tag === 10002) {
+      const tagEnd = reader.beginTag();
+      delayed = reader.int64();
+      reader.endTag(tagEnd, "delayed");
+    }
+    else if (tag === 10003) {
+      const tagEnd = reader.beginTag();
+      deadLettersPending = reader.int64();
+      reader.endTag(tagEnd, "deadLettersPending");
+    }
+    else if (tag === 10004) {
+      const tagEnd = reader.beginTag();
+      oldestTimestampMs = reader.int64();
+      reader.endTag(tagEnd, "oldestTimestampMs");
+    }
+    else if (tag === 10005) {
+      const tagEnd = reader.beginTag();
+      deadLetterProblem = reader.compactString();
+      reader.endTag(tagEnd, "deadLetterProblem");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: DescribeShareGroupOffsetsResponsePartition = {
     partitionIndex,
     startOffset,
@@ -291,6 +366,12 @@ function readDescribeShareGroupOffsetsResponsePartition(reader: Reader, version:
     lag,
     errorCode,
     errorMessage,
+    waiting,
+    running,
+    delayed,
+    deadLettersPending,
+    oldestTimestampMs,
+    deadLetterProblem,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -311,6 +392,64 @@ function writeDescribeShareGroupOffsetsResponsePartition(writer: Writer, message
   writer.int16(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
-  writer.unknownTags(message.unknownTags);
+  const waiting = message.waiting;
+  const running = message.running;
+  const delayed = message.delayed;
+  const deadLettersPending = message.deadLettersPending;
+  const oldestTimestampMs = message.oldestTimestampMs;
+  const deadLetterProblem = message.deadLetterProblem;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasWaiting = waiting !== undefined && waiting !== -1;
+  if (hasWaiting) tagCount++;
+  const hasRunning = running !== undefined && running !== -1;
+  if (hasRunning) tagCount++;
+  const hasDelayed = delayed !== undefined && delayed !== -1;
+  if (hasDelayed) tagCount++;
+  const hasDeadLettersPending = deadLettersPending !== undefined && deadLettersPending !== -1;
+  if (hasDeadLettersPending) tagCount++;
+  const hasOldestTimestampMs = oldestTimestampMs !== undefined && oldestTimestampMs !== -1;
+  if (hasOldestTimestampMs) tagCount++;
+  const hasDeadLetterProblem = deadLetterProblem !== undefined && deadLetterProblem !== "";
+  if (hasDeadLetterProblem) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasWaiting) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.int64(waiting ?? -1);
+    writer.endTag(mark);
+  }
+  if (hasRunning) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.int64(running ?? -1);
+    writer.endTag(mark);
+  }
+  if (hasDelayed) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10002);
+    const mark = writer.beginTag(10002);
+    writer.int64(delayed ?? -1);
+    writer.endTag(mark);
+  }
+  if (hasDeadLettersPending) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10003);
+    const mark = writer.beginTag(10003);
+    writer.int64(deadLettersPending ?? -1);
+    writer.endTag(mark);
+  }
+  if (hasOldestTimestampMs) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10004);
+    const mark = writer.beginTag(10004);
+    writer.int64(oldestTimestampMs ?? -1);
+    writer.endTag(mark);
+  }
+  if (hasDeadLetterProblem) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10005);
+    const mark = writer.beginTag(10005);
+    writer.compactString(deadLetterProblem ?? "");
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 

@@ -592,6 +592,7 @@ export const recordShapes = {
       { name: "lastOffset", versions: [0, Infinity], type: "int64" },
       { name: "deliveryState", versions: [0, Infinity], type: "int8" },
       { name: "deliveryCount", versions: [0, Infinity], type: "int16" },
+      { name: "notBeforeMs", versions: [0, Infinity], type: "int64", tagged: [0, Infinity] },
     ] },
   ],
   ShareUpdateKey: [
@@ -609,6 +610,7 @@ export const recordShapes = {
       { name: "lastOffset", versions: [0, Infinity], type: "int64" },
       { name: "deliveryState", versions: [0, Infinity], type: "int8" },
       { name: "deliveryCount", versions: [0, Infinity], type: "int16" },
+      { name: "notBeforeMs", versions: [0, Infinity], type: "int64", tagged: [0, Infinity] },
     ] },
   ],
   TransactionLogKey: [

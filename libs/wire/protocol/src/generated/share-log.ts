@@ -51,6 +51,7 @@ export interface ShareSnapshotValueStateBatch {
   lastOffset: number;
   deliveryState: number;
   deliveryCount: number;
+  notBeforeMs: number;
   unknownTags?: TaggedField[];
 }
 
@@ -65,7 +66,7 @@ export function readShareSnapshotValue(reader: Reader, version: number): ShareSn
   const createTimestamp: number = reader.int64();
   const writeTimestamp: number = reader.int64();
   let stateBatches: ShareSnapshotValueStateBatch[];
-  const stateBatchesLength = reader.compactArrayLength(20, 104);
+  const stateBatchesLength = reader.compactArrayLength(20, 128);
   if (stateBatchesLength < 0) throw reader.nullError("stateBatches");
   {
     const list: ShareSnapshotValueStateBatch[] = [];
@@ -141,13 +142,26 @@ function readShareSnapshotValueStateBatch(reader: Reader, _version: number): Sha
   const lastOffset: number = reader.int64();
   const deliveryState: number = reader.int8();
   const deliveryCount: number = reader.int16();
+  let notBeforeMs: number = 0;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      notBeforeMs = reader.int64();
+      reader.endTag(tagEnd, "notBeforeMs");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ShareSnapshotValueStateBatch = {
     firstOffset,
     lastOffset,
     deliveryState,
     deliveryCount,
+    notBeforeMs,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -162,7 +176,20 @@ function writeShareSnapshotValueStateBatch(writer: Writer, message: Draft<ShareS
   writer.int8(deliveryState ?? 0);
   const deliveryCount = message.deliveryCount;
   writer.int16(deliveryCount ?? 0);
-  writer.unknownTags(message.unknownTags);
+  const notBeforeMs = message.notBeforeMs;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasNotBeforeMs = notBeforeMs !== undefined && notBeforeMs !== 0;
+  if (hasNotBeforeMs) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasNotBeforeMs) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.int64(notBeforeMs ?? 0);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 export interface ShareUpdateKey {
@@ -209,6 +236,7 @@ export interface ShareUpdateValueStateBatch {
   lastOffset: number;
   deliveryState: number;
   deliveryCount: number;
+  notBeforeMs: number;
   unknownTags?: TaggedField[];
 }
 
@@ -220,7 +248,7 @@ export function readShareUpdateValue(reader: Reader, version: number): ShareUpda
   const startOffset: number = reader.int64();
   let deliveryCompleteCount: number = -1;
   let stateBatches: ShareUpdateValueStateBatch[];
-  const stateBatchesLength = reader.compactArrayLength(20, 104);
+  const stateBatchesLength = reader.compactArrayLength(20, 128);
   if (stateBatchesLength < 0) throw reader.nullError("stateBatches");
   {
     const list: ShareUpdateValueStateBatch[] = [];
@@ -287,13 +315,26 @@ function readShareUpdateValueStateBatch(reader: Reader, _version: number): Share
   const lastOffset: number = reader.int64();
   const deliveryState: number = reader.int8();
   const deliveryCount: number = reader.int16();
+  let notBeforeMs: number = 0;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      notBeforeMs = reader.int64();
+      reader.endTag(tagEnd, "notBeforeMs");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ShareUpdateValueStateBatch = {
     firstOffset,
     lastOffset,
     deliveryState,
     deliveryCount,
+    notBeforeMs,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -308,6 +349,19 @@ function writeShareUpdateValueStateBatch(writer: Writer, message: Draft<ShareUpd
   writer.int8(deliveryState ?? 0);
   const deliveryCount = message.deliveryCount;
   writer.int16(deliveryCount ?? 0);
-  writer.unknownTags(message.unknownTags);
+  const notBeforeMs = message.notBeforeMs;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasNotBeforeMs = notBeforeMs !== undefined && notBeforeMs !== 0;
+  if (hasNotBeforeMs) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasNotBeforeMs) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.int64(notBeforeMs ?? 0);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 

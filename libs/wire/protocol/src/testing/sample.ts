@@ -8,6 +8,9 @@ import { type Field, type Message, inVersion, isNullable } from "../../../../../
 /** `full`: every field has a value; `sparse`: null or empty wherever the version allows it. */
 export type Variant = "full" | "sparse";
 
+/** Tagged fields from this number on are Moldau's own. Kafka's serializer does not know them. */
+const OWN_TAGS_FROM = 10_000;
+
 function seedOf(text: string): number {
   let hash = 2166136261;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 16777619);
@@ -71,7 +74,7 @@ function fieldValue(message: Message, field: Field, version: number, variant: Va
 function sampleOf(message: Message, fields: Field[], version: number, variant: Variant, path: string): object {
   return Object.fromEntries(
     fields
-      .filter((field) => inVersion(field, version))
+      .filter((field) => inVersion(field, version) && (field.tag?.number ?? 0) < OWN_TAGS_FROM)
       .map((field) => [field.name, fieldValue(message, field, version, variant, path)]),
   );
 }

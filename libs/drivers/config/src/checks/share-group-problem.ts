@@ -1,0 +1,50 @@
+import type { Config } from "../config";
+import { groupConfigDefinitions } from "../definitions/definitions";
+
+type Values = ReadonlyMap<string, string>;
+
+/** A group's key, and the broker keys of its lowest and highest value. */
+const bounds = [
+  ["share.heartbeat.interval.ms", "group.share.min.heartbeat.interval.ms", "group.share.max.heartbeat.interval.ms"],
+  ["share.session.timeout.ms", "group.share.min.session.timeout.ms", "group.share.max.session.timeout.ms"],
+  [
+    "share.record.lock.duration.ms",
+    "group.share.min.record.lock.duration.ms",
+    "group.share.max.record.lock.duration.ms",
+  ],
+  ["share.delivery.count.limit", "group.share.min.delivery.count.limit", "group.share.max.delivery.count.limit"],
+  [
+    "share.partition.max.record.locks",
+    "group.share.min.partition.max.record.locks",
+    "group.share.max.partition.max.record.locks",
+  ],
+] as const;
+
+/**
+ * Why a group's share keys are out of bounds or contradict each other; undefined if they may be set. Only changed keys
+ * are judged, since earlier releases accepted any value. Source: GroupConfig.validateValues.
+ */
+export function shareGroupProblem(
+  { values, changed }: { values: Values; changed: Values },
+  config: Pick<Config, "number">,
+): string | undefined {
+  for (const [key, min, max] of bounds) {
+    const value = changed.get(key);
+    if (value === undefined) continue;
+    const [lowest, highest] = [config.number(min), config.number(max)];
+    if (Number(value) < lowest || Number(value) > highest) {
+      return `${key} must be in the range ${lowest} to ${highest} inclusive.`;
+    }
+  }
+  const [heartbeat, session] = ["share.heartbeat.interval.ms", "share.session.timeout.ms"];
+  const inForce = (key: string): number => Number(values.get(key) ?? config.number(`group.${key}`));
+  if ((changed.has(heartbeat) || changed.has(session)) && inForce(session) <= inForce(heartbeat)) {
+    return `${session} must be greater than ${heartbeat}`;
+  }
+  const [first, longest] = ["moldau.share.retry.backoff.ms", "moldau.share.retry.backoff.max.ms"];
+  const pauseMs = (key: string): number => Number(values.get(key) ?? groupConfigDefinitions.get(key)!.default);
+  if (pauseMs(first) > pauseMs(longest)) return `${first} must not be greater than ${longest} (${pauseMs(longest)})`;
+  const topicKey = "errors.deadletterqueue.topic.name";
+  if (changed.get(topicKey)?.trim().startsWith("__")) return `${topicKey}: DLQ topic name must not start with '__'`;
+  return undefined;
+}

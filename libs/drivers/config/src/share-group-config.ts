@@ -1,0 +1,72 @@
+import type { Config } from "./config";
+import { validateValue } from "./definitions/definition";
+import { groupConfigDefinitions } from "./definitions/definitions";
+import { readOffsetReset, type ShareOffsetReset } from "./definitions/offset-reset";
+
+/** How the records of one share group are delivered: its own keys, or else this node's defaults. */
+export interface ShareGroupConfig {
+  readonly recordLockDurationMs: number;
+  readonly deliveryCountLimit: number;
+  readonly partitionMaxRecordLocks: number;
+  readonly autoOffsetReset: ShareOffsetReset;
+  readonly readCommitted: boolean;
+  readonly renewAcknowledgeEnable: boolean;
+  /** Undefined if the group has no dead-letter topic (KIP-1191). */
+  readonly deadLetters: { readonly topic: string; readonly copyRecord: boolean } | undefined;
+  /** The pause after attempt n is `min(maxMs, initialMs * factor ** (n - 1))`. Undefined: no pause. */
+  readonly retryBackoff: { readonly initialMs: number; readonly factor: number; readonly maxMs: number } | undefined;
+  /** 0: no delay. */
+  readonly deliveryDelayMs: number;
+  readonly orderByKey: boolean;
+}
+
+type Values = ReadonlyMap<string, string>;
+
+/** Kafka's ConfigResource.Type of groups. */
+const GROUP_RESOURCE = 32;
+
+/** Images share the values of a group until they change, and the nodes' defaults are read-only. */
+const known = new WeakMap<object, WeakMap<Values, ShareGroupConfig>>();
+
+/** Cheap enough for each request: the result is the same object until the group's configuration changes. */
+export function shareGroupConfigOf(
+  image: { configs(resourceType: number, name: string): Values },
+  config: Pick<Config, "number">,
+  groupId: string,
+): ShareGroupConfig {
+  const values = image.configs(GROUP_RESOURCE, groupId);
+  let ofNode = known.get(config);
+  if (ofNode === undefined) known.set(config, (ofNode = new WeakMap()));
+  let settings = ofNode.get(values);
+  if (settings === undefined) ofNode.set(values, (settings = read(values, config)));
+  return settings;
+}
+
+function read(values: Values, config: Pick<Config, "number">): ShareGroupConfig {
+  // A value that another release accepted, and this one cannot parse, counts as not set.
+  const own = (key: string): string | undefined => {
+    const value = values.get(key)?.trim();
+    return value === undefined || validateValue(groupConfigDefinitions.get(key)!, value) ? undefined : value;
+  };
+  const text = (key: string): string => own(key) ?? groupConfigDefinitions.get(key)!.default!;
+  const flag = (key: string): boolean => text(key).toLowerCase() === "true";
+  const inherited = (nodeKey: string): number => Number(own(nodeKey.replace("group.", "")) ?? config.number(nodeKey));
+  const topic = text("errors.deadletterqueue.topic.name");
+  const backoff = {
+    initialMs: Number(text("moldau.share.retry.backoff.ms")),
+    factor: Number(text("moldau.share.retry.backoff.factor")),
+    maxMs: Number(text("moldau.share.retry.backoff.max.ms")),
+  };
+  return {
+    recordLockDurationMs: inherited("group.share.record.lock.duration.ms"),
+    deliveryCountLimit: inherited("group.share.delivery.count.limit"),
+    partitionMaxRecordLocks: inherited("group.share.partition.max.record.locks"),
+    autoOffsetReset: readOffsetReset(text("share.auto.offset.reset"))!,
+    readCommitted: text("share.isolation.level") === "read_committed",
+    renewAcknowledgeEnable: flag("share.renew.acknowledge.enable"),
+    deadLetters: topic === "" ? undefined : { topic, copyRecord: flag("errors.deadletterqueue.copy.record.enable") },
+    retryBackoff: backoff.initialMs === 0 ? undefined : backoff,
+    deliveryDelayMs: Number(text("moldau.share.delivery.delay.ms")),
+    orderByKey: flag("moldau.share.order.by.key"),
+  };
+}
