@@ -12,7 +12,7 @@ const leftOut: readonly [RegExp, string][] = [
   [/^AbortedTxn$/, "the format of .txnindex files, in segment-store"],
   [/^(Request|Response)Header$/, "written by hand in headers.ts: which version it has depends on its first two fields"],
   [
-    /^(AllocateProducerIds|AlterPartition|AssignReplicasToDirs|BeginQuorumEpoch|BrokerHeartbeat|BrokerRegistration|ControlledShutdown|ControllerRegistration|EndQuorumEpoch|Envelope|FetchSnapshot|LeaderAndIsr|StopReplica|UnregisterController|UpdateMetadata|UpdateRaftVoter|Vote|DefaultPrincipalData)(Request|Response)?$/,
+    /^(AllocateProducerIds|AlterPartition|AssignReplicasToDirs|BeginQuorumEpoch|BrokerHeartbeat|BrokerRegistration|ControlledShutdown|ControllerRegistration|EndQuorumEpoch|Envelope|FetchSnapshot|LeaderAndIsr|StopReplica|UpdateMetadata|UpdateRaftVoter|Vote|DefaultPrincipalData)(Request|Response)?$/,
     "between Kafka's brokers and controllers; Moldau's roles use gRPC",
   ],
 ];
@@ -20,8 +20,6 @@ const leftOut: readonly [RegExp, string][] = [
 /** Differences within versions that both have, with the reason. */
 const explained: readonly [RegExp, string][] = [
   [/^TxnOffsetCommitRequest\.generationId/, "Kafka renamed it with version 6"],
-  [/^TxnOffsetCommit(Request|Response)\.topics\.name ignorable/, "replaced by topic ids in version 6"],
-  [/^StreamsGroupHeartbeatResponse/, "streams groups are not served"],
 ];
 
 const fetchJar = ["-q", "-B", "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy"];

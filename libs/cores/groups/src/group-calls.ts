@@ -61,7 +61,7 @@ export interface GroupCalls {
   guardTransaction: { ask: TransactionRef; reply: { ongoing: boolean; guard: string } };
   /** `guard`: from `guardTransaction`, taken before the transaction was verified. */
   commitTransactionalOffsets: {
-    ask: { body: TxnOffsetCommitRequest; guard: string };
+    ask: { body: TxnOffsetCommitRequest; apiVersion: number; guard: string };
     reply: Draft<TxnOffsetCommitResponse>;
   };
   /** NONE when the marker is committed. INVALID_PRODUCER_EPOCH for a late marker: a newer transaction is open. */

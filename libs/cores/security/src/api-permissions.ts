@@ -84,6 +84,7 @@ const rows: readonly [key: number, name: string, needs: Partial<Record<Authorizi
   [75, "DescribeTopicPartitions", { gateway: "DESCRIBE TOPIC" }],
   [80, "AddRaftVoter", { controller: "ALTER CLUSTER" }],
   [81, "RemoveRaftVoter", { controller: "ALTER CLUSTER" }],
+  [94, "UnregisterController", { controller: "ALTER CLUSTER" }],
 ];
 
 /**

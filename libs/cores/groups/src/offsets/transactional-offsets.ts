@@ -7,6 +7,8 @@ import type { Step } from "../step";
 
 /** Since this `transaction.version`, markers have a higher epoch than the records of their transaction (KIP-890). */
 const EPOCH_BUMPS_FROM_VERSION = 2;
+/** Producers treat GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH as fatal in earlier versions of TxnOffsetCommit (KIP-1319). */
+const MEMBER_EPOCH_ERRORS_FROM_VERSION = 6;
 
 /**
  * Called before a TxnOffsetCommit is verified at the transaction's coordinator. If the transaction already has offsets in this shard, no
@@ -24,14 +26,14 @@ export function guardTransaction(
 }
 
 /**
- * TxnOffsetCommit, versions 0–5: offsets that count once their transaction is committed. Since v3 the request has a member and generation,
+ * TxnOffsetCommit, versions 0–6: offsets that count once their transaction is committed. Since v3 the request has a member and generation,
  * which are checked.
  * Source: OffsetMetadataManager.commitTransactionalOffset (KIP-98, KIP-447).
  */
 export function commitTransactionalOffsets(
   state: GroupState,
   call: CallId,
-  { body, guard }: GroupCalls["commitTransactionalOffsets"]["ask"],
+  { body, apiVersion, guard }: GroupCalls["commitTransactionalOffsets"]["ask"],
   step: Step,
 ): void {
   const { groupId, producerId, producerEpoch, generationId, memberId, groupInstanceId } = body;
@@ -43,9 +45,10 @@ export function commitTransactionalOffsets(
       groupInstanceId,
       transactional: true,
       apiVersion: -1,
-      // No version of TxnOffsetCommit has GROUP_ID_NOT_FOUND.
-      groupIdNotFound: KafkaError.ILLEGAL_GENERATION,
+      groupIdNotFound: KafkaError.GROUP_ID_NOT_FOUND,
     });
+    const isNewError = refusal === KafkaError.GROUP_ID_NOT_FOUND || refusal === KafkaError.STALE_MEMBER_EPOCH;
+    if (isNewError && apiVersion < MEMBER_EPOCH_ERRORS_FROM_VERSION) refusal = KafkaError.ILLEGAL_GENERATION;
   }
   const topics = body.topics.map(({ name, partitions }) => ({
     name,

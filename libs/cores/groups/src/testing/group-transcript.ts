@@ -271,6 +271,7 @@ export class GroupTranscript {
           groupInstanceId,
           topics: partitions(word("offsets")).map(([name, offsets]) => ({
             name,
+            topicId: idOf(name),
             partitions: offsets.map(([partitionIndex, offset]) => ({
               partitionIndex,
               committedOffset: Number(offset),
@@ -279,7 +280,7 @@ export class GroupTranscript {
             })),
           })),
         };
-        return { call, body, guard: word("guard") };
+        return { call, body, apiVersion: number("v", 5), guard: word("guard") };
       }
       case "endTransaction":
         return {

@@ -16,6 +16,7 @@ import { updateFeatures } from "./57-update-features";
 import { unregisterBroker } from "./64-unregister-broker";
 import { addRaftVoter } from "./80-add-raft-voter";
 import { removeRaftVoter } from "./81-remove-raft-voter";
+import { unregisterController } from "./94-unregister-controller";
 import type { ControllerApi } from "./controller-api";
 
 /** The APIs that the controller handles. The gateway tells clients which versions they may use. */
@@ -38,6 +39,7 @@ export const servedApis: ReadonlyMap<number, ControllerApi> = new Map<number, Co
   [ApiKey.DescribeQuorum, describeQuorum],
   [ApiKey.UpdateFeatures, updateFeatures],
   [ApiKey.UnregisterBroker, unregisterBroker],
+  [ApiKey.UnregisterController, unregisterController],
   [ApiKey.AddRaftVoter, addRaftVoter],
   [ApiKey.RemoveRaftVoter, removeRaftVoter],
 ]);

@@ -1,8 +1,8 @@
 /**
- * TxnOffsetCommit, versions 0–5. Topics and partitions that do not exist get their error here; the group's shard decides the others. Before
+ * TxnOffsetCommit, versions 0–6. Topics and partitions that do not exist get their error here; the group's shard decides the others. Before
  * the first offsets of a transaction, the transaction's coordinator adds the shard to it (v5, KIP-890), or checks that it is part of it
  * (v0–4, unless `transaction.partition.verification.enable` is off).
- * v3 adds member and generation (KIP-447), v4 TRANSACTION_ABORTABLE.
+ * v3 adds member and generation (KIP-447), v4 TRANSACTION_ABORTABLE, v6 topic ids and the errors of member epochs (KIP-1319).
  */
 import { KafkaError, type KafkaErrorCode, shardOf } from "@moldau/base";
 import type { KafkaCall } from "@moldau/contracts";
@@ -26,6 +26,7 @@ import {
   TOPIC_AUTHORIZATION_FAILED,
   topicRights,
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+  UNKNOWN_TOPIC_ID,
   UNKNOWN_TOPIC_OR_PARTITION,
   WRITE,
 } from "./api";
@@ -35,6 +36,7 @@ import { encodeInTurns } from "./encode-in-turns";
 const LOADING_SINCE_VERSION = 2;
 const ABORTABLE_SINCE_VERSION = 4;
 const ADDS_SINCE_VERSION = 5;
+const TOPIC_IDS_SINCE_VERSION = 6;
 const VERIFY_TIMEOUT_MS = 10_000;
 
 type Topic = TxnOffsetCommitRequest["topics"][number];
@@ -46,9 +48,14 @@ export const txnOffsetCommit: ApiHandler = async (call, context, signal) => {
   const now = context.image();
   const refused = refusalOf(call, context, body);
   const mayRead = topicRights(call, context, READ);
-  const decided = await decideInBatches<Partition, Topic>(clock, body.topics, {
+  const byId = call.apiVersion >= TOPIC_IDS_SINCE_VERSION;
+  const named = byId
+    ? body.topics.map((topic) => ({ ...topic, name: now.topicsById.get(topic.topicId)?.name ?? "" }))
+    : body.topics;
+  const decided = await decideInBatches<Partition, Topic>(clock, named, {
     judge({ name }, partition) {
       if (refused !== NONE) return refused;
+      if (byId && name === "") return UNKNOWN_TOPIC_ID;
       if (!mayRead(name)) return TOPIC_AUTHORIZATION_FAILED;
       return partitionExists(now, name, partition) ? NONE : UNKNOWN_TOPIC_OR_PARTITION;
     },
@@ -58,7 +65,7 @@ export const txnOffsetCommit: ApiHandler = async (call, context, signal) => {
       return typeof answer === "number" ? forVersion(answer, call.apiVersion) : answer;
     },
   });
-  const topics = body.topics.map(({ name }, at) => ({ name, partitions: decided[at]! }));
+  const topics = body.topics.map(({ name, topicId }, at) => ({ name, topicId, partitions: decided[at]! }));
   return encodeInTurns(call, clock, writeTxnOffsetCommitResponse, { topics }, ["topics", "partitions"]);
 };
 
@@ -84,7 +91,7 @@ async function commit(
     const refusal = await verify(body, adds, context, signal);
     if (refusal !== NONE) return refusal;
   }
-  const ask = { body, guard: guarded.reply.guard };
+  const ask = { body, apiVersion, guard: guarded.reply.guard };
   const answer = await context.shards.ask(groupId, "commitTransactionalOffsets", ask, signal);
   if ("refused" in answer) return answer.refused;
   return answer.reply.topics ?? [];

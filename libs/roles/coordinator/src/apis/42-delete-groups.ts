@@ -1,4 +1,4 @@
-/** DeleteGroups, versions 0–2 (KIP-229). */
+/** DeleteGroups, versions 0–3 (KIP-229). v3 adds an error message for each group. */
 import type { KafkaErrorCode } from "@moldau/base";
 import { readDeleteGroupsRequest, writeDeleteGroupsResponse } from "@moldau/protocol";
 import { type ApiHandler, decode, DELETE, encode, GROUP_AUTHORIZATION_FAILED, mayUseGroup, NONE } from "./api";

@@ -1,12 +1,14 @@
 /**
- * ApiVersions, versions 0–4: the APIs that this gateway serves, and the finalized features. The response header is always v0. An
+ * ApiVersions, versions 0–5: the APIs that this gateway serves, and the finalized features. The response header is always v0. An
  * unknown version is answered in v0 with error 35 and the range that is served. From v3 the request names the client software,
- * which must be well formed. Before v4, features whose minimum level is 0 are left out. KIPs: 35, 511, 584, 1022.
+ * which must be well formed. Before v4, features whose minimum level is 0 are left out. From v5 a client may name the cluster
+ * and the node that it expects, and must bootstrap again if it has reached others. KIPs: 35, 511, 584, 1022, 1242.
  */
-import { KafkaError } from "@moldau/base";
+import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { clusterFeatures, type MetadataImage } from "@moldau/metadata";
 import {
   ApiKey,
+  type ApiVersionsRequest,
   readApiVersionsRequest,
   Writer,
   writeApiVersionsResponse,
@@ -20,7 +22,7 @@ const featuresWithZeroMinimumFrom = 4;
 const software = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 
 /** What the answer depends on: clients also ask before they log in. */
-export type VersionsCall = Request & Pick<Call, "client">;
+export type VersionsCall = Request & Pick<Call, "client" | "targetNode">;
 
 /** Whom clients reach at a listener (KIP-919). */
 export type Endpoint = "brokers" | "controllers";
@@ -44,11 +46,31 @@ export function apiVersions(
   ) {
     return encodeResponse(call, writeApiVersionsResponse, { errorCode: KafkaError.INVALID_REQUEST });
   }
+  const errorCode = checkExpectedNode(request, call, gateway, endpoint);
+  if (errorCode !== KafkaError.NONE) return encodeResponse(call, writeApiVersionsResponse, { errorCode });
   if (call.version >= softwareVersion) {
     call.client.softwareName = request.clientSoftwareName;
     call.client.softwareVersion = request.clientSoftwareVersion;
   }
   return relay(call, encodedAnswer(`${endpoint} ${call.version}`, call.version, gateway, advertised));
+}
+
+/**
+ * A gateway compares with the node that the port or host name stands for. A bootstrap address and a listener of
+ * controllers serve any node, so only the cluster id is compared there.
+ */
+function checkExpectedNode(
+  { clusterId, nodeId }: ApiVersionsRequest,
+  call: VersionsCall,
+  gateway: Gateway,
+  endpoint: Endpoint,
+): KafkaErrorCode {
+  if (clusterId === null && nodeId === -1) return KafkaError.NONE;
+  if (clusterId === null || nodeId === -1) return KafkaError.INVALID_REQUEST;
+  const addressed = endpoint === "brokers" ? gateway.addressedNode(call) : undefined;
+  // A listener of controllers is open before the metadata is loaded.
+  const isExpected = (gateway.image.clusterId || clusterId) === clusterId && (addressed ?? nodeId) === nodeId;
+  return isExpected ? KafkaError.NONE : KafkaError.REBOOTSTRAP_REQUIRED;
 }
 
 /** Encoded answers by endpoint and version, for the newest image. Clients ask with every connection. */

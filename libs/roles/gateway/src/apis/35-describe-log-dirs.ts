@@ -1,6 +1,6 @@
 /**
- * DescribeLogDirs, versions 0–4. The body does not name a node: a client asks each one at its own address, so the port (or, under
- * `self`, this process) determines the broker that answers. KIPs: 113, 827.
+ * DescribeLogDirs, versions 0–5. The body does not name a node: a client asks each one at its own address, so the port (or, under
+ * `self`, this process) determines the broker that answers. No directory is cordoned (v5). KIPs: 113, 827, 1066.
  */
 import { KafkaError } from "@moldau/base";
 import type { LogDirReplica } from "@moldau/contracts";

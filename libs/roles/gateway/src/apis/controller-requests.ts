@@ -1,7 +1,8 @@
 /**
  * Requests that change metadata: CreateTopics (19), DeleteTopics (20), CreatePartitions (37), ElectLeaders
  * (43), AlterPartitionReassignments (45), ListPartitionReassignments (46), AlterClientQuotas (49), DescribeQuorum (55),
- * UpdateFeatures (57), UnregisterBroker (64), AddRaftVoter (80), RemoveRaftVoter (81). The active controller answers in the
+ * UpdateFeatures (57), UnregisterBroker (64), AddRaftVoter (80), RemoveRaftVoter (81),
+ * UnregisterController (94). The active controller answers in the
  * client's version. The gateway then waits until its own image contains the change, so that the client's next request sees it.
  * UpdateRaftVoter (82) is not served: in Kafka only controllers send it to each other.
  */
@@ -18,6 +19,7 @@ import {
   readDescribeQuorumRequest,
   readRemoveRaftVoterRequest,
   readUnregisterBrokerRequest,
+  readUnregisterControllerRequest,
   readUpdateFeaturesRequest,
   writeAddRaftVoterResponse,
   writeAlterClientQuotasResponse,
@@ -30,6 +32,7 @@ import {
   writeListPartitionReassignmentsResponse,
   writeRemoveRaftVoterResponse,
   writeUnregisterBrokerResponse,
+  writeUnregisterControllerResponse,
   writeUpdateFeaturesResponse,
 } from "@moldau/protocol";
 import { type ResponseFrame, encodeResponse, type Call, decode, relay } from "../requests/call";
@@ -151,5 +154,12 @@ export const unregisterBroker: Handler = (call, gateway) => {
   decode(call, readUnregisterBrokerRequest);
   return toController(call, gateway, defaultTimeoutMs, (errorCode) =>
     encodeResponse(call, writeUnregisterBrokerResponse, { errorCode, errorMessage }),
+  );
+};
+
+export const unregisterController: Handler = (call, gateway) => {
+  decode(call, readUnregisterControllerRequest);
+  return toController(call, gateway, defaultTimeoutMs, (errorCode) =>
+    encodeResponse(call, writeUnregisterControllerResponse, { errorCode, errorMessage }),
   );
 };

@@ -138,7 +138,7 @@ export async function deleteGroups(call: Call, gateway: Gateway): Promise<Respon
   const results = await perOwner(call, gateway, GROUP_METADATA_TOPIC, request.groupsNames, (group: string) => group, {
     write: (writer, wanted, version) => writeDeleteGroupsRequest(writer, { groupsNames: wanted }, version),
     read: (reader, version) => readDeleteGroupsResponse(reader, version).results,
-    refused: (groupId, errorCode) => ({ groupId, errorCode }),
+    refused: (groupId, errorCode) => ({ groupId, errorCode, errorMessage: null }),
     keyOf: (result) => result.groupId,
   });
   return respondInSlices(call, gateway.clock, writeDeleteGroupsResponse, {

@@ -89,8 +89,9 @@ export const txnOffsetCommit: Handler = (call, gateway) => {
   const request = decode(call, readTxnOffsetCommitRequest);
   return toOwner(call, gateway, request.groupId, (errorCode) =>
     encodeResponse(call, writeTxnOffsetCommitResponse, {
-      topics: request.topics.map(({ name, partitions }) => ({
+      topics: request.topics.map(({ name, topicId, partitions }) => ({
         name,
+        topicId,
         partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
       })),
     }),

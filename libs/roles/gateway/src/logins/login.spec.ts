@@ -80,7 +80,7 @@ describe("a client", () => {
     const reader = new Reader(Buffer.concat(answer as Uint8Array[]), 4);
     expect(apis.get(ApiKey.ApiVersions)!.readResponse(reader, 0)).toMatchObject({
       errorCode: KafkaError.UNSUPPORTED_VERSION,
-      apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 4 }],
+      apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 5 }],
     });
     await login.receive(frame(ApiKey.ApiVersions, 0));
     expect((await shakeHands()).told).toMatchObject({ errorCode: 0 });

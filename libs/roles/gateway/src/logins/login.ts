@@ -7,7 +7,7 @@
  *
  * Anything else ends the connection. KIP-43, KIP-152; source: SaslServerAuthenticator.
  */
-import { KafkaError } from "@moldau/base";
+import { KafkaError, type NodeId } from "@moldau/base";
 import {
   apis,
   ApiKey,
@@ -114,15 +114,15 @@ export class Login {
   }
 
   /**
-   * Takes a request that is part of a login.
+   * Takes a request that is part of a login. `targetNode` is the node that the connection's port or host name stands for.
    * @throws CloseConnection if nothing can be answered
    */
-  async receive(frame: Uint8Array): Promise<Reply> {
+  async receive(frame: Uint8Array, targetNode?: NodeId): Promise<Reply> {
     if (this.isBusy) throw this.unexpected(apiKeyOf(frame), "before the authentication response");
     this.isBusy = true;
     const { state } = this;
     try {
-      const reply = await this.take(frame, state);
+      const reply = await this.take(frame, state, targetNode);
       if (reply.ends) this.state = { at: "over" };
       return reply;
     } catch (error) {
@@ -133,14 +133,14 @@ export class Login {
     }
   }
 
-  private take(frame: Uint8Array, state: State): Reply | Promise<Reply> {
+  private take(frame: Uint8Array, state: State, targetNode: NodeId | undefined): Reply | Promise<Reply> {
     if (state.at === "over")
       throw new CloseConnection("the client sent a request after failing to authenticate", "login");
     if (state.at === "tokens" && state.isRaw) return this.takeRaw(frame, state);
     const apiKey = apiKeyOf(frame);
     switch (state.at) {
       case "new":
-        if (apiKey === ApiKey.ApiVersions) return this.tellVersions(readHeader(frame, this.rules));
+        if (apiKey === ApiKey.ApiVersions) return this.tellVersions(readHeader(frame, this.rules), targetNode);
         if (apiKey === ApiKey.SaslHandshake) return this.shakeHands(readHeader(frame, this.rules));
         throw this.unexpected(apiKey, "without authenticating");
       case "versions told":
@@ -156,10 +156,10 @@ export class Login {
     }
   }
 
-  private tellVersions(request: Request): Reply {
+  private tellVersions(request: Request, targetNode: NodeId | undefined): Reply {
     const { min, max } = apis.get(ApiKey.ApiVersions)!.versions;
     if (request.version > max) return { answer: unsupportedApiVersions(request.correlationId, { min, max }) };
-    const told = this.rules.answerVersions({ ...request, client: this.client });
+    const told = this.rules.answerVersions({ ...request, client: this.client, targetNode });
     // After a malformed software name the client may try again.
     if (request.version < 3 || this.client.softwareName !== undefined) this.state = { at: "versions told" };
     return { answer: told };

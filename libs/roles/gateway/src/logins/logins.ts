@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { atLeastMs, timerMs } from "@moldau/base";
+import { atLeastMs, type NodeId, timerMs } from "@moldau/base";
 import { type Config, listenerSecurity } from "@moldau/config";
 import type { RoleContext } from "@moldau/host";
 import type { Connection } from "@moldau/net";
@@ -28,6 +28,7 @@ export interface LoginsOptions {
 /** What a login changes of its connection. */
 interface Session {
   identity: Identity;
+  readonly targetNode?: NodeId | undefined;
 }
 
 const ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
@@ -111,7 +112,7 @@ export class Logins {
       ends,
       refused: refusal,
       entered,
-    } = await login.receive(frame).catch((error: unknown) => {
+    } = await login.receive(frame, connection.data.targetNode).catch((error: unknown) => {
       throw this.recorded(error, connection);
     });
     if (refusal !== undefined) this.records.refused(connection, refusal);

@@ -31,6 +31,7 @@ const keys: readonly number[] = [
   ApiKey.DescribeQuorum,
   ApiKey.UpdateFeatures,
   ApiKey.UnregisterBroker,
+  ApiKey.UnregisterController,
   ApiKey.AddRaftVoter,
   ApiKey.RemoveRaftVoter,
 ];

@@ -46,6 +46,7 @@ import {
   listPartitionReassignments,
   removeRaftVoter,
   unregisterBroker,
+  unregisterController,
   updateFeatures,
 } from "../apis/controller-requests";
 import { consumerGroupDescribe, deleteGroups, describeGroups, offsetFetch } from "../apis/group-batches";
@@ -75,6 +76,11 @@ export interface ServedApi {
   readonly advertisedMin?: number;
   /** The API is advertised only while this feature of the cluster is on; otherwise it answers UNSUPPORTED_VERSION. */
   readonly feature?: string;
+  /**
+   * The highest version is advertised only while this feature is on. The gateway forwards requests in the client's
+   * version, and the finalized feature shows that no node runs a release without that version.
+   */
+  readonly maxNeeds?: string;
   /** Advertised only with a receiver for clients' own metrics (KIP-714), as in Kafka. */
   readonly reports?: true;
   /**
@@ -106,7 +112,7 @@ export const servedApis: ReadonlyMap<number, ServedApi> = new Map<number, Served
   [ApiKey.DescribeGroups, { handler: describeGroups, min: 0, max: 6 }],
   [ApiKey.ListGroups, { handler: listGroups, min: 0, max: 5 }],
   [ApiKey.SaslHandshake, { handler: saslHandshake, min: 0, max: 1 }],
-  [ApiKey.ApiVersions, { handler: handleApiVersions, min: 0, max: 4 }],
+  [ApiKey.ApiVersions, { handler: handleApiVersions, min: 0, max: 5 }],
   [ApiKey.CreateTopics, { handler: createTopics, min: 0, max: 7 }],
   [ApiKey.DeleteTopics, { handler: deleteTopics, min: 0, max: 6 }],
   [ApiKey.DeleteRecords, { handler: deleteRecords, min: 0, max: 2 }],
@@ -116,21 +122,21 @@ export const servedApis: ReadonlyMap<number, ServedApi> = new Map<number, Served
   [ApiKey.AddOffsetsToTxn, { handler: addOffsetsToTxn, min: 0, max: 4 }],
   [ApiKey.EndTxn, { handler: endTxn, min: 0, max: 5 }],
   [ApiKey.WriteTxnMarkers, { handler: writeTxnMarkers, min: 1, max: 2, throttling: "exempt" }],
-  [ApiKey.TxnOffsetCommit, { handler: txnOffsetCommit, min: 0, max: 5 }],
+  [ApiKey.TxnOffsetCommit, { handler: txnOffsetCommit, min: 0, max: 6, maxNeeds: "streams.version" }],
   [ApiKey.DescribeAcls, { handler: describeAcls, min: 0, max: 3 }],
   [ApiKey.CreateAcls, { handler: createAcls, min: 0, max: 3 }],
   [ApiKey.DeleteAcls, { handler: deleteAcls, min: 0, max: 3 }],
   [ApiKey.DescribeConfigs, { handler: describeConfigs, min: 0, max: 4 }],
   [ApiKey.AlterConfigs, { handler: alterConfigs, min: 0, max: 2 }],
   [ApiKey.AlterReplicaLogDirs, { handler: alterReplicaLogDirs, min: 1, max: 2 }],
-  [ApiKey.DescribeLogDirs, { handler: describeLogDirs, min: 0, max: 4 }],
+  [ApiKey.DescribeLogDirs, { handler: describeLogDirs, min: 0, max: 5 }],
   [ApiKey.SaslAuthenticate, { handler: saslAuthenticate, min: 0, max: 2 }],
   [ApiKey.CreatePartitions, { handler: createPartitions, min: 0, max: 3 }],
   [ApiKey.CreateDelegationToken, { handler: createDelegationToken, min: 1, max: 3 }],
   [ApiKey.RenewDelegationToken, { handler: renewDelegationToken, min: 1, max: 2 }],
   [ApiKey.ExpireDelegationToken, { handler: expireDelegationToken, min: 1, max: 2 }],
   [ApiKey.DescribeDelegationToken, { handler: describeDelegationTokens, min: 1, max: 3 }],
-  [ApiKey.DeleteGroups, { handler: deleteGroups, min: 0, max: 2 }],
+  [ApiKey.DeleteGroups, { handler: deleteGroups, min: 0, max: 3, maxNeeds: "streams.version" }],
   [ApiKey.ElectLeaders, { handler: electLeaders, min: 0, max: 2 }],
   [ApiKey.IncrementalAlterConfigs, { handler: incrementalAlterConfigs, min: 0, max: 1 }],
   [ApiKey.AlterPartitionReassignments, { handler: alterPartitionReassignments, min: 0, max: 1 }],
@@ -145,6 +151,7 @@ export const servedApis: ReadonlyMap<number, ServedApi> = new Map<number, Served
   [ApiKey.DescribeCluster, { handler: describeCluster, min: 0, max: 2 }],
   [ApiKey.DescribeProducers, { handler: describeProducers, min: 0, max: 0 }],
   [ApiKey.UnregisterBroker, { handler: unregisterBroker, min: 0, max: 0 }],
+  [ApiKey.UnregisterController, { handler: unregisterController, min: 0, max: 0 }],
   [ApiKey.DescribeTransactions, { handler: describeTransactions, min: 0, max: 0 }],
   [ApiKey.ListTransactions, { handler: listTransactions, min: 0, max: 2 }],
   [ApiKey.ConsumerGroupHeartbeat, { handler: consumerGroupHeartbeat, min: 0, max: 1, feature: "group.version" }],
@@ -168,10 +175,11 @@ export function advertisedVersions(
   features: ReadonlyMap<string, number>,
   { reports } = { reports: false },
 ): AdvertisedApi[] {
+  const isOn = (feature: string | undefined) => feature === undefined || (features.get(feature) ?? 0) > 0;
   return advertised(
     [...servedApis]
-      .filter(([, { feature }]) => feature === undefined || (features.get(feature) ?? 0) > 0)
-      .filter(([, api]) => reports || api.reports === undefined),
+      .filter(([, api]) => isOn(api.feature) && (reports || api.reports === undefined))
+      .map(([apiKey, api]) => [apiKey, isOn(api.maxNeeds) ? api : { ...api, max: api.max - 1 }]),
   );
 }
 

@@ -29,6 +29,7 @@ import { recordTimestamps } from "./record-timestamps";
 import { replicaBatches } from "./replica-batches";
 import { listReassignments, reassignPartitions } from "./reassignments";
 import { alterUserScramCredentials, describeUserScramCredentials } from "./scram-credentials";
+import { describeStreamsGroups } from "./streams-groups";
 import {
   alterShareGroupOffsets,
   deleteShareGroupOffsets,
@@ -73,6 +74,7 @@ export const createAdmin: CreateAdmin = (options): Admin => {
     unregisterBroker: (brokerId) => unregisterBroker(cluster, brokerId),
     listGroups: (filter) => listGroups(cluster, filter),
     describeGroups: (ids) => describeGroups(cluster, ids),
+    describeStreamsGroups: (ids) => describeStreamsGroups(cluster, ids),
     deleteGroup: (id) => deleteGroup(cluster, id),
     deleteOffsets: (groupId, partitions) => deleteOffsets(cluster, groupId, partitions),
     committedOffsets: (groupId, options) => committedOffsets(cluster, groupId, options),

@@ -4,6 +4,7 @@ import type { KafkaClientErrorShape, PartitionOutcome, TopicPartitionName } from
 import type { IncomingRecord } from "./records";
 import type { SecurityAdmin } from "./security";
 import type { ShareGroupAdmin } from "./share-admin";
+import type { StreamsGroupDescription } from "./streams-groups";
 
 export interface TopicDescription {
   name: string;
@@ -271,6 +272,8 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
     types?: readonly string[];
   }): Promise<{ groupId: string; protocolType: string; state: string; type: string; coordinator: number }[]>;
   describeGroups(ids: readonly string[]): Promise<GroupDescription[]>;
+  /** Describes streams groups (KIP-1071). Fails with GROUP_ID_NOT_FOUND for an id that is not a streams group. */
+  describeStreamsGroups(ids: readonly string[]): Promise<StreamsGroupDescription[]>;
   deleteGroup(id: string): Promise<void>;
   /**
    * Deletes the committed offsets of these partitions (KIP-496). The cluster rejects this for topics to which the group

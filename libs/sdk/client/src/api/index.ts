@@ -20,6 +20,7 @@ export type * from "./security";
 export type * from "./serialization";
 export type * from "./share-admin";
 export type * from "./sharing";
+export type * from "./streams-groups";
 export type { RebalanceSummary } from "@moldau/protocol";
 
 export interface CreateAdmin {

@@ -1,20 +1,24 @@
 // Generated from the table in libs/wire/protocol/schema by tools/generate/protocol/generate.ts. Do not edit.
-import { type Draft, notInVersion, versionError } from "../message";
+import { type Draft, notInVersion, nullIn, versionError } from "../message";
 import type { Reader, TaggedField } from "../reader";
 import type { Writer } from "../writer";
 
 export interface ApiVersionsRequest {
   clientSoftwareName: string;
   clientSoftwareVersion: string;
+  clusterId: string | null;
+  nodeId: number;
   unknownTags?: TaggedField[];
 }
 
 export function readApiVersionsRequest(reader: Reader, version: number): ApiVersionsRequest {
   reader.what = "ApiVersionsRequest";
-  if (version < 0 || version > 4) throw versionError("ApiVersionsRequest", version);
+  if (version < 0 || version > 5) throw versionError("ApiVersionsRequest", version);
   const flexible = version >= 3;
   const clientSoftwareName: string = version >= 3 ? (flexible ? reader.compactString() : reader.string()) : "";
   const clientSoftwareVersion: string = version >= 3 ? (flexible ? reader.compactString() : reader.string()) : "";
+  const clusterId: string | null = version >= 5 ? (version >= 5 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : null;
+  const nodeId: number = version >= 5 ? reader.int32() : -1;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -22,13 +26,15 @@ export function readApiVersionsRequest(reader: Reader, version: number): ApiVers
   const message: ApiVersionsRequest = {
     clientSoftwareName,
     clientSoftwareVersion,
+    clusterId,
+    nodeId,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
 }
 
 export function writeApiVersionsRequest(writer: Writer, message: Draft<ApiVersionsRequest>, version: number): void {
-  if (version < 0 || version > 4) throw versionError("ApiVersionsRequest", version);
+  if (version < 0 || version > 5) throw versionError("ApiVersionsRequest", version);
   const flexible = version >= 3;
   const clientSoftwareName = message.clientSoftwareName;
   if (version >= 3) {
@@ -39,6 +45,16 @@ export function writeApiVersionsRequest(writer: Writer, message: Draft<ApiVersio
   if (version >= 3) {
     if (flexible) writer.compactString(clientSoftwareVersion ?? "");
     else writer.string(clientSoftwareVersion ?? "");
+  }
+  const clusterId = message.clusterId;
+  if (version >= 5) {
+    if (!(version >= 5) && (clusterId === undefined || clusterId === null)) throw nullIn("ApiVersionsRequest.clusterId", version);
+    if (flexible) writer.compactNullableString(clusterId ?? null);
+    else writer.nullableString(clusterId ?? null);
+  }
+  const nodeId = message.nodeId;
+  if (version >= 5) {
+    writer.int32(nodeId ?? -1);
   }
   if (flexible) {
     writer.unknownTags(message.unknownTags);
@@ -80,7 +96,7 @@ export interface ApiVersionsResponseFinalizedFeatureKey {
 
 export function readApiVersionsResponse(reader: Reader, version: number): ApiVersionsResponse {
   reader.what = "ApiVersionsResponse";
-  if (version < 0 || version > 4) throw versionError("ApiVersionsResponse", version);
+  if (version < 0 || version > 5) throw versionError("ApiVersionsResponse", version);
   const flexible = version >= 3;
   const errorCode: number = reader.int16();
   let apiKeys: ApiVersionsResponseApiVersion[];
@@ -152,7 +168,7 @@ export function readApiVersionsResponse(reader: Reader, version: number): ApiVer
 }
 
 export function writeApiVersionsResponse(writer: Writer, message: Draft<ApiVersionsResponse>, version: number): void {
-  if (version < 0 || version > 4) throw versionError("ApiVersionsResponse", version);
+  if (version < 0 || version > 5) throw versionError("ApiVersionsResponse", version);
   const flexible = version >= 3;
   const errorCode = message.errorCode;
   writer.int16(errorCode ?? 0);

@@ -1,4 +1,5 @@
 // Generated from the table in libs/wire/protocol/schema by tools/generate/protocol/generate.ts. Do not edit.
+import { type Uuid, ZERO_UUID } from "@moldau/base";
 import { type Draft, notInVersion, nullIn, versionError } from "../message";
 import type { Reader, TaggedField } from "../reader";
 import type { Writer } from "../writer";
@@ -17,6 +18,7 @@ export interface TxnOffsetCommitRequest {
 
 export interface TxnOffsetCommitRequestTopic {
   name: string;
+  topicId: Uuid;
   partitions: TxnOffsetCommitRequestPartition[];
   unknownTags?: TaggedField[];
 }
@@ -31,7 +33,7 @@ export interface TxnOffsetCommitRequestPartition {
 
 export function readTxnOffsetCommitRequest(reader: Reader, version: number): TxnOffsetCommitRequest {
   reader.what = "TxnOffsetCommitRequest";
-  if (version < 0 || version > 5) throw versionError("TxnOffsetCommitRequest", version);
+  if (version < 0 || version > 6) throw versionError("TxnOffsetCommitRequest", version);
   const flexible = version >= 3;
   const transactionalId: string = flexible ? reader.compactString() : reader.string();
   const groupId: string = flexible ? reader.compactString() : reader.string();
@@ -41,7 +43,7 @@ export function readTxnOffsetCommitRequest(reader: Reader, version: number): Txn
   const memberId: string = version >= 3 ? (flexible ? reader.compactString() : reader.string()) : "";
   const groupInstanceId: string | null = version >= 3 ? (version >= 3 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : null;
   let topics: TxnOffsetCommitRequestTopic[];
-  const topicsLength = flexible ? reader.compactArrayLength(2, 120) : reader.arrayLength(2, 120);
+  const topicsLength = flexible ? reader.compactArrayLength(1, 168) : reader.arrayLength(1, 168);
   if (topicsLength < 0) throw reader.nullError("topics");
   {
     const list: TxnOffsetCommitRequestTopic[] = [];
@@ -67,7 +69,7 @@ export function readTxnOffsetCommitRequest(reader: Reader, version: number): Txn
 }
 
 export function writeTxnOffsetCommitRequest(writer: Writer, message: Draft<TxnOffsetCommitRequest>, version: number): void {
-  if (version < 0 || version > 5) throw versionError("TxnOffsetCommitRequest", version);
+  if (version < 0 || version > 6) throw versionError("TxnOffsetCommitRequest", version);
   const flexible = version >= 3;
   const transactionalId = message.transactionalId;
   if (flexible) writer.compactString(transactionalId ?? "");
@@ -115,7 +117,8 @@ export function writeTxnOffsetCommitRequest(writer: Writer, message: Draft<TxnOf
 
 function readTxnOffsetCommitRequestTopic(reader: Reader, version: number): TxnOffsetCommitRequestTopic {
   const flexible = version >= 3;
-  const name: string = flexible ? reader.compactString() : reader.string();
+  const name: string = version <= 5 ? (flexible ? reader.compactString() : reader.string()) : "";
+  const topicId: Uuid = version >= 6 ? reader.uuid() : ZERO_UUID;
   let partitions: TxnOffsetCommitRequestPartition[];
   const partitionsLength = flexible ? reader.compactArrayLength(13, 120) : reader.arrayLength(13, 120);
   if (partitionsLength < 0) throw reader.nullError("partitions");
@@ -130,6 +133,7 @@ function readTxnOffsetCommitRequestTopic(reader: Reader, version: number): TxnOf
   }
   const message: TxnOffsetCommitRequestTopic = {
     name,
+    topicId,
     partitions,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
@@ -139,8 +143,14 @@ function readTxnOffsetCommitRequestTopic(reader: Reader, version: number): TxnOf
 function writeTxnOffsetCommitRequestTopic(writer: Writer, message: Draft<TxnOffsetCommitRequestTopic>, version: number): void {
   const flexible = version >= 3;
   const name = message.name;
-  if (flexible) writer.compactString(name ?? "");
-  else writer.string(name ?? "");
+  if (version <= 5) {
+    if (flexible) writer.compactString(name ?? "");
+    else writer.string(name ?? "");
+  }
+  const topicId = message.topicId;
+  if (version >= 6) {
+    writer.uuid(topicId ?? ZERO_UUID);
+  }
   const partitions = message.partitions;
   if (partitions === undefined) {
     if (flexible) writer.compactLength(0);
@@ -204,6 +214,7 @@ export interface TxnOffsetCommitResponse {
 
 export interface TxnOffsetCommitResponseTopic {
   name: string;
+  topicId: Uuid;
   partitions: TxnOffsetCommitResponsePartition[];
   unknownTags?: TaggedField[];
 }
@@ -216,11 +227,11 @@ export interface TxnOffsetCommitResponsePartition {
 
 export function readTxnOffsetCommitResponse(reader: Reader, version: number): TxnOffsetCommitResponse {
   reader.what = "TxnOffsetCommitResponse";
-  if (version < 0 || version > 5) throw versionError("TxnOffsetCommitResponse", version);
+  if (version < 0 || version > 6) throw versionError("TxnOffsetCommitResponse", version);
   const flexible = version >= 3;
   const throttleTimeMs: number = reader.int32();
   let topics: TxnOffsetCommitResponseTopic[];
-  const topicsLength = flexible ? reader.compactArrayLength(2, 120) : reader.arrayLength(2, 120);
+  const topicsLength = flexible ? reader.compactArrayLength(1, 168) : reader.arrayLength(1, 168);
   if (topicsLength < 0) throw reader.nullError("topics");
   {
     const list: TxnOffsetCommitResponseTopic[] = [];
@@ -240,7 +251,7 @@ export function readTxnOffsetCommitResponse(reader: Reader, version: number): Tx
 }
 
 export function writeTxnOffsetCommitResponse(writer: Writer, message: Draft<TxnOffsetCommitResponse>, version: number): void {
-  if (version < 0 || version > 5) throw versionError("TxnOffsetCommitResponse", version);
+  if (version < 0 || version > 6) throw versionError("TxnOffsetCommitResponse", version);
   const flexible = version >= 3;
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
@@ -262,7 +273,8 @@ export function writeTxnOffsetCommitResponse(writer: Writer, message: Draft<TxnO
 
 function readTxnOffsetCommitResponseTopic(reader: Reader, version: number): TxnOffsetCommitResponseTopic {
   const flexible = version >= 3;
-  const name: string = flexible ? reader.compactString() : reader.string();
+  const name: string = version <= 5 ? (flexible ? reader.compactString() : reader.string()) : "";
+  const topicId: Uuid = version >= 6 ? reader.uuid() : ZERO_UUID;
   let partitions: TxnOffsetCommitResponsePartition[];
   const partitionsLength = flexible ? reader.compactArrayLength(6, 56) : reader.arrayLength(6, 56);
   if (partitionsLength < 0) throw reader.nullError("partitions");
@@ -277,6 +289,7 @@ function readTxnOffsetCommitResponseTopic(reader: Reader, version: number): TxnO
   }
   const message: TxnOffsetCommitResponseTopic = {
     name,
+    topicId,
     partitions,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
@@ -286,8 +299,14 @@ function readTxnOffsetCommitResponseTopic(reader: Reader, version: number): TxnO
 function writeTxnOffsetCommitResponseTopic(writer: Writer, message: Draft<TxnOffsetCommitResponseTopic>, version: number): void {
   const flexible = version >= 3;
   const name = message.name;
-  if (flexible) writer.compactString(name ?? "");
-  else writer.string(name ?? "");
+  if (version <= 5) {
+    if (flexible) writer.compactString(name ?? "");
+    else writer.string(name ?? "");
+  }
+  const topicId = message.topicId;
+  if (version >= 6) {
+    writer.uuid(topicId ?? ZERO_UUID);
+  }
   const partitions = message.partitions;
   if (partitions === undefined) {
     if (flexible) writer.compactLength(0);

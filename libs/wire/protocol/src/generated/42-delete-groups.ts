@@ -1,5 +1,5 @@
 // Generated from the table in libs/wire/protocol/schema by tools/generate/protocol/generate.ts. Do not edit.
-import { type Draft, notInVersion, versionError } from "../message";
+import { type Draft, notInVersion, nullIn, versionError } from "../message";
 import type { Reader, TaggedField } from "../reader";
 import type { Writer } from "../writer";
 
@@ -10,7 +10,7 @@ export interface DeleteGroupsRequest {
 
 export function readDeleteGroupsRequest(reader: Reader, version: number): DeleteGroupsRequest {
   reader.what = "DeleteGroupsRequest";
-  if (version < 0 || version > 2) throw versionError("DeleteGroupsRequest", version);
+  if (version < 0 || version > 3) throw versionError("DeleteGroupsRequest", version);
   const flexible = version >= 2;
   let groupsNames: string[];
   const groupsNamesLength = flexible ? reader.compactArrayLength(1, 48) : reader.arrayLength(1, 48);
@@ -32,7 +32,7 @@ export function readDeleteGroupsRequest(reader: Reader, version: number): Delete
 }
 
 export function writeDeleteGroupsRequest(writer: Writer, message: Draft<DeleteGroupsRequest>, version: number): void {
-  if (version < 0 || version > 2) throw versionError("DeleteGroupsRequest", version);
+  if (version < 0 || version > 3) throw versionError("DeleteGroupsRequest", version);
   const flexible = version >= 2;
   const groupsNames = message.groupsNames;
   if (groupsNames === undefined) {
@@ -62,16 +62,17 @@ export interface DeleteGroupsResponse {
 export interface DeleteGroupsResponseDeletableGroupResult {
   groupId: string;
   errorCode: number;
+  errorMessage: string | null;
   unknownTags?: TaggedField[];
 }
 
 export function readDeleteGroupsResponse(reader: Reader, version: number): DeleteGroupsResponse {
   reader.what = "DeleteGroupsResponse";
-  if (version < 0 || version > 2) throw versionError("DeleteGroupsResponse", version);
+  if (version < 0 || version > 3) throw versionError("DeleteGroupsResponse", version);
   const flexible = version >= 2;
   const throttleTimeMs: number = reader.int32();
   let results: DeleteGroupsResponseDeletableGroupResult[];
-  const resultsLength = flexible ? reader.compactArrayLength(3, 88) : reader.arrayLength(3, 88);
+  const resultsLength = flexible ? reader.compactArrayLength(3, 128) : reader.arrayLength(3, 128);
   if (resultsLength < 0) throw reader.nullError("results");
   {
     const list: DeleteGroupsResponseDeletableGroupResult[] = [];
@@ -91,7 +92,7 @@ export function readDeleteGroupsResponse(reader: Reader, version: number): Delet
 }
 
 export function writeDeleteGroupsResponse(writer: Writer, message: Draft<DeleteGroupsResponse>, version: number): void {
-  if (version < 0 || version > 2) throw versionError("DeleteGroupsResponse", version);
+  if (version < 0 || version > 3) throw versionError("DeleteGroupsResponse", version);
   const flexible = version >= 2;
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
@@ -115,6 +116,7 @@ function readDeleteGroupsResponseDeletableGroupResult(reader: Reader, version: n
   const flexible = version >= 2;
   const groupId: string = flexible ? reader.compactString() : reader.string();
   const errorCode: number = reader.int16();
+  const errorMessage: string | null = version >= 3 ? (version >= 3 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : null;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -122,6 +124,7 @@ function readDeleteGroupsResponseDeletableGroupResult(reader: Reader, version: n
   const message: DeleteGroupsResponseDeletableGroupResult = {
     groupId,
     errorCode,
+    errorMessage,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -134,6 +137,12 @@ function writeDeleteGroupsResponseDeletableGroupResult(writer: Writer, message: 
   else writer.string(groupId ?? "");
   const errorCode = message.errorCode;
   writer.int16(errorCode ?? 0);
+  const errorMessage = message.errorMessage;
+  if (version >= 3) {
+    if (!(version >= 3) && (errorMessage === undefined || errorMessage === null)) throw nullIn("DeleteGroupsResponseDeletableGroupResult.errorMessage", version);
+    if (flexible) writer.compactNullableString(errorMessage ?? null);
+    else writer.nullableString(errorMessage ?? null);
+  }
   if (flexible) {
     writer.unknownTags(message.unknownTags);
   }

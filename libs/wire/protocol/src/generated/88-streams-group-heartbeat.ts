@@ -1,5 +1,5 @@
 // Generated from the table in libs/wire/protocol/schema by tools/generate/protocol/generate.ts. Do not edit.
-import { type Draft, versionError } from "../message";
+import { type Draft, notInVersion, versionError } from "../message";
 import type { Reader, TaggedField } from "../reader";
 import type { Writer } from "../writer";
 
@@ -83,7 +83,7 @@ export interface StreamsGroupHeartbeatRequestTaskOffset {
 
 export function readStreamsGroupHeartbeatRequest(reader: Reader, version: number): StreamsGroupHeartbeatRequest {
   reader.what = "StreamsGroupHeartbeatRequest";
-  if (version !== 0) throw versionError("StreamsGroupHeartbeatRequest", version);
+  if (version < 0 || version > 1) throw versionError("StreamsGroupHeartbeatRequest", version);
   const groupId: string = reader.compactString();
   const memberId: string = reader.compactString();
   const memberEpoch: number = reader.int32();
@@ -183,7 +183,7 @@ export function readStreamsGroupHeartbeatRequest(reader: Reader, version: number
 }
 
 export function writeStreamsGroupHeartbeatRequest(writer: Writer, message: Draft<StreamsGroupHeartbeatRequest>, version: number): void {
-  if (version !== 0) throw versionError("StreamsGroupHeartbeatRequest", version);
+  if (version < 0 || version > 1) throw versionError("StreamsGroupHeartbeatRequest", version);
   const groupId = message.groupId;
   writer.compactString(groupId ?? "");
   const memberId = message.memberId;
@@ -642,12 +642,14 @@ export interface StreamsGroupHeartbeatResponse {
   memberId: string;
   memberEpoch: number;
   heartbeatIntervalMs: number;
-  acceptableRecoveryLag: number;
+  acceptableRecoveryLagLegacy: number;
   taskOffsetIntervalMs: number;
+  acceptableRecoveryLag: number;
   status: StreamsGroupHeartbeatResponseStatus[] | null;
   activeTasks: StreamsGroupHeartbeatResponseTaskIds[] | null;
   standbyTasks: StreamsGroupHeartbeatResponseTaskIds[] | null;
   warmupTasks: StreamsGroupHeartbeatResponseTaskIds[] | null;
+  topologyDescriptionRequired: boolean;
   endpointInformationEpoch: number;
   partitionsByUserEndpoint: StreamsGroupHeartbeatResponseEndpointToPartitions[] | null;
   unknownTags?: TaggedField[];
@@ -686,15 +688,16 @@ export interface StreamsGroupHeartbeatResponseTopicPartition {
 
 export function readStreamsGroupHeartbeatResponse(reader: Reader, version: number): StreamsGroupHeartbeatResponse {
   reader.what = "StreamsGroupHeartbeatResponse";
-  if (version !== 0) throw versionError("StreamsGroupHeartbeatResponse", version);
+  if (version < 0 || version > 1) throw versionError("StreamsGroupHeartbeatResponse", version);
   const throttleTimeMs: number = reader.int32();
   const errorCode: number = reader.int16();
   const errorMessage: string | null = reader.compactNullableString();
   const memberId: string = reader.compactString();
   const memberEpoch: number = reader.int32();
   const heartbeatIntervalMs: number = reader.int32();
-  const acceptableRecoveryLag: number = reader.int32();
+  const acceptableRecoveryLagLegacy: number = version <= 0 ? reader.int32() : 0;
   const taskOffsetIntervalMs: number = reader.int32();
+  const acceptableRecoveryLag: number = version >= 1 ? reader.int64() : -1;
   let status: StreamsGroupHeartbeatResponseStatus[] | null = null;
   const statusLength = reader.compactArrayLength(3, 88);
   if (statusLength < 0) {
@@ -735,6 +738,7 @@ export function readStreamsGroupHeartbeatResponse(reader: Reader, version: numbe
     for (let i = 0; i < warmupTasksLength; i++) list.push(readStreamsGroupHeartbeatResponseTaskIds(reader, version));
     warmupTasks = list;
   }
+  const topologyDescriptionRequired: boolean = version >= 1 ? reader.bool() : false;
   const endpointInformationEpoch: number = reader.int32();
   let partitionsByUserEndpoint: StreamsGroupHeartbeatResponseEndpointToPartitions[] | null = null;
   const partitionsByUserEndpointLength = reader.compactArrayLength(7, 200);
@@ -755,12 +759,14 @@ export function readStreamsGroupHeartbeatResponse(reader: Reader, version: numbe
     memberId,
     memberEpoch,
     heartbeatIntervalMs,
-    acceptableRecoveryLag,
+    acceptableRecoveryLagLegacy,
     taskOffsetIntervalMs,
+    acceptableRecoveryLag,
     status,
     activeTasks,
     standbyTasks,
     warmupTasks,
+    topologyDescriptionRequired,
     endpointInformationEpoch,
     partitionsByUserEndpoint,
   };
@@ -769,7 +775,7 @@ export function readStreamsGroupHeartbeatResponse(reader: Reader, version: numbe
 }
 
 export function writeStreamsGroupHeartbeatResponse(writer: Writer, message: Draft<StreamsGroupHeartbeatResponse>, version: number): void {
-  if (version !== 0) throw versionError("StreamsGroupHeartbeatResponse", version);
+  if (version < 0 || version > 1) throw versionError("StreamsGroupHeartbeatResponse", version);
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
@@ -782,10 +788,17 @@ export function writeStreamsGroupHeartbeatResponse(writer: Writer, message: Draf
   writer.int32(memberEpoch ?? 0);
   const heartbeatIntervalMs = message.heartbeatIntervalMs;
   writer.int32(heartbeatIntervalMs ?? 0);
-  const acceptableRecoveryLag = message.acceptableRecoveryLag;
-  writer.int32(acceptableRecoveryLag ?? 0);
+  const acceptableRecoveryLagLegacy = message.acceptableRecoveryLagLegacy;
+  if (version <= 0) {
+    writer.int32(acceptableRecoveryLagLegacy ?? 0);
+  }
+  if (!(version <= 0) && acceptableRecoveryLagLegacy !== undefined && acceptableRecoveryLagLegacy !== 0) throw notInVersion("StreamsGroupHeartbeatResponse.acceptableRecoveryLagLegacy", version);
   const taskOffsetIntervalMs = message.taskOffsetIntervalMs;
   writer.int32(taskOffsetIntervalMs ?? 0);
+  const acceptableRecoveryLag = message.acceptableRecoveryLag;
+  if (version >= 1) {
+    writer.int64(acceptableRecoveryLag ?? -1);
+  }
   const status = message.status;
   if (status === null) {
     writer.compactLength(-1);
@@ -821,6 +834,11 @@ export function writeStreamsGroupHeartbeatResponse(writer: Writer, message: Draf
     writer.compactLength(warmupTasks.length);
     for (const item of warmupTasks) writeStreamsGroupHeartbeatResponseTaskIds(writer, item, version);
   }
+  const topologyDescriptionRequired = message.topologyDescriptionRequired;
+  if (version >= 1) {
+    writer.bool(topologyDescriptionRequired ?? false);
+  }
+  if (!(version >= 1) && topologyDescriptionRequired !== undefined && topologyDescriptionRequired !== false) throw notInVersion("StreamsGroupHeartbeatResponse.topologyDescriptionRequired", version);
   const endpointInformationEpoch = message.endpointInformationEpoch;
   writer.int32(endpointInformationEpoch ?? 0);
   const partitionsByUserEndpoint = message.partitionsByUserEndpoint;

@@ -1,17 +1,18 @@
 // Generated from the table in libs/wire/protocol/schema by tools/generate/protocol/generate.ts. Do not edit.
-import { type Draft, versionError } from "../message";
+import { type Draft, notInVersion, nullIn, versionError } from "../message";
 import type { Reader, TaggedField } from "../reader";
 import type { Writer } from "../writer";
 
 export interface StreamsGroupDescribeRequest {
   groupIds: string[];
   includeAuthorizedOperations: boolean;
+  includeTopologyDescription: boolean;
   unknownTags?: TaggedField[];
 }
 
 export function readStreamsGroupDescribeRequest(reader: Reader, version: number): StreamsGroupDescribeRequest {
   reader.what = "StreamsGroupDescribeRequest";
-  if (version !== 0) throw versionError("StreamsGroupDescribeRequest", version);
+  if (version < 0 || version > 1) throw versionError("StreamsGroupDescribeRequest", version);
   let groupIds: string[];
   const groupIdsLength = reader.compactArrayLength(1, 48);
   if (groupIdsLength < 0) throw reader.nullError("groupIds");
@@ -21,18 +22,20 @@ export function readStreamsGroupDescribeRequest(reader: Reader, version: number)
     groupIds = list;
   }
   const includeAuthorizedOperations: boolean = reader.bool();
+  const includeTopologyDescription: boolean = version >= 1 ? reader.bool() : false;
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
   const message: StreamsGroupDescribeRequest = {
     groupIds,
     includeAuthorizedOperations,
+    includeTopologyDescription,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
 }
 
 export function writeStreamsGroupDescribeRequest(writer: Writer, message: Draft<StreamsGroupDescribeRequest>, version: number): void {
-  if (version !== 0) throw versionError("StreamsGroupDescribeRequest", version);
+  if (version < 0 || version > 1) throw versionError("StreamsGroupDescribeRequest", version);
   const groupIds = message.groupIds;
   if (groupIds === undefined) {
     writer.compactLength(0);
@@ -45,6 +48,11 @@ export function writeStreamsGroupDescribeRequest(writer: Writer, message: Draft<
   }
   const includeAuthorizedOperations = message.includeAuthorizedOperations;
   writer.bool(includeAuthorizedOperations ?? false);
+  const includeTopologyDescription = message.includeTopologyDescription;
+  if (version >= 1) {
+    writer.bool(includeTopologyDescription ?? false);
+  }
+  if (!(version >= 1) && includeTopologyDescription !== undefined && includeTopologyDescription !== false) throw notInVersion("StreamsGroupDescribeRequest.includeTopologyDescription", version);
   writer.unknownTags(message.unknownTags);
 }
 
@@ -64,6 +72,9 @@ export interface StreamsGroupDescribeResponseDescribedGroup {
   topology: StreamsGroupDescribeResponseTopology | null;
   members: StreamsGroupDescribeResponseMember[];
   authorizedOperations: number;
+  topologyDescription: StreamsGroupDescribeResponseTopologyDescription | null;
+  topologyDescriptionStatus: number;
+  assignorName: string | null;
   unknownTags?: TaggedField[];
 }
 
@@ -135,18 +146,46 @@ export interface StreamsGroupDescribeResponseAssignment {
   unknownTags?: TaggedField[];
 }
 
+export interface StreamsGroupDescribeResponseTopologyDescription {
+  subtopologies: StreamsGroupDescribeResponseTopologyDescriptionSubtopology[];
+  globalStores: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[];
+  unknownTags?: TaggedField[];
+}
+
 export interface StreamsGroupDescribeResponseTaskIds {
   subtopologyId: string;
   partitions: number[];
   unknownTags?: TaggedField[];
 }
 
+export interface StreamsGroupDescribeResponseTopologyDescriptionSubtopology {
+  subtopologyId: string;
+  nodes: StreamsGroupDescribeResponseTopologyDescriptionNode[];
+  unknownTags?: TaggedField[];
+}
+
+export interface StreamsGroupDescribeResponseTopologyDescriptionGlobalStore {
+  source: StreamsGroupDescribeResponseTopologyDescriptionNode;
+  processor: StreamsGroupDescribeResponseTopologyDescriptionNode;
+  unknownTags?: TaggedField[];
+}
+
+export interface StreamsGroupDescribeResponseTopologyDescriptionNode {
+  name: string;
+  nodeType: number;
+  sourceTopics: string[];
+  sinkTopic: string | null;
+  stores: string[];
+  successors: string[];
+  unknownTags?: TaggedField[];
+}
+
 export function readStreamsGroupDescribeResponse(reader: Reader, version: number): StreamsGroupDescribeResponse {
   reader.what = "StreamsGroupDescribeResponse";
-  if (version !== 0) throw versionError("StreamsGroupDescribeResponse", version);
+  if (version < 0 || version > 1) throw versionError("StreamsGroupDescribeResponse", version);
   const throttleTimeMs: number = reader.int32();
   let groups: StreamsGroupDescribeResponseDescribedGroup[];
-  const groupsLength = reader.compactArrayLength(20, 312);
+  const groupsLength = reader.compactArrayLength(20, 472);
   if (groupsLength < 0) throw reader.nullError("groups");
   {
     const list: StreamsGroupDescribeResponseDescribedGroup[] = [];
@@ -164,7 +203,7 @@ export function readStreamsGroupDescribeResponse(reader: Reader, version: number
 }
 
 export function writeStreamsGroupDescribeResponse(writer: Writer, message: Draft<StreamsGroupDescribeResponse>, version: number): void {
-  if (version !== 0) throw versionError("StreamsGroupDescribeResponse", version);
+  if (version < 0 || version > 1) throw versionError("StreamsGroupDescribeResponse", version);
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const groups = message.groups;
@@ -196,6 +235,12 @@ function readStreamsGroupDescribeResponseDescribedGroup(reader: Reader, version:
     members = list;
   }
   const authorizedOperations: number = reader.int32();
+  let topologyDescription: StreamsGroupDescribeResponseTopologyDescription | null = null;
+  if (version >= 1) {
+    topologyDescription = (version >= 1) && reader.int8() < 0 ? null : readStreamsGroupDescribeResponseTopologyDescription(reader, version);
+  }
+  const topologyDescriptionStatus: number = version >= 1 ? reader.int8() : 0;
+  const assignorName: string | null = version >= 1 ? (version >= 1 ? reader.compactNullableString() : reader.compactString()) : null;
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
   const message: StreamsGroupDescribeResponseDescribedGroup = {
@@ -208,6 +253,9 @@ function readStreamsGroupDescribeResponseDescribedGroup(reader: Reader, version:
     topology,
     members,
     authorizedOperations,
+    topologyDescription,
+    topologyDescriptionStatus,
+    assignorName,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -244,6 +292,28 @@ function writeStreamsGroupDescribeResponseDescribedGroup(writer: Writer, message
   }
   const authorizedOperations = message.authorizedOperations;
   writer.int32(authorizedOperations ?? -2147483648);
+  const topologyDescription = message.topologyDescription;
+  if (version >= 1) {
+    if (topologyDescription === null || topologyDescription === undefined) {
+      if (!(version >= 1)) throw nullIn("StreamsGroupDescribeResponseDescribedGroup.topologyDescription", version);
+      writer.int8(-1);
+    }
+    else {
+      if (version >= 1) writer.int8(1);
+      writeStreamsGroupDescribeResponseTopologyDescription(writer, topologyDescription, version);
+    }
+  }
+  if (!(version >= 1) && topologyDescription !== undefined && topologyDescription !== null) throw notInVersion("StreamsGroupDescribeResponseDescribedGroup.topologyDescription", version);
+  const topologyDescriptionStatus = message.topologyDescriptionStatus;
+  if (version >= 1) {
+    writer.int8(topologyDescriptionStatus ?? 0);
+  }
+  if (!(version >= 1) && topologyDescriptionStatus !== undefined && topologyDescriptionStatus !== 0) throw notInVersion("StreamsGroupDescribeResponseDescribedGroup.topologyDescriptionStatus", version);
+  const assignorName = message.assignorName;
+  if (version >= 1) {
+    if (!(version >= 1) && (assignorName === undefined || assignorName === null)) throw nullIn("StreamsGroupDescribeResponseDescribedGroup.assignorName", version);
+    writer.compactNullableString(assignorName ?? null);
+  }
   writer.unknownTags(message.unknownTags);
 }
 
@@ -664,6 +734,63 @@ function writeStreamsGroupDescribeResponseAssignment(writer: Writer, message: Dr
   writer.unknownTags(message.unknownTags);
 }
 
+function readStreamsGroupDescribeResponseTopologyDescription(reader: Reader, version: number): StreamsGroupDescribeResponseTopologyDescription {
+  let subtopologies: StreamsGroupDescribeResponseTopologyDescriptionSubtopology[] = [];
+  if (version >= 1) {
+    const subtopologiesLength = reader.compactArrayLength(1, 120);
+    if (subtopologiesLength < 0) throw reader.nullError("subtopologies");
+    {
+      const list: StreamsGroupDescribeResponseTopologyDescriptionSubtopology[] = [];
+      for (let i = 0; i < subtopologiesLength; i++) list.push(readStreamsGroupDescribeResponseTopologyDescriptionSubtopology(reader, version));
+      subtopologies = list;
+    }
+  }
+  let globalStores: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[] = [];
+  if (version >= 1) {
+    const globalStoresLength = reader.compactArrayLength(1, 520);
+    if (globalStoresLength < 0) throw reader.nullError("globalStores");
+    {
+      const list: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[] = [];
+      for (let i = 0; i < globalStoresLength; i++) list.push(readStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(reader, version));
+      globalStores = list;
+    }
+  }
+  let unknownTags: TaggedField[] | null = null;
+  unknownTags = reader.unknownTags();
+  const message: StreamsGroupDescribeResponseTopologyDescription = {
+    subtopologies,
+    globalStores,
+  };
+  if (unknownTags !== null) message.unknownTags = unknownTags;
+  return message;
+}
+
+function writeStreamsGroupDescribeResponseTopologyDescription(writer: Writer, message: Draft<StreamsGroupDescribeResponseTopologyDescription>, version: number): void {
+  const subtopologies = message.subtopologies;
+  if (version >= 1) {
+    if (subtopologies === undefined) {
+      writer.compactLength(0);
+    }
+    else {
+      writer.compactLength(subtopologies.length);
+      for (const item of subtopologies) writeStreamsGroupDescribeResponseTopologyDescriptionSubtopology(writer, item, version);
+    }
+  }
+  if (!(version >= 1) && subtopologies !== undefined && subtopologies.length > 0) throw notInVersion("StreamsGroupDescribeResponseTopologyDescription.subtopologies", version);
+  const globalStores = message.globalStores;
+  if (version >= 1) {
+    if (globalStores === undefined) {
+      writer.compactLength(0);
+    }
+    else {
+      writer.compactLength(globalStores.length);
+      for (const item of globalStores) writeStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(writer, item, version);
+    }
+  }
+  if (!(version >= 1) && globalStores !== undefined && globalStores.length > 0) throw notInVersion("StreamsGroupDescribeResponseTopologyDescription.globalStores", version);
+  writer.unknownTags(message.unknownTags);
+}
+
 function readStreamsGroupDescribeResponseTaskIds(reader: Reader, _version: number): StreamsGroupDescribeResponseTaskIds {
   const subtopologyId: string = reader.compactString();
   let partitions: number[];
@@ -696,5 +823,189 @@ function writeStreamsGroupDescribeResponseTaskIds(writer: Writer, message: Draft
     for (const item of partitions) writer.int32(item);
   }
   writer.unknownTags(message.unknownTags);
+}
+
+function readStreamsGroupDescribeResponseTopologyDescriptionSubtopology(reader: Reader, version: number): StreamsGroupDescribeResponseTopologyDescriptionSubtopology {
+  const subtopologyId: string = version >= 1 ? reader.compactString() : "";
+  let nodes: StreamsGroupDescribeResponseTopologyDescriptionNode[] = [];
+  if (version >= 1) {
+    const nodesLength = reader.compactArrayLength(1, 248);
+    if (nodesLength < 0) throw reader.nullError("nodes");
+    {
+      const list: StreamsGroupDescribeResponseTopologyDescriptionNode[] = [];
+      for (let i = 0; i < nodesLength; i++) list.push(readStreamsGroupDescribeResponseTopologyDescriptionNode(reader, version));
+      nodes = list;
+    }
+  }
+  let unknownTags: TaggedField[] | null = null;
+  unknownTags = reader.unknownTags();
+  const message: StreamsGroupDescribeResponseTopologyDescriptionSubtopology = {
+    subtopologyId,
+    nodes,
+  };
+  if (unknownTags !== null) message.unknownTags = unknownTags;
+  return message;
+}
+
+function writeStreamsGroupDescribeResponseTopologyDescriptionSubtopology(writer: Writer, message: Draft<StreamsGroupDescribeResponseTopologyDescriptionSubtopology>, version: number): void {
+  const subtopologyId = message.subtopologyId;
+  if (version >= 1) {
+    writer.compactString(subtopologyId ?? "");
+  }
+  if (!(version >= 1) && subtopologyId !== undefined && subtopologyId !== "") throw notInVersion("StreamsGroupDescribeResponseTopologyDescriptionSubtopology.subtopologyId", version);
+  const nodes = message.nodes;
+  if (version >= 1) {
+    if (nodes === undefined) {
+      writer.compactLength(0);
+    }
+    else {
+      writer.compactLength(nodes.length);
+      for (const item of nodes) writeStreamsGroupDescribeResponseTopologyDescriptionNode(writer, item, version);
+    }
+  }
+  if (!(version >= 1) && nodes !== undefined && nodes.length > 0) throw notInVersion("StreamsGroupDescribeResponseTopologyDescriptionSubtopology.nodes", version);
+  writer.unknownTags(message.unknownTags);
+}
+
+function readStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(reader: Reader, version: number): StreamsGroupDescribeResponseTopologyDescriptionGlobalStore {
+  const source: StreamsGroupDescribeResponseTopologyDescriptionNode = version >= 1 ? readStreamsGroupDescribeResponseTopologyDescriptionNode(reader, version) : defaultStreamsGroupDescribeResponseTopologyDescriptionNode();
+  const processor: StreamsGroupDescribeResponseTopologyDescriptionNode = version >= 1 ? readStreamsGroupDescribeResponseTopologyDescriptionNode(reader, version) : defaultStreamsGroupDescribeResponseTopologyDescriptionNode();
+  let unknownTags: TaggedField[] | null = null;
+  unknownTags = reader.unknownTags();
+  const message: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore = {
+    source,
+    processor,
+  };
+  if (unknownTags !== null) message.unknownTags = unknownTags;
+  return message;
+}
+
+function writeStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(writer: Writer, message: Draft<StreamsGroupDescribeResponseTopologyDescriptionGlobalStore>, version: number): void {
+  const source = message.source;
+  if (version >= 1) {
+    writeStreamsGroupDescribeResponseTopologyDescriptionNode(writer, source ?? {}, version);
+  }
+  if (!(version >= 1) && source !== undefined && differsStreamsGroupDescribeResponseTopologyDescriptionNode(source)) throw notInVersion("StreamsGroupDescribeResponseTopologyDescriptionGlobalStore.source", version);
+  const processor = message.processor;
+  if (version >= 1) {
+    writeStreamsGroupDescribeResponseTopologyDescriptionNode(writer, processor ?? {}, version);
+  }
+  if (!(version >= 1) && processor !== undefined && differsStreamsGroupDescribeResponseTopologyDescriptionNode(processor)) throw notInVersion("StreamsGroupDescribeResponseTopologyDescriptionGlobalStore.processor", version);
+  writer.unknownTags(message.unknownTags);
+}
+
+function readStreamsGroupDescribeResponseTopologyDescriptionNode(reader: Reader, version: number): StreamsGroupDescribeResponseTopologyDescriptionNode {
+  const name: string = version >= 1 ? reader.compactString() : "";
+  const nodeType: number = version >= 1 ? reader.int8() : 0;
+  let sourceTopics: string[] = [];
+  if (version >= 1) {
+    const sourceTopicsLength = reader.compactArrayLength(1, 48);
+    if (sourceTopicsLength < 0) throw reader.nullError("sourceTopics");
+    {
+      const list: string[] = [];
+      for (let i = 0; i < sourceTopicsLength; i++) list.push(reader.compactString());
+      sourceTopics = list;
+    }
+  }
+  const sinkTopic: string | null = version >= 1 ? (version >= 1 ? reader.compactNullableString() : reader.compactString()) : null;
+  let stores: string[] = [];
+  if (version >= 1) {
+    const storesLength = reader.compactArrayLength(1, 48);
+    if (storesLength < 0) throw reader.nullError("stores");
+    {
+      const list: string[] = [];
+      for (let i = 0; i < storesLength; i++) list.push(reader.compactString());
+      stores = list;
+    }
+  }
+  let successors: string[] = [];
+  if (version >= 1) {
+    const successorsLength = reader.compactArrayLength(1, 48);
+    if (successorsLength < 0) throw reader.nullError("successors");
+    {
+      const list: string[] = [];
+      for (let i = 0; i < successorsLength; i++) list.push(reader.compactString());
+      successors = list;
+    }
+  }
+  let unknownTags: TaggedField[] | null = null;
+  unknownTags = reader.unknownTags();
+  const message: StreamsGroupDescribeResponseTopologyDescriptionNode = {
+    name,
+    nodeType,
+    sourceTopics,
+    sinkTopic,
+    stores,
+    successors,
+  };
+  if (unknownTags !== null) message.unknownTags = unknownTags;
+  return message;
+}
+
+function writeStreamsGroupDescribeResponseTopologyDescriptionNode(writer: Writer, message: Draft<StreamsGroupDescribeResponseTopologyDescriptionNode>, version: number): void {
+  const name = message.name;
+  if (version >= 1) {
+    writer.compactString(name ?? "");
+  }
+  if (!(version >= 1) && name !== undefined && name !== "") throw notInVersion("StreamsGroupDescribeResponseTopologyDescriptionNode.name", version);
+  const nodeType = message.nodeType;
+  if (version >= 1) {
+    writer.int8(nodeType ?? 0);
+  }
+  if (!(version >= 1) && nodeType !== undefined && nodeType !== 0) throw notInVersion("StreamsGroupDescribeResponseTopologyDescriptionNode.nodeType", version);
+  const sourceTopics = message.sourceTopics;
+  if (version >= 1) {
+    if (sourceTopics === undefined) {
+      writer.compactLength(0);
+    }
+    else {
+      writer.compactLength(sourceTopics.length);
+      for (const item of sourceTopics) {
+        writer.compactString(item);
+      }
+    }
+  }
+  if (!(version >= 1) && sourceTopics !== undefined && sourceTopics.length > 0) throw notInVersion("StreamsGroupDescribeResponseTopologyDescriptionNode.sourceTopics", version);
+  const sinkTopic = message.sinkTopic;
+  if (version >= 1) {
+    if (!(version >= 1) && (sinkTopic === undefined || sinkTopic === null)) throw nullIn("StreamsGroupDescribeResponseTopologyDescriptionNode.sinkTopic", version);
+    writer.compactNullableString(sinkTopic ?? null);
+  }
+  if (!(version >= 1) && sinkTopic !== undefined && sinkTopic !== null) throw notInVersion("StreamsGroupDescribeResponseTopologyDescriptionNode.sinkTopic", version);
+  const stores = message.stores;
+  if (version >= 1) {
+    if (stores === undefined) {
+      writer.compactLength(0);
+    }
+    else {
+      writer.compactLength(stores.length);
+      for (const item of stores) {
+        writer.compactString(item);
+      }
+    }
+  }
+  if (!(version >= 1) && stores !== undefined && stores.length > 0) throw notInVersion("StreamsGroupDescribeResponseTopologyDescriptionNode.stores", version);
+  const successors = message.successors;
+  if (version >= 1) {
+    if (successors === undefined) {
+      writer.compactLength(0);
+    }
+    else {
+      writer.compactLength(successors.length);
+      for (const item of successors) {
+        writer.compactString(item);
+      }
+    }
+  }
+  if (!(version >= 1) && successors !== undefined && successors.length > 0) throw notInVersion("StreamsGroupDescribeResponseTopologyDescriptionNode.successors", version);
+  writer.unknownTags(message.unknownTags);
+}
+
+function defaultStreamsGroupDescribeResponseTopologyDescriptionNode(): StreamsGroupDescribeResponseTopologyDescriptionNode {
+  return { name: "", nodeType: 0, sourceTopics: [], sinkTopic: null, stores: [], successors: [] };
+}
+
+function differsStreamsGroupDescribeResponseTopologyDescriptionNode(message: Draft<StreamsGroupDescribeResponseTopologyDescriptionNode>): boolean {
+  return (message.name !== undefined && message.name !== "") || (message.nodeType !== undefined && message.nodeType !== 0) || (message.sourceTopics !== undefined && message.sourceTopics.length > 0) || (message.sinkTopic !== undefined && message.sinkTopic !== null) || (message.stores !== undefined && message.stores.length > 0) || (message.successors !== undefined && message.successors.length > 0) || (message.unknownTags !== undefined && message.unknownTags.length > 0);
 }
 

@@ -462,6 +462,18 @@ import {
   writeDeleteShareGroupOffsetsRequest,
   writeDeleteShareGroupOffsetsResponse,
 } from "./92-delete-share-group-offsets";
+import {
+  readStreamsGroupTopologyDescriptionUpdateRequest,
+  readStreamsGroupTopologyDescriptionUpdateResponse,
+  writeStreamsGroupTopologyDescriptionUpdateRequest,
+  writeStreamsGroupTopologyDescriptionUpdateResponse,
+} from "./93-streams-group-topology-description-update";
+import {
+  readUnregisterControllerRequest,
+  readUnregisterControllerResponse,
+  writeUnregisterControllerRequest,
+  writeUnregisterControllerResponse,
+} from "./94-unregister-controller";
 
 /** Numbers of the client-facing APIs. */
 export const ApiKey = {
@@ -542,6 +554,8 @@ export const ApiKey = {
   DescribeShareGroupOffsets: 90,
   AlterShareGroupOffsets: 91,
   DeleteShareGroupOffsets: 92,
+  StreamsGroupTopologyDescriptionUpdate: 93,
+  UnregisterController: 94,
 } as const;
 
 export type ApiKeyName = keyof typeof ApiKey;
@@ -562,7 +576,7 @@ export const apis: ReadonlyMap<number, ApiDescriptor> = new Map([
   row(15, "DescribeGroups", 0, 6, 5, 100000, readDescribeGroupsRequest, writeDescribeGroupsRequest, readDescribeGroupsResponse, writeDescribeGroupsResponse),
   row(16, "ListGroups", 0, 5, 3, 100000, readListGroupsRequest, writeListGroupsRequest, readListGroupsResponse, writeListGroupsResponse),
   row(17, "SaslHandshake", 0, 1, Infinity, 100, readSaslHandshakeRequest, writeSaslHandshakeRequest, readSaslHandshakeResponse, writeSaslHandshakeResponse),
-  row(18, "ApiVersions", 0, 4, 3, 100, readApiVersionsRequest, writeApiVersionsRequest, readApiVersionsResponse, writeApiVersionsResponse),
+  row(18, "ApiVersions", 0, 5, 3, 100, readApiVersionsRequest, writeApiVersionsRequest, readApiVersionsResponse, writeApiVersionsResponse),
   row(19, "CreateTopics", 0, 7, 5, 1000000, readCreateTopicsRequest, writeCreateTopicsRequest, readCreateTopicsResponse, writeCreateTopicsResponse),
   row(20, "DeleteTopics", 0, 6, 4, 100000, readDeleteTopicsRequest, writeDeleteTopicsRequest, readDeleteTopicsResponse, writeDeleteTopicsResponse),
   row(21, "DeleteRecords", 0, 2, 2, 1000000, readDeleteRecordsRequest, writeDeleteRecordsRequest, readDeleteRecordsResponse, writeDeleteRecordsResponse),
@@ -572,7 +586,7 @@ export const apis: ReadonlyMap<number, ApiDescriptor> = new Map([
   row(25, "AddOffsetsToTxn", 0, 4, 3, 100000, readAddOffsetsToTxnRequest, writeAddOffsetsToTxnRequest, readAddOffsetsToTxnResponse, writeAddOffsetsToTxnResponse),
   row(26, "EndTxn", 0, 5, 3, 100000, readEndTxnRequest, writeEndTxnRequest, readEndTxnResponse, writeEndTxnResponse),
   row(27, "WriteTxnMarkers", 0, 2, 1, 10000, readWriteTxnMarkersRequest, writeWriteTxnMarkersRequest, readWriteTxnMarkersResponse, writeWriteTxnMarkersResponse),
-  row(28, "TxnOffsetCommit", 0, 5, 3, 1000000, readTxnOffsetCommitRequest, writeTxnOffsetCommitRequest, readTxnOffsetCommitResponse, writeTxnOffsetCommitResponse),
+  row(28, "TxnOffsetCommit", 0, 6, 3, 1000000, readTxnOffsetCommitRequest, writeTxnOffsetCommitRequest, readTxnOffsetCommitResponse, writeTxnOffsetCommitResponse),
   row(29, "DescribeAcls", 0, 3, 2, 100000, readDescribeAclsRequest, writeDescribeAclsRequest, readDescribeAclsResponse, writeDescribeAclsResponse),
   row(30, "CreateAcls", 0, 3, 2, 100000, readCreateAclsRequest, writeCreateAclsRequest, readCreateAclsResponse, writeCreateAclsResponse),
   row(31, "DeleteAcls", 0, 3, 2, 100000, readDeleteAclsRequest, writeDeleteAclsRequest, readDeleteAclsResponse, writeDeleteAclsResponse),
@@ -586,7 +600,7 @@ export const apis: ReadonlyMap<number, ApiDescriptor> = new Map([
   row(39, "RenewDelegationToken", 0, 2, 2, 100000, readRenewDelegationTokenRequest, writeRenewDelegationTokenRequest, readRenewDelegationTokenResponse, writeRenewDelegationTokenResponse),
   row(40, "ExpireDelegationToken", 0, 2, 2, 100000, readExpireDelegationTokenRequest, writeExpireDelegationTokenRequest, readExpireDelegationTokenResponse, writeExpireDelegationTokenResponse),
   row(41, "DescribeDelegationToken", 0, 3, 2, 100000, readDescribeDelegationTokenRequest, writeDescribeDelegationTokenRequest, readDescribeDelegationTokenResponse, writeDescribeDelegationTokenResponse),
-  row(42, "DeleteGroups", 0, 2, 2, 100000, readDeleteGroupsRequest, writeDeleteGroupsRequest, readDeleteGroupsResponse, writeDeleteGroupsResponse),
+  row(42, "DeleteGroups", 0, 3, 2, 100000, readDeleteGroupsRequest, writeDeleteGroupsRequest, readDeleteGroupsResponse, writeDeleteGroupsResponse),
   row(43, "ElectLeaders", 0, 2, 2, 1000000, readElectLeadersRequest, writeElectLeadersRequest, readElectLeadersResponse, writeElectLeadersResponse),
   row(44, "IncrementalAlterConfigs", 0, 1, 1, 100000, readIncrementalAlterConfigsRequest, writeIncrementalAlterConfigsRequest, readIncrementalAlterConfigsResponse, writeIncrementalAlterConfigsResponse),
   row(45, "AlterPartitionReassignments", 0, 1, 0, 1000000, readAlterPartitionReassignmentsRequest, writeAlterPartitionReassignmentsRequest, readAlterPartitionReassignmentsResponse, writeAlterPartitionReassignmentsResponse),
@@ -620,9 +634,11 @@ export const apis: ReadonlyMap<number, ApiDescriptor> = new Map([
   row(85, "WriteShareGroupState", 0, 1, 0, 100000, readWriteShareGroupStateRequest, writeWriteShareGroupStateRequest, readWriteShareGroupStateResponse, writeWriteShareGroupStateResponse),
   row(86, "DeleteShareGroupState", 0, 0, 0, 100000, readDeleteShareGroupStateRequest, writeDeleteShareGroupStateRequest, readDeleteShareGroupStateResponse, writeDeleteShareGroupStateResponse),
   row(87, "ReadShareGroupStateSummary", 0, 1, 0, 100000, readReadShareGroupStateSummaryRequest, writeReadShareGroupStateSummaryRequest, readReadShareGroupStateSummaryResponse, writeReadShareGroupStateSummaryResponse),
-  row(88, "StreamsGroupHeartbeat", 0, 0, 0, 1000000, readStreamsGroupHeartbeatRequest, writeStreamsGroupHeartbeatRequest, readStreamsGroupHeartbeatResponse, writeStreamsGroupHeartbeatResponse),
-  row(89, "StreamsGroupDescribe", 0, 0, 0, 100000, readStreamsGroupDescribeRequest, writeStreamsGroupDescribeRequest, readStreamsGroupDescribeResponse, writeStreamsGroupDescribeResponse),
+  row(88, "StreamsGroupHeartbeat", 0, 1, 0, 1000000, readStreamsGroupHeartbeatRequest, writeStreamsGroupHeartbeatRequest, readStreamsGroupHeartbeatResponse, writeStreamsGroupHeartbeatResponse),
+  row(89, "StreamsGroupDescribe", 0, 1, 0, 100000, readStreamsGroupDescribeRequest, writeStreamsGroupDescribeRequest, readStreamsGroupDescribeResponse, writeStreamsGroupDescribeResponse),
   row(90, "DescribeShareGroupOffsets", 0, 1, 0, 100000, readDescribeShareGroupOffsetsRequest, writeDescribeShareGroupOffsetsRequest, readDescribeShareGroupOffsetsResponse, writeDescribeShareGroupOffsetsResponse),
   row(91, "AlterShareGroupOffsets", 0, 0, 0, 100000, readAlterShareGroupOffsetsRequest, writeAlterShareGroupOffsetsRequest, readAlterShareGroupOffsetsResponse, writeAlterShareGroupOffsetsResponse),
   row(92, "DeleteShareGroupOffsets", 0, 0, 0, 100000, readDeleteShareGroupOffsetsRequest, writeDeleteShareGroupOffsetsRequest, readDeleteShareGroupOffsetsResponse, writeDeleteShareGroupOffsetsResponse),
+  row(93, "StreamsGroupTopologyDescriptionUpdate", 0, 0, 0, 100000, readStreamsGroupTopologyDescriptionUpdateRequest, writeStreamsGroupTopologyDescriptionUpdateRequest, readStreamsGroupTopologyDescriptionUpdateResponse, writeStreamsGroupTopologyDescriptionUpdateResponse),
+  row(94, "UnregisterController", 0, 0, 0, 100000, readUnregisterControllerRequest, writeUnregisterControllerRequest, readUnregisterControllerResponse, writeUnregisterControllerResponse),
 ]);

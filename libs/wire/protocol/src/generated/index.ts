@@ -76,6 +76,8 @@ export * from "./89-streams-group-describe";
 export * from "./90-describe-share-group-offsets";
 export * from "./91-alter-share-group-offsets";
 export * from "./92-delete-share-group-offsets";
+export * from "./93-streams-group-topology-description-update";
+export * from "./94-unregister-controller";
 export * from "./consumer-protocol";
 export * from "./control-records";
 export * from "./group-log";
