@@ -2,7 +2,17 @@ import { ScalarType, type DescField, type DescMessage, type FileRegistry } from 
 import { Lines } from "../protocol/source-lines";
 
 /** Messages that carry records, and small ones that are sent as often. */
-const MESSAGES = ["AppendRequest", "AppendReply", "ReadRequest", "ReadReply", "KafkaCall", "KafkaAnswer", "Frame"];
+const MESSAGES = [
+  "AppendRequest",
+  "AppendReply",
+  "ReadRequest",
+  "ReadReply",
+  "KafkaCall",
+  "KafkaAnswer",
+  "Frame",
+  "LeaderPush",
+  "FollowerReport",
+];
 
 /** Messages of which the field `payload` is also written apart, by hand: the name of the rest. */
 const HEADS: Partial<Record<string, string>> = { Frame: "FrameHead" };

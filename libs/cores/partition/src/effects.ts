@@ -21,6 +21,8 @@ export interface Effects {
   highWatermarkMoved: boolean;
   /** `proposeIsr` would return a proposal: a follower may join. */
   isrChangeDue: boolean;
+  /** A `FollowerStream` has ended: its follower must be told to fetch. */
+  streamEnded: boolean;
   isrShrinks: number;
   isrExpands: number;
 }
@@ -34,6 +36,7 @@ function noEffects(): Effects {
     wakeReaders: false,
     highWatermarkMoved: false,
     isrChangeDue: false,
+    streamEnded: false,
     isrShrinks: 0,
     isrExpands: 0,
   };

@@ -1,6 +1,6 @@
 import type { NodeId } from "@moldau/base";
 
-/** A follower from the leader's point of view, according to its fetches in this leader epoch. */
+/** A follower from the leader's point of view, according to its fetches and acknowledgements in this leader epoch. */
 export interface FollowerProgress {
   readonly replicaId: NodeId;
   /** Its log end: it has everything below. -1 before its first fetch. */
@@ -15,6 +15,18 @@ export interface FollowerProgress {
   lastFetchMs: number;
   /** The leader's log end at its last fetch. When the follower reaches it, it was caught up at that time. */
   leaderEndAtLastFetch: number;
+}
+
+/**
+ * A follower has everything below `fetchOffset`. `eligible`: it is unfenced, not shutting down, and `nodeEpoch` is the one that the
+ * controller knows (KIP-841, KIP-903).
+ */
+export interface FollowerFetch {
+  replicaId: NodeId;
+  fetchOffset: number;
+  logStartOffset: number;
+  nodeEpoch: number;
+  eligible: boolean;
 }
 
 /**
@@ -49,6 +61,25 @@ export function onFetch(
   follower.logStartOffset = fetch.logStartOffset;
   follower.nodeEpoch = fetch.nodeEpoch;
   follower.eligible = fetch.eligible;
+  follower.lastFetchMs = nowMs;
+  follower.leaderEndAtLastFetch = leaderEnd;
+}
+
+/**
+ * Records an acknowledgement on a stream. Under load, more batches are always in transit, so a follower may never reach the leader's
+ * end at its previous acknowledgement. The end to reach therefore stays until it is reached.
+ */
+export function onAcknowledged(
+  follower: FollowerProgress,
+  progress: { logEndOffset: number; logStartOffset: number },
+  leaderEnd: number,
+  nowMs: number,
+): void {
+  follower.logEndOffset = progress.logEndOffset;
+  follower.logStartOffset = progress.logStartOffset;
+  if (progress.logEndOffset < follower.leaderEndAtLastFetch) return;
+  const caughtUpMs = progress.logEndOffset >= leaderEnd ? nowMs : follower.lastFetchMs;
+  follower.lastCaughtUpMs = Math.max(follower.lastCaughtUpMs, caughtUpMs);
   follower.lastFetchMs = nowMs;
   follower.leaderEndAtLastFetch = leaderEnd;
 }

@@ -10,3 +10,4 @@ export * from "./truncation";
 export type * from "./steps";
 export * from "./replication-throttle";
 export { ProducerState } from "./producer-state";
+export { type BatchRange, type FollowerStream, type StreamEndReason, StreamWindow } from "./follower-stream";

@@ -2,7 +2,14 @@ import { KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
 import { NO_PRODUCER_ID, type BatchHeader, type ControlMarker } from "@moldau/record-batch";
 import { closestReplica, type RackAwareReader } from "./closest-replica";
 import { EffectCollector, type Effects } from "./effects";
-import { onFetch, type FollowerProgress } from "./follower-progress";
+import { onAcknowledged, onFetch, type FollowerFetch, type FollowerProgress } from "./follower-progress";
+import {
+  FollowerStream,
+  type BatchRange,
+  type StreamEndReason,
+  type StreamJoin,
+  type StreamWindow,
+} from "./follower-stream";
 import {
   isrDifference,
   lowestLogStart,
@@ -25,6 +32,7 @@ import type {
   ReaderKind,
 } from "./steps";
 import type { AbortedTransaction } from "./transactions";
+import { divergence } from "./truncation";
 
 /**
  * One replica of one partition, as a state machine that decides and performs no I/O. The driver (roles/broker) writes what
@@ -41,6 +49,8 @@ export class PartitionReplica {
   #replicas: readonly NodeId[] = [];
   /** Of a follower: the leader's last high watermark. */
   #leaderHighWatermark = -1;
+  /** Of a leader: the streams that have not ended, at most one for each follower. */
+  #streams: readonly FollowerStream[] = NO_STREAMS;
   readonly #producerState = new ProducerState();
   readonly #effects = new EffectCollector();
   readonly #log: ReplicaLog;
@@ -218,6 +228,7 @@ export class PartitionReplica {
     const { leaderEpoch, leaderId } = assignment;
     // A coordinator's verification may be outdated if another replica has led meanwhile.
     if (leaderEpoch !== state.leaderEpoch) this.#producerState.clearVerifications();
+    if (leaderEpoch !== state.leaderEpoch || leaderId !== this.nodeId) this.#endStreams("leader-epoch-changed", nowMs);
     this.#partitionEpoch = assignment.partitionEpoch;
     this.#replicas = assignment.replicas;
     const isr: ReadonlySet<NodeId> = new Set(assignment.isr);
@@ -250,6 +261,7 @@ export class PartitionReplica {
   /** Disk failure, deletion or stop. All requests get `error` from now on. */
   goOffline(error: KafkaErrorCode): void {
     this.#isClosed = true;
+    this.#endStreams("leader-offline", -Infinity);
     this.#state = { role: "offline", leaderEpoch: this.#state.leaderEpoch, error };
     this.#log.failCommits(error);
     this.#log.failWrites(error);
@@ -293,14 +305,16 @@ export class PartitionReplica {
    * Replicas may read everything below `upTo`, although it is not yet written durably: with durability=fsync, followers sync
    * records at the same time as the leader.
    */
-  onReadable(upTo: number, bytes: number): void {
+  onReadable(upTo: number, bytes: number, nowMs: number): void {
     this.#log.onReadable(upTo, bytes);
+    this.#endStreamsWithGap(nowMs);
   }
 
   /** Everything below `upTo` is written (with `durability=fsync` also on disk). */
   onWritten(upTo: number, bytes: number, nowMs: number): void {
     if (upTo <= this.#log.writtenEnd) return;
     this.#log.onWritten(upTo, bytes);
+    this.#endStreamsWithGap(nowMs);
     if (this.#state.role === "leader") this.#advanceHighWatermark(nowMs);
     else this.#log.raiseHighWatermark(Math.min(this.#leaderHighWatermark, upTo));
   }
@@ -317,19 +331,15 @@ export class PartitionReplica {
 
   // ---- leader: followers ---------------------------------------------------------------------------------------------
 
-  /**
-   * A follower fetches from `fetchOffset`: it has everything below. `eligible`: it is unfenced, not shutting down, and its fetch
-   * has the node epoch that the controller knows (KIP-841, KIP-903). Returns the error for its fetch.
-   */
-  onFollowerFetch(
-    fetch: { replicaId: NodeId; fetchOffset: number; logStartOffset: number; nodeEpoch: number; eligible: boolean },
-    nowMs: number,
-  ): KafkaErrorCode {
+  /** Returns the error for a follower's fetch. */
+  onFollowerFetch(fetch: FollowerFetch, nowMs: number): KafkaErrorCode {
     const state = this.#state;
     if (state.role !== "leader") return KafkaError.NOT_LEADER_OR_FOLLOWER;
     const follower = state.followers.get(fetch.replicaId);
     if (!follower) return KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
     if (fetch.nodeEpoch >= 0 && fetch.nodeEpoch < follower.nodeEpoch) return KafkaError.NOT_LEADER_OR_FOLLOWER;
+    // The fetch may be a delayed one with an old offset, which no acknowledgement of an idle partition would correct.
+    this.#endStreams("follower-fetched", nowMs, (stream) => stream.follower === follower);
     onFetch(follower, fetch, this.#log.readableEnd, nowMs);
     this.#advanceHighWatermark(nowMs);
     if (isAboutToJoin(state, follower, this.#log.highWatermark)) this.#effects.current.isrChangeDue = true;
@@ -347,6 +357,7 @@ export class PartitionReplica {
     for (const follower of state.followers.values()) {
       follower.eligible = follower.nodeEpoch >= 0 && nodeEpochOf(follower.replicaId) === follower.nodeEpoch;
     }
+    this.#endStreams("follower-ineligible", nowMs, ({ follower }) => !follower.eligible);
     this.#advanceHighWatermark(nowMs);
   }
 
@@ -397,7 +408,65 @@ export class PartitionReplica {
     }
   }
 
+  // ---- leader: streams -----------------------------------------------------------------------------------------------
+
+  /** Starts pushing to a follower. Undefined unless the follower is in the ISR and its fetch would return records. */
+  openStream(join: StreamJoin, window: StreamWindow, nowMs: number): FollowerStream | undefined {
+    const state = this.#state;
+    const { fetch, lastFetchedEpoch } = join;
+    const { fetchOffset, replicaId } = fetch;
+    if (state.role !== "leader" || state.leaderEpoch !== join.leaderEpoch) return undefined;
+    if (!fetch.eligible || !state.inSync.isr.has(replicaId)) return undefined;
+    if (this.checkOffset(fetchOffset) !== KafkaError.NONE) return undefined;
+    if (divergence({ lastFetchedEpoch, fetchOffset }, join.epochEnd)) return undefined;
+    if (this.onFollowerFetch(fetch, nowMs) !== KafkaError.NONE) return undefined;
+    const stream = new FollowerStream(state.followers.get(replicaId)!, window, this.#log.readableEnd);
+    this.#streams = [...this.#streams, stream];
+    return stream;
+  }
+
+  /** Whether the driver pushes these batches. Offer a new batch before it is reported to `onReadable` or `onWritten`. */
+  offerToStream(stream: FollowerStream, range: BatchRange, nowMs: number): boolean {
+    const decision = stream.offer(range, this.#log.readableEnd, nowMs);
+    if (decision === "window-full") this.endStream(stream, decision, nowMs);
+    return decision === "push";
+  }
+
+  /** The follower acknowledges everything below `logEndOffset`. Returns whether that counts. */
+  onStreamProgress(
+    stream: FollowerStream,
+    progress: { logEndOffset: number; logStartOffset: number },
+    nowMs: number,
+  ): boolean {
+    if (!stream.isPlausible(progress.logEndOffset)) this.endStream(stream, "invalid-offset", nowMs);
+    if (stream.state.at === "ended") return false;
+    onAcknowledged(stream.follower, progress, this.#log.readableEnd, nowMs);
+    this.#advanceHighWatermark(nowMs);
+    return true;
+  }
+
+  endStream(stream: FollowerStream, reason: StreamEndReason, nowMs: number): void {
+    if (stream.state.at === "ended") return;
+    stream.end(reason, nowMs);
+    this.#streams = this.#streams.filter((each) => each !== stream);
+    this.#effects.current.streamEnded = true;
+  }
+
+  #endStreams(reason: StreamEndReason, nowMs: number, ends: (stream: FollowerStream) => boolean = () => true): void {
+    for (const stream of this.#streams) if (ends(stream)) this.endStream(stream, reason, nowMs);
+  }
+
+  #endStreamsWithGap(nowMs: number): void {
+    for (const stream of this.#streams) if (stream.hasGap(this.#log.readableEnd)) this.endStream(stream, "gap", nowMs);
+  }
+
   // ---- follower ------------------------------------------------------------------------------------------------------
+
+  /** Whether this replica follows in that leader epoch, and its next batch belongs at `offset`. */
+  isFollowingAt({ leaderEpoch, offset }: { leaderEpoch: number; offset: number }): boolean {
+    const state = this.#state;
+    return state.role === "follower" && state.leaderEpoch === leaderEpoch && this.#log.assignedEnd === offset;
+  }
 
   /**
    * A batch from the leader, to be written unchanged. Undefined: it does not continue this log, so it belongs to an older fetch
@@ -461,6 +530,7 @@ export class PartitionReplica {
     if (state.role !== "leader") return;
     const before = state.inSync.isr;
     state.inSync = { kind: "settled", isr };
+    this.#endStreams("left-isr", nowMs, ({ follower }) => !isr.has(follower.replicaId));
     const { shrank, expanded } = isrDifference(before, isr);
     if (shrank) this.#effects.current.isrShrinks++;
     if (expanded) this.#effects.current.isrExpands++;
@@ -483,6 +553,7 @@ export class PartitionReplica {
   }
 }
 
+const NO_STREAMS: readonly FollowerStream[] = [];
 const EMPTY: ReadonlySet<NodeId> = new Set();
 
 function refused(error: KafkaErrorCode, message: string): AppendDecision {

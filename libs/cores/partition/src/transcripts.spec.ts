@@ -2,6 +2,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { kafkaErrorName } from "@moldau/base";
 import type { ControlMarker } from "@moldau/record-batch";
+import { type FollowerStream, StreamWindow } from "./follower-stream";
 import { PartitionReplica } from "./partition-replica";
 import type { IsrProposal } from "./replica-state";
 import { headerOf } from "./testing/batches";
@@ -14,6 +15,9 @@ describe.each(readdirSync(folder))("%s", (file) => {
     let replica = create(1, 0, 0);
     let nowMs = 0;
     let proposal: IsrProposal | undefined;
+    let window = new StreamWindow(10_000);
+    /** By follower: its latest stream. */
+    const streams = new Map<number, FollowerStream>();
     const settings = { minInsyncReplicas: 1, replicaLagTimeMaxMs: 30_000, producerIdExpirationMs: 86_400_000 };
 
     function create(nodeId: number, logEndOffset: number, highWatermark: number): PartitionReplica {
@@ -38,6 +42,7 @@ describe.each(readdirSync(folder))("%s", (file) => {
         taken.isrShrinks ? " isr shrank" : "",
         taken.isrExpands ? " isr grew" : "",
         taken.isrChangeDue ? " isr change due" : "",
+        taken.streamEnded ? " stream ended" : "",
         taken.wakeReaders ? " wake readers" : "",
       ].filter(Boolean);
       return parts.length ? `\n ${parts.join(";")}` : "";
@@ -47,6 +52,8 @@ describe.each(readdirSync(folder))("%s", (file) => {
       const number = (name: string, otherwise: number) =>
         args.has(name) ? Number(args.get(name)!.replaceAll("_", "")) : otherwise;
       const list = (name: string) => (args.get(name) ?? "").split(",").filter(Boolean).map(Number);
+      const stream = () => streams.get(number("follower", 2))!;
+      const streamState = () => Object.values(stream().state).join(": ");
       const answer = (): string => {
         switch (command) {
           case "replica":
@@ -133,7 +140,7 @@ describe.each(readdirSync(folder))("%s", (file) => {
           case "late":
             return `late ${replica.hasLateTransaction(nowMs, number("max", 900_000))}`;
           case "readable":
-            replica.onReadable(number("to", replica.assignedEndOffset), number("bytes", 100));
+            replica.onReadable(number("to", replica.assignedEndOffset), number("bytes", 100), nowMs);
             return "readable";
           case "written":
             replica.onWritten(number("to", replica.assignedEndOffset), number("bytes", 100), nowMs);
@@ -151,6 +158,37 @@ describe.each(readdirSync(folder))("%s", (file) => {
             );
             return `fetch ${kafkaErrorName(error)}`;
           }
+          case "join": {
+            const fetch = {
+              replicaId: number("follower", 2),
+              fetchOffset: number("offset", 0),
+              logStartOffset: 0,
+              nodeEpoch: number("node-epoch", 7),
+              eligible: !args.has("ineligible"),
+            };
+            const epochEnd = { epoch: 0, endOffset: number("epoch-end", replica.assignedEndOffset) };
+            const join = { fetch, leaderEpoch: number("epoch", 0), lastFetchedEpoch: 0, epochEnd };
+            const opened = replica.openStream(join, window, nowMs);
+            if (opened === undefined) return "join rejected";
+            streams.set(fetch.replicaId, opened);
+            return streamState();
+          }
+          case "offer": {
+            const fromOffset = number("at", 0);
+            const range = { fromOffset, endOffset: number("to", fromOffset + 1), sizeBytes: number("bytes", 100) };
+            return `${replica.offerToStream(stream(), range, nowMs) ? "push" : "skip"}, ${streamState()}`;
+          }
+          case "ack": {
+            const progress = { logEndOffset: number("offset", 0), logStartOffset: 0 };
+            return `ack ${replica.onStreamProgress(stream(), progress, nowMs) ? "counts" : "ignored"}`;
+          }
+          case "stream":
+            return streamState();
+          case "window":
+            if (args.has("bytes")) window = new StreamWindow(number("bytes", 0));
+            if (args.has("send")) window.send();
+            window.release(number("released", 0));
+            return `window ${window.usedBytes}B`;
           case "propose": {
             const proposed = replica.proposeIsr(5, nowMs);
             proposal = proposed ?? proposal;

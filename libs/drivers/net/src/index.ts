@@ -14,3 +14,4 @@ export type { OutgoingParcel, ReceivedParcel } from "./parcels/parcel";
 export { ParcelSocket } from "./parcels/parcel-socket";
 export { workAtEndOfTurn, writeAtEndOfTurn } from "./end-of-turn";
 export { isForeignHost } from "./own-host";
+export { MessageSocket } from "./message-socket";

@@ -36,8 +36,13 @@ export function tuneSocket(accepted: Socket, limits: Limits, { isTls }: { isTls:
   const sendBytes = (isTls ? limits.tlsSendBufferBytes : undefined) ?? limits.sendBufferBytes;
   if (sendBytes > 0) systemCalls()?.setBuffer(descriptor, "send", sendBytes);
   if (limits.receiveBufferBytes > 0) systemCalls()?.setBuffer(descriptor, "receive", limits.receiveBufferBytes);
-  // Where BBR is the default, it sets a timer for each packet, although loopback has no link to spare.
-  if (/^(127\.|::1$)/.test(remoteAddressOf(accepted))) systemCalls()?.stopPacing(descriptor);
+  stopLoopbackPacing(accepted);
+}
+
+/** Where BBR is the default, it sets a timer for each packet, although loopback has no link to spare. */
+export function stopLoopbackPacing(socket: Socket): void {
+  const descriptor = descriptorOf(socket);
+  if (descriptor !== undefined && /^(127\.|::1$)/.test(remoteAddressOf(socket))) systemCalls()?.stopPacing(descriptor);
 }
 
 /**

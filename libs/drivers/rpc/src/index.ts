@@ -30,7 +30,10 @@ export type {
 export { MessageTooLong, noContext, PeerUnavailable, RemoteError } from "./service";
 export { withSerialization } from "./with-serialization";
 export type { WireOptions } from "./wire-options";
+export type { StreamAcceptor, StreamReceiver, StreamSender } from "./streams/stream";
+export { writeAtEndOfTurn } from "@moldau/net";
 // For other transports, such as a simulated network.
 export { followController } from "./controller-route";
 export { implementationOf, methodsOf, serviceOf, type Method, type ServiceDefinition } from "./method";
 export { PeerStates } from "./peer-states";
+export { openLocalStream } from "./streams/local-stream";

@@ -25,6 +25,8 @@ import { asSerialized, pipePath, serviceOf, type Method, type ServiceDefinition 
 import { type PipeTransport, TICK_MS } from "./pipe/pipe";
 import { PipeCaller, type PipeEvents } from "./pipe/pipe-caller";
 import { PeerUnavailable, type CallContext, type PeerState, type RpcAddress, type Service } from "./service";
+import type { StreamReceiver, StreamSender } from "./streams/stream";
+import { StreamConnections } from "./streams/stream-connections";
 import {
   channelOptions,
   hasBulkLanes,
@@ -93,6 +95,7 @@ export class Link {
   private readonly dialer: Dialer;
   private readonly laneDialer: Dialer;
   private readonly lanes: LaneOpener;
+  private readonly replication: StreamConnections;
   /** One for each gRPC stream that is being read; called every TICK_MS. */
   private readonly streams = new Set<(arrived: Received) => void>();
   private readonly pipes = new Map<string, PipeCaller>();
@@ -127,6 +130,7 @@ export class Link {
     this.lanes = new LaneOpener(this.laneDialer, options, (reason) =>
       options.onLaneFailure?.({ peer: this.place, reason }),
     );
+    this.replication = new StreamConnections(options);
     const dialled = dialledBy(() => this.dialer.dial());
     this.client = new Client(
       dialled.target,
@@ -151,6 +155,17 @@ export class Link {
     return stub;
   }
 
+  /** See `Peers.openStream`. */
+  openStream(receiver: StreamReceiver): StreamSender {
+    const dialled = this.laneDialer.dial().then((socket) => {
+      const untrusted = this.untrusted(BrokerDefinition);
+      if (untrusted === undefined) return socket;
+      socket.destroy();
+      throw new Error(untrusted);
+    });
+    return this.replication.connect(dialled, this.options.nodeId, receiver);
+  }
+
   /** Rejects the calls that wait for this particular node; see `OwnedPeers.failCalls`. */
   failCalls(reason: string): void {
     for (const [name, pipe] of this.pipes) {
@@ -164,6 +179,7 @@ export class Link {
   tick(): void {
     const arrived = this.dialer.tick();
     this.lanes.tick();
+    this.replication.tick();
     for (const pipe of this.pipes.values()) pipe.tick(arrived);
     for (const tick of this.streams) tick(arrived);
   }
@@ -171,6 +187,7 @@ export class Link {
   /** Closes the connection; calls in progress reject with PeerUnavailable. */
   close(reason?: string): void {
     for (const pipe of this.pipes.values()) pipe.close(reason);
+    this.replication.close(reason ?? "the connection was closed");
     this.client.close();
     this.dialer.close();
     this.laneDialer.close();

@@ -15,6 +15,8 @@ import { TICK_MS } from "./pipe/pipe";
 import { probeAddress } from "./connections/probe-address";
 import type { LocalServices } from "./registry";
 import { type ControllerAddress, PeerUnavailable, type Peers, type RpcAddress, type Service } from "./service";
+import { openLocalStream } from "./streams/local-stream";
+import { failedStream } from "./streams/stream";
 
 export interface PeersOptions extends LinkOptions {
   /** The services of a node in this process; undefined for other nodes. */
@@ -123,6 +125,16 @@ export function createPeers(options: PeersOptions): OwnedPeers {
     quorum: (nodeId) => service(nodeId, QuorumDefinition),
     node: (nodeId) => service(nodeId, NodeDefinition),
     controller: () => controller,
+    openStream(leaderId, receiver) {
+      const local = options.localNode(leaderId);
+      if (local !== undefined) return openLocalStream(local.streamAcceptor, options.nodeId, receiver);
+      try {
+        return link(leaderId, BrokerDefinition).openStream(receiver);
+      } catch (error) {
+        if (!(error instanceof PeerUnavailable)) throw error;
+        return failedStream(receiver, error.message);
+      }
+    },
     learnControllers(controllers) {
       learned = byId(controllers);
     },

@@ -1,6 +1,7 @@
 import { implementationOf, type Implementation, type ServiceDefinition } from "./method";
 import { PeerStates } from "./peer-states";
 import type { Service, ServiceRegistry } from "./service";
+import type { StreamAcceptor } from "./streams/stream";
 
 /** A service that a node offers. */
 export interface OfferedService {
@@ -16,6 +17,8 @@ export interface LocalServices extends ServiceRegistry {
   onOffer(listener: (offered: OfferedService) => void): void;
   /** The states of the callers of this node; the server updates them. */
   readonly callers: PeerStates;
+  /** Undefined until a broker offers replication streams. */
+  readonly streamAcceptor: StreamAcceptor | undefined;
 }
 
 /** The services of one node. Each node of a process has its own. */
@@ -23,8 +26,13 @@ export function createServiceRegistry(): LocalServices {
   const services = new Map<string, OfferedService>();
   const listeners: ((offered: OfferedService) => void)[] = [];
   const callers = new PeerStates();
+  let streamAcceptor: StreamAcceptor | undefined;
   return {
     callers,
+    get streamAcceptor() {
+      return streamAcceptor;
+    },
+    offerStreams: (accept) => void (streamAcceptor = accept),
     onCaller: (listener) => callers.listen(listener),
     offer(definition, implementation) {
       if (services.has(definition.fullName)) throw new Error(`${definition.fullName} is offered twice by one node`);

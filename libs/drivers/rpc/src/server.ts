@@ -7,8 +7,8 @@ import type {
   ServiceDefinition as GrpcService,
   UntypedServiceImplementation,
 } from "@grpc/grpc-js";
-import { formatAddress, timerMs } from "@moldau/base";
-import type { Outgoing } from "@moldau/contracts";
+import { formatAddress, type NodeId, timerMs } from "@moldau/base";
+import { BrokerDefinition, type Outgoing } from "@moldau/contracts";
 import { createServer, type AddressInfo, type Socket } from "node:net";
 import { CallGuard, CallRefused, REFUSED } from "./access/call-guard";
 import type { ClusterTls, Refusal } from "./access/cluster-tls";
@@ -26,8 +26,9 @@ import { TICK_MS } from "./pipe/pipe";
 import { PipeResponder } from "./pipe/pipe-responder";
 import type { PeerStates } from "./peer-states";
 import type { LocalServices, OfferedService } from "./registry";
-import { PINGS_MAX, ServedConnections } from "./connections/served-connections";
+import { type Caller, PINGS_MAX, ServedConnections } from "./connections/served-connections";
 import type { CallContext } from "./service";
+import { StreamConnections } from "./streams/stream-connections";
 import {
   channelOptions,
   hasBulkLanes,
@@ -99,13 +100,19 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   const pipes = new Set<OpenPipe>();
   const { services, others, tls, onRefused = () => undefined } = options;
-  const guardOf = (peer: string, definition: ServiceDefinition): CallGuard | undefined => {
-    const caller = tls && connections.callerAt(peer);
+  const guardOf = (peer: string, definition: ServiceDefinition, caller = tls && connections.callerAt(peer)) => {
     if (caller === undefined) return undefined;
     const { identity, certificate } = caller;
     return new CallGuard(identity, definition, (reason) => onRefused({ by: "us", peer, reason, certificate }));
   };
-  const lanes = new LaneOffers(options, onRefused);
+  const streams = new StreamConnections(options);
+  const acceptStream = (socket: Socket, replicaId: NodeId, caller: Caller | undefined): void => {
+    // A stream reveals and changes the same as the follower's fetches, so their rule applies.
+    const refusal = () => caller && guardOf(peerOf(socket), BrokerDefinition, caller)!.refuses("read", { replicaId });
+    if (services.streamAcceptor === undefined || replicaId < 0 || refusal() !== undefined) socket.destroy();
+    else streams.accept(socket, replicaId, services.streamAcceptor);
+  };
+  const lanes = new LaneOffers(options, onRefused, acceptStream);
   const offerLane = (peer: string, definition: ServiceDefinition): LaneOffer | undefined =>
     hasBulkLanes(definition, options) ? lanes.offer(tls && connections.callerAt(peer)) : undefined;
   services.onOffer((offered) =>
@@ -158,6 +165,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   const ticking = setInterval(() => {
     connections.tick();
     lanes.tick();
+    streams.tick();
     for (const pipe of pipes) pipe.tick(connections.heard(pipe.peer));
     shrinkMessageMemory();
   }, TICK_MS).unref();
@@ -188,6 +196,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
         server.forceShutdown();
         injector.destroy();
         lanes.close();
+        streams.close("the leader is stopping");
         for (const socket of sockets) socket.destroy();
         await closed;
       })();

@@ -6,6 +6,7 @@ import type {
   NodeDefinition,
   QuorumDefinition,
 } from "@moldau/contracts";
+import type { StreamAcceptor, StreamReceiver, StreamSender } from "./streams/stream";
 
 /** The metadata of a call. */
 export interface CallContext {
@@ -97,6 +98,8 @@ export interface ServiceRegistry {
    * change. Returns a function that stops it.
    */
   onCaller(listener: (event: PeerEvent) => void): () => void;
+  /** Accepts the replication streams of followers. Absent if the transport has none. */
+  offerStreams?(accept: StreamAcceptor): void;
 }
 
 /** The result of connecting to a node's address. */
@@ -117,6 +120,8 @@ export interface Peers {
   quorum(nodeId: NodeId): Service<typeof QuorumDefinition>;
   /** What a process says about itself, whatever its roles. Only nodes in the metadata can be asked. */
   node(nodeId: NodeId): Service<typeof NodeDefinition>;
+  /** Opens a replication stream to a leader that has announced support for it. Absent if the transport has none. */
+  openStream?: ((leaderId: NodeId, receiver: StreamReceiver) => StreamSender) | undefined;
   /**
    * Opens one connection to `address`, where according to the metadata the node listens for its peers, and closes it. A node
    * in this process is always alive. Rejects with PeerUnavailable if the result says nothing about the node: its name cannot

@@ -20,6 +20,7 @@ export function withSerialization(peers: Peers): Peers {
     quorum: (nodeId) => wired(QuorumDefinition, () => peers.quorum(nodeId)),
     node: (nodeId) => wired(NodeDefinition, () => peers.node(nodeId)),
     controller: () => controller,
+    openStream: peers.openStream,
     probe: (nodeId, address, timeoutMs) => peers.probe(nodeId, address, timeoutMs),
     onPeer: (listener) => peers.onPeer(listener),
     learnControllers: (controllers) => peers.learnControllers?.(controllers),

@@ -26,6 +26,8 @@ export interface BrokerCore {
   readonly registration: NodeRegistration;
   /** `moldau.durability=fsync`: a record is acknowledged when it is on the disk. */
   readonly fsync: boolean;
+  /** Announced to followers; undefined if this broker accepts no replication streams. */
+  readonly streamVersion: number | undefined;
   readonly throttles: ReplicationThrottles;
   readonly responseMemory: ResponseMemory;
   readonly verification: TransactionVerification;

@@ -17,6 +17,8 @@ export interface BrokerMetrics {
   ofTopic(topic: string): TopicCells;
   isrShrinks: Cell;
   isrExpands: Cell;
+  streamPushes: Cell;
+  streamFallbacks(reason: string): Cell;
   forgetTopic(topic: string): void;
 }
 
@@ -41,10 +43,21 @@ export function brokerMetrics(metrics: Metrics): BrokerMetrics {
     "kafka_server_replicamanager_isrexpands_total",
     "Replicas added to the ISR of partitions that this broker leads.",
   );
+  const pushes = metrics.counter(
+    "moldau_replication_stream_pushes_total",
+    "Messages that leaders on this broker sent on replication streams.",
+  );
+  const fallbacks = metrics.counter(
+    "moldau_replication_stream_fallbacks_total",
+    "Times that a follower on this broker went back from a replication stream to fetching.",
+    ["reason"],
+  );
   const cells = new Map<string, TopicCells>();
   return {
     isrShrinks: shrinks.cell(),
     isrExpands: expands.cell(),
+    streamPushes: pushes.cell(),
+    streamFallbacks: (reason) => fallbacks.cell(reason),
     ofTopic(topic) {
       let found = cells.get(topic);
       if (!found) {

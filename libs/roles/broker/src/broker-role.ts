@@ -38,6 +38,8 @@ import { Partitions } from "./partitions/partitions";
 import { createRead } from "./requests/read";
 import { ReplicaFetchers } from "./replication/replica-fetchers";
 import { ReplicationThrottles } from "./replication/replication-throttles";
+import { STREAM_VERSION, usesStreams } from "./replication/stream/stream-support";
+import { StreamToFollower } from "./replication/stream/stream-to-follower";
 import { onlyDeadLetters } from "./schemas/dead-letters";
 import { SchemaValidation } from "./schemas/schema-validation";
 import { TimerWheel } from "./timer-wheel";
@@ -75,6 +77,10 @@ async function startBroker(context: RoleContext): Promise<RunningRole> {
   const stopGauges = registerGauges(context, parts);
 
   services.offer(BrokerDefinition, brokerService(core, parts.moves));
+  if (usesStreams(context)) {
+    const windowBytes = config.number("moldau.replication.stream.window.bytes");
+    services.offerStreams?.((followerId, sender) => new StreamToFollower(core, { followerId, sender, windowBytes }));
+  }
   parts.applier.start();
   parts.housekeeping.start();
   parts.cleaner.start();
@@ -200,7 +206,7 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
   const assignments = new DirectoryAssignments(context, registration, store);
   const moves = new DirectoryMoves(context, store, partitions, assignments);
   const throttles = new ReplicationThrottles(context);
-  const fetchers = new ReplicaFetchers(context, registration, isFsync(context.config), throttles);
+  const fetchers = new ReplicaFetchers(context, { registration, fsync: isFsync(context.config), throttles, metrics });
   const applier = new MetadataApplier({
     context,
     store,
@@ -233,6 +239,7 @@ function createCore(context: RoleContext, parts: BrokerParts): BrokerCore {
     tracing: telemetry.tracing,
     registration,
     fsync: isFsync(config),
+    streamVersion: usesStreams(context) ? STREAM_VERSION : undefined,
     throttles,
     responseMemory: new ResponseMemory(),
     verification: new TransactionVerification(context, timers),

@@ -37,6 +37,12 @@ export const partitionGauges = sharedGauges<Observed>((metrics, all) => {
     [],
     () => [[[], Math.max(0, ...[...all].map((some) => some.fetchers.maxLag()))]],
   );
+  metrics.gauge(
+    "moldau_replication_streamed_partitions",
+    "Followers on this broker to which the leader pushes batches. The other followers fetch.",
+    [],
+    () => [[[], [...all].reduce((sum, { fetchers }) => sum + fetchers.streamedCount(), 0)]],
+  );
 });
 
 function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>): void {

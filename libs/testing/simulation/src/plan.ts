@@ -44,6 +44,20 @@ export const profiles: Readonly<Record<string, readonly FaultKind[]>> = {
   disk: ["slow-disk", "disk-error"],
   power: ["power-cut", "power-cut-all"],
   membership: ["reassign", "elect-preferred", "clean-restart", "kill"],
+  replication: [
+    "move-leader",
+    "move-leader",
+    "kill",
+    "power-cut",
+    "power-cut-all",
+    "pause",
+    "cut",
+    "cut",
+    "weather",
+    "weather",
+    "slow-disk",
+    "reassign",
+  ],
   groups: [
     "member-replaced",
     "member-replaced",
@@ -157,7 +171,9 @@ export function drawPlan(seed: number, profile: string): Plan {
     controllers,
     nodes: [
       ...controllers.map(spec("controller", [["metadata.log.dir", "/metadata"]])),
-      ...brokers.map(spec("broker", [["log.dirs", "/data"]])),
+      ...brokers.map((nodeId) =>
+        spec("broker", [["log.dirs", "/data"], ...streamConfig(seed, profile, nodeId)])(nodeId),
+      ),
       ...coordinators.map(spec("coordinator", [])),
       ...gateways.map(spec("gateway", [["moldau.advertise", "ports"]])),
     ],
@@ -190,6 +206,20 @@ function drawGateways(seed: number, profile: string): { advertise: "self" | "por
   const hasGateways = profile === "gateway" || (profile === "all" && random.chance(0.5));
   const advertise = hasGateways ? random.pick(["self", "ports"] as const) : undefined;
   return { advertise, gateways: advertise === "ports" ? idsFrom(301, random.pick([1, 1, 2])) : [] };
+}
+
+/**
+ * Most seeds stream. In the others, some or all brokers only fetch, as older releases do; never in the profile `replication`. Small
+ * windows fill up within a run.
+ */
+function streamConfig(seed: number, profile: string, nodeId: NodeId): [string, string][] {
+  const random = new SeededRandom(seed ^ 0x6a09e667);
+  const fetchingBrokers = random.pick<NodeId[]>([[], [], [], [], [], [1], [1, 2, 3, 4]]);
+  return [
+    ["moldau.replication.stream.enable", String(profile === "replication" || !fetchingBrokers.includes(nodeId))],
+    ["moldau.replication.stream.window.bytes", String(random.pick([8_192, 32_768, 16_777_216]))],
+    ["replica.fetch.backoff.ms", String(random.pick([20, 100, 100, 1_000]))],
+  ];
 }
 
 /** A standalone gateway opens further ports, one for each node id. */

@@ -14,6 +14,8 @@ export const codecs = {
   KafkaCall: twoPassCodec(generated.kafkaCall),
   KafkaAnswer: twoPassCodec(generated.kafkaAnswer),
   Frame: twoPassCodec(generated.frame),
+  LeaderPush: twoPassCodec(generated.leaderPush),
+  FollowerReport: twoPassCodec(generated.followerReport),
 } as const;
 
 /** Records that lie in a file are no field of the message. If they were omitted, the reader would take that for the end of the log. */

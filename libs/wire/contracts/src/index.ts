@@ -8,6 +8,8 @@ export * from "./generated/moldau/v1/controller";
 export * from "./generated/moldau/v1/coordinator";
 export * from "./generated/moldau/v1/node";
 export * from "./generated/moldau/v1/quorum";
+export * from "./generated/moldau/v1/replication";
 export type { LocalReadResult } from "./local-read-result";
+export { pushAround } from "./push-codec";
 export { WireError } from "./wire";
 export { newAppendResult, newReadResult } from "./new-results";

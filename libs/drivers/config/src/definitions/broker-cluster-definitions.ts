@@ -198,7 +198,28 @@ export const brokerClusterRows: readonly ConfigDefinition[] = [
   }),
   define("int", "replica.fetch.wait.max.ms", 500, "Maximum time that a follower's fetch waits for new records.", high),
   define("int", "replica.fetch.min.bytes", 1, "Minimum number of bytes that a follower's fetch waits for.", high),
-  define("int", "replica.fetch.backoff.ms", 1000, "Backoff before a failed fetch is retried.", { min: 0 }),
+  define(
+    "int",
+    "replica.fetch.backoff.ms",
+    1000,
+    "Backoff before a failed fetch is retried (at most 100 ms), and before a partition rejoins the replication stream.",
+    { min: 0 },
+  ),
+  define(
+    "boolean",
+    "moldau.replication.stream.enable",
+    true,
+    "Whether leaders push batches to in-sync followers, on a separate connection to the same port. Otherwise " +
+      "followers fetch, as in Kafka. Both brokers must enable it, and also moldau.bulk.lane.enable.",
+  ),
+  define(
+    "int",
+    "moldau.replication.stream.window.bytes",
+    16_777_216,
+    "Maximum number of bytes that a leader pushes to one follower before the follower has written them. " +
+      "A partition whose batch does not fit goes back to fetching.",
+    { min: 4096, max: 67_108_864 },
+  ),
   define("int", "replica.fetch.response.max.bytes", 10_485_760, "Maximum size of a fetch response to a follower.", {
     min: 0,
   }),

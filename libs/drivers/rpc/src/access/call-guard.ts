@@ -36,9 +36,14 @@ export class CallGuard {
     return (request) => this.report(method, claimRefusal(this.caller, rule, request));
   }
 
+  /** Why the caller may not send this request; undefined if it may. */
+  refuses(method: string, request: unknown): string | undefined {
+    return this.refusesMethod(method) ?? this.requestCheck(method)?.(request);
+  }
+
   /** Throws CallRefused. */
   check(method: string, request: unknown): void {
-    const reason = this.refusesMethod(method) ?? this.requestCheck(method)?.(request);
+    const reason = this.refuses(method, request);
     if (reason !== undefined) throw new CallRefused(reason);
   }
 

@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import type { NodeId } from "@moldau/base";
 import { listenLocally } from "@moldau/net";
 import type { Refusal } from "../access/cluster-tls";
 import { identityUri } from "../access/node-identity";
@@ -6,7 +7,7 @@ import { peerOf } from "../connections/peer-of";
 import type { Caller } from "../connections/served-connections";
 import { silenceOf, type WireOptions } from "../wire-options";
 import { BulkLane } from "./bulk-lane";
-import { newTicket, readPreface } from "./preface";
+import { followerOf, newTicket, readPreface } from "./preface";
 
 /** The offer of a bulk lane to the caller of one pipe. It ends with the pipe. */
 export interface LaneOffer {
@@ -29,6 +30,8 @@ export class LaneOffers {
   constructor(
     private readonly wire: WireOptions,
     private readonly onRefused: (refusal: Refusal) => void,
+    /** Gets the connections whose preface is that of a replication stream. */
+    private readonly onStream: (socket: Socket, followerId: NodeId, caller: Caller | undefined) => void,
   ) {}
 
   get openLanes(): number {
@@ -56,6 +59,8 @@ export class LaneOffers {
   accept(socket: Socket, caller?: Caller): void {
     const { wire } = this;
     readPreface(socket, silenceOf(wire), ({ ticket, number }) => {
+      const followerId = followerOf({ ticket, number });
+      if (followerId !== undefined) return this.onStream(socket, followerId, caller);
       const offer = this.offers.get(ticket);
       // Its pipe has closed meanwhile, or a later attempt has overtaken it.
       if (offer === undefined || number <= (offer.lane?.number ?? 0)) return void socket.destroy();

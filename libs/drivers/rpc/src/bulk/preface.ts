@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import type { Socket } from "node:net";
-import { timerMs } from "@moldau/base";
+import { type NodeId, timerMs } from "@moldau/base";
 
 /** Metadata key of the ticket with which a server offers a bulk lane to the caller of a pipe. */
 export const TICKET_KEY = "moldau-bulk-ticket";
@@ -17,6 +17,21 @@ const PREFACE_BYTES = 1 + 4 + TICKET_BYTES;
 export interface Preface {
   readonly ticket: string;
   readonly number: number;
+}
+
+/** Lanes are numbered from 1, so a release without replication streams closes the connection of one. */
+const STREAM_NUMBER = 0;
+
+/** The preface of a replication stream has the follower's node id in place of a ticket. */
+export function writeStreamPreface(followerId: NodeId): Buffer {
+  const bytes = writePreface({ ticket: "", number: STREAM_NUMBER });
+  bytes.writeInt32BE(followerId, 5);
+  return bytes;
+}
+
+/** The follower that opens a replication stream with this preface; undefined for a bulk lane. */
+export function followerOf({ ticket, number }: Preface): NodeId | undefined {
+  return number === STREAM_NUMBER ? Buffer.from(ticket, "hex").readInt32BE() : undefined;
 }
 
 export function newTicket(): string {

@@ -1,11 +1,12 @@
 import { InFlightMap, KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
-import { PartitionReplica } from "@moldau/partition";
+import { type Effects, PartitionReplica } from "@moldau/partition";
 import type { PartitionLog } from "@moldau/segment-store";
 import { AppendQueue } from "./append-queue";
 import { loadProducers, ProducerSnapshots } from "./producer-snapshots";
 import { WaitLists } from "./read-wait";
 import type { TracedAppends } from "./traced-appends";
 import type { TopicCells } from "../broker-metrics";
+import type { PushedBatch } from "../replication/stream/pushed-batch";
 import type { TopicSettings } from "./topic-settings";
 
 export interface Refusal {
@@ -20,6 +21,17 @@ export interface QueuedBatch {
   proceed(): void;
   refuse(refusal: Refusal): void;
 }
+
+/** One end of a replication stream that carries the partition. */
+export interface StreamListener {
+  onEffects(effects: Effects): void;
+  /** At a leader: a batch is written, and about to become readable. */
+  onWritten?(batch: PushedBatch): void;
+  /** At a leader: see `HostedPartition.announce`. */
+  announce?(): void;
+}
+
+const NO_STREAMS: readonly StreamListener[] = [];
 
 /** What all partitions of a broker have in common. */
 export interface PartitionHost {
@@ -69,6 +81,8 @@ export class HostedPartition {
   /** Requests that wait for the low watermark to reach an offset. */
   #startWaits: Set<{ offset: number; done: (error: KafkaErrorCode) => void }> | undefined;
   readonly #appendWaits = new InFlightMap<number, (error: KafkaErrorCode) => void>();
+  /** Replaced on each change, so that a listener can remove itself during a loop. */
+  #streams = NO_STREAMS;
   #step: Promise<void> | undefined;
   #removed = false;
 
@@ -153,11 +167,32 @@ export class HostedPartition {
     }
   }
 
+  addStream(listener: StreamListener): void {
+    this.#streams = [...this.#streams, listener];
+  }
+
+  removeStream(listener: StreamListener): void {
+    this.#streams = this.#streams.filter((each) => each !== listener);
+  }
+
+  /** Offers a written batch to the streaming followers. Call it before the batch is reported to `replica`. */
+  push(batch: PushedBatch): void {
+    // If a later batch was reported first, this append may be complete, and its memory reused.
+    if (batch.endOffset <= this.replica.readable("log-end")) return;
+    for (const stream of this.#streams) stream.onWritten?.(batch);
+  }
+
+  /** Tells the streaming followers about a change that is not an effect of `replica`. They do not fetch, so they would miss it. */
+  announce(): void {
+    for (const stream of this.#streams) stream.announce?.();
+  }
+
   /** Carries out the effects of the last steps of `replica`. Call it after each step. */
   settle(): void {
     const effects = this.replica.takeEffects();
     if (!effects) return;
     if (effects.highWatermarkMoved) this.log.highWatermark = this.replica.highWatermark;
+    for (const stream of this.#streams) stream.onEffects(effects);
     for (const { waitId, error } of effects.completed) {
       const done = this.#appendWaits.get(waitId);
       this.#appendWaits.delete(waitId);

@@ -2,49 +2,22 @@ import { KafkaError, kafkaErrorName, Lent, type NodeId, timerMs } from "@moldau/
 import type { ReadPartition, ReadReply, ReadResult } from "@moldau/contracts";
 import type { NodeRegistration, RoleContext } from "@moldau/host";
 import { truncationOffset } from "@moldau/partition";
-import { batchesOf, checkCrc, isControl, lastOffset, readControlMarker } from "@moldau/record-batch";
-import { StorageError, type AppendPart } from "@moldau/segment-store";
-import { startChildSpan } from "@moldau/telemetry";
+import { StorageError } from "@moldau/segment-store";
 import { hasSpaceFor } from "../directories/disk-space";
-import { reportWritten } from "../partitions/report-written";
 import type { HostedPartition } from "../partitions/hosted-partition";
+import { appendReplicated } from "./append-replicated";
+import { type FetchOptions, type FetchSettings, type Following, RETRY_MS } from "./following";
 import type { ReplicationThrottles } from "./replication-throttles";
 
-/** Delay after an error that the next metadata update will explain. */
-const RETRY_MS = 100;
 /** A new leader hears of its role within milliseconds of its followers, and producers wait for them: the first delays are shorter. */
 const FIRST_RETRY_MS = 5;
 
-/** The `replica.fetch.*` settings. Times in milliseconds. */
-export interface FetchSettings {
-  waitMaxMs: number;
-  minBytes: number;
-  partitionMaxBytes: number;
-  responseMaxBytes: number;
-  backoffMs: number;
-}
-
-/** A partition that this broker follows. */
-export interface Following {
-  readonly hosted: HostedPartition;
-  readonly leaderEpoch: number;
-  /** When this broker began to follow it, or got its last records (monotonic ms). */
-  lastRecordsMs: number;
-  /** It is not fetched before this time (monotonic ms). */
-  notBeforeMs: number;
-  /** How often the leader has rejected a fetch of this partition. */
-  refusals: number;
-  /** At the last response, this replica had all records that the leader had committed. */
-  inSync: boolean;
-}
-
-/** What all fetch loops share. */
-export interface FetchOptions {
-  context: RoleContext;
-  registration: NodeRegistration;
-  fsync: boolean;
-  throttles: ReplicationThrottles;
-  settings: FetchSettings;
+/** The outcome of one fetch request. */
+export interface FetchRound {
+  /** The partitions that got records. */
+  received: readonly Following[];
+  /** The partitions that have everything committed, if the leader accepts a replication stream. */
+  streamable: readonly Following[];
 }
 
 /**
@@ -54,12 +27,11 @@ export interface FetchOptions {
 export class FetchLoop {
   readonly #context: RoleContext;
   readonly #registration: NodeRegistration;
-  readonly #fsync: boolean;
-  readonly #schemaTopic: string;
+  readonly #options: FetchOptions;
   readonly #throttles: ReplicationThrottles;
   readonly #settings: FetchSettings;
   readonly #leaderId: NodeId;
-  readonly #onRound: (received: readonly Following[]) => void;
+  readonly #onRound: (round: FetchRound) => void;
   readonly #following = new Map<HostedPartition, Following>();
   /** Busy partitions whose step will end the wait. */
   readonly #awaited = new Set<HostedPartition>();
@@ -73,12 +45,11 @@ export class FetchLoop {
   #dueAtMs = 0;
   maxLag = 0;
 
-  /** `onRound` is called when a round's records are written, with the partitions that got some. */
-  constructor(options: FetchOptions, leaderId: NodeId, onRound: (received: readonly Following[]) => void) {
+  /** `onRound` is called when a round's records are written. */
+  constructor(options: FetchOptions, leaderId: NodeId, onRound: (round: FetchRound) => void) {
     this.#context = options.context;
     this.#registration = options.registration;
-    this.#fsync = options.fsync;
-    this.#schemaTopic = options.context.config.string("moldau.schema.topic");
+    this.#options = options;
     this.#throttles = options.throttles;
     this.#settings = options.settings;
     this.#leaderId = leaderId;
@@ -127,6 +98,7 @@ export class FetchLoop {
     while (!this.#stopped) {
       const asked = this.#due();
       if (asked.length === 0) {
+        if (this.#following.size === 0) this.maxLag = 0;
         await this.#sleep(this.#following.size === 0 ? undefined : this.#untilNextDue(this.#settings.backoffMs));
         continue;
       }
@@ -185,6 +157,7 @@ export class FetchLoop {
       const partitions = asked.map((following) => this.#requestOf(following));
       const reply = await this.#ask(partitions, signal, lent);
       const received: Following[] = [];
+      const streamable: Following[] = [];
       let lag = 0;
       let taken = 0;
       for (const [i, result] of reply.partitions.entries()) {
@@ -200,11 +173,13 @@ export class FetchLoop {
           received.push(following);
           following.lastRecordsMs = this.#context.clock.monotonicMs();
         }
+        const isAccepted = result.errorCode === KafkaError.NONE && result.divergingEpoch < 0;
+        if (isAccepted && following.inSync && reply.streamVersion !== undefined) streamable.push(following);
         lag = Math.max(lag, result.highWatermark - hosted.replica.assignedEndOffset);
       }
       this.maxLag = lag;
       await Promise.all(writes);
-      this.#onRound(received);
+      this.#onRound({ received, streamable });
       // A leader in the same process responds within the microtask queue. If no response could be used because an
       // append is still being written, yield to the event loop so that the write can finish.
       if (taken === 0) await new Promise((resolve) => setImmediate(resolve));
@@ -262,11 +237,11 @@ export class FetchLoop {
           this.#truncate(hosted, { epoch: result.divergingEpoch, endOffset: result.divergingEndOffset });
           return undefined;
         }
-        if (result.records.length === 0 || hasSpaceFor(hosted.log, "replica", this.#schemaTopic))
-          return this.#append(following, result);
+        if (result.records.length === 0 || hasSpaceFor(hosted.log, "replica", this.#options.schemaTopic))
+          return appendReplicated(this.#options, following, result, result.records);
         // Fetching continues slowly on a full disk, because the leader's log start offset may free space here.
         following.notBeforeMs = this.#context.clock.monotonicMs() + this.#settings.backoffMs;
-        return this.#append(following, { ...result, records: [] });
+        return appendReplicated(this.#options, following, result, []);
       case KafkaError.OFFSET_OUT_OF_RANGE:
         hosted.step(() => this.#moveIntoRange(following));
         return undefined;
@@ -279,84 +254,6 @@ export class FetchLoop {
           this.#context.clock.monotonicMs() + Math.min(RETRY_MS, FIRST_RETRY_MS * 2 ** following.refusals++);
         return undefined;
     }
-  }
-
-  #append(following: Following, result: ReadResult): Promise<void> | undefined {
-    const { hosted } = following;
-    const { replica, log, cells } = hosted;
-    const nowMs = this.#context.clock.nowMs();
-    const parts: AppendPart[] = [];
-    const earlier: Promise<unknown>[] = [];
-    let sizeBytes = 0;
-    let unwritten = 0;
-    let endOffset = -1;
-    for (const chunk of result.records) {
-      for (const { header, position } of batchesOf(chunk)) {
-        if (!checkCrc(chunk, position, header)) {
-          this.#context.telemetry.log.error(
-            { partition: hosted.name, offset: header.baseOffset },
-            "the leader sent a corrupt batch",
-          );
-          following.notBeforeMs = this.#context.clock.monotonicMs() + RETRY_MS;
-          break;
-        }
-        const marker = isControl(header.attributes) ? readControlMarker(chunk, position, header) : undefined;
-        const { maxTimestamp } = header;
-        const next = { sizeBytes: unwritten + header.sizeBytes, maxTimestamp, lastOffset: lastOffset(header) };
-        if (log.wouldRoll(next)) {
-          // Write the batches before it first: the snapshot is of the state at the beginning of the new segment.
-          if (parts.length > 0) earlier.push(log.append(parts.splice(0)).catch(() => undefined));
-          hosted.snapshots.beforeAppend(next);
-          unwritten = 0;
-        }
-        const taken = replica.appendAsFollower(header, marker, nowMs);
-        if (!taken) continue;
-        unwritten += header.sizeBytes;
-        endOffset = lastOffset(header) + 1;
-        sizeBytes += header.sizeBytes;
-        parts.push({
-          bytes: chunk.subarray(position, position + header.sizeBytes),
-          baseOffset: header.baseOffset,
-          lastOffset: lastOffset(header),
-          maxTimestamp: header.maxTimestamp,
-          leaderEpoch: header.partitionLeaderEpoch,
-          aborted: taken.aborted,
-        });
-      }
-    }
-    this.#throttles.noteReceived(hosted, sizeBytes);
-    following.inSync = replica.assignedEndOffset >= result.highWatermark;
-    replica.onLeaderHighWatermark(result.highWatermark);
-    hosted.settle();
-    if (result.logStartOffset > replica.logStartOffset) this.#raiseLogStart(hosted, result.logStartOffset);
-    if (endOffset < 0) return undefined;
-    // Even if the last append is rejected immediately, earlier appends may still use the memory of the response.
-    const settled = earlier.length === 0 ? undefined : Promise.all(earlier).then(() => undefined);
-    cells.replicationBytesIn.value += sizeBytes;
-    const { telemetry, nodeId } = this.#context;
-    const span = startChildSpan(telemetry.tracing, "follower write", result.traceparent);
-    span?.setAttribute("moldau.node.id", nodeId);
-    const written = log.append(parts);
-    hosted.snapshots.afterAppend();
-    return new Promise((resolve) => {
-      const core = { fsync: this.#fsync, clock: this.#context.clock };
-      reportWritten(core, hosted, written, endOffset, sizeBytes, () => {
-        span?.end();
-        resolve(settled);
-      });
-    });
-  }
-
-  #raiseLogStart(hosted: HostedPartition, leaderStart: number): void {
-    const { log, replica } = hosted;
-    const offset = Math.min(leaderStart, log.logEndOffset);
-    log.advanceLogStartOffset(offset).then(
-      () => {
-        replica.onLogStartOffset(log.logStartOffset);
-        hosted.settle();
-      },
-      () => hosted.fail(),
-    );
   }
 
   #truncate(hosted: HostedPartition, diverging: { epoch: number; endOffset: number }): void {

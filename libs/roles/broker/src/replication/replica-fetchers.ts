@@ -1,11 +1,11 @@
 import type { NodeId } from "@moldau/base";
-import type { NodeRegistration, RoleContext } from "@moldau/host";
-import { FetchLoop, type FetchOptions, type Following } from "./fetch-loop";
+import type { RoleContext } from "@moldau/host";
+import { FetchLoop } from "./fetch-loop";
+import { type FetchOptions, type Following, RETRY_MS } from "./following";
 import type { HostedPartition } from "../partitions/hosted-partition";
-import type { ReplicationThrottles } from "./replication-throttles";
+import { usesStreams } from "./stream/stream-support";
+import { StreamFromLeader } from "./stream/stream-from-leader";
 
-/** Delay after an error that the next metadata update will explain. */
-const RETRY_MS = 100;
 /** A partition that got no records for this long counts as idle. */
 const IDLE_AFTER_MS = 5_000;
 /** Idle partitions change loops together, at most this often: each change restarts a waiting read. */
@@ -14,22 +14,24 @@ const SORT_INTERVAL_MS = 1_000;
 /**
  * The partitions of one leader, in two loops: those that got records lately, and the idle ones. So a record costs a round over the busy
  * partitions only, while one read waits at the leader for all idle ones. Incremental fetch sessions (KIP-227) would need state that both
- * brokers agree on.
+ * brokers agree on. A partition that has caught up moves from its loop to the stream, and back to the busy loop if it drops out.
  */
 interface LeaderLoops {
   busy: FetchLoop;
   idle: FetchLoop;
+  /** Undefined if this broker does not use replication streams. */
+  stream: StreamFromLeader | undefined;
   lastSortedMs: number;
 }
 
-/** Fetches the partitions that this broker follows, with two loops for each leader. */
+/** Replicates the partitions that this broker follows, with two fetch loops and a stream for each leader. */
 export class ReplicaFetchers {
   readonly #options: FetchOptions;
   readonly #loops = new Map<NodeId, LeaderLoops>();
   readonly #leaderOf = new Map<HostedPartition, NodeId>();
   #stopped = false;
 
-  constructor(context: RoleContext, registration: NodeRegistration, fsync: boolean, throttles: ReplicationThrottles) {
+  constructor(context: RoleContext, parts: Pick<FetchOptions, "registration" | "fsync" | "throttles" | "metrics">) {
     const { config } = context;
     const settings = {
       waitMaxMs: config.number("replica.fetch.wait.max.ms"),
@@ -37,8 +39,9 @@ export class ReplicaFetchers {
       partitionMaxBytes: config.number("replica.fetch.max.bytes"),
       responseMaxBytes: config.number("replica.fetch.response.max.bytes"),
       backoffMs: Math.min(RETRY_MS, config.number("replica.fetch.backoff.ms")),
+      rejoinMs: config.number("replica.fetch.backoff.ms"),
     };
-    this.#options = { context, registration, fsync, throttles, settings };
+    this.#options = { context, settings, schemaTopic: config.string("moldau.schema.topic"), ...parts };
   }
 
   follow(hosted: HostedPartition, leaderId: NodeId, leaderEpoch: number): void {
@@ -47,7 +50,17 @@ export class ReplicaFetchers {
     let loops = this.#loops.get(leaderId);
     if (!loops) this.#loops.set(leaderId, (loops = this.#newLeaderLoops(leaderId)));
     this.#leaderOf.set(hosted, leaderId);
-    loops.busy.add([{ hosted, leaderEpoch, lastRecordsMs: this.#nowMs(), notBeforeMs: 0, refusals: 0, inSync: false }]);
+    loops.busy.add([
+      {
+        hosted,
+        leaderEpoch,
+        lastRecordsMs: this.#nowMs(),
+        notBeforeMs: 0,
+        streamNotBeforeMs: 0,
+        refusals: 0,
+        inSync: false,
+      },
+    ]);
   }
 
   unfollow(hosted: HostedPartition): void {
@@ -56,10 +69,10 @@ export class ReplicaFetchers {
     this.#leaderOf.delete(hosted);
     const loops = this.#loops.get(leaderId);
     if (!loops) return;
-    for (const loop of [loops.busy, loops.idle]) loop.remove(hosted);
-    if (loops.busy.size + loops.idle.size > 0) return;
+    for (const source of [loops.busy, loops.idle, loops.stream]) source?.remove(hosted);
+    if (loops.busy.size + loops.idle.size + (loops.stream?.size ?? 0) > 0) return;
     this.#loops.delete(leaderId);
-    for (const loop of [loops.busy, loops.idle]) void loop.stop();
+    void stopAll(loops);
   }
 
   /** The largest distance (offsets) to a leader's high watermark. */
@@ -69,18 +82,37 @@ export class ReplicaFetchers {
     return lag;
   }
 
+  /** How many partitions are pushed to this broker. */
+  streamedCount(): number {
+    let count = 0;
+    for (const { stream } of this.#loops.values()) count += stream?.streamedCount ?? 0;
+    return count;
+  }
+
   async stop(): Promise<void> {
     this.#stopped = true;
-    await Promise.all([...this.#loops.values()].flatMap(({ busy, idle }) => [busy.stop(), idle.stop()]));
+    await Promise.all([...this.#loops.values()].map(stopAll));
     this.#loops.clear();
     this.#leaderOf.clear();
   }
 
   #newLeaderLoops(leaderId: NodeId): LeaderLoops {
-    const busy = new FetchLoop(this.#options, leaderId, () => moveIdle());
+    const busy = new FetchLoop(this.#options, leaderId, ({ streamable }) => {
+      moveToStream(streamable, busy);
+      moveIdle();
+    });
     // Partitions move between rounds only, when no answer for them is under way.
-    const idle = new FetchLoop(this.#options, leaderId, (received) => move(received, idle, busy));
-    const loops: LeaderLoops = { busy, idle, lastSortedMs: this.#nowMs() };
+    const idle = new FetchLoop(this.#options, leaderId, ({ received, streamable }) => {
+      moveToStream(streamable, idle);
+      move(received, idle, busy);
+    });
+    const stream = usesStreams(this.#options.context)
+      ? new StreamFromLeader(this.#options, leaderId, (dropped) => busy.add(dropped))
+      : undefined;
+    const moveToStream = (some: readonly Following[], from: FetchLoop) => {
+      for (const following of some) if (stream?.admits(following) && from.take(following)) stream.add(following);
+    };
+    const loops: LeaderLoops = { busy, idle, stream, lastSortedMs: this.#nowMs() };
     const moveIdle = () => {
       const nowMs = this.#nowMs();
       if (nowMs - loops.lastSortedMs < SORT_INTERVAL_MS) return;
@@ -93,6 +125,10 @@ export class ReplicaFetchers {
   #nowMs(): number {
     return this.#options.context.clock.monotonicMs();
   }
+}
+
+function stopAll({ busy, idle, stream }: LeaderLoops): Promise<unknown> {
+  return Promise.all([busy.stop(), idle.stop(), stream?.stop()]);
 }
 
 function move(some: readonly Following[], from: FetchLoop, to: FetchLoop): void {

@@ -26,6 +26,7 @@ import type { BrokerCore } from "../broker-core";
 import { hasSpaceFor } from "../directories/disk-space";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { reportWritten } from "../partitions/report-written";
+import { PushedBatch } from "../replication/stream/pushed-batch";
 import { recordSlowAppend, traceAppend } from "./trace-append";
 import type { TopicSettings } from "../partitions/topic-settings";
 import { appendVerified } from "./verified-append";
@@ -408,6 +409,7 @@ export function appendBatch(
   const success: Outcome = { error: KafkaError.NONE, baseOffset: decision.baseOffset, logAppendTimeMs };
   const { waitId } = decision;
   let endTrace: (() => void) | undefined;
+  let complete = finish;
   if (decision.kind === "duplicate") {
     if (settings.logAppendTime) success.logAppendTimeMs = decision.timestamp;
     if (waitId === 0) {
@@ -432,16 +434,19 @@ export function appendBatch(
     hosted.snapshots.afterAppend();
     cells.messagesIn.value += header.recordCount;
     cells.bytesIn.value += bytes.length;
-    reportWritten(core, hosted, written, lastOffset + 1, bytes.length, () => {
+    const pushed = replica.replicas.length > 1 ? new PushedBatch(bytes, baseOffset, lastOffset + 1) : undefined;
+    if (pushed !== undefined) complete = (outcome) => pushed.whenFree(() => finish(outcome));
+    const onWritten = (): void => {
       // With acks=0 too: the bytes belong to the caller until then, and the wait is the only backpressure.
-      if (waitId === 0) finish(success);
-    });
+      if (waitId === 0) complete(success);
+    };
+    reportWritten(core, hosted, written, lastOffset + 1, bytes.length, onWritten, pushed);
   }
   if (waitId === 0) return undefined;
   // Errors after the write have the offset too: it tells the caller that the batch is in the log.
   hosted.onAppendOver(waitId, (error) => {
     endTrace?.();
-    finish({ ...success, error });
+    complete({ ...success, error });
   });
   return () => hosted.cancelAppendWait(waitId);
 }

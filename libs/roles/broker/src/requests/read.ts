@@ -79,7 +79,7 @@ export function createRead(core: BrokerCore): (request: ReadRequest, call: CallC
       span.setAttribute("moldau.node.id", core.nodeId);
       span.end();
     }
-    return { partitions: pass.results };
+    return { partitions: pass.results, streamVersion: request.replicaId >= 0 ? core.streamVersion : undefined };
   };
 }
 

@@ -17,7 +17,17 @@ import type { Disk, DiskSpace } from "@moldau/disk";
 import { followDynamicConfig, openAccess, type RoleContext, type RunningRole, systemEnvironment } from "@moldau/host";
 import { applyRecords, emptyImage, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
 import type { MetadataListener, MetadataObserver } from "@moldau/metadata-observer";
-import { noContext, PeerUnavailable, type Peers, type Service, withSerialization } from "@moldau/rpc";
+import {
+  noContext,
+  openLocalStream,
+  PeerUnavailable,
+  type Peers,
+  type Service,
+  type StreamAcceptor,
+  type StreamReceiver,
+  type StreamSender,
+  withSerialization,
+} from "@moldau/rpc";
 import { createTestTelemetry, type Telemetry } from "@moldau/telemetry";
 import { brokerRole } from "../broker-role";
 
@@ -78,6 +88,12 @@ export class TestCluster {
   readonly offlineLogDirs = new Map<NodeId, string[]>();
   /** The brokers that asked for a controlled shutdown. */
   readonly shutDownsAsked = new Set<NodeId>();
+  /** While it returns true, the messages of that stream wait; see `releaseStreams`. */
+  holdsStream: (message: { from: NodeId; to: NodeId }) => boolean = () => false;
+  readonly #heldMessages: (() => void)[] = [];
+  readonly #streamAcceptors = new Map<NodeId, StreamAcceptor>();
+  /** The replication streams that followers have opened, oldest first. */
+  readonly streams: StreamSender[] = [];
   readonly #config: Record<string, string>;
   readonly #configOf: (nodeId: NodeId) => Record<string, string>;
   readonly #root = mkdtempSync(join(tmpdir(), "moldau-broker-"));
@@ -135,11 +151,12 @@ export class TestCluster {
       ...systemEnvironment,
       disk: this.#disk,
       telemetry,
-      peers: withSerialization(this.#peers),
+      peers: withSerialization({ ...this.#peers, openStream: this.#streamOpener(nodeId) }),
       services: {
         offer: (_definition, implementation) => {
           offered.service = implementation as unknown as Broker;
         },
+        offerStreams: (accept) => this.#streamAcceptors.set(nodeId, accept),
         onCaller: () => () => undefined,
       },
       observer,
@@ -169,6 +186,7 @@ export class TestCluster {
     const node = this.nodes.get(nodeId)!;
     this.nodes.delete(nodeId);
     this.#observers.delete(nodeId);
+    this.#streamAcceptors.delete(nodeId);
     await node.role.drain();
     await node.role.stop();
   }
@@ -232,6 +250,33 @@ export class TestCluster {
   async stop(): Promise<void> {
     for (const nodeId of [...this.nodes.keys()]) await this.stopBroker(nodeId);
     rmSync(this.#root, { recursive: true, force: true });
+  }
+
+  /** Delivers the messages that `holdsStream` has held, and holds no further ones. */
+  releaseStreams(): void {
+    this.holdsStream = () => false;
+    for (const deliver of this.#heldMessages.splice(0)) deliver();
+  }
+
+  #streamOpener(followerId: NodeId): Peers["openStream"] {
+    return (leaderId, follower) => {
+      const holding = (receiver: StreamReceiver, direction: { from: NodeId; to: NodeId }): StreamReceiver => ({
+        onClose: (reason) => receiver.onClose(reason),
+        onMessage: (message, release) => {
+          if (!this.nodes.get(leaderId)?.reachable) stream.close(`broker ${leaderId} is not there`);
+          else if (this.holdsStream(direction)) this.#heldMessages.push(() => receiver.onMessage(message, release));
+          else receiver.onMessage(message, release);
+        },
+      });
+      const accept = this.#streamAcceptors.get(leaderId);
+      const stream: StreamSender = openLocalStream(
+        accept && ((id, sender) => holding(accept(id, sender), { from: followerId, to: leaderId })),
+        followerId,
+        holding(follower, { from: leaderId, to: followerId }),
+      );
+      this.streams.push(stream);
+      return stream;
+    };
   }
 
   /** The real disk, with the errors that `failing` returns. */

@@ -23,6 +23,7 @@ import {
 } from "@moldau/rpc";
 import { CallSignal } from "./call-signal";
 import { Calls } from "./network-calls";
+import { SimulatedStream } from "./simulated-stream";
 import type { SimulatedProcess } from "../node/process";
 import type { Trace } from "../trace";
 import { SIMULATION, type VirtualTime } from "../time/virtual-time";
@@ -202,6 +203,19 @@ export class Network {
       quorum: (nodeId) => service(nodeId, QuorumDefinition),
       node: (nodeId) => service(nodeId, NodeDefinition),
       controller: () => controller,
+      openStream: (leaderId, receiver) => {
+        const leader = this.#processes.get(leaderId);
+        const network = {
+          time: this.time,
+          trace: this.trace,
+          silenceMs: SILENCE_MS,
+          loses: (from: NodeId, to: NodeId) =>
+            this.isCut(from, to) || this.random.chance(this.conditions.lossChance / 2),
+          send: this.send.bind(this),
+          watch: this.watch.bind(this),
+        };
+        return new SimulatedStream(network, { follower: process, leader }).open(receiver);
+      },
       probe: (nodeId, _address, timeoutMs) => this.#probe(process, nodeId, timeoutMs),
       onPeer: (listener) => process.peerStates.listen(listener),
     };

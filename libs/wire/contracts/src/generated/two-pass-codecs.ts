@@ -2,6 +2,7 @@
 import type { TwoPasses } from "../codec";
 import type { AbortedTransaction, AppendPartition, AppendReply, AppendRequest, AppendResult, ReadPartition, ReadReply, ReadRequest, ReadResult, RecordError } from "./moldau/v1/broker";
 import type { Frame, KafkaAnswer, KafkaCall, Parcel } from "./moldau/v1/common";
+import type { FollowerReport, JoinedPartition, LeaderPush, PartitionProgress, PushedPartition } from "./moldau/v1/replication";
 import { WireReader, bytesFieldSize, delimitedSize, numberFieldSize, optionalFieldSize, stringFieldSize, writeBytesField, writeDelimited, writeNumberField, writeOptionalField, writeStringField, writeVarint } from "../wire";
 
 const NO_BYTES = new Uint8Array(0);
@@ -351,7 +352,7 @@ export const readReply: TwoPasses<ReadReply> = {
 };
 
 function sizeReadReply(message: ReadReply): number {
-  let size = 0;
+  let size = optionalFieldSize(message.streamVersion);
   for (const item of message.partitions) size += delimitedSize(sizeReadResult(item));
   return size;
 }
@@ -362,12 +363,14 @@ function writeReadReply(message: ReadReply, target: Buffer, position: number): n
     position = writeVarint(target, position + 1, sizeReadResult(item));
     position = writeReadResult(item, target, position);
   }
+  position = writeOptionalField(target, position, 0x10, message.streamVersion);
   return position;
 }
 
 function readReadReply(reader: WireReader): ReadReply {
   const message: ReadReply = {
     partitions: [],
+    streamVersion: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) {
@@ -375,6 +378,7 @@ function readReadReply(reader: WireReader): ReadReply {
       message.partitions.push(readReadResult(reader));
       reader.leave(outer);
     }
+    else if (tag === 0x10) message.streamVersion = reader.int32();
     else reader.skip(tag);
   }
   return message;
@@ -715,6 +719,228 @@ function readParcel(reader: WireReader): Parcel {
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.index = reader.uint32();
     else if (tag === 0x10) message.length = reader.uint32();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+export const leaderPush: TwoPasses<LeaderPush> = {
+  size: sizeLeaderPush,
+  write: writeLeaderPush,
+  decode: (bytes) => readLeaderPush(new WireReader(bytes)),
+};
+
+function sizeLeaderPush(message: LeaderPush): number {
+  let size = numberFieldSize(message.windowBytes) +
+    bytesFieldSize(message.records);
+  for (const item of message.partitions) size += delimitedSize(sizePushedPartition(item));
+  return size;
+}
+
+function writeLeaderPush(message: LeaderPush, target: Buffer, position: number): number {
+  for (const item of message.partitions) {
+    target[position] = 0x0a;
+    position = writeVarint(target, position + 1, sizePushedPartition(item));
+    position = writePushedPartition(item, target, position);
+  }
+  position = writeNumberField(target, position, 0x10, message.windowBytes);
+  position = writeBytesField(target, position, 0x1a, message.records);
+  return position;
+}
+
+function readLeaderPush(reader: WireReader): LeaderPush {
+  const message: LeaderPush = {
+    partitions: [],
+    windowBytes: 0,
+    records: NO_BYTES,
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x0a) {
+      const outer = reader.enter();
+      message.partitions.push(readPushedPartition(reader));
+      reader.leave(outer);
+    }
+    else if (tag === 0x10) message.windowBytes = reader.int64();
+    else if (tag === 0x1a) message.records = reader.view();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizePushedPartition(message: PushedPartition): number {
+  return numberFieldSize(message.handle) +
+    numberFieldSize(message.fromOffset) +
+    numberFieldSize(message.endOffset) +
+    numberFieldSize(message.sizeBytes) +
+    numberFieldSize(message.highWatermark) +
+    numberFieldSize(message.logStartOffset) +
+    stringFieldSize(message.traceparent) +
+    stringFieldSize(message.endReason);
+}
+
+function writePushedPartition(message: PushedPartition, target: Buffer, position: number): number {
+  position = writeNumberField(target, position, 0x08, message.handle);
+  position = writeNumberField(target, position, 0x10, message.fromOffset);
+  position = writeNumberField(target, position, 0x18, message.endOffset);
+  position = writeNumberField(target, position, 0x20, message.sizeBytes);
+  position = writeNumberField(target, position, 0x28, message.highWatermark);
+  position = writeNumberField(target, position, 0x30, message.logStartOffset);
+  position = writeStringField(target, position, 0x3a, message.traceparent);
+  position = writeStringField(target, position, 0x42, message.endReason);
+  return position;
+}
+
+function readPushedPartition(reader: WireReader): PushedPartition {
+  const message: PushedPartition = {
+    handle: 0,
+    fromOffset: 0,
+    endOffset: 0,
+    sizeBytes: 0,
+    highWatermark: 0,
+    logStartOffset: 0,
+    traceparent: "",
+    endReason: "",
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x08) message.handle = reader.int64();
+    else if (tag === 0x10) message.fromOffset = reader.int64();
+    else if (tag === 0x18) message.endOffset = reader.int64();
+    else if (tag === 0x20) message.sizeBytes = reader.int32();
+    else if (tag === 0x28) message.highWatermark = reader.int64();
+    else if (tag === 0x30) message.logStartOffset = reader.int64();
+    else if (tag === 0x3a) message.traceparent = reader.string();
+    else if (tag === 0x42) message.endReason = reader.string();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+export const followerReport: TwoPasses<FollowerReport> = {
+  size: sizeFollowerReport,
+  write: writeFollowerReport,
+  decode: (bytes) => readFollowerReport(new WireReader(bytes)),
+};
+
+function sizeFollowerReport(message: FollowerReport): number {
+  let size = numberFieldSize(message.replicaEpoch) +
+    numberFieldSize(message.releasedBytes);
+  for (const item of message.joined) size += delimitedSize(sizeJoinedPartition(item));
+  for (const item of message.progress) size += delimitedSize(sizePartitionProgress(item));
+  return size;
+}
+
+function writeFollowerReport(message: FollowerReport, target: Buffer, position: number): number {
+  position = writeNumberField(target, position, 0x08, message.replicaEpoch);
+  position = writeNumberField(target, position, 0x10, message.releasedBytes);
+  for (const item of message.joined) {
+    target[position] = 0x1a;
+    position = writeVarint(target, position + 1, sizeJoinedPartition(item));
+    position = writeJoinedPartition(item, target, position);
+  }
+  for (const item of message.progress) {
+    target[position] = 0x22;
+    position = writeVarint(target, position + 1, sizePartitionProgress(item));
+    position = writePartitionProgress(item, target, position);
+  }
+  return position;
+}
+
+function readFollowerReport(reader: WireReader): FollowerReport {
+  const message: FollowerReport = {
+    replicaEpoch: 0,
+    releasedBytes: 0,
+    joined: [],
+    progress: [],
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x08) message.replicaEpoch = reader.int64();
+    else if (tag === 0x10) message.releasedBytes = reader.int64();
+    else if (tag === 0x1a) {
+      const outer = reader.enter();
+      message.joined.push(readJoinedPartition(reader));
+      reader.leave(outer);
+    }
+    else if (tag === 0x22) {
+      const outer = reader.enter();
+      message.progress.push(readPartitionProgress(reader));
+      reader.leave(outer);
+    }
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizeJoinedPartition(message: JoinedPartition): number {
+  return numberFieldSize(message.handle) +
+    stringFieldSize(message.topicId) +
+    numberFieldSize(message.partition) +
+    numberFieldSize(message.leaderEpoch) +
+    numberFieldSize(message.logEndOffset) +
+    numberFieldSize(message.lastFetchedEpoch) +
+    numberFieldSize(message.logStartOffset);
+}
+
+function writeJoinedPartition(message: JoinedPartition, target: Buffer, position: number): number {
+  position = writeNumberField(target, position, 0x08, message.handle);
+  position = writeStringField(target, position, 0x12, message.topicId);
+  position = writeNumberField(target, position, 0x18, message.partition);
+  position = writeNumberField(target, position, 0x20, message.leaderEpoch);
+  position = writeNumberField(target, position, 0x28, message.logEndOffset);
+  position = writeNumberField(target, position, 0x30, message.lastFetchedEpoch);
+  position = writeNumberField(target, position, 0x38, message.logStartOffset);
+  return position;
+}
+
+function readJoinedPartition(reader: WireReader): JoinedPartition {
+  const message: JoinedPartition = {
+    handle: 0,
+    topicId: "",
+    partition: 0,
+    leaderEpoch: 0,
+    logEndOffset: 0,
+    lastFetchedEpoch: 0,
+    logStartOffset: 0,
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x08) message.handle = reader.int64();
+    else if (tag === 0x12) message.topicId = reader.string();
+    else if (tag === 0x18) message.partition = reader.int32();
+    else if (tag === 0x20) message.leaderEpoch = reader.int32();
+    else if (tag === 0x28) message.logEndOffset = reader.int64();
+    else if (tag === 0x30) message.lastFetchedEpoch = reader.int32();
+    else if (tag === 0x38) message.logStartOffset = reader.int64();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizePartitionProgress(message: PartitionProgress): number {
+  return numberFieldSize(message.handle) +
+    numberFieldSize(message.logEndOffset) +
+    numberFieldSize(message.logStartOffset) +
+    numberFieldSize(message.hasLeft ? 1 : 0);
+}
+
+function writePartitionProgress(message: PartitionProgress, target: Buffer, position: number): number {
+  position = writeNumberField(target, position, 0x08, message.handle);
+  position = writeNumberField(target, position, 0x10, message.logEndOffset);
+  position = writeNumberField(target, position, 0x18, message.logStartOffset);
+  position = writeNumberField(target, position, 0x20, message.hasLeft ? 1 : 0);
+  return position;
+}
+
+function readPartitionProgress(reader: WireReader): PartitionProgress {
+  const message: PartitionProgress = {
+    handle: 0,
+    logEndOffset: 0,
+    logStartOffset: 0,
+    hasLeft: false,
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x08) message.handle = reader.int64();
+    else if (tag === 0x10) message.logEndOffset = reader.int64();
+    else if (tag === 0x18) message.logStartOffset = reader.int64();
+    else if (tag === 0x20) message.hasLeft = reader.bool();
     else reader.skip(tag);
   }
   return message;

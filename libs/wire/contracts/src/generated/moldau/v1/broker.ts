@@ -96,6 +96,8 @@ export interface ReadPartition {
 
 export interface ReadReply {
   partitions: ReadResult[];
+  /** For a follower: set if this broker accepts a replication stream (replication.proto). The only version is 1. */
+  streamVersion?: number | undefined;
 }
 
 export interface ReadResult {
@@ -1037,13 +1039,16 @@ export const ReadPartition: MessageFns<ReadPartition> = {
 };
 
 function createBaseReadReply(): ReadReply {
-  return { partitions: [] };
+  return { partitions: [], streamVersion: undefined };
 }
 
 export const ReadReply: MessageFns<ReadReply> = {
   encode(message: ReadReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.partitions) {
       ReadResult.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.streamVersion !== undefined) {
+      writer.uint32(16).int32(message.streamVersion);
     }
     return writer;
   },
@@ -1067,6 +1072,14 @@ export const ReadReply: MessageFns<ReadReply> = {
             }
 
             message.partitions.push(ReadResult.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.streamVersion = reader.int32();
             continue;
           }
         }

@@ -1,0 +1,151 @@
+import type { FollowerFetch, FollowerProgress } from "./follower-progress";
+import type { EpochEnd } from "./truncation";
+
+/** Why a follower has to fetch again. */
+export type StreamEndReason =
+  | "leader-epoch-changed"
+  | "leader-offline"
+  | "left-isr"
+  | "follower-ineligible"
+  | "follower-fetched"
+  | "follower-left"
+  | "gap"
+  | "window-full"
+  | "invalid-offset"
+  | "read-failed"
+  | "disconnected";
+
+/**
+ * Transitions:
+ * - joining -> live: everything readable has been pushed. Until then the driver reads the missing batches from the log.
+ * - live -> ended: a batch became readable without having been pushed.
+ * - joining | live -> ended: the leader epoch changes, the follower leaves the ISR, fetches or joins again, the window is full, or
+ *   the connection closes. This state is final; the follower fetches, and later joins with a new stream.
+ */
+export type StreamState = { at: "joining" } | { at: "live" } | { at: "ended"; reason: StreamEndReason };
+
+/** A follower's request to stream a partition. */
+export interface StreamJoin {
+  /** The follower's position, as in a fetch. */
+  fetch: FollowerFetch;
+  leaderEpoch: number;
+  lastFetchedEpoch: number;
+  /** The end of `lastFetchedEpoch` in the leader's log. */
+  epochEnd: EpochEnd | undefined;
+}
+
+/** Batches that follow each other in a log. */
+export interface BatchRange {
+  fromOffset: number;
+  /** Exclusive. */
+  endOffset: number;
+  sizeBytes: number;
+}
+
+/**
+ * What a leader pushes of one partition to one follower. Only members of the ISR stream, so that truncation, throttles and joining
+ * the ISR are decided by fetches alone.
+ */
+export class FollowerStream {
+  readonly follower: FollowerProgress;
+  readonly #window: StreamWindow;
+  #state: StreamState = { at: "joining" };
+  #pushedEnd: number;
+
+  /** `follower` has just reported its log end offset. */
+  constructor(follower: FollowerProgress, window: StreamWindow, readableEnd: number) {
+    this.follower = follower;
+    this.#window = window;
+    this.#pushedEnd = follower.logEndOffset;
+    this.#noteBacklog(readableEnd);
+  }
+
+  get state(): StreamState {
+    return this.#state;
+  }
+
+  /** The follower has, or will receive, everything below. */
+  get pushedEnd(): number {
+    return this.#pushedEnd;
+  }
+
+  /** Decides about batches that were written or read. After `push`, the driver must send them. */
+  offer(range: BatchRange, readableEnd: number, nowMs: number): "push" | "skip" | "window-full" {
+    if (this.#state.at === "ended" || range.fromOffset !== this.#pushedEnd) return "skip";
+    if (!this.#window.take(range.sizeBytes)) return "window-full";
+    this.#creditIdleTime(nowMs);
+    this.#pushedEnd = range.endOffset;
+    this.#noteBacklog(readableEnd);
+    return "push";
+  }
+
+  /** Whether the log has readable batches that will never be pushed. */
+  hasGap(readableEnd: number): boolean {
+    return this.#state.at === "live" && this.#pushedEnd < readableEnd;
+  }
+
+  /** Whether the follower can have written its log up to this offset. */
+  isPlausible(logEndOffset: number): boolean {
+    return logEndOffset >= this.follower.logEndOffset && logEndOffset <= this.#pushedEnd;
+  }
+
+  end(reason: StreamEndReason, nowMs: number): void {
+    this.#creditIdleTime(nowMs);
+    this.#state = { at: "ended", reason };
+  }
+
+  #noteBacklog(readableEnd: number): void {
+    if (this.#state.at === "joining" && this.#pushedEnd >= readableEnd) this.#state = { at: "live" };
+  }
+
+  /** An idle partition sends no acknowledgements. A follower that has confirmed everything was caught up until this moment. */
+  #creditIdleTime(nowMs: number): void {
+    const { follower } = this;
+    if (this.#state.at !== "live" || follower.logEndOffset < this.#pushedEnd) return;
+    follower.lastCaughtUpMs = Math.max(follower.lastCaughtUpMs, nowMs);
+  }
+}
+
+/** A push counts as at least this large, since the follower keeps a buffer for each. Unit: bytes. */
+const PUSH_BYTES_MIN = 4 * 1024;
+
+/** The bytes that a leader has pushed to one follower, for all partitions, and that the follower has not finished writing. */
+export class StreamWindow {
+  readonly #limitBytes: number;
+  /** All three are sums since the stream was opened. */
+  #takenBytes = 0;
+  #sentBytes = 0;
+  #releasedBytes = 0;
+
+  constructor(limitBytes: number) {
+    this.#limitBytes = limitBytes;
+  }
+
+  get usedBytes(): number {
+    return this.#takenBytes - this.#releasedBytes;
+  }
+
+  /** Taken for the next push. */
+  get unsentBytes(): number {
+    return this.#takenBytes - this.#sentBytes;
+  }
+
+  /** Returns false, and takes nothing, if the window has no room. */
+  take(sizeBytes: number): boolean {
+    if (this.usedBytes + sizeBytes > this.#limitBytes) return false;
+    this.#takenBytes += sizeBytes;
+    return true;
+  }
+
+  /** The next push is sent. Returns the bytes that the follower will release for it. */
+  send(): number {
+    const bytes = this.unsentBytes === 0 ? 0 : Math.max(this.unsentBytes, PUSH_BYTES_MIN);
+    this.#takenBytes = this.#sentBytes += bytes;
+    return bytes;
+  }
+
+  /** `releasedBytes`: the follower's sum. */
+  release(releasedBytes: number): void {
+    this.#releasedBytes = Math.max(this.#releasedBytes, Math.min(releasedBytes, this.#sentBytes));
+  }
+}

@@ -1,0 +1,101 @@
+import type { Socket } from "node:net";
+import type { NodeId } from "@moldau/base";
+import { MessageSocket } from "@moldau/net";
+import { writeStreamPreface } from "../bulk/preface";
+import { messageMemory } from "../pipe/message-memory";
+import { FRAME_BYTES_MAX, PING_TICKS, TICK_MS } from "../pipe/pipe";
+import { silenceOf, type WireOptions } from "../wire-options";
+import type { StreamAcceptor, StreamReceiver, StreamSender } from "./stream";
+
+/** The replication streams of a server or of a link. Each has a connection of its own, to the port and with the TLS of a bulk lane. */
+export class StreamConnections {
+  private readonly open = new Set<StreamConnection>();
+
+  constructor(private readonly wire: WireOptions) {}
+
+  /** The follower's end. */
+  connect(dialled: Promise<Socket>, followerId: NodeId, receiver: StreamReceiver): StreamSender {
+    const connection = this.add();
+    connection.receiver = receiver;
+    dialled.then(
+      (socket) => connection.attach(socket, writeStreamPreface(followerId)),
+      (error: Error) => connection.close(error.message),
+    );
+    return connection;
+  }
+
+  /** The leader's end, after the preface. */
+  accept(socket: Socket, followerId: NodeId, accept: StreamAcceptor): void {
+    const connection = this.add();
+    connection.attach(socket);
+    connection.receiver = accept(followerId, connection);
+  }
+
+  /** Call every TICK_MS. */
+  tick(): void {
+    for (const connection of this.open) connection.tick();
+  }
+
+  close(reason: string): void {
+    for (const connection of this.open) connection.close(reason);
+  }
+
+  private add(): StreamConnection {
+    const connection: StreamConnection = new StreamConnection(silenceOf(this.wire), () => this.open.delete(connection));
+    this.open.add(connection);
+    return connection;
+  }
+}
+
+/** One end of a stream. Both ends send keep-alives, and close a connection on which nothing arrives. */
+class StreamConnection implements StreamSender {
+  receiver: StreamReceiver | undefined;
+  private socket: MessageSocket | undefined;
+  private isClosed = false;
+  /** The follower sends nothing after its preface until the leader has responded. */
+  private awaitsLeader = false;
+  private reads = 0;
+  private silentTicks = 0;
+  private idleTicks = 0;
+
+  constructor(
+    private readonly silenceMs: number,
+    private readonly onClosed: () => void,
+  ) {}
+
+  attach(connected: Socket, preface?: Uint8Array): void {
+    if (this.isClosed) return void connected.destroy();
+    this.socket = new MessageSocket(connected, {
+      memory: messageMemory,
+      // Twice the largest moldau.replication.stream.window.bytes: offsets do not count against the window.
+      bytesMax: FRAME_BYTES_MAX,
+      onMessage: (message) => this.receiver!.onMessage(message, () => messageMemory.give(message)),
+      closed: (reason) => this.close(reason),
+    });
+    this.awaitsLeader = preface !== undefined;
+    if (preface !== undefined) this.socket.write([preface]);
+  }
+
+  send(pieces: readonly Uint8Array[]): void {
+    this.idleTicks = 0;
+    this.socket?.send(pieces);
+  }
+
+  close(reason: string): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.socket?.close(reason);
+    this.onClosed();
+    queueMicrotask(() => this.receiver!.onClose(reason));
+  }
+
+  tick(): void {
+    const { socket } = this;
+    if (socket === undefined) return;
+    this.silentTicks = socket.reads > this.reads ? 0 : this.silentTicks + 1;
+    this.reads = socket.reads;
+    const silentMs = this.silentTicks * TICK_MS;
+    if (silentMs >= this.silenceMs) return this.close(`nothing arrived for ${silentMs} ms`);
+    if (++this.idleTicks >= PING_TICKS && !(this.awaitsLeader && socket.reads === 0)) this.send([]);
+  }
+}

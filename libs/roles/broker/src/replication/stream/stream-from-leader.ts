@@ -1,0 +1,227 @@
+import type { NodeId } from "@moldau/base";
+import { codecs, type JoinedPartition, type LeaderPush, type PushedPartition } from "@moldau/contracts";
+import { type StreamSender, writeAtEndOfTurn } from "@moldau/rpc";
+import { hasSpaceFor } from "../../directories/disk-space";
+import type { HostedPartition } from "../../partitions/hosted-partition";
+import { appendReplicated } from "../append-replicated";
+import { type FetchOptions, type Following, RETRY_MS } from "../following";
+import { JoinedReplica } from "./joined-replica";
+
+/** The delay before a stream is opened again doubles with each failure, up to this value. */
+const REOPEN_DELAY_MAX_MS = 60_000;
+
+/**
+ * Transitions:
+ * - closed -> opening: a partition has caught up, and the delay after the last failure has passed.
+ * - opening -> open: the leader's first push. Partitions are fetched until then, so an unreachable port delays nothing.
+ * - opening | open -> closed: the connection has failed. All partitions are fetched again.
+ */
+type Connection = { at: "closed"; notBeforeMs: number } | { at: "opening" | "open"; sender: StreamSender };
+
+/**
+ * The follower's end of the replication stream from one leader: appends what the leader pushes, and reports the partitions that have
+ * moved once in each event-loop iteration.
+ */
+export class StreamFromLeader {
+  readonly #options: FetchOptions;
+  readonly #leaderId: NodeId;
+  readonly #resumeFetching: (followings: readonly Following[]) => void;
+  readonly #byHandle = new Map<number, JoinedReplica>();
+  readonly #byPartition = new Map<HostedPartition, JoinedReplica>();
+  #connection: Connection = { at: "closed", notBeforeMs: 0 };
+  #failures = 0;
+  #isStopped = false;
+  #lastHandle = 0;
+  /** Of the current connection. */
+  #released = { bytes: 0 };
+  /** The contents of the next report. */
+  #joined: JoinedPartition[] = [];
+  #queued: JoinedReplica[] = [];
+  #isReportDue = false;
+  /** Partitions that are about to be fetched again. */
+  #returning: JoinedReplica[] = [];
+
+  constructor(options: FetchOptions, leaderId: NodeId, resumeFetching: (followings: readonly Following[]) => void) {
+    this.#options = options;
+    this.#leaderId = leaderId;
+    this.#resumeFetching = resumeFetching;
+  }
+
+  /** The partitions on the stream. */
+  get streamedCount(): number {
+    return this.#byHandle.size;
+  }
+
+  /** Includes the partitions that have left the stream, and are fetched when their last batches are written. */
+  get size(): number {
+    return this.#byPartition.size;
+  }
+
+  /** Whether a partition that has caught up can join now. Opens the stream for a later call if necessary. */
+  admits({ hosted, leaderEpoch, notBeforeMs, streamNotBeforeMs }: Following): boolean {
+    const { clock, observer, nodeId } = this.#options.context;
+    const nowMs = clock.monotonicMs();
+    if (this.#isStopped || nowMs < Math.max(notBeforeMs, streamNotBeforeMs) || hosted.isBusy) return false;
+    if (!hosted.replica.isFollowingAt({ leaderEpoch, offset: hosted.replica.logEndOffset })) return false;
+    if (!observer.image.partition(hosted.topicId, hosted.partition)?.isr.includes(nodeId)) return false;
+    if (this.#connection.at === "closed" && nowMs >= this.#connection.notBeforeMs) this.#open();
+    return this.#connection.at === "open";
+  }
+
+  /** Streams a partition that `admits` has accepted. No fetch of it may be in progress. */
+  add(following: Following): void {
+    const replica = new JoinedReplica(++this.#lastHandle, following, this.#enqueue);
+    this.#byHandle.set(replica.handle, replica);
+    this.#byPartition.set(following.hosted, replica);
+    following.hosted.addStream(replica);
+    this.#joined.push(replica.join());
+    this.#reportAtEndOfTurn();
+  }
+
+  /** This broker no longer follows this leader for the partition. */
+  remove(hosted: HostedPartition): void {
+    const replica = this.#byPartition.get(hosted);
+    if (replica === undefined) return;
+    this.#byPartition.delete(hosted);
+    this.#leave(replica);
+  }
+
+  /** Resolves when the pushed batches are written. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    const replicas = [...this.#byPartition.values()];
+    for (const { following } of replicas) this.remove(following.hosted);
+    if (this.#connection.at !== "closed") this.#connection.sender.close("the follower no longer needs the stream");
+    for (const { written } of replicas) await written;
+  }
+
+  #open(): void {
+    const sender = this.#options.context.peers.openStream?.(this.#leaderId, {
+      onMessage: (message, release) => this.#onPush(message, release),
+      onClose: (reason) => this.#onClose(reason),
+    });
+    this.#connection = sender === undefined ? { at: "closed", notBeforeMs: Infinity } : { at: "opening", sender };
+    this.#released = { bytes: 0 };
+  }
+
+  #onClose(reason: string): void {
+    const { clock, telemetry } = this.#options.context;
+    const delayMs = Math.min(
+      REOPEN_DELAY_MAX_MS,
+      Math.max(RETRY_MS, this.#options.settings.rejoinMs) * 2 ** this.#failures++,
+    );
+    this.#connection = { at: "closed", notBeforeMs: clock.monotonicMs() + delayMs };
+    if (this.#isStopped) return;
+    telemetry.log.info({ leader: this.#leaderId, reason }, "no replication stream: fetching from the leader instead");
+    for (const replica of this.#byHandle.values()) this.#fallBack(replica, "disconnected");
+    this.#joined = [];
+    this.#queued = [];
+  }
+
+  #onPush(message: Uint8Array, release: () => void): void {
+    const connection = this.#connection;
+    if (connection.at === "closed") return;
+    let push: LeaderPush;
+    try {
+      push = codecs.LeaderPush.decode(message);
+    } catch (error) {
+      return connection.sender.close(`the leader sent a malformed message: ${String(error)}`);
+    }
+    connection.at = "open";
+    this.#failures = 0;
+    const released = this.#released;
+    let users = 1;
+    const done = (): void => {
+      if (--users > 0) return;
+      release();
+      if (push.windowBytes === 0) return;
+      released.bytes += push.windowBytes;
+      this.#reportAtEndOfTurn();
+    };
+    let position = 0;
+    for (const pushed of push.partitions) {
+      const records = pushed.sizeBytes === 0 ? [] : [push.records.subarray(position, position + pushed.sizeBytes)];
+      position += pushed.sizeBytes;
+      const replica = this.#byHandle.get(pushed.handle);
+      const written = replica && this.#take(replica, pushed, records);
+      if (written === undefined) continue;
+      users++;
+      void written.then(done);
+    }
+    done();
+  }
+
+  /** Resolves when the batches are written; undefined if there is nothing to wait for. */
+  #take(replica: JoinedReplica, pushed: PushedPartition, records: Uint8Array[]): Promise<void> | undefined {
+    const { hosted } = replica.following;
+    let reason = pushed.endReason;
+    let written: Promise<void> | undefined;
+    if (!replica.accepts(pushed)) reason ||= hosted.isBusy ? "follower-busy" : "gap";
+    else if (records.length > 0 && !hasSpaceFor(hosted.log, "replica", this.#options.schemaTopic)) reason = "disk-full";
+    else {
+      written = appendReplicated(this.#options, replica.following, pushed, records);
+      replica.written = written ?? replica.written;
+      if (hosted.replica.assignedEndOffset !== pushed.endOffset) reason = "gap";
+    }
+    if (reason !== "") this.#fallBack(replica, reason);
+    return written;
+  }
+
+  #fallBack(replica: JoinedReplica, reason: string): void {
+    const { context, metrics } = this.#options;
+    const { following } = replica;
+    this.#leave(replica);
+    metrics.streamFallbacks(reason).value++;
+    context.telemetry.log.debug({ partition: following.hosted.name, reason }, "fetching instead of streaming");
+    following.streamNotBeforeMs = context.clock.monotonicMs() + this.#options.settings.rejoinMs;
+    // A fetch before the last write has finished would return the same batches again.
+    void Promise.resolve(replica.written).then(() => {
+      if (this.#returning.push(replica) === 1) queueMicrotask(() => this.#resumeReturning());
+    });
+  }
+
+  /** All partitions of a failed connection restart the fetch loop once. */
+  #resumeReturning(): void {
+    const followings: Following[] = [];
+    for (const replica of this.#returning.splice(0)) {
+      const { following } = replica;
+      if (this.#byPartition.get(following.hosted) !== replica) continue;
+      this.#byPartition.delete(following.hosted);
+      followings.push(following);
+    }
+    if (followings.length > 0) this.#resumeFetching(followings);
+  }
+
+  #leave(replica: JoinedReplica): void {
+    if (replica.hasLeft) return;
+    replica.hasLeft = true;
+    this.#byHandle.delete(replica.handle);
+    replica.following.hosted.removeStream(replica);
+    this.#enqueue(replica);
+  }
+
+  readonly #enqueue = (replica: JoinedReplica): void => {
+    if (!replica.isQueued) this.#queued.push(replica);
+    replica.isQueued = true;
+    this.#reportAtEndOfTurn();
+  };
+
+  #reportAtEndOfTurn(): void {
+    if (this.#isReportDue) return;
+    this.#isReportDue = true;
+    writeAtEndOfTurn(this.#report);
+  }
+
+  readonly #report = (): void => {
+    this.#isReportDue = false;
+    const progress = this.#queued.map((replica) => {
+      replica.isQueued = false;
+      return replica.progress();
+    });
+    const replicaEpoch = this.#options.registration.nodeEpoch;
+    const report = { replicaEpoch, releasedBytes: this.#released.bytes, joined: this.#joined, progress };
+    this.#joined = [];
+    this.#queued = [];
+    if (this.#connection.at === "open") this.#connection.sender.send([codecs.FollowerReport.encode(report)]);
+  };
+}

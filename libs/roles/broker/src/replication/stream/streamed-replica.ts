@@ -1,0 +1,167 @@
+import type { NodeId } from "@moldau/base";
+import type { PartitionProgress, PushedPartition } from "@moldau/contracts";
+import type { BatchRange, Effects, FollowerStream, StreamEndReason } from "@moldau/partition";
+import { StorageError } from "@moldau/segment-store";
+import type { BrokerCore } from "../../broker-core";
+import type { HostedPartition, StreamListener } from "../../partitions/hosted-partition";
+import type { PushedBatch } from "./pushed-batch";
+
+/** The most that is read from the log at a time for a follower that has just joined. Unit: bytes. */
+const READ_BYTES_MAX = 1024 * 1024;
+
+/** What a streamed replica needs of its stream. */
+export interface PushQueue {
+  readonly followerId: NodeId;
+  /** The replica has something for the next push. A high watermark alone is not `isUrgent`. */
+  enqueue(replica: StreamedReplica, isUrgent: boolean): void;
+  /** Keeps the batch until the next push is sent. */
+  borrow(batch: PushedBatch): void;
+  /** Sends the next push at once. */
+  flush(): void;
+}
+
+/** The leader's side of one partition on a replication stream: collects what the next push says about it. */
+export class StreamedReplica implements StreamListener {
+  readonly handle: number;
+  /** Whether it is among those of the next push. */
+  isQueued = false;
+  readonly #core: BrokerCore;
+  readonly #queue: PushQueue;
+  readonly #hosted: HostedPartition;
+  readonly #stream: FollowerStream;
+  readonly #next: PushedPartition;
+  #batches: Uint8Array[] = [];
+
+  constructor(
+    core: BrokerCore,
+    queue: PushQueue,
+    joined: { handle: number; hosted: HostedPartition; stream: FollowerStream },
+  ) {
+    this.#core = core;
+    this.#queue = queue;
+    this.handle = joined.handle;
+    this.#hosted = joined.hosted;
+    this.#stream = joined.stream;
+    this.#next = emptyEntry(joined.handle, joined.stream.pushedEnd);
+  }
+
+  /** Sends the current offsets, and the batches that were appended since the follower's last fetch. */
+  start(): void {
+    const hosted = this.#hosted;
+    hosted.addStream(this);
+    hosted.traced?.onFollowerFetch(this.#queue.followerId, this.#stream.pushedEnd);
+    this.announce();
+    hosted.settle();
+    hosted.noteLogStarts();
+    if (this.#stream.state.at === "joining") void this.#pushBacklog();
+  }
+
+  onWritten(batch: PushedBatch): void {
+    if (!this.#offer(batch)) return;
+    this.#batches.push(batch.bytes);
+    this.#queue.borrow(batch);
+    this.#queue.enqueue(this, true);
+  }
+
+  onEffects(effects: Effects): void {
+    const { state } = this.#stream;
+    if (state.at === "ended") {
+      this.#hosted.removeStream(this);
+      this.#next.endReason = state.reason;
+      this.#queue.enqueue(this, true);
+    } else if (effects.wakeReaders || effects.highWatermarkMoved) {
+      this.#noteFacts();
+      this.#queue.enqueue(this, effects.wakeReaders);
+    }
+  }
+
+  announce(): void {
+    if (this.#stream.state.at === "ended") return;
+    this.#noteFacts();
+    this.#queue.enqueue(this, true);
+  }
+
+  onProgress(progress: PartitionProgress, nowMs: number): void {
+    if (progress.hasLeft) return this.end("follower-left");
+    const hosted = this.#hosted;
+    if (hosted.replica.onStreamProgress(this.#stream, progress, nowMs)) {
+      hosted.traced?.onFollowerFetch(this.#queue.followerId, progress.logEndOffset);
+    }
+    hosted.settle();
+    hosted.noteLogStarts();
+  }
+
+  end(reason: StreamEndReason): void {
+    this.#hosted.replica.endStream(this.#stream, reason, this.#core.clock.nowMs());
+    this.#hosted.settle();
+  }
+
+  /** Returns this partition's entry of the push, and adds its batches to `batches`. */
+  take(batches: Uint8Array[]): PushedPartition {
+    const next = this.#next;
+    const entry = { ...next };
+    if (next.sizeBytes === 0) return entry;
+    for (const batch of this.#batches) batches.push(batch);
+    this.#batches = [];
+    const hosted = this.#hosted;
+    hosted.cells.replicationBytesOut.value += next.sizeBytes;
+    this.#core.throttles.noteSent(hosted, next.sizeBytes);
+    entry.traceparent = hosted.traced?.contextFor(this.#queue.followerId, next.fromOffset, next.endOffset) ?? "";
+    next.fromOffset = next.endOffset;
+    next.sizeBytes = 0;
+    return entry;
+  }
+
+  /** Copied when they change, and not when the push is sent: by then this replica may follow another leader. */
+  #noteFacts(): void {
+    const { replica } = this.#hosted;
+    this.#next.highWatermark = replica.highWatermark;
+    this.#next.logStartOffset = replica.logStartOffset;
+  }
+
+  #offer(range: BatchRange): boolean {
+    if (!this.#hosted.replica.offerToStream(this.#stream, range, this.#core.clock.nowMs())) return false;
+    this.#next.endOffset = range.endOffset;
+    this.#next.sizeBytes += range.sizeBytes;
+    return true;
+  }
+
+  /** On a busy partition, a follower is never exactly at the end of the log when its join arrives. */
+  async #pushBacklog(): Promise<void> {
+    const hosted = this.#hosted;
+    try {
+      while (this.#stream.state.at === "joining") {
+        const fromOffset = this.#stream.pushedEnd;
+        const upToOffset = hosted.replica.readable("log-end");
+        const wanted = { fetchOffset: fromOffset, upToOffset, maxBytes: READ_BYTES_MAX, atLeastOne: true };
+        const read = await hosted.log.read(wanted);
+        if (read.sizeBytes === 0) this.end("gap");
+        else if (this.#offer({ fromOffset, endOffset: read.nextOffset, sizeBytes: read.sizeBytes })) {
+          for (const chunk of read.chunks) this.#batches.push(chunk);
+          this.#queue.enqueue(this, true);
+          this.#queue.flush();
+        }
+        read.release();
+        hosted.settle();
+      }
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      // The follower's next fetch gets the error, and takes the replica offline if the disk has failed.
+      this.end("read-failed");
+    }
+  }
+}
+
+/** An entry without batches, and without offsets that a follower would apply. */
+export function emptyEntry(handle: number, offset: number): PushedPartition {
+  return {
+    handle,
+    fromOffset: offset,
+    endOffset: offset,
+    sizeBytes: 0,
+    highWatermark: 0,
+    logStartOffset: 0,
+    traceparent: "",
+    endReason: "",
+  };
+}

@@ -1,0 +1,22 @@
+import { leaderPush } from "./generated/two-pass-codecs";
+import type { LeaderPush } from "./generated/moldau/v1/replication";
+import { delimitedSize, writeVarint } from "./wire";
+
+/** Field 3 of a push, with a length. */
+const RECORDS_TAG = 0x1a;
+const NO_BYTES = new Uint8Array(0);
+
+/** Encodes a push without copying its batches: the concatenation of the result is the message. */
+export function pushAround(
+  { partitions, windowBytes }: Omit<LeaderPush, "records">,
+  batches: readonly Uint8Array[],
+): Uint8Array[] {
+  let recordBytes = 0;
+  for (const batch of batches) recordBytes += batch.length;
+  const message = { partitions, windowBytes, records: NO_BYTES };
+  const head = Buffer.allocUnsafe(leaderPush.size(message) + delimitedSize(recordBytes) - recordBytes);
+  const position = leaderPush.write(message, head, 0);
+  head[position] = RECORDS_TAG;
+  writeVarint(head, position + 1, recordBytes);
+  return [head, ...batches];
+}
