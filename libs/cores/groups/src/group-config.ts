@@ -13,6 +13,9 @@ export interface GroupConfig {
   /** `group.consumer.assignors`: names. The first one is the default. */
   groupConsumerAssignors: readonly string[];
   groupConsumerMigrationPolicy: MigrationPolicy;
+  groupShareSessionTimeoutMs: number;
+  groupShareHeartbeatIntervalMs: number;
+  groupShareMaxSize: number;
   /** `offset.metadata.max.bytes`: longest metadata string of a committed offset, in UTF-16 units as in Kafka. */
   offsetMetadataMaxBytes: number;
   /** `offsets.retention.minutes`, in milliseconds. */

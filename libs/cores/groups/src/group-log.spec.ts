@@ -127,9 +127,7 @@ describe("log format of groups", () => {
   });
 
   it("skips kinds of records that it does not need", () => {
-    const shareGroupMetadata = Uint8Array.from([0, 11, 0, 1, 0x67]);
     const ofALaterRelease = Uint8Array.from([0, 99, 0, 1, 0x67]);
-    expect(decodeGroupRecord(shareGroupMetadata, null)).toBeUndefined();
     expect(decodeGroupRecord(ofALaterRelease, Uint8Array.from([0, 0]))).toBeUndefined();
   });
 });

@@ -3,6 +3,7 @@ import { copyBytes } from "./classic/classic-member";
 import { decodeConsumerRecord, encodeConsumerRecord } from "./consumer/consumer-log";
 import { isConsumerRecord } from "./consumer/consumer-record";
 import type { CommittedOffset, GroupRecord, TransactionMarkerRecord, TransactionRef } from "./group-record";
+import { decodeShareRecord, encodeShareRecord } from "./share/share-record";
 
 /** OffsetCommitValue: Kafka 4.0 writes version 3. Version 1 is the last with an expiry time. */
 const OFFSET_VALUE_VERSION = 3;
@@ -15,6 +16,7 @@ export function encodeGroupRecord(record: Exclude<GroupRecord, TransactionMarker
   key: Uint8Array;
   value: Uint8Array | null;
 } {
+  if (record.kind === "share") return encodeShareRecord(record);
   if (record.kind === "offset") {
     const { groupId: group, topic, partition, value } = record;
     const key = { group, topic, partition };
@@ -58,7 +60,7 @@ export function encodeGroupRecord(record: Exclude<GroupRecord, TransactionMarker
 }
 
 /**
- * Decodes a record of the log; undefined for kinds that are not needed here (share groups, later releases). The result has copies of all
+ * Decodes a record of the log; undefined for kinds that are not needed here (those of later releases). The result has copies of all
  * bytes. `transaction` is the producer of a transactional batch. Throws ProtocolError if the record is malformed.
  */
 export function decodeGroupRecord(
@@ -74,7 +76,7 @@ export function decodeGroupRecord(
     const offset = { kind: "offset" as const, groupId, topic, partition, value: committed(record.value) };
     return transaction === undefined ? offset : { ...offset, transaction };
   }
-  if (record.name !== "GroupMetadata") return decodeConsumerRecord(record);
+  if (record.name !== "GroupMetadata") return decodeConsumerRecord(record) ?? decodeShareRecord(record);
   const groupId = record.key.group;
   if (record.value === null) return { kind: "group", groupId, value: null };
   const { protocolType, generation, protocol, leader, currentStateTimestamp, members } = record.value;

@@ -18,6 +18,7 @@ import { allGroupTypes, findGroup } from "./group-types";
 import { heartbeat } from "./classic/heartbeat";
 import { join } from "./classic/join";
 import { leave } from "./classic/leave";
+import { decideShareRequest } from "./share/share-requests";
 import { type GroupOutcome, Step } from "./step";
 import { sync, refuseAssignment } from "./classic/sync";
 import { commitTransactionalOffsets, endTransaction, guardTransaction } from "./offsets/transactional-offsets";
@@ -92,6 +93,16 @@ export class GroupMachine implements ShardMachine<GroupRequest, GroupReply, Grou
         break;
       case "forgetTopics":
         forgetTopics(state, call, request, step);
+        break;
+      case "shareHeartbeat":
+      case "shareDescribe":
+      case "sharePartitions":
+      case "shareBeginInitialize":
+      case "shareBeginReset":
+      case "shareEndInitialize":
+      case "shareBeginDelete":
+      case "shareEndDelete":
+        step.answer(request.call, call, decideShareRequest(state, request, step));
         break;
     }
     return step.outcome();

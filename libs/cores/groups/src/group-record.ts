@@ -1,4 +1,5 @@
 import { type ConsumerRecord, isConsumerRecord, sizeOfConsumerRecord } from "./consumer/consumer-record";
+import { type ShareRecord, sizeOfShareRecord } from "./share/share-record";
 
 /** A record of `__consumer_offsets`. `null` is a tombstone. */
 export type GroupRecord =
@@ -11,6 +12,7 @@ export type GroupRecord =
       /** Set for transactional offsets, which count once this producer's transaction is committed. */
       readonly transaction?: TransactionRef;
     }
+  | ShareRecord
   | TransactionMarkerRecord
   | ConsumerRecord
   | { readonly kind: "group"; readonly groupId: string; readonly value: GroupMetadata | null };
@@ -83,6 +85,7 @@ export function batchKeyOf(record: GroupRecord): string | undefined {
 /** Approximate bytes of a record in the log. Strings count one byte per character, except for the metadata of offsets. */
 export function sizeOfGroupRecord(record: GroupRecord): number {
   if (record.kind === "marker") return 78;
+  if (record.kind === "share") return sizeOfShareRecord(record);
   if (isConsumerRecord(record)) return sizeOfConsumerRecord(record);
   const key = 24 + record.groupId.length;
   if (record.kind === "offset") return key + record.topic.length + utf8Length(record.value?.metadata ?? "") + 40;

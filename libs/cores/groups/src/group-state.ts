@@ -7,6 +7,7 @@ import type { GroupConfig } from "./group-config";
 import type { CommittedOffset, GroupRecord, TransactionMarkerRecord } from "./group-record";
 import { OffsetStore } from "./offsets/offset-store";
 import { PendingOffsets } from "./offsets/pending-offsets";
+import { replayShareRecord, type ShareGroup } from "./share/share-group";
 import { lazySubscribedTopics } from "./subscribed-topics";
 import { TransactionGuards } from "./offsets/transaction-guards";
 
@@ -15,6 +16,7 @@ export class GroupState {
   readonly groups: TimelineMap<string, ClassicGroup>;
   /** Groups of the consumer protocol (KIP-848). A group id is in at most one of the two maps. */
   readonly consumerGroups: TimelineMap<string, ConsumerGroup>;
+  readonly shareGroups: TimelineMap<string, ShareGroup>;
   /** Offsets of transactions that have not ended. */
   readonly pending: PendingOffsets;
   readonly guards: TransactionGuards;
@@ -31,6 +33,7 @@ export class GroupState {
   ) {
     this.groups = new TimelineMap(timeline);
     this.consumerGroups = new TimelineMap(timeline);
+    this.shareGroups = new TimelineMap(timeline);
     this.offsets = new OffsetStore(timeline);
     this.pending = new PendingOffsets(timeline);
     this.guards = new TransactionGuards(timeline);
@@ -63,6 +66,7 @@ export class GroupState {
   replay(record: GroupRecord): void {
     if (record.kind === "offset") return this.replayOffset(record);
     if (record.kind === "marker") return this.replayMarker(record);
+    if (record.kind === "share") return replayShareRecord(this.shareGroups, this.timeline, record);
     if (isConsumerRecord(record)) return this.replayConsumer(record);
     if (record.value === null) {
       this.groups.delete(record.groupId);

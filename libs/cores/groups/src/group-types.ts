@@ -2,9 +2,10 @@ import { classicGroupType } from "./classic/classic-group-type";
 import { consumerGroupType } from "./consumer/consumer-group-type";
 import type { GroupState } from "./group-state";
 import type { Group, GroupType } from "./group-type";
+import { shareGroupType } from "./share/share-group-type";
 
 /** All types of groups, in the order in which ListGroups reports their groups. */
-export const allGroupTypes: readonly GroupType[] = [classicGroupType, consumerGroupType];
+export const allGroupTypes: readonly GroupType[] = [classicGroupType, consumerGroupType, shareGroupType];
 
 export interface TypedGroup {
   readonly type: GroupType;

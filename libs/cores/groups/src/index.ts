@@ -39,3 +39,6 @@ export {
 export { GroupState } from "./group-state";
 export { countGroups } from "./group-types";
 export { type ReadPartition, readPartitions } from "./read-partitions";
+export { type Assignment, assignmentOf } from "./consumer/assignment";
+export type { DescribedShareGroup } from "./share/share-calls";
+export type { ShareGroup } from "./share/share-group";

@@ -19,5 +19,5 @@ export { emptyImage } from "./image-data";
 export * from "./records";
 export { commitPreparedChange } from "./prepared-change";
 export { type ShardMove, shardMoves } from "./shard-moves";
-export { type SharePartitionId, shareStateKey, shareStateOwner } from "./share-state-route";
+export { byShareStateOwner, type SharePartitionId, shareStateKey, shareStateOwner } from "./share-state-route";
 export { recordsOf } from "./snapshot";

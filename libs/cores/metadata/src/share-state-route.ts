@@ -27,3 +27,20 @@ export function shareStateOwner(
   const ownerId = image.shardOwner(topic.id, shard)?.ownerId ?? NO_NODE;
   return ownerId === NO_NODE ? undefined : { shard, ownerId };
 }
+
+/** Splits partitions of one group by the owner of their state, keeping their order. Key -1 has those without an owner. */
+export function byShareStateOwner<P extends Omit<SharePartitionId, "groupId">>(
+  image: MetadataImage,
+  groupId: string,
+  partitions: readonly P[],
+): Map<NodeId, P[]> {
+  const byOwner = new Map<NodeId, P[]>();
+  for (const each of partitions) {
+    const { topicId, partition } = each;
+    const ownerId = shareStateOwner(image, { groupId, topicId, partition })?.ownerId ?? NO_NODE;
+    const owned = byOwner.get(ownerId);
+    if (owned === undefined) byOwner.set(ownerId, [each]);
+    else owned.push(each);
+  }
+  return byOwner;
+}

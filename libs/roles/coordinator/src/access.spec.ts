@@ -30,6 +30,7 @@ beforeAll(async () => {
   cluster.addTransactions();
   at = await cluster.startCoordinator(1, {}, { access });
   cluster.assignAll(1, 1);
+  cluster.addShareState(1);
   await at.ready();
 });
 afterAll(() => cluster.stop());
@@ -124,6 +125,11 @@ const cases: Case[] = [
     { "READ GROUP c": 30, "DESCRIBE TOPIC orders": 29, "DESCRIBE TOPIC missing": 29 },
   ],
   ["ConsumerGroupDescribe", 69, 1, { groupIds: ["c"] }, { "DESCRIBE GROUP c": 30, "DESCRIBE TOPIC orders": 29 }],
+  ["ShareGroupHeartbeat", 76, 1, { groupId: "s", memberId: "a", subscribedTopicNames: ["orders"] }, { "READ GROUP s": 30, "DESCRIBE TOPIC orders": 29 }],
+  ["ShareGroupDescribe", 77, 1, { groupIds: ["s"] }, { "DESCRIBE GROUP s": 30, "DESCRIBE TOPIC orders": 29 }],
+  ["DescribeShareGroupOffsets", 90, 0, { groups: [{ groupId: "s", topics: [{ topicName: "orders", partitions: [0] }] }] }, { "DESCRIBE GROUP s": 30, "DESCRIBE TOPIC orders": 29 }],
+  ["AlterShareGroupOffsets", 91, 0, { groupId: "t", topics: [{ topicName: "orders", partitions: [{ partitionIndex: 0 }] }] }, { "READ GROUP t": 30, "READ TOPIC orders": 29 }],
+  ["DeleteShareGroupOffsets", 92, 0, { groupId: "t", topics: [{ topicName: "orders" }] }, { "DELETE GROUP t": 30, "READ TOPIC orders": 29 }],
 ];
 
 it.each(cases)("%s", async (_what, key, version, request, rights) => {
@@ -155,7 +161,7 @@ it("ListGroups shows the groups that may be described, or all to who may describ
   };
   expect(await list()).toEqual([0]);
   expect(await list("DESCRIBE GROUP c")).toEqual([0, "c"]);
-  expect(await list("DESCRIBE CLUSTER")).toEqual([0, "c", "g", "h"]);
+  expect(await list("DESCRIBE CLUSTER")).toEqual([0, "c", "g", "h", "s", "t"]);
   expect([...access.asked].sort()).toEqual([...listedPermissions(ApiKey.ListGroups, "coordinator")].sort());
 });
 

@@ -18,6 +18,18 @@ import { describeTransactions } from "./apis/65-describe-transactions";
 import { listTransactions } from "./apis/66-list-transactions";
 import { consumerGroupHeartbeat } from "./apis/68-consumer-group-heartbeat";
 import { consumerGroupDescribe } from "./apis/69-consumer-group-describe";
+import { shareGroupHeartbeat } from "./apis/76-share-group-heartbeat";
+import { shareGroupDescribe } from "./apis/77-share-group-describe";
+import {
+  deleteShareGroupState,
+  initializeShareGroupState,
+  readShareGroupState,
+  readShareGroupStateSummary,
+  writeShareGroupState,
+} from "./apis/83-share-group-state";
+import { describeShareGroupOffsets } from "./apis/90-describe-share-group-offsets";
+import { alterShareGroupOffsets } from "./apis/91-alter-share-group-offsets";
+import { deleteShareGroupOffsets } from "./apis/92-delete-share-group-offsets";
 import type { ApiHandler } from "./apis/api";
 
 /** The APIs of the coordinator. The gateway advertises their versions. */
@@ -41,4 +53,14 @@ export const servedApis: ReadonlyMap<number, ApiHandler> = new Map<number, ApiHa
   [ApiKey.ListTransactions, listTransactions],
   [ApiKey.ConsumerGroupHeartbeat, consumerGroupHeartbeat],
   [ApiKey.ConsumerGroupDescribe, consumerGroupDescribe],
+  [ApiKey.ShareGroupHeartbeat, shareGroupHeartbeat],
+  [ApiKey.ShareGroupDescribe, shareGroupDescribe],
+  [ApiKey.InitializeShareGroupState, initializeShareGroupState],
+  [ApiKey.ReadShareGroupState, readShareGroupState],
+  [ApiKey.WriteShareGroupState, writeShareGroupState],
+  [ApiKey.DeleteShareGroupState, deleteShareGroupState],
+  [ApiKey.ReadShareGroupStateSummary, readShareGroupStateSummary],
+  [ApiKey.DescribeShareGroupOffsets, describeShareGroupOffsets],
+  [ApiKey.AlterShareGroupOffsets, alterShareGroupOffsets],
+  [ApiKey.DeleteShareGroupOffsets, deleteShareGroupOffsets],
 ]);

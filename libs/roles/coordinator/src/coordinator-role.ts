@@ -22,9 +22,10 @@ import { groupKind, type GroupShards } from "./groups/group-kind";
 import { registerGroupMetrics } from "./groups/group-metrics";
 import { startLag } from "./lag/start-lag";
 import { logGroupEvent } from "./groups/log-group-event";
-import { OwnedShards, type OwnedShardsContext } from "./shards/owned-shards";
+import { LOAD_BYTES_MAX, OwnedShards, type ShardsBase } from "./shards/owned-shards";
 import { RebalanceHistory } from "./groups/rebalance-history";
 import { servedApis } from "./coordinator-apis";
+import { ShareCoordinator } from "./share/share-coordinator";
 import { steadyClock } from "./shards/steady-clock";
 import { transactionConfigOf } from "./transactions/transaction-config-of";
 import { TransactionCoordinator } from "./transactions/transaction-coordinator";
@@ -33,12 +34,9 @@ import { registerTransactionMetrics } from "./transactions/transaction-metrics";
 import { verifyTransaction } from "./transactions/verify-transaction";
 import { writeMarkers } from "./transactions/write-markers";
 
-/** Limit of the log that is read and replayed at once; other work can run in between. */
-const LOAD_BYTES_MAX = 1024 * 1024;
-
 /**
- * The coordinator: owns the shards of `__consumer_offsets` and `__transaction_state` that the controller assigns to it, and serves the
- * groups and transactions in them. All lasting state is in their logs.
+ * The coordinator: owns the shards of `__consumer_offsets`, `__transaction_state` and `__share_group_state` that the
+ * controller assigns to it, and serves the groups, transactions and share state in them. All lasting state is in their logs.
  */
 export const coordinatorRole: Role = {
   name: "coordinator",
@@ -57,13 +55,13 @@ function nextTurn(): Promise<void> {
 function startCoordinator(context: RoleContext): RunningRole {
   const { observer, services } = context;
   const parts = createParts(context);
-  const { topics, matcher, shards, transactions, lag } = parts;
+  const { topics, matcher, shards, transactions, share, lag } = parts;
   let serves = false;
   let isLeaving = false;
   const prepareShards = async ({ leavingNodeId }: PrepareShardsRequest) => {
     if (isLeaving) return {};
     const moves = shardMoves(observer.image, leavingNodeId).filter(({ ownerId }) => ownerId === context.nodeId);
-    await Promise.all([shards.expect(moves), transactions.shards.expect(moves)]);
+    await Promise.all([shards.expect(moves), transactions.shards.expect(moves), share.shards.expect(moves)]);
     return {};
   };
   services.offer(CoordinatorDefinition, {
@@ -77,12 +75,13 @@ function startCoordinator(context: RoleContext): RunningRole {
     if (!serves) return;
     shards.onImage(delta, image);
     transactions.onImage(delta, image);
+    share.onImage(delta, image);
     forgetDeletedTopics(shards, delta);
   });
 
   return {
     notReady() {
-      const loading = [...shards.loading, ...transactions.shards.loading];
+      const loading = [...shards.loading, ...transactions.shards.loading, ...share.shards.loading];
       return [
         ...(observer.caughtUp ? [] : ["the metadata is not caught up"]),
         ...(registration?.notReady() ?? []),
@@ -100,6 +99,7 @@ function startCoordinator(context: RoleContext): RunningRole {
       lag.stop();
       shards.stop();
       transactions.stop();
+      share.stop();
       matcher.stop();
       registration?.stop();
       return Promise.resolve();
@@ -113,11 +113,9 @@ interface CoordinatorParts {
   topics: ClusterTopics;
   shards: GroupShards;
   transactions: TransactionCoordinator;
+  share: ShareCoordinator;
   lag: { stop(): void };
 }
-
-/** What the shards of groups and those of transactions have in common. */
-type ShardsBase = Omit<OwnedShardsContext<unknown>, "loadBytes" | "appendTimeoutMs" | "onEvent">;
 
 function createParts(context: RoleContext): CoordinatorParts {
   const { config, clock, nodeId, observer, peers, telemetry } = context;
@@ -143,7 +141,8 @@ function createParts(context: RoleContext): CoordinatorParts {
   counters.rebalances = registerGroupMetrics(metrics, () => shards.states());
   counters.transactions = registerTransactionMetrics(metrics, transactions);
   const lag = startLag({ ...base, states: () => shards.states() }, { config, metrics });
-  return { rebalances, matcher, topics, shards, transactions, lag };
+  const share = new ShareCoordinator(base, shards, { config, metrics });
+  return { rebalances, matcher, topics, shards, transactions, share, lag };
 }
 
 function createGroupShards(
@@ -182,6 +181,7 @@ function apiContext(context: RoleContext, parts: CoordinatorParts): ApiContext {
     matcher,
     rebalances,
     transactions,
+    share: parts.share,
     groupShards: config.number("offsets.topic.num.partitions"),
     clock,
     random,

@@ -32,6 +32,7 @@ export function join(state: GroupState, call: CallId, ask: Ask, step: Step): voi
   if (body.sessionTimeoutMs < groupMinSessionTimeoutMs || body.sessionTimeoutMs > groupMaxSessionTimeoutMs) {
     return refuse(KafkaError.INVALID_SESSION_TIMEOUT);
   }
+  if (state.shareGroups.has(body.groupId)) return refuse(KafkaError.INCONSISTENT_GROUP_PROTOCOL);
   const consumerGroup = state.consumerGroups.get(body.groupId);
   if (consumerGroup !== undefined) {
     if (consumerGroup.members.size > 0) return joinConsumerGroup(state, consumerGroup, call, ask, step);

@@ -11,6 +11,8 @@ export interface TopicFacts {
 export interface GroupOverrides {
   readonly consumerSessionTimeoutMs?: number | undefined;
   readonly consumerHeartbeatIntervalMs?: number | undefined;
+  readonly shareSessionTimeoutMs?: number | undefined;
+  readonly shareHeartbeatIntervalMs?: number | undefined;
 }
 
 /** Sorted names of the topics that match the whole expression, or why it is refused, as a message for the client. */

@@ -12,18 +12,22 @@ import type { BrokerCore } from "../broker-core";
 export function createDeleteRecords(core: BrokerCore): (request: DeleteRecordsRequest) => Promise<DeleteRecordsReply> {
   return async (request) => {
     await core.partitions.whenReady(request.partitions);
-    const deleteAsked = (asked: DeleteRecordsPartition) => deleteOne(core, asked, request.timeoutMs);
+    const deleteAsked = (asked: DeleteRecordsPartition) => deleteOne(core, asked, request);
     return { partitions: await mapInTurns(core.clock, request.partitions, deleteAsked) };
   };
 }
 
-async function deleteOne(core: BrokerCore, asked: DeleteRecordsPartition, timeoutMs: number) {
+async function deleteOne(
+  core: BrokerCore,
+  asked: DeleteRecordsPartition,
+  { timeoutMs, internal }: DeleteRecordsRequest,
+) {
   const { topicId, partition } = asked;
   const answer = (errorCode: number, lowWatermark = -1) => ({ topicId, partition, errorCode, lowWatermark });
   const hosted = core.partitions.get(topicId, partition);
   if (!hosted) return answer(core.partitions.absence(asked));
   // Coordinators load their whole state from these logs.
-  if (isInternalTopic(hosted.topic)) return answer(KafkaError.INVALID_TOPIC_EXCEPTION);
+  if (!internal && isInternalTopic(hosted.topic)) return answer(KafkaError.INVALID_TOPIC_EXCEPTION);
   const { replica, log, settings } = hosted;
   const error = replica.checkLeader(-1);
   if (error !== KafkaError.NONE) return answer(error);

@@ -8,6 +8,8 @@ export const deleteGroups: ApiHandler = async (call, context, signal) => {
   const { groupsNames } = decode(call, readDeleteGroupsRequest);
   const deleteGroup = async (groupId: string): Promise<KafkaErrorCode> => {
     if (!mayUseGroup(call, context, DELETE, groupId)) return GROUP_AUTHORIZATION_FAILED;
+    const ofShareGroup = await context.share.groups.deleteGroup(groupId);
+    if (ofShareGroup !== undefined) return ofShareGroup.errorCode as KafkaErrorCode;
     for (let more = true; more;) {
       const answer = await shards.ask(groupId, "deleteGroupOffsets", { groupId }, signal);
       if ("refused" in answer) return answer.refused;

@@ -8,6 +8,7 @@ import { type Access, AclOperation, AclResourceType, BITS_NOT_REQUESTED, type Re
 import type { ClusterTopics } from "../groups/cluster-topics";
 import type { Matcher } from "../expressions/matcher";
 import type { GroupShards } from "../groups/group-kind";
+import type { ShareCoordinator } from "../share/share-coordinator";
 import type { TransactionCoordinator } from "../transactions/transaction-coordinator";
 import type { RebalanceHistory } from "../groups/rebalance-history";
 
@@ -20,6 +21,7 @@ export interface ApiContext {
   readonly matcher: Pick<Matcher, "ask">;
   readonly rebalances: RebalanceHistory;
   readonly transactions: TransactionCoordinator;
+  readonly share: ShareCoordinator;
   /** `offsets.topic.num.partitions`: the number of shards of groups, as long as their topic does not exist. */
   readonly groupShards: number;
   readonly clock: Pick<Clock, "monotonicMs">;

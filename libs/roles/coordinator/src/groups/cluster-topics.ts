@@ -102,6 +102,8 @@ export class ClusterTopics implements ClusterView {
     return {
       consumerSessionTimeoutMs: numberOf(configs.get("consumer.session.timeout.ms")),
       consumerHeartbeatIntervalMs: numberOf(configs.get("consumer.heartbeat.interval.ms")),
+      shareSessionTimeoutMs: numberOf(configs.get("share.session.timeout.ms")),
+      shareHeartbeatIntervalMs: numberOf(configs.get("share.heartbeat.interval.ms")),
     };
   }
 

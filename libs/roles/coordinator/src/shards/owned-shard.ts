@@ -28,7 +28,7 @@ export interface StatefulMachine<C extends ShardCalls<C>, Entry, Event, State> e
   readonly state: State;
 }
 
-/** The differences between shards of groups and of transactions: the topic, the rules and the log format. */
+/** The differences between shards of groups, transactions and share state: the topic, the rules and the log format. */
 export interface ShardKind<C extends ShardCalls<C>, Entry, Event, State> {
   /** The topic whose partitions are the shards. */
   readonly topic: string;
@@ -121,6 +121,11 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
 
   get nextDeadlineMs(): number {
     return this.shard.nextDeadlineMs;
+  }
+
+  /** For a kind of shard that prunes its own log. */
+  get log(): Pick<ShardLog, "committedOffset" | "deleteBelow"> {
+    return this.shardLog;
   }
 
   /** What is loaded, for metrics; undefined unless the shard is active. */

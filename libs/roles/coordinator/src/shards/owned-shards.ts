@@ -23,6 +23,12 @@ export interface OwnedShardsContext<Event> {
   onEvent(event: Event, shard: ShardIdentity, signal: AbortSignal): void;
 }
 
+/** What all kinds of shards have in common. */
+export type ShardsBase = Omit<OwnedShardsContext<unknown>, "loadBytes" | "appendTimeoutMs" | "onEvent">;
+
+/** Limit of the log that is read and replayed at once; other work can run in between. */
+export const LOAD_BYTES_MAX = 1024 * 1024;
+
 interface ShardHandle<C extends ShardCalls<C>, Entry, Event, State> {
   readonly shard: OwnedShard<C, Entry, Event, State>;
   readonly stop: AbortController;

@@ -90,12 +90,29 @@ export class ShardLog {
    * claim, even if the owner epoch is the same: a delayed one, or one of a restarted owner with old metadata.
    */
   private claimOffset = -1;
+  private lastBatchOffset = -1;
 
   constructor(
     private readonly shard: ShardIdentity,
     private readonly context: ShardLogContext,
     private readonly signal: AbortSignal,
   ) {}
+
+  /** Where the last committed batch of this owner begins. All that it commits from now on has higher offsets. */
+  get committedOffset(): number {
+    return Math.max(this.claimOffset, this.lastBatchOffset);
+  }
+
+  /** Moves the log start offset up. Throws if the leader has not done so. */
+  async deleteBelow(offset: number): Promise<void> {
+    const leader = this.leader();
+    if (leader === undefined) throw new Error("the partition has no leader");
+    const { topicId, partition } = this.shard;
+    const request = { timeoutMs: CALL_TIMEOUT_MS, partitions: [{ topicId, partition, offset }], internal: true };
+    const reply = await this.context.peers.broker(leader.nodeId).deleteRecords(request, this.call(2 * CALL_TIMEOUT_MS));
+    const errorCode = reply.partitions[0]?.errorCode ?? KafkaError.UNKNOWN_SERVER_ERROR;
+    if (errorCode !== KafkaError.NONE) throw new Error(`the leader responded with ${kafkaErrorName(errorCode)}`);
+  }
 
   /** Claims the shard. Retries while the partition has no leader or the leader cannot commit the marker. */
   async claim(): Promise<ClaimOutcome> {
@@ -214,6 +231,7 @@ export class ShardLog {
       );
       const result = reply.partitions[0];
       if (result === undefined) return { is: "unknown", why: "the response does not include the partition" };
+      if (result.errorCode === KafkaError.NONE) this.lastBatchOffset = result.baseOffset;
       return judgeAppend(result);
     } catch (error) {
       const written = !(error instanceof PeerUnavailable) || error.mayHaveBeenSent;

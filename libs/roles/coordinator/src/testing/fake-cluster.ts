@@ -36,6 +36,7 @@ import { fakeBroker, FakePartition } from "./fake-partition";
 export const OFFSETS_ID: Uuid = "b2Zmc2V0c0FBQUFBQUFBQQ";
 export const ORDERS_ID: Uuid = "b3JkZXJzQUFBQUFBQUFBQQ";
 export const TRANSACTIONS_ID: Uuid = "dHJhbnNhY3Rpb25zQUFBQQ";
+const SHARE_STATE_ID: Uuid = "c2hhcmVTdGF0ZUFBQUFBQQ";
 const BROKER = 1;
 export const TRANSACTION_COORDINATOR = 77;
 
@@ -45,6 +46,8 @@ type BrokerService = Service<typeof BrokerDefinition>;
 /** One broker with the partitions of `__consumer_offsets`, metadata written by the test, and coordinators started by it. */
 export class FakeCluster {
   readonly partitions: FakePartition[];
+  /** The only shard of `__share_group_state`. */
+  readonly shareState = new FakePartition();
   readonly telemetry: Telemetry = createTestTelemetry();
   /** End offsets by `topicId:partition`, and the requests for them. */
   readonly ends = new Map<string, number>();
@@ -88,6 +91,14 @@ export class FakeCluster {
     ]);
   }
 
+  /** Creates `__share_group_state`, or moves its shard. */
+  addShareState(ownerId: NodeId, ownerEpoch = 1): void {
+    const topicId = SHARE_STATE_ID;
+    const topic = [record("TopicRecord", { name: "__share_group_state", topicId }), partitionRecord(topicId, 0)];
+    const owner = record("ShardOwnerRecord", { topicId, partition: 0, ownerId, ownerEpoch });
+    this.write([...(this.image.topicsById.has(topicId) ? [] : topic), owner]);
+  }
+
   assign(partition: number, ownerId: NodeId, ownerEpoch: number): void {
     this.write([record("ShardOwnerRecord", { topicId: OFFSETS_ID, partition, ownerId, ownerEpoch })]);
   }
@@ -123,7 +134,7 @@ export class FakeCluster {
             })),
           });
         };
-        return { ...fakeBroker(OFFSETS_ID, this.partitions), listOffsets };
+        return { ...fakeBroker({ [OFFSETS_ID]: this.partitions, [SHARE_STATE_ID]: [this.shareState] }), listOffsets };
       },
       coordinator: (asked) => {
         const unused = (): Promise<never> => Promise.reject(new Error("not part of this test"));
@@ -135,7 +146,8 @@ export class FakeCluster {
         const started = this.coordinators.find((each) => each.nodeId === asked)?.service;
         const prepareShards: CoordinatorService["prepareShards"] = (request, call) =>
           started?.prepareShards(request, call) ?? unused();
-        return { handle: unused, writeMarkers: unused, verifyTransaction, prepareShards };
+        const handle: CoordinatorService["handle"] = (request, call) => started?.handle(request, call) ?? unused();
+        return { handle, writeMarkers: unused, verifyTransaction, prepareShards };
       },
       controller: () => {
         throw new Error("not part of this test");

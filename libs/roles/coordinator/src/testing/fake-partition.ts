@@ -66,20 +66,27 @@ export class FakePartition {
   }
 }
 
-/** A broker that leads the given partitions of the topic. */
-export function fakeBroker(topicId: string, partitions: readonly FakePartition[]): Service<typeof BrokerDefinition> {
+/** A broker that leads these partitions, by topic id. */
+export function fakeBroker(topics: Record<string, readonly FakePartition[]>): Service<typeof BrokerDefinition> {
   const unused = (): Promise<never> => Promise.reject(new Error("not part of this test"));
   return {
     listOffsets: unused,
     epochEnds: unused,
-    deleteRecords: unused,
     describeLogDirs: unused,
     alterReplicaLogDirs: unused,
     describeProducers: unused,
     writeMarkers: unused,
     appendDeadLetters: unused,
-    claim({ topicId: asked, partition, ownerId, ownerEpoch }) {
-      const log = asked === topicId ? partitions[partition] : undefined;
+    deleteRecords({ partitions: asked, internal }) {
+      expect(internal).toBe(true);
+      const { topicId, partition, offset } = asked[0]!;
+      topics[topicId]![partition]!.logStartOffset = offset;
+      return Promise.resolve({
+        partitions: [{ topicId, partition, errorCode: KafkaError.NONE, lowWatermark: offset }],
+      });
+    },
+    claim({ topicId, partition, ownerId, ownerEpoch }) {
+      const log = topics[topicId]?.[partition];
       const answer = (errorCode: number, markerOffset: number) =>
         Promise.resolve({
           errorCode,
@@ -96,8 +103,8 @@ export function fakeBroker(topicId: string, partitions: readonly FakePartition[]
     },
     async append({ acks, internal, partitions: asked }) {
       expect({ acks, internal, count: asked.length }).toEqual({ acks: -1, internal: true, count: 1 });
-      const { partition, ownerEpoch, claimOffset, records } = asked[0]!;
-      const log = partitions[partition]!;
+      const { topicId, partition, ownerEpoch, claimOffset, records } = asked[0]!;
+      const log = topics[topicId]![partition]!;
       log.appends++;
       const answer = (errorCode: number, baseOffset = -1) => ({
         partitions: [
@@ -128,8 +135,8 @@ export function fakeBroker(topicId: string, partitions: readonly FakePartition[]
     },
     read({ replicaId, partitions: asked }) {
       expect(replicaId).toBe(-2);
-      const { partition, fetchOffset } = asked[0]!;
-      const log = partitions[partition]!;
+      const { topicId, partition, fetchOffset } = asked[0]!;
+      const log = topics[topicId]![partition]!;
       const result: ReadResult = {
         topicId,
         partition,

@@ -2,16 +2,21 @@
  * FindCoordinator, versions 0–6: one key up to v3, a batch from v4 (KIP-699). A key's coordinator is the node that owns its
  * shard; for a node that is not a broker, a broker is named, since gateways route by the key at any address.
  * The first request makes the controller create the shards' topic; until it exists, the answer is
- * COORDINATOR_NOT_AVAILABLE, after which every client tries again. Key types: 0 groups, 1 transactional ids. Share groups (2) get
- * INVALID_REQUEST, after which no client tries again.
+ * COORDINATOR_NOT_AVAILABLE, after which every client tries again. Key types: 0 groups, 1 transactional ids, and from v6 on
+ * 2 for the state of share-partitions (KIP-932), which needs ClusterAction.
  */
 import { KafkaError, type NodeId } from "@moldau/base";
-import { GROUP_METADATA_TOPIC, type MetadataImage, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
+import {
+  GROUP_METADATA_TOPIC,
+  type MetadataImage,
+  SHARE_GROUP_STATE_TOPIC,
+  TRANSACTION_STATE_TOPIC,
+} from "@moldau/metadata";
 import { readFindCoordinatorRequest, writeFindCoordinatorResponse } from "@moldau/protocol";
 import { AclOperation, denialFor } from "@moldau/security";
 import type { AdvertisedEndpoint } from "../advertise";
 import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
-import { GROUP, TRANSACTIONAL_ID } from "../requests/authorization";
+import { CLUSTER, GROUP, mayUseCluster, TRANSACTIONAL_ID } from "../requests/authorization";
 import type { Gateway } from "../gateway";
 import { ensureShardTopic } from "../internal-topics";
 import { keepsAddresses } from "../handover/client-families";
@@ -19,10 +24,15 @@ import { routeToOwner } from "../routing/routes";
 import { respondInSlices } from "../slices";
 
 const batchVersion = 4;
+const SHARE = 2;
+const shareVersion = 6;
+/** `group:topicId:partition`; the group id may contain colons. */
+const shareKey = /.:[\w-]{22}:\d+$/s;
 /** By key type: the topic whose partitions are the shards, and what the client must be allowed to describe. */
 const kinds = new Map([
   [0, { shardTopic: GROUP_METADATA_TOPIC, resource: GROUP }],
   [1, { shardTopic: TRANSACTION_STATE_TOPIC, resource: TRANSACTIONAL_ID }],
+  [SHARE, { shardTopic: SHARE_GROUP_STATE_TOPIC, resource: CLUSTER }],
 ]);
 
 interface Found {
@@ -36,9 +46,12 @@ interface Found {
 
 export async function findCoordinator(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readFindCoordinatorRequest);
-  const { shardTopic, resource } = kinds.get(request.keyType) ?? {};
+  const { shardTopic, resource } =
+    (request.keyType === SHARE && call.version < shareVersion ? undefined : kinds.get(request.keyType)) ?? {};
   const mayFind = (key: string) =>
-    resource === undefined || gateway.access.allows(call.requester, AclOperation.DESCRIBE, resource, key);
+    resource === CLUSTER
+      ? mayUseCluster(call, gateway, AclOperation.CLUSTER_ACTION)
+      : resource === undefined || gateway.access.allows(call.requester, AclOperation.DESCRIBE, resource, key);
   const isMissing = shardTopic !== undefined && !gateway.image.topicsByName.has(shardTopic);
   const keys = call.version < batchVersion ? [request.key] : request.coordinatorKeys;
   if (isMissing && keys.some(mayFind)) await ensureShardTopic(gateway, shardTopic);
@@ -84,9 +97,10 @@ function find({ image, endpointOf, shardTopic, keyType }: Where, key: string): F
     return notFound(
       key,
       KafkaError.INVALID_REQUEST,
-      `unsupported coordinator key type ${keyType}: this cluster has only group and transaction coordinators`,
+      `unsupported coordinator key type ${keyType} in this version of the request`,
     );
   }
+  if (keyType === SHARE && !shareKey.test(key)) return notFound(key, KafkaError.INVALID_REQUEST);
   const route = routeToOwner(image, shardTopic, key);
   if (route.error !== undefined) return notFound(key, route.error);
   const endpoint = endpointOf(route.ownerId);

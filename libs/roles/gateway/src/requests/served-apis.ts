@@ -1,3 +1,4 @@
+import { SHARE_FEATURE } from "@moldau/metadata";
 import { ApiKey } from "@moldau/protocol";
 import { produce } from "../apis/00-produce";
 import { fetch } from "../apis/01-fetch";
@@ -60,6 +61,14 @@ import {
   syncGroup,
   txnOffsetCommit,
 } from "../apis/group-requests";
+import { shareGroupState } from "../apis/83-share-group-state";
+import {
+  alterShareGroupOffsets,
+  deleteShareGroupOffsets,
+  describeShareGroupOffsets,
+  shareGroupDescribe,
+  shareGroupHeartbeat,
+} from "../apis/share-group-requests";
 import { addOffsetsToTxn, addPartitionsToTxn, endTxn } from "../apis/transaction-requests";
 import type { ResponseFrame } from "./call";
 import type { Gateway, Handler } from "../gateway";
@@ -160,8 +169,18 @@ export const servedApis: ReadonlyMap<number, ServedApi> = new Map<number, Served
   [ApiKey.PushTelemetry, { handler: pushTelemetry, min: 0, max: 0, reports: true }],
   [ApiKey.ListConfigResources, { handler: listConfigResources, min: 0, max: 1 }],
   [ApiKey.DescribeTopicPartitions, { handler: describeTopicPartitions, min: 0, max: 0 }],
+  [ApiKey.ShareGroupHeartbeat, { handler: shareGroupHeartbeat, min: 1, max: 1, feature: SHARE_FEATURE }],
+  [ApiKey.ShareGroupDescribe, { handler: shareGroupDescribe, min: 1, max: 1, feature: SHARE_FEATURE }],
   [ApiKey.AddRaftVoter, { handler: addRaftVoter, min: 0, max: 1 }],
   [ApiKey.RemoveRaftVoter, { handler: removeRaftVoter, min: 0, max: 0 }],
+  [ApiKey.InitializeShareGroupState, { handler: shareGroupState, min: 0, max: 0, feature: SHARE_FEATURE }],
+  [ApiKey.ReadShareGroupState, { handler: shareGroupState, min: 0, max: 0, feature: SHARE_FEATURE }],
+  [ApiKey.WriteShareGroupState, { handler: shareGroupState, min: 0, max: 1, feature: SHARE_FEATURE }],
+  [ApiKey.DeleteShareGroupState, { handler: shareGroupState, min: 0, max: 0, feature: SHARE_FEATURE }],
+  [ApiKey.ReadShareGroupStateSummary, { handler: shareGroupState, min: 0, max: 1, feature: SHARE_FEATURE }],
+  [ApiKey.DescribeShareGroupOffsets, { handler: describeShareGroupOffsets, min: 0, max: 1, feature: SHARE_FEATURE }],
+  [ApiKey.AlterShareGroupOffsets, { handler: alterShareGroupOffsets, min: 0, max: 0, feature: SHARE_FEATURE }],
+  [ApiKey.DeleteShareGroupOffsets, { handler: deleteShareGroupOffsets, min: 0, max: 0, feature: SHARE_FEATURE }],
 ]);
 
 /** The API key of a request that may run beside others of the same API; undefined for all others. */

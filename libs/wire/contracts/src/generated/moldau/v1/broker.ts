@@ -180,6 +180,8 @@ export interface EpochEndResult {
 export interface DeleteRecordsRequest {
   timeoutMs: number;
   partitions: DeleteRecordsPartition[];
+  /** From the owner of a shard, which may prune its internal topic. */
+  internal?: boolean | undefined;
 }
 
 export interface DeleteRecordsPartition {
@@ -1934,7 +1936,7 @@ export const EpochEndResult: MessageFns<EpochEndResult> = {
 };
 
 function createBaseDeleteRecordsRequest(): DeleteRecordsRequest {
-  return { timeoutMs: 0, partitions: [] };
+  return { timeoutMs: 0, partitions: [], internal: undefined };
 }
 
 export const DeleteRecordsRequest: MessageFns<DeleteRecordsRequest> = {
@@ -1944,6 +1946,9 @@ export const DeleteRecordsRequest: MessageFns<DeleteRecordsRequest> = {
     }
     for (const v of message.partitions) {
       DeleteRecordsPartition.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.internal !== undefined) {
+      writer.uint32(280).bool(message.internal);
     }
     return writer;
   },
@@ -1975,6 +1980,14 @@ export const DeleteRecordsRequest: MessageFns<DeleteRecordsRequest> = {
             }
 
             message.partitions.push(DeleteRecordsPartition.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 35: {
+            if (tag !== 280) {
+              break;
+            }
+
+            message.internal = reader.bool();
             continue;
           }
         }

@@ -1,0 +1,66 @@
+import { javaHashCode, type Uuid } from "@moldau/base";
+import { type Assignment, NO_PARTITIONS, sameAssignment, topicPartitionsOf } from "../consumer/assignment";
+import { recordAndApply } from "../consumer/record-and-apply";
+import type { GroupState } from "../group-state";
+import type { Step } from "../step";
+import type { ShareGroup } from "./share-group";
+import { assignSimply } from "./simple-assignor";
+
+export const SHARE_ASSIGNOR = "simple";
+
+/** Raises the group epoch, so that the next heartbeat computes a new target. */
+export function raiseShareEpoch(state: GroupState, group: ShareGroup, reason: string, step: Step): void {
+  const { groupId, epochs } = group;
+  const value = { epoch: epochs.epoch + 1, metadataHash: hashOf(assignableOf(state, group)) };
+  recordAndApply(state, step, { kind: "share", name: "ShareGroupMetadata", groupId, value });
+  group.reason = reason;
+  if (group.members.size === 0) step.report({ event: "group is empty", groupId, generation: value.epoch });
+  else step.report({ event: "rebalance started", groupId, generation: epochs.epoch, reason });
+}
+
+/** Follows changes of the subscribed topics, and computes the target if the group epoch is ahead of it. */
+export function updateShareTarget(state: GroupState, group: ShareGroup, step: Step): void {
+  const { topicsVersion } = state.cluster;
+  if (group.topicsSeen.value !== topicsVersion) {
+    const hasChanged = hashOf(assignableOf(state, group)) !== group.epochs.metadataHash;
+    if (hasChanged) raiseShareEpoch(state, group, "the partitions of its topics have changed", step);
+    group.topicsSeen.value = topicsVersion;
+  }
+  const { groupId, epochs, reason } = group;
+  if (epochs.assignmentEpoch >= epochs.epoch) return;
+  const members = [...group.members.values()].map(({ memberId, subscribedTopicNames }) => ({
+    memberId,
+    topicIds: subscribedTopicNames.flatMap((name) => state.cluster.topic(name)?.id ?? []),
+    current: group.targets.get(memberId) ?? NO_PARTITIONS,
+  }));
+  for (const [memberId, target] of assignSimply(members, assignableOf(state, group))) {
+    const former = group.targets.get(memberId);
+    if (former !== undefined && sameAssignment(former, target)) continue;
+    const value = { topicPartitions: topicPartitionsOf(target) };
+    recordAndApply(state, step, { kind: "share", name: "ShareGroupTargetAssignmentMember", groupId, memberId, value });
+  }
+  const value = { assignmentEpoch: epochs.epoch, assignmentTimestamp: step.nowMs };
+  recordAndApply(state, step, { kind: "share", name: "ShareGroupTargetAssignmentMetadata", groupId, value });
+  const facts = { generation: epochs.epoch, memberCount: members.length, protocol: SHARE_ASSIGNOR, reason, tookMs: 0 };
+  step.report({ event: "rebalance completed", groupId, ...facts });
+}
+
+/** The subscribed partitions that have state. */
+function assignableOf({ cluster }: GroupState, group: ShareGroup): Assignment {
+  const assignable = new Map<Uuid, readonly number[]>();
+  for (const name of group.subscribedNames()) {
+    const topicId = cluster.topic(name)?.id;
+    const partitions = topicId === undefined ? undefined : group.statePartitions.initialized.get(topicId);
+    if (partitions !== undefined) assignable.set(topicId!, partitions);
+  }
+  return assignable;
+}
+
+/** While a group has members, its initialized partitions only grow, so their number stands for them. */
+function hashOf(assignable: Assignment): bigint {
+  let hash = 0n;
+  for (const [topicId, { length }] of assignable) {
+    hash = BigInt.asIntN(64, (hash * 0x100000001b3n + BigInt(javaHashCode(topicId))) * 0x100000001b3n + BigInt(length));
+  }
+  return hash;
+}

@@ -1,0 +1,92 @@
+import type { Uuid } from "@moldau/base";
+import { type Assignment, assignmentOf, type TopicPartitions } from "../consumer/assignment";
+
+export interface AssignedMember {
+  readonly memberId: string;
+  readonly topicIds: readonly Uuid[];
+  /** The member's previous target. */
+  readonly current: Assignment;
+}
+
+interface SharedPartition {
+  readonly topicId: Uuid;
+  readonly partition: number;
+  holders: number;
+}
+
+/** Partitions whose topics have the same subscribers. */
+interface Pool {
+  readonly members: readonly AssignedMember[];
+  readonly partitions: Map<Uuid, Map<number, SharedPartition>>;
+}
+
+/**
+ * The assignor `simple`: every partition gets a member, and every member gets a partition. When members outnumber
+ * partitions, each partition is shared by up to ⌈members / partitions⌉ of them. Members keep what they have as far as
+ * the balance allows. Source: SimpleAssignor (KIP-932).
+ */
+export function assignSimply(members: readonly AssignedMember[], assignable: Assignment): Map<string, Assignment> {
+  const given = new Map<string, TopicPartitions[]>(members.map(({ memberId }) => [memberId, []]));
+  const loadOf = ({ memberId }: AssignedMember): number => given.get(memberId)!.length;
+  for (const pool of poolsOf(members, assignable)) {
+    const lightestFirst = [...pool.members].sort((a, b) => loadOf(a) - loadOf(b));
+    for (const [{ memberId }, held] of assignPool({ ...pool, members: lightestFirst })) {
+      for (const { topicId, partition } of held) given.get(memberId)!.push({ topicId, partitions: [partition] });
+    }
+  }
+  return new Map([...given].map(([memberId, partitions]) => [memberId, assignmentOf(partitions)]));
+}
+
+function poolsOf(members: readonly AssignedMember[], assignable: Assignment): Iterable<Pool> {
+  const subscribers = new Map<Uuid, number[]>([...assignable.keys()].map((topicId) => [topicId, []]));
+  members.forEach(({ topicIds }, index) => topicIds.forEach((topicId) => subscribers.get(topicId)?.push(index)));
+  const pools = new Map<string, Pool>();
+  for (const [topicId, indexes] of subscribers) {
+    if (indexes.length === 0) continue;
+    const key = indexes.join();
+    if (!pools.has(key)) pools.set(key, { members: indexes.map((index) => members[index]!), partitions: new Map() });
+    const partitions = assignable.get(topicId)!.map((partition) => ({ topicId, partition, holders: 0 }));
+    pools.get(key)!.partitions.set(topicId, new Map(partitions.map((each) => [each.partition, each])));
+  }
+  return pools.values();
+}
+
+function assignPool({ members, partitions }: Pool): Map<AssignedMember, Set<SharedPartition>> {
+  const all = [...partitions.values()].flatMap((ofTopic) => [...ofTopic.values()]);
+  const holdersMax = Math.ceil(members.length / all.length);
+  const quota = Math.floor((all.length * holdersMax) / members.length);
+  /** Members that may still get one partition more than the quota. */
+  let extras = (all.length * holdersMax) % members.length;
+  const held = new Map(members.map((member) => [member, new Set<SharedPartition>()]));
+
+  const fill = (candidatesOf: (member: AssignedMember) => Iterable<SharedPartition>): void => {
+    const take = (member: AssignedMember, limit: number): boolean => {
+      const own = held.get(member)!;
+      if (own.size >= limit) return false;
+      for (const candidate of candidatesOf(member)) {
+        if (candidate.holders === holdersMax || own.has(candidate)) continue;
+        candidate.holders++;
+        if (own.add(candidate).size === limit) return true;
+      }
+      return false;
+    };
+    for (const member of members) take(member, quota);
+    for (const member of members) if (extras > 0 && take(member, quota + 1)) extras--;
+  };
+
+  fill(function* ({ current }) {
+    for (const [topicId, numbers] of current) {
+      for (const number of numbers) {
+        const known = partitions.get(topicId)?.get(number);
+        if (known !== undefined) yield known;
+      }
+    }
+  });
+  // The partitions with room take turns, so that they are filled evenly and each is passed over once it is full.
+  const open = all.filter(({ holders }) => holders < holdersMax).sort((a, b) => a.holders - b.holders);
+  let next = 0;
+  fill(function* () {
+    for (let seen = 0; seen < open.length; seen++) yield open[next++ % open.length]!;
+  });
+  return held;
+}

@@ -1,0 +1,48 @@
+import type { KafkaErrorCode } from "@moldau/base";
+import type { SharePartitionKey, ShareSnapshot } from "./share-state-record";
+import type { StateBatch } from "./state-batches";
+
+/** The outcome for one partition, with the fields of Kafka's responses. */
+export interface StateResult {
+  readonly errorCode: KafkaErrorCode;
+  readonly errorMessage?: string;
+}
+
+export type StateSummary = Pick<ShareSnapshot, "stateEpoch" | "leaderEpoch" | "startOffset" | "deliveryCompleteCount">;
+
+/** Requests to a shard of share state, and their replies. An epoch of -1 skips the check of that epoch. */
+export interface ShareStateCalls {
+  /**
+   * Replaces the state by an empty one at `startOffset`. With `stateEpoch` -1 the shard chooses a new epoch. With
+   * `keepExisting` nothing is replaced, so that a repeated or late request is harmless.
+   */
+  initialize: {
+    ask: { key: SharePartitionKey; stateEpoch: number; startOffset: number; keepExisting: boolean };
+    reply: StateResult;
+  };
+  /** Stores a newer leader epoch, which fences the writes of former leaders. */
+  read: {
+    ask: { key: SharePartitionKey; leaderEpoch: number };
+    reply: StateResult & Partial<Pick<ShareSnapshot, "stateEpoch" | "startOffset" | "stateBatches">>;
+  };
+  write: { ask: { key: SharePartitionKey; stateBatches: readonly StateBatch[] } & StateSummary; reply: StateResult };
+  delete: { ask: { key: SharePartitionKey }; reply: StateResult };
+  /** A share-partition without state has start offset -1. */
+  summarize: { ask: { key: SharePartitionKey }; reply: StateResult & Partial<StateSummary> };
+  keys: { ask: object; reply: SharePartitionKey[] };
+  /**
+   * Writes a snapshot of each of these share-partitions, or a tombstone if its topic was deleted, so that older records
+   * are no longer needed. Returns how many keys, from the first on, fitted into one batch.
+   */
+  rewrite: { ask: { keys: readonly SharePartitionKey[] }; reply: number };
+}
+
+export type ShareStateRequest = {
+  [K in keyof ShareStateCalls]: { readonly call: K } & ShareStateCalls[K]["ask"];
+}[keyof ShareStateCalls];
+export type ShareStateReply = ShareStateCalls[keyof ShareStateCalls]["reply"];
+
+/** The driver should rewrite all snapshots and then delete the log below them. */
+export interface ShareStateEvent {
+  readonly event: "pruning is due";
+}

@@ -1,0 +1,71 @@
+import { KafkaError } from "@moldau/base";
+import { Timeline } from "@moldau/timeline";
+import type { ShareStateRequest } from "./share-state-calls";
+import { ShareStateMachine } from "./share-state-machine";
+import { decodeShareStateRecord, encodeShareStateRecord, type ShareStateRecord } from "./share-state-record";
+
+const key = { groupId: "jobs", topicId: "b3JkZXJzQUFBQUFBQUFBQQ", partition: 0 };
+const newMachine = () =>
+  new ShareStateMachine(new Timeline(), { updatesPerSnapshot: 2, pruneIntervalMs: 1000, partitionCount: () => 1 });
+
+let machine: ShareStateMachine;
+let log: ShareStateRecord[];
+
+function ask(request: ShareStateRequest): unknown {
+  const { entries, replies } = machine.handle(1, request, 5);
+  for (const entry of entries) machine.replay(entry);
+  log.push(...entries);
+  return replies[0]!.reply;
+}
+
+function write(startOffset: number, more: object = {}): unknown {
+  const epochs = { stateEpoch: 1, leaderEpoch: 0 };
+  return ask({ call: "write", key, ...epochs, startOffset, deliveryCompleteCount: 0, stateBatches: [], ...more });
+}
+
+const accepted = (firstOffset: number, lastOffset: number) => ({
+  stateBatches: [{ firstOffset, lastOffset, deliveryState: 2, deliveryCount: 1, notBeforeMs: 0 }],
+});
+
+beforeEach(() => {
+  [machine, log] = [newMachine(), []];
+  ask({ call: "initialize", key, stateEpoch: -1, startOffset: -1, keepExisting: true });
+});
+
+it("a late write or initialization does not move the start offset back", () => {
+  write(10, { deliveryCompleteCount: 3 });
+  write(4, { deliveryCompleteCount: 8 });
+  ask({ call: "initialize", key, stateEpoch: -1, startOffset: -1, keepExisting: true });
+  expect(ask({ call: "summarize", key })).toMatchObject({ startOffset: 10, deliveryCompleteCount: 3 });
+});
+
+it("a read by a new leader fences the former one", () => {
+  ask({ call: "read", key, leaderEpoch: 4 });
+  expect(write(1, { leaderEpoch: 3 })).toMatchObject({ errorCode: KafkaError.FENCED_LEADER_EPOCH });
+  expect(write(1, { leaderEpoch: 4 })).toEqual({ errorCode: KafkaError.NONE });
+});
+
+it("rejects an inverted range", () => {
+  expect(write(0, accepted(5, 4))).toMatchObject({ errorCode: KafkaError.INVALID_REQUEST });
+});
+
+it("the log gives the same state from any offset up to its last snapshot", () => {
+  for (let i = 1; i <= 7; i++) write(i, accepted(3 * i, 3 * i + 1));
+  expect(log.map(({ kind }) => kind[0]).join("")).toBe("suusuusu");
+  for (let from = 0; from <= 6; from++) {
+    const loaded = newMachine();
+    for (const { key, value } of log.slice(from).map(encodeShareStateRecord)) {
+      loaded.replay(decodeShareStateRecord(key, value)!);
+    }
+    expect(loaded.state.get(key)).toEqual(machine.state.get(key));
+  }
+});
+
+it("pruning is due only if something was written since the last time", () => {
+  const isDue = () => machine.onTimer("prune", 0).events.length > 0;
+  expect(isDue()).toBe(true);
+  expect(ask({ call: "rewrite", keys: ask({ call: "keys" }) as (typeof key)[] })).toBe(1);
+  expect(isDue()).toBe(false);
+  write(1);
+  expect(isDue()).toBe(true);
+});

@@ -1,0 +1,214 @@
+import { KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
+import { type CallId, type Outcome, type ShardMachine, Step as ShardStep } from "@moldau/shards";
+import type { Timeline } from "@moldau/timeline";
+import type {
+  ShareStateCalls,
+  ShareStateEvent,
+  ShareStateReply,
+  ShareStateRequest,
+  StateResult,
+} from "./share-state-calls";
+import {
+  type SharePartitionKey,
+  type ShareSnapshot,
+  type ShareStateRecord,
+  type ShareUpdate,
+  sizeOfShareStateRecord,
+} from "./share-state-record";
+import { applyUpdate, ShareStates, type StoredState } from "./share-states";
+
+export interface ShareStateConfig {
+  /** `share.coordinator.snapshot.update.records.per.snapshot`. */
+  readonly updatesPerSnapshot: number;
+  readonly pruneIntervalMs: number;
+  /** From the newest metadata; undefined if the topic does not exist. */
+  partitionCount(topicId: Uuid): number | undefined;
+}
+
+class Step extends ShardStep<ShareStateCalls, ShareStateRecord, ShareStateEvent> {}
+type Ask<K extends keyof ShareStateCalls> = ShareStateCalls[K]["ask"];
+type Reply<K extends keyof ShareStateCalls> = ShareStateCalls[K]["reply"];
+type ShareStateOutcome = Outcome<ShareStateReply, ShareStateRecord, ShareStateEvent>;
+
+const PRUNE_TIMER = "prune";
+/** A snapshot of this many ranges still fits into one batch. The record locks of a leader stay below it. */
+const BATCHES_MAX = 32_000;
+const REWRITE_BYTES_MAX = 200_000;
+
+const done: StateResult = { errorCode: KafkaError.NONE };
+const failed = (errorCode: KafkaErrorCode, errorMessage: string): StateResult => ({ errorCode, errorMessage });
+const invalid = (errorMessage: string): StateResult => failed(KafkaError.INVALID_REQUEST, errorMessage);
+const fencedLeader = failed(KafkaError.FENCED_LEADER_EPOCH, "A newer leader of the partition has read the state.");
+const fencedState = failed(KafkaError.FENCED_STATE_EPOCH, "The state of the share-partition has been reset.");
+
+/** One shard of `__share_group_state` (KIP-932). Source: ShareCoordinatorShard. */
+export class ShareStateMachine implements ShardMachine<
+  ShareStateRequest,
+  ShareStateReply,
+  ShareStateRecord,
+  ShareStateEvent
+> {
+  readonly state: ShareStates;
+  /** `state.replayed` after the last rewrite. If it has not changed, there is nothing to prune. */
+  private replayedWhenRewritten = 0;
+
+  constructor(
+    timeline: Timeline,
+    private readonly config: ShareStateConfig,
+  ) {
+    this.state = new ShareStates(timeline);
+  }
+
+  handle(call: CallId, request: ShareStateRequest, nowMs: number): ShareStateOutcome {
+    const step = new Step(nowMs);
+    step.answer(request.call, call, this.decide(request, step));
+    return step.outcome();
+  }
+
+  replay(record: ShareStateRecord): void {
+    this.state.replay(record);
+  }
+
+  onLoaded(nowMs: number): ShareStateOutcome {
+    const step = new Step(nowMs);
+    step.scheduleIn(PRUNE_TIMER, this.config.pruneIntervalMs);
+    return step.outcome();
+  }
+
+  onTimer(_key: string, nowMs: number): ShareStateOutcome {
+    const step = new Step(nowMs);
+    const hasOrphans = () => this.state.keys().some((key) => this.config.partitionCount(key.topicId) === undefined);
+    if (this.state.replayed !== this.replayedWhenRewritten || hasOrphans()) step.report({ event: "pruning is due" });
+    step.scheduleIn(PRUNE_TIMER, this.config.pruneIntervalMs);
+    return step.outcome();
+  }
+
+  private decide(request: ShareStateRequest, step: Step): ShareStateReply {
+    switch (request.call) {
+      case "initialize":
+        return this.checkPartition(request.key) ?? this.initialize(request, step);
+      case "read":
+        return this.checkPartition(request.key) ?? this.read(request, step);
+      case "write":
+        return this.checkPartition(request.key) ?? this.write(request, step);
+      case "delete":
+        return this.checkPartition(request.key) ?? this.delete(request.key, step);
+      case "summarize":
+        return this.checkPartition(request.key) ?? this.summarize(request.key);
+      case "keys":
+        this.replayedWhenRewritten = this.state.replayed;
+        return this.state.keys();
+      case "rewrite":
+        return this.rewrite(request.keys, step);
+    }
+  }
+
+  private checkPartition({ topicId, partition }: SharePartitionKey): StateResult | undefined {
+    if (partition < 0) return invalid("The partition id cannot be a negative number.");
+    if (partition < (this.config.partitionCount(topicId) ?? 0)) return undefined;
+    return failed(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "This server does not host this topic-partition.");
+  }
+
+  private initialize({ key, stateEpoch, startOffset, keepExisting }: Ask<"initialize">, step: Step): StateResult {
+    const stored = this.state.get(key)?.snapshot;
+    if (stored !== undefined && keepExisting) return done;
+    if (stored !== undefined && isOlder(stateEpoch, stored.stateEpoch)) return fencedState;
+    const value: ShareSnapshot = {
+      snapshotEpoch: stored === undefined ? 0 : stored.snapshotEpoch + 1,
+      stateEpoch: stateEpoch === -1 ? this.state.nextStateEpoch : stateEpoch,
+      leaderEpoch: stored?.leaderEpoch ?? 0,
+      startOffset,
+      deliveryCompleteCount: startOffset === -1 ? -1 : 0,
+      createTimestamp: step.nowMs,
+      writeTimestamp: step.nowMs,
+      stateBatches: [],
+    };
+    step.record({ kind: "snapshot", key, value });
+    return done;
+  }
+
+  private read({ key, leaderEpoch }: Ask<"read">, step: Step): Reply<"read"> {
+    const stored = this.state.get(key);
+    if (stored === undefined) return invalid("Read operation on uninitialized share partition not allowed.");
+    const { snapshot } = stored;
+    if (isOlder(leaderEpoch, snapshot.leaderEpoch)) return fencedLeader;
+    const { snapshotEpoch, stateEpoch, startOffset, deliveryCompleteCount, stateBatches } = snapshot;
+    if (leaderEpoch > snapshot.leaderEpoch) {
+      this.update(stored, { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches: [] }, step);
+    }
+    return { errorCode: KafkaError.NONE, stateEpoch, startOffset, stateBatches };
+  }
+
+  private write(ask: Ask<"write">, step: Step): StateResult {
+    const stored = this.state.get(ask.key);
+    if (stored === undefined) return invalid("Write operation on uninitialized share partition not allowed.");
+    const { snapshot } = stored;
+    if (isOlder(ask.leaderEpoch, snapshot.leaderEpoch)) return fencedLeader;
+    if (isOlder(ask.stateEpoch, snapshot.stateEpoch)) return fencedState;
+    const { stateBatches } = ask;
+    if (
+      !stateBatches.every((each) => each.firstOffset <= each.lastOffset && Number.isSafeInteger(each.lastOffset + 1))
+    ) {
+      return invalid("A state batch has an invalid range of offsets.");
+    }
+    // A write that was overtaken by a later one must not move the start offset back.
+    const newest = ask.startOffset < snapshot.startOffset && ask.startOffset !== -1 ? snapshot : ask;
+    const update: ShareUpdate = {
+      snapshotEpoch: snapshot.snapshotEpoch,
+      leaderEpoch: Math.max(ask.leaderEpoch, snapshot.leaderEpoch),
+      startOffset: Math.max(ask.startOffset, snapshot.startOffset),
+      deliveryCompleteCount: newest.deliveryCompleteCount,
+      stateBatches,
+    };
+    // Each new range can split a stored one.
+    const mayOverflow = snapshot.stateBatches.length + 2 * stateBatches.length > BATCHES_MAX;
+    if (mayOverflow && Math.max(stateBatches.length, applyUpdate(snapshot, update).stateBatches.length) > BATCHES_MAX) {
+      return invalid(`The state of a share-partition is limited to ${BATCHES_MAX} ranges.`);
+    }
+    this.update(stored, update, step);
+    return done;
+  }
+
+  private update({ key, snapshot, updateCount }: StoredState, value: ShareUpdate, step: Step): void {
+    if (updateCount < this.config.updatesPerSnapshot) step.record({ kind: "update", key, value });
+    else step.record(nextSnapshot(key, applyUpdate(snapshot, value), step.nowMs));
+  }
+
+  private delete(key: SharePartitionKey, step: Step): StateResult {
+    if (this.state.get(key) !== undefined) step.record({ kind: "snapshot", key, value: null });
+    return done;
+  }
+
+  private summarize(key: SharePartitionKey): Reply<"summarize"> {
+    const stored = this.state.get(key)?.snapshot;
+    const { stateEpoch = 0, leaderEpoch = 0, startOffset = -1, deliveryCompleteCount = -1 } = stored ?? {};
+    return { errorCode: KafkaError.NONE, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount };
+  }
+
+  private rewrite(keys: readonly SharePartitionKey[], step: Step): number {
+    let [count, bytes] = [0, 0];
+    for (const key of keys) {
+      const snapshot = this.state.get(key)?.snapshot;
+      if (snapshot !== undefined) {
+        const record: ShareStateRecord =
+          this.config.partitionCount(key.topicId) === undefined
+            ? { kind: "snapshot", key, value: null }
+            : nextSnapshot(key, snapshot, step.nowMs);
+        bytes += sizeOfShareStateRecord(record);
+        if (step.recordCount > 0 && bytes > REWRITE_BYTES_MAX) break;
+        step.record(record);
+      }
+      count++;
+    }
+    this.replayedWhenRewritten += step.recordCount;
+    return count;
+  }
+}
+
+function isOlder(asked: number, stored: number): boolean {
+  return asked !== -1 && asked < stored;
+}
+
+function nextSnapshot(key: SharePartitionKey, state: ShareSnapshot, nowMs: number): ShareStateRecord {
+  return { kind: "snapshot", key, value: { ...state, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: nowMs } };
+}

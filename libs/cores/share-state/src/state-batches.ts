@@ -1,0 +1,99 @@
+/** A range of offsets with one delivery state. Source: PersisterStateBatch. */
+export interface StateBatch {
+  readonly firstOffset: number;
+  /** Inclusive. */
+  readonly lastOffset: number;
+  /** 0 available, 2 acknowledged, 3 archiving, 4 archived. Acquisitions are not stored. */
+  readonly deliveryState: number;
+  readonly deliveryCount: number;
+  /** When the records may be delivered again, in milliseconds since the epoch; 0 for no pause. */
+  readonly notBeforeMs: number;
+}
+
+const ACKNOWLEDGED = 2;
+const ARCHIVING = 3;
+const ARCHIVED = 4;
+
+/**
+ * Above this number of ranges, adjacent finished ones are merged whatever their state and count. One slow record holds
+ * back the start offset, and the finished records after it would otherwise make the state grow without bound.
+ */
+const EXACT_BATCHES_MAX = 1000;
+
+/**
+ * Applies changed ranges to stored ones, and drops what lies below `startOffset`. `stored` and the result are ascending
+ * and do not overlap; `changes` may come in any order. Where ranges overlap, the one that is further along wins, so a
+ * repeated or late write cannot bring back a finished record. Source: PersisterStateBatchCombiner.
+ */
+export function combineBatches(
+  stored: readonly StateBatch[],
+  changes: readonly StateBatch[],
+  startOffset: number,
+): readonly StateBatch[] {
+  const combined = overlay(stored, flatten(changes), startOffset);
+  if (combined.length <= EXACT_BATCHES_MAX) return combined;
+  const merged: StateBatch[] = [];
+  for (const batch of combined) {
+    const last = merged.at(-1);
+    if (last !== undefined && last.lastOffset + 1 === batch.firstOffset && isFinished(last) && isFinished(batch)) {
+      merged[merged.length - 1] = cut(last, last.firstOffset, batch.lastOffset);
+    } else merged.push(batch);
+  }
+  return merged;
+}
+
+/** Makes ranges ascending and disjoint. A leader's writes already are. */
+function flatten(batches: readonly StateBatch[]): readonly StateBatch[] {
+  if (batches.every((batch, i) => i === 0 || batches[i - 1]!.lastOffset < batch.firstOffset)) return batches;
+  const half = batches.length >> 1;
+  return overlay(flatten(batches.slice(0, half)), flatten(batches.slice(half)), 0);
+}
+
+/** One pass over two ascending, disjoint lists, from offset `from` on. */
+function overlay(older: readonly StateBatch[], newer: readonly StateBatch[], from: number): StateBatch[] {
+  const result: StateBatch[] = [];
+  let [i, j, next] = [0, 0, from];
+  for (;;) {
+    while (i < older.length && older[i]!.lastOffset < next) i++;
+    while (j < newer.length && newer[j]!.lastOffset < next) j++;
+    const [a, b] = [older[i], newer[j]];
+    const aStart = a === undefined ? Infinity : Math.max(a.firstOffset, next);
+    const bStart = b === undefined ? Infinity : Math.max(b.firstOffset, next);
+    const first = Math.min(aStart, bStart);
+    if (first === Infinity) return result;
+    const winner = aStart < bStart || (aStart === bStart && isFurther(a!, b!)) ? a! : b!;
+    const last = Math.min(aStart === first ? a!.lastOffset : aStart - 1, bStart === first ? b!.lastOffset : bStart - 1);
+    append(result, cut(winner, first, last));
+    next = last + 1;
+  }
+}
+
+function append(batches: StateBatch[], batch: StateBatch): void {
+  const last = batches.at(-1);
+  const continues =
+    last !== undefined &&
+    last.lastOffset + 1 === batch.firstOffset &&
+    last.deliveryState === batch.deliveryState &&
+    last.deliveryCount === batch.deliveryCount &&
+    last.notBeforeMs === batch.notBeforeMs;
+  if (continues) batches[batches.length - 1] = cut(last, last.firstOffset, batch.lastOffset);
+  else batches.push(batch);
+}
+
+function cut(batch: StateBatch, firstOffset: number, lastOffset: number): StateBatch {
+  if (firstOffset === batch.firstOffset && lastOffset === batch.lastOffset) return batch;
+  const { deliveryState, deliveryCount, notBeforeMs } = batch;
+  return { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs };
+}
+
+function isFinished({ deliveryState }: StateBatch): boolean {
+  return deliveryState === ACKNOWLEDGED || deliveryState === ARCHIVED;
+}
+
+function isFurther(a: StateBatch, b: StateBatch): boolean {
+  return (stageOf(a) - stageOf(b) || a.deliveryCount - b.deliveryCount || a.deliveryState - b.deliveryState) > 0;
+}
+
+function stageOf(batch: StateBatch): number {
+  return isFinished(batch) ? 2 : batch.deliveryState === ARCHIVING ? 1 : 0;
+}

@@ -1,0 +1,46 @@
+/**
+ * ShareGroupHeartbeat, version 1 (KIP-932). A partition is assigned only after its state is initialized. The response
+ * waits briefly for that, whereas in Kafka the member gets the partition one heartbeat interval later.
+ */
+import { KafkaError } from "@moldau/base";
+import { sortInTurns } from "@moldau/host";
+import { readShareGroupHeartbeatRequest, writeShareGroupHeartbeatResponse } from "@moldau/protocol";
+import {
+  type ApiHandler,
+  callerOf,
+  decode,
+  DESCRIBE,
+  encode,
+  GROUP_AUTHORIZATION_FAILED,
+  mayUseGroup,
+  READ,
+  TOPIC_AUTHORIZATION_FAILED,
+  topicRights,
+} from "./api";
+
+const INITIALIZE_WAIT_MS = 2000;
+
+export const shareGroupHeartbeat: ApiHandler = async (call, context, signal) => {
+  const { shards, share, clock } = context;
+  const body = decode(call, readShareGroupHeartbeatRequest);
+  const { groupId } = body;
+  const reject = (errorCode: number) => encode(call, writeShareGroupHeartbeatResponse, { errorCode });
+  if (!mayUseGroup(call, context, READ, groupId)) return reject(GROUP_AUTHORIZATION_FAILED);
+  if (body.subscribedTopicNames !== null) {
+    body.subscribedTopicNames = await sortInTurns(clock, body.subscribedTopicNames);
+    const mayDescribe = topicRights(call, context, DESCRIBE);
+    if (!body.subscribedTopicNames.every(mayDescribe)) return reject(TOPIC_AUTHORIZATION_FAILED);
+  }
+  const ask = (mayInitialize: boolean) =>
+    shards.ask(groupId, "shareHeartbeat", { caller: callerOf(call), body, mayInitialize }, signal);
+  let answer = await ask(true);
+  if ("reply" in answer && answer.reply === "needsState") {
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise((resolve) => (timer = setTimeout(resolve, INITIALIZE_WAIT_MS)));
+    await Promise.race([share.groups.initialize(groupId), late]).finally(() => clearTimeout(timer));
+    answer = await ask(false);
+  }
+  if ("refused" in answer) return reject(answer.refused);
+  if (answer.reply === "needsState") return reject(KafkaError.COORDINATOR_LOAD_IN_PROGRESS);
+  return encode(call, writeShareGroupHeartbeatResponse, answer.reply);
+};

@@ -1,0 +1,61 @@
+/**
+ * AlterShareGroupOffsets, version 0 (KIP-932): sets start offsets and forgets all delivery state. The group must be
+ * empty, and is created if it does not exist.
+ */
+import { KafkaError, ZERO_UUID } from "@moldau/base";
+import { readAlterShareGroupOffsetsRequest, writeAlterShareGroupOffsetsResponse } from "@moldau/protocol";
+import {
+  type ApiHandler,
+  decode,
+  encode,
+  fitsRecord,
+  GROUP_AUTHORIZATION_FAILED,
+  mayUseGroup,
+  NONE,
+  READ,
+  TOPIC_AUTHORIZATION_FAILED,
+  topicRights,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from "./api";
+
+export const alterShareGroupOffsets: ApiHandler = async (call, context) => {
+  const { groupId, topics } = decode(call, readAlterShareGroupOffsetsRequest);
+  const reject = (errorCode: number) => encode(call, writeAlterShareGroupOffsetsResponse, { errorCode });
+  if (!mayUseGroup(call, context, READ, groupId)) return reject(GROUP_AUTHORIZATION_FAILED);
+  if (groupId === "" || !fitsRecord(groupId)) return reject(KafkaError.INVALID_GROUP_ID);
+  const mayRead = topicRights(call, context, READ);
+  const responses = topics.map(({ topicName, partitions }) => {
+    const isAllowed = mayRead(topicName);
+    const topic = isAllowed ? context.image().topicsByName.get(topicName) : undefined;
+    const topicId = topic?.id ?? ZERO_UUID;
+    const judge = (partition: number, startOffset: number): number => {
+      if (!isAllowed) return TOPIC_AUTHORIZATION_FAILED;
+      if (topic?.partitions[partition] === undefined) return UNKNOWN_TOPIC_OR_PARTITION;
+      return startOffset < -1 ? KafkaError.INVALID_REQUEST : NONE;
+    };
+    return {
+      topicName,
+      topicId,
+      partitions: partitions.map(({ partitionIndex, startOffset }) => ({
+        partitionIndex,
+        errorCode: judge(partitionIndex, startOffset),
+        errorMessage: null as string | null,
+        offset: { topicId, partition: partitionIndex, startOffset },
+      })),
+    };
+  });
+  const valid = responses.flatMap(({ partitions }) => partitions.filter(({ errorCode }) => errorCode === NONE));
+  const outcomes = await context.share.groups.reset(
+    groupId,
+    valid.map(({ offset }) => offset),
+  );
+  if (!Array.isArray(outcomes)) return encode(call, writeAlterShareGroupOffsetsResponse, outcomes);
+  // Admin clients retry this error only if it is the group's.
+  const unavailable = outcomes.find(({ errorCode }) => errorCode === KafkaError.COORDINATOR_NOT_AVAILABLE);
+  if (unavailable !== undefined) return reject(unavailable.errorCode);
+  valid.forEach((each, i) => {
+    each.errorCode = outcomes[i]!.errorCode;
+    each.errorMessage = outcomes[i]!.errorMessage ?? null;
+  });
+  return encode(call, writeAlterShareGroupOffsetsResponse, { responses });
+};

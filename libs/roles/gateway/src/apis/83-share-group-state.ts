@@ -1,0 +1,52 @@
+/**
+ * Initialize-, Read-, Write- and DeleteShareGroupState (83 to 86) and ReadShareGroupStateSummary (87), from KIP-932.
+ * Moldau's nodes call the owners of the state directly; these handlers are for tools, and need ClusterAction. The
+ * partitions go to the owners of their shards, and the results are joined in the order of the request.
+ */
+import { KafkaError, type Uuid } from "@moldau/base";
+import { byShareStateOwner } from "@moldau/metadata";
+import { apis, Reader, Writer } from "@moldau/protocol";
+import { AclOperation } from "@moldau/security";
+import type { Handler } from "../gateway";
+import { CLUSTER_DENIED, mayUseCluster } from "../requests/authorization";
+import { decode, encodeResponse } from "../requests/call";
+import { askCoordinator, kafkaCall } from "../routing/forward";
+
+/** What the five requests have in common. */
+interface StateRequest {
+  groupId: string;
+  topics: { topicId: Uuid; partitions: { partition: number }[] }[];
+}
+
+interface StateResponse {
+  results: { topicId: Uuid; partitions: { partition: number; errorCode: number }[] }[];
+}
+
+export const shareGroupState: Handler = async (call, gateway) => {
+  const api = apis.get(call.apiKey)!;
+  const request = decode(call, api.readRequest) as StateRequest;
+  const { groupId, topics } = request;
+  const isAllowed = mayUseCluster(call, gateway, AclOperation.CLUSTER_ACTION);
+  const errorCode: number = isAllowed ? KafkaError.COORDINATOR_NOT_AVAILABLE : CLUSTER_DENIED;
+  const slots = topics.map(({ topicId, partitions }) =>
+    partitions.map((asked) => {
+      const { partition } = asked;
+      return { topicId, partition, asked, result: { partition, errorCode } };
+    }),
+  );
+  const byOwner = isAllowed ? [...byShareStateOwner(gateway.image, groupId, slots.flat())] : [];
+  await Promise.all(
+    byOwner.map(async ([ownerId, owned]) => {
+      if (ownerId < 0) return;
+      const writer = new Writer();
+      const ofOwner = owned.map(({ topicId, asked }) => ({ topicId, partitions: [asked] }));
+      api.writeRequest(writer, { ...request, topics: ofOwner }, call.version);
+      const reply = await askCoordinator(call, gateway, ownerId, kafkaCall(call, writer.toBytes()));
+      if (reply.error !== undefined) return owned.forEach(({ result }) => (result.errorCode = reply.error));
+      const { results } = api.readResponse(new Reader(reply.body), call.version) as StateResponse;
+      owned.forEach((slot, i) => (slot.result = results[i]!.partitions[0]!));
+    }),
+  );
+  const results = topics.map(({ topicId }, i) => ({ topicId, partitions: slots[i]!.map(({ result }) => result) }));
+  return encodeResponse(call, api.writeResponse, { results });
+};
