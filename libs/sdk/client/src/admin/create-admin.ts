@@ -26,6 +26,7 @@ import { alterReplicaLogDirs, describeLogDirs } from "./log-dirs";
 import { offsetsFor } from "./offsets-for";
 import { readRecords } from "./read-records";
 import { recordTimestamps } from "./record-timestamps";
+import { removeGroupMember } from "./remove-group-member";
 import { replicaBatches } from "./replica-batches";
 import { listReassignments, reassignPartitions } from "./reassignments";
 import { alterUserScramCredentials, describeUserScramCredentials } from "./scram-credentials";
@@ -43,7 +44,7 @@ import {
   fenceProducer,
   listTransactions,
 } from "./transactions";
-import { createPartitions, createTopic, deleteTopic, describeTopics, listTopics } from "./topics";
+import { createPartitions, createTopic, deleteTopic, deleteTopics, describeTopics, listTopics } from "./topics";
 
 /** Creates an admin client. It connects with the first call; each call retries retriable errors within `timeoutMs`. */
 export const createAdmin: CreateAdmin = (options): Admin => {
@@ -55,6 +56,7 @@ export const createAdmin: CreateAdmin = (options): Admin => {
     describeTopics: (names) => describeTopics(cluster, names),
     createTopic: (topic) => createTopic(cluster, topic),
     deleteTopic: (name) => deleteTopic(cluster, name),
+    deleteTopics: (names) => deleteTopics(cluster, names),
     createPartitions: (topic, count, options) => createPartitions(cluster, topic, count, options),
     describeTopicPartitions: (names, partitionsMax) => describeTopicPartitions(cluster, names, partitionsMax),
     reassignPartitions: (changes) => reassignPartitions(cluster, changes),
@@ -76,6 +78,7 @@ export const createAdmin: CreateAdmin = (options): Admin => {
     describeGroups: (ids) => describeGroups(cluster, ids),
     describeStreamsGroups: (ids) => describeStreamsGroups(cluster, ids),
     deleteGroup: (id) => deleteGroup(cluster, id),
+    removeGroupMember: (groupId, memberId) => removeGroupMember(cluster, groupId, memberId),
     deleteOffsets: (groupId, partitions) => deleteOffsets(cluster, groupId, partitions),
     committedOffsets: (groupId, options) => committedOffsets(cluster, groupId, options),
     commitOffsets: (groupId, offsets) => commitOffsets(cluster, groupId, offsets),

@@ -4,17 +4,17 @@ import { isClientError } from "../client-error";
 import type { Cluster } from "../cluster";
 
 /** Sends a request to the node that metadata names as controller: old brokers do not forward such requests. */
-export async function onController(
+export function onController<T>(
   cluster: Cluster,
-  work: (ask: <Q, S>(call: Call<Q, S>, request: RequestFor<Q>) => Promise<S>) => Promise<void>,
-): Promise<void> {
+  work: (ask: <Q, S>(call: Call<Q, S>, request: RequestFor<Q>) => Promise<S>) => Promise<T>,
+): Promise<T> {
   let controllerId: number | undefined;
-  await cluster.retry(
+  return cluster.retry(
     async () => {
       controllerId ??= (await cluster.metadata([])).controllerId;
       const nodeId = controllerId;
       try {
-        await work((call, request) =>
+        return await work((call, request) =>
           nodeId < 0 ? cluster.callAny(call, request) : cluster.call(nodeId, call, request),
         );
       } catch (error) {

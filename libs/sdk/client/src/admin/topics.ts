@@ -82,6 +82,24 @@ export async function deleteTopic(cluster: Cluster, name: string): Promise<void>
   });
 }
 
+export async function deleteTopics(cluster: Cluster, names: readonly string[]): ReturnType<Admin["deleteTopics"]> {
+  const unique = [...new Set(names)];
+  if (unique.length === 0) return [];
+  return onController(cluster, async (ask) => {
+    const { responses } = await ask(calls.deleteTopics, (version) => ({
+      ...(version >= 6 ? { topics: unique.map((name) => ({ name })) } : { topicNames: unique }),
+      timeoutMs: cluster.timeoutMs,
+    }));
+    const byName = new Map(responses.map((response) => [response.name, response]));
+    return names.map((name) => {
+      const { errorCode = KafkaError.UNKNOWN_SERVER_ERROR, errorMessage } = byName.get(name) ?? {};
+      const error = errorCode === KafkaError.NONE ? null : refused(`delete topic ${name}`, errorCode, errorMessage);
+      if (error?.code === KafkaError.NOT_CONTROLLER) throw error;
+      return { name, error };
+    });
+  });
+}
+
 export async function createPartitions(
   cluster: Cluster,
   topic: string,

@@ -175,6 +175,8 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
     validateOnly?: boolean;
   }): Promise<void>;
   deleteTopic(name: string): Promise<void>;
+  /** Deletes topics with one request, and returns one result for each. */
+  deleteTopics(names: readonly string[]): Promise<{ name: string; error: KafkaClientErrorShape | null }[]>;
   /** Adds partitions to a topic. `assignments` lists the replicas of each new partition, preferred leader first. */
   createPartitions(
     topic: string,
@@ -275,6 +277,8 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
   /** Describes streams groups (KIP-1071). Fails with GROUP_ID_NOT_FOUND for an id that is not a streams group. */
   describeStreamsGroups(ids: readonly string[]): Promise<StreamsGroupDescription[]>;
   deleteGroup(id: string): Promise<void>;
+  /** Removes a member from its group without waiting for its session to expire. A member that is alive joins again. */
+  removeGroupMember(groupId: string, memberId: string): Promise<void>;
   /**
    * Deletes the committed offsets of these partitions (KIP-496). The cluster rejects this for topics to which the group
    * is still subscribed.
