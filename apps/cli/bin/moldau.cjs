@@ -1,7 +1,6 @@
 #!/usr/bin/env node
-// The `moldau` command. `up`, `server`, `cert`, `import`, `log`, `kafka-dump-log` and `kafka-storage` run or inspect a cluster's own files:
-// they are in the standalone program. All other commands are Kafka clients, in the cli program. They are separate bundles, so that each
-// starts fast.
+// The `moldau` command. The commands that run a cluster or inspect its files are in the standalone program. All other
+// commands are Kafka clients, in the cli program. They are separate bundles, so that each starts fast.
 "use strict";
 const { spawnSync } = require("node:child_process");
 const { existsSync } = require("node:fs");
@@ -13,8 +12,11 @@ const root = join(__dirname, "..", "..", "..");
 const called = basename(process.argv[1]);
 if (called.startsWith("kafka-")) process.argv.splice(2, 0, called);
 const command = process.argv[2];
-const server = ["up", "server", "cert", "import", "log", "kafka-dump-log", "kafka-storage"];
-const program = server.includes(command) ? "standalone" : "cli";
+const local = ["up", "status", "down"];
+const server = [...local, "server", "cert", "import", "log", "kafka-dump-log", "kafka-storage"];
+// Shell completion calls `moldau __complete -- WORDS`, and the flags are defined where the command is.
+const completesLocal = command === "__complete" && local.includes(process.argv[4]) && process.argv.length > 5;
+const program = server.includes(command) || completesLocal ? "standalone" : "cli";
 // A checkout has its own bundles, and builds them if necessary. An installed package has all its bundles in one folder.
 const bootstrap = join(root, "tools", "build", "workspace", "bootstrap.mjs");
 const isCheckout = existsSync(bootstrap) && basename(dirname(root)) !== "node_modules";

@@ -7,6 +7,9 @@ import { allRoles } from "./all-roles";
 import { certCommand } from "./cert/cert-command";
 import { logCommand } from "./offline/log-command";
 import { serverProcesses } from "./server/server-processes";
+import { downCommand } from "./up/background/down-command";
+import { statusCommand } from "./up/background/status-command";
+import { completeFlags } from "./up/complete-flags";
 import { upCommand } from "./up/up-command";
 
 runMain("moldau", () => {
@@ -14,6 +17,12 @@ runMain("moldau", () => {
   switch (command) {
     case "up":
       return upCommand(args);
+    case "status":
+      return statusCommand(args);
+    case "down":
+      return downCommand(args);
+    case "__complete":
+      return Promise.resolve(void process.stdout.write(completeFlags(args.slice(1))));
     case "server":
       return serverProcesses(args, {
         program: "moldau server",
@@ -46,7 +55,7 @@ runMain("moldau", () => {
       });
     default:
       throw new UsageError(
-        `${command ?? "(nothing)"}: unknown command; this program has up, server, cert, import, log, kafka-dump-log and kafka-storage; see moldau --help`,
+        `${command ?? "(nothing)"}: unknown command; this program has up, status, down, server, cert, import, log, kafka-dump-log and kafka-storage; see moldau --help`,
       );
   }
 });

@@ -7,6 +7,8 @@ import { createProgram } from "../../../apps/cli/src/program";
 import { allRoles } from "../../../apps/standalone/src/all-roles";
 import { certCommand } from "../../../apps/standalone/src/cert/cert-command";
 import { logCommand } from "../../../apps/standalone/src/offline/log-command";
+import { downCommand } from "../../../apps/standalone/src/up/background/down-command";
+import { statusCommand } from "../../../apps/standalone/src/up/background/status-command";
 import { parseUpArguments } from "../../../apps/standalone/src/up/up-options";
 import { anchorOf, code, codeBlock, generatedFrom, table } from "./markdown";
 
@@ -19,6 +21,8 @@ interface ServerProgram {
 /** The commands of the standalone program. The CLI declares them without their options. */
 const serverPrograms: Readonly<Record<string, ServerProgram>> = {
   up: { run: parseUpArguments },
+  status: { run: statusCommand },
+  down: { run: downCommand },
   server: { run: (args) => serverCommand(args, { program: "moldau server", roles: allRoles, defaultRoles: [] }) },
   cert: { run: certCommand },
   import: { run: parseImportArguments },

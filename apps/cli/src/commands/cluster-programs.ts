@@ -15,6 +15,22 @@ export function clusterPrograms(program: Command): void {
     .addHelpText("after", examples([["moldau up --brokers 3 --split", "run each role in a separate process"]]))
     .action(() => rejectLeadingOptions("up"));
   program
+    .command("status")
+    .description("show the state and addresses of a local cluster: moldau status --help")
+    .argument("[options...]")
+    .allowUnknownOption()
+    .helpOption(false)
+    .addHelpText("after", examples([["moldau status --output json", "for a script"]]))
+    .action(() => rejectLeadingOptions("status"));
+  program
+    .command("down")
+    .description("stop a local cluster: moldau down --help")
+    .argument("[options...]")
+    .allowUnknownOption()
+    .helpOption(false)
+    .addHelpText("after", examples([["moldau down", "after moldau up --detach"]]))
+    .action(() => rejectLeadingOptions("down"));
+  program
     .command("server")
     .description("run one process of a deployment: moldau server --help")
     .argument("[options...]")

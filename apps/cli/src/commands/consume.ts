@@ -29,6 +29,7 @@ interface Options extends SchemaFlags {
   format?: string;
   json?: boolean;
   keyDelimiter?: string;
+  delimiter?: string;
   printNull?: boolean;
   isolation: "read_uncommitted" | "read_committed";
 }
@@ -55,6 +56,7 @@ export function consume(parent: Command, session: Session): void {
     .option("-f, --format <format>", "format of a record, in kcat's syntax (below)")
     .option("-J, --json", "one JSON object per record, as kcat prints; equivalent to --output json")
     .option("-K, --key-delimiter <text>", "print key and delimiter before the value")
+    .option("-D, --delimiter <text>", "print this after each record instead of a line break; \\t and \\xHH are allowed")
     .option("-Z, --print-null", "print NULL for null keys and values")
     .addOption(
       new Option("--isolation <level>", "whether to print records of open and aborted transactions")
@@ -169,10 +171,16 @@ async function formatOf(session: Session, options: Options): Promise<RecordForma
   if (structured && (options.format !== undefined || options.keyDelimiter !== undefined)) {
     throw usageError(`-f and -K are for text output; omit them with ${structured === "json" ? "JSON" : "YAML"} output`);
   }
+  if (options.delimiter !== undefined && (structured || options.format !== undefined)) {
+    throw usageError(
+      structured ? "-D is for text output; omit it" : "omit -D, and end the format of -f with the delimiter",
+    );
+  }
   if (structured === "json") return jsonFormat;
   if (structured === "yaml") return yamlFormat();
   const withKey = options.keyDelimiter === undefined ? "" : `%k${options.keyDelimiter.replaceAll("%", "%%")}`;
-  return compileFormat(options.format ?? `${withKey}%s\\n`, { nullText: options.printNull ? "NULL" : "" });
+  const end = options.delimiter?.replaceAll("%", "%%") ?? "\\n";
+  return compileFormat(options.format ?? `${withKey}%s${end}`, { nullText: options.printNull ? "NULL" : "" });
 }
 
 type Plan =

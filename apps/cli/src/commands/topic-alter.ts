@@ -13,8 +13,12 @@ export function topicAlter(parent: Command, session: Session): void {
     .command("alter")
     .description("add partitions, change configurations")
     .argument("<topic>", "name")
-    .option("--partitions <n>", "new number of partitions; it can only be increased", wholeNumber("--partitions", 1))
-    .option("--config <key=value>", "set a configuration; may be repeated", collect)
+    .option(
+      "-p, --partitions <n>",
+      "new number of partitions; it can only be increased",
+      wholeNumber("--partitions", 1),
+    )
+    .option("-c, --config <key=value>", "set a configuration; may be repeated", collect)
     .option("--delete-config <key>", "remove a configuration, so that the default applies; may be repeated", collect)
     .addHelpText(
       "after",

@@ -27,24 +27,24 @@ export function topicCreate(parent: Command, session: Session): void {
     .description("create topics")
     .argument("<topic...>", "names")
     .option(
-      "--partitions <n>",
+      "-p, --partitions <n>",
       "number of partitions; default: the cluster's num.partitions",
       wholeNumber("--partitions", 1),
     )
     .option(
-      "--replication-factor <n>",
+      "-r, --replication-factor <n>",
       "replicas of each partition; default: the cluster's default.replication.factor",
       wholeNumber("--replication-factor", 1),
     )
     .option("--assign <ids;ids;…>", "explicit replicas: broker ids of partition 0, of partition 1, …")
-    .option("--config <key=value>", "a topic configuration; may be repeated", collect)
+    .option("-c, --config <key=value>", "a topic configuration; may be repeated", collect)
     .option("--if-not-exists", "succeed if the topic exists")
     .option("--dry-run", "validate only, create nothing")
     .addHelpText(
       "after",
       examples([
         ["moldau topic create orders --partitions 6", "six partitions"],
-        ["moldau topic create state --config cleanup.policy=compact", "keeps the last record of each key"],
+        ["moldau topic create state -p 3 -r 3 -c cleanup.policy=compact", "keeps the last record of each key"],
         ["moldau topic create audit --assign '1,2;2,3'", "partition 0 on brokers 1 and 2, partition 1 on 2 and 3"],
       ]),
     )

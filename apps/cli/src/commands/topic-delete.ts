@@ -1,19 +1,37 @@
 import { KafkaError } from "@moldau/base";
 import type { Command } from "commander";
 import { examples, hasCode, type Session } from "@moldau/admin-kit";
+import { addPatternOptions, chooseNames, type PatternOptions } from "../by-pattern";
 import { unknownTopic } from "../nearest";
 
+interface Options extends PatternOptions {
+  ifExists?: boolean;
+}
+
+/** The registry, the SQL server and Connect keep their state in these topics. They can be deleted only by name. */
+const SERVICE_TOPICS = /^(_schemas$|_moldau-)/;
+
 export function topicDelete(parent: Command, session: Session): void {
-  parent
-    .command("delete")
+  addPatternOptions(parent.command("delete"))
     .description("delete topics and all their records")
     .argument("<topic...>", "names")
     .option("--if-exists", "succeed if the topic does not exist")
-    .addHelpText("after", examples([["moldau topic delete orders payments", "delete both topics"]]))
-    .action((topics: string[], options: { ifExists?: boolean }) => run(session, topics, options));
+    .addHelpText(
+      "after",
+      examples([
+        ["moldau topic delete orders payments", "delete both topics"],
+        ["moldau topic delete -r 'test-.*'", "all topics that match, except internal ones"],
+      ]),
+    )
+    .action((topics: string[], options: Options) => run(session, topics, options));
 }
 
-async function run(session: Session, topics: readonly string[], options: { ifExists?: boolean }): Promise<void> {
+async function run(session: Session, args: readonly string[], options: Options): Promise<void> {
+  const topics = await chooseNames(session, { noun: "topic", args, options }, async () => {
+    const all = await session.withAdmin((admin) => admin.listTopics());
+    return all.filter(({ name, internal }) => !internal && !SERVICE_TOPICS.test(name)).map(({ name }) => name);
+  });
+  if (topics === undefined) return;
   const results: { name: string; deleted: boolean }[] = [];
   await session.withAdmin(async (admin) => {
     for (const name of topics) {
@@ -22,7 +40,7 @@ async function run(session: Session, topics: readonly string[], options: { ifExi
         results.push({ name, deleted: true });
       } catch (error) {
         if (!hasCode(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) throw error;
-        if (!options.ifExists) throw await unknownTopic(admin, name);
+        if (!options.ifExists && !options.regex) throw await unknownTopic(admin, name);
         results.push({ name, deleted: false });
       }
     }

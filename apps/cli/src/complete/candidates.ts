@@ -9,7 +9,7 @@ export interface Candidate {
 }
 
 /** Candidates that come from the cluster or a table, determined by the placeholder in the command's definition. */
-export type Source = "topics" | "groups" | "config-keys" | "profiles";
+export type Source = "topics" | "groups" | "subjects" | "config-keys" | "profiles";
 
 export interface Completion {
   candidates: Candidate[];
@@ -19,7 +19,7 @@ export interface Completion {
   /** The part of the candidate that is already typed. */
   typed: string;
   /** What the command line says about the cluster. */
-  target: TargetFlags;
+  target: TargetFlags & { registry?: string };
 }
 
 /** `words` are those after `moldau`; the last one is being typed and may be empty. */
@@ -108,6 +108,8 @@ function sourceOf(placeholder: string): Source | undefined {
       return "topics";
     case "group":
       return "groups";
+    case "subject":
+      return "subjects";
     case "profile":
       return "profiles";
     case "key=value":

@@ -1,7 +1,7 @@
 // The hidden `moldau __complete -- words…`, which the shells' scripts call at each Tab. It never fails and never takes long.
 import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
-import { plural, profileNames, type TargetFlags, targetOf, type Terminal } from "@moldau/admin-kit";
+import { plural, profileNames, registryOptions, type TargetFlags, targetOf, type Terminal } from "@moldau/admin-kit";
 import { complete, type Candidate, type Completion } from "./candidates";
 
 /** Enough for a nearby cluster, short enough for a Tab. */
@@ -36,6 +36,8 @@ async function fromSource({ source, target }: Completion, terminal: Terminal): P
           .filter(({ internal }) => !internal)
           .map(({ name, partitions }) => ({ word: name, meaning: plural(partitions, "partition") })),
       );
+    case "subjects":
+      return inTime(() => subjectsOf(terminal, target));
     case "groups":
       return ask(terminal, target, async (admin) =>
         (await admin.listGroups()).map(({ groupId, state }) => ({ word: groupId, meaning: state })),
@@ -43,16 +45,23 @@ async function fromSource({ source, target }: Completion, terminal: Terminal): P
   }
 }
 
-async function ask(
+async function subjectsOf(terminal: Terminal, flags: Completion["target"]): Promise<Candidate[]> {
+  const { createRegistryClient } = await import("@moldau/serdes");
+  const options = await registryOptions(await targetOf(flags, terminal), flags.registry, terminal);
+  const registry = createRegistryClient({ ...options, timeoutMs: completionTimeoutMs });
+  try {
+    return (await registry.request<string[]>("GET", "/subjects")).map((word) => ({ word, meaning: "subject" }));
+  } finally {
+    registry.close();
+  }
+}
+
+function ask(
   terminal: Terminal,
   flags: TargetFlags,
   question: (admin: Admin) => Promise<Candidate[]>,
 ): Promise<Candidate[]> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<Candidate[]>((resolve) => {
-    timer = setTimeout(() => resolve([]), completionTimeoutMs);
-  });
-  const answer = async (): Promise<Candidate[]> => {
+  return inTime(async () => {
     const target = await targetOf(flags, terminal);
     const client = await terminal.client();
     await terminal.reach(target.bootstrap);
@@ -62,14 +71,22 @@ async function ask(
       timeoutMs: completionTimeoutMs,
     });
     try {
-      const candidates = await question(admin);
-      return candidates.sort((a, b) => (a.word < b.word ? -1 : 1));
+      return await question(admin);
     } finally {
       await admin.close();
     }
-  };
+  });
+}
+
+/** Sorts the candidates. There are none if the lookup fails or takes too long. */
+async function inTime(lookUp: () => Promise<Candidate[]>): Promise<Candidate[]> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<Candidate[]>((resolve) => {
+    timer = setTimeout(() => resolve([]), completionTimeoutMs);
+  });
   try {
-    return await Promise.race([answer().catch(() => []), late]);
+    const candidates = await Promise.race([lookUp().catch(() => []), late]);
+    return candidates.sort((a, b) => (a.word < b.word ? -1 : 1));
   } finally {
     clearTimeout(timer);
   }

@@ -12,6 +12,7 @@ const answers: Record<string, [status: number, body: unknown]> = {
   "POST /subjects/a%2Fb/versions": [200, { id: 7 }],
   "POST /subjects/a%2Fb": [200, { subject: "a/b", version: 2, id: 7, schema: '"int"' }],
   "POST /compatibility/subjects/a%2Fb/versions?verbose=true": [200, { is_compatible: false, messages: ["field x"] }],
+  "GET /subjects": [200, ["b", "a/b"]],
   "DELETE /subjects/a%2Fb": [200, [1, 2]],
   "DELETE /subjects/a%2Fb?permanent=true": [200, [1, 2]],
 };
@@ -56,4 +57,11 @@ it("a registry that does not answer is named, with what to do", async () => {
   const [code, said] = await moldau("list", "--registry", address);
   expect(code).toBe(1);
   expect(said).toMatch(new RegExp(`no registry responds at http://${address} .*moldau registry`));
+});
+
+it("completes subjects", async () => {
+  const terminal = fakeTerminal(new FakeCluster());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await run(["__complete", "--", "schema", "show", "--registry", url, "a"], terminal);
+  expect(terminal.out().toString()).toBe("a/b\tsubject\n");
 });

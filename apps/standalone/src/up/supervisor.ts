@@ -5,9 +5,8 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { withoutSettings } from "@moldau/config";
 import type { KnownNode, ProcessReport, ReportPart } from "@moldau/console-api";
-import { type FromChild, type FromParent, heapOptions, type NodePlan, type RoleName } from "@moldau/host";
+import { type FromChild, type FromParent, heapOptions, mergeMetrics, type NodePlan, type RoleName } from "@moldau/host";
 import type { FinishedSpan, SpanQuery } from "@moldau/telemetry";
-import { mergeMetrics } from "./merge-metrics";
 
 export interface SupervisorOptions {
   plans: readonly NodePlan[];

@@ -24,6 +24,8 @@ import {
 import { createTelemetry, type FinishedSpan, writeStandard } from "@moldau/telemetry";
 import { allRoles } from "../all-roles";
 import { checkAdminPort } from "./admin-port";
+import { removeAddresses, writeAddresses } from "./background/addresses-file";
+import { detach, READY_LINE } from "./background/detach";
 import { HttpServices } from "./http/http-services";
 import { checkConnectFlags } from "./http/open-connect";
 import { planServices } from "./http/plan-services";
@@ -50,6 +52,7 @@ const PID_FILE = "up.pid";
 export async function upCommand(args: readonly string[]): Promise<void> {
   const options = parseUpArguments(args);
   if (!options) return;
+  if (options.detach) return detach(args);
   // The user's settings take precedence over those of the topology.
   const said = loadConfig({
     file: options.configFile,
@@ -144,7 +147,9 @@ export async function upCommand(args: readonly string[]): Promise<void> {
           if (said.string("moldau.console.access") !== "off")
             writeStandard(2, `console: http://${admin.host}:${admin.port}/console/\n`);
           services.announce();
-          writeStandard(1, `moldau ready: bootstrap=${bootstrap} admin=http://${admin.host}:${admin.port}\n`);
+          const adminUrl = `http://${admin.host}:${admin.port}`;
+          writeAddresses(options.dataDir, { bootstrap, admin: adminUrl, services: services.urls });
+          writeStandard(1, `${READY_LINE} bootstrap=${bootstrap} admin=${adminUrl}\n`);
           services.resume();
           cluster.refused.catch((error: Error) => life.fatal(error));
         }
@@ -237,6 +242,7 @@ async function claimDataDirectory(dataDir: string): Promise<() => Promise<void>>
       await refuseNodesInUse(dataDir);
       // For people and scripts. Entries of an earlier cluster refer to processes that no longer exist.
       for (const name of readdirSync(run)) if (name.endsWith(".pid")) rmSync(join(run, name), { force: true });
+      removeAddresses(dataDir);
       writeFileSync(join(run, PID_FILE), `${process.pid}\n`);
     } catch (error) {
       await lock.release();
@@ -244,6 +250,7 @@ async function claimDataDirectory(dataDir: string): Promise<() => Promise<void>>
     }
     return async () => {
       rmSync(join(run, PID_FILE), { force: true });
+      removeAddresses(dataDir);
       await lock.release();
     };
   } catch (error) {

@@ -9,6 +9,7 @@ import type { ServiceFlags } from "./http/plan-services";
 
 /** The options of `moldau up`, with defaults. */
 export interface UpArguments extends ClusterShape {
+  detach: boolean;
   adminPort: number;
   http: ServiceFlags;
   sqlFunctions: string | undefined;
@@ -49,14 +50,11 @@ function existingPath(text: string): string {
 
 const existingPaths = (text: string, before: string[] = []): string[] => [...before, existingPath(text)];
 
-/**
- * Parses the arguments of `moldau up`; undefined after help was printed.
- * @throws UsageError with one line that says what to do
- */
-export function parseUpArguments(args: readonly string[]): UpArguments | undefined {
+export function upDefinition(): Command {
   const instances = wholeNumber(0, 99);
-  const command = new Command("moldau up")
+  return new Command("moldau up")
     .description("Runs a local cluster: all roles in one process, or each role instance in a separate process.")
+    .option("-d, --detach", "run in the background, and return when the cluster is ready; see moldau down", false)
     .option("--split", "run each role instance as a separate process", false)
     .addOption(new Option("--controllers <n>", "controllers: 1, 3 or 5").argParser(wholeNumber(1, 5)).default(1))
     .addOption(
@@ -141,13 +139,23 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
       `
 Examples:
   moldau up                                      one process, bootstrap 127.0.0.1:9092, data in ./data
+  moldau up --detach                             in the background, until moldau down
   moldau up --secure                             TLS, an administrator, and client files in ./data/security/admin
   moldau up --split --brokers 3 --gateways 2     each role in a separate process
   moldau up --brokers auto                       one broker process for each core
   moldau up --port 19092 -o num.partitions=6     another port, six partitions for new topics`,
     );
+}
+
+/**
+ * Parses the arguments of `moldau up`; undefined after help was printed.
+ * @throws UsageError with one line that says what to do
+ */
+export function parseUpArguments(args: readonly string[]): UpArguments | undefined {
+  const command = upDefinition();
   if (!parseCommand(command, args, (message) => new UsageError(message))) return undefined;
   const given = command.opts<{
+    detach: boolean;
     split: boolean;
     controllers: number;
     brokers: number | "auto";
@@ -189,6 +197,7 @@ Examples:
     gateways: given.gateways,
     dataDir,
     port: given.port,
+    detach: given.detach,
     adminPort: given.adminPort,
     http: {
       host: given.httpHost,

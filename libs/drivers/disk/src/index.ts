@@ -6,7 +6,7 @@ export {
   type FileFacts,
   type HeldLock,
 } from "./disk";
-export { lockHolderOf } from "./lock/directory-lock";
+export { lockHolderOf, lockingProcessOf } from "./lock/directory-lock";
 export { raiseFileThreads } from "./scheduling/file-threads";
 export { errnoOf, isMissing, isOutOfSpace } from "./errno";
 export {

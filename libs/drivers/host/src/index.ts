@@ -55,3 +55,4 @@ export { type NodeIdentity, identityOf, identityUri, alternativeNames, roleNames
 export { markProtected } from "./protection/earlier-data";
 export { nodeCertificateFiles } from "./protection/node-certificate";
 export { limitHeapGrowth } from "./process/gc-threshold";
+export { mergeMetrics } from "./process/merge-metrics";

@@ -50,11 +50,15 @@ export async function checkConnectFlags(flags: ConnectFlags): Promise<string[]> 
 /** Opens the Connect worker of `moldau up`. It creates its topics with the first connector. */
 export async function openConnect(around: ConnectEnvironment): Promise<Service> {
   const { url, onWork } = around;
-  const { openWorker } = await import("@moldau/connect-worker");
+  const { openWorker, registryKeysOf } = await import("@moldau/connect-worker");
   const log = (level: "debug" | "info" | "warn", message: string): void => around.log[level](`connect: ${message}`);
   const { config, warnings } = await settingsOf(around);
   for (const warning of warnings) log("warn", warning);
-  const defaultRegistry = await registryKeysOf(around);
+  const { registryUrl, ca, client } = around;
+  // A connector's converter may not read the file itself.
+  const caPem = ca === undefined || ca.includes("-----BEGIN ") ? ca : await readFile(ca, "utf8");
+  const defaultRegistry =
+    registryUrl === undefined ? undefined : registryKeysOf({ url: registryUrl, caPem, sasl: client.sasl });
   // The port may differ at each start, and the worker must still be recognized as its own successor.
   return openWorker({
     ...config,
@@ -99,17 +103,4 @@ async function settingsOf(around: Partial<ConnectEnvironment>) {
   });
   for (const [, key] of text.matchAll(OWN_KEYS)) warnings.push(`${key} has no effect in moldau up`);
   return { config, warnings };
-}
-
-async function registryKeysOf({ registryUrl, ca, client: { sasl } }: ConnectEnvironment) {
-  if (registryUrl === undefined) return undefined;
-  const keys: Record<string, string> = { "schema.registry.url": registryUrl };
-  // A connector's converter may not read the file itself.
-  const pem = ca === undefined || ca.includes("-----BEGIN ") ? ca : await readFile(ca, "utf8");
-  if (pem !== undefined) keys["schema.registry.ssl.truststore.certificates"] = pem;
-  if (sasl !== undefined && "password" in sasl) {
-    keys["basic.auth.credentials.source"] = "USER_INFO";
-    keys["basic.auth.user.info"] = `${sasl.username}:${sasl.password}`;
-  }
-  return keys;
 }

@@ -209,6 +209,21 @@ export function lockHolderOf(directory: string): string | undefined {
   }
 }
 
+/** The running process that a directory's lock file names, or its name if it has no pid here. Read-only. */
+export async function lockingProcessOf(
+  directory: string,
+): Promise<{ pid: number } | { elsewhere: string } | undefined> {
+  const holder = parseHolder((await readIfThere(join(directory, LOCK_FILE))) ?? "");
+  if (holder === undefined) return undefined;
+  const me = await thisProcess(false);
+  const state = await stateOf(holder, me, () => sharingOf(directory));
+  if (state === "ended") return undefined;
+  // Windows does not tell when a process started, so there a live pid is all the evidence.
+  const isHere = state === "runs" || (holder.host === me.host && holder.pidNamespace === me.pidNamespace);
+  if (isHere) return { pid: holder.pid };
+  return holder.inKernel && lockHolderOf(directory) === undefined ? undefined : { elsewhere: nameOf(holder, me) };
+}
+
 function locksOfLinux(): string {
   try {
     return readFileSync("/proc/locks", "utf8");

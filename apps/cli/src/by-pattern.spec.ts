@@ -1,0 +1,47 @@
+import { run } from "./run";
+import { FakeCluster } from "./testing/fake-cluster";
+import { fakeTerminal } from "./testing/fake-terminal";
+
+const ALL = ["__consumer_offsets", "_schemas", "my-test-1", "test-1", "test-2"];
+
+async function deleting(args: string[], typed?: string) {
+  const cluster = new FakeCluster();
+  for (const name of ALL) cluster.addTopic(name, 1);
+  const terminal = fakeTerminal(cluster, typed === undefined ? {} : { stdin: typed, secrets: [] });
+  const status = await run(["topic", "delete", ...args], terminal);
+  const left = await cluster.client().createAdmin({ bootstrap: [] }).listTopics();
+  const deleted = ALL.filter((name) => !left.some((topic) => topic.name === name));
+  return { status, deleted, out: terminal.out().toString(), err: terminal.err() };
+}
+
+it("deletes the topics whose whole name matches, without a question in a script", async () => {
+  expect(await deleting(["-r", "test-.*"])).toMatchObject({ status: 0, deleted: ["test-1", "test-2"], err: "" });
+});
+
+it("leaves the topics of the cluster and its services", async () => {
+  expect((await deleting(["-r", ".*"])).deleted).toEqual(["my-test-1", "test-1", "test-2"]);
+});
+
+it.each([
+  ["y\n", 0, ["test-1"]],
+  ["YES\r\n", 0, ["test-1"]],
+  ["\n", 1, []],
+  ["", 1, []],
+])("asks on a terminal, and handles %j", async (typed, status, deleted) => {
+  const outcome = await deleting(["-r", "test-1"], typed);
+  expect(outcome).toMatchObject({ status, deleted });
+  expect(outcome.err).toContain("test-1\nDelete 1 topic? [y/N] ");
+});
+
+it("does not ask with --yes, and deletes nothing with --dry-run", async () => {
+  expect(await deleting(["-r", "-y", "test-1"], "n\n")).toMatchObject({ deleted: ["test-1"], err: "" });
+  expect(await deleting(["-r", "--dry-run", "test-1"])).toMatchObject({
+    deleted: [],
+    out: "would delete topic test-1\n",
+  });
+  expect(await deleting(["--dry-run", "test-1"])).toMatchObject({ status: 2, deleted: [] });
+});
+
+it.each(["*", "x)|(.*"])("rejects the expression %s", async (pattern) => {
+  expect(await deleting(["-r", pattern])).toMatchObject({ status: 2, deleted: [] });
+});
