@@ -117,10 +117,12 @@ export function ensureBuilt() {
     ["libs/drivers/schema-validation/src/thread/main.ts", `apps/${app}/dist/schema-validator.cjs`],
     ["libs/drivers/object-store/src/thread/main.ts", `apps/${app}/dist/object-store-thread.cjs`],
   ];
+  // The testkit's child processes need the files beside the standalone program.
+  const testkit = ["libs/testing/testkit/src/index.ts", "apps/standalone/dist/testkit.cjs"];
   // Bundles of one build share the parsing of their sources.
   const builds = [
     [late.map((name) => [`${folders[name]}/src/index.ts`, lateBundleOf(name)])],
-    [programs.map((app) => [`apps/${app}/src/main.ts`, relative(root, bundleOf(app))]), toLate],
+    [[...programs.map((app) => [`apps/${app}/src/main.ts`, relative(root, bundleOf(app))]), testkit], toLate],
     [["standalone", "broker"].flatMap(threadsOf)],
   ];
   for (const [bundles, alias] of builds) {

@@ -62,7 +62,15 @@ it("compiles the TypeScript examples of the manual", () => {
 // Each example of the guide is a complete test file.
 describe.each(codeBlocksOf(readPage("docs/guides/testing.md"), "ts"))("example %# of the testing guide", (example) => {
   const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2023 };
-  const scope = { require: (name: string) => modules[name], exports: {}, beforeAll, afterAll, test, expect };
+  const scope = {
+    require: (name: string) => modules[name],
+    exports: {},
+    beforeAll,
+    beforeEach,
+    afterAll,
+    test,
+    expect,
+  };
   const { outputText } = ts.transpileModule(example, { compilerOptions });
   Reflect.apply(compileFunction(outputText, Object.keys(scope)), undefined, Object.values(scope));
 });

@@ -25,6 +25,7 @@ import { endAll, type Place, run } from "./command";
 import { nestExample, nestPackages, serviceExamples } from "./examples";
 import { toolchain, withBun, withNpm, withPnpm } from "./installers";
 import { compileStreamsExamples, ordersExample, testDriver, wordCountExample } from "./streams";
+import { testingGuide } from "./testing-guide";
 
 const help = `Packs this repository, installs it into empty projects, and uses it there: the command, the client from programs of both module
 systems, the declarations, and a cluster in a test.
@@ -126,6 +127,7 @@ async function fromTarball(): Promise<void> {
     types,
     jest,
     vitest,
+    testingGuide,
     bundledClient,
     bundledTestkit,
   ];

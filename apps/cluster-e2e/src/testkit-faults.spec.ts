@@ -1,0 +1,137 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { createAdmin, createConsumer, createProducer, createTransactionalProducer, KafkaError } from "@moldau/client";
+import { startCluster, type TestCluster } from "@moldau/testkit";
+import { Kafka, logLevel } from "kafkajs";
+
+let cluster: TestCluster;
+beforeAll(async () => {
+  const config = {
+    "transaction.state.log.num.partitions": "1",
+    "group.consumer.min.heartbeat.interval.ms": "50",
+    "group.consumer.heartbeat.interval.ms": "50",
+  };
+  cluster = await startCluster({ brokers: 2, config });
+});
+afterEach(() => cluster.reset());
+afterAll(() => cluster.stop());
+
+const valuesOf = async (topic: string, count: number) =>
+  (await cluster.waitForRecords(topic, count)).map(({ value }) => String(value));
+
+it("creates topics with records, and reset removes them with their groups", async () => {
+  await cluster.createTopics({ a: { records: ["1", { key: "k", value: "2" }] }, b: { partitions: 3 } });
+  expect(await valuesOf("a", 2)).toEqual(["1", "2"]);
+  await expect(cluster.waitForRecords("a", 3, { timeoutMs: 300 })).rejects.toThrow(
+    /topic a has 2 of 3|did not respond/,
+  );
+  await using admin = createAdmin(cluster.client);
+  await admin.commitOffsets("g", [{ topic: "a", partition: 0, offset: 1 }]);
+  await cluster.failRequests({ api: "Metadata", error: "INVALID_REQUEST", count: Infinity });
+  await cluster.reset();
+  expect((await admin.listTopics()).filter(({ internal }) => !internal)).toEqual([]);
+  expect(await admin.listGroups()).toEqual([]);
+});
+
+it("waits for a group's last committed record, and ignores markers and aborted records", async () => {
+  await cluster.createTopics({ a: {} });
+  await using producer = createTransactionalProducer({ ...cluster.client, transactionalId: "t" });
+  await producer.transaction((transaction) => transaction.send({ topic: "a", value: "kept" }));
+  const aborted = producer.transaction(async (transaction) => {
+    await transaction.send({ topic: "a", value: "aborted" });
+    throw new Error("abort");
+  });
+  await expect(aborted).rejects.toThrow("abort");
+  expect(await valuesOf("a", 1)).toEqual(["kept"]);
+  await using admin = createAdmin(cluster.client);
+  await admin.commitOffsets("g", [{ topic: "a", partition: 0, offset: 0 }]);
+  await expect(cluster.waitForGroup("g", { timeoutMs: 300 })).rejects.toThrow(/offset 0 of a-0|did not respond/);
+  await admin.commitOffsets("g", [{ topic: "a", partition: 0, offset: 1 }]);
+  await cluster.waitForGroup("g");
+});
+
+it("fails exactly the chosen requests, with or without their effect", async () => {
+  await cluster.createTopics({ a: {} });
+  const kafka = new Kafka({ brokers: [...cluster.bootstrap], clientId: "js", logLevel: logLevel.NOTHING });
+  const producer = kafka.producer({ retry: { retries: 0 } });
+  await producer.connect();
+  const send = (value: string) => producer.send({ topic: "a", messages: [{ value }] });
+  try {
+    const other = await cluster.failRequests({ api: "Produce", error: "INVALID_RECORD", clientId: "other" });
+    const fault = await cluster.failRequests({ api: "Produce", error: "NOT_ENOUGH_REPLICAS", count: 2 });
+    for (const value of ["lost", "lost"]) await expect(send(value)).rejects.toThrow(/in-sync replicas/);
+    await send("first");
+    await cluster.failRequests({ api: "Produce", error: "REQUEST_TIMED_OUT", applied: true });
+    await expect(send("second")).rejects.toThrow(/timed out/);
+    expect([other.hits(), fault.hits()]).toEqual([0, 2]);
+    expect(await valuesOf("a", 2)).toEqual(["first", "second"]);
+  } finally {
+    await producer.disconnect();
+  }
+});
+
+it("fails a fetch within a session", async () => {
+  await cluster.createTopics({ a: { records: ["1"] } });
+  await using consumer = createConsumer(cluster.client);
+  await consumer.assign([{ topic: "a", partition: 0, offset: 0 }]);
+  expect(await consumer.poll(20_000)).toHaveLength(1);
+  await cluster.failRequests({ api: "Fetch", error: "TOPIC_AUTHORIZATION_FAILED" });
+  await expect(consumer.poll(20_000)).rejects.toMatchObject({ code: KafkaError.TOPIC_AUTHORIZATION_FAILED });
+});
+
+it("delays a request until the fault is cleared, and keeps the order of a connection", async () => {
+  await cluster.createTopics({ a: {} });
+  await using producer = createProducer({ ...cluster.client, lingerMs: 0 });
+  await producer.send({ topic: "a", value: "0" });
+  const fault = await cluster.delayRequests({ api: "Produce", delayMs: Infinity });
+  const sent = [producer.send({ topic: "a", value: "1" })];
+  while (fault.hits() === 0) await delay(5);
+  sent.push(producer.send({ topic: "a", value: "2" }));
+  await delay(50);
+  expect(await valuesOf("a", 1)).toEqual(["0"]);
+  await fault.clear();
+  await Promise.all(sent);
+  expect(await valuesOf("a", 3)).toEqual(["0", "1", "2"]);
+});
+
+it("cuts the connections of one client", async () => {
+  await using one = createAdmin({ ...cluster.client, clientId: "one" });
+  await using two = createAdmin({ ...cluster.client, clientId: "two" });
+  await Promise.all([one.listTopics(), two.listTopics()]);
+  expect(await cluster.cutConnections({ clientId: "one" })).toBeGreaterThan(0);
+  expect(await cluster.cutConnections({ clientId: "one" })).toBe(0);
+  expect(await cluster.cutConnections()).toBeGreaterThan(0);
+});
+
+it.each([1, 2])("moves the leader of a partition with %d replicas", async (replicationFactor) => {
+  await cluster.createTopics({ a: { replicationFactor, records: ["1"] } });
+  const before = await cluster.leaderOf("a");
+  expect(await cluster.moveLeader("a")).toBe(3 - before);
+  expect(await cluster.leaderOf("a")).toBe(3 - before);
+  expect(await valuesOf("a", 1)).toEqual(["1"]);
+});
+
+it.each(["classic", "consumer"] as const)("expires a member with the %s protocol", async (groupProtocol) => {
+  await cluster.createTopics({ a: {} });
+  const events: string[] = [];
+  await using consumer = createConsumer({
+    ...cluster.client,
+    ...(groupProtocol === "classic" && { heartbeatIntervalMs: 50 }),
+    groupId: "g",
+    groupProtocol,
+    onAssigned: () => void events.push("assigned"),
+    onLost: () => void events.push("lost"),
+  });
+  await consumer.subscribe(["a"]);
+  while (events.length < 1) await consumer.poll(10);
+  await expect(cluster.expireMember("g", { clientId: "other" })).rejects.toThrow("0 members of group g match");
+  await cluster.expireMember("g");
+  while (events.length < 3) await consumer.poll(10);
+  expect(events).toEqual(["assigned", "lost", "assigned"]);
+});
+
+it("names the remedy for a call that cannot work", async () => {
+  await expect(cluster.killNode(1)).rejects.toThrow('pass mode: "split"');
+  await expect(cluster.killNode(9)).rejects.toThrow("has no node 9; its nodes are 201 (controller), 1 (broker");
+  await expect(cluster.failRequests({ api: "Produce", error: "OOPS" as never })).rejects.toThrow("but is OOPS");
+  await expect(cluster.delayRequests({ api: "produce" as never, delayMs: 1 })).rejects.toThrow("one of Produce");
+});

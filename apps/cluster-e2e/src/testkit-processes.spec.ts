@@ -1,0 +1,71 @@
+import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { createAdmin, createProducer, KafkaError } from "@moldau/client";
+import { connectCluster, globalSetup, startCluster } from "@moldau/testkit";
+
+jest.setTimeout(120_000);
+
+it("stops, kills and starts the nodes of a shared cluster with TLS and SASL", async () => {
+  const password = 'a "quoted" \\ password;';
+  const config = { "min.insync.replicas": "1" };
+  const options = { brokers: 2, advertise: "ports", tls: true, sasl: { users: { ada: password } }, config } as const;
+  const teardown = await globalSetup({ mode: "split", ...options }, (shared) => shared.createTopics({ a: {} }))();
+  await using cluster = connectCluster();
+  try {
+    await using producer = createProducer({
+      ...cluster.client,
+      sasl: { mechanism: "SCRAM-SHA-512", username: "ada", password },
+    });
+    await using plain = createAdmin({ ...cluster.client, sasl: { mechanism: "PLAIN", username: "ada", password } });
+    expect(await plain.listTopics()).toHaveLength(1);
+    const leader = await cluster.leaderOf("a");
+    await cluster.killNode(leader);
+    await producer.send({ topic: "a", value: "1" });
+    expect(await cluster.leaderOf("a")).toBe(3 - leader);
+    await expect(cluster.stopNode(leader)).rejects.toThrow("already stopped");
+
+    // A fault outlives the process that was to apply it.
+    await cluster.failRequests({ api: "Produce", error: "INVALID_RECORD" });
+    await Promise.all([cluster.restartNode("gateway"), cluster.stopNode("coordinator")]);
+    await expect(producer.send({ topic: "a", value: "2" })).rejects.toMatchObject({ code: KafkaError.INVALID_RECORD });
+    expect(await cluster.waitForRecords("a", 1)).toHaveLength(1);
+
+    expect(await cluster.metrics()).not.toContain('role="coordinator"');
+    await cluster.reset();
+    expect(await cluster.metrics()).toContain('role="coordinator",node="101"');
+  } finally {
+    await teardown();
+  }
+  expect(existsSync(cluster.dataDir)).toBe(false);
+  expect(() => connectCluster()).toThrow("no shared cluster is running");
+});
+
+it("serves from a child process while the test blocks, and resets its services", async () => {
+  await using cluster = await startCluster({ mode: "child", sasl: true, registry: true, sql: true, connect: true });
+  const authorization = `Basic ${btoa(`admin:${cluster.client.sasl!.password}`)}`;
+  const headers = { authorization, "content-type": "application/json" };
+  const call = async (url: string, body?: object): Promise<unknown> => {
+    const response = await fetch(url, { headers, ...(body && { method: "POST", body: JSON.stringify(body) }) });
+    if (!response.ok) throw new Error(await response.text());
+    return response.json();
+  };
+  const probe = `fetch("${cluster.registryUrl}/livez").then(({ status }) => process.stdout.write(String(status)))`;
+  expect(execFileSync(process.execPath, ["-e", probe], { encoding: "utf8" })).toBe("200");
+
+  const ksql =
+    "CREATE STREAM a (n INT) WITH (kafka_topic='a', partitions=1, value_format='AVRO');" +
+    "CREATE STREAM b AS SELECT * FROM a; INSERT INTO a VALUES (1);";
+  await call(`${cluster.sqlUrl}/ksql`, { ksql, streamsProperties: { "auto.offset.reset": "earliest" } });
+  const config = { "connector.class": "DatagenConnector", "kafka.topic": "c", quickstart: "users", iterations: "2" };
+  await call(`${cluster.connectUrl}/connectors`, { name: "users", config });
+  await Promise.all([cluster.waitForRecords("B", 1), cluster.waitForRecords("c", 2)]);
+
+  await cluster.reset();
+  expect(await call(`${cluster.registryUrl}/subjects?deleted=true`)).toEqual([]);
+  expect(await call(`${cluster.connectUrl}/connectors`)).toEqual([]);
+  expect(await call(`${cluster.sqlUrl}/ksql`, { ksql: "SHOW STREAMS;" })).toMatchObject([{ streams: [] }]);
+});
+
+it("reports why a child process cannot start", async () => {
+  await expect(startCluster({ mode: "child", config: { "num.partitions": "many" } })).rejects.toThrow("num.partitions");
+});

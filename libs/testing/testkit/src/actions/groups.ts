@@ -1,0 +1,68 @@
+import type { Admin } from "@moldau/client";
+import type { TestCluster } from "../api";
+import { committedRanges, readCommitted } from "./topics";
+import { waitUntil } from "./wait-until";
+
+interface Progress {
+  /** The topics that the group is assigned or has offsets for. */
+  readonly topics: readonly string[];
+  /** The first offset that the group has not processed. Undefined if it has none for the partition. */
+  offsetOf(topic: string, partition: number): number | undefined;
+}
+
+export async function waitForGroup(
+  admin: Admin,
+  groupId: string,
+  options: NonNullable<Parameters<TestCluster["waitForGroup"]>[1]> = {},
+): Promise<void> {
+  await waitUntil(async () => {
+    const progress = await progressOf(admin, groupId);
+    const topics = options.topics ?? progress.topics;
+    if (topics.length === 0) return `group ${groupId} has no assignment and no offsets`;
+    for (const topic of topics) {
+      for (const { partition, startOffset, endOffset } of await committedRanges(admin, topic)) {
+        const offset = progress.offsetOf(topic, partition);
+        const position = { topic, partition, offset: Math.max(startOffset, offset ?? 0) };
+        // The remaining offsets may be transaction markers and aborted records, which many clients never commit.
+        for await (const { records } of readCommitted(admin, position, endOffset)) {
+          if (records.length === 0) continue;
+          const where = offset === undefined ? "has no offset for" : `is at offset ${offset} of`;
+          return `group ${groupId} ${where} ${topic}-${partition}, which ends at ${endOffset}`;
+        }
+      }
+    }
+    return undefined;
+  }, options);
+}
+
+async function progressOf(admin: Admin, groupId: string): Promise<Progress> {
+  const [[group], offsets] = await Promise.all([admin.describeGroups([groupId]), admin.committedOffsets(groupId)]);
+  const assigned = group!.members.flatMap(({ assignment }) => assignment);
+  return {
+    topics: [...new Set([...assigned, ...offsets].map(({ topic }) => topic))],
+    offsetOf: (topic, partition) => offsets.find((at) => at.topic === topic && at.partition === partition)?.offset,
+  };
+}
+
+export async function membersOf(admin: Admin, groupId: string): Promise<{ memberId: string; clientId: string }[]> {
+  const [group] = await admin.describeGroups([groupId]);
+  return group!.members;
+}
+
+export async function expireMember(
+  admin: Admin,
+  groupId: string,
+  { memberId, clientId }: { memberId?: string; clientId?: string } = {},
+): Promise<string> {
+  const members = await membersOf(admin, groupId);
+  const chosen = members.filter(
+    (member) => (memberId ?? member.memberId) === member.memberId && (clientId ?? member.clientId) === member.clientId,
+  );
+  if (members.length === 0) throw new Error(`group ${groupId} has no members`);
+  if (chosen.length !== 1) {
+    const list = members.map((member) => `${member.memberId} (client ${member.clientId})`).join(", ");
+    throw new Error(`${chosen.length} members of group ${groupId} match; select one by memberId or clientId: ${list}`);
+  }
+  await admin.removeGroupMember(groupId, chosen[0]!.memberId);
+  return chosen[0]!.memberId;
+}

@@ -1,0 +1,44 @@
+import { type Admin, KafkaClientError, KafkaError } from "@moldau/client";
+import type { ClusterFacts } from "../control";
+import { membersOf } from "./groups";
+import { resetServices } from "./reset-services";
+
+/** The services keep their state in these topics. */
+const SERVICE_TOPICS = /^(_schemas$|_moldau-)/;
+/** The services elect their leaders in groups of other protocol types. */
+const CLIENT_PROTOCOLS = ["", "consumer", "share", "streams"];
+
+export async function deleteEverything(admin: Admin, facts: ClusterFacts): Promise<void> {
+  await resetServices(facts);
+  const [topics, groups] = await Promise.all([admin.listTopics(), admin.listGroups()]);
+  const ofClients = groups.filter(({ protocolType }) => CLIENT_PROTOCOLS.includes(protocolType));
+  await Promise.all(ofClients.map((group) => deleteGroup(admin, group)));
+  const names = topics.filter(({ name, internal }) => !internal && !SERVICE_TOPICS.test(name)).map(({ name }) => name);
+  for (const { error } of await admin.deleteTopics(names)) {
+    if (error !== null && error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION) throw new Error(error.message);
+  }
+}
+
+async function deleteGroup(admin: Admin, { groupId, state }: { groupId: string; state: string }): Promise<void> {
+  try {
+    if (state !== "Empty") {
+      for (const { memberId } of await membersOf(admin, groupId)) {
+        await admin.removeGroupMember(groupId, memberId).catch(ignore(KafkaError.UNKNOWN_MEMBER_ID));
+      }
+    }
+    await admin.deleteGroup(groupId).catch(ignore(KafkaError.GROUP_ID_NOT_FOUND));
+  } catch (error) {
+    if (!hasCode(error, KafkaError.NON_EMPTY_GROUP)) throw error;
+    throw new Error(`a member rejoined group ${groupId}; close the group's consumers before reset()`, { cause: error });
+  }
+}
+
+function hasCode(error: unknown, code: number): boolean {
+  return error instanceof KafkaClientError && error.code === code;
+}
+
+function ignore(code: number): (error: unknown) => void {
+  return (error) => {
+    if (!hasCode(error, code)) throw error;
+  };
+}

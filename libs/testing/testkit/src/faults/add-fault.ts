@@ -1,0 +1,36 @@
+import { randomUUID } from "node:crypto";
+import { join } from "node:path";
+import { KafkaError } from "@moldau/base";
+import type { RequestFault, RequestSelector, TestCluster } from "../api";
+import type { ClusterControl } from "../control";
+import { apiNames } from "./error-responses";
+import { type FaultEffect, hitsOf } from "./fault-rule";
+
+export function failure({ error, applied = false }: Parameters<TestCluster["failRequests"]>[0]): FaultEffect {
+  if (!Object.hasOwn(KafkaError, error) || (error as string) === "NONE") {
+    throw new Error(`error must be the name of one of Kafka's errors, such as NOT_ENOUGH_REPLICAS, but is ${error}`);
+  }
+  return { kind: "fail", errorCode: KafkaError[error], applied };
+}
+
+export function delay({ delayMs }: { delayMs: number }): FaultEffect {
+  if (!(delayMs >= 0)) throw new Error(`delayMs must be a number of milliseconds, but is ${delayMs}`);
+  // JSON has no Infinity.
+  return { kind: "delay", delayMs: Math.min(delayMs, Number.MAX_SAFE_INTEGER) };
+}
+
+export async function addFault(
+  { control, dataDir }: { control: ClusterControl; dataDir: string },
+  { api, clientId, count = 1 }: RequestSelector,
+  effect: FaultEffect,
+): Promise<RequestFault> {
+  if (!apiNames.includes(api)) throw new Error(`api must be one of ${apiNames.join(", ")}, but is ${api}`);
+  if (count !== Infinity && !(Number.isInteger(count) && count > 0)) {
+    throw new Error(`count must be a positive whole number or Infinity, but is ${count}`);
+  }
+  const id = randomUUID();
+  const directory = join(dataDir, "faults", id);
+  const rule = { id, api, clientId, count: count === Infinity ? undefined : count, effect, directory };
+  await control.addFault(rule);
+  return { hits: () => hitsOf(rule), clear: () => control.removeFault(id) };
+}

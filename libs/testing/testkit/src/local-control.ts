@@ -1,0 +1,213 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { mergeMetrics, type NodePlan } from "@moldau/host";
+import type { TestClusterOptions } from "./api";
+import { type ClusterControl, type ClusterFacts, ownAdmin, ownClientOptions } from "./control";
+import type { FaultRule } from "./faults/fault-rule";
+import { checkOptions, clientProblemOf, planNodes } from "./plan-cluster";
+import { ChildRunner } from "./processes/child-runner";
+import { LocalRunner, type Runner } from "./processes/runner";
+import { createScramUsers, planSecurity, type Security } from "./security";
+
+/** Nodes that run together. */
+interface NodeSet {
+  readonly plans: readonly NodePlan[];
+  /** Undefined while the nodes are stopped or killed. */
+  runner: Runner | undefined;
+}
+
+/** Clients leave first, and the quorum stops last. */
+const STOP_ORDER = ["gateway", "coordinator", "broker", "controller"] as const;
+const READY_MS = 20_000;
+
+/** Owns the processes of a test cluster. */
+export class LocalControl implements ClusterControl {
+  facts!: ClusterFacts;
+  readonly #dataDir: string;
+  readonly #faults = new Map<string, FaultRule>();
+  #sets: NodeSet[] = [];
+  /** In a split cluster the services have their own process, so that they survive every node. */
+  #services: Runner | undefined;
+  #stopping: Promise<void> | undefined;
+
+  private constructor(
+    private readonly options: TestClusterOptions,
+    private readonly keepsProcessAlive: boolean,
+  ) {
+    this.#dataDir = options.dataDir ?? mkdtempSync(join(tmpdir(), "moldau-test-"));
+  }
+
+  static async start(options: TestClusterOptions, how: { keepsProcessAlive: boolean }): Promise<LocalControl> {
+    checkOptions(options);
+    const control = new LocalControl(options, how.keepsProcessAlive);
+    try {
+      await control.#start();
+    } catch (error) {
+      await control.stop();
+      throw error;
+    }
+    return control;
+  }
+
+  async stopNode(nodeId: number, how: "cleanly" | "kill"): Promise<void> {
+    const set = this.#setOf(nodeId);
+    const { runner } = set;
+    if (runner === undefined) throw new Error(`node ${nodeId} is already stopped`);
+    set.runner = undefined;
+    await (how === "kill" ? runner.kill() : runner.close());
+  }
+
+  async startNode(nodeId: number): Promise<void> {
+    const set = this.#setOf(nodeId);
+    if (set.runner !== undefined) throw new Error(`node ${nodeId} is already running`);
+    await this.#startSets([set]);
+  }
+
+  async restartNode(nodeId: number): Promise<void> {
+    if (this.#setOf(nodeId).runner !== undefined) await this.stopNode(nodeId, "cleanly");
+    await this.startNode(nodeId);
+  }
+
+  async addFault(rule: FaultRule): Promise<void> {
+    this.#faults.set(rule.id, rule);
+    await this.#sendFaults();
+  }
+
+  async removeFault(id: string): Promise<void> {
+    if (this.#faults.delete(id)) await this.#sendFaults();
+  }
+
+  async cutConnections(filter: { clientId?: string | undefined }): Promise<number> {
+    const counts = await Promise.all(this.#runners().map((runner) => runner.cutConnections(filter)));
+    return counts.reduce((sum, count) => sum + count, 0);
+  }
+
+  async recover(): Promise<void> {
+    if (this.#faults.size > 0) {
+      this.#faults.clear();
+      await this.#sendFaults();
+    }
+    await this.#startSets(this.#sets.filter(({ runner }) => runner === undefined));
+  }
+
+  async metrics(): Promise<string> {
+    if (!this.#isSplit) return this.#sets[0]!.runner!.metrics();
+    const running = this.#sets.filter(({ runner }) => runner !== undefined);
+    const texts = running.map(async ({ plans, runner }) => ({
+      role: plans[0]!.role,
+      nodeId: plans[0]!.nodeId,
+      text: await runner!.metrics(),
+    }));
+    return mergeMetrics(await Promise.all(texts));
+  }
+
+  async restart(): Promise<void> {
+    await this.#inStopOrder((runner) => runner.stopNodes());
+    await this.#startSets(this.#sets);
+  }
+
+  stop(): Promise<void> {
+    return (this.#stopping ??= this.#stop());
+  }
+
+  get #isSplit(): boolean {
+    return this.options.mode === "split";
+  }
+
+  async #start(): Promise<void> {
+    const { options } = this;
+    const security = await planSecurity(options);
+    const plans = await planNodes(options, this.#dataDir, security);
+    const groups = this.#isSplit ? plans.map((plan) => [plan]) : [plans];
+    this.#sets = groups.map((group) => ({ plans: group, runner: undefined }));
+    const bootstrap = await this.#startSets(this.#sets);
+    const hasDefault = plans[0]!.config.has("default.replication.factor");
+    const facts = {
+      client: { bootstrap, ...security.client },
+      clientProblem: clientProblemOf(options),
+      nodes: plans.map(({ nodeId, roles }) => ({ nodeId, roles })),
+      dataDir: this.#dataDir,
+      replicationFactor: hasDefault ? undefined : Math.min(3, options.brokers ?? 1),
+    };
+    if (options.sasl || options.offsetsTopic) await this.#prepare(facts, security);
+    const { registry, rest, sql, connect } = options;
+    if (!registry && !rest && !sql && !connect) return void (this.facts = facts);
+    this.#services = this.#isSplit ? this.#newRunner("the services") : this.#sets[0]!.runner!;
+    const wanted = { registry, rest, sql, connect, client: ownClientOptions(facts), dataDir: this.#dataDir };
+    this.facts = { ...facts, ...(await this.#services.startServices(wanted)) };
+  }
+
+  async #prepare(facts: ClusterFacts, security: Security): Promise<void> {
+    const admin = ownAdmin(facts, this.options.readyMs ?? READY_MS);
+    try {
+      if (this.options.sasl) await createScramUsers(admin, security);
+      // The first request for a group creates the offsets topic. A test may want a cluster that cannot store offsets.
+      if (this.options.offsetsTopic) await admin.committedOffsets("").catch(() => undefined);
+    } finally {
+      await admin.close();
+    }
+  }
+
+  /** Returns the addresses for clients. Nodes that fail to start count as stopped. */
+  async #startSets(sets: readonly NodeSet[]): Promise<string[]> {
+    if (this.#stopping !== undefined) throw new Error("the cluster is stopped");
+    const starts = sets.map(async (set) => {
+      const [{ role, nodeId }] = set.plans as [NodePlan];
+      const runner = (set.runner ??= this.#newRunner(this.#isSplit ? `${role} ${nodeId}` : "the cluster"));
+      try {
+        await runner.setFaults([...this.#faults.values()]);
+        return await runner.startNodes({
+          nodes: set.plans.map((plan) => ({ nodeId: plan.nodeId, roles: plan.roles, config: [...plan.config] })),
+          direct: this.options.direct === true || this.#isSplit,
+          readyMs: this.options.readyMs ?? READY_MS,
+        });
+      } catch (error) {
+        if (this.#isSplit && set.runner === runner) {
+          set.runner = undefined;
+          await runner.kill();
+        }
+        throw error;
+      }
+    });
+    return (await Promise.all(starts)).flat();
+  }
+
+  #newRunner(name: string): Runner {
+    const { mode = "embedded", telemetry, dataDir } = this.options;
+    if (mode === "embedded") return new LocalRunner(telemetry);
+    const temporaryDir = dataDir === undefined ? this.#dataDir : undefined;
+    return new ChildRunner({ name, temporaryDir, keepsProcessAlive: this.keepsProcessAlive });
+  }
+
+  #runners(): Runner[] {
+    return this.#sets.flatMap(({ runner }) => runner ?? []);
+  }
+
+  async #sendFaults(): Promise<void> {
+    await Promise.all(this.#runners().map((runner) => runner.setFaults([...this.#faults.values()])));
+  }
+
+  #setOf(nodeId: number): NodeSet {
+    if (!this.#isSplit) {
+      throw new Error('the nodes of this cluster share a process; to stop a single node, pass mode: "split"');
+    }
+    return this.#sets.find(({ plans }) => plans[0]!.nodeId === nodeId)!;
+  }
+
+  async #inStopOrder(stop: (runner: Runner) => Promise<void>): Promise<void> {
+    for (const role of STOP_ORDER) {
+      const sets = this.#sets.filter(({ plans }) => plans[0]!.role === role);
+      await Promise.all(sets.flatMap(({ runner }) => runner ?? []).map(stop));
+    }
+  }
+
+  async #stop(): Promise<void> {
+    const isTemporary = this.options.dataDir === undefined;
+    // A clean stop is not worth its time for data that is about to be deleted.
+    const end = (runner: Runner): Promise<void> => (isTemporary ? runner.kill() : runner.close());
+    if (this.#isSplit && this.#services !== undefined) await end(this.#services);
+    await this.#inStopOrder(end);
+    if (isTemporary) rmSync(this.#dataDir, { recursive: true, force: true, maxRetries: 3 });
+  }
+}

@@ -1,0 +1,55 @@
+import type { Admin } from "@moldau/client";
+import { expireMember, waitForGroup } from "./actions/groups";
+import { leaderOf, moveLeader } from "./actions/leaders";
+import { deleteEverything } from "./actions/reset";
+import { createTopics, waitForRecords } from "./actions/topics";
+import type { NodeSelector, TestCluster } from "./api";
+import { type ClusterControl, type ClusterFacts, ownAdmin } from "./control";
+import { addFault, delay, failure } from "./faults/add-fault";
+
+/** Combines the control of a cluster's processes with the operations that go through Kafka's protocol. */
+export function testClusterOf(facts: ClusterFacts, control: ClusterControl): TestCluster {
+  const { client, nodes, dataDir, registryUrl, restUrl, sqlUrl, connectUrl } = facts;
+  let connected: Admin | undefined;
+  let isStopped = false;
+  const admin = (): Admin => {
+    if (isStopped) throw new Error("the cluster is stopped");
+    return (connected ??= ownAdmin(facts));
+  };
+  const idOf = (selector: NodeSelector): number => {
+    const having = nodes.filter(({ nodeId, roles }) => nodeId === selector || roles.some((role) => role === selector));
+    if (having.length > 0) return having[0]!.nodeId;
+    const known = nodes.map(({ nodeId, roles }) => `${nodeId} (${roles.join(", ")})`).join(", ");
+    throw new Error(`the cluster has no node ${selector}; its nodes are ${known}`);
+  };
+  const stop = async (): Promise<void> => {
+    isStopped = true;
+    await connected?.close();
+    await control.stop();
+  };
+  return {
+    bootstrap: client.bootstrap,
+    ...{ client, nodes, dataDir, registryUrl, restUrl, sqlUrl, connectUrl },
+    createTopics: async (topics) => createTopics(admin(), facts, topics),
+    waitForRecords: async (topic, count, options) => waitForRecords(admin(), { topic, count }, options),
+    waitForGroup: async (groupId, options) => waitForGroup(admin(), groupId, options),
+    async reset() {
+      await control.recover();
+      await deleteEverything(admin(), facts);
+    },
+    stopNode: async (node) => control.stopNode(idOf(node), "cleanly"),
+    killNode: async (node) => control.stopNode(idOf(node), "kill"),
+    startNode: async (node) => control.startNode(idOf(node)),
+    restartNode: async (node) => control.restartNode(idOf(node)),
+    leaderOf: async (topic, partition = 0) => leaderOf(admin(), topic, partition),
+    moveLeader: async (topic, options) => moveLeader(admin(), topic, options),
+    cutConnections: (filter = {}) => control.cutConnections(filter),
+    failRequests: async (fault) => addFault({ control, dataDir }, fault, failure(fault)),
+    delayRequests: async (fault) => addFault({ control, dataDir }, fault, delay(fault)),
+    expireMember: async (groupId, member) => expireMember(admin(), groupId, member),
+    metrics: () => control.metrics(),
+    restart: () => control.restart(),
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}
