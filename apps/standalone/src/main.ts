@@ -5,6 +5,7 @@ import { dumpCommand, importCommand, storageCommand } from "@moldau/offline";
 import { readQuorumFile, seedQuorum } from "@moldau/roles-controller";
 import { allRoles } from "./all-roles";
 import { certCommand } from "./cert/cert-command";
+import { bucketCommand } from "./offline/bucket-command";
 import { logCommand } from "./offline/log-command";
 import { serverProcesses } from "./server/server-processes";
 import { downCommand } from "./up/background/down-command";
@@ -42,6 +43,8 @@ runMain("moldau", () => {
       return certCommand(args);
     case "log":
       return logCommand(args);
+    case "bucket":
+      return bucketCommand(args);
     case "kafka-dump-log":
       return dumpCommand(args, "moldau kafka-dump-log", { out: process.stdout, err: process.stderr, readQuorumFile });
     case "kafka-storage":
@@ -55,7 +58,7 @@ runMain("moldau", () => {
       });
     default:
       throw new UsageError(
-        `${command ?? "(nothing)"}: unknown command; this program has up, status, down, server, cert, import, log, kafka-dump-log and kafka-storage; see moldau --help`,
+        `${command ?? "(nothing)"}: unknown command; this program has up, status, down, server, cert, import, log, bucket, kafka-dump-log and kafka-storage; see moldau --help`,
       );
   }
 });

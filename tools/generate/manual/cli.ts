@@ -6,6 +6,7 @@ import type { Command } from "commander";
 import { createProgram } from "../../../apps/cli/src/program";
 import { allRoles } from "../../../apps/standalone/src/all-roles";
 import { certCommand } from "../../../apps/standalone/src/cert/cert-command";
+import { bucketCommand } from "../../../apps/standalone/src/offline/bucket-command";
 import { logCommand } from "../../../apps/standalone/src/offline/log-command";
 import { downCommand } from "../../../apps/standalone/src/up/background/down-command";
 import { statusCommand } from "../../../apps/standalone/src/up/background/status-command";
@@ -27,6 +28,7 @@ const serverPrograms: Readonly<Record<string, ServerProgram>> = {
   cert: { run: certCommand },
   import: { run: parseImportArguments },
   log: { run: logCommand, subcommands: ["dump", "export-metadata"] },
+  bucket: { run: bucketCommand, subcommands: ["preview", "report"] },
   "kafka-dump-log": { run: (args) => logCommand(["dump", ...args]) },
   "kafka-storage": {
     run: (args) => storageCommand(args, { out: process.stdout } as unknown as StorageEnvironment),

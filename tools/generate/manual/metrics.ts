@@ -10,6 +10,7 @@ const sections: readonly { title: string; folder: string; prefix?: string }[] = 
   { title: "Broker", folder: "libs/roles/broker/" },
   { title: "Coordinator", folder: "libs/roles/coordinator/" },
   { title: "Controller", folder: "libs/roles/controller/" },
+  { title: "Controller, with tiered storage", folder: "libs/drivers/cluster-bucket/" },
   { title: "Process", folder: "libs/drivers/" },
   { title: "Schema registry", folder: "libs/services/schema-registry/" },
   { title: "REST proxy", folder: "libs/services/rest-proxy/" },

@@ -69,6 +69,14 @@ export function clusterPrograms(program: Command): void {
     )
     .action(() => rejectLeadingOptions("log"));
   program
+    .command("bucket")
+    .description("preview a restore from the bucket of tiered storage, or show its report: moldau bucket --help")
+    .argument("[options...]")
+    .allowUnknownOption()
+    .helpOption(false)
+    .addHelpText("after", examples([["moldau bucket preview --config tiering.properties", "where each partition would end"]]))
+    .action(() => rejectLeadingOptions("bucket"));
+  program
     .command("kafka-dump-log")
     .description("moldau log dump under Kafka's name")
     .argument("[options...]")

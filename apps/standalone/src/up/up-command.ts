@@ -29,6 +29,7 @@ import { detach, READY_LINE } from "./background/detach";
 import { HttpServices } from "./http/http-services";
 import { checkConnectFlags } from "./http/open-connect";
 import { planServices } from "./http/plan-services";
+import { announceRestore, printRestoreReport, restoreSettings } from "./restore";
 import { scatteredLogs } from "./scattered-logs";
 import { ADMINISTRATOR, findSecureCluster } from "./secure/secure-cluster";
 import { freeReservesIfFull } from "./free-reserves";
@@ -63,7 +64,12 @@ export async function upCommand(args: readonly string[]): Promise<void> {
     directories: nodesIn(options.dataDir),
   });
   const secure = findSecureCluster(options.dataDir, { isWanted: options.secure, given: said.given() });
-  const overrides = new Map([...(secure?.settings ?? []), ...scatteredLogs(options), ...said.given()]);
+  const overrides = new Map([
+    ...(secure?.settings ?? []),
+    ...scatteredLogs(options),
+    ...said.given(),
+    ...restoreSettings(options, said),
+  ]);
   const shape = { ...options, overrides, ...(secure && { clientListener: "SASL_SSL" }) };
   const plans = planTopology(await chooseFreePorts(shape));
   for (const plan of plans) for (const [key, value] of secure?.settingsOf(plan) ?? []) plan.config.set(key, value);
@@ -75,6 +81,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   const servicePlans = planServices(options.http, { gateway, isSecure: secure !== undefined });
   for (const warning of await checkConnectFlags(options.connect)) writeStandard(2, `warning: ${warning}\n`);
   const release = await claimDataDirectory(options.dataDir);
+  announceRestore(configs[0]!.config);
   const password = await secure?.create(plans);
   const telemetry = createTelemetry({
     config: configs[0]!.config,
@@ -137,6 +144,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         await services.listen(servicePlans);
         await Promise.race([ready, cluster.refused, life.ended]);
         if (!life.isEnding()) {
+          await printRestoreReport(configs[0]!.config);
           const bootstrap = (await cluster.bootstrap()).join(",");
           const files = secure?.writeClientFiles(bootstrap.split(","), password!, services.lastingRegistryUrl);
           if (files !== undefined) {

@@ -20,6 +20,8 @@ export interface UpArguments extends ClusterShape {
   strict: boolean;
   /** Whether a new cluster is to have logins, access rights and certificates. */
   secure: boolean;
+  /** Whether a new cluster begins with the contents of its bucket. */
+  restore: boolean;
 }
 
 const BROKERS_MAX = 99;
@@ -71,6 +73,7 @@ export function upDefinition(): Command {
       "create a cluster with TLS, authentication and ACLs; the option is not needed on later starts",
       false,
     )
+    .option("--restore", "create the cluster from the bucket of its tiered storage, and fence the former cluster", false)
     .option("--data <dir>", "data directory", "./data")
     .addOption(
       new Option("--port <p>", "bootstrap port; 0 lets the system choose")
@@ -184,6 +187,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     config?: string;
     strict: boolean;
     secure: boolean;
+    restore: boolean;
   }>();
   const isAuto = given.brokers === "auto";
   const dataDir = resolve(inHomeDirectory(given.data));
@@ -214,6 +218,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     configFile: given.config,
     strict: given.strict,
     secure: given.secure,
+    restore: given.restore,
     overrides: new Map((given.option ?? []).map(splitOption)),
   };
 }

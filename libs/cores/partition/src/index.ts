@@ -1,5 +1,6 @@
 export type { RackAwareReader } from "./closest-replica";
 export type { AppendOutcome, Effects } from "./effects";
+export { CLAIM_ENTRY_ID } from "./owner-fence";
 export { PartitionReplica } from "./partition-replica";
 export * from "./producers";
 export type { Assignment, InSync, IsrResponse, IsrProposal, ReplicaState, Transition } from "./replica-state";

@@ -132,6 +132,9 @@ class Host implements RunningHost {
   private readonly storedSettings: StoredSettingsReport;
   private observer: RunningMetadataObserver | undefined;
   private failed = false;
+  private rejectStart: (error: Error) => void = () => undefined;
+  /** Rejects at the first fatal error, so that no role's start waits for a role that has failed. */
+  private readonly failure = new Promise<never>((_, reject) => (this.rejectStart = reject));
   private stopping: Promise<void> | undefined;
 
   constructor(
@@ -291,12 +294,12 @@ class Host implements RunningHost {
     const wanted = nodes.flatMap((node) =>
       node.spec.roles.filter((role) => role.name === name).map((role) => ({ node, role })),
     );
-    await Promise.all(
-      wanted.map(async ({ node, role }) => {
-        const running = await role.start(this.contextOf(node, name, observer));
-        this.started.push({ nodeId: node.spec.nodeId, name, role: running });
-      }),
-    );
+    const starting = wanted.map(async ({ node, role }) => {
+      const running = await role.start(this.contextOf(node, name, observer));
+      if (this.stopping !== undefined) await running.stop();
+      else this.started.push({ nodeId: node.spec.nodeId, name, role: running });
+    });
+    await Promise.race([Promise.all(starting), this.failure]);
   }
 
   private contextOf(node: ConfiguredNode, role: Role["name"], observer: MetadataObserver): RoleContext {
@@ -335,6 +338,7 @@ class Host implements RunningHost {
     if (this.failed) return;
     this.failed = true;
     this.options.onFatal(error);
+    this.rejectStart(error);
   }
 
   private async stopAll(): Promise<void> {

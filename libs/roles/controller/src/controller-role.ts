@@ -1,9 +1,11 @@
 import { randomUuid } from "@moldau/base";
+import type { BucketKeeper } from "@moldau/cluster-bucket";
+import { ConfigError } from "@moldau/config";
 import { ControllerDefinition } from "@moldau/contracts";
 import { bootstrapRecords, type ControlSettings, NodeSessions } from "@moldau/control";
 import type { Disk, HeldLock } from "@moldau/disk";
 import { createAccess, type Role, type RoleContext, type RunningRole } from "@moldau/host";
-import type { MetadataImage, MetadataRecord } from "@moldau/metadata";
+import { isRestoring, type MetadataImage, type MetadataRecord } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import { rateLimited, startChildSpan } from "@moldau/telemetry";
 import { startAutoJoin } from "./nodes/auto-join";
@@ -16,6 +18,7 @@ import { DelegationTokens, startTokenExpiry } from "./delegation-tokens";
 import { Fencing } from "./nodes/fencing";
 import type { ControllerContext, Mutations } from "./handle/controller-api";
 import { handleCall } from "./handle/handle-call";
+import { type BucketOptions, prepareBucket } from "./keep-bucket";
 import { startLeaderElections } from "./leader-elections";
 import { isHost } from "./nodes/is-host";
 import { logChanges } from "./metadata/log-changes";
@@ -37,12 +40,14 @@ import { watchMetadata } from "./metadata/watch-metadata";
  * The controller role keeps the metadata of the cluster in a replicated log. The active controller makes all decisions. Every controller
  * has the committed metadata, and streams it to the other nodes.
  */
-export const controllerRole: Role = {
-  name: "controller",
-  start: startController,
-};
+export const controllerRole: Role = createControllerRole();
 
-async function startController(context: RoleContext): Promise<RunningRole> {
+/** A controller with another bucket than the configured one, for tests. */
+export function createControllerRole(bucket: BucketOptions = {}): Role {
+  return { name: "controller", start: (context) => startController(context, bucket) };
+}
+
+async function startController(context: RoleContext, bucketOptions: BucketOptions): Promise<RunningRole> {
   const { config, nodeId, services, telemetry } = context;
   const { voters, dynamic } = quorumConfigOf(context);
   const shared = dynamic === undefined ? sharedMachine(voters) : undefined;
@@ -59,6 +64,7 @@ async function startController(context: RoleContext): Promise<RunningRole> {
   });
   // Only the beginning of a cluster needs it, so a damaged file does no harm afterwards.
   const formatted = await firstRecords(context, directory).catch((error: unknown) => error as Error);
+  const startBucketKeeper = await prepareBucket(context, bucketOptions);
   const lock = await lockDirectory(disk, directory);
   const quorum = await openQuorum(
     { ...context, disk },
@@ -70,12 +76,19 @@ async function startController(context: RoleContext): Promise<RunningRole> {
   storage.start();
 
   // No `await` before all listeners are registered: the quorum calls them from the next turn of the event loop on.
-  const parts = createParts(context, { settings, identity, formatted, quorum });
+  const parts = createParts(context, {
+    settings,
+    identity,
+    formatted,
+    quorum,
+    hasBucket: startBucketKeeper !== undefined,
+  });
   const { metadata, queue, probes } = parts;
   followMetadata(context, parts, directory);
   const mutations = startMutationQuotas({ config, metadata, clock: context.clock, metrics: telemetry.metrics });
   metadata.follow(quorum);
-  followLeadership(context, parts);
+  const bucket = startBucketKeeper?.({ ...parts, bootstrap: () => writeBootstrapRecords(context, parts) });
+  followLeadership(context, parts, bucket);
   followVoters(context, parts);
   const elections = startElections(context, parts);
   const tokenExpiry = startTokenExpiry({
@@ -100,11 +113,14 @@ async function startController(context: RoleContext): Promise<RunningRole> {
   return {
     notReady() {
       if (quorum.leaderId < 0) return ["the metadata quorum has no leader"];
+      const waiting = bucket?.notReady() ?? [];
+      if (waiting.length > 0) return waiting;
       return metadata.image.offset < 0 ? ["the metadata of the cluster is not loaded yet"] : [];
     },
     // Controllers stop last. `quorum.stop` transfers the leadership first.
     drain: () => Promise.resolve(),
     async stop() {
+      await bucket?.stop();
       stopping.abort();
       metadata.notify();
       parts.snapshots.stop();
@@ -130,6 +146,8 @@ interface ControllerBase {
   /** How a new cluster is to begin, or why that cannot be read. */
   formatted: readonly MetadataRecord[] | Error;
   quorum: Quorum;
+  /** With tiered storage, a new cluster begins only after the active controller has read the bucket. */
+  hasBucket: boolean;
 }
 
 interface ControllerParts extends ControllerBase {
@@ -169,7 +187,8 @@ function createParts(context: RoleContext, base: ControllerBase): ControllerPart
     intervalMs: config.number("metadata.log.max.snapshot.interval.ms"),
     log,
   });
-  const queue = new ControllerQueue({ quorum, metadata, clock });
+  const hasBegun = (image: MetadataImage) => image.clusterId !== "" && !isRestoring(image);
+  const queue = new ControllerQueue({ quorum, metadata, clock, ...(base.hasBucket && { hasBegun }) });
   const sessions = new NodeSessions(settings.sessionTimeoutMs);
   const isActive = () => quorum.isActive;
   const image = () => metadata.image;
@@ -199,7 +218,7 @@ function followMetadata(context: RoleContext, parts: ControllerParts, directory:
 }
 
 /** A controller that becomes active gives every node a new session, and writes the first records of a new cluster. */
-function followLeadership(context: RoleContext, parts: ControllerParts): void {
+function followLeadership(context: RoleContext, parts: ControllerParts, bucket: BucketKeeper | undefined): void {
   const { metadata, quorum, queue, sessions, fencing, probes } = parts;
   const { log } = context.telemetry;
   let wasActive = false;
@@ -208,6 +227,7 @@ function followLeadership(context: RoleContext, parts: ControllerParts): void {
     metadata.notify();
     if (wasActive && !active) log.info({ leaderId, epoch }, "this controller is no longer active");
     wasActive = active;
+    bucket?.onLeadership(active);
     if (!active) return;
     const { offset, brokers, topicsById } = metadata.image;
     log.info({ epoch, offset, nodes: brokers.size, topics: topicsById.size }, "this controller is active");
@@ -215,26 +235,30 @@ function followLeadership(context: RoleContext, parts: ControllerParts): void {
     sessions.reset(metadata.image, context.clock.monotonicMs());
     fencing.watch();
     probes.start();
-    writeBootstrapRecords(context, parts);
+    if (bucket !== undefined) return;
+    writeBootstrapRecords(context, parts).catch((error: unknown) => {
+      if (!isTemporaryFailure(error)) context.fatal(error as Error);
+    });
   });
 }
 
-function writeBootstrapRecords(context: RoleContext, parts: ControllerParts): void {
+async function writeBootstrapRecords(context: RoleContext, parts: ControllerParts): Promise<void> {
   const { formatted, identity, queue, quorum, settings } = parts;
   const clusterId = identity.clusterId || randomUuid(context.random);
   const beginning = (image: MetadataImage): MetadataRecord[] => {
+    if (isRestoring(image)) {
+      throw new ConfigError(
+        "a restore from the bucket is unfinished; give this controller the settings of tiered storage",
+      );
+    }
     if (image.clusterId !== "") return [];
     if (formatted instanceof Error) throw formatted;
     return bootstrapRecords(image, settings, clusterId, formatted);
   };
-  queue
-    .decide((image) => ({
-      records: [...beginning(image), ...kraftVersionRecords(image, quorum)],
-      reply: undefined,
-    }))
-    .catch((error: unknown) => {
-      if (!isTemporaryFailure(error)) context.fatal(error as Error);
-    });
+  await queue.decideEarly((image) => ({
+    records: [...beginning(image), ...kraftVersionRecords(image, quorum)],
+    reply: undefined,
+  }));
 }
 
 /** Logs the voters, and updates the feature kraft.version if the change has raised it. */

@@ -1,3 +1,3 @@
 export { DataDirectoryError } from "./cluster-id";
-export { controllerRole } from "./controller-role";
+export { controllerRole, createControllerRole } from "./controller-role";
 export { type QuorumFile, type QuorumSeed, readQuorumFile, seedQuorum } from "./quorum";

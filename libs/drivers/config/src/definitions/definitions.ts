@@ -5,6 +5,7 @@ import { brokerGroupRows } from "./broker-group-definitions";
 import { brokerLogRows } from "./broker-log-definitions";
 import { brokerNetworkRows } from "./broker-network-definitions";
 import { deploymentRows } from "./deployment-definitions";
+import { restoreRows } from "./restore-definitions";
 import { clusterSecurityRows } from "./cluster-security-definitions";
 import { clientMetricsRows } from "./client-metrics-definitions";
 import { splitList, validateValue, type ConfigDefinition } from "./definition";
@@ -49,6 +50,7 @@ export const brokerConfigDefinitions: ConfigDefinitions = table(
   loginRows,
   clusterSecurityRows,
   deploymentRows,
+  restoreRows,
   moldauRows,
   requestRows,
   schemaBrokerRows,

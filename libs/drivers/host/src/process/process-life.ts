@@ -20,6 +20,7 @@ const refusals: ReadonlySet<string> = new Set([
   "ListenError",
   "TopologyError",
   "DataDirectoryError",
+  "BucketError",
   "RegistrationRefused",
   "StorageError",
   "QuorumStorageError",

@@ -35,6 +35,8 @@ export interface Decided<R> {
 export type Deciding<R> = Decision<R> | Steps<Decision<R>>;
 
 interface Job {
+  /** Whether it runs before the cluster has begun. */
+  isEarly: boolean;
   decide(image: MetadataImage): Deciding<unknown>;
   resolve(decided: Decided<unknown>): void;
   reject(error: Error): void;
@@ -44,6 +46,8 @@ export interface ControllerQueueOptions {
   quorum: Pick<Quorum, "isActive" | "propose">;
   metadata: Pick<MetadataLog, "image" | "prepare">;
   clock: Pick<Clock, "monotonicMs">;
+  /** Until this returns true, `decide` rejects as if the controller were not active. */
+  hasBegun?(image: MetadataImage): boolean;
 }
 
 /**
@@ -79,8 +83,17 @@ export class ControllerQueue {
    * for an entry. In the last two cases, nothing was written.
    */
   decide<R>(decide: (image: MetadataImage) => Deciding<R>): Promise<Decided<R>> {
+    return this.enqueue(decide, false);
+  }
+
+  /** Like `decide`, for the first records of a new or restored cluster. */
+  decideEarly<R>(decide: (image: MetadataImage) => Deciding<R>): Promise<Decided<R>> {
+    return this.enqueue(decide, true);
+  }
+
+  private enqueue<R>(decide: (image: MetadataImage) => Deciding<R>, isEarly: boolean): Promise<Decided<R>> {
     return new Promise((resolve, reject) => {
-      this.waiting.push({ decide, resolve: resolve as Job["resolve"], reject });
+      this.waiting.push({ isEarly, decide, resolve: resolve as Job["resolve"], reject });
       this.wake();
     });
   }
@@ -122,6 +135,9 @@ export class ControllerQueue {
     const { quorum, metadata } = this.options;
     if (!quorum.isActive) return void job.reject(new NotActiveError("another controller is active"));
     const image = this.ahead ?? metadata.image;
+    if (!job.isEarly && this.options.hasBegun?.(image) === false) {
+      return void job.reject(new NotActiveError("the cluster has not begun yet"));
+    }
     const steps = changeOf(image, job);
     try {
       const done = stepsOfATurn(steps);

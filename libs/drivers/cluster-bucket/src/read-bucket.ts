@@ -1,0 +1,35 @@
+// What commands read from a bucket without a cluster.
+import type { Config } from "@moldau/config";
+import type { ObjectStore } from "@moldau/object-store";
+import { BucketError } from "./bucket-error";
+import { openBucket } from "./open-bucket";
+import { readOwner } from "./owner";
+import { readReport, type RestoreReport } from "./restore/report";
+import { previewRestore } from "./restore/restore";
+import { bucketSettingsOf } from "./settings";
+
+/** @throws BucketError */
+export function previewOf(config: Config): Promise<RestoreReport> {
+  // The preview is not about a new cluster, whose settings for authorization may differ from this file's.
+  const settings = { ...bucketSettingsOf(config), hasAuthorizer: true };
+  return withBucket(config, (store) => previewRestore({ store, settings, nowMs: () => Date.now() }));
+}
+
+/** The report of the restore that created the bucket's owner; undefined if there is none. @throws BucketError */
+export function lastRestoreIn(config: Config): Promise<RestoreReport | undefined> {
+  return withBucket(config, async (store) => {
+    const found = await readOwner(store, {});
+    return found && readReport(store, { generation: found.owner.generation });
+  });
+}
+
+async function withBucket<T>(config: Config, read: (store: ObjectStore) => Promise<T>): Promise<T> {
+  const store = await openBucket({ config });
+  try {
+    return await read(store);
+  } catch (error) {
+    throw (error as Error).name === "ObjectStoreError" ? new BucketError((error as Error).message) : error;
+  } finally {
+    store.close();
+  }
+}

@@ -1,0 +1,183 @@
+// Brings the partitions in the bucket into a state from which a new cluster can continue.
+import type { Uuid } from "@moldau/base";
+import {
+  GROUP_METADATA_TOPIC,
+  type MetadataImage,
+  SHARE_GROUP_STATE_TOPIC,
+  type TopicImage,
+  TRANSACTION_STATE_TOPIC,
+} from "@moldau/metadata";
+import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { CLAIM_ENTRY_ID } from "@moldau/partition";
+import { type Manifest, maxTimestampOf, openTransactionsOf, type SegmentIndex } from "@moldau/tiering";
+import { markersAfter, withRecords } from "./closing-segment";
+import { committedRecords, type LoggedRecord } from "./committed-records";
+import { type Corrections, type CutOffset, groupCorrections } from "./group-corrections";
+import type { PartitionReport } from "./report";
+import type { FoundPartition } from "./restored-metadata";
+import { shareCorrections } from "./share-corrections";
+import { DamagedPartition, type PartitionPlace, StoredPartition } from "./stored-partition";
+
+export interface ClosedPartition {
+  readonly report: PartitionReport;
+  readonly found: FoundPartition;
+}
+
+export interface ClosedPartitions {
+  /** By topic id, then by partition. */
+  readonly byTopic: ReadonlyMap<Uuid, readonly ClosedPartition[]>;
+  readonly groups: number;
+  readonly cutOffsets: readonly CutOffset[];
+}
+
+export interface ClosingOptions extends CallOptions {
+  readonly store: ObjectStore;
+  /** The generation of the new cluster. Without one, the bucket is only read. */
+  readonly generation: number | undefined;
+  readonly nowMs: number;
+}
+
+type Positions = Omit<Corrections, "records">;
+type Correct = (log: AsyncIterable<readonly LoggedRecord[]>) => Promise<Corrections>;
+
+const PARTITIONS_AT_ONCE = 32;
+/** A coordinator's partition is read whole, and its latest records are kept in memory. */
+const SHARDS_AT_ONCE = 4;
+
+/** Fences the former leaders, and then cuts the positions of groups to the ends of their partitions. */
+export async function closePartitions(image: MetadataImage, options: ClosingOptions): Promise<ClosedPartitions> {
+  const { store, signal, nowMs } = options;
+  const topics = [...image.topicsById.values()];
+  const byTopic = new Map(topics.map(({ id }): [Uuid, ClosedPartition[]] => [id, []]));
+  const positions: Positions[] = [];
+
+  function endOf(topic: TopicImage | undefined, partition: number): number | undefined {
+    if (topic?.partitions[partition] === undefined) return undefined;
+    const report = topic.internal ? undefined : byTopic.get(topic.id)![partition]!.report;
+    // Positions stay as they are where the end is unknown.
+    return report && report.source !== "damaged" ? report.endOffset : Infinity;
+  }
+  const corrections = new Map<string, Correct>([
+    [
+      GROUP_METADATA_TOPIC,
+      (log) =>
+        groupCorrections(log, {
+          endOffsetOf: (name, partition) => endOf(image.topicsByName.get(name), partition),
+          nowMs,
+        }),
+    ],
+    [
+      SHARE_GROUP_STATE_TOPIC,
+      (log) =>
+        shareCorrections(log, (topicId, partition) => {
+          const topic = image.topicsById.get(topicId);
+          const endOffset = endOf(topic, partition);
+          return endOffset === undefined ? undefined : { topic: topic!.name, endOffset };
+        }),
+    ],
+  ]);
+
+  async function close(place: PartitionPlace): Promise<void> {
+    const { topic, partition } = place;
+    let stored: StoredPartition | undefined;
+    let closed: ClosedPartition;
+    try {
+      stored = await open(place, options);
+      const index = await stored?.lastIndex();
+      const correct = corrections.get(topic.name);
+      closed = describe(place, stored?.manifest, index);
+      if (stored && index && correct) positions.push(await appendCorrections(stored, { index, correct }, options));
+    } catch (error) {
+      if (!(error instanceof DamagedPartition)) throw error;
+      const { report, found } = describe(place, stored?.manifest, undefined);
+      closed = {
+        report: { ...report, source: "damaged", problem: error.message },
+        found: { ...found, hasRecords: true },
+      };
+    }
+    byTopic.get(topic.id)![partition] = closed;
+  }
+
+  const placesOf = (internal: boolean) =>
+    topics.flatMap((topic) =>
+      topic.internal === internal ? topic.partitions.map(({ partition }) => ({ store, topic, partition, signal })) : [],
+    );
+  await forEachAtOnce(placesOf(false), PARTITIONS_AT_ONCE, close);
+  await forEachAtOnce(placesOf(true), SHARDS_AT_ONCE, close);
+  return {
+    byTopic,
+    groups: new Set(positions.flatMap(({ groups }) => [...groups])).size,
+    cutOffsets: positions.flatMap(({ cutOffsets }) => cutOffsets).sort(byName),
+  };
+}
+
+async function open(
+  place: PartitionPlace,
+  { generation, nowMs }: ClosingOptions,
+): Promise<StoredPartition | undefined> {
+  // Every transactional id gets a new producer id, which fences the producers of the former cluster.
+  const discards = place.topic.name === TRANSACTION_STATE_TOPIC;
+  if (generation !== undefined) return StoredPartition.fence(place, { generation, discards, nowMs });
+  return discards ? undefined : StoredPartition.read(place);
+}
+
+/** The markers come first, because an offset that a transaction commits may need a correction too. */
+async function appendCorrections(
+  stored: StoredPartition,
+  { index, correct }: { index: SegmentIndex; correct: Correct },
+  { generation, nowMs }: ClosingOptions,
+): Promise<Positions> {
+  const stamp = { manifest: stored.manifest, nowMs };
+  const markers = markersAfter(index, stamp);
+  const { records, ...positions } = await correct(committedRecords(stored.chunks(), markers.batches));
+  if (records.length > 0 && generation !== undefined) {
+    await stored.append(withRecords(markers, records, stamp), { before: index, nowMs });
+  }
+  return positions;
+}
+
+function describe(
+  { topic, partition }: PartitionPlace,
+  manifest: Manifest | undefined,
+  index: SegmentIndex | undefined,
+): ClosedPartition {
+  const source = manifest?.mode === "tiered" || manifest?.mode === "copy" ? manifest.mode : "none";
+  const log = source === "none" ? undefined : manifest;
+  const producers = index?.producers ?? [];
+  const open = index ? openTransactionsOf(index) : [];
+  return {
+    report: {
+      topic: topic.name,
+      partition,
+      source,
+      startOffset: log?.logStartOffset ?? 0,
+      endOffset: log?.endOffset ?? 0,
+      lastTimestampMs: log ? maxTimestampOf([...log.pages, ...log.segments]) : -1,
+      committedTransactions: open.filter(({ outcome }) => outcome === "commit").length,
+      abortedTransactions: open.filter(({ outcome }) => outcome === "abort").length,
+    },
+    found: {
+      isTiered: source === "tiered",
+      hasRecords: log !== undefined && log.endOffset > 0,
+      leaderEpoch: manifest?.claim.leaderEpoch ?? -1,
+      ownerEpoch: producers.find(({ producerId }) => producerId === CLAIM_ENTRY_ID)?.coordinatorEpoch ?? -1,
+      producerId: producers.reduce((highest, { producerId }) => Math.max(highest, producerId), -1),
+    },
+  };
+}
+
+function byName(a: CutOffset, b: CutOffset): number {
+  return a.group.localeCompare(b.group) || a.topic.localeCompare(b.topic) || a.partition - b.partition;
+}
+
+/** After a failure no further item is started, and the running ones finish before the failure is reported. */
+async function forEachAtOnce<T>(items: readonly T[], atOnce: number, work: (item: T) => Promise<void>): Promise<void> {
+  const failures: unknown[] = [];
+  let next = 0;
+  const run = async (): Promise<void> => {
+    while (next < items.length && failures.length === 0)
+      await work(items[next++]!).catch((error: unknown) => failures.push(error));
+  };
+  await Promise.all(Array.from({ length: atOnce }, run));
+  if (failures.length > 0) throw failures[0];
+}

@@ -1,0 +1,43 @@
+import { imageOf, type MetadataImage } from "@moldau/metadata";
+import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { BucketError } from "../bucket-error";
+import { damaged } from "../documents";
+import { nameOf, readOwner, type StoredOwner } from "../owner";
+import { type BucketSettings, RESTORE_KEY } from "../settings";
+import { readState } from "../state/state-document";
+import { checkFeatures } from "./restored-metadata";
+
+/** The last state that the bucket has of the cluster. */
+export interface FormerCluster {
+  readonly stored: StoredOwner;
+  readonly image: MetadataImage;
+  readonly uploadedMs: number;
+  readonly missingCredentials: number;
+}
+
+/** Changes nothing in the bucket. @throws BucketError if the bucket has no cluster that this release can restore */
+export async function readFormerCluster(
+  store: ObjectStore,
+  settings: BucketSettings,
+  { signal }: CallOptions,
+): Promise<FormerCluster> {
+  for (let missingKey: string | undefined; ; ) {
+    const stored = await readOwner(store, { signal });
+    const pointer = stored?.owner.state;
+    if (!pointer) {
+      throw new BucketError(
+        `${store.location} contains no cluster to restore; check moldau.remote.storage.url, ` +
+          `or start an empty cluster without --restore and ${RESTORE_KEY}`,
+      );
+    }
+    if (pointer.key === missingKey) throw damaged(nameOf(store, pointer.key), "it does not exist");
+    const state = await readState(store, pointer, { ...settings, signal });
+    if (state) {
+      const image = imageOf(state.records, { offset: pointer.offset, epoch: 0 });
+      checkFeatures(image);
+      return { stored, image, uploadedMs: pointer.uploadedMs, missingCredentials: state.missingCredentials };
+    }
+    // A cluster that is still running has replaced its state in the meantime.
+    missingKey = pointer.key;
+  }
+}

@@ -1,0 +1,140 @@
+/**
+ * Restores a cluster from its bucket. Each step can be interrupted and repeated:
+ * 1. Read and decrypt the former cluster's state. Nothing has changed yet, so a wrong key does no harm.
+ * 2. Raise the generation of the bucket's owner. The former controllers can no longer upload their state.
+ * 3. Raise the generation of each manifest. The former leaders can no longer change the partition.
+ * 4. Cut the positions of groups to the ends, by appending records to the coordinators' partitions in the bucket.
+ * 5. Write the metadata. The brokers then register, and continue from the bucket as every leader with an empty log does.
+ */
+import { type BucketClaim, bucketClaimOf, type MetadataRecord } from "@moldau/metadata";
+import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { isSameClaim, swapOwner } from "../owner";
+import { type BucketSettings, ENCRYPTION_KEY } from "../settings";
+import { closePartitions } from "./close-partitions";
+import { type FormerCluster, readFormerCluster } from "./former-cluster";
+import { type RestoreReport, saveReport } from "./report";
+import { restoredMetadata } from "./restored-metadata";
+import { superseded, unknownFolders } from "./stored-partition";
+import { type MetadataWriter, writeMetadata } from "./write-metadata";
+
+export interface RestoreOptions extends CallOptions {
+  readonly store: ObjectStore;
+  readonly settings: BucketSettings;
+  nowMs(): number;
+}
+
+export interface NewCluster extends MetadataWriter {
+  readonly clusterId: string;
+  /** The id for its claim on the bucket. */
+  readonly claimId: string;
+  /** The users of its own configuration. They replace restored users with the same names. */
+  readonly initialUsers: readonly MetadataRecord[];
+}
+
+/** @throws BucketError if it cannot succeed, and ObjectStoreError if the store fails */
+export async function restore(cluster: NewCluster, options: RestoreOptions): Promise<RestoreReport> {
+  const { store, signal } = options;
+  const { clusterId } = cluster;
+  const { former, claim } = await takeOver(cluster, options);
+  const { generation } = claim;
+  const plan = await planRestore(former, { ...options, generation });
+  const replaced = new Set(
+    cluster.initialUsers.flatMap(({ name, value }) =>
+      name === "UserScramCredentialRecord" && former.image.scramCredentials.has(value.name) ? value.name : [],
+    ),
+  );
+  const report: RestoreReport = {
+    restored: { clusterId, generation, atMs: options.nowMs() },
+    ...plan.report,
+    notes: [
+      ...plan.report.notes,
+      ...[...replaced].map((name) => `The user ${name} has the password of the new cluster.`),
+    ],
+  };
+  await saveReport(store, report, { generation, signal });
+  // Otherwise the former password would still work with a mechanism that the new configuration does not set.
+  const records = plan.records.filter(
+    ({ name, value }) => name !== "UserScramCredentialRecord" || !replaced.has(value.name),
+  );
+  await writeMetadata(cluster, { clusterId, claim, records: records.concat(cluster.initialUsers) });
+  return report;
+}
+
+/** What `restore` would bring back at this moment. It only reads, so it is safe while the cluster runs. */
+export async function previewRestore(options: RestoreOptions): Promise<RestoreReport> {
+  const former = await readFormerCluster(options.store, options.settings, options);
+  return (await planRestore(former, { ...options, generation: undefined })).report;
+}
+
+async function takeOver(
+  cluster: NewCluster,
+  { store, settings, signal }: RestoreOptions,
+): Promise<{ former: FormerCluster; claim: BucketClaim }> {
+  for (;;) {
+    const former = await readFormerCluster(store, settings, { signal });
+    const { owner } = former.stored;
+    const begun = bucketClaimOf(cluster.image());
+    if (begun && !isSameClaim(owner, begun)) throw superseded(store);
+    if (begun || owner.id === cluster.claimId) return { former, claim: { generation: owner.generation, id: owner.id } };
+    const claim = { generation: owner.generation + 1, id: cluster.claimId };
+    const next = { ...owner, ...claim, clusterId: cluster.clusterId };
+    if (await swapOwner(store, { former: former.stored, next, signal })) return { former, claim };
+  }
+}
+
+/** Without a generation, the bucket is only read. */
+async function planRestore(
+  former: FormerCluster,
+  options: RestoreOptions & { generation: number | undefined },
+): Promise<{ records: MetadataRecord[]; report: RestoreReport }> {
+  const { store, settings, generation, signal } = options;
+  const { image } = former;
+  const { byTopic, groups, cutOffsets } = await closePartitions(image, {
+    store,
+    generation,
+    nowMs: options.nowMs(),
+    signal,
+  });
+  const { records, brokers, notes } = restoredMetadata(image, {
+    brokers: settings.brokers,
+    foundOf: (topicId, partition) => byTopic.get(topicId)![partition]!.found,
+  });
+  const topics = [...image.topicsById.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  const partitions = topics.flatMap(({ id }) => byTopic.get(id)!.map(({ report }) => report));
+  for (const { topic, partition, problem } of partitions) {
+    if (problem !== undefined) notes.push(`${topic}-${partition} cannot be restored, because ${problem}.`);
+  }
+  const unknown = await unknownFolders(store, topics, { signal });
+  if (unknown.length > 0) {
+    notes.push(
+      `The uploaded metadata lacks these topics or partitions. Their objects stay in manifests/ and segments/: ${unknown.join(", ")}.`,
+    );
+  }
+  return {
+    records,
+    report: {
+      formerClusterId: image.clusterId,
+      stateUploadedMs: former.uploadedMs,
+      brokers,
+      topics: topics.filter(({ internal }) => !internal).length,
+      groups,
+      users: image.scramCredentials.size,
+      acls: image.acls.size,
+      notes: [...securityNotes(former, settings), ...notes],
+      cutOffsets,
+      partitions,
+    },
+  };
+}
+
+function securityNotes({ image, missingCredentials }: FormerCluster, settings: BucketSettings): string[] {
+  const notes: string[] = [];
+  if (missingCredentials > 0) {
+    const cause = settings.skipsCredentials ? "the restore skips them" : `the former cluster had no ${ENCRYPTION_KEY}`;
+    notes.push(`Users, delegation tokens and secret broker settings are missing, because ${cause}.`);
+  }
+  if (image.acls.size > 0 && !settings.hasAuthorizer) {
+    notes.push("The ACLs have no effect without authorizer.class.name (moldau up --secure).");
+  }
+  return notes;
+}

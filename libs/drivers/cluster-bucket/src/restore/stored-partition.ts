@@ -1,0 +1,203 @@
+// One partition's manifest and segments, as a restore reads and changes them.
+import type { TopicImage } from "@moldau/metadata";
+import { type CallOptions, type ObjectStore, ObjectStoreError } from "@moldau/object-store";
+import { crc32c } from "@moldau/record-batch";
+import {
+  type BucketPartition,
+  bucketPartitionOf,
+  claimed,
+  type Decoded,
+  decodeIndex,
+  decodeManifest,
+  decodePage,
+  encodeIndex,
+  encodeManifest,
+  type Manifest,
+  manifestKey,
+  MANIFESTS_PREFIX,
+  objectKey,
+  objectName,
+  objectsPrefix,
+  partitionOfKey,
+  type RemoteSegment,
+  type SegmentIndex,
+  SegmentIndexer,
+  topicKeyOf,
+  withSegment,
+} from "@moldau/tiering";
+import { BucketError } from "../bucket-error";
+import { nameOf } from "../owner";
+import type { ClosingSegment } from "./closing-segment";
+
+/** An object of one partition is missing or corrupt. The other partitions can still be restored. */
+export class DamagedPartition extends Error {
+  override readonly name = "DamagedPartition";
+}
+
+export interface PartitionPlace extends CallOptions {
+  readonly store: ObjectStore;
+  readonly topic: TopicImage;
+  readonly partition: number;
+}
+
+const CHUNK_BYTES = 2 * 1024 * 1024;
+
+/** The methods throw DamagedPartition. */
+export class StoredPartition {
+  private constructor(
+    private readonly place: PartitionPlace,
+    public manifest: Manifest,
+    private version: string,
+  ) {}
+
+  /** Returns undefined if the partition has never used the bucket. */
+  static async read(place: PartitionPlace): Promise<StoredPartition | undefined> {
+    const { store, signal } = place;
+    const key = manifestKey(keysOf(place));
+    let found = await store.getVersioned(key, { signal });
+    if (!found && !(await hasSegments(place))) return undefined;
+    // A manifest is written before its segments, so it was either created just now, or lost.
+    found ??= await store.getVersioned(key, { signal });
+    return new StoredPartition(place, decoded(store, key, found?.bytes, decodeManifest), found!.version);
+  }
+
+  /**
+   * Claims the manifest for a new generation. A partition without a manifest gets an empty one, so that a former leader cannot
+   * create it later. With `discards`, the manifest loses its segments.
+   */
+  static async fence(
+    place: PartitionPlace,
+    claim: { generation: number; discards: boolean; nowMs: number },
+  ): Promise<StoredPartition> {
+    const { store, topic, partition, signal } = place;
+    const { generation, discards, nowMs } = claim;
+    for (;;) {
+      const stored = await StoredPartition.read(place);
+      const found = stored?.manifest;
+      if (found && found.claim.generation > generation) throw superseded(store);
+      const mode = !found || discards || found.mode === "deleted" ? "disabled" : found.mode;
+      const leaderEpoch = found?.claim.leaderEpoch ?? -1;
+      // The new cluster's metadata log begins again at offset 0.
+      const claimant = { generation, leaderEpoch, metadataOffset: 0, logStartOffset: 0, nowMs };
+      const manifest = claimed(found, { topic: topic.name, partition, mode, ...claimant });
+      const expected = stored?.version ?? null;
+      const version = await store.swap(manifestKey(keysOf(place)), encodeManifest(manifest), { expected, signal });
+      if (version !== undefined) return new StoredPartition(place, manifest, version);
+    }
+  }
+
+  /** The index of the last segment, which has the state of the producers at the end. */
+  async lastIndex(): Promise<SegmentIndex | undefined> {
+    const { segments, pages } = this.manifest;
+    const last =
+      segments.at(-1) ?? (pages.length > 0 ? (await this.segmentsOfPage(pages.at(-1)!.name)).at(-1) : undefined);
+    return last && this.document(last.name, "index", decodeIndex);
+  }
+
+  /** The whole log, in verified pieces of whole batches. */
+  async *chunks(): AsyncGenerator<Uint8Array> {
+    for (const { name } of this.manifest.pages) yield* this.chunksOf(await this.segmentsOfPage(name));
+    yield* this.chunksOf(this.manifest.segments);
+  }
+
+  /** `before` is the index of the last segment so far. */
+  async append(
+    { batches, endOffset, aborted }: ClosingSegment,
+    { before, nowMs }: { before: SegmentIndex; nowMs: number },
+  ): Promise<void> {
+    const { store, signal } = this.place;
+    const keys = keysOf(this.place);
+    const { endOffset: baseOffset, claim } = this.manifest;
+    const name = objectName({ baseOffset, claimNumber: claim.number, random: Math.random() });
+    const bytes = Buffer.concat(batches);
+    const indexer = new SegmentIndexer({
+      name,
+      baseOffset,
+      producers: before.producers,
+      chunkBytes: CHUNK_BYTES,
+      nowMs,
+    });
+    indexer.add(bytes);
+    const indexed = indexer.finish({ endOffset, aborted });
+    await store.put(objectKey(keys, name, "log"), bytes, { signal });
+    await store.put(objectKey(keys, name, "index"), encodeIndex(indexed.index), { signal });
+    const manifest = withSegment(this.manifest, indexed);
+    const version = await store.swap(manifestKey(keys), encodeManifest(manifest), { expected: this.version, signal });
+    if (version === undefined)
+      throw new ObjectStoreError("unavailable", `${nameOf(store, manifestKey(keys))} was changed during the restore`);
+    [this.manifest, this.version] = [manifest, version];
+  }
+
+  private async *chunksOf(segments: readonly RemoteSegment[]): AsyncGenerator<Uint8Array> {
+    const { store, signal } = this.place;
+    for (const { name, endOffset } of segments) {
+      // A page still lists segments that retention has deleted.
+      if (endOffset <= this.manifest.logStartOffset) continue;
+      const key = objectKey(keysOf(this.place), name, "log");
+      for (const chunk of (await this.document(name, "index", decodeIndex)).chunks) {
+        const bytes = await store.get(key, { range: { offset: chunk.position, length: chunk.sizeBytes }, signal });
+        if (bytes && crc32c(bytes) === chunk.crc32c) yield bytes;
+        else throw new DamagedPartition(`${nameOf(store, key)} ${bytes ? "is corrupt" : "is missing"}`);
+      }
+    }
+  }
+
+  private async segmentsOfPage(name: string): Promise<readonly RemoteSegment[]> {
+    return (await this.document(name, "page", decodePage)).segments;
+  }
+
+  private async document<T>(
+    name: string,
+    kind: "index" | "page",
+    decode: (bytes: Uint8Array) => Decoded<T>,
+  ): Promise<T> {
+    const { store, signal } = this.place;
+    const key = objectKey(keysOf(this.place), name, kind);
+    return decoded(store, key, await store.get(key, { signal }), decode);
+  }
+}
+
+/** The folders of the topics, and of single partitions, that have manifests but are not among `topics`. */
+export async function unknownFolders(
+  store: ObjectStore,
+  topics: readonly TopicImage[],
+  options: CallOptions,
+): Promise<string[]> {
+  const known = new Map(topics.map(({ id, partitions }) => [topicKeyOf(id), partitions.length]));
+  const folders = new Set<string>();
+  for await (const { key } of store.list(MANIFESTS_PREFIX, options)) {
+    const found = partitionOfKey(key);
+    if (!found) continue;
+    const count = known.get(found.topicKey);
+    if (count === undefined) folders.add(found.topicKey);
+    else if (found.partition >= count) folders.add(`${found.topicKey}/${found.partition}`);
+  }
+  return [...folders].sort();
+}
+
+async function hasSegments(place: PartitionPlace): Promise<boolean> {
+  for await (const _ of place.store.list(objectsPrefix(keysOf(place)), { signal: place.signal })) return true;
+  return false;
+}
+
+export function superseded(store: ObjectStore): BucketError {
+  return new BucketError(
+    `another restore from ${store.location} has replaced this one; ` +
+      "use that cluster, or empty the data directories of all nodes and restore again",
+  );
+}
+
+function keysOf({ topic, partition }: PartitionPlace): BucketPartition {
+  return bucketPartitionOf({ topicId: topic.id, partition });
+}
+
+function decoded<T>(
+  store: ObjectStore,
+  key: string,
+  bytes: Uint8Array | undefined,
+  decode: (bytes: Uint8Array) => Decoded<T>,
+): T {
+  const result = bytes && decode(bytes);
+  if (result?.ok) return result.value;
+  throw new DamagedPartition(`${nameOf(store, key)} ${result?.defect ?? "is missing"}`);
+}

@@ -1,0 +1,27 @@
+import type { NodeId } from "@moldau/base";
+import type { Config } from "@moldau/config";
+
+export const RESTORE_KEY = "moldau.remote.storage.restore";
+export const BROKERS_KEY = "moldau.remote.storage.restore.brokers";
+export const ENCRYPTION_KEY = "moldau.remote.storage.encryption.key";
+
+export interface BucketSettings {
+  readonly encryptionKey: string | undefined;
+  /** Whether a new cluster begins with the contents of the bucket. */
+  readonly restores: boolean;
+  readonly skipsCredentials: boolean;
+  /** The brokers of a restored cluster. Empty: the same as in the former cluster. */
+  readonly brokers: readonly NodeId[];
+  readonly hasAuthorizer: boolean;
+}
+
+export function bucketSettingsOf(config: Pick<Config, "string" | "list">): BucketSettings {
+  const restore = config.string(RESTORE_KEY);
+  return {
+    encryptionKey: config.string(ENCRYPTION_KEY).trim() || undefined,
+    restores: restore !== "false",
+    skipsCredentials: restore === "without-credentials",
+    brokers: config.list(BROKERS_KEY).map(Number),
+    hasAuthorizer: config.string("authorizer.class.name") !== "",
+  };
+}

@@ -1,0 +1,20 @@
+import type { MetadataDelta, TopicDelta } from "@moldau/metadata";
+
+/** Whether a restore would miss this change. Leaders, in-sync replicas, nodes and blocks of producer ids are not restored. */
+export function isLasting(delta: MetadataDelta): boolean {
+  return (
+    delta.configs.length > 0 ||
+    delta.featuresChanged ||
+    delta.clientQuotasChanged ||
+    delta.aclsChanged ||
+    delta.scramCredentialsChanged ||
+    delta.delegationTokensChanged ||
+    [...delta.topics.values()].some((topic) => topic.kind !== "changed" || changesReplicas(delta, topic))
+  );
+}
+
+function changesReplicas({ before, after }: MetadataDelta, { id, partitions }: TopicDelta): boolean {
+  return [...partitions].some(
+    (partition) => before.partition(id, partition)?.replicas.join() !== after.partition(id, partition)?.replicas.join(),
+  );
+}

@@ -1,0 +1,133 @@
+import { type Clock, timerMs } from "@moldau/base";
+import type { BucketClaim, MetadataDelta, MetadataImage } from "@moldau/metadata";
+import type { ObjectStore } from "@moldau/object-store";
+import type { Logger } from "@moldau/telemetry";
+import type { Owner } from "../owner";
+import { ENCRYPTION_KEY } from "../settings";
+import { isLasting } from "./lasting-changes";
+import { uploadState } from "./upload-state";
+
+export interface StateUploadsOptions {
+  readonly store: ObjectStore;
+  readonly claim: BucketClaim;
+  readonly encryptionKey: string | undefined;
+  readonly clock: Clock;
+  readonly log: Pick<Logger, "info" | "warn" | "error">;
+  image(): MetadataImage;
+}
+
+/** A lasting change is uploaded at once, unless the previous upload ended less than this long ago. */
+const PAUSE_MS = 1000;
+/** Other changes, such as leader epochs, are uploaded at this interval. That also notices a restore by another cluster. */
+const INTERVAL_MS = 60_000;
+const RETRY_MS = 5000;
+const TIMEOUT_MS = 60_000;
+const LAST_UPLOAD_MS = 2000;
+
+/** Keeps the cluster's state in the bucket up to date while one controller is active. */
+export class StateUploads {
+  /** Whether another cluster owns the bucket. Nothing is uploaded then. */
+  isFenced = false;
+  private readonly stopping = new AbortController();
+  /** When the oldest lasting change happened that the bucket lacks; and the same for changes during the running upload. */
+  private pendingSinceMs: number | undefined;
+  private changedAtMs: number | undefined;
+  private pausedUntilMs = 0;
+  private timer: NodeJS.Timeout | undefined;
+  private running: Promise<void> | undefined;
+  private lastFailure: string | undefined;
+  private hasWarned = false;
+
+  constructor(private readonly options: StateUploadsOptions) {
+    this.noteChange();
+  }
+
+  /** The age of the oldest change that a restore would miss. */
+  get lagMs(): number {
+    return this.pendingSinceMs === undefined ? 0 : this.options.clock.monotonicMs() - this.pendingSinceMs;
+  }
+
+  onChange(delta: MetadataDelta): void {
+    if (isLasting(delta)) this.noteChange();
+  }
+
+  /** Uploads pending changes before a clean shutdown, and gives up soon if the store does not respond. */
+  async flush(): Promise<void> {
+    const timer = setTimeout(() => this.stop(), LAST_UPLOAD_MS);
+    await this.running;
+    if (this.pendingSinceMs !== undefined) await this.start();
+    clearTimeout(timer);
+  }
+
+  stop(): void {
+    this.stopping.abort();
+    clearTimeout(this.timer);
+  }
+
+  private noteChange(): void {
+    if (this.changedAtMs !== undefined) return;
+    this.changedAtMs = this.options.clock.monotonicMs();
+    this.pendingSinceMs ??= this.changedAtMs;
+    if (!this.running) this.schedule();
+  }
+
+  private schedule(): void {
+    clearTimeout(this.timer);
+    if (this.stopping.signal.aborted) return;
+    const isDue = this.pendingSinceMs !== undefined && !this.isFenced;
+    const waitMs = isDue ? Math.max(0, this.pausedUntilMs - this.options.clock.monotonicMs()) : INTERVAL_MS;
+    this.timer = setTimeout(() => void this.start(), timerMs(waitMs));
+  }
+
+  private start(): Promise<void> {
+    clearTimeout(this.timer);
+    return (this.running ??= this.upload().finally(() => {
+      this.running = undefined;
+      this.schedule();
+    }));
+  }
+
+  private async upload(): Promise<void> {
+    const { store, claim, encryptionKey, clock, log } = this.options;
+    const signal = AbortSignal.any([this.stopping.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+    this.changedAtMs = undefined;
+    try {
+      const image = this.options.image();
+      const outcome = await uploadState(store, { image, claim, encryptionKey, nowMs: clock.nowMs(), signal });
+      if (outcome.kind === "fenced") return this.reportFenced(outcome.owner);
+      if (outcome.kind === "uploaded" && outcome.omittedCredentials > 0) this.warnOfCredentials();
+      if (this.lastFailure !== undefined) log.info("the cluster's state is uploaded to the bucket again");
+      this.lastFailure = undefined;
+      this.isFenced = false;
+      this.pendingSinceMs = this.changedAtMs;
+      this.pausedUntilMs = clock.monotonicMs() + PAUSE_MS;
+    } catch (error) {
+      const { message } = error as Error;
+      if (!this.stopping.signal.aborted && this.lastFailure === undefined) {
+        log.warn(`the cluster's state was not uploaded, and a restore would miss later changes: ${message}`);
+      }
+      this.lastFailure = message;
+      this.pausedUntilMs = clock.monotonicMs() + RETRY_MS;
+    }
+  }
+
+  private reportFenced({ clusterId, generation }: Owner): void {
+    const { store, log } = this.options;
+    if (!this.isFenced) {
+      log.error(
+        `${store.location} belongs to cluster ${clusterId} (generation ${generation}), so this cluster can no longer write to it. ` +
+          "If that cluster was restored from this one, move the clients there and stop this cluster",
+      );
+    }
+    this.isFenced = true;
+  }
+
+  private warnOfCredentials(): void {
+    if (this.hasWarned) return;
+    this.hasWarned = true;
+    this.options.log.warn(
+      `${ENCRYPTION_KEY} is not set, so users, delegation tokens and secret broker settings are not uploaded, ` +
+        "and a restore from the bucket would lack them",
+    );
+  }
+}

@@ -1,0 +1,60 @@
+import type { BucketClaim, MetadataImage } from "@moldau/metadata";
+import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { isSameClaim, type Owner, readOwner, type StatePointer, swapOwner } from "../owner";
+import { encodeState, sha256Of } from "./state-document";
+
+const STATE_PREFIX = "cluster/state/";
+
+export interface StateUpload extends CallOptions {
+  readonly image: MetadataImage;
+  readonly claim: BucketClaim;
+  readonly encryptionKey: string | undefined;
+  readonly nowMs: number;
+}
+
+export type UploadOutcome =
+  | { readonly kind: "uploaded"; readonly omittedCredentials: number }
+  /** The bucket already has this state or a later one. */
+  | { readonly kind: "current" }
+  | { readonly kind: "fenced"; readonly owner: Owner };
+
+/**
+ * Uploads the state as a new object, and then points the owner at it with a conditional write. So neither a fenced cluster nor
+ * a deposed controller can replace a later state. The first upload also claims an empty bucket.
+ */
+export async function uploadState(store: ObjectStore, upload: StateUpload): Promise<UploadOutcome> {
+  const { image, claim, signal } = upload;
+  const { generation } = claim;
+  const { offset, clusterId } = image;
+  let uploaded: { state: StatePointer; omittedCredentials: number } | undefined;
+  for (;;) {
+    const former = await readOwner(store, { signal });
+    if (former && !isSameClaim(former.owner, claim)) return { kind: "fenced", owner: former.owner };
+    const stored = former?.owner.state;
+    if (stored?.generation === generation && stored.offset >= offset) return { kind: "current" };
+    if (!uploaded) {
+      const { bytes, omittedCredentials } = await encodeState(image, upload.encryptionKey);
+      const sha256 = sha256Of(bytes);
+      const key = `${STATE_PREFIX}${generation}-${offset}-${sha256.slice(0, 16)}.json`;
+      await store.put(key, bytes, { signal });
+      uploaded = { state: { key, sha256, generation, offset, uploadedMs: upload.nowMs }, omittedCredentials };
+    }
+    const next = { ...claim, clusterId, state: uploaded.state };
+    if (!(await swapOwner(store, { former, next, signal }))) continue;
+    await deleteEarlierStates(store, { generation, offset, signal });
+    return { kind: "uploaded", omittedCredentials: uploaded.omittedCredentials };
+  }
+}
+
+/** The last state of each earlier generation stays, since it may have credentials that a restore has skipped. */
+async function deleteEarlierStates(
+  store: ObjectStore,
+  { generation, offset, signal }: CallOptions & { generation: number; offset: number },
+): Promise<void> {
+  const prefix = `${STATE_PREFIX}${generation}-`;
+  const earlier: string[] = [];
+  for await (const { key } of store.list(prefix, { signal, unfinished: true })) {
+    if (parseInt(key.slice(prefix.length), 10) < offset) earlier.push(key);
+  }
+  await store.deleteMany(earlier, { signal });
+}

@@ -1,0 +1,44 @@
+import { define, type ConfigDefinition, splitList } from "./definition";
+
+const KEY_LENGTH_MIN = 16;
+
+/** The message omits the value, which is a secret. */
+function longEnough(value: string): string | undefined {
+  return value === "" || value.length >= KEY_LENGTH_MIN
+    ? undefined
+    : `the key needs at least ${KEY_LENGTH_MIN} characters; create one with: openssl rand -hex 32`;
+}
+
+function nodeIds(value: string): string | undefined {
+  const items = splitList(value);
+  const wrong = items.find((item) => !/^\d{1,9}$/.test(item));
+  if (wrong !== undefined) return `"${wrong}" is not a node id`;
+  return new Set(items.map(Number)).size < items.length ? "a node id is listed twice" : undefined;
+}
+
+/** Keys for the cluster's state in the bucket of tiered storage. */
+export const restoreRows: readonly ConfigDefinition[] = [
+  define(
+    "password",
+    "moldau.remote.storage.encryption.key",
+    null,
+    "Encrypts users, delegation tokens and secret broker settings in the bucket. Without it they are not uploaded. " +
+      "A restore needs the same key, so keep a copy outside the cluster.",
+    { importance: "high", check: longEnough },
+  ),
+  define(
+    "string",
+    "moldau.remote.storage.restore",
+    "false",
+    "Whether a new cluster begins with the contents of the bucket, and fences the former cluster. " +
+      "without-credentials restores without the encryption key. Ignored once the cluster exists.",
+    { allowed: ["false", "true", "without-credentials"] },
+  ),
+  define(
+    "list",
+    "moldau.remote.storage.restore.brokers",
+    "",
+    "The node ids of a restored cluster's brokers. If empty, replicas stay on brokers with the former ids.",
+    { check: nodeIds },
+  ),
+];

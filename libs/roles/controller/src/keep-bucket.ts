@@ -1,0 +1,67 @@
+// Connects the controller to the bucket of tiered storage, where it keeps the cluster's state and from which it restores a cluster.
+import { randomUuid } from "@moldau/base";
+import type { BucketKeeper, openBucket } from "@moldau/cluster-bucket";
+import { ConfigError } from "@moldau/config";
+import type { RoleContext } from "@moldau/host";
+import type { MetadataRecord } from "@moldau/metadata";
+import { type ControllerQueue, isTemporaryFailure } from "./metadata/controller-queue";
+import type { MetadataLog } from "./metadata/metadata-log";
+
+export interface BucketOptions {
+  /** The simulation replaces the store. */
+  openStore?(this: void, context: RoleContext): ReturnType<typeof openBucket>;
+}
+
+export interface BucketParts {
+  readonly queue: Pick<ControllerQueue, "decideEarly">;
+  readonly metadata: Pick<MetadataLog, "image" | "onChange">;
+  readonly identity: { readonly clusterId: string };
+  /** How a new cluster is to begin, or why that cannot be read. */
+  readonly formatted: readonly MetadataRecord[] | Error;
+  bootstrap(): Promise<void>;
+}
+
+/**
+ * Loads the code and opens the store, unless tiered storage is off. The returned function starts the keeper without waiting.
+ * @throws ConfigError
+ */
+export async function prepareBucket(
+  context: RoleContext,
+  { openStore }: BucketOptions,
+): Promise<((parts: BucketParts) => BucketKeeper) | undefined> {
+  const { config, clock, random, telemetry } = context;
+  if (!config.boolean("remote.log.storage.system.enable")) {
+    if (config.string("moldau.remote.storage.restore") === "false") return undefined;
+    throw new ConfigError(
+      "a restore needs the former cluster's bucket: set remote.log.storage.system.enable=true and moldau.remote.storage.url",
+    );
+  }
+  const { BucketKeeper, bucketSettingsOf, openBucket } = await import("@moldau/cluster-bucket");
+  const store = await (openStore ?? openBucket)(context);
+  return ({ queue, metadata, identity, formatted, bootstrap }) => {
+    const keeper = new BucketKeeper({
+      store,
+      settings: bucketSettingsOf(config),
+      clock,
+      random,
+      log: telemetry.log,
+      metrics: telemetry.metrics,
+      controller: {
+        image: () => metadata.image,
+        write: async (records) => void (await queue.decideEarly(() => ({ records, reply: undefined }))),
+        beginning() {
+          if (formatted instanceof Error) throw formatted;
+          return {
+            clusterId: metadata.image.clusterId || identity.clusterId || randomUuid(random),
+            initialUsers: formatted.filter(({ name }) => name === "UserScramCredentialRecord"),
+          };
+        },
+        bootstrap,
+        isTemporary: isTemporaryFailure,
+        fatal: (error) => context.fatal(error),
+      },
+    });
+    metadata.onChange((delta) => keeper.onChange(delta));
+    return keeper;
+  };
+}
