@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, type LocalCluster, startLocalCluster } from "../../../support/cluster";
-import { hasMinio, MinioServer } from "../../../support/connect/minio-server";
+import { hasMinio, MinioServer } from "../../../support/minio/minio-server";
 import { type MoldauWorker, startMoldauWorker } from "../../../support/connect/moldau-worker";
 import { findMysql, MysqlServer } from "../../../support/connect/mysql-server";
 import { findOpenSearch, OpenSearchServer } from "../../../support/connect/opensearch-server";

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type SinkConnector, testSink } from "@moldau/connect";
 import { directorySink, s3Sink } from "@moldau/connectors-object-store";
-import { hasMinio, MinioServer } from "../../../support/connect/minio-server";
+import { hasMinio, MinioServer } from "../../../support/minio/minio-server";
 import { runParts } from "../../../support/connect/run-parts";
 import { checkFencing, checkFormats, checkKills, checkOutage, checkPartitions, type Store } from "./checks";
 import { download, filesIn, hasReaders, NO_READERS } from "./read-back";

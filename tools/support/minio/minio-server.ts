@@ -71,6 +71,15 @@ export class MinioServer {
     });
   }
 
+  /** Requests hang until `resume`. */
+  pause(): void {
+    this.program?.child.kill("SIGSTOP");
+  }
+
+  resume(): void {
+    this.program?.child.kill("SIGCONT");
+  }
+
   /** kill -9. The data stays for `restart`. */
   async kill(): Promise<void> {
     await this.program?.stop("SIGKILL");
