@@ -12,6 +12,8 @@ const MESSAGES = [
   "Frame",
   "LeaderPush",
   "FollowerReport",
+  "ShareRequest",
+  "ShareReply",
 ];
 
 /** Messages of which the field `payload` is also written apart, by hand: the name of the rest. */
@@ -184,6 +186,6 @@ function imports(messages: DescMessage[], body: string): string {
     const names = messages.filter((message) => message.file === file).map((message) => message.name);
     lines.push(`import type { ${names.sort().join(", ")} } from "./${file.name}";`);
   }
-  const wire = new Set(body.match(/\b(?:\w+Size|write\w*(?:Field|Varint|Delimited)|WireReader)\b/g));
+  const wire = new Set(body.match(/\b(?:\w+Size(?=\()|write\w*(?:Field|Varint|Delimited)|WireReader)\b/g));
   return [...lines, `import { ${[...wire].sort().join(", ")} } from "../wire";`, "", ""].join("\n");
 }

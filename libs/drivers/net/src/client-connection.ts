@@ -68,6 +68,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   bytesOut = 0;
   closed = false;
   heldBytes = 0;
+  isNeeded: (() => boolean) | undefined;
 
   readonly socket: Socket;
   private readonly reader: FrameReader;
@@ -212,6 +213,10 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     // Clients such as kafkajs take a connection that closes during the login for a refusal, and do not try again.
     if (this.isLoggedIn || endedBy === "refused_login") this.ending.leave(reason, endedBy);
     else this.leaveAfterLogin ??= () => this.ending.leave(reason, endedBy);
+  }
+
+  get isLeaving(): boolean {
+    return this.ending.isLeaving;
   }
 
   /** Accepts no further request; resolves when those in flight are answered and the connection is closed. */

@@ -16,6 +16,8 @@ export interface EndingConnection {
   readonly isAnswered: boolean;
   /** When the handler got the oldest unanswered request; undefined if there is none. Unit: ms of the server's clock. */
   readonly oldestMs: number | undefined;
+  /** See `Connection.isNeeded`. */
+  readonly isNeeded: (() => boolean) | undefined;
   /** Drops a request that waits, and stops reading. */
   refuseMore(): void;
 }
@@ -47,6 +49,10 @@ export class ConnectionEnd {
   /** Whether no further request is accepted. */
   get isEnding(): boolean {
     return this.ending !== undefined;
+  }
+
+  get isLeaving(): boolean {
+    return this.leaving !== undefined;
   }
 
   /** Notes why the connection ends. The first reason counts. */
@@ -106,7 +112,7 @@ export class ConnectionEnd {
   /** A request from before `leave` is only slow: its answer brings the moment, and reading on shows whether its client is still there. */
   sweep(nowMs: number): void {
     const { leaving } = this;
-    if (leaving === undefined || nowMs < leaving.untilMs) return;
+    if (leaving === undefined || nowMs < leaving.untilMs || this.connection.isNeeded?.() === true) return;
     const oldestMs = this.connection.oldestMs ?? nowMs;
     if (oldestMs >= leaving.untilMs - LEAVE_MS) void this.end(leaving.reason, leaving.endedBy);
   }
@@ -114,6 +120,7 @@ export class ConnectionEnd {
   private leaveIfIdle(): void {
     const { leaving, connection } = this;
     if (leaving === undefined || this.isEnding || connection.closed || !connection.isIdle) return;
+    if (connection.isNeeded?.() === true) return;
     void this.end(leaving.reason, leaving.endedBy);
   }
 }

@@ -41,6 +41,10 @@ export interface Connection<D = unknown> {
    * the answers of the requests that it is sending without a pause. Default for `endedBy`: "moved".
    */
   leave(reason: string, endedBy?: EndedBy): void;
+  /** `leave` was called. */
+  readonly isLeaving: boolean;
+  /** Set by the owner: `leave` waits for as long as this returns true. It is called after each response, and periodically. */
+  isNeeded: (() => boolean) | undefined;
 }
 
 /**

@@ -42,6 +42,7 @@ import { STREAM_VERSION, usesStreams } from "./replication/stream/stream-support
 import { StreamToFollower } from "./replication/stream/stream-to-follower";
 import { onlyDeadLetters } from "./schemas/dead-letters";
 import { SchemaValidation } from "./schemas/schema-validation";
+import { ShareService } from "./share/share-service";
 import { TimerWheel } from "./timer-wheel";
 import { TransactionVerification } from "./requests/transaction-verification";
 import { createWriteMarkers } from "./requests/write-markers";
@@ -76,7 +77,8 @@ async function startBroker(context: RoleContext): Promise<RunningRole> {
   const core = createCore(context, parts);
   const stopGauges = registerGauges(context, parts);
 
-  services.offer(BrokerDefinition, brokerService(core, parts.moves));
+  const shares = new ShareService(context, core);
+  services.offer(BrokerDefinition, brokerService(core, parts.moves, shares));
   if (usesStreams(context)) {
     const windowBytes = config.number("moldau.replication.stream.window.bytes");
     services.offerStreams?.((followerId, sender) => new StreamToFollower(core, { followerId, sender, windowBytes }));
@@ -103,6 +105,7 @@ async function startBroker(context: RoleContext): Promise<RunningRole> {
       );
     },
     async stop() {
+      shares.stop();
       await stopParts(parts);
       await core.schemas.stop();
       stopGauges();
@@ -294,7 +297,11 @@ function isFsync(config: RoleContext["config"]): boolean {
   return config.string("moldau.durability") === "fsync";
 }
 
-function brokerService(core: BrokerCore, moves: DirectoryMoves): Service<typeof BrokerDefinition> {
+function brokerService(
+  core: BrokerCore,
+  moves: DirectoryMoves,
+  shares: ShareService,
+): Service<typeof BrokerDefinition> {
   const append = createAppend(core);
   return {
     append,
@@ -308,6 +315,8 @@ function brokerService(core: BrokerCore, moves: DirectoryMoves): Service<typeof 
     describeProducers: createDescribeProducers(core),
     claim: createClaim(core),
     writeMarkers: createWriteMarkers(core),
+    share: (request, call) => shares.share(request, call),
+    describeSharePartitions: (request) => shares.describe(request),
   };
 }
 

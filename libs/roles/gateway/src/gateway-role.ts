@@ -102,6 +102,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
     closed: (connection, reason, endedBy) => {
       gateway.clientMetrics?.disconnected(connection.data.client);
       gateway.redirects?.disconnected(connection.data.client);
+      gateway.shareSessions.disconnected(connection.data.client);
       records.closed(connection, reason, endedBy);
     },
     blocked: (port, open) => records.blocked(port, open),
@@ -177,8 +178,11 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
     drain: async () => {
       const deadlineMs = context.clock.monotonicMs() + times.gatewayMs;
       moves?.stop();
+      // Without other gateways, the broker of this process moves its partitions next, and needs its time for that.
+      const shareJobs = gateway.shareSessions.drain(shared ? times.gatewayMs : times.clientsMs);
       const isGranted = (await registration?.shutDown(times.handoverMs)) === true;
       if (isGranted) await handOver(gateway, server, policies, deadlineMs);
+      await shareJobs;
     },
     stop: async () => {
       // Another role has registered the node, so the addresses have moved only after this role's `drain`.
@@ -289,6 +293,7 @@ function registerGauges({ telemetry }: RoleContext, gateway: Gateway): void {
   telemetry.metrics.gauge("kafka_server_fetchsessioncache_numincrementalfetchsessions", "Fetch sessions", [], () => [
     [[], gateway.sessions.size],
   ]);
+  gateway.shareSessions.register(telemetry.metrics);
 }
 
 /** What the gateway still waits for before clients can use it. */

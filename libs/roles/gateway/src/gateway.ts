@@ -15,10 +15,12 @@ import { Redirects } from "./handover/redirects";
 import { NodeDescriptions } from "./node-descriptions";
 import { CallAudit } from "./requests/call-audit";
 import { RequestBudgets } from "./requests/request-budgets";
+import { ShareSessions } from "./share/share-sessions";
 
 /** What every API handler works with. All of its state can be rebuilt. */
 export class Gateway {
   readonly sessions: FetchSessions;
+  readonly shareSessions: ShareSessions;
   readonly producerIds: ProducerIds;
   readonly nodes = new NodeDescriptions();
   /** Undefined without a receiver for clients' own metrics. */
@@ -49,6 +51,7 @@ export class Gateway {
       { slots: context.config.number("max.incremental.fetch.session.cache.slots"), evictionMs: 120_000 },
       random,
     );
+    this.shareSessions = new ShareSessions(context);
     this.quotas = new ClientQuotas(context.config, context.clock);
     this.budgets = new RequestBudgets(context.config);
     this.sentFromFiles = context.telemetry.metrics

@@ -12,6 +12,7 @@ import {
 import { nonmonotonicPoll, pollSkip } from "./checkers/polls";
 import { abortedRead, precommittedRead, tornTransaction } from "./checkers/transactions";
 import { requestUnanswered } from "./checkers/requests";
+import { shareAbortedDelivery, shareLostJob, shareReturnedAfterAccept, shareTwoHolders } from "./checkers/share-groups";
 import { duplicate, inconsistentOffsets, lostWrite, nonmonotonicSend, unseenAfterHeal } from "./checkers/writes";
 import { zombieWriteAfterFence } from "./checkers/zombies";
 import type { HistoryEvent } from "./events";
@@ -42,6 +43,10 @@ export const checkers: Readonly<Record<Invariant, Checker>> = {
   "metadata-agreement": metadataAgreement,
   "unseen-after-heal": unseenAfterHeal,
   "request-unanswered": requestUnanswered,
+  "share-two-holders": shareTwoHolders,
+  "share-returned-after-accept": shareReturnedAfterAccept,
+  "share-lost-job": shareLostJob,
+  "share-aborted-delivery": shareAbortedDelivery,
 };
 
 /**

@@ -6,7 +6,9 @@
  * operation lasts from `invokeMs` to `endMs`. Two operations of different processes are ordered only if one ended before the
  * other was invoked.
  */
-export type HistoryEvent = ClientEvent | ObservedEvent | RunEvent;
+export type HistoryEvent = ClientEvent | ShareEvent | ObservedEvent | RunEvent;
+
+export type ShareEvent = ShareDeliveryEvent | ShareAcknowledgeEvent | DeadLetterEvent | ShareDrainedEvent;
 
 export type ClientEvent =
   | SendEvent
@@ -165,6 +167,62 @@ export interface RequestEvent {
   invokeMs: number;
   /** `peer-gone`: the connection was closed. */
   outcome: { kind: "answered" | "peer-gone" | "unanswered"; endMs: number };
+}
+
+/** The records of one partition that a share consumer has acquired with one fetch. */
+export interface ShareDeliveryEvent {
+  type: "share-delivery";
+  process: string;
+  /** One consumer instance. */
+  consumer: string;
+  group: string;
+  partition: PartitionName;
+  records: readonly (readonly [offset: number, value: Value, deliveryCount: number])[];
+  /** The epoch of the leader that served the fetch, if it is certain. A new leader does not know the holders of the previous one. */
+  leaderEpoch?: number;
+  /** The group's lock duration. */
+  lockMs: number;
+  /** No later than the fetch was sent. */
+  invokeMs: number;
+  endMs: number;
+}
+
+/** An acknowledgement of some records. A client that may be killed also records it as `unknown` before it is sent. */
+export interface ShareAcknowledgeEvent {
+  type: "share-acknowledge";
+  process: string;
+  consumer: string;
+  group: string;
+  partition: PartitionName;
+  offsets: readonly number[];
+  kind: "accept" | "release" | "reject" | "renew";
+  invokeMs: number;
+  /** `not-held`: INVALID_RECORD_STATE, in the session that acquired the records. Every other error is `unknown`. */
+  outcome: { kind: "acked"; endMs: number } | { kind: "not-held"; endMs: number } | { kind: "unknown" };
+}
+
+/** A record that was read from a group's dead-letter topic. `partition` and `offset` are those of the failed record. */
+export interface DeadLetterEvent {
+  type: "dead-letter";
+  group: string;
+  partition: PartitionName;
+  offset: number;
+  atMs: number;
+}
+
+/**
+ * After all faults have ended and the producers have stopped, the group has worked until its lag was 0, and its dead letters were
+ * read. The group must have started at the earliest offset, and must have a dead-letter topic.
+ */
+export interface ShareDrainedEvent {
+  type: "share-drained";
+  group: string;
+  partitions: readonly PartitionName[];
+  isolation: Isolation;
+  /** False if the lag was not 0 when time was up. */
+  completed: boolean;
+  detail?: string;
+  atMs: number;
 }
 
 /** A replica's high watermark or last stable offset. */

@@ -25,6 +25,10 @@ export const invariants = [
   "metadata-agreement",
   "unseen-after-heal",
   "request-unanswered",
+  "share-two-holders",
+  "share-returned-after-accept",
+  "share-lost-job",
+  "share-aborted-delivery",
 ] as const;
 
 export type Invariant = (typeof invariants)[number];

@@ -58,6 +58,28 @@ const fields: Record<HistoryEvent["type"], Record<string, FieldKind>> = {
   transaction: { process: "string", producer: "string", transaction: "string", beginMs: "number", outcome: "object" },
   fence: { process: "string", producer: "string", by: "string", atMs: "number" },
   request: { process: "string", node: "number", request: "string", invokeMs: "number", outcome: "object" },
+  "share-delivery": {
+    process: "string",
+    consumer: "string",
+    group: "string",
+    partition: "string",
+    records: "array",
+    lockMs: "number",
+    invokeMs: "number",
+    endMs: "number",
+  },
+  "share-acknowledge": {
+    process: "string",
+    consumer: "string",
+    group: "string",
+    partition: "string",
+    offsets: "array",
+    kind: "string",
+    invokeMs: "number",
+    outcome: "object",
+  },
+  "dead-letter": { group: "string", partition: "string", offset: "number", atMs: "number" },
+  "share-drained": { group: "string", partitions: "array", isolation: "string", completed: "boolean", atMs: "number" },
   "high-watermark": { node: "number", partition: "string", leaderEpoch: "number", offset: "number", atMs: "number" },
   "last-stable-offset": {
     node: "number",
@@ -152,12 +174,14 @@ function timeOf(event: HistoryEvent): number | undefined {
   switch (event.type) {
     case "send":
     case "commit":
+    case "share-acknowledge":
       return event.outcome.kind === "unknown" ? event.invokeMs : event.outcome.endMs;
     case "transaction":
       return event.outcome.kind === "unknown" ? event.beginMs : event.outcome.endMs;
     case "request":
       return event.outcome.endMs;
     case "poll":
+    case "share-delivery":
     case "rebalance":
     case "committed-read":
       return event.endMs;

@@ -2,6 +2,7 @@ import { assert } from "@moldau/base";
 import { generatedCodec, twoPassCodec, type Codec, type GeneratedType } from "./codec";
 import { AppendReply, AppendRequest, ReadReply, ReadRequest } from "./generated/moldau/v1/broker";
 import { Frame, KafkaAnswer, KafkaCall } from "./generated/moldau/v1/common";
+import { ShareReply, ShareRequest } from "./generated/moldau/v1/share";
 import * as generated from "./generated/two-pass-codecs";
 import type { LocalReadResult } from "./local-read-result";
 
@@ -11,6 +12,8 @@ export const codecs = {
   AppendReply: twoPassCodec(generated.appendReply),
   ReadRequest: twoPassCodec(generated.readRequest),
   ReadReply: twoPassCodec({ ...generated.readReply, size: sizeWithoutFiles }),
+  ShareRequest: twoPassCodec(generated.shareRequest),
+  ShareReply: twoPassCodec(generated.shareReply),
   KafkaCall: twoPassCodec(generated.kafkaCall),
   KafkaAnswer: twoPassCodec(generated.kafkaAnswer),
   Frame: twoPassCodec(generated.frame),
@@ -31,6 +34,8 @@ const inTwoPasses = new Map<unknown, unknown>([
   [AppendReply, codecs.AppendReply],
   [ReadRequest, codecs.ReadRequest],
   [ReadReply, codecs.ReadReply],
+  [ShareRequest, codecs.ShareRequest],
+  [ShareReply, codecs.ShareReply],
   [KafkaCall, codecs.KafkaCall],
   [KafkaAnswer, codecs.KafkaAnswer],
   [Frame, codecs.Frame],

@@ -1,5 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import type { AppendResult } from "./generated/moldau/v1/broker";
+import type { ShareResult } from "./generated/moldau/v1/share";
 import type { LocalReadResult } from "./local-read-result";
 
 interface PartitionRef {
@@ -46,5 +47,18 @@ export function newReadResult(
     preferredReadReplica: -1,
     records: [],
     traceparent: "",
+  };
+}
+
+/** The result of a partition without an error and without records. */
+export function newShareResult(): ShareResult {
+  return {
+    errorCode: 0,
+    errorMessage: "",
+    acknowledgeErrorCode: 0,
+    acknowledgeErrorMessage: "",
+    records: [],
+    acquired: [],
+    heldRecords: 0,
   };
 }

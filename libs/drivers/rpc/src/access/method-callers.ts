@@ -80,10 +80,18 @@ const broker: Rules<typeof BrokerDefinition> = {
   claim: { callers: ["coordinator"], claims: ({ ownerId }) => ({ nodeId: ownerId }) },
   writeMarkers: { callers: ["coordinator", "gateway"] },
   appendDeadLetters: { callers: ["broker"] },
+  share: { callers: ["gateway"] },
+  describeSharePartitions: { callers: ["coordinator"] },
 };
 
+/** ReadShareGroupState and WriteShareGroupState: the calls of the leaders of share-partitions. */
+const shareStateApis: ReadonlySet<number> = new Set([84, 85]);
+
 const coordinator: Rules<typeof CoordinatorDefinition> = {
-  handle: { callers: ["gateway"] },
+  handle: {
+    callers: ["gateway", "broker"],
+    claims: ({ apiKey }) => (shareStateApis.has(apiKey) ? {} : { roles: ["gateway"] }),
+  },
   verifyTransaction: { callers: ["broker", "coordinator"] },
   writeMarkers: { callers: ["coordinator", "gateway"] },
   prepareShards: { callers: ["coordinator"], claims: ({ leavingNodeId }) => ({ nodeId: leavingNodeId }) },

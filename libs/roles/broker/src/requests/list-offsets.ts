@@ -17,11 +17,18 @@ const EARLIEST_LOCAL = -4;
 export function createListOffsets(core: BrokerCore): (request: OffsetsRequest) => Promise<OffsetsReply> {
   return async (request) => {
     await core.partitions.whenReady(request.partitions);
-    return { partitions: await mapInTurns(core.clock, request.partitions, (asked) => listOne(core, request, asked)) };
+    return {
+      partitions: await mapInTurns(core.clock, request.partitions, (asked) => listOffset(core, request, asked)),
+    };
   };
 }
 
-async function listOne(core: BrokerCore, request: OffsetsRequest, asked: OffsetsPartition): Promise<OffsetsResult> {
+/** Looks up one partition that is open. */
+export async function listOffset(
+  core: BrokerCore,
+  request: Pick<OffsetsRequest, "replicaId" | "isolationLevel">,
+  asked: OffsetsPartition,
+): Promise<OffsetsResult> {
   const { topicId, partition, timestamp } = asked;
   const answer = (errorCode: number, found?: { timestamp?: number; offset: number; leaderEpoch?: number }) => ({
     topicId,
@@ -62,7 +69,7 @@ async function listOne(core: BrokerCore, request: OffsetsRequest, asked: Offsets
     if (failure instanceof CompressionError || failure instanceof CorruptBatchError) return answer(failure.code);
     if (!(failure instanceof StorageError)) throw failure;
     // The replica has moved to another log directory.
-    if (hosted.isMoving || hosted.log !== log) return hosted.whenIdle().then(() => listOne(core, request, asked));
+    if (hosted.isMoving || hosted.log !== log) return hosted.whenIdle().then(() => listOffset(core, request, asked));
     return answer(failure.code);
   }
 }

@@ -336,7 +336,7 @@ function count(core: BrokerCore, request: ReadRequest, pass: ReadPass): void {
  * Batches and, for `read_committed`, the aborted transactions in them. The log cleaner deletes aborted records together with their
  * entries in the transaction index, so both are read again if it replaced segments in between.
  */
-async function readWithAborted(log: PartitionLog, wanted: LogReadRequest, isCommitted: boolean) {
+export async function readWithAborted(log: PartitionLog, wanted: LogReadRequest, isCommitted: boolean) {
   for (;;) {
     const { replacements } = log;
     const read = await log.read(wanted);

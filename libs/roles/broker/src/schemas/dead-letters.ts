@@ -2,9 +2,11 @@
 import { isRetriable, KafkaError, kafkaErrorName } from "@moldau/base";
 import { newAppendResult } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
+import type { MetadataImage } from "@moldau/metadata";
 import { type Broker, CALL_TIMEOUT_MS, leaderOf } from "./leader-of";
 
 const SUFFIX = ".dead-letters";
+const TOPIC_RESOURCE = 2;
 
 /** Appends the batches with acks=all. Returns why that is impossible; rejects if it may be possible later. */
 export async function writeDeadLetters(
@@ -34,6 +36,12 @@ export async function writeDeadLetters(
   }
 }
 
+/** Whether share groups may write their dead letters to the topic (KIP-1191). */
+export function acceptsShareDeadLetters(image: MetadataImage, topic: string): boolean {
+  const value = image.configs(TOPIC_RESOURCE, topic).get("errors.deadletterqueue.group.enable");
+  return value?.trim().toLowerCase() === "true" && !topic.startsWith("__");
+}
+
 /** The receiving side. Brokers may append to no other topics of each other. */
 export function onlyDeadLetters(
   { observer }: Pick<RoleContext, "observer">,
@@ -41,7 +49,11 @@ export function onlyDeadLetters(
 ): Broker["append"] {
   return async (request, call) => {
     const names = request.partitions.map(({ topicId }) => observer.image.topicsById.get(topicId)?.name);
-    if (names.every((name) => name?.endsWith(SUFFIX))) {
+    if (
+      names.every(
+        (name) => name !== undefined && (name.endsWith(SUFFIX) || acceptsShareDeadLetters(observer.image, name)),
+      )
+    ) {
       const partitions = request.partitions.map((asked) => ({ ...asked, ownerEpoch: -1, claimOffset: -1 }));
       return append({ ...request, partitions, internal: false, transactionalId: "" }, call);
     }

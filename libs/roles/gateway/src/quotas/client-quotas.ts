@@ -98,6 +98,19 @@ export class ClientQuotas {
     return Math.max(bandwidthMs, requestMs);
   }
 
+  /**
+   * Counts the bytes of a share fetch. Its records are acquired, so they are sent even above the quota: an empty response would cost
+   * them an attempt. Returns the throttle time. Unit: ms.
+   */
+  countShareFetch(call: Call, bytes: number): number {
+    const requestMs = this.countProcessing(call);
+    if (!this.fetch.enabled) return requestMs;
+    const nowMs = this.clock.monotonicMs();
+    const bandwidthMs = this.fetch.record(call, bytes, nowMs);
+    if (bandwidthMs > requestMs) mute(this.fetch, call, bandwidthMs, nowMs);
+    return Math.max(bandwidthMs, requestMs);
+  }
+
   /** Counts the bytes of a fetch's answer that are not records. */
   countFetchOverhead(call: Call, answer: readonly Piece[], recordBytes: number): void {
     if (!this.fetch.enabled) return;

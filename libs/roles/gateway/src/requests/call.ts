@@ -83,12 +83,15 @@ export type Hop = Pick<Span, "traceparent" | "end">;
 /** The part of a call that is needed to decode the request and encode the response. */
 export type Request = Pick<Call, "apiKey" | "version" | "correlationId" | "body" | "budget">;
 
-/** The part of a connection that quotas need. */
+/** The part of a connection that quotas and share sessions need. */
 export interface Channel {
   /** Stops reading requests for this long; responses are still sent. */
   mute(ms: number): void;
   /** Closes the connection between two requests. */
   leave?(reason: string): void;
+  /** See `Connection`. */
+  readonly isLeaving?: boolean;
+  isNeeded?: (() => boolean) | undefined;
   /** While a request is handed over: since when it waited for the end of a mute; 0 if it did not. */
   readonly heldSinceMs?: number;
 }

@@ -10,6 +10,8 @@ const SLOW_WATCH_MS = 1_000;
 const operations: ReadonlyMap<number, readonly [name: string, type: string]> = new Map([
   [ApiKey.Produce, ["send", "send"]],
   [ApiKey.Fetch, ["poll", "receive"]],
+  [ApiKey.ShareFetch, ["poll", "receive"]],
+  [ApiKey.ShareAcknowledge, ["ack", "settle"]],
   [ApiKey.OffsetCommit, ["commit", "settle"]],
   [ApiKey.TxnOffsetCommit, ["commit", "settle"]],
 ]);

@@ -35,6 +35,8 @@ import { getTelemetrySubscriptions } from "../apis/71-get-telemetry-subscription
 import { pushTelemetry } from "../apis/72-push-telemetry";
 import { listConfigResources } from "../apis/74-list-config-resources";
 import { describeTopicPartitions } from "../apis/75-describe-topic-partitions";
+import { shareFetch } from "../apis/78-share-fetch";
+import { shareAcknowledge } from "../apis/79-share-acknowledge";
 import {
   addRaftVoter,
   alterClientQuotas,
@@ -171,6 +173,8 @@ export const servedApis: ReadonlyMap<number, ServedApi> = new Map<number, Served
   [ApiKey.DescribeTopicPartitions, { handler: describeTopicPartitions, min: 0, max: 0 }],
   [ApiKey.ShareGroupHeartbeat, { handler: shareGroupHeartbeat, min: 1, max: 1, feature: SHARE_FEATURE }],
   [ApiKey.ShareGroupDescribe, { handler: shareGroupDescribe, min: 1, max: 1, feature: SHARE_FEATURE }],
+  [ApiKey.ShareFetch, { handler: shareFetch, min: 1, max: 2, feature: SHARE_FEATURE, throttling: "own" }],
+  [ApiKey.ShareAcknowledge, { handler: shareAcknowledge, min: 1, max: 2, feature: SHARE_FEATURE }],
   [ApiKey.AddRaftVoter, { handler: addRaftVoter, min: 0, max: 1 }],
   [ApiKey.RemoveRaftVoter, { handler: removeRaftVoter, min: 0, max: 0 }],
   [ApiKey.InitializeShareGroupState, { handler: shareGroupState, min: 0, max: 0, feature: SHARE_FEATURE }],

@@ -45,6 +45,7 @@ export class KafkaConnection<D> implements Connection<D> {
   data!: D;
   bytesIn = 0;
   bytesOut = 0;
+  isNeeded: (() => boolean) | undefined;
   readonly #aborting = new AbortController();
   readonly #exchanges: Exchange[] = [];
   readonly #forget: () => void;
@@ -74,6 +75,9 @@ export class KafkaConnection<D> implements Connection<D> {
   }
   get closed(): boolean {
     return this.signal.aborted;
+  }
+  get isLeaving(): boolean {
+    return this.#leaving !== undefined;
   }
   get inFlight(): number {
     return this.#exchanges.length;
@@ -120,7 +124,7 @@ export class KafkaConnection<D> implements Connection<D> {
     const exchanges = this.#exchanges;
     if (this.closed) return;
     while (exchanges[0]?.response !== undefined) this.#respond(exchanges.shift()!);
-    if (this.#leaving !== undefined) {
+    if (this.#leaving !== undefined && this.isNeeded?.() !== true) {
       if (exchanges[0]?.isStarted !== true) this.close(this.#leaving.reason, this.#leaving.endedBy);
       return;
     }

@@ -3,6 +3,7 @@ import type { TwoPasses } from "../codec";
 import type { AbortedTransaction, AppendPartition, AppendReply, AppendRequest, AppendResult, ReadPartition, ReadReply, ReadRequest, ReadResult, RecordError } from "./moldau/v1/broker";
 import type { Frame, KafkaAnswer, KafkaCall, Parcel } from "./moldau/v1/common";
 import type { FollowerReport, JoinedPartition, LeaderPush, PartitionProgress, PushedPartition } from "./moldau/v1/replication";
+import type { AcquiredRange, ShareAcknowledgement, SharePartitionRequest, ShareReply, ShareRequest, ShareResult } from "./moldau/v1/share";
 import { WireReader, bytesFieldSize, delimitedSize, numberFieldSize, optionalFieldSize, stringFieldSize, writeBytesField, writeDelimited, writeNumberField, writeOptionalField, writeStringField, writeVarint } from "../wire";
 
 const NO_BYTES = new Uint8Array(0);
@@ -941,6 +942,267 @@ function readPartitionProgress(reader: WireReader): PartitionProgress {
     else if (tag === 0x10) message.logEndOffset = reader.int64();
     else if (tag === 0x18) message.logStartOffset = reader.int64();
     else if (tag === 0x20) message.hasLeft = reader.bool();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+export const shareRequest: TwoPasses<ShareRequest> = {
+  size: sizeShareRequest,
+  write: writeShareRequest,
+  decode: (bytes) => readShareRequest(new WireReader(bytes)),
+};
+
+function sizeShareRequest(message: ShareRequest): number {
+  let size = stringFieldSize(message.groupId) +
+    stringFieldSize(message.holder) +
+    numberFieldSize(message.end) +
+    numberFieldSize(message.maxRecords) +
+    numberFieldSize(message.maxBytes) +
+    numberFieldSize(message.minBytes) +
+    numberFieldSize(message.maxWaitMs) +
+    numberFieldSize(message.batchSize) +
+    numberFieldSize(message.isRecordLimit ? 1 : 0);
+  for (const item of message.partitions) size += delimitedSize(sizeSharePartitionRequest(item));
+  return size;
+}
+
+function writeShareRequest(message: ShareRequest, target: Buffer, position: number): number {
+  position = writeStringField(target, position, 0x0a, message.groupId);
+  position = writeStringField(target, position, 0x12, message.holder);
+  position = writeNumberField(target, position, 0x18, message.end);
+  for (const item of message.partitions) {
+    target[position] = 0x22;
+    position = writeVarint(target, position + 1, sizeSharePartitionRequest(item));
+    position = writeSharePartitionRequest(item, target, position);
+  }
+  position = writeNumberField(target, position, 0x28, message.maxRecords);
+  position = writeNumberField(target, position, 0x30, message.maxBytes);
+  position = writeNumberField(target, position, 0x38, message.minBytes);
+  position = writeNumberField(target, position, 0x40, message.maxWaitMs);
+  position = writeNumberField(target, position, 0x48, message.batchSize);
+  position = writeNumberField(target, position, 0x50, message.isRecordLimit ? 1 : 0);
+  return position;
+}
+
+function readShareRequest(reader: WireReader): ShareRequest {
+  const message: ShareRequest = {
+    groupId: "",
+    holder: "",
+    end: 0,
+    partitions: [],
+    maxRecords: 0,
+    maxBytes: 0,
+    minBytes: 0,
+    maxWaitMs: 0,
+    batchSize: 0,
+    isRecordLimit: false,
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x0a) message.groupId = reader.string();
+    else if (tag === 0x12) message.holder = reader.string();
+    else if (tag === 0x18) message.end = reader.int32();
+    else if (tag === 0x22) {
+      const outer = reader.enter();
+      message.partitions.push(readSharePartitionRequest(reader));
+      reader.leave(outer);
+    }
+    else if (tag === 0x28) message.maxRecords = reader.int32();
+    else if (tag === 0x30) message.maxBytes = reader.int32();
+    else if (tag === 0x38) message.minBytes = reader.int32();
+    else if (tag === 0x40) message.maxWaitMs = reader.int32();
+    else if (tag === 0x48) message.batchSize = reader.int32();
+    else if (tag === 0x50) message.isRecordLimit = reader.bool();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizeSharePartitionRequest(message: SharePartitionRequest): number {
+  let size = stringFieldSize(message.topicId) +
+    numberFieldSize(message.partition) +
+    numberFieldSize(message.acquires ? 1 : 0) +
+    numberFieldSize(message.isNew ? 1 : 0);
+  for (const item of message.acknowledgements) size += delimitedSize(sizeShareAcknowledgement(item));
+  return size;
+}
+
+function writeSharePartitionRequest(message: SharePartitionRequest, target: Buffer, position: number): number {
+  position = writeStringField(target, position, 0x0a, message.topicId);
+  position = writeNumberField(target, position, 0x10, message.partition);
+  for (const item of message.acknowledgements) {
+    target[position] = 0x1a;
+    position = writeVarint(target, position + 1, sizeShareAcknowledgement(item));
+    position = writeShareAcknowledgement(item, target, position);
+  }
+  position = writeNumberField(target, position, 0x20, message.acquires ? 1 : 0);
+  position = writeNumberField(target, position, 0x28, message.isNew ? 1 : 0);
+  return position;
+}
+
+function readSharePartitionRequest(reader: WireReader): SharePartitionRequest {
+  const message: SharePartitionRequest = {
+    topicId: "",
+    partition: 0,
+    acknowledgements: [],
+    acquires: false,
+    isNew: false,
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x0a) message.topicId = reader.string();
+    else if (tag === 0x10) message.partition = reader.int32();
+    else if (tag === 0x1a) {
+      const outer = reader.enter();
+      message.acknowledgements.push(readShareAcknowledgement(reader));
+      reader.leave(outer);
+    }
+    else if (tag === 0x20) message.acquires = reader.bool();
+    else if (tag === 0x28) message.isNew = reader.bool();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizeShareAcknowledgement(message: ShareAcknowledgement): number {
+  return numberFieldSize(message.firstOffset) +
+    numberFieldSize(message.lastOffset) +
+    bytesFieldSize(message.types);
+}
+
+function writeShareAcknowledgement(message: ShareAcknowledgement, target: Buffer, position: number): number {
+  position = writeNumberField(target, position, 0x08, message.firstOffset);
+  position = writeNumberField(target, position, 0x10, message.lastOffset);
+  position = writeBytesField(target, position, 0x1a, message.types);
+  return position;
+}
+
+function readShareAcknowledgement(reader: WireReader): ShareAcknowledgement {
+  const message: ShareAcknowledgement = {
+    firstOffset: 0,
+    lastOffset: 0,
+    types: NO_BYTES,
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x08) message.firstOffset = reader.int64();
+    else if (tag === 0x10) message.lastOffset = reader.int64();
+    else if (tag === 0x1a) message.types = reader.view();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+export const shareReply: TwoPasses<ShareReply> = {
+  size: sizeShareReply,
+  write: writeShareReply,
+  decode: (bytes) => readShareReply(new WireReader(bytes)),
+};
+
+function sizeShareReply(message: ShareReply): number {
+  let size = 0;
+  for (const item of message.partitions) size += delimitedSize(sizeShareResult(item));
+  return size;
+}
+
+function writeShareReply(message: ShareReply, target: Buffer, position: number): number {
+  for (const item of message.partitions) {
+    target[position] = 0x0a;
+    position = writeVarint(target, position + 1, sizeShareResult(item));
+    position = writeShareResult(item, target, position);
+  }
+  return position;
+}
+
+function readShareReply(reader: WireReader): ShareReply {
+  const message: ShareReply = {
+    partitions: [],
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x0a) {
+      const outer = reader.enter();
+      message.partitions.push(readShareResult(reader));
+      reader.leave(outer);
+    }
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizeShareResult(message: ShareResult): number {
+  let size = numberFieldSize(message.errorCode) +
+    stringFieldSize(message.errorMessage) +
+    numberFieldSize(message.acknowledgeErrorCode) +
+    stringFieldSize(message.acknowledgeErrorMessage) +
+    numberFieldSize(message.heldRecords);
+  for (const item of message.records) size += delimitedSize(item.length);
+  for (const item of message.acquired) size += delimitedSize(sizeAcquiredRange(item));
+  return size;
+}
+
+function writeShareResult(message: ShareResult, target: Buffer, position: number): number {
+  position = writeNumberField(target, position, 0x08, message.errorCode);
+  position = writeStringField(target, position, 0x12, message.errorMessage);
+  position = writeNumberField(target, position, 0x18, message.acknowledgeErrorCode);
+  position = writeStringField(target, position, 0x22, message.acknowledgeErrorMessage);
+  for (const item of message.records) position = writeDelimited(target, position, 0x2a, item);
+  for (const item of message.acquired) {
+    target[position] = 0x32;
+    position = writeVarint(target, position + 1, sizeAcquiredRange(item));
+    position = writeAcquiredRange(item, target, position);
+  }
+  position = writeNumberField(target, position, 0x38, message.heldRecords);
+  return position;
+}
+
+function readShareResult(reader: WireReader): ShareResult {
+  const message: ShareResult = {
+    errorCode: 0,
+    errorMessage: "",
+    acknowledgeErrorCode: 0,
+    acknowledgeErrorMessage: "",
+    records: [],
+    acquired: [],
+    heldRecords: 0,
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x08) message.errorCode = reader.int32();
+    else if (tag === 0x12) message.errorMessage = reader.string();
+    else if (tag === 0x18) message.acknowledgeErrorCode = reader.int32();
+    else if (tag === 0x22) message.acknowledgeErrorMessage = reader.string();
+    else if (tag === 0x2a) message.records.push(reader.view());
+    else if (tag === 0x32) {
+      const outer = reader.enter();
+      message.acquired.push(readAcquiredRange(reader));
+      reader.leave(outer);
+    }
+    else if (tag === 0x38) message.heldRecords = reader.int32();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizeAcquiredRange(message: AcquiredRange): number {
+  return numberFieldSize(message.firstOffset) +
+    numberFieldSize(message.lastOffset) +
+    numberFieldSize(message.deliveryCount);
+}
+
+function writeAcquiredRange(message: AcquiredRange, target: Buffer, position: number): number {
+  position = writeNumberField(target, position, 0x08, message.firstOffset);
+  position = writeNumberField(target, position, 0x10, message.lastOffset);
+  position = writeNumberField(target, position, 0x18, message.deliveryCount);
+  return position;
+}
+
+function readAcquiredRange(reader: WireReader): AcquiredRange {
+  const message: AcquiredRange = {
+    firstOffset: 0,
+    lastOffset: 0,
+    deliveryCount: 0,
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x08) message.firstOffset = reader.int64();
+    else if (tag === 0x10) message.lastOffset = reader.int64();
+    else if (tag === 0x18) message.deliveryCount = reader.int32();
     else reader.skip(tag);
   }
   return message;

@@ -7,6 +7,7 @@
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { Frame, TopicPartitionRef, WriteMarkersReply, WriteMarkersRequest } from "./common";
+import { DescribeSharePartitionsReply, DescribeSharePartitionsRequest, ShareReply, ShareRequest } from "./share";
 
 export interface AppendRequest {
   /** Whose write to wait for: -1 all in-sync replicas, 0 none, 1 the leader. */
@@ -3198,12 +3199,29 @@ export const BrokerDefinition = {
       responseStream: false,
       options: {},
     },
-    /** Append for other brokers: records that failed schema validation, and only to topics named *.dead-letters. */
+    /** Append for other brokers, only to dead-letter topics: those named *.dead-letters, and those that are enabled for share groups. */
     appendDeadLetters: {
       name: "AppendDeadLetters",
       requestType: AppendRequest as typeof AppendRequest,
       requestStream: false,
       responseType: AppendReply as typeof AppendReply,
+      responseStream: false,
+      options: {},
+    },
+    /** ShareFetch and ShareAcknowledge. They are one method, so that the calls of a session arrive in order. */
+    share: {
+      name: "Share",
+      requestType: ShareRequest as typeof ShareRequest,
+      requestStream: false,
+      responseType: ShareReply as typeof ShareReply,
+      responseStream: false,
+      options: {},
+    },
+    describeSharePartitions: {
+      name: "DescribeSharePartitions",
+      requestType: DescribeSharePartitionsRequest as typeof DescribeSharePartitionsRequest,
+      requestStream: false,
+      responseType: DescribeSharePartitionsReply as typeof DescribeSharePartitionsReply,
       responseStream: false,
       options: {},
     },

@@ -1,0 +1,171 @@
+import { KafkaError } from "@moldau/base";
+import type { Now, Rejection, SharePartition, StateWrite } from "@moldau/share-partition";
+import { isCoordinatorUnavailable, type SharePartitionKey, type StateUpdate } from "./persister";
+import type { ShareHost } from "./share-host";
+
+const RETRY_MS = 100;
+/** Acknowledgements fail when the share coordinator has been unavailable for this long. The write itself is repeated further. */
+const PATIENCE_MS = 10_000;
+
+/**
+ * A former leader that has not heard of its successor must not deliver a record whose accept the successor has confirmed. So a leader
+ * serves only fetches that arrive within this time of the start of a successful write, and a new leader confirms no acknowledgement for
+ * this time after it has fenced its predecessor. Under load, the writes of acknowledgements renew the lease at no cost.
+ */
+const LEASE_MS = 250;
+
+const notDurable: Rejection = {
+  error: KafkaError.COORDINATOR_NOT_AVAILABLE,
+  message: "The share coordinator is not available. The acknowledged records may be delivered again.",
+};
+
+export function nowOf({ core: { clock } }: ShareHost): Now {
+  return { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() };
+}
+
+export function sleep({ core }: ShareHost, delayMs: number): Promise<void> {
+  return new Promise((resolve) => core.timers.after(delayMs, resolve));
+}
+
+/** What a client learns of an error of the share coordinator. Source: SharePartition.fetchPersisterError. */
+export function rejectionOf({
+  errorCode,
+  errorMessage,
+}: {
+  errorCode: number;
+  errorMessage?: string | null;
+}): Rejection {
+  const message = errorMessage ?? "";
+  switch (errorCode) {
+    case KafkaError.FENCED_LEADER_EPOCH:
+    case KafkaError.FENCED_STATE_EPOCH:
+      return { error: KafkaError.NOT_LEADER_OR_FOLLOWER, message };
+    case KafkaError.UNKNOWN_TOPIC_OR_PARTITION:
+      return { error: KafkaError.UNKNOWN_TOPIC_OR_PARTITION, message };
+    default:
+      return { error: KafkaError.UNKNOWN_SERVER_ERROR, message };
+  }
+}
+
+export interface DurableRecordsOptions {
+  readonly key: SharePartitionKey;
+  readonly leaderEpoch: number;
+  readonly stateEpoch: number;
+  readonly records: SharePartition;
+  onWritten(): void;
+  /** The share coordinator rejects this leader's state for good. */
+  onFenced(rejection: Rejection): void;
+}
+
+/**
+ * The records of a share-partition in one state epoch, and the writes that make their changes durable. One write is in progress at a
+ * time, and the next one has all changes that were made meanwhile.
+ */
+export class DurableRecords {
+  readonly records: SharePartition;
+  readonly stateEpoch: number;
+  #waits: { writeNumber: number; resolve: (rejection: Rejection | undefined) => void }[] = [];
+  #isWriting = false;
+  #isClosed = false;
+  #failingSinceMs: number | undefined;
+  #leaseEndMs = -Infinity;
+  readonly #confirmsFromMs: number;
+  /** The write that is not confirmed yet. */
+  #write: StateWrite | undefined;
+
+  constructor(
+    private readonly host: ShareHost,
+    private readonly options: DurableRecordsOptions,
+  ) {
+    this.records = options.records;
+    this.stateEpoch = options.stateEpoch;
+    this.#confirmsFromMs = options.leaderEpoch === 0 ? -Infinity : host.core.clock.monotonicMs() + LEASE_MS;
+  }
+
+  get isDurable(): boolean {
+    return this.records.confirmedWrite >= this.records.latestWrite;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Whether a fetch that arrived at this monotonic time may get records. If not, `onWritten` follows when it may be worth asking again. */
+  hasLease(arrivedMs: number): boolean {
+    if (arrivedMs < this.#leaseEndMs) return true;
+    if (this.isDurable) this.records.requestWrite();
+    return false;
+  }
+
+  /** Resolves when the present state is durable, or with the reason why that is unknown. */
+  whenDurable(): Promise<Rejection | undefined> | undefined {
+    const earlyMs = this.#confirmsFromMs - this.host.core.clock.monotonicMs();
+    if (earlyMs <= 0) return this.#whenWritten();
+    return Promise.all([this.#whenWritten(), sleep(this.host, earlyMs)]).then(([rejection]) => rejection);
+  }
+
+  #whenWritten(): Promise<Rejection | undefined> | undefined {
+    if (this.isDurable) return undefined;
+    return new Promise((resolve) => this.#waits.push({ writeNumber: this.records.latestWrite, resolve }));
+  }
+
+  /** Call it after each change of `records`. */
+  writeChanges(): void {
+    if (!this.#isWriting && !this.isDurable) void this.#writeAll();
+  }
+
+  close(rejection: Rejection): void {
+    this.#isClosed = true;
+    this.#resolveWaits(Infinity, rejection);
+  }
+
+  async #writeAll(): Promise<void> {
+    const { host, options } = this;
+    this.#isWriting = true;
+    while (!this.isDurable && !this.#isClosed) {
+      const startedMs = host.core.clock.monotonicMs();
+      const outcome = await host.persister.writes.call(options.key, this.#update);
+      if (this.#isClosed) return;
+      if (outcome.errorCode === KafkaError.NONE) this.#onWritten(startedMs);
+      else if (isCoordinatorUnavailable(outcome.errorCode)) await this.#onUnavailable(startedMs);
+      else return options.onFenced(rejectionOf(outcome));
+    }
+    this.#isWriting = false;
+  }
+
+  readonly #update = (): StateUpdate | undefined => {
+    if (this.#isClosed) return undefined;
+    const { key, leaderEpoch, stateEpoch } = this.options;
+    const { startOffset, deliveryCompleteCount, batches } = (this.#write ??= this.records.takeWrite(nowOf(this.host))!);
+    const { partition } = key;
+    return { partition, leaderEpoch, stateEpoch, startOffset, deliveryCompleteCount, stateBatches: [...batches] };
+  };
+
+  #onWritten(startedMs: number): void {
+    this.#leaseEndMs = startedMs + LEASE_MS;
+    this.records.onWritten(this.#write!);
+    this.#write = undefined;
+    this.#failingSinceMs = undefined;
+    this.#resolveWaits(this.records.confirmedWrite, undefined);
+    this.options.onWritten();
+  }
+
+  #onUnavailable(startedMs: number): Promise<void> {
+    const { host } = this;
+    this.#failingSinceMs ??= startedMs;
+    if (host.core.clock.monotonicMs() - this.#failingSinceMs >= PATIENCE_MS) {
+      host.log.warn(
+        this.options.key,
+        "the share coordinator is not available; the share-partition delivers no records",
+      );
+      this.#resolveWaits(Infinity, notDurable);
+    }
+    return sleep(host, RETRY_MS);
+  }
+
+  #resolveWaits(upToNumber: number, rejection: Rejection | undefined): void {
+    const waits = this.#waits;
+    this.#waits = waits.filter(({ writeNumber }) => writeNumber > upToNumber);
+    for (const { writeNumber, resolve } of waits) if (writeNumber <= upToNumber) resolve(rejection);
+  }
+}

@@ -1,0 +1,44 @@
+import { KafkaError } from "@moldau/base";
+import type { ShareGroupConfig } from "@moldau/config";
+import { SHARE_FEATURE, type MetadataImage } from "@moldau/metadata";
+import type { ShareSettings } from "@moldau/share-partition";
+import type { BrokerCore } from "../broker-core";
+import type { HostedPartition } from "../partitions/hosted-partition";
+import { listOffset } from "../requests/list-offsets";
+
+/** The level of `share.version` that has dead letters (KIP-1191). */
+const DEAD_LETTERS_LEVEL = 2;
+
+export function settingsOf(config: ShareGroupConfig, image: MetadataImage): ShareSettings {
+  return {
+    lockDurationMs: config.recordLockDurationMs,
+    deliveryCountLimit: config.deliveryCountLimit,
+    maxRecordLocks: config.partitionMaxRecordLocks,
+    allowsRenewal: config.renewAcknowledgeEnable,
+    hasDeadLetters: config.deadLetters !== undefined && (image.features.get(SHARE_FEATURE) ?? 0) >= DEAD_LETTERS_LEVEL,
+    retryBackoffMs: config.retryBackoff?.initialMs ?? 0,
+    retryBackoffFactor: config.retryBackoff?.factor ?? 1,
+    retryBackoffMaxMs: config.retryBackoff?.maxMs ?? 0,
+    deliveryDelayMs: config.deliveryDelayMs,
+    ordersByKey: config.orderByKey,
+  };
+}
+
+/** The start offset that `share.auto.offset.reset` gives a new share-partition; undefined if the leader cannot tell yet. */
+export async function initialOffset(
+  core: BrokerCore,
+  { topicId, partition }: HostedPartition,
+  { autoOffsetReset: reset, readCommitted }: ShareGroupConfig,
+): Promise<number | undefined> {
+  const find = async (timestamp: number) => {
+    const reader = { replicaId: -1, isolationLevel: readCommitted ? 1 : 0 };
+    const found = await listOffset(core, reader, { topicId, partition, currentLeaderEpoch: -1, timestamp });
+    return found.errorCode === KafkaError.NONE ? found.offset : undefined;
+  };
+  if (reset.to === "earliest") return find(-2);
+  // The end is read first, so that a record which arrives during the search is not skipped.
+  const latest = await find(-1);
+  if (reset.to !== "by_duration" || latest === undefined) return latest;
+  const offset = await find(Math.max(0, core.clock.nowMs() - reset.durationMs));
+  return offset === -1 ? latest : offset;
+}

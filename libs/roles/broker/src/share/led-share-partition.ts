@@ -1,0 +1,344 @@
+import { KafkaError, type KafkaErrorCode } from "@moldau/base";
+import { type ShareGroupConfig, shareGroupConfigOf } from "@moldau/config";
+import { StorageError } from "@moldau/segment-store";
+import { type Acknowledgement, type Rejection, SharePartition } from "@moldau/share-partition";
+import type { HostedPartition } from "../partitions/hosted-partition";
+import { ReadWait } from "../partitions/read-wait";
+import type { WheelTimer } from "../timer-wheel";
+import { DeadLetterWriter } from "./dead-letter-writer";
+import { DurableRecords, nowOf, rejectionOf, sleep } from "./durable-records";
+import { initialOffset, settingsOf } from "./group-settings";
+import { PageCache } from "./page-cache";
+import { isCoordinatorUnavailable, type ReadOutcome, type SharePartitionKey } from "./persister";
+import { readableOffset, readPage } from "./read-page";
+import type { ShareHost } from "./share-host";
+import type { FetchPart, RecordSource } from "./waiting-fetch";
+
+const RETRY_MS = 100;
+const LOG_WAIT_MS = 60_000;
+/** A share-partition without requests and without work is unloaded after this time. */
+const IDLE_MS = 5 * 60_000;
+
+const notLoaded: Rejection = {
+  error: KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
+  message: "This leader has not delivered records of the partition to the group.",
+};
+const wasReset: Rejection = { error: KafkaError.NOT_LEADER_OR_FOLLOWER, message: "The group's offsets were reset." };
+
+/**
+ * A share-partition at its leader, for one leader epoch. It loads the state, reads the log for the fetches in its queue, runs the one
+ * timer for locks and pauses, and has the changes and the dead letters written. Every event ends in `serve`.
+ */
+export class LedSharePartition implements RecordSource {
+  readonly key: SharePartitionKey;
+  readonly #leaderEpoch: number;
+  readonly #queue: FetchPart[] = [];
+  readonly #pages: PageCache;
+  #config: ShareGroupConfig;
+  /** Undefined until the state is loaded, and while the start offset of a new share-partition is not needed. */
+  #state: DurableRecords | undefined;
+  #deadLetters: DeadLetterWriter | undefined;
+  #loading: Promise<void> | undefined;
+  #isReading = false;
+  #awaitsLease = false;
+  #logWait: ReadWait | undefined;
+  #timer: { dueMs: number; timer: WheelTimer } | undefined;
+  #usedMs: number;
+  #closedBy: Rejection | undefined;
+
+  constructor(
+    private readonly host: ShareHost,
+    groupId: string,
+    readonly hosted: HostedPartition,
+    private readonly onClosed: () => void,
+  ) {
+    this.key = { groupId, topicId: hosted.topicId, partition: hosted.partition };
+    this.#leaderEpoch = hosted.replica.leaderEpoch;
+    this.#pages = new PageCache(host.pageBudget);
+    this.#config = this.#currentConfig();
+    this.#usedMs = host.core.clock.monotonicMs();
+  }
+
+  get records(): SharePartition | undefined {
+    return this.#state?.records;
+  }
+  get config(): ShareGroupConfig {
+    return this.#config;
+  }
+  get closedBy(): Rejection | undefined {
+    return this.#closedBy;
+  }
+  get deadLetterProblem(): string {
+    return this.#deadLetters?.problem ?? "";
+  }
+  get labels(): [group: string, topic: string, partition: string] {
+    return [this.key.groupId, this.hosted.topic, String(this.key.partition)];
+  }
+  get isBusy(): boolean {
+    return this.#loading !== undefined || this.#isReading || this.#awaitsLease;
+  }
+
+  /** Whether this broker still leads the partition in the same epoch. If not, the share-partition is closed. */
+  checkLeader(): boolean {
+    const { replica } = this.hosted;
+    if (replica.isLeader && replica.leaderEpoch === this.#leaderEpoch) return this.#closedBy === undefined;
+    this.close({ error: replica.checkLeader(-1) || KafkaError.NOT_LEADER_OR_FOLLOWER, message: "" });
+    return false;
+  }
+
+  // ---- requests ------------------------------------------------------------------------------------------------------
+
+  enqueue(part: FetchPart): void {
+    if (this.#closedBy !== undefined) return part.fetch.fail(part, this.#closedBy);
+    this.#usedMs = this.host.core.clock.monotonicMs();
+    this.#queue.push(part);
+    if (this.#state === undefined) void this.load();
+  }
+
+  dequeue(part: FetchPart): void {
+    const index = this.#queue.indexOf(part);
+    if (index >= 0) this.#queue.splice(index, 1);
+  }
+
+  /**
+   * Applies the acknowledgements at once. Success is reported only when the whole state is durable, even if nothing has changed: a
+   * repeated acknowledgement must not confirm what the first one has not written yet.
+   */
+  acknowledge(
+    holder: string,
+    batches: readonly Acknowledgement[],
+  ): Rejection | Promise<Rejection | undefined> | undefined {
+    const state = this.#state;
+    if (state === undefined) return notLoaded;
+    this.#followConfig();
+    const rejection = state.records.acknowledge(holder, batches, nowOf(this.host), this.host.metrics.countAcknowledged);
+    if (rejection !== undefined) return rejection;
+    const durable = state.whenDurable();
+    this.serve();
+    return durable;
+  }
+
+  /** Ends the fetches of sessions that have ended, and releases their records. */
+  release(hasEnded: (holder: string) => boolean, options: { backsOff: boolean }): void {
+    for (const { fetch } of this.#queue.filter(({ fetch }) => hasEnded(fetch.holder))) fetch.end();
+    this.records?.release(hasEnded, options, nowOf(this.host));
+    this.serve();
+  }
+
+  // ---- loading -------------------------------------------------------------------------------------------------------
+
+  /**
+   * Reads the state from the share coordinator. If it is already loaded, this only finds out whether the group's offsets were reset
+   * or deleted. Both need an empty group, so a check for each new session is enough. Nothing is delivered meanwhile.
+   */
+  load(): Promise<void> {
+    this.#usedMs = this.host.core.clock.monotonicMs();
+    return (this.#loading ??= this.#load().then(() => {
+      this.#loading = undefined;
+      // A fetch may have arrived just after a load that had no reason to choose a start offset.
+      if (this.#state === undefined && this.#queue.length > 0) void this.load();
+      this.#resume();
+    }));
+  }
+
+  async #load(): Promise<void> {
+    const { host, key } = this;
+    const startedMs = host.core.clock.monotonicMs();
+    const part = () => (this.#closedBy ? undefined : { partition: key.partition, leaderEpoch: this.#leaderEpoch });
+    for (; this.checkLeader(); await sleep(host, RETRY_MS)) {
+      const stored: ReadOutcome = await host.persister.reads.call(key, part);
+      if (isCoordinatorUnavailable(stored.errorCode) || !this.checkLeader()) continue;
+      if (stored.errorCode !== KafkaError.NONE) return this.close(rejectionOf(stored));
+      if (stored.stateEpoch === this.#state?.stateEpoch) return;
+      this.#dropState(wasReset);
+      const isNew = stored.startOffset! < 0;
+      // Describing a group must not choose its start offset.
+      if (isNew && this.#queue.length === 0) return;
+      this.#followConfig();
+      const startOffset = isNew ? await initialOffset(host.core, this.hosted, this.#config) : stored.startOffset;
+      if (startOffset === undefined || !this.checkLeader()) continue;
+      const settings = settingsOf(this.#config, host.context.observer.image);
+      const records = new SharePartition({ startOffset, batches: stored.stateBatches! }, settings, nowOf(host));
+      if (isNew) records.requestWrite();
+      this.#setState(records, stored.stateEpoch!);
+      return host.metrics.loadTimeMs.of().observe(host.core.clock.monotonicMs() - startedMs);
+    }
+  }
+
+  #setState(records: SharePartition, stateEpoch: number): void {
+    const { host, key } = this;
+    const { logEndOffset } = this.hosted.replica;
+    if (records.endOffset > logEndOffset) {
+      host.log.warn(
+        { endOffset: records.endOffset, logEndOffset, ...key },
+        "a share group is ahead of the log, and will skip the records in between; reset its offsets to get them",
+      );
+    }
+    this.#state = new DurableRecords(host, {
+      key,
+      leaderEpoch: this.#leaderEpoch,
+      stateEpoch,
+      records,
+      onWritten: () => (this.#awaitsLease ? this.#resume() : this.serve()),
+      onFenced: (rejection) => this.close(rejection),
+    });
+  }
+
+  #dropState(rejection: Rejection): void {
+    this.#state?.close(rejection);
+    this.#state = undefined;
+    this.#deadLetters = undefined;
+  }
+
+  #currentConfig(): ShareGroupConfig {
+    const { observer, config } = this.host.context;
+    return shareGroupConfigOf(observer.image, config, this.key.groupId);
+  }
+
+  #followConfig(): void {
+    const config = this.#currentConfig();
+    if (config === this.#config) return;
+    this.#config = config;
+    this.#pages.clear();
+    this.#logWait?.end();
+    this.records?.configure(settingsOf(config, this.host.context.observer.image));
+  }
+
+  // ---- serving -------------------------------------------------------------------------------------------------------
+
+  /** Gives records to the fetches in the queue, first come, first served. Then starts what the changes require. */
+  serve(): void {
+    const state = this.#state;
+    if (state === undefined || !this.checkLeader()) return;
+    const { records } = state;
+    this.#followConfig();
+    records.onLogStartOffset(this.hosted.replica.logStartOffset);
+    const queue = this.#queue;
+    this.#awaitsLease = false;
+    for (let i = 0; i < queue.length && this.#mayServe(records);) {
+      const part = queue[i]!;
+      this.#awaitsLease = !state.hasLease(part.fetch.arrivedMs);
+      if (this.#awaitsLease) break;
+      this.#fill(part, records);
+      part.fetch.check();
+      if (queue[i] === part) i++;
+    }
+    this.#pages.trim(records.startOffset);
+    state.writeChanges();
+    this.#setTimer(records);
+    if (records.counts.archiving > 0) (this.#deadLetters ??= new DeadLetterWriter(this.host, this, state)).start();
+  }
+
+  /** After a load, a read or a new lease, fetches that only waited for it may end. */
+  #resume(): void {
+    this.serve();
+    for (const { fetch } of [...this.#queue]) fetch.check();
+  }
+
+  /** Whether a record can be acquired. If only new records are missing, waits for them. */
+  #mayServe(records: SharePartition): boolean {
+    if (this.#loading !== undefined || this.#isReading) return false;
+    const offset = records.nextOffset(0);
+    if (offset === undefined) return false;
+    if (offset < readableOffset(this.hosted, this.#config.readCommitted)) return true;
+    this.hosted.log.noteReaderAt(offset);
+    this.#awaitLog();
+    return false;
+  }
+
+  #fill(part: FetchPart, records: SharePartition): void {
+    const { fetch } = part;
+    const readable = readableOffset(this.hosted, this.#config.readCommitted);
+    while (!fetch.isFull) {
+      const offset = records.nextOffset(part.fromOffset);
+      if (offset === undefined) return;
+      if (offset >= readable) return this.#awaitLog();
+      const page = this.#pages.at(offset);
+      if (page === undefined) return void this.#read(offset, offset >= records.endOffset);
+      const acquisition = records.acquire(fetch.wanted(part, readable), page, nowOf(this.host));
+      this.hosted.cells.bytesOut.value += fetch.add(part, acquisition);
+    }
+  }
+
+  async #read(offset: number, isNew: boolean): Promise<void> {
+    const { hosted, host } = this;
+    const config = this.#config;
+    const { readCommitted, orderByKey: withKeys } = config;
+    this.#isReading = true;
+    try {
+      const isRead = await this.#pages.load(isNew, (maxBytes) =>
+        readPage(hosted, { offset, maxBytes, readCommitted, withKeys }),
+      );
+      if (!isRead) await sleep(host, RETRY_MS);
+    } catch (error) {
+      await this.#onReadFailed(offset, error);
+    }
+    this.#isReading = false;
+    if (config !== this.#config || !this.checkLeader()) this.#pages.clear();
+    this.#resume();
+  }
+
+  async #onReadFailed(offset: number, error: unknown): Promise<void> {
+    const { hosted, host } = this;
+    const code: KafkaErrorCode = error instanceof StorageError ? error.code : KafkaError.UNKNOWN_SERVER_ERROR;
+    // The log start has moved, or the replica is moving to another directory.
+    if (code === KafkaError.OFFSET_OUT_OF_RANGE || hosted.isMoving) return sleep(host, 0);
+    host.log.error({ err: error, offset, ...this.key }, "a share-partition cannot read its log");
+    for (const part of [...this.#queue]) part.fetch.fail(part, { error: code, message: "" });
+  }
+
+  #awaitLog(): void {
+    this.#logWait ??= new ReadWait({
+      partitions: [this.hosted],
+      unreadable: [],
+      events: this.#config.readCommitted ? "stable" : "committed",
+      missingBytes: 1,
+      maxWaitMs: LOG_WAIT_MS,
+      wantsHighWatermark: false,
+      timers: this.host.core.timers,
+      done: () => {
+        this.#logWait = undefined;
+        queueMicrotask(() => this.serve());
+      },
+    });
+  }
+
+  #setTimer({ dueMs }: SharePartition): void {
+    if (dueMs >= (this.#timer?.dueMs ?? Infinity)) return;
+    const { core, metrics } = this.host;
+    this.#timer?.timer.cancel();
+    const timer = core.timers.after(dueMs - core.clock.monotonicMs(), () => {
+      this.#timer = undefined;
+      const expired = this.records?.expire(nowOf(this.host)) ?? 0;
+      if (expired > 0) metrics.lockTimeouts.cell(...this.labels).value += expired;
+      this.serve();
+    });
+    this.#timer = { dueMs, timer };
+  }
+
+  // ---- ending --------------------------------------------------------------------------------------------------------
+
+  /** Called every second: notices changes that wake nothing, and frees memory that is not used. */
+  sweep(): void {
+    if (!this.checkLeader()) return;
+    this.#pages.sweep();
+    this.serve();
+    const state = this.#state;
+    const hasWork =
+      state !== undefined && (!state.isDurable || state.records.counts.acquired + state.records.counts.archiving > 0);
+    if (!hasWork && this.host.core.clock.monotonicMs() - this.#usedMs > IDLE_MS) {
+      this.close({ error: KafkaError.NOT_LEADER_OR_FOLLOWER, message: "" });
+    }
+  }
+
+  close(rejection: Rejection): void {
+    if (this.#closedBy !== undefined) return;
+    this.#closedBy = rejection;
+    this.#dropState(rejection);
+    this.#pages.clear();
+    this.#timer?.timer.cancel();
+    this.#logWait?.end();
+    for (const part of this.#queue.splice(0)) part.fetch.fail(part, rejection);
+    this.onClosed();
+  }
+}

@@ -1,0 +1,61 @@
+import type { SharePartition } from "@moldau/share-partition";
+import type { Cell, Metrics } from "@moldau/telemetry";
+
+type Labels = [group: string, topic: string, partition: string];
+
+/** Kafka's names of the acknowledge types, by their codes. */
+const ACKNOWLEDGE_TYPES = ["Gap", "Accept", "Release", "Reject", "Renew"];
+
+/** The names are those that Kafka's JMX exporter rules produce for ShareGroupMetrics and SharePartitionMetrics. */
+export function shareMetrics(metrics: Metrics, loaded: () => Iterable<[Labels, SharePartition]>) {
+  const partitionLabels = ["group", "topic", "partition"];
+  const gauge = (name: string, help: string, read: (records: SharePartition) => number) =>
+    metrics.gauge(name, help, partitionLabels, () => [...loaded()].map(([labels, records]) => [labels, read(records)]));
+  gauge(
+    "kafka_server_sharepartitionmetrics_inflightmessagecount",
+    "Unfinished records of a share-partition, which count against share.partition.max.record.locks.",
+    ({ counts }) => Object.values(counts).reduce((sum, count) => sum + count),
+  );
+  gauge(
+    "kafka_server_sharepartitionmetrics_inflightbatchcount",
+    "Ranges of unfinished records that a share-partition keeps in memory.",
+    ({ ranges }) => ranges.length,
+  );
+  const acknowledgements = metrics.counter(
+    "kafka_server_sharegroupmetrics_recordacknowledgements_total",
+    "Records acknowledged by share consumers.",
+    ["acktype"],
+  );
+  const acknowledged: Cell[] = [];
+  return {
+    countAcknowledged: (type: number, records: number): void => {
+      (acknowledged[type] ??= acknowledgements.cell(ACKNOWLEDGE_TYPES[type]!)).value += records;
+    },
+    lockTimeouts: metrics.counter(
+      "kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total",
+      "Records whose acquisition lock has expired.",
+      partitionLabels,
+    ),
+    loadTimeMs: metrics.histogram(
+      "kafka_server_sharegroupmetrics_partitionloadtimems",
+      "Time to load the state of a share-partition. Unit: ms.",
+    ),
+    deadLetters: metrics.counter(
+      "kafka_server_sharegroupmetrics_deadletterqueuerecordcount_total",
+      "Dead letters written for a share group.",
+      ["group"],
+    ),
+    deadLetterRequests: metrics.counter(
+      "kafka_server_sharegroupmetrics_deadletterqueuetotalproducerequests_total",
+      "Attempts to write a batch of dead letters.",
+      ["group"],
+    ),
+    failedDeadLetterRequests: metrics.counter(
+      "kafka_server_sharegroupmetrics_deadletterqueuefailedproducerequests_total",
+      "Failed attempts to write a batch of dead letters. The records wait for the next attempt.",
+      ["group"],
+    ),
+  };
+}
+
+export type ShareMetrics = ReturnType<typeof shareMetrics>;

@@ -1,0 +1,90 @@
+import {
+  type DescribeSharePartitionsReply,
+  type DescribeSharePartitionsRequest,
+  newShareResult,
+  type ShareReply,
+  type ShareRequest,
+  type ShareResult,
+  ShareSessionEnd,
+} from "@moldau/contracts";
+import type { RoleContext } from "@moldau/host";
+import type { CallContext } from "@moldau/rpc";
+import type { Rejection } from "@moldau/share-partition";
+import type { BrokerCore } from "../broker-core";
+import { describeSharePartition } from "./describe";
+import { LedSharePartition } from "./led-share-partition";
+import { type ShareMetrics, shareMetrics } from "./share-metrics";
+import { SharePartitions } from "./share-partitions";
+import { WaitingFetch } from "./waiting-fetch";
+
+/** The Broker service's methods for share groups (KIP-932). Nothing runs until the first call. */
+export class ShareService {
+  readonly #metrics: ShareMetrics;
+  #loaded: SharePartitions | undefined;
+  #fetches = 0;
+
+  constructor(
+    private readonly context: RoleContext,
+    private readonly core: BrokerCore,
+  ) {
+    this.#metrics = shareMetrics(context.telemetry.metrics, () =>
+      (this.#loaded?.all() ?? []).flatMap(({ labels, records }) => (records === undefined ? [] : [[labels, records]])),
+    );
+  }
+
+  get #partitions(): SharePartitions {
+    return (this.#loaded ??= new SharePartitions(this.context, this.core, this.#metrics));
+  }
+
+  /** Applies the acknowledgements, and acquires records while they are written. Responds when both have ended. */
+  async share(request: ShareRequest, call: CallContext): Promise<ShareReply> {
+    const { groupId, holder, end } = request;
+    const opening = this.core.partitions.whenReady(request.partitions);
+    if (opening) await opening;
+    const partitions = this.#partitions;
+    const opened = request.partitions.map((asked) => partitions.open(groupId, asked));
+    const results = opened.map(() => newShareResult());
+    const fetch = new WaitingFetch(partitions.host, request, call);
+    const pending: Promise<void>[] = [];
+    request.partitions.forEach(({ acknowledgements, acquires, isNew }, i) => {
+      const led = opened[i]!;
+      const result = results[i]!;
+      const isOpen = led instanceof LedSharePartition;
+      if (acknowledgements.length > 0) {
+        const outcome = isOpen ? led.acknowledge(holder, acknowledgements) : led;
+        if (outcome instanceof Promise) pending.push(outcome.then((rejection) => setAcknowledged(result, rejection)));
+        else setAcknowledged(result, outcome);
+      }
+      if (!acquires || request.maxRecords <= 0) return;
+      if (!isOpen) return void (result.errorCode = led.error);
+      if (isNew) void led.load();
+      fetch.addPartition(led, result);
+    });
+    if (end !== ShareSessionEnd.SHARE_SESSION_END_UNSPECIFIED) {
+      const backsOff = end === ShareSessionEnd.SHARE_SESSION_END_LOST;
+      for (const led of partitions.ofGroup(groupId)) led.release((each) => each === holder, { backsOff });
+    }
+    await fetch.run(this.#fetches++);
+    for (const acknowledged of pending) await acknowledged;
+    opened.forEach((led, i) => {
+      if (led instanceof LedSharePartition) results[i]!.heldRecords = led.records?.heldBy(holder) ?? 0;
+    });
+    return { partitions: results };
+  }
+
+  async describe({ groupId, partitions }: DescribeSharePartitionsRequest): Promise<DescribeSharePartitionsReply> {
+    await this.core.partitions.whenReady(partitions);
+    const described = partitions.map((address) => describeSharePartition(this.#partitions, groupId, address));
+    return { partitions: await Promise.all(described) };
+  }
+
+  stop(): void {
+    this.#loaded?.stop();
+  }
+}
+
+function setAcknowledged(result: ShareResult, rejection: Rejection | undefined): void {
+  if (rejection === undefined) return;
+  result.acknowledgeErrorCode = rejection.error;
+  result.acknowledgeErrorMessage = rejection.message;
+}

@@ -1,0 +1,154 @@
+import { offAbort, onAbort } from "@moldau/base";
+import type { ShareRequest, ShareResult } from "@moldau/contracts";
+import type { CallContext } from "@moldau/rpc";
+import type { AcquireRequest, Acquisition, Rejection } from "@moldau/share-partition";
+import type { WheelTimer } from "../timer-wheel";
+import { copyBatches } from "./copy-batches";
+import type { StoredBatch } from "./read-page";
+import type { ShareHost } from "./share-host";
+
+/** How long a fetch that is due waits for loads and reads in progress: with records, and without any. */
+const GRACE_MS = 20;
+const EMPTY_GRACE_MS = 1_000;
+
+/** A share-partition, as a fetch sees it. */
+export interface RecordSource {
+  /** A read or a write is in progress, after which records may follow at once. */
+  readonly isBusy: boolean;
+  enqueue(part: FetchPart): void;
+  dequeue(part: FetchPart): void;
+  serve(): void;
+}
+
+/** One partition of a fetch. */
+export interface FetchPart {
+  readonly fetch: WaitingFetch;
+  readonly source: RecordSource;
+  readonly result: ShareResult;
+  /** The offset after the last batch in `result`; Infinity if the fetch takes nothing more from the partition. */
+  fromOffset: number;
+}
+
+/**
+ * A fetch in the queues of its share-partitions, which give it records in the order of arrival. It ends when it is full, or when it
+ * has `minBytes` or its time is up, and no partition is about to give it more.
+ */
+export class WaitingFetch {
+  readonly holder: string;
+  /** Unit: monotonic ms. */
+  readonly arrivedMs: number;
+  readonly #parts: FetchPart[] = [];
+  readonly #maxBytes: number;
+  #records = 0;
+  #bytes = 0;
+  #isFull = false;
+  #isOverdue: boolean;
+  #timer: WheelTimer | undefined;
+  #graceMs = Infinity;
+  /** Set while the fetch waits. */
+  #resolve: (() => void) | undefined;
+
+  constructor(
+    private readonly host: ShareHost,
+    private readonly request: ShareRequest,
+    private readonly call: CallContext,
+  ) {
+    this.holder = request.holder;
+    this.arrivedMs = host.core.clock.monotonicMs();
+    this.#maxBytes = Math.min(request.maxBytes, host.core.responseMemory.share());
+    this.#isOverdue = request.maxWaitMs <= 0;
+  }
+
+  get isFull(): boolean {
+    return this.#isFull;
+  }
+
+  addPartition(source: RecordSource, result: ShareResult): void {
+    this.#parts.push({ fetch: this, source, result, fromOffset: 0 });
+  }
+
+  /** Resolves when the results are complete. `rotation` chooses the first partition, so that all get their turn. */
+  run(rotation: number): Promise<void> | undefined {
+    const parts = this.#parts;
+    if (parts.length === 0 || this.call.signal?.aborted === true) return undefined;
+    for (let i = 0; i < parts.length && !this.#isFull; i++) {
+      const part = parts[(rotation + i) % parts.length]!;
+      part.source.enqueue(part);
+      part.source.serve();
+    }
+    return new Promise((resolve) => {
+      this.#resolve = resolve;
+      this.check();
+      if (this.#resolve === undefined) return;
+      onAbort(this.call.signal, this.end);
+      this.#timer ??= this.host.core.timers.after(this.request.maxWaitMs, () => {
+        this.#isOverdue = true;
+        this.check();
+      });
+    });
+  }
+
+  /** What the fetch can still take from a partition. */
+  wanted({ fromOffset }: FetchPart, readableOffset: number): AcquireRequest {
+    const { holder, maxRecords, isRecordLimit, batchSize } = this.request;
+    return {
+      holder,
+      fromOffset,
+      readableOffset,
+      maxRecords: maxRecords - this.#records,
+      isRecordLimit,
+      maxBytes: this.#maxBytes - this.#bytes,
+      atLeastOne: this.#records === 0,
+      batchSize,
+    };
+  }
+
+  /** Returns the size of the added records. Unit: bytes. */
+  add(part: FetchPart, acquisition: Acquisition<StoredBatch>): number {
+    const last = acquisition.parts.at(-1);
+    if (acquisition.isComplete) part.fromOffset = Infinity;
+    else if (last !== undefined) part.fromOffset = last.batch.lastOffset + 1;
+    if (last === undefined) return 0;
+    const { buffers, core } = this.host;
+    const bytes = copyBatches(acquisition.parts, buffers);
+    core.responseMemory.lend(this.call, { sizeBytes: bytes.length, release: () => buffers.give(bytes) });
+    part.result.records.push(bytes);
+    for (const range of acquisition.ranges) part.result.acquired.push(range);
+    this.#records += acquisition.records;
+    this.#bytes += bytes.length;
+    this.#isFull ||=
+      this.#records >= this.request.maxRecords || this.#bytes >= this.#maxBytes || acquisition.hasSuspects;
+    return bytes.length;
+  }
+
+  /** The partition cannot serve the fetch. Records that it has already added stay in the response. */
+  fail(part: FetchPart, { error, message }: Rejection): void {
+    part.fromOffset = Infinity;
+    this.#isOverdue = true;
+    if (part.result.acquired.length === 0) Object.assign(part.result, { errorCode: error, errorMessage: message });
+    this.check();
+  }
+
+  /** Ends the fetch if it is complete. */
+  check(): void {
+    if (this.#resolve === undefined) return;
+    if (this.#isFull) return this.end();
+    if (!this.#isOverdue && this.#bytes < Math.min(this.request.minBytes, this.#maxBytes)) return;
+    if (!this.#parts.some(({ source, fromOffset }) => source.isBusy && fromOffset !== Infinity)) return this.end();
+    const graceMs = this.#records > 0 ? GRACE_MS : EMPTY_GRACE_MS;
+    if (graceMs >= this.#graceMs) return;
+    this.#graceMs = graceMs;
+    this.#timer?.cancel();
+    this.#timer = this.host.core.timers.after(graceMs, this.end);
+  }
+
+  readonly end = (): void => {
+    const resolve = this.#resolve;
+    if (resolve === undefined) return;
+    this.#resolve = undefined;
+    this.#timer?.cancel();
+    offAbort(this.call.signal, this.end);
+    for (const part of this.#parts) part.source.dequeue(part);
+    resolve();
+  };
+}

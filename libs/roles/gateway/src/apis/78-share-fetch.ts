@@ -1,0 +1,182 @@
+/**
+ * ShareFetch, versions 1–2. Opens or continues a share session, passes its acknowledgements to the leader, and acquires records
+ * there. The fetch quota applies to the records; above it they are still sent, with a throttle time. Needs Read on the group and on
+ * each topic. KIPs: 932, 951 (leader hints), 1206 (acquire mode, v2), 1222 (renewal, v2).
+ */
+import { KafkaError, partitionKey, timerMs } from "@moldau/base";
+import { newShareResult } from "@moldau/contracts";
+import { readShareFetchRequest, type ShareFetchRequest, writeShareFetchResponse } from "@moldau/protocol";
+import type { Gateway } from "../gateway";
+import { type Call, CloseConnection, decode, encodeResponse, type ResponseFrame } from "../requests/call";
+import { noteFailure } from "../requests/request-trace";
+import { ensureDeadLetterTopic } from "../share/dead-letter-topic";
+import {
+  askBroker,
+  invalid,
+  itemsOf,
+  lockDurationMs,
+  type RequestError,
+  responseTopics,
+  routeItems,
+  sessionNameOf,
+  type ShareItem,
+} from "../share/share-requests";
+import { ShareSession } from "../share/share-session";
+import { FINAL_EPOCH, INITIAL_EPOCH, NO_RECORDS } from "../share/share-sessions";
+
+const AcquireMode = { batchOptimized: 0, recordLimit: 1 } as const;
+/** A long wait is divided into calls of this length, so that a connection which is to be closed stops acquiring soon. */
+const WAIT_SLICE_MS = 1_000;
+/** The longest wait of a fetch that may not acquire. Without a wait, clients would fetch in a busy loop. */
+const IDLE_WAIT_MS = 100;
+/** Known partitions are bounded by the cluster. This bounds the others in a session. */
+const UNKNOWN_PARTITIONS_MAX = 1_000;
+
+export async function shareFetch(call: Call, gateway: Gateway): Promise<ResponseFrame> {
+  const request = decode(call, readShareFetchRequest);
+  const items = itemsOf(request);
+  const session = resolveSession(call, gateway, request, items);
+  if (!(session instanceof ShareSession)) {
+    noteFailure(call, session.errorCode);
+    const throttleTimeMs = gateway.quotas.countShareFetch(call, 0);
+    return encodeResponse(call, writeShareFetchResponse, { throttleTimeMs, ...session });
+  }
+  call.requestedWaitMs = request.maxWaitMs;
+  ensureDeadLetterTopic(gateway, session.id.groupId);
+  const closes = request.shareSessionEpoch === FINAL_EPOCH;
+  if (!closes && !request.isRenewAck) addFetched(session, items);
+  const routed = routeItems(call, gateway, session, items.values());
+  if (closes || request.isRenewAck) await askBroker(call, gateway, { session, items: routed, closes }, NO_RECORDS);
+  else await acquire(call, gateway, session, routed, request);
+  return respond(call, gateway, session, [...items.values()].filter(mustBeListed));
+}
+
+function resolveSession(
+  call: Call,
+  gateway: Gateway,
+  request: ShareFetchRequest,
+  items: ReadonlyMap<string, ShareItem>,
+): ShareSession | RequestError {
+  const name = sessionNameOf(call, gateway, request);
+  if ("errorCode" in name) return name;
+  const problem = checkRequest(request, items);
+  if (problem !== undefined) return problem;
+  // The session of a closed connection would never end.
+  if (call.signal.aborted) throw new CloseConnection("the client has disconnected");
+  const { shareSessions, image } = gateway;
+  const epoch = request.shareSessionEpoch;
+  const session = epoch === INITIAL_EPOCH ? shareSessions.open(name, call) : shareSessions.resume(name, epoch);
+  if (!(session instanceof ShareSession)) return { errorCode: session };
+  if (epoch === FINAL_EPOCH) return session;
+
+  // As in Kafka, a partition that is named only for its acknowledgements joins the session too.
+  const { partitions } = session;
+  const sizeBefore = partitions.size;
+  for (const { key, topicId, partition } of items.values()) {
+    if (!partitions.has(key)) partitions.set(key, { key, topicId, partition, isNew: true, mustRespond: true });
+  }
+  const hasGrown = partitions.size > sizeBefore;
+  for (const { topicId, partitions: forgotten } of request.forgottenTopicsData) {
+    for (const partition of forgotten) partitions.delete(partitionKey(topicId, partition));
+  }
+  const unknown = hasGrown
+    ? [...partitions.values()].filter((each) => !image.partition(each.topicId, each.partition))
+    : [];
+  if (unknown.length <= UNKNOWN_PARTITIONS_MAX) return session;
+  shareSessions.abandon(session);
+  return invalid(`The session has more than ${UNKNOWN_PARTITIONS_MAX} partitions that do not exist, and was closed.`);
+}
+
+function checkRequest(request: ShareFetchRequest, items: ReadonlyMap<string, ShareItem>): RequestError | undefined {
+  const { shareSessionEpoch, shareAcquireMode, isRenewAck, maxWaitMs, minBytes, maxBytes, maxRecords } = request;
+  if (isRenewAck && (maxWaitMs !== 0 || minBytes !== 0 || maxBytes !== 0 || maxRecords !== 0)) {
+    return invalid("With IsRenewAck, MaxWaitMs, MinBytes, MaxBytes and MaxRecords must be 0.");
+  }
+  if (shareAcquireMode !== AcquireMode.batchOptimized && shareAcquireMode !== AcquireMode.recordLimit) {
+    return invalid(`The acquire mode ${shareAcquireMode} is unknown.`);
+  }
+  if (shareSessionEpoch === INITIAL_EPOCH && [...items.values()].some(({ isAcknowledged }) => isAcknowledged)) {
+    return invalid("The first request of a share session cannot have acknowledgements.");
+  }
+  return undefined;
+}
+
+/** Adds the session's partitions to the items of a request. */
+function addFetched(session: ShareSession, items: Map<string, ShareItem>): void {
+  for (const fetched of session.partitions.values()) {
+    const { key, topicId, partition } = fetched;
+    const named = items.get(key);
+    if (named !== undefined) named.fetched = fetched;
+    else
+      items.set(key, {
+        key,
+        topicId,
+        partition,
+        acknowledgements: [],
+        isAcknowledged: false,
+        fetched,
+        result: newShareResult(),
+      });
+  }
+}
+
+async function acquire(
+  call: Call,
+  gateway: Gateway,
+  session: ShareSession,
+  items: readonly ShareItem[],
+  request: ShareFetchRequest,
+): Promise<void> {
+  const { clock, shareSessions, quotas } = gateway;
+  const target = { session, items, closes: false };
+  const deadlineMs = call.startedMs + request.maxWaitMs;
+  const leftMs = () => Math.max(0, Math.ceil(deadlineMs - clock.monotonicMs()));
+  if (request.maxRecords <= 0 || shareSessions.isDraining(session)) {
+    await askBroker(call, gateway, target, NO_RECORDS);
+    const isClosedNext = call.channel.isLeaving === true && !session.holdsRecords(clock.monotonicMs());
+    if (!isClosedNext) await new Promise((resolve) => setTimeout(resolve, timerMs(Math.min(IDLE_WAIT_MS, leftMs()))));
+    return;
+  }
+  const limits = {
+    maxRecords: request.maxRecords,
+    maxBytes: Math.max(1, Math.floor(Math.min(request.maxBytes, quotas.fetchBytesMax(call)))),
+    minBytes: request.minBytes,
+    batchSize: request.batchSize > 0 ? request.batchSize : request.maxRecords,
+    isRecordLimit: request.shareAcquireMode === AcquireMode.recordLimit,
+  };
+  const isUrgent = ({ result, isAcknowledged }: ShareItem) =>
+    isAcknowledged || result.errorCode !== 0 || result.acquired.length > 0;
+  const mayWait = request.minBytes > 0 && items.some(({ fetched }) => fetched !== undefined);
+  do await askBroker(call, gateway, target, { maxWaitMs: Math.min(WAIT_SLICE_MS, leftMs()), ...limits });
+  while (mayWait && leftMs() > 0 && !items.some(isUrgent) && !session.hasEnded && !shareSessions.isDraining(session));
+}
+
+/** A response omits the session's partitions that have nothing new. Source: CachedSharePartition.maybeUpdateResponseData. */
+function mustBeListed({ fetched, isAcknowledged, result }: ShareItem): boolean {
+  if (fetched === undefined) return isAcknowledged;
+  const isListed = fetched.mustRespond || isAcknowledged || result.errorCode !== 0 || result.acquired.length > 0;
+  fetched.mustRespond = result.errorCode !== KafkaError.NONE;
+  return isListed;
+}
+
+function respond(call: Call, gateway: Gateway, session: ShareSession, items: readonly ShareItem[]): ResponseFrame {
+  let recordBytes = 0;
+  const topics = responseTopics(call, gateway, items, ({ partition, result }, currentLeader) => {
+    for (const { length } of result.records) recordBytes += length;
+    return {
+      partitionIndex: partition,
+      errorCode: result.errorCode,
+      errorMessage: result.errorMessage || null,
+      acknowledgeErrorCode: result.acknowledgeErrorCode,
+      acknowledgeErrorMessage: result.acknowledgeErrorMessage || null,
+      currentLeader,
+      records: result.records,
+      acquiredRecords: result.acquired,
+    };
+  });
+  return encodeResponse(call, writeShareFetchResponse, {
+    throttleTimeMs: gateway.quotas.countShareFetch(call, recordBytes),
+    acquisitionLockTimeoutMs: lockDurationMs(gateway, session),
+    ...topics,
+  });
+}
