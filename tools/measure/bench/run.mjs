@@ -9,6 +9,7 @@
 //   npm run bench -- connect …        connect/run.ts: change capture beside Debezium
 //   npm run bench -- tracing …        workloads/tracing.ts: CPU time that tracing adds to a request
 //   npm run bench -- logins …         workloads/logins.ts: what producers notice of many logins
+//   npm run bench -- testkit          workloads/testkit-reset.ts: how long the testkit's reset() takes
 import { spawn } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -28,6 +29,7 @@ const others = {
   "--connect": "connect/run.ts",
   tracing: "workloads/tracing.ts",
   logins: "workloads/logins.ts",
+  testkit: "workloads/testkit-reset.ts",
 };
 const [script, args] = first in others ? [others[first], rest] : ["main.ts", process.argv.slice(2)];
 const path = join(dirname(fileURLToPath(import.meta.url)), script);

@@ -2,6 +2,7 @@ import { KafkaError } from "@moldau/base";
 import { calls } from "../calls";
 import { check } from "../client-error";
 import type { Cluster } from "../cluster";
+import { shareCalls } from "../share/share-calls";
 import { listGroups } from "./groups";
 
 /** The member epoch with which a member leaves (KIP-848). */
@@ -15,6 +16,8 @@ export async function removeGroupMember(cluster: Cluster, groupId: string, membe
   await cluster.withCoordinator(groupId, async (ask) => {
     const leave = { groupId, memberId, memberEpoch: LEAVE_EPOCH };
     if (type === "consumer") return check(what, (await ask(calls.consumerGroupHeartbeat, leave)).errorCode);
+    if (type === "share") return check(what, (await ask(shareCalls.heartbeat, leave)).errorCode);
+    if (type === "streams") return check(what, (await ask(calls.streamsGroupHeartbeat, leave)).errorCode);
     const { errorCode, members } = await ask(calls.leaveGroup, (version) => ({
       groupId,
       ...(version >= 3 ? { members: [{ memberId, groupInstanceId: null }] } : { memberId }),

@@ -1,7 +1,15 @@
-import type { Admin } from "@moldau/client";
+import type { Admin, GroupDescription } from "@moldau/client";
 import type { TestCluster } from "../api";
 import { committedRanges, readCommitted } from "./topics";
 import { waitUntil } from "./wait-until";
+
+interface Group {
+  readonly groupId: string;
+  /** As ListGroups reports it. Undefined if the group does not exist. */
+  readonly type: string | undefined;
+}
+
+type Member = Pick<GroupDescription["members"][number], "memberId" | "clientId" | "assignment">;
 
 interface Progress {
   /** The topics that the group is assigned or has offsets for. */
@@ -36,17 +44,33 @@ export async function waitForGroup(
 }
 
 async function progressOf(admin: Admin, groupId: string): Promise<Progress> {
-  const [[group], offsets] = await Promise.all([admin.describeGroups([groupId]), admin.committedOffsets(groupId)]);
-  const assigned = group!.members.flatMap(({ assignment }) => assignment);
+  const type = await typeOf(admin, groupId);
+  const [members, offsets] = await Promise.all([
+    membersOf(admin, { groupId, type }),
+    offsetsOf(admin, { groupId, type }),
+  ]);
+  const assigned = members.flatMap(({ assignment }) => assignment);
   return {
     topics: [...new Set([...assigned, ...offsets].map(({ topic }) => topic))],
-    offsetOf: (topic, partition) => offsets.find((at) => at.topic === topic && at.partition === partition)?.offset,
+    offsetOf: (topic, partition) =>
+      offsets.find((at) => at.topic === topic && at.partition === partition && at.offset >= 0)?.offset,
   };
 }
 
-export async function membersOf(admin: Admin, groupId: string): Promise<{ memberId: string; clientId: string }[]> {
-  const [group] = await admin.describeGroups([groupId]);
-  return group!.members;
+async function typeOf(admin: Admin, groupId: string): Promise<string | undefined> {
+  return (await admin.listGroups()).find((group) => group.groupId === groupId)?.type;
+}
+
+async function offsetsOf(admin: Admin, { groupId, type }: Group) {
+  if (type !== "share") return admin.committedOffsets(groupId);
+  const described = await admin.describeShareGroupOffsets(groupId);
+  return described.map(({ topic, partition, startOffset }) => ({ topic, partition, offset: startOffset }));
+}
+
+export async function membersOf(admin: Admin, { groupId, type }: Group): Promise<readonly Member[]> {
+  if (type === "share") return (await admin.describeShareGroups([groupId]))[0]!.members;
+  if (type === "streams") return (await admin.describeStreamsGroups([groupId]))[0]!.members;
+  return (await admin.describeGroups([groupId]))[0]!.members;
 }
 
 export async function expireMember(
@@ -54,7 +78,7 @@ export async function expireMember(
   groupId: string,
   { memberId, clientId }: { memberId?: string; clientId?: string } = {},
 ): Promise<string> {
-  const members = await membersOf(admin, groupId);
+  const members = await membersOf(admin, { groupId, type: await typeOf(admin, groupId) });
   const chosen = members.filter(
     (member) => (memberId ?? member.memberId) === member.memberId && (clientId ?? member.clientId) === member.clientId,
   );

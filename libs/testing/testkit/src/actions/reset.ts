@@ -19,10 +19,13 @@ export async function deleteEverything(admin: Admin, facts: ClusterFacts): Promi
   }
 }
 
-async function deleteGroup(admin: Admin, { groupId, state }: { groupId: string; state: string }): Promise<void> {
+async function deleteGroup(
+  admin: Admin,
+  { groupId, state, type }: Record<"groupId" | "state" | "type", string>,
+): Promise<void> {
   try {
     if (state !== "Empty") {
-      for (const { memberId } of await membersOf(admin, groupId)) {
+      for (const { memberId } of await membersOf(admin, { groupId, type })) {
         await admin.removeGroupMember(groupId, memberId).catch(ignore(KafkaError.UNKNOWN_MEMBER_ID));
       }
     }
