@@ -1,6 +1,6 @@
 // Runs `npm start`, `npm test` and `npm run build`: installs and builds only if necessary. It needs no package, since it must run
 // in a fresh clone.
-//   node tools/build/workspace/bootstrap.mjs start|test|bundle|build|run [arguments]
+//   node tools/build/workspace/bootstrap.mjs start|test|test:long|bundle|build|run [arguments]
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { bundleConnectThread } from "./bundle-connect-thread.cjs";
+import { longSpecs } from "./long-specs.mjs";
 import { rooms } from "./rooms.mjs";
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
@@ -152,6 +153,10 @@ export function typeCheck() {
   run(process.execPath, [join(root, "tools/build/workspace/tsc.mjs")]);
 }
 
+function jest(args) {
+  run(process.execPath, [join(root, "node_modules/jest/bin/jest.js"), ...args]);
+}
+
 async function main([command, ...args]) {
   process.chdir(root);
   ensureInstalled();
@@ -163,9 +168,12 @@ async function main([command, ...args]) {
       return;
     case "test":
       ensureBuilt();
-      if (args.length === 0) typeCheck();
-      run(process.execPath, [join(root, "node_modules/jest/bin/jest.js"), ...args]);
-      return;
+      if (args.length > 0) return jest(args);
+      typeCheck();
+      return jest(["--testPathIgnorePatterns", "/node_modules/", "/dist/", ...longSpecs]);
+    case "test:long":
+      ensureBuilt();
+      return jest([...longSpecs, ...args]);
     case "bundle":
       ensureBuilt();
       return;
@@ -182,7 +190,7 @@ async function main([command, ...args]) {
       return;
     }
     default:
-      console.error(`bootstrap.mjs: unknown command ${command}; one of start, test, bundle, build, run`);
+      console.error(`bootstrap.mjs: unknown command ${command}; one of start, test, test:long, bundle, build, run`);
       process.exit(2);
   }
 }
