@@ -54,7 +54,13 @@ export interface Checkpoint {
 export interface Snapshot extends Checkpoint, Settings {
   /** ISO 8601. */
   time: string;
+  /** Consumer groups and streams groups. An application sends its topology again when it joins. */
   groups: SavedGroup[];
+  /**
+   * The start offsets of share groups; absent in older backups. They are not in `groups`, because an older release would
+   * restore them as consumer groups.
+   */
+  shareGroups?: SavedGroup[];
 }
 
 export type SnapshotSummary = { snapshot: number; time: string; clusterId: string } & Record<
@@ -80,7 +86,7 @@ export function summaryOf(snapshot: Snapshot): SnapshotSummary {
     topics: topics.length,
     records: recordsIn(files),
     bytes: sum(files, ({ bytes }) => bytes),
-    groups: groups.length,
+    groups: groups.length + (snapshot.shareGroups?.length ?? 0),
     configs: configs.length,
     quotas: quotas.length,
     acls: acls.length,

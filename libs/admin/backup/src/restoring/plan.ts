@@ -2,7 +2,7 @@
 import { KafkaError } from "@moldau/base";
 import type { Admin, ClientOptions } from "@moldau/client";
 import { BackupError, hasCode, some, unless } from "../backup-error";
-import { filesOf, groupsOf, type SavedTopic, type Snapshot } from "../format/snapshot";
+import { filesOf, groupsOf, type SavedGroup, type SavedTopic, type Snapshot } from "../format/snapshot";
 import type { StoredFiles } from "../format/stored-files";
 import { type Part, type Selection, selectTopics } from "../selection";
 import { inLanes, type Watcher } from "../work";
@@ -23,13 +23,24 @@ export interface RestoreOptions extends Selection, Watcher {
 
 /**
  * The snapshot as the cluster is to get it. With `topics` or `prefix`, the settings of the whole cluster are left
- * alone.
+ * alone, and only the restored share groups get theirs.
  */
 export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapshot {
   const { prefix = "", without = [] } = options;
   const topics = selectTopics(snapshot.topics, options, `snapshot ${snapshot.number}`);
   const isWhole = options.topics === undefined && prefix === "";
   const setting = <T>(part: Part, list: T[]): T[] => (isWhole && !without.includes(part) ? list : []);
+  const renamed = (saved: readonly SavedGroup[] = []): SavedGroup[] =>
+    groupsOf(without.includes("groups") ? [] : saved, topics).map(({ groupId, offsets }) => ({
+      groupId: prefix + groupId,
+      offsets: offsets.map((each) => ({ ...each, topic: prefix + each.topic })),
+    }));
+  const shareGroups = renamed(snapshot.shareGroups);
+  const shareIds = new Set(shareGroups.map(({ groupId }) => groupId));
+  // Without its keys, a share group would deliver aborted records and drop its dead letters.
+  const shareConfigs = snapshot.configs
+    .filter(({ resource }) => resource.type === "group" && shareIds.has(prefix + resource.name))
+    .map(({ resource, values }) => ({ resource: { ...resource, name: prefix + resource.name }, values }));
   return {
     ...snapshot,
     topics: topics.map((topic) => ({
@@ -40,11 +51,9 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
         Object.entries({ ...topic.configs, ...options.configs }).filter(([key]) => options.configs?.[key] !== ""),
       ),
     })),
-    groups: groupsOf(without.includes("groups") ? [] : snapshot.groups, topics).map(({ groupId, offsets }) => ({
-      groupId: prefix + groupId,
-      offsets: offsets.map((each) => ({ ...each, topic: prefix + each.topic })),
-    })),
-    configs: setting("configs", snapshot.configs),
+    groups: renamed(snapshot.groups),
+    shareGroups,
+    configs: without.includes("configs") ? [] : isWhole ? snapshot.configs : shareConfigs,
     quotas: setting("quotas", snapshot.quotas),
     acls: setting("acls", snapshot.acls),
     users: setting("acls", snapshot.users),
@@ -79,15 +88,7 @@ export async function checkRestore(
     );
   }
 
-  const groupIds = new Set(plan.groups.map(({ groupId }) => groupId));
-  const active = (groupIds.size === 0 ? [] : await admin.listGroups())
-    .filter(({ groupId, state }) => groupIds.has(groupId) && !["", "Empty", "Dead"].includes(state))
-    .map(({ groupId }) => groupId);
-  if (active.length > 0) {
-    throw new BackupError(
-      `groups with members cannot get offsets: ${some(active)}; stop them, or pass --without groups`,
-    );
-  }
+  await checkGroups(admin, plan);
 
   if (plan.acls.length > 0 && !(await unless(admin.describeAcls(), KafkaError.SECURITY_DISABLED))) {
     throw new BackupError(
@@ -108,6 +109,34 @@ export async function checkRestore(
       .catch(advise(KafkaError.INVALID_CONFIG, "--without configs leaves it out")),
   );
   return { hasBegun, missing };
+}
+
+async function checkGroups(admin: Admin, { groups, shareGroups = [] }: Snapshot): Promise<void> {
+  const shareIds = new Set(shareGroups.map(({ groupId }) => groupId));
+  const ids = new Set([...shareIds, ...groups.map(({ groupId }) => groupId)]);
+  const existing = (ids.size === 0 ? [] : await admin.listGroups()).filter(({ groupId }) => ids.has(groupId));
+  const idsWhere = (matches: (group: (typeof existing)[number]) => boolean) =>
+    existing.filter(matches).map(({ groupId }) => groupId);
+
+  const active = idsWhere(({ state }) => !["", "Empty", "Dead"].includes(state));
+  if (active.length > 0) {
+    throw new BackupError(
+      `groups with members cannot get offsets: ${some(active)}; stop them, or pass --without groups`,
+    );
+  }
+  const ofOtherType = idsWhere(({ groupId, type }) => (type.toLowerCase() === "share") !== shareIds.has(groupId));
+  if (ofOtherType.length > 0) {
+    throw new BackupError(
+      `the cluster has groups of another type than the backup: ${some(ofOtherType)}; delete them, or pass --without groups`,
+    );
+  }
+  if (shareIds.size === 0) return;
+  const { finalized } = await admin.describeFeatures();
+  if (!finalized.some(({ name, max }) => name === "share.version" && max > 0)) {
+    throw new BackupError(
+      `the backup has share groups (${some([...shareIds])}), and the cluster has not enabled share.version; run moldau cluster finalize, or pass --without groups`,
+    );
+  }
 }
 
 function advise(code: number, remedy: string): (error: Error) => never {

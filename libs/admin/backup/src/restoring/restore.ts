@@ -123,15 +123,24 @@ async function writeRecordsAndOffsets(restoring: Restoring, plan: Snapshot, opti
     })),
   );
   const byName = new Map(partitions.map((each) => [nameOf(each.at), each]));
-  for (const position of plan.groups.flatMap(({ offsets }) => offsets))
+  const { groups, shareGroups = [] } = plan;
+  for (const position of [...groups, ...shareGroups].flatMap(({ offsets }) => offsets))
     byName.get(nameOf(position))!.positions.push(position);
   await inLanes(partitions, options, (partition, signal) => restorePartition(restoring, partition, signal));
 
-  await inLanes(plan.groups, options, async ({ groupId, offsets }) => {
+  await inLanes(groups, options, async ({ groupId, offsets }) => {
     await restoring.admin.commitOffsets(groupId, offsets);
     await shown(`the offsets of group ${groupId}`, options, async () => {
       const found = new Map((await restoring.admin.committedOffsets(groupId)).map((at) => [nameOf(at), at.offset]));
       return offsets.every((at) => found.get(nameOf(at)) === at.offset);
+    });
+  });
+  await inLanes(shareGroups, options, async ({ groupId, offsets }) => {
+    for (const { error } of await restoring.admin.alterShareGroupOffsets(groupId, offsets)) if (error) throw error;
+    await shown(`the offsets of share group ${groupId}`, options, async () => {
+      const found = await restoring.admin.describeShareGroupOffsets(groupId, { partitions: offsets });
+      const starts = new Map(found.map((at) => [nameOf(at), at.startOffset]));
+      return offsets.every((at) => starts.get(nameOf(at)) === at.offset);
     });
   });
 }

@@ -91,7 +91,8 @@ async function addSnapshot(
   const gone = topics.filter((topic) => !kept.has(topic)).map(({ name }) => name);
   if (gone.length > 0) options.onWarning?.(`deleted during the backup, and left out: ${some(gone)}`);
   const groups = groupsOf(settings.groups, [...kept]);
-  const snapshot: Snapshot = { ...checkpoint, ...settings, time, topics: [...kept], groups };
+  const shareGroups = groupsOf(settings.shareGroups, [...kept]);
+  const snapshot: Snapshot = { ...checkpoint, ...settings, time, topics: [...kept], groups, shareGroups };
   if (!(await createSnapshot(store, snapshot, options))) return undefined;
   await store.delete(CHECKPOINT_PATH, { signal: options.signal });
   return { ...summaryOf(snapshot), ...copied };

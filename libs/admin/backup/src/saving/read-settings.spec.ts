@@ -22,7 +22,7 @@ it("saves a feature that the cluster lacks as empty, but hides no other error", 
   await expect(readSettings(unavailable, {})).rejects.toMatchObject({ code: KafkaError.REQUEST_TIMED_OUT });
 });
 
-it("saves only committed offsets, and warns about share groups", async () => {
+it("saves the committed offsets of groups, and the start offsets of share groups", async () => {
   const at = { topic: "orders", metadata: "" };
   const groups = [
     { groupId: "jobs", type: "Share" },
@@ -32,9 +32,9 @@ it("saves only committed offsets, and warns about share groups", async () => {
   const admin = adminWith({
     listGroups: () => Promise.resolve(groups),
     committedOffsets: () => Promise.resolve([committed, { ...at, partition: 1, offset: -1 }]),
+    describeShareGroupOffsets: () => Promise.resolve([7, -1].map((startOffset, partition) => ({ ...at, partition, startOffset, error: null }))),
   });
-  const warnings: string[] = [];
-  const settings = await readSettings(admin, { onWarning: (warning) => void warnings.push(warning) });
+  const settings = await readSettings(admin, {});
   expect(settings.groups).toEqual([{ groupId: "billing", offsets: [committed] }]);
-  expect(warnings).toEqual(["share group jobs is left out"]);
+  expect(settings.shareGroups).toEqual([{ groupId: "jobs", offsets: [{ ...at, partition: 0, offset: 7 }] }]);
 });

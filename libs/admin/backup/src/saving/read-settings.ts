@@ -8,11 +8,12 @@ import type { Part, Selection } from "../selection";
 import { inLanes, type Watcher } from "../work";
 
 const { CLUSTER_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, SECURITY_DISABLED, UNSUPPORTED_VERSION } = KafkaError;
+const { UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID } = KafkaError;
 
 export async function readSettings(
   admin: Admin,
   options: Selection & Watcher,
-): Promise<Settings & { groups: SavedGroup[] }> {
+): Promise<Settings & { groups: SavedGroup[]; shareGroups: SavedGroup[] }> {
   async function part<T>(name: Part, read: () => Promise<T[]>): Promise<T[]> {
     if (options.without?.includes(name)) return [];
     try {
@@ -24,12 +25,16 @@ export async function readSettings(
       );
     }
   }
+  const listed = await part("groups", () => admin.listGroups());
+  const idsOf = (isShare: boolean) =>
+    listed.filter(({ type }) => (type.toLowerCase() === "share") === isShare).map(({ groupId }) => groupId);
   return {
     configs: await part("configs", () => readConfigs(admin, options)),
     quotas: await part("quotas", () => admin.describeClientQuotas({})),
     acls: await part("acls", () => admin.describeAcls()),
     users: (await part("acls", () => admin.describeUserScramCredentials())).map(({ user }) => user),
-    groups: await part("groups", () => readGroups(admin, options)),
+    groups: await part("groups", () => readGroups(admin, idsOf(false), options)),
+    shareGroups: await part("groups", () => readShareGroups(admin, idsOf(true), options)),
   };
 }
 
@@ -49,13 +54,28 @@ async function readConfigs(admin: Admin, watcher: Watcher): Promise<Settings["co
   return configs;
 }
 
-async function readGroups(admin: Admin, watcher: Watcher): Promise<SavedGroup[]> {
+async function readGroups(admin: Admin, ids: readonly string[], watcher: Watcher): Promise<SavedGroup[]> {
   const groups: SavedGroup[] = [];
-  await inLanes(await admin.listGroups(), watcher, async ({ groupId, type }) => {
-    if (type.toLowerCase() === "share") return watcher.onWarning?.(`share group ${groupId} is left out`);
+  await inLanes(ids, watcher, async (groupId) => {
     const committed = (await unless(admin.committedOffsets(groupId), KafkaError.GROUP_ID_NOT_FOUND)) ?? [];
     const offsets = committed.map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata }));
     groups.push({ groupId, offsets: offsets.filter(({ offset }) => offset >= 0) });
+  });
+  return groups;
+}
+
+/** No API reports which records above a start offset are finished, so a restored group delivers those again. */
+async function readShareGroups(admin: Admin, ids: readonly string[], watcher: Watcher): Promise<SavedGroup[]> {
+  const groups: SavedGroup[] = [];
+  await inLanes(ids, watcher, async (groupId) => {
+    const found = (await unless(admin.describeShareGroupOffsets(groupId), KafkaError.GROUP_ID_NOT_FOUND)) ?? [];
+    // A topic may have been deleted since the group has read it.
+    const failure = found.find(({ error }) => error && !hasCode(error, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID));
+    if (failure) throw failure.error;
+    const offsets = found
+      .filter(({ error, startOffset }) => !error && startOffset >= 0)
+      .map(({ topic, partition, startOffset }) => ({ topic, partition, offset: startOffset, metadata: "" }));
+    groups.push({ groupId, offsets });
   });
   return groups;
 }
