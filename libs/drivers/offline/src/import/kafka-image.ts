@@ -10,6 +10,7 @@ export function kafkaImageOf({ records, endOffset, epoch }: KafkaMetadata): Meta
   for (const record of inPartitionOrder(records)) {
     switch (record.name) {
       case "RegisterControllerRecord":
+      case "UnregisterControllerRecord":
       case "ZkMigrationStateRecord":
       case "BeginTransactionRecord":
       case "EndTransactionRecord":

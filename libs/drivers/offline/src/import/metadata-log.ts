@@ -104,7 +104,7 @@ function readRecord(path: string, offset: number, value: Uint8Array | null): Met
   } catch (error) {
     throw new OfflineError(
       `${path}: the record at offset ${offset} cannot be read (${(error as Error).message}); it is damaged, or this Kafka is ` +
-        "newer than 4.3, the latest supported version",
+        "newer than 4.4, the latest supported version",
     );
   }
 }

@@ -1826,3 +1826,28 @@ export function writeClearElrRecord(writer: Writer, message: Draft<ClearElrRecor
   writer.unknownTags(message.unknownTags);
 }
 
+export interface UnregisterControllerRecord {
+  controllerId: number;
+  unknownTags?: TaggedField[];
+}
+
+export function readUnregisterControllerRecord(reader: Reader, version: number): UnregisterControllerRecord {
+  reader.what = "UnregisterControllerRecord";
+  if (version !== 0) throw versionError("UnregisterControllerRecord", version);
+  const controllerId: number = reader.int32();
+  let unknownTags: TaggedField[] | null = null;
+  unknownTags = reader.unknownTags();
+  const message: UnregisterControllerRecord = {
+    controllerId,
+  };
+  if (unknownTags !== null) message.unknownTags = unknownTags;
+  return message;
+}
+
+export function writeUnregisterControllerRecord(writer: Writer, message: Draft<UnregisterControllerRecord>, version: number): void {
+  if (version !== 0) throw versionError("UnregisterControllerRecord", version);
+  const controllerId = message.controllerId;
+  writer.int32(controllerId ?? 0);
+  writer.unknownTags(message.unknownTags);
+}
+

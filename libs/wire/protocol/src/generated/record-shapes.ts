@@ -561,6 +561,9 @@ export const recordShapes = {
   ClearElrRecord: [
     { name: "topicName", versions: [0, Infinity], type: "string" },
   ],
+  UnregisterControllerRecord: [
+    { name: "controllerId", versions: [0, Infinity], type: "int32" },
+  ],
   NodeRolesRecord: [
     { name: "nodeId", versions: [0, Infinity], type: "int32" },
     { name: "roles", versions: [0, Infinity], type: "string", array: true },

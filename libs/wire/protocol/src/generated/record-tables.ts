@@ -185,6 +185,9 @@ import {
   type ClearElrRecord,
   readClearElrRecord,
   writeClearElrRecord,
+  type UnregisterControllerRecord,
+  readUnregisterControllerRecord,
+  writeUnregisterControllerRecord,
 } from "./metadata-log";
 import {
   type NodeRolesRecord,
@@ -297,6 +300,7 @@ export const MetadataRecordType = {
   RemoveDelegationTokenRecord: 26,
   RegisterControllerRecord: 27,
   ClearElrRecord: 28,
+  UnregisterControllerRecord: 29,
   NodeRolesRecord: 20001,
   ShardOwnerRecord: 20002,
   ClusterIdRecord: 20003,
@@ -330,6 +334,7 @@ export interface MetadataRecordValues {
   RemoveDelegationTokenRecord: RemoveDelegationTokenRecord;
   RegisterControllerRecord: RegisterControllerRecord;
   ClearElrRecord: ClearElrRecord;
+  UnregisterControllerRecord: UnregisterControllerRecord;
   NodeRolesRecord: NodeRolesRecord;
   ShardOwnerRecord: ShardOwnerRecord;
   ClusterIdRecord: ClusterIdRecord;
@@ -362,6 +367,7 @@ export const metadataRecordCodecs: ReadonlyMap<number, MetadataRecordCodec> = ne
   recordRow(26, "RemoveDelegationTokenRecord", 0, 0, readRemoveDelegationTokenRecord, writeRemoveDelegationTokenRecord),
   recordRow(27, "RegisterControllerRecord", 0, 0, readRegisterControllerRecord, writeRegisterControllerRecord),
   recordRow(28, "ClearElrRecord", 0, 0, readClearElrRecord, writeClearElrRecord),
+  recordRow(29, "UnregisterControllerRecord", 0, 0, readUnregisterControllerRecord, writeUnregisterControllerRecord),
   recordRow(20001, "NodeRolesRecord", 0, 0, readNodeRolesRecord, writeNodeRolesRecord),
   recordRow(20002, "ShardOwnerRecord", 0, 0, readShardOwnerRecord, writeShardOwnerRecord),
   recordRow(20003, "ClusterIdRecord", 0, 0, readClusterIdRecord, writeClusterIdRecord),
