@@ -24,6 +24,7 @@ import type {
 } from "@moldau/protocol";
 import type { TransactionRef } from "./group-record";
 import type { ShareCalls } from "./share/share-calls";
+import type { StreamsCalls } from "./streams/streams-calls";
 
 /** The client that sent a request. */
 export interface Caller {
@@ -42,7 +43,7 @@ export type FetchedGroupOffsets = Draft<OffsetFetchResponse["groups"][number]>;
  * Requests to a shard of groups, and their replies. Each call is about one group of the shard, or about all of them. The coordinator role
  * splits requests about several groups.
  */
-export interface GroupCalls extends ShareCalls {
+export interface GroupCalls extends ShareCalls, StreamsCalls {
   /** `newMemberId`: the id for a member without one, made of client or instance id and a random UUID. */
   join: { ask: { caller: Caller; body: JoinGroupRequest; newMemberId: string }; reply: Draft<JoinGroupResponse> };
   /** `newMemberId`: the id for a member without one; only version 0 lets the coordinator choose. */

@@ -1,3 +1,5 @@
+import type { StreamsSettings } from "./streams/streams-settings";
+
 /** `group.consumer.migration.policy`: the directions in which a group with members may change its protocol. */
 export type MigrationPolicy = "disabled" | "upgrade" | "downgrade" | "bidirectional";
 
@@ -16,6 +18,8 @@ export interface GroupConfig {
   groupShareSessionTimeoutMs: number;
   groupShareHeartbeatIntervalMs: number;
   groupShareMaxSize: number;
+  groupStreams: StreamsSettings;
+  groupStreamsMaxSize: number;
   /** `offset.metadata.max.bytes`: longest metadata string of a committed offset, in UTF-16 units as in Kafka. */
   offsetMetadataMaxBytes: number;
   /** `offsets.retention.minutes`, in milliseconds. */

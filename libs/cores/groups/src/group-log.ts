@@ -4,6 +4,8 @@ import { decodeConsumerRecord, encodeConsumerRecord } from "./consumer/consumer-
 import { isConsumerRecord } from "./consumer/consumer-record";
 import type { CommittedOffset, GroupRecord, TransactionMarkerRecord, TransactionRef } from "./group-record";
 import { decodeShareRecord, encodeShareRecord } from "./share/share-record";
+import { decodeStreamsRecord, encodeStreamsRecord } from "./streams/streams-log";
+import { isStreamsRecord } from "./streams/streams-record";
 
 /** OffsetCommitValue: Kafka 4.0 writes version 3. Version 1 is the last with an expiry time. */
 const OFFSET_VALUE_VERSION = 3;
@@ -32,6 +34,7 @@ export function encodeGroupRecord(record: Exclude<GroupRecord, TransactionMarker
     };
     return groupRecords.write("OffsetCommit", key, draft, version);
   }
+  if (isStreamsRecord(record)) return encodeStreamsRecord(record);
   if (isConsumerRecord(record)) return encodeConsumerRecord(record);
   const { groupId: group, value } = record;
   if (value === null) return groupRecords.write("GroupMetadata", { group }, null);
@@ -76,7 +79,8 @@ export function decodeGroupRecord(
     const offset = { kind: "offset" as const, groupId, topic, partition, value: committed(record.value) };
     return transaction === undefined ? offset : { ...offset, transaction };
   }
-  if (record.name !== "GroupMetadata") return decodeConsumerRecord(record) ?? decodeShareRecord(record);
+  if (record.name !== "GroupMetadata")
+    return decodeConsumerRecord(record) ?? decodeShareRecord(record) ?? decodeStreamsRecord(record);
   const groupId = record.key.group;
   if (record.value === null) return { kind: "group", groupId, value: null };
   const { protocolType, generation, protocol, leader, currentStateTimestamp, members } = record.value;

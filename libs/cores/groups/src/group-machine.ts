@@ -20,6 +20,8 @@ import { join } from "./classic/join";
 import { leave } from "./classic/leave";
 import { decideShareRequest } from "./share/share-requests";
 import { type GroupOutcome, Step } from "./step";
+import { describeStreamsGroup } from "./streams/describe-streams-group";
+import { streamsHeartbeat } from "./streams/streams-heartbeat";
 import { sync, refuseAssignment } from "./classic/sync";
 import { commitTransactionalOffsets, endTransaction, guardTransaction } from "./offsets/transactional-offsets";
 import { expireOffsetsKey, parseTimerKey } from "./timer-key";
@@ -54,6 +56,12 @@ export class GroupMachine implements ShardMachine<GroupRequest, GroupReply, Grou
         break;
       case "consumerDescribe":
         describeConsumerGroup(state, call, request, step);
+        break;
+      case "streamsHeartbeat":
+        streamsHeartbeat(state, call, request, step);
+        break;
+      case "streamsDescribe":
+        describeStreamsGroup(state, call, request, step);
         break;
       case "commitOffsets":
         commitOffsets(state, call, request, step);

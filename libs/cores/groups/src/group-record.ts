@@ -1,5 +1,6 @@
 import { type ConsumerRecord, isConsumerRecord, sizeOfConsumerRecord } from "./consumer/consumer-record";
 import { type ShareRecord, sizeOfShareRecord } from "./share/share-record";
+import { isStreamsRecord, sizeOfStreamsRecord, type StreamsRecord } from "./streams/streams-record";
 
 /** A record of `__consumer_offsets`. `null` is a tombstone. */
 export type GroupRecord =
@@ -13,6 +14,7 @@ export type GroupRecord =
       readonly transaction?: TransactionRef;
     }
   | ShareRecord
+  | StreamsRecord
   | TransactionMarkerRecord
   | ConsumerRecord
   | { readonly kind: "group"; readonly groupId: string; readonly value: GroupMetadata | null };
@@ -86,6 +88,7 @@ export function batchKeyOf(record: GroupRecord): string | undefined {
 export function sizeOfGroupRecord(record: GroupRecord): number {
   if (record.kind === "marker") return 78;
   if (record.kind === "share") return sizeOfShareRecord(record);
+  if (isStreamsRecord(record)) return sizeOfStreamsRecord(record);
   if (isConsumerRecord(record)) return sizeOfConsumerRecord(record);
   const key = 24 + record.groupId.length;
   if (record.kind === "offset") return key + record.topic.length + utf8Length(record.value?.metadata ?? "") + 40;

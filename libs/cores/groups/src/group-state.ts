@@ -8,15 +8,18 @@ import type { CommittedOffset, GroupRecord, TransactionMarkerRecord } from "./gr
 import { OffsetStore } from "./offsets/offset-store";
 import { PendingOffsets } from "./offsets/pending-offsets";
 import { replayShareRecord, type ShareGroup } from "./share/share-group";
+import { StreamsGroup } from "./streams/streams-group";
+import { isStreamsRecord, type StreamsRecord } from "./streams/streams-record";
 import { lazySubscribedTopics } from "./subscribed-topics";
 import { TransactionGuards } from "./offsets/transaction-guards";
 
 /** All groups and offsets of one shard. */
 export class GroupState {
   readonly groups: TimelineMap<string, ClassicGroup>;
-  /** Groups of the consumer protocol (KIP-848). A group id is in at most one of the two maps. */
+  /** Groups of the consumer protocol (KIP-848). A group id is in at most one of these maps. */
   readonly consumerGroups: TimelineMap<string, ConsumerGroup>;
   readonly shareGroups: TimelineMap<string, ShareGroup>;
+  readonly streamsGroups: TimelineMap<string, StreamsGroup>;
   /** Offsets of transactions that have not ended. */
   readonly pending: PendingOffsets;
   readonly guards: TransactionGuards;
@@ -34,6 +37,7 @@ export class GroupState {
     this.groups = new TimelineMap(timeline);
     this.consumerGroups = new TimelineMap(timeline);
     this.shareGroups = new TimelineMap(timeline);
+    this.streamsGroups = new TimelineMap(timeline);
     this.offsets = new OffsetStore(timeline);
     this.pending = new PendingOffsets(timeline);
     this.guards = new TransactionGuards(timeline);
@@ -67,7 +71,8 @@ export class GroupState {
     if (record.kind === "offset") return this.replayOffset(record);
     if (record.kind === "marker") return this.replayMarker(record);
     if (record.kind === "share") return replayShareRecord(this.shareGroups, this.timeline, record);
-    if (isConsumerRecord(record)) return this.replayConsumer(record);
+    if (isConsumerRecord(record)) return this.replayIn(this.consumerGroups, ConsumerGroup, record);
+    if (isStreamsRecord(record)) return this.replayIn(this.streamsGroups, StreamsGroup, record);
     if (record.value === null) {
       this.groups.delete(record.groupId);
       return;
@@ -83,17 +88,22 @@ export class GroupState {
     );
   }
 
-  private replayConsumer(record: ConsumerRecord): void {
-    const { groupId } = record;
-    const group = this.consumerGroups.get(groupId);
+  /** Any record with a value creates its group, and the tombstone of the group's own record deletes it. */
+  private replayIn<R extends ConsumerRecord | StreamsRecord, G extends { replay(record: R): void }>(
+    groups: TimelineMap<string, G>,
+    Group: new (groupId: string, timeline: Timeline) => G,
+    record: R,
+  ): void {
+    const { groupId, kind } = record;
+    const group = groups.get(groupId);
     if (record.value !== null && group === undefined) {
       // An existing classic group here can only hold offsets, because the log has a tombstone for any other.
       this.groups.delete(groupId);
-      const created = new ConsumerGroup(groupId, this.timeline);
-      this.consumerGroups.set(groupId, created);
+      const created = new Group(groupId, this.timeline);
+      groups.set(groupId, created);
       created.replay(record);
-    } else if (record.kind === "consumer group" && record.value === null) {
-      if (!this.consumerGroups.delete(groupId)) return;
+    } else if ((kind === "consumer group" || kind === "streams group") && record.value === null) {
+      if (!groups.delete(groupId)) return;
       if (this.hasOffsets(groupId) && !this.groups.has(groupId)) this.create(groupId, null);
     } else group?.replay(record);
   }
@@ -105,7 +115,8 @@ export class GroupState {
       return;
     }
     // A commit without the group protocol creates a "simple" group: empty and without a protocol type.
-    if (!this.groups.has(groupId) && !this.consumerGroups.has(groupId)) this.create(groupId, null);
+    const hasGroup = this.groups.has(groupId) || this.consumerGroups.has(groupId) || this.streamsGroups.has(groupId);
+    if (!hasGroup) this.create(groupId, null);
     const stored = { ...value, order: ++this.lastOrder };
     if (transaction === undefined) return this.offsets.put(groupId, topic, partition, stored);
     this.pending.put(transaction, groupId, topic, partition, stored);

@@ -56,6 +56,7 @@ export interface Committer {
   readonly generation: number;
   readonly memberId: string;
   readonly groupInstanceId: string | null;
+  readonly topics: readonly { name: string; partitions: readonly { partitionIndex: number }[] }[];
   readonly transactional: boolean;
   /** Version of OffsetCommit; not used for transactional commits. */
   readonly apiVersion: number;

@@ -3,9 +3,15 @@ import { consumerGroupType } from "./consumer/consumer-group-type";
 import type { GroupState } from "./group-state";
 import type { Group, GroupType } from "./group-type";
 import { shareGroupType } from "./share/share-group-type";
+import { streamsGroupType } from "./streams/streams-group-type";
 
 /** All types of groups, in the order in which ListGroups reports their groups. */
-export const allGroupTypes: readonly GroupType[] = [classicGroupType, consumerGroupType, shareGroupType];
+export const allGroupTypes: readonly GroupType[] = [
+  classicGroupType,
+  consumerGroupType,
+  shareGroupType,
+  streamsGroupType,
+];
 
 export interface TypedGroup {
   readonly type: GroupType;

@@ -18,9 +18,14 @@ export function isOwnFeature(name: string): boolean {
   return name === SECURITY_FEATURE || name === TIERING_FEATURE;
 }
 
+/** Level 1 enables streams groups (KIP-1071). */
+export const STREAMS_FEATURE = "streams.version";
+
 /**
  * The features that ApiVersions lists and UpdateFeatures accepts. Raise a maximum only when the behaviour of that level is
  * implemented: Java producers, for example, switch to transactions v2 as soon as transaction.version 2 is finalized.
+ * metadata.version stays at 4.0: no other feature depends on a later level, and the later ones promise cordoned log
+ * directories and ACLs for address ranges.
  * Source: Kafka's MetadataVersion (25 is 4.0-IV3), KIP-584, KIP-848, KIP-890, KIP-853, KIP-966.
  */
 export const clusterFeatures: ReadonlyMap<string, FeatureRange> = new Map([
@@ -30,6 +35,7 @@ export const clusterFeatures: ReadonlyMap<string, FeatureRange> = new Map([
   ["transaction.version", { min: 0, max: 2, initial: 2 }],
   ["eligible.leader.replicas.version", { min: 0, max: 1, initial: 1 }],
   [SHARE_FEATURE, { min: 0, max: 2, initial: 2 }],
+  [STREAMS_FEATURE, { min: 0, max: 1, initial: 1 }],
   // Not one of Kafka's: Moldau 0.x nodes without access rights stop at the records that level 1 allows.
   [SECURITY_FEATURE, { min: 0, max: 1, initial: 1 }],
   [TIERING_FEATURE, { min: 0, max: 1, initial: 1 }],

@@ -12,6 +12,7 @@ export {
   type FeatureRange,
   isOwnFeature,
   SHARE_FEATURE,
+  STREAMS_FEATURE,
   TIERING_FEATURE,
 } from "./features";
 export * from "./image";

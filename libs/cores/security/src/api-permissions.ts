@@ -91,9 +91,12 @@ const rows: readonly [key: number, name: string, needs: Partial<Record<Authorizi
   [85, "WriteShareGroupState", { gateway: "CLUSTER_ACTION CLUSTER" }],
   [86, "DeleteShareGroupState", { gateway: "CLUSTER_ACTION CLUSTER" }],
   [87, "ReadShareGroupStateSummary", { gateway: "CLUSTER_ACTION CLUSTER" }],
+  [88, "StreamsGroupHeartbeat", { coordinator: "READ GROUP, DESCRIBE TOPIC" }],
+  [89, "StreamsGroupDescribe", { coordinator: "DESCRIBE GROUP, DESCRIBE TOPIC" }],
   [90, "DescribeShareGroupOffsets", { coordinator: "DESCRIBE GROUP, DESCRIBE TOPIC" }],
   [91, "AlterShareGroupOffsets", { coordinator: "READ GROUP, READ TOPIC" }],
   [92, "DeleteShareGroupOffsets", { coordinator: "DELETE GROUP, READ TOPIC" }],
+  [93, "StreamsGroupTopologyDescriptionUpdate", { gateway: "READ GROUP" }],
   [94, "UnregisterController", { controller: "ALTER CLUSTER" }],
 ];
 

@@ -145,6 +145,7 @@ it.each<[string, number, number, object, number, Operation, Type, string]>([
     CLUSTER,
   ],
   ["UpdateFeatures", 57, 1, { featureUpdates: [], validateOnly: true }, 31, Operation.ALTER, Type.CLUSTER, CLUSTER],
+  ["UnregisterController", 94, 0, { controllerId: 99 }, 31, Operation.ALTER, Type.CLUSTER, CLUSTER],
   ["UnregisterBroker", 64, 0, { brokerId: 99 }, 31, Operation.ALTER, Type.CLUSTER, CLUSTER],
   ["AddRaftVoter", 80, 0, { clusterId: "x" }, 31, Operation.ALTER, Type.CLUSTER, CLUSTER],
   ["RemoveRaftVoter", 81, 0, { clusterId: "x" }, 31, Operation.ALTER, Type.CLUSTER, CLUSTER],

@@ -23,6 +23,7 @@ beforeAll(async () => {
   cluster = new FakeCluster(1);
   cluster.write([
     record("FeatureLevelRecord", { name: "group.version", featureLevel: 1 }),
+    record("FeatureLevelRecord", { name: "streams.version", featureLevel: 1 }),
     record("TopicRecord", { name: "payments", topicId: PAYMENTS_ID }),
     partitionRecord(PAYMENTS_ID, 0),
   ]);
@@ -118,6 +119,22 @@ const cases: Case[] = [
   ["OffsetDelete", 47, 0, { groupId: "g", topics: orders }, { "DELETE GROUP g": 30, "READ TOPIC orders": 29 }],
   ["DescribeTransactions", 65, 0, { transactionalIds: ["x"] }, { "DESCRIBE TRANSACTIONAL_ID x": 53 }],
   [
+    "StreamsGroupHeartbeat",
+    88,
+    1,
+    {
+      groupId: "app",
+      memberId: "a",
+      rebalanceTimeoutMs: 10_000,
+      activeTasks: [],
+      standbyTasks: [],
+      warmupTasks: [],
+      topology: { subtopologies: [{ sourceTopics: ["orders"] }] },
+    },
+    { "READ GROUP app": 30, "DESCRIBE TOPIC orders": 29 },
+  ],
+  ["StreamsGroupDescribe", 89, 1, { groupIds: ["app"] }, { "DESCRIBE GROUP app": 30, "DESCRIBE TOPIC orders": 29 }],
+  [
     "ConsumerGroupHeartbeat",
     68,
     1,
@@ -125,11 +142,35 @@ const cases: Case[] = [
     { "READ GROUP c": 30, "DESCRIBE TOPIC orders": 29, "DESCRIBE TOPIC missing": 29 },
   ],
   ["ConsumerGroupDescribe", 69, 1, { groupIds: ["c"] }, { "DESCRIBE GROUP c": 30, "DESCRIBE TOPIC orders": 29 }],
-  ["ShareGroupHeartbeat", 76, 1, { groupId: "s", memberId: "a", subscribedTopicNames: ["orders"] }, { "READ GROUP s": 30, "DESCRIBE TOPIC orders": 29 }],
+  [
+    "ShareGroupHeartbeat",
+    76,
+    1,
+    { groupId: "s", memberId: "a", subscribedTopicNames: ["orders"] },
+    { "READ GROUP s": 30, "DESCRIBE TOPIC orders": 29 },
+  ],
   ["ShareGroupDescribe", 77, 1, { groupIds: ["s"] }, { "DESCRIBE GROUP s": 30, "DESCRIBE TOPIC orders": 29 }],
-  ["DescribeShareGroupOffsets", 90, 0, { groups: [{ groupId: "s", topics: [{ topicName: "orders", partitions: [0] }] }] }, { "DESCRIBE GROUP s": 30, "DESCRIBE TOPIC orders": 29 }],
-  ["AlterShareGroupOffsets", 91, 0, { groupId: "t", topics: [{ topicName: "orders", partitions: [{ partitionIndex: 0 }] }] }, { "READ GROUP t": 30, "READ TOPIC orders": 29 }],
-  ["DeleteShareGroupOffsets", 92, 0, { groupId: "t", topics: [{ topicName: "orders" }] }, { "DELETE GROUP t": 30, "READ TOPIC orders": 29 }],
+  [
+    "DescribeShareGroupOffsets",
+    90,
+    0,
+    { groups: [{ groupId: "s", topics: [{ topicName: "orders", partitions: [0] }] }] },
+    { "DESCRIBE GROUP s": 30, "DESCRIBE TOPIC orders": 29 },
+  ],
+  [
+    "AlterShareGroupOffsets",
+    91,
+    0,
+    { groupId: "t", topics: [{ topicName: "orders", partitions: [{ partitionIndex: 0 }] }] },
+    { "READ GROUP t": 30, "READ TOPIC orders": 29 },
+  ],
+  [
+    "DeleteShareGroupOffsets",
+    92,
+    0,
+    { groupId: "t", topics: [{ topicName: "orders" }] },
+    { "DELETE GROUP t": 30, "READ TOPIC orders": 29 },
+  ],
 ];
 
 it.each(cases)("%s", async (_what, key, version, request, rights) => {

@@ -30,6 +30,8 @@ import {
 import { describeShareGroupOffsets } from "./apis/90-describe-share-group-offsets";
 import { alterShareGroupOffsets } from "./apis/91-alter-share-group-offsets";
 import { deleteShareGroupOffsets } from "./apis/92-delete-share-group-offsets";
+import { streamsGroupHeartbeat } from "./apis/88-streams-group-heartbeat";
+import { streamsGroupDescribe } from "./apis/89-streams-group-describe";
 import type { ApiHandler } from "./apis/api";
 
 /** The APIs of the coordinator. The gateway advertises their versions. */
@@ -63,4 +65,6 @@ export const servedApis: ReadonlyMap<number, ApiHandler> = new Map<number, ApiHa
   [ApiKey.DescribeShareGroupOffsets, describeShareGroupOffsets],
   [ApiKey.AlterShareGroupOffsets, alterShareGroupOffsets],
   [ApiKey.DeleteShareGroupOffsets, deleteShareGroupOffsets],
+  [ApiKey.StreamsGroupHeartbeat, streamsGroupHeartbeat],
+  [ApiKey.StreamsGroupDescribe, streamsGroupDescribe],
 ]);

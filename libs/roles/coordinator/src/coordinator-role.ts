@@ -20,6 +20,7 @@ import { forgetDeletedTopics } from "./groups/forget-topics";
 import { groupConfigOf } from "./groups/group-config-of";
 import { groupKind, type GroupShards } from "./groups/group-kind";
 import { registerGroupMetrics } from "./groups/group-metrics";
+import { whyNoStreamsGroups } from "./groups/streams-settings-of";
 import { startLag } from "./lag/start-lag";
 import { logGroupEvent } from "./groups/log-group-event";
 import { LOAD_BYTES_MAX, OwnedShards, type ShardsBase } from "./shards/owned-shards";
@@ -192,6 +193,7 @@ function apiContext(context: RoleContext, parts: CoordinatorParts): ApiContext {
     servesConsumerGroups: () =>
       (observer.image.features.get("group.version") ?? 0) > 0 &&
       config.list("group.coordinator.rebalance.protocols").includes("consumer"),
+    whyNoStreamsGroups: () => whyNoStreamsGroups(observer.image, config),
     verifiesTransactions: () => config.boolean("transaction.partition.verification.enable"),
   };
 }

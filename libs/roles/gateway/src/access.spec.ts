@@ -130,9 +130,24 @@ const cases: Case[] = [
   ["DescribeCluster at a controller", 60, 2, { endpointType: 2 }, 31, ["ALTER CLUSTER"], true],
   ["DescribeProducers", 61, 0, { topics: [{ name: "t", partitionIndexes: [0] }] }, 29, ["READ TOPIC t"]],
   ["ListConfigResources", 74, 1, { resourceTypes: [2] }, 31, ["DESCRIBE_CONFIGS CLUSTER"]],
+  ["StreamsGroupTopologyDescriptionUpdate", 93, 0, { groupId: "g" }, 30, ["READ GROUP g"]],
   ["DescribeTopicPartitions", 75, 0, { topics: [{ name: "t" }], responsePartitionLimit: 9 }, 29, ["DESCRIBE TOPIC t"]],
-  ["FindCoordinator of share state", 10, 6, { keyType: 2, coordinatorKeys: [`g:${topicId}:0`] }, 31, ["CLUSTER_ACTION CLUSTER"]],
-  ...[83, 84, 85, 86, 87].map((key): Case => [`API ${key} of share state`, key, 0, { groupId: "g", topics: [{ topicId, partitions: [{ partition: 0 }] }] }, 31, ["CLUSTER_ACTION CLUSTER"]]),
+  [
+    "FindCoordinator of share state",
+    10,
+    6,
+    { keyType: 2, coordinatorKeys: [`g:${topicId}:0`] },
+    31,
+    ["CLUSTER_ACTION CLUSTER"],
+  ],
+  ...[83, 84, 85, 86, 87].map((key): Case => [
+    `API ${key} of share state`,
+    key,
+    0,
+    { groupId: "g", topics: [{ topicId, partitions: [{ partition: 0 }] }] },
+    31,
+    ["CLUSTER_ACTION CLUSTER"],
+  ]),
 ];
 
 it.each(cases)("%s", async (...each: Case) => {

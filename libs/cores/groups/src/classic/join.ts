@@ -33,6 +33,13 @@ export function join(state: GroupState, call: CallId, ask: Ask, step: Step): voi
     return refuse(KafkaError.INVALID_SESSION_TIMEOUT);
   }
   if (state.shareGroups.has(body.groupId)) return refuse(KafkaError.INCONSISTENT_GROUP_PROTOCOL);
+  const streamsGroup = state.streamsGroups.get(body.groupId);
+  if (streamsGroup !== undefined) {
+    if (streamsGroup.members.size > 0) return refuse(KafkaError.INCONSISTENT_GROUP_PROTOCOL, "");
+    // An application that returns to the classic protocol keeps its offsets.
+    if (body.memberId !== "") return refuse(KafkaError.UNKNOWN_MEMBER_ID);
+    for (const record of [...streamsGroup.tombstones()]) recordAndApply(state, step, record);
+  }
   const consumerGroup = state.consumerGroups.get(body.groupId);
   if (consumerGroup !== undefined) {
     if (consumerGroup.members.size > 0) return joinConsumerGroup(state, consumerGroup, call, ask, step);

@@ -1,4 +1,5 @@
 import type { Uuid } from "@moldau/base";
+import type { StreamsSettings } from "../streams/streams-settings";
 import type { TopicRacks } from "./topic-racks";
 
 /** What groups need to know about a topic. */
@@ -13,6 +14,7 @@ export interface GroupOverrides {
   readonly consumerHeartbeatIntervalMs?: number | undefined;
   readonly shareSessionTimeoutMs?: number | undefined;
   readonly shareHeartbeatIntervalMs?: number | undefined;
+  readonly streams?: Partial<StreamsSettings>;
 }
 
 /** Sorted names of the topics that match the whole expression, or why it is refused, as a message for the client. */

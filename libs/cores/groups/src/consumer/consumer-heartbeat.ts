@@ -139,7 +139,7 @@ function enter(
 
 /** There is no group of the consumer protocol yet. If there is a classic one, it is replaced if it is empty, and otherwise converted. */
 function enterNew(state: GroupState, body: Body, memberId: string): Entry | Refusal {
-  if (state.shareGroups.has(body.groupId)) return noGroup(body.groupId);
+  if (state.shareGroups.has(body.groupId) || state.streamsGroups.has(body.groupId)) return noGroup(body.groupId);
   const classic = state.groups.get(body.groupId);
   if (classic === undefined) return {};
   if (classic.state === "Empty") return { makeGroup: (step) => upgrade(state, classic, [], step) };

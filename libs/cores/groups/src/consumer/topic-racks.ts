@@ -46,7 +46,7 @@ export function hashOfTopics(topics: Iterable<{ readonly id: Uuid; readonly rack
 }
 
 /** FNV-1a twice, with different start values. It is meant to notice changes, not to resist attacks. */
-class Hash64 {
+export class Hash64 {
   private high = 0x811c9dc5;
   private low = 0x9e3779b9;
 

@@ -25,6 +25,7 @@ export function commitOffsets(
     generation,
     memberId,
     groupInstanceId,
+    topics: body.topics,
     transactional: false,
     apiVersion: caller.apiVersion,
     groupIdNotFound: caller.apiVersion >= 9 ? KafkaError.GROUP_ID_NOT_FOUND : KafkaError.ILLEGAL_GENERATION,

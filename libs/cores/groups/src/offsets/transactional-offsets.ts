@@ -43,6 +43,7 @@ export function commitTransactionalOffsets(
       generation: generationId,
       memberId,
       groupInstanceId,
+      topics: body.topics,
       transactional: true,
       apiVersion: -1,
       groupIdNotFound: KafkaError.GROUP_ID_NOT_FOUND,

@@ -22,6 +22,7 @@ import {
 } from "../index";
 import { FakeTopics, idOf } from "./fake-topics";
 import { showEvent, showRecord, showReply } from "./show";
+import { streamsHeartbeatOf, streamsOverridesOf } from "./streams-words";
 import { bytesOf } from "./words";
 import { testGroupConfig } from "./group-config";
 
@@ -36,6 +37,7 @@ type Effect = ShardEffect<GroupReply, GroupRecord, GroupEvent>;
  * - `> restart` replays the committed log, in its format on disk, into a new shard.
  * - `> topics NAME=COUNT…` sets partition counts; 0 deletes a topic.
  * - `> racks NAME=a+b,b+c…` sets the racks of the replicas, by partition.
+ * - `> streams delay=MS standbys=N tags=a,b` sets the configuration of streams group `g`.
  */
 export class GroupTranscript {
   private nowMs = 0;
@@ -85,7 +87,8 @@ export class GroupTranscript {
         consumerSessionTimeoutMs: Number(words.get("session")),
         consumerHeartbeatIntervalMs: Number(words.get("interval")),
       });
-    } else if (first === "hold") this.holding = true;
+    } else if (first === "streams") this.topics.groupOverrides.set("g", { streams: streamsOverridesOf(parse(line)) });
+    else if (first === "hold") this.holding = true;
     else if (first === "commit") {
       this.holding = false;
       this.commit();
@@ -237,6 +240,8 @@ export class GroupTranscript {
         };
         return { call, caller: { ...caller, apiVersion: number("v", 1) }, body, newMemberId: "made-here" };
       }
+      case "streamsHeartbeat":
+        return { call, caller: { ...caller, apiVersion: number("v", 1) }, body: streamsHeartbeatOf(words) };
       case "commitOffsets": {
         const body: OffsetCommitRequest = {
           groupId,
@@ -315,6 +320,7 @@ export class GroupTranscript {
       case "describe":
       case "refuseAssignment":
         return { call, groupId, generationId: number("generation", 1), errorCode: KafkaError.UNKNOWN_SERVER_ERROR };
+      case "streamsDescribe":
       case "committedPartitions":
       case "deleteGroupOffsets":
       case "deleteGroup":

@@ -1,7 +1,10 @@
 import { kafkaErrorName } from "@moldau/base";
 import type { GroupEvent, GroupRecord, GroupReply } from "../index";
 import { isConsumerRecord } from "../consumer/consumer-record";
+import { isStreamsRecord } from "../streams/streams-record";
+import type { TaskIds } from "../streams/tasks";
 import { showAssignment, showConsumerRecord } from "./show-consumer";
+import { showStreamsRecord, showTaskIds } from "./streams-words";
 import { textOf } from "./words";
 
 export function showRecord(record: GroupRecord): string {
@@ -19,6 +22,7 @@ export function showRecord(record: GroupRecord): string {
   if (record.kind === "marker") {
     return `marker ${record.commit ? "commit" : "abort"} ${record.producerId}/${record.producerEpoch}`;
   }
+  if (isStreamsRecord(record)) return showStreamsRecord(record);
   if (isConsumerRecord(record)) return showConsumerRecord(record);
   const { groupId, value } = record;
   if (value === null) return `group ${groupId} tombstone`;
@@ -42,6 +46,7 @@ export function showReply(reply: GroupReply): string {
 function show(value: unknown, key = ""): string {
   if (value instanceof Uint8Array) return textOf(value);
   if (key === "errorCode") return kafkaErrorName(value as number);
+  if (key.endsWith("Tasks")) return showTaskIds(value as TaskIds[]);
   if (key === "topicPartitions") {
     const topics = value as { topicId: string; partitions: number[] }[];
     return showAssignment(topics.map(({ topicId, partitions }) => [topicId, partitions]));
@@ -57,6 +62,9 @@ function show(value: unknown, key = ""): string {
 
 function isDefault(name: string, value: unknown): boolean {
   if (name === "topicId" || value === null || value === undefined || value === "" || value === false) return true;
-  if (name === "errorCode") return value === 0;
+  if (name === "errorCode" || name === "endpointInformationEpoch") return value === 0;
+  if (name === "taskOffsetIntervalMs" || name === "acceptableRecoveryLag") return true;
+  // An empty list of active tasks differs from one that is not sent.
+  if (name === "activeTasks") return false;
   return (Array.isArray(value) || value instanceof Uint8Array) && value.length === 0;
 }

@@ -3,6 +3,7 @@ import type { Config } from "../config";
 import { brokerProblem } from "./broker-problem";
 import { tieredTopicProblem } from "./tiering-problems";
 import { shareGroupProblem } from "./share-group-problem";
+import { streamsGroupProblem } from "./streams-group-problem";
 import {
   brokerConfigDefinitions,
   clientMetricsConfigDefinitions,
@@ -72,7 +73,7 @@ export function resourceProblem(
   }
   const message =
     type === resource.group
-      ? (groupContradiction(values, config) ?? shareGroupProblem({ values, changed }, config))
+      ? (groupContradiction(values, config) ?? shareGroupProblem({ values, changed }, config) ?? streamsGroupProblem({ values, changed }, config))
       : type === resource.topic
         ? (topicContradiction(values, config.topicDefaults()) ?? tieredTopicProblem({ values, current }, config))
         : undefined;

@@ -1,8 +1,7 @@
-import { define, INT_MAX, type ConfigDefinition, type ConfigType } from "./definition";
+import { define, type ConfigDefinition, type ConfigType } from "./definition";
 
 /** Keys of Kafka's for features that do not exist here. They are accepted, so that files with them work. */
-const noStreamsGroups = "streams groups are not supported";
-const atOnce = "an assignment is computed as soon as members or topics change";
+export const atOnce = "an assignment is computed as soon as members or topics change";
 const dynamic = { mode: "cluster-wide" } as const;
 
 type Row = readonly [
@@ -18,11 +17,6 @@ function rows(inert: string, list: readonly Row[]): ConfigDefinition[] {
   return list.map(([type, name, value, meaning, min]) =>
     define(type, name, value, meaning, min === undefined ? { inert } : { min, inert }),
   );
-}
-
-/** Adds the broker's key that sets the default of a group's key. */
-function withBrokerKey(definition: ConfigDefinition): ConfigDefinition {
-  return { ...definition, synonyms: [{ key: `group.${definition.name}`, scale: 1 }] };
 }
 
 export const absentBrokerRows: readonly ConfigDefinition[] = [
@@ -89,73 +83,6 @@ export const absentBrokerRows: readonly ConfigDefinition[] = [
       0,
     ],
   ]),
-  define(
-    "int",
-    "group.streams.assignment.interval.ms",
-    1000,
-    "Interval between assignment updates of a streams group.",
-    {
-      ...dynamic,
-      min: 0,
-      inert: noStreamsGroups,
-    },
-  ),
-  define(
-    "list",
-    "group.streams.rack.aware.assignment.tags",
-    "",
-    "Client tags across which standby tasks are distributed.",
-    {
-      importance: "low",
-      inert: noStreamsGroups,
-    },
-  ),
-  ...rows(noStreamsGroups, [
-    [
-      "int",
-      "group.streams.min.assignment.interval.ms",
-      0,
-      "Minimum assignment interval that a streams group may set.",
-      0,
-    ],
-    [
-      "int",
-      "group.streams.max.assignment.interval.ms",
-      15_000,
-      "Maximum assignment interval that a streams group may set.",
-      0,
-    ],
-    ["list", "group.streams.assignors", "sticky", "Assignors of streams groups; the first is the default."],
-    ["int", "group.streams.heartbeat.interval.ms", 5000, "How often members of a streams group send heartbeats.", 1],
-    [
-      "int",
-      "group.streams.min.heartbeat.interval.ms",
-      5000,
-      "Minimum heartbeat interval that a streams group may set.",
-      1,
-    ],
-    [
-      "int",
-      "group.streams.max.heartbeat.interval.ms",
-      15_000,
-      "Maximum heartbeat interval that a streams group may set.",
-      1,
-    ],
-    ["int", "group.streams.session.timeout.ms", 45_000, "Session timeout for members of a streams group.", 1],
-    ["int", "group.streams.min.session.timeout.ms", 45_000, "Minimum session timeout that a streams group may set.", 1],
-    ["int", "group.streams.max.session.timeout.ms", 60_000, "Maximum session timeout that a streams group may set.", 1],
-    ["int", "group.streams.initial.rebalance.delay.ms", 3000, "How long a new streams group waits for members.", 0],
-    ["int", "group.streams.max.size", INT_MAX, "Maximum number of members in a streams group.", 1],
-    ["int", "group.streams.num.standby.replicas", 0, "Number of standby replicas for each task of a streams group.", 0],
-    [
-      "int",
-      "group.streams.max.standby.replicas",
-      2,
-      "Maximum number of standby replicas that a streams group may set.",
-      0,
-    ],
-    ["class", "group.streams.topology.description.plugin.class", null, "Plugin that stores topology descriptions."],
-  ]),
 ];
 
 export const absentGroupRows: readonly ConfigDefinition[] = [
@@ -170,20 +97,4 @@ export const absentGroupRows: readonly ConfigDefinition[] = [
       inert: atOnce,
     },
   ),
-  define("list", "streams.rack.aware.assignment.tags", "", "Client tags across which standby tasks are distributed.", {
-    importance: "low",
-    synonyms: [{ key: "group.streams.rack.aware.assignment.tags", scale: 1 }],
-    inert: noStreamsGroups,
-  }),
-  define("string", "streams.assignor.name", null, "Assignor of this streams group.", {
-    synonyms: [{ key: "group.streams.assignors", scale: 1 }],
-    inert: noStreamsGroups,
-  }),
-  ...rows(noStreamsGroups, [
-    ["int", "streams.assignment.interval.ms", 1000, "Interval between assignment updates of this streams group.", 0],
-    ["int", "streams.heartbeat.interval.ms", 5000, "How often members of this streams group send heartbeats.", 1],
-    ["int", "streams.initial.rebalance.delay.ms", 3000, "How long this streams group waits for its first members.", 0],
-    ["int", "streams.num.standby.replicas", 0, "Number of standby replicas for each task.", 0],
-    ["int", "streams.session.timeout.ms", 45_000, "Session timeout for members of this streams group.", 1],
-  ]).map(withBrokerKey),
 ];

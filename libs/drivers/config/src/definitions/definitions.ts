@@ -17,6 +17,7 @@ import { requestRows } from "./request-definitions";
 import { schemaBrokerRows, schemaTopicRows } from "./schema-definitions";
 import { tieringBrokerRows, tieringTopicRows } from "./tiering-definitions";
 import { shareBrokerRows, shareGroupRows, shareTopicRows } from "./share-definitions";
+import { streamsBrokerRows, streamsGroupRows } from "./streams-definitions";
 import { tlsRows } from "./tls-definitions";
 import { topicRows } from "./topic-definitions";
 
@@ -56,6 +57,7 @@ export const brokerConfigDefinitions: ConfigDefinitions = table(
   schemaBrokerRows,
   tieringBrokerRows,
   shareBrokerRows,
+  streamsBrokerRows,
   tlsRows,
 );
 
@@ -70,7 +72,7 @@ export function isSecretKey(key: string): boolean {
 }
 
 /** Keys of a group, by name, in alphabetical order. */
-export const groupConfigDefinitions: ConfigDefinitions = table(groupRows, shareGroupRows, absentGroupRows);
+export const groupConfigDefinitions: ConfigDefinitions = table(groupRows, shareGroupRows, streamsGroupRows, absentGroupRows);
 
 /** Keys of a client metrics subscription, by name, in alphabetical order. */
 export const clientMetricsConfigDefinitions: ConfigDefinitions = table(clientMetricsRows);

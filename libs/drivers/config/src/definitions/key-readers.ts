@@ -39,7 +39,7 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
   [/^(fetch|socket\.request)\.max\.bytes$/, { roles: ["gateway"], partly: limitsMessages }],
   [/^replica\.fetch\.response\.max\.bytes$/, { roles: ["broker"], partly: limitsMessages }],
   [/^group\.share\.max\.share\.sessions$/, { roles: ["gateway"] }],
-  [/^group\.share\.(min\.|max\.(?!size$))/, { roles: ["controller"] }],
+  [/^group\.(share|streams)\.(min\.|max\.(?!size$))/, { roles: ["controller"] }],
   [/^group\.share\.(delivery|partition|record)\./, { roles: ["broker"] }],
   [/^share\.coordinator\.state\.topic\.(num|replication|min|segment)\./, { roles: ["gateway"] }],
   [/^share\.coordinator\./, { roles: ["coordinator"] }],

@@ -34,6 +34,8 @@ export interface ApiContext {
   image(): MetadataImage;
   /** Whether `group.version` and the configured protocols allow the consumer protocol (KIP-848). */
   servesConsumerGroups(): boolean;
+  /** A message for the client if `streams.version` or the configured protocols exclude streams groups (KIP-1071). */
+  whyNoStreamsGroups(): string | undefined;
   /** `transaction.partition.verification.enable`. */
   verifiesTransactions(): boolean;
 }

@@ -11,6 +11,7 @@ import type { MetadataDelta, MetadataImage, PartitionImage, TopicImage } from "@
 import { type Access, AclOperation, AclResourceType, type Requester } from "@moldau/security";
 import type { Matcher } from "../expressions/matcher";
 import { TopicExpressions } from "../expressions/topic-expressions";
+import { streamsOverridesOf } from "./streams-settings-of";
 
 /** Kafka's ConfigResource.Type of groups. */
 const GROUP_RESOURCE = 32;
@@ -104,6 +105,7 @@ export class ClusterTopics implements ClusterView {
       consumerHeartbeatIntervalMs: numberOf(configs.get("consumer.heartbeat.interval.ms")),
       shareSessionTimeoutMs: numberOf(configs.get("share.session.timeout.ms")),
       shareHeartbeatIntervalMs: numberOf(configs.get("share.heartbeat.interval.ms")),
+      streams: streamsOverridesOf(configs),
     };
   }
 

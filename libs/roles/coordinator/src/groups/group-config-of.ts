@@ -1,5 +1,6 @@
 import type { Config } from "@moldau/config";
 import { assignors, type GroupConfig, type MigrationPolicy } from "@moldau/groups";
+import { streamsDefaultsOf } from "./streams-settings-of";
 
 /** The settings of groups from the node's configuration. */
 export function groupConfigOf(config: Config): GroupConfig {
@@ -16,6 +17,8 @@ export function groupConfigOf(config: Config): GroupConfig {
     groupShareSessionTimeoutMs: config.number("group.share.session.timeout.ms"),
     groupShareHeartbeatIntervalMs: config.number("group.share.heartbeat.interval.ms"),
     groupShareMaxSize: config.number("group.share.max.size"),
+    groupStreams: streamsDefaultsOf(config),
+    groupStreamsMaxSize: config.number("group.streams.max.size"),
     offsetMetadataMaxBytes: config.number("offset.metadata.max.bytes"),
     offsetsRetentionMs: config.number("offsets.retention.minutes") * 60_000,
     offsetsRetentionCheckIntervalMs: config.number("offsets.retention.check.interval.ms"),

@@ -1,4 +1,4 @@
-import { countGroups, type GroupState } from "@moldau/groups";
+import { countGroups, type GroupState, streamsGroupStates } from "@moldau/groups";
 import type { Cell, Metrics } from "@moldau/telemetry";
 
 const states = ["PreparingRebalance", "CompletingRebalance", "Stable", "Empty"] as const;
@@ -27,16 +27,21 @@ export function registerGroupMetrics(metrics: Metrics, current: () => Iterable<G
     "kafka_server_group_coordinator_metrics_consumer_group_count",
     "Groups of the consumer protocol (KIP-848) by state.",
     ["state"],
-    () => {
-      const counts = new Map<string, number>(consumerStates.map((state) => [state.toLowerCase(), 0]));
-      for (const { consumerGroups } of current()) {
-        for (const { state } of consumerGroups.values()) {
-          const name = state.toLowerCase();
-          counts.set(name, (counts.get(name) ?? 0) + 1);
-        }
-      }
-      return [...counts].map(([state, count]) => [[state], count]);
-    },
+    () =>
+      countByState(
+        consumerStates,
+        [...current()].flatMap(({ consumerGroups }) => [...consumerGroups.values()]),
+      ),
+  );
+  metrics.gauge(
+    "kafka_server_group_coordinator_metrics_streams_group_count",
+    "Streams groups (KIP-1071) by state.",
+    ["state"],
+    () =>
+      countByState(
+        streamsGroupStates,
+        [...current()].flatMap(({ streamsGroups }) => [...streamsGroups.values()]),
+      ),
   );
   metrics.gauge(`${prefix}_numoffsets`, "Committed offsets of the shards that this node owns.", [], () => {
     let count = 0;
@@ -50,4 +55,11 @@ export function registerGroupMetrics(metrics: Metrics, current: () => Iterable<G
   return metrics
     .counter("kafka_server_group_coordinator_metrics_group_completed_rebalance_count", "Completed rebalances.")
     .cell();
+}
+
+/** Labels are in snake case, as in Kafka: `not_ready`. */
+function countByState(known: readonly string[], groups: readonly { state: string }[]): [string[], number][] {
+  const counts = new Map(known.map((state) => [state, 0]));
+  for (const { state } of groups) counts.set(state, (counts.get(state) ?? 0) + 1);
+  return [...counts].map(([state, count]) => [[state.replace(/\B[A-Z]/g, "_$&").toLowerCase()], count]);
 }

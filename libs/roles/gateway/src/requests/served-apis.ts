@@ -1,4 +1,4 @@
-import { SHARE_FEATURE } from "@moldau/metadata";
+import { SHARE_FEATURE, STREAMS_FEATURE } from "@moldau/metadata";
 import { ApiKey } from "@moldau/protocol";
 import { produce } from "../apis/00-produce";
 import { fetch } from "../apis/01-fetch";
@@ -37,6 +37,11 @@ import { listConfigResources } from "../apis/74-list-config-resources";
 import { describeTopicPartitions } from "../apis/75-describe-topic-partitions";
 import { shareFetch } from "../apis/78-share-fetch";
 import { shareAcknowledge } from "../apis/79-share-acknowledge";
+import {
+  streamsGroupDescribe,
+  streamsGroupHeartbeat,
+  streamsGroupTopologyDescriptionUpdate,
+} from "../apis/88-streams-groups";
 import {
   addRaftVoter,
   alterClientQuotas,
@@ -133,7 +138,7 @@ export const servedApis: ReadonlyMap<number, ServedApi> = new Map<number, Served
   [ApiKey.AddOffsetsToTxn, { handler: addOffsetsToTxn, min: 0, max: 4 }],
   [ApiKey.EndTxn, { handler: endTxn, min: 0, max: 5 }],
   [ApiKey.WriteTxnMarkers, { handler: writeTxnMarkers, min: 1, max: 2, throttling: "exempt" }],
-  [ApiKey.TxnOffsetCommit, { handler: txnOffsetCommit, min: 0, max: 6, maxNeeds: "streams.version" }],
+  [ApiKey.TxnOffsetCommit, { handler: txnOffsetCommit, min: 0, max: 6, maxNeeds: STREAMS_FEATURE }],
   [ApiKey.DescribeAcls, { handler: describeAcls, min: 0, max: 3 }],
   [ApiKey.CreateAcls, { handler: createAcls, min: 0, max: 3 }],
   [ApiKey.DeleteAcls, { handler: deleteAcls, min: 0, max: 3 }],
@@ -147,7 +152,7 @@ export const servedApis: ReadonlyMap<number, ServedApi> = new Map<number, Served
   [ApiKey.RenewDelegationToken, { handler: renewDelegationToken, min: 1, max: 2 }],
   [ApiKey.ExpireDelegationToken, { handler: expireDelegationToken, min: 1, max: 2 }],
   [ApiKey.DescribeDelegationToken, { handler: describeDelegationTokens, min: 1, max: 3 }],
-  [ApiKey.DeleteGroups, { handler: deleteGroups, min: 0, max: 3, maxNeeds: "streams.version" }],
+  [ApiKey.DeleteGroups, { handler: deleteGroups, min: 0, max: 3, maxNeeds: STREAMS_FEATURE }],
   [ApiKey.ElectLeaders, { handler: electLeaders, min: 0, max: 2 }],
   [ApiKey.IncrementalAlterConfigs, { handler: incrementalAlterConfigs, min: 0, max: 1 }],
   [ApiKey.AlterPartitionReassignments, { handler: alterPartitionReassignments, min: 0, max: 1 }],
@@ -162,7 +167,6 @@ export const servedApis: ReadonlyMap<number, ServedApi> = new Map<number, Served
   [ApiKey.DescribeCluster, { handler: describeCluster, min: 0, max: 2 }],
   [ApiKey.DescribeProducers, { handler: describeProducers, min: 0, max: 0 }],
   [ApiKey.UnregisterBroker, { handler: unregisterBroker, min: 0, max: 0 }],
-  [ApiKey.UnregisterController, { handler: unregisterController, min: 0, max: 0 }],
   [ApiKey.DescribeTransactions, { handler: describeTransactions, min: 0, max: 0 }],
   [ApiKey.ListTransactions, { handler: listTransactions, min: 0, max: 2 }],
   [ApiKey.ConsumerGroupHeartbeat, { handler: consumerGroupHeartbeat, min: 0, max: 1, feature: "group.version" }],
@@ -185,6 +189,13 @@ export const servedApis: ReadonlyMap<number, ServedApi> = new Map<number, Served
   [ApiKey.DescribeShareGroupOffsets, { handler: describeShareGroupOffsets, min: 0, max: 1, feature: SHARE_FEATURE }],
   [ApiKey.AlterShareGroupOffsets, { handler: alterShareGroupOffsets, min: 0, max: 0, feature: SHARE_FEATURE }],
   [ApiKey.DeleteShareGroupOffsets, { handler: deleteShareGroupOffsets, min: 0, max: 0, feature: SHARE_FEATURE }],
+  [ApiKey.StreamsGroupHeartbeat, { handler: streamsGroupHeartbeat, min: 0, max: 1, feature: STREAMS_FEATURE }],
+  [ApiKey.StreamsGroupDescribe, { handler: streamsGroupDescribe, min: 0, max: 1, feature: STREAMS_FEATURE }],
+  [
+    ApiKey.StreamsGroupTopologyDescriptionUpdate,
+    { handler: streamsGroupTopologyDescriptionUpdate, min: 0, max: 0, feature: STREAMS_FEATURE },
+  ],
+  [ApiKey.UnregisterController, { handler: unregisterController, min: 0, max: 0 }],
 ]);
 
 /** The API key of a request that may run beside others of the same API; undefined for all others. */
