@@ -27,6 +27,7 @@ import { consumerGroupsTool } from "./consumer-groups/consumer-groups-tool";
 import { replicaVerificationTool } from "./replica-verification/replica-verification-tool";
 import { runTool } from "./run-tool";
 import type { KafkaTool } from "./tool";
+import { streamsGroupsTool } from "./streams/streams-groups-tool";
 import { streamsResetTool } from "./streams/streams-reset-tool";
 import { topicsTool } from "./topics/topics-tool";
 
@@ -57,6 +58,7 @@ export const kafkaTools: readonly KafkaTool[] = [
   e2eLatencyTool,
   verifiableProducerTool,
   verifiableConsumerTool,
+  streamsGroupsTool,
   streamsResetTool,
   ...schemaTwins(consoleProducerTool, "line-reader"),
   ...schemaTwins(consoleConsumerTool, "formatter"),

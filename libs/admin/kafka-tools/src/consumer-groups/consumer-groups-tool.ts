@@ -16,7 +16,7 @@ import { deleteGroups } from "./delete-groups";
 import { deleteOffsets } from "./delete-offsets";
 import { describeGroups } from "./describe-groups";
 import { listGroups } from "./list-groups";
-import { resetOffsets, resetScenarios } from "./reset-offsets";
+import { resetOffsets, resetScenarioOptions, resetScenarios } from "./reset-offsets";
 
 const actions = ["list", "describe", "delete", "reset-offsets", "delete-offsets", "validate-regex"] as const;
 const DEFAULT_TIMEOUT_MS = "30000";
@@ -80,18 +80,7 @@ export const consumerGroupsTool: KafkaTool = {
       { flag: "dry-run", help: "only show the changes" },
       { flag: "execute", help: "apply the changes" },
       { flag: "export", help: "print the offsets as CSV" },
-      { flag: "to-offset", value: "offset", type: "integer", help: "reset to this offset" },
-      { flag: "from-file", value: "csv", help: "reset to the offsets of a file: topic,partition,offset" },
-      {
-        flag: "to-datetime",
-        value: "YYYY-MM-DDThh:mm:ss.sss",
-        help: "reset to the first record at or after this time",
-      },
-      { flag: "by-duration", value: "PnDTnHnMnS", help: "reset to the first record of this last period" },
-      { flag: "to-earliest", help: "reset to the beginning" },
-      { flag: "to-latest", help: "reset to the end" },
-      { flag: "to-current", help: "reset to the committed offsets" },
-      { flag: "shift-by", value: "n", type: "integer", help: "shift by n records, back if negative" },
+      ...resetScenarioOptions,
     ],
     async run(tool) {
       const { options } = tool;
@@ -109,7 +98,7 @@ async function act(tool: ToolRun, admin: Admin): Promise<void> {
   if (options.has("describe")) return describeGroups(tool, admin, await groupIds(options, admin));
   if (options.has("delete")) return deleteGroups(tool, admin, await groupIds(options, admin));
   if (options.has("reset-offsets")) return resetOffsets(tool, admin, await groupIds(options, admin));
-  return deleteOffsets(tool, admin);
+  return deleteOffsets(tool, admin, options.values("topic"));
 }
 
 async function groupIds(options: Options, admin: Admin): Promise<string[]> {

@@ -19,12 +19,12 @@ const ofPartition: readonly number[] = [
   KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
 ];
 
-/** `--delete-offsets`: prints the result and a table of all partitions. */
-export async function deleteOffsets({ options, print, write }: ToolRun, admin: Admin): Promise<void> {
+/** `--delete-offsets`: prints the result and a table of all partitions. A scope is `topic` or `topic:0,1`. */
+export async function deleteOffsets({ options, print, write }: ToolRun, admin: Admin, scopes: readonly string[]): Promise<void> {
   const groupId = options.required("group");
   const outcomes = new Map<string, { at: TopicPartitionName; error: unknown }>();
   const partitions: TopicPartitionName[] = [];
-  for (const scope of options.values("topic")) {
+  for (const scope of scopes) {
     if (scope.includes(":")) partitions.push(...partitionsOf(scope));
     else partitions.push(...(await partitionsOfTopic(admin, scope, outcomes)));
   }

@@ -1,7 +1,7 @@
 import type { Admin, KafkaClientErrorShape, OffsetSpec, TopicPartitionName } from "@moldau/client";
 import { parseDatetime, parseDuration } from "@moldau/admin-kit";
 import { row } from "../columns";
-import type { Options } from "../options";
+import type { OptionDefinition, Options } from "../options";
 import type { ToolRun } from "../tool";
 import { ToolError, ToolUsageError } from "../tool-error";
 import { parseResetPlan } from "./reset-file";
@@ -18,13 +18,28 @@ export const resetScenarios = [
   "from-file",
 ] as const;
 
+export const resetScenarioOptions: readonly OptionDefinition[] = [
+      { flag: "to-offset", value: "offset", type: "integer", help: "reset to this offset" },
+      { flag: "from-file", value: "csv", help: "reset to the offsets of a file: topic,partition,offset" },
+      {
+        flag: "to-datetime",
+        value: "YYYY-MM-DDThh:mm:ss.sss",
+        help: "reset to the first record at or after this time",
+      },
+      { flag: "by-duration", value: "PnDTnHnMnS", help: "reset to the first record of this last period" },
+      { flag: "to-earliest", help: "reset to the beginning" },
+      { flag: "to-latest", help: "reset to the end" },
+      { flag: "to-current", help: "reset to the committed offsets" },
+      { flag: "shift-by", value: "n", type: "integer", help: "shift by n records, back if negative" },
+];
+
 export type NewOffset = TopicPartitionName & { offset: number };
 
 const WIDTHS = [30, 30, 10, 15];
 
 /** `--reset-offsets`: computes the new offsets of each group, commits them with `--execute`, and prints them. */
 export async function resetOffsets(tool: ToolRun, admin: Admin, ids: readonly string[]): Promise<void> {
-  const { options, print, write } = tool;
+  const { options, print } = tool;
   const plans = new Map<string, NewOffset[]>();
   const files = await planFromFile(tool);
   for (const { groupId, state } of await admin.describeGroups(ids)) {
@@ -35,10 +50,16 @@ export async function resetOffsets(tool: ToolRun, admin: Admin, ids: readonly st
       plans.set(groupId, []);
       continue;
     }
-    const plan = (await planFor(tool, admin, groupId, files)).sort(byTopicAndPartition);
+    const partitions = await scopeOf(options, admin, groupId);
+    const plan = (await planFor(tool, admin, { groupId, partitions, files })).sort(byTopicAndPartition);
     if (options.has("execute") && plan.length > 0) await admin.commitOffsets(groupId, plan);
     plans.set(groupId, plan);
   }
+  printPlans(tool, plans);
+}
+
+/** Prints the new offsets of each group as a table, or with `--export` as CSV. */
+export function printPlans({ options, print, write }: ToolRun, plans: ReadonlyMap<string, readonly NewOffset[]>): void {
   if (options.has("export")) {
     const single = options.values("group").length === 1;
     print(
@@ -58,20 +79,22 @@ export async function resetOffsets(tool: ToolRun, admin: Admin, ids: readonly st
   print("");
 }
 
-async function planFromFile({ options, terminal }: ToolRun): Promise<Map<string, NewOffset[]> | undefined> {
+export async function planFromFile({ options, terminal }: ToolRun): Promise<Map<string, NewOffset[]> | undefined> {
   const path = options.value("from-file");
   if (path === undefined) return undefined;
   return parseResetPlan(await terminal.readFile(path), options.values("group"));
 }
 
-async function planFor(
-  tool: ToolRun,
-  admin: Admin,
-  groupId: string,
-  files: ReadonlyMap<string, NewOffset[]> | undefined,
-): Promise<NewOffset[]> {
+interface ResetScope {
+  groupId: string;
+  partitions: readonly TopicPartitionName[];
+  /** The result of `planFromFile`. */
+  files: ReadonlyMap<string, NewOffset[]> | undefined;
+}
+
+/** Computes the new offsets of one group for the scenario on the command line. */
+export async function planFor(tool: ToolRun, admin: Admin, { groupId, partitions, files }: ResetScope): Promise<NewOffset[]> {
   const { options, print } = tool;
-  const partitions = await scopeOf(options, admin, groupId);
   const scenario = resetScenarios.find((name) => options.has(name));
   switch (scenario) {
     case "to-offset": {

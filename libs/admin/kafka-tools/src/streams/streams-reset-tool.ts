@@ -68,7 +68,8 @@ export const streamsResetTool: KafkaTool = {
 async function reset(tool: ToolRun, admin: Admin): Promise<void> {
   const { options, print } = tool;
   const groupId = options.required("application-id");
-  const [group] = await admin.describeGroups([groupId]);
+  const isStreamsGroup = (await admin.listGroups({ types: ["streams"] })).some((each) => each.groupId === groupId);
+  const [group] = await (isStreamsGroup ? admin.describeStreamsGroups([groupId]) : admin.describeGroups([groupId]));
   if (group!.members.length > 0) {
     throw new ToolError(
       `Consumer group '${groupId}' is still active and has ${group!.members.length} members. Make sure to stop all running ` +
@@ -223,7 +224,7 @@ async function atTime(
 }
 
 /** Names chosen by Kafka Streams: `<application>-…-changelog`, `-repartition`, and those of foreign-key joins. */
-function isStreamsTopic(name: string, application: string): boolean {
+export function isStreamsTopic(name: string, application: string): boolean {
   return (
     name.startsWith(`${application}-`) &&
     /(?:-changelog|-repartition|-subscription-registration-topic|-subscription-response-topic|.-KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/.test(
