@@ -23,6 +23,7 @@ import { partitionCommands } from "./commands/partition";
 import { profileCommands } from "./commands/profile";
 import { produce } from "./commands/produce";
 import { quotaCommands } from "./commands/quota";
+import { groupRedrive, topicRedrive } from "./commands/redrive";
 import { registry } from "./commands/registry";
 import { rest } from "./commands/rest";
 import { rebalanceCommands } from "./commands/rebalance";
@@ -73,12 +74,15 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   clusterPrograms(program);
   program.commandsGroup("Use any Kafka cluster:");
   const topic = program.command("topic").description("create, list, describe, alter, move and delete topics");
-  for (const add of [topicCreate, topicList, topicDescribe, topicAlter, topicReassign, topicDelete])
+  for (const add of [topicCreate, topicList, topicDescribe, topicAlter, topicReassign, topicRedrive, topicDelete])
     add(topic, session);
   produce(program, session);
   consume(program, session);
-  const group = program.command("group").description("list, describe, watch, rewind and delete consumer groups");
-  for (const add of [groupList, groupDescribe, groupWatch, groupResetOffsets, groupDelete]) add(group, session);
+  const group = program
+    .command("group")
+    .description("list, describe, watch, rewind and delete consumer, share and streams groups");
+  for (const add of [groupList, groupDescribe, groupWatch, groupResetOffsets, groupRedrive, groupDelete])
+    add(group, session);
   const txn = program.command("txn").description("list, describe and abort transactions, find hanging ones");
   for (const add of [txnList, txnDescribe, txnAbort, txnFindHanging]) add(txn, session);
   const cluster = program.command("cluster").description("show the nodes, health and quorum of a cluster");

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { unreachable } from "@moldau/admin-kit";
 import { run } from "./run";
 import { FakeCluster } from "./testing/fake-cluster";
+import type { FakeQueues } from "./testing/fake-queues";
 import { fakeTerminal } from "./testing/fake-terminal";
 
 const path = join(__dirname, "../testdata/transcript.txt");
@@ -77,6 +78,7 @@ function clusterWithThings(): FakeCluster {
   const commit = { topic: "orders", partition: 0, offset: 1, leaderEpoch: 0, metadata: "" };
   cluster.committed.set("billing", new Map([["orders-0", commit]]));
   cluster.committed.set("old", new Map([["orders-0", commit]]));
+  addQueues(cluster.queues);
   const transaction = { coordinator: 102, producerEpoch: 3, timeoutMs: 60_000 };
   cluster.transactions.set("shipping-1", {
     ...transaction,
@@ -102,6 +104,35 @@ function clusterWithThings(): FakeCluster {
     { ...producer, partition: 1, producerId: 4002, lastTimestampMs: hour, transactionStartOffset: -1 },
   ];
   return cluster;
+}
+
+function addQueues({ shareGroups, streamsGroups }: FakeQueues): void {
+  const group = { coordinator: 101, groupEpoch: 2, targetAssignmentEpoch: 2 };
+  const member = { memberId: "m-1", memberEpoch: 2, clientId: "app", host: "/127.0.0.1" };
+  const assignment = [{ topic: "orders", partitions: [0] }];
+  const figures = { lag: 2, waiting: 1, running: 1, delayed: 0, deadLettersPending: 0 };
+  const at = { topic: "orders", partition: 0, startOffset: 0, leaderEpoch: 0, error: null };
+  const share = (groupId: string) => ({
+    ...group,
+    groupId,
+    assignor: "simple",
+    offsets: [{ ...at, ...figures, oldestTimestampMs: 1_700_000_000_000 }],
+  });
+  const members = [{ ...member, rack: null, subscribedTopics: ["orders"], assignment }];
+  shareGroups.set("mailers", { ...share("mailers"), state: "Stable", members });
+  shareGroups.set("idle", { ...share("idle"), state: "Empty", members: [] });
+  const task = (partition: number) => [{ subtopologyId: "0", partitions: [partition] }];
+  const tasks = { active: task(0), standby: task(1), warmup: [] };
+  const instance = { instanceId: null, processId: "p-1", endpoint: null, clientTags: {} };
+  streamsGroups.set("sums", {
+    ...group,
+    groupId: "sums",
+    state: "Stable",
+    assignor: "sticky",
+    topologyEpoch: 0,
+    subtopologies: [],
+    members: [{ ...member, ...instance, tasks, targetTasks: tasks, assignment }],
+  });
 }
 
 async function play(text: string): Promise<string> {

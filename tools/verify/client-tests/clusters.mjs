@@ -9,6 +9,8 @@ const defaults = {
   "offsets.topic.num.partitions": 4,
   "transaction.state.log.num.partitions": 4,
   "transaction.state.log.min.isr": 1,
+  "share.coordinator.state.topic.num.partitions": 4,
+  "share.coordinator.state.topic.min.isr": 1,
   "group.initial.rebalance.delay.ms": 0,
 };
 const sharedBrokers = 2;
@@ -71,6 +73,7 @@ export class Clusters {
     const replicas = {
       "offsets.topic.replication.factor": brokers,
       "transaction.state.log.replication.factor": brokers,
+      "share.coordinator.state.topic.replication.factor": brokers,
     };
     const kafka = new ReferenceCluster({
       dir: join(this.#dir, `cluster-${id}`),

@@ -6,7 +6,7 @@ import { unknownGroup } from "../nearest";
 
 export function groupDelete(parent: Command, session: Session): void {
   addPatternOptions(parent.command("delete"))
-    .description("delete groups without members, and their committed offsets")
+    .description("delete groups without members, and their offsets")
     .argument("<group...>", "ids")
     .addHelpText(
       "after",

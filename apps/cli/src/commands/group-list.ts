@@ -9,9 +9,9 @@ interface Options {
 export function groupList(parent: Command, session: Session): void {
   parent
     .command("list")
-    .description("list consumer groups")
+    .description("list consumer, share and streams groups")
     .option("--state <state>", "only groups in this state, such as Stable or Empty; may be repeated", collect)
-    .option("--type <type>", "only classic or consumer (KIP-848) groups; may be repeated", collect)
+    .option("--type <type>", "only classic, consumer (KIP-848), share or streams groups; may be repeated", collect)
     .addHelpText(
       "after",
       examples([

@@ -14,6 +14,7 @@ import {
   wholeNumber,
 } from "@moldau/admin-kit";
 import { withTopic } from "../nearest";
+import { type GroupOffsets, offsetsOfGroup } from "../groups/group-offsets";
 import { formatOffsetsFile, parseOffsetsFile } from "../groups/offsets-file";
 import { decodeText } from "../terminal/decode-text";
 import { parseTopicScope } from "../groups/topic-scope";
@@ -32,14 +33,13 @@ interface Options {
   dryRun?: boolean;
   execute?: boolean;
   export?: boolean;
+  share?: boolean;
 }
 
 export function groupResetOffsets(parent: Command, session: Session): void {
   parent
     .command("reset-offsets")
-    .description(
-      "change the committed offsets of a group without members; only shows the changes unless --execute is given",
-    )
+    .description("change the offsets of a group without members; only shows the changes unless --execute is given")
     .argument("<group>", "group id; the group is created if it does not exist")
     .option("--topic <topic>", "a topic, or TOPIC:0,2 for some of its partitions; may be repeated", collect)
     .option("--all-topics", "all topics with committed offsets")
@@ -54,6 +54,7 @@ export function groupResetOffsets(parent: Command, session: Session): void {
     )
     .option("--by-duration <span>", "to the first record of the last 90s, 15m, 2h, 7d, P1DT2H")
     .option("--from-file <path>", "to the offsets in a file with topic,partition,offset lines; - is standard input")
+    .option("--share", "create a share group instead of a consumer group, if the group does not exist")
     .option("--dry-run", "only show the changes (the default)")
     .option("--execute", "change the offsets")
     .option("--export", "print the new offsets in the format of --from-file, change nothing")
@@ -87,11 +88,12 @@ async function run(session: Session, groupId: string, options: Options): Promise
   checkScope(options, target);
   const execute = options.execute === true;
   const resets = await session.withAdmin(async (admin) => {
-    if (execute) await requireNoMembers(admin, groupId);
-    const planned = await planOf(admin, groupId, options, target);
+    const group = await offsetsOfGroup(admin, groupId, options.share === true);
+    if (execute) requireNoMembers(groupId, group);
+    const planned = await planOf(admin, { groupId, committed: await group.read() }, options, target);
     if (execute) {
       const offsets = planned.map(({ topic, partition, after }) => ({ topic, partition, offset: after }));
-      await admin.commitOffsets(groupId, offsets);
+      await group.write(offsets);
     }
     return planned;
   });
@@ -162,16 +164,19 @@ function checkScope({ topic, allTopics }: Options, target: ResetTarget): void {
 }
 
 /** Members would not notice the change, and would overwrite it with their next commit. */
-async function requireNoMembers(admin: Admin, groupId: string): Promise<void> {
-  const [group] = await admin.describeGroups([groupId]);
-  if (group === undefined || group.state === "Dead" || group.state === "Empty") return;
+function requireNoMembers(groupId: string, group: GroupOffsets): void {
+  if (group.state === "Dead" || group.state === "Empty") return;
   throw new CliError(
-    `group ${groupId} is ${group.state} with ${plural(group.members.length, "member")}: stop them first; see moldau group describe ${groupId}`,
+    `group ${groupId} is ${group.state} with ${plural(group.members, "member")}: stop them first; see moldau group describe ${groupId}`,
   );
 }
 
-async function planOf(admin: Admin, groupId: string, options: Options, target: ResetTarget): Promise<Reset[]> {
-  const committed = (await admin.committedOffsets(groupId)).filter(({ offset }) => offset >= 0);
+async function planOf(
+  admin: Admin,
+  { groupId, committed }: { groupId: string; committed: readonly (TopicPartition & { offset: number })[] },
+  options: Options,
+  target: ResetTarget,
+): Promise<Reset[]> {
   const partitions = await scopeOf(admin, options, target, committed);
   if (partitions.length === 0)
     throw new CliError(`group ${groupId} has no committed offsets; name topics with --topic`);

@@ -1,7 +1,10 @@
-import type { GroupLag } from "@moldau/inspect";
+import type { GroupLag, QueueSummary, StreamsGroupLag } from "@moldau/inspect";
 import type { Command } from "commander";
 import { examples, plural, type Session, showSeconds, showTime, wholeNumber } from "@moldau/admin-kit";
 import { describeGroup } from "../groups/describe-group";
+import { queueWords } from "../groups/queue-text";
+
+type Lagging = GroupLag | StreamsGroupLag;
 
 interface Options {
   interval: number;
@@ -30,23 +33,37 @@ async function run(session: Session, id: string, { interval, count = Infinity }:
   const interrupted = terminal.interrupted();
   const over = AbortSignal.any([interrupted, terminal.output.gone]);
   await session.withAdmin(async (admin) => {
-    let before: { group: GroupLag; atMs: number } | undefined;
+    let before: { group: Lagging; atMs: number } | undefined;
     for (let shown = 0; shown < count && !over.aborted; shown++) {
       if (shown > 0) await terminal.sleep(interval * 1000, over);
       if (over.aborted) return;
       const atMs = terminal.wallMs();
       const group = await describeGroup(admin, id, atMs);
+      if (group.type === "share") {
+        await terminal.output.write(queueLine(session, group, atMs));
+        continue;
+      }
       await terminal.output.write(linesOf(session, group, atMs, before));
       before = { group, atMs };
     }
   });
 }
 
+function queueLine(session: Session, queue: QueueSummary, atMs: number): string {
+  const members = queue.members.length;
+  if (session.settings().output === "table") {
+    return `${[showTime(atMs), queue.state, plural(members, "member"), ...queueWords(queue)].join("  ")}\n`;
+  }
+  const { groupId, state, lag, waiting, running, delayed, oldestSeconds } = queue;
+  const figures = { lag, waiting, running, delayed, failed: queue.deadLetters?.records ?? null, oldestSeconds };
+  return `${JSON.stringify({ timeMs: atMs, groupId, state, members, ...figures })}\n`;
+}
+
 function linesOf(
   session: Session,
-  group: GroupLag,
+  group: Lagging,
   atMs: number,
-  before: { group: GroupLag; atMs: number } | undefined,
+  before: { group: Lagging; atMs: number } | undefined,
 ): string {
   const { output } = session.settings();
   const seconds = before === undefined ? 0 : (atMs - before.atMs) / 1000;
@@ -58,7 +75,7 @@ function linesOf(
     return `${JSON.stringify({ timeMs: atMs, groupId, state, members, lag, lagSeconds, readPerSecond: rate })}\n`;
   }
   const known = before === undefined ? -Infinity : before.atMs;
-  const rebalances = group.rebalances
+  const rebalances = (group.type === "streams" ? [] : group.rebalances)
     .filter(({ startedAtMs, tookMs }) => tookMs !== null && startedAtMs + tookMs >= known && before !== undefined)
     .map(({ generation, tookMs, reason }) => {
       const took = showSeconds((tookMs ?? 0) / 1000);
@@ -75,6 +92,6 @@ function linesOf(
   return `${rebalances.join("")}${words.join("  ")}\n`;
 }
 
-function sum({ partitions }: GroupLag, of: "committed"): number {
+function sum({ partitions }: Lagging, of: "committed"): number {
   return partitions.reduce((total, partition) => total + (partition[of] ?? 0), 0);
 }

@@ -20,6 +20,7 @@ import type {
   TransactionDescription,
 } from "@moldau/client";
 import type { Client } from "@moldau/admin-kit";
+import { FakeQueues } from "./fake-queues";
 import { FakeSecurity } from "./fake-security";
 
 export class FakeClientError extends Error {
@@ -51,6 +52,7 @@ const BYTES_OF_A_RECORD = 1_000;
 export class FakeCluster {
   readonly topics = new Map<string, FakeTopic>();
   readonly groups = new Map<string, GroupDescription>();
+  readonly queues = new FakeQueues();
   readonly committed = new Map<string, Map<string, CommittedOffset>>();
   readonly transactions = new Map<string, TransactionDescription>();
   activeProducers: ActiveProducer[] = [];
@@ -186,6 +188,7 @@ export class FakeCluster {
     // Only the calls that the specs need.
     const served: Partial<Admin> = {
       ...this.security.admin(),
+      ...this.queues.admin(),
       describeCluster: async () => ({
         clusterId: "5L6g3nShT-eMCtK--X86sw",
         controllerId: this.controllerId,

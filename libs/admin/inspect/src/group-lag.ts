@@ -15,7 +15,7 @@ export interface PartitionLag extends TopicPartition {
   host: string | null;
 }
 
-export interface GroupLag extends GroupDescription {
+export interface LagFigures {
   /** Sum over the partitions with a known lag; null if there are none. */
   lag: number | null;
   /** Maximum over the partitions; null if unknown. */
@@ -23,6 +23,9 @@ export interface GroupLag extends GroupDescription {
   partitions: PartitionLag[];
 }
 
+export interface GroupLag extends GroupDescription, LagFigures {}
+
+type Member = Pick<GroupDescription["members"][number], "memberId" | "clientId" | "host" | "assignment">;
 type Position = TopicPartition & { offset: number };
 
 interface LagFacts {
@@ -41,14 +44,24 @@ export async function readGroupLag(admin: Admin, id: string, nowMs: number): Pro
   const [[group], committed] = await Promise.all([admin.describeGroups([id]), admin.committedOffsets(id)]);
   // Kafka describes an unknown group as dead.
   if (!group || (group.state === "Dead" && committed.length === 0)) return undefined;
-  const assigned = group.members.flatMap((member) =>
+  return { ...group, ...(await readLag(admin, group.members, committed, nowMs)) };
+}
+
+/** The lag of the partitions that a group has committed, or has assigned to its members. */
+export async function readLag(
+  admin: Admin,
+  members: readonly Member[],
+  committed: readonly CommittedOffset[],
+  nowMs: number,
+): Promise<LagFigures> {
+  const assigned = members.flatMap((member) =>
     member.assignment.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition }))),
   );
   const ends = await endOffsetsWhereKnown(admin, await withLeaders(admin, [...committed, ...assigned]));
   const known = assigned.filter((at) => ends.has(partitionName(at)));
   const positions = await positionsOf(admin, committed, known);
   const behind = positions.filter((at) => at.offset < (ends.get(partitionName(at)) ?? 0));
-  return groupLag(group, { committed, positions, ends, times: await unreadTimes(admin, behind), nowMs });
+  return lagOf(members, { committed, positions, ends, times: await unreadTimes(admin, behind), nowMs });
 }
 
 /** The committed offsets, and the log start offsets of assigned partitions that have none. */
@@ -95,7 +108,7 @@ async function unreadTimes(admin: Admin, behind: readonly Position[]): Promise<M
 }
 
 /** Combines committed offsets, assignments and end offsets: one row for each partition that is committed or assigned. */
-function groupLag(group: GroupDescription, { committed, positions, ends, times, nowMs }: LagFacts): GroupLag {
+function lagOf(members: readonly Member[], { committed, positions, ends, times, nowMs }: LagFacts): LagFigures {
   const rows = new Map<string, PartitionLag>();
   const row = ({ topic, partition }: TopicPartition): PartitionLag => {
     const name = partitionName({ topic, partition });
@@ -124,7 +137,7 @@ function groupLag(group: GroupDescription, { committed, positions, ends, times, 
     if (made.lag === 0) made.lagSeconds = 0;
     else if (time !== undefined && time >= 0) made.lagSeconds = Math.max(0, nowMs - time) / 1000;
   }
-  for (const member of group.members) {
+  for (const member of members) {
     for (const { topic, partitions } of member.assignment) {
       for (const partition of partitions) {
         Object.assign(row({ topic, partition }), {
@@ -141,7 +154,6 @@ function groupLag(group: GroupDescription, { committed, positions, ends, times, 
   const lags = partitions.flatMap(({ lag }) => (lag === null ? [] : [lag]));
   const seconds = partitions.flatMap(({ lagSeconds }) => (lagSeconds === null ? [] : [lagSeconds]));
   return {
-    ...group,
     lag: lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag, 0),
     lagSeconds: seconds.length === 0 ? null : Math.max(...seconds),
     partitions,

@@ -179,7 +179,7 @@ class Redrive {
     }
   }
 
-  private skip({ partition, offset }: IncomingRecord, reason: string): void {
+  private skip({ partition, offset }: { partition: number; offset: number }, reason: string): void {
     if (this.result.skipped++ < SKIPPED_LISTED) this.result.skippedLetters.push({ partition, offset, reason });
   }
 
@@ -188,18 +188,31 @@ class Redrive {
     const { chunk } = this;
     this.chunk = [];
     this.chunkBytes = 0;
-    const results = await Promise.allSettled(
-      chunk.map(async ({ record }) => {
-        if (!this.options.dryRun) await this.producer.send(record);
-        this.count(record.topic);
-      }),
-    );
-    const index = results.findIndex(({ status }) => status === "rejected");
-    const offset = chunk[index]?.offset ?? next;
-    await this.commit(partition, offset);
-    if (index < 0) return;
-    const cause = (results[index] as PromiseRejectedResult).reason as Error;
-    throw new SendFailure(this.stoppedAt({ partition, offset }, cause.message).message, offset, cause);
+    const errors = await Promise.all(chunk.map(({ record }) => this.send(record)));
+    for (const [index, { offset, record }] of chunk.entries()) {
+      let error = errors[index];
+      // A broker rejects a batch as a whole, so only a record that fails alone is the cause.
+      if (isAboutRecord(error)) error = await this.send(record);
+      if (error === undefined) continue;
+      if (isAboutRecord(error)) {
+        this.skip({ partition, offset }, error.message);
+        continue;
+      }
+      await this.commit(partition, offset);
+      throw new SendFailure(this.stoppedAt({ partition, offset }, error.message).message, offset, error);
+    }
+    await this.commit(partition, next);
+  }
+
+  /** Returns the error of a record that was not sent. */
+  private async send(record: OutgoingRecord): Promise<Error | undefined> {
+    try {
+      if (!this.options.dryRun) await this.producer.send(record);
+    } catch (error) {
+      return error as Error;
+    }
+    this.count(record.topic);
+    return undefined;
   }
 
   private count(topic: string): void {
@@ -230,6 +243,12 @@ class SendFailure extends RedriveError {
   ) {
     super(message, { cause });
   }
+}
+
+/** Whether the topic will never accept the record. */
+function isAboutRecord(error: Error | undefined): boolean {
+  const codes = [KafkaError.MESSAGE_TOO_LARGE, KafkaError.RECORD_LIST_TOO_LARGE, KafkaError.INVALID_RECORD];
+  return error !== undefined && codes.some((code) => hasCode(error, code));
 }
 
 function hasCode(error: unknown, code: number): boolean {

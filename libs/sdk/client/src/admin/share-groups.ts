@@ -58,7 +58,8 @@ export function describeShareGroupOffsets(
       partitions: list.map(({ partition }) => partition),
     }));
   return cluster.withCoordinator(groupId, async (ask) => {
-    const [group] = (await ask(shareCalls.describeOffsets, { groups: [{ groupId, topics: topics ?? null }] })).groups;
+    const request = { groups: [{ groupId, topics: topics ?? null }], includeQueueFigures: true };
+    const [group] = (await ask(shareCalls.describeOffsets, request)).groups;
     if (group === undefined || group.errorCode === KafkaError.GROUP_ID_NOT_FOUND) return [];
     check(`offsets of share group ${groupId}`, group.errorCode, group.errorMessage);
     return group.topics
@@ -80,11 +81,11 @@ function offsetsOf(
     startOffset: data.startOffset,
     leaderEpoch: data.leaderEpoch,
     lag: known(data.lag),
-    waiting: null,
-    running: null,
-    delayed: null,
-    deadLettersPending: null,
-    oldestTimestampMs: null,
+    waiting: known(data.waiting),
+    running: known(data.running),
+    delayed: known(data.delayed),
+    deadLettersPending: known(data.deadLettersPending),
+    oldestTimestampMs: known(data.oldestTimestampMs),
   };
 }
 

@@ -1,0 +1,41 @@
+import type { Admin } from "@moldau/client";
+import { shareGroupOf, streamsGroupOf, type TopicPartition } from "@moldau/inspect";
+
+type Position = TopicPartition & { offset: number };
+
+/** The offsets of a group: the start offsets of a share group, and the committed offsets of any other group. */
+export interface GroupOffsets {
+  state: string;
+  members: number;
+  read(): Promise<Position[]>;
+  write(offsets: readonly Position[]): Promise<void>;
+}
+
+/** A group that does not exist is a consumer group, unless `isShare` is set. */
+export async function offsetsOfGroup(admin: Admin, groupId: string, isShare: boolean): Promise<GroupOffsets> {
+  const [described] = await admin.describeGroups([groupId]);
+  const other = described?.state === "Dead" ? undefined : described;
+  const share = other === undefined ? await shareGroupOf(admin, groupId) : undefined;
+  const group = other ?? share ?? (await streamsGroupOf(admin, groupId));
+  const status = { state: group?.state ?? "Dead", members: group?.members.length ?? 0 };
+  if (share === undefined && !isShare) {
+    return {
+      ...status,
+      read: async () => (await admin.committedOffsets(groupId)).filter(({ offset }) => offset >= 0),
+      write: (offsets) => admin.commitOffsets(groupId, offsets),
+    };
+  }
+  return {
+    ...status,
+    read: async () =>
+      checked(await admin.describeShareGroupOffsets(groupId))
+        .filter(({ startOffset }) => startOffset >= 0)
+        .map(({ topic, partition, startOffset }) => ({ topic, partition, offset: startOffset })),
+    write: async (offsets) => void checked(await admin.alterShareGroupOffsets(groupId, offsets)),
+  };
+}
+
+function checked<T extends { error: Error | null }>(outcomes: T[]): T[] {
+  for (const { error } of outcomes) if (error !== null) throw error;
+  return outcomes;
+}

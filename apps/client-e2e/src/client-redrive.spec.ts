@@ -1,0 +1,92 @@
+import { type Admin, createAdmin, createProducer, type Producer, type RecordToSend } from "@moldau/client";
+import { redrive, type RedriveOptions } from "@moldau/inspect";
+import { startCluster, type TestCluster } from "@moldau/testkit";
+
+// Dead letters are sent back. Each test has a topic with two partitions, and a dead-letter topic beside it.
+
+let cluster: TestCluster;
+let admin: Admin;
+let producer: Producer;
+beforeAll(async () => {
+  cluster = await startCluster();
+  admin = createAdmin({ bootstrap: cluster.bootstrap });
+  producer = createProducer({ bootstrap: cluster.bootstrap });
+});
+afterAll(async () => {
+  await Promise.all([admin.close(), producer.close()]);
+  await cluster.stop();
+});
+
+async function topics(name: string, configs: Record<string, string> = {}) {
+  const topic = `dlq.${name}`;
+  await Promise.all([admin.createTopic({ name, partitions: 2, configs }), admin.createTopic({ name: topic })]);
+  return {
+    topic,
+    /** Writes a dead letter that names partition 1. */
+    bury: (prefix: string, value: RecordToSend["value"], more: Record<string, string> = {}) =>
+      producer.send({ topic, value, headers: { [`${prefix}topic`]: name, [`${prefix}partition`]: "1", ...more } }),
+    run: (options: Partial<RedriveOptions> = {}) => redrive({ admin, producer }, { topic, ...options }),
+    async arrived(): Promise<string[]> {
+      const { records } = await admin.readRecords({ topic: name, partition: 1, offset: 0 }, { bytesMax: 1 << 20 });
+      return [...records].map(({ value, headers }) => [value, ...headers.map((h) => `${h.name}=${h.value}`)].join(" "));
+    },
+  };
+}
+
+it.concurrent("restores the records of each kind of writer, and sends each of them once", async () => {
+  const { bury, run, arrived } = await topics("kinds");
+  await bury("__connect.errors.", "a", { own: "1" });
+  await bury("__streams.errors.", "b");
+  await bury("dead-letter.", "c", { "retry.attempt": "2", "moldau.redrive.count": "1" });
+  expect(await run({ dryRun: true })).toMatchObject({ sentByTopic: [{ topic: "kinds", records: 3 }] });
+  expect(await run({ limit: 2 })).toMatchObject({ sent: 2, isComplete: false });
+  expect(await run()).toMatchObject({ sent: 1, isComplete: true });
+  expect(await run()).toMatchObject({ sent: 0 });
+  expect(await arrived()).toEqual([
+    "a own=1 moldau.redrive.count=1",
+    "b moldau.redrive.count=1",
+    "c moldau.redrive.count=2",
+  ]);
+});
+
+it.concurrent("skips what cannot or should not be sent, and sends a single letter on request", async () => {
+  const { topic, bury, run, arrived } = await topics("skips", { "max.message.bytes": "500" });
+  await producer.send({ topic, value: "no headers" });
+  await bury("dead-letter.", "loops", { "moldau.redrive.count": "3" });
+  await bury("__connect.errors.", "{}", { "__connect.errors.encoding": "json" });
+  await bury("__dlq.errors.", null, { "__dlq.errors.offset": "70" });
+  await bury("dead-letter.", "x".repeat(600));
+  await bury("dead-letter.", "fine");
+  const { sent, skippedLetters } = await run();
+  expect(sent).toBe(1);
+  expect(skippedLetters.map(({ offset, reason }) => `${offset} ${reason}`)).toEqual(
+    ["0 .*headers", "1 .*3 times", "2 .*connect replay", "3 .*no longer", "4 .*MESSAGE_TOO_LARGE"].map((pattern) =>
+      expect.stringMatching(pattern),
+    ),
+  );
+  await run({ only: [{ partition: 0, offset: 1 }] });
+  expect(await arrived()).toEqual(["fine moldau.redrive.count=1", "loops moldau.redrive.count=4"]);
+  await expect(run({ only: [{ partition: 0, offset: 6 }] })).rejects.toThrow("has no record at offset 6");
+});
+
+it.concurrent("continues at the first record that was not acknowledged", async () => {
+  const { topic, bury, run, arrived } = await topics("outage");
+  for (const value of ["a", "b"]) await bury("dead-letter.", value);
+  const failing = {
+    send: (record: RecordToSend) =>
+      String(record.value) === "b" ? Promise.reject(new Error("down")) : producer.send(record),
+  };
+  await expect(redrive({ admin, producer: failing }, { topic })).rejects.toThrow("offset 1 of dlq.outage-0: down");
+  await expect(run({ to: "missing" })).rejects.toThrow("topic missing does not exist");
+  await run();
+  expect(await arrived()).toEqual(["a moldau.redrive.count=1", "b moldau.redrive.count=1"]);
+});
+
+it.concurrent("does not repeat the letters of one group when the whole topic is sent back", async () => {
+  const { bury, run, arrived } = await topics("groups");
+  for (const group of ["a", "b"]) await bury("__dlq.errors.", group, { "__dlq.errors.group": group });
+  expect(await run({ groupId: "b" })).toMatchObject({ sent: 1 });
+  expect(await run()).toMatchObject({ sent: 1 });
+  expect(await run({ groupId: "a" })).toMatchObject({ sent: 0 });
+  expect(await arrived()).toEqual(["b moldau.redrive.count=1", "a moldau.redrive.count=1"]);
+});
