@@ -7,6 +7,8 @@
 //   npm run bench -- streams …        streams/run.ts: moldau/streams beside Kafka Streams
 //   npm run bench -- sql …            sql/run.ts: the SQL server beside Flink SQL, and the latency of pull queries
 //   npm run bench -- connect …        connect/run.ts: change capture beside Debezium
+//   npm run bench -- queues …         queues/members-run.ts: a share group of Java members, beside Apache Kafka
+//   npm run bench -- worker …         queues/worker-run.ts: the worker of moldau/client beside BullMQ
 //   npm run bench -- tracing …        workloads/tracing.ts: CPU time that tracing adds to a request
 //   npm run bench -- logins …         workloads/logins.ts: what producers notice of many logins
 //   npm run bench -- testkit          workloads/testkit-reset.ts: how long the testkit's reset() takes
@@ -27,6 +29,10 @@ const others = {
   "--sql": "sql/run.ts",
   connect: "connect/run.ts",
   "--connect": "connect/run.ts",
+  queues: "queues/members-run.ts",
+  "--queues": "queues/members-run.ts",
+  worker: "queues/worker-run.ts",
+  "--worker": "queues/worker-run.ts",
   tracing: "workloads/tracing.ts",
   logins: "workloads/logins.ts",
   testkit: "workloads/testkit-reset.ts",

@@ -138,6 +138,8 @@ export class ApacheKafka implements System {
       "offsets.topic.replication.factor": replicas,
       "transaction.state.log.replication.factor": replicas,
       "transaction.state.log.min.isr": Math.max(1, replicas - 1),
+      "share.coordinator.state.topic.replication.factor": replicas,
+      "share.coordinator.state.topic.min.isr": Math.max(1, replicas - 1),
       // The default is 30 s, so that files would be deleted during another measurement.
       "log.initial.task.delay.ms": 100,
       ...sharedOptions,
