@@ -5,8 +5,14 @@
  * - uploading: until the term ends.
  */
 import { type Clock, type Random, randomUuid } from "@moldau/base";
-import { bucketClaimOf, bucketClaimRecords, isRestoring, type MetadataDelta, type MetadataRecord } from "@moldau/metadata";
-import type { ObjectStore, ObjectStoreError } from "@moldau/object-store";
+import {
+  bucketClaimOf,
+  bucketClaimRecords,
+  isRestoring,
+  type MetadataDelta,
+  type MetadataRecord,
+} from "@moldau/metadata";
+import { type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import type { Logger, Metrics } from "@moldau/telemetry";
 import { BucketError } from "./bucket-error";
 import { nameOf, readOwner } from "./owner";
@@ -113,9 +119,8 @@ export class BucketKeeper {
   /** Returns undefined if another attempt may succeed. A cluster that already serves does not stop because its store fails. */
   private lastingFailureOf(error: Error): Error | undefined {
     if (this.options.controller.isTemporary(error)) return undefined;
-    // The store may come from another bundle, which has its own copy of the class.
-    if (error.name !== "ObjectStoreError") return error;
-    if ((error as ObjectStoreError).kind !== "unavailable" && this.isBeginning()) return new BucketError(error.message);
+    if (!(error instanceof ObjectStoreError)) return error;
+    if (error.kind !== "unavailable" && this.isBeginning()) return new BucketError(error.message);
     if (this.trouble === undefined) this.options.log.error(`the bucket cannot be used, retrying: ${error.message}`);
     this.trouble = error.message;
     return undefined;

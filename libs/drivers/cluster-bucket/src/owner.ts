@@ -2,7 +2,7 @@ import type { BucketClaim } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { decodeDocument, encodeDocument } from "./documents";
 
-const OWNER_KEY = "cluster/owner";
+export const OWNER_KEY = "cluster/owner";
 
 /** Names the cluster that may write to the bucket, and its latest state. It changes only by conditional writes. */
 export interface Owner extends BucketClaim {

@@ -1,6 +1,6 @@
 // What commands read from a bucket without a cluster.
 import type { Config } from "@moldau/config";
-import type { ObjectStore } from "@moldau/object-store";
+import { type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { BucketError } from "./bucket-error";
 import { openBucket } from "./open-bucket";
 import { readOwner } from "./owner";
@@ -28,7 +28,7 @@ async function withBucket<T>(config: Config, read: (store: ObjectStore) => Promi
   try {
     return await read(store);
   } catch (error) {
-    throw (error as Error).name === "ObjectStoreError" ? new BucketError((error as Error).message) : error;
+    throw error instanceof ObjectStoreError ? new BucketError(error.message) : error;
   } finally {
     store.close();
   }

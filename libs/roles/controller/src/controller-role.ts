@@ -5,7 +5,7 @@ import { ControllerDefinition } from "@moldau/contracts";
 import { bootstrapRecords, type ControlSettings, NodeSessions } from "@moldau/control";
 import type { Disk, HeldLock } from "@moldau/disk";
 import { createAccess, type Role, type RoleContext, type RunningRole } from "@moldau/host";
-import { isRestoring, type MetadataImage, type MetadataRecord } from "@moldau/metadata";
+import { bucketClaimOf, isRestoring, type MetadataImage, type MetadataRecord } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import { rateLimited, startChildSpan } from "@moldau/telemetry";
 import { startAutoJoin } from "./nodes/auto-join";
@@ -236,6 +236,11 @@ function followLeadership(context: RoleContext, parts: ControllerParts, bucket: 
     fencing.watch();
     probes.start();
     if (bucket !== undefined) return;
+    if (bucketClaimOf(metadata.image) !== undefined) {
+      log.warn(
+        "the cluster has a bucket, but this controller has no tiered storage, so a restore would miss later metadata changes",
+      );
+    }
     writeBootstrapRecords(context, parts).catch((error: unknown) => {
       if (!isTemporaryFailure(error)) context.fatal(error as Error);
     });

@@ -23,7 +23,7 @@ export interface BucketParts {
 
 /**
  * Loads the code and opens the store, unless tiered storage is off. The returned function starts the keeper without waiting.
- * @throws ConfigError
+ * @throws ConfigError, BucketError
  */
 export async function prepareBucket(
   context: RoleContext,
@@ -36,8 +36,9 @@ export async function prepareBucket(
       "a restore needs the former cluster's bucket: set remote.log.storage.system.enable=true and moldau.remote.storage.url",
     );
   }
-  const { BucketKeeper, bucketSettingsOf, openBucket } = await import("@moldau/cluster-bucket");
+  const { BucketKeeper, bucketSettingsOf, checkAccess, openBucket } = await import("@moldau/cluster-bucket");
   const store = await (openStore ?? openBucket)(context);
+  await checkAccess(store);
   return ({ queue, metadata, identity, formatted, bootstrap }) => {
     const keeper = new BucketKeeper({
       store,

@@ -21,7 +21,6 @@ const PAUSE_MS = 1000;
 /** Other changes, such as leader epochs, are uploaded at this interval. That also notices a restore by another cluster. */
 const INTERVAL_MS = 60_000;
 const RETRY_MS = 5000;
-const TIMEOUT_MS = 60_000;
 const LAST_UPLOAD_MS = 2000;
 
 /** Keeps the cluster's state in the bucket up to date while one controller is active. */
@@ -29,8 +28,9 @@ export class StateUploads {
   /** Whether another cluster owns the bucket. Nothing is uploaded then. */
   isFenced = false;
   private readonly stopping = new AbortController();
-  /** When the oldest lasting change happened that the bucket lacks; and the same for changes during the running upload. */
+  /** The time of the oldest lasting change that the bucket lacks. */
   private pendingSinceMs: number | undefined;
+  /** The time of the first lasting change since the last upload began. */
   private changedAtMs: number | undefined;
   private pausedUntilMs = 0;
   private timer: NodeJS.Timeout | undefined;
@@ -89,11 +89,12 @@ export class StateUploads {
 
   private async upload(): Promise<void> {
     const { store, claim, encryptionKey, clock, log } = this.options;
-    const signal = AbortSignal.any([this.stopping.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+    const { signal } = this.stopping;
     this.changedAtMs = undefined;
     try {
       const image = this.options.image();
-      const outcome = await uploadState(store, { image, claim, encryptionKey, nowMs: clock.nowMs(), signal });
+      const isForced = this.pendingSinceMs !== undefined;
+      const outcome = await uploadState(store, { isForced, image, claim, encryptionKey, nowMs: clock.nowMs(), signal });
       if (outcome.kind === "fenced") return this.reportFenced(outcome.owner);
       if (outcome.kind === "uploaded" && outcome.omittedCredentials > 0) this.warnOfCredentials();
       if (this.lastFailure !== undefined) log.info("the cluster's state is uploaded to the bucket again");

@@ -5,7 +5,12 @@ import { CLAIM, emptyBucket, formerImage, SETTINGS } from "../testing/former-clu
 import { seal, unseal } from "./sealing";
 import { type StateUpload, uploadState } from "./upload-state";
 
-const password = record("ConfigRecord", { resourceType: 4, resourceName: "1", name: "ssl.key.password", value: "broker's secret" });
+const password = record("ConfigRecord", {
+  resourceType: 4,
+  resourceName: "1",
+  name: "ssl.key.password",
+  value: "broker's secret",
+});
 
 function upload(store: ObjectStore, change: Partial<StateUpload> = {}) {
   const { encryptionKey } = SETTINGS;
@@ -18,17 +23,25 @@ async function stateKeys(store: ObjectStore): Promise<string[]> {
   return keys;
 }
 
-it.each([SETTINGS.encryptionKey, undefined])("stores no credential in the clear, with the key %s", async (encryptionKey) => {
-  const store = emptyBucket();
-  expect(await upload(store, { encryptionKey })).toEqual({ kind: "uploaded", omittedCredentials: encryptionKey ? 0 : 2 });
-  const { records, credentials } = JSON.parse(String(await store.get((await stateKeys(store))[0]!)));
-  const stored = [records, credentials?.data ?? ""].map((text) => Buffer.from(text, "base64").toString()).join();
-  expect(stored).toContain("orders");
-  expect(stored).not.toContain("secret");
+it.each([SETTINGS.encryptionKey, undefined])(
+  "stores no credential in the clear, with the key %s",
+  async (encryptionKey) => {
+    const store = emptyBucket();
+    expect(await upload(store, { encryptionKey })).toEqual({
+      kind: "uploaded",
+      omittedCredentials: encryptionKey ? 0 : 2,
+    });
+    const { records, credentials } = JSON.parse(String(await store.get((await stateKeys(store))[0]!)));
+    const stored = [records, credentials?.data ?? ""].map((text) => Buffer.from(text, "base64").toString()).join();
+    expect(stored).toContain("orders");
+    expect(stored).not.toContain("secret");
 
-  const { image, missingCredentials } = await readFormerCluster(store, SETTINGS, {});
-  expect([image.scramCredentials.size, image.configs(4, "1").size, missingCredentials]).toEqual(encryptionKey ? [1, 1, 0] : [0, 0, 2]);
-});
+    const { image, missingCredentials } = await readFormerCluster(store, SETTINGS, {});
+    expect([image.scramCredentials.size, image.configs(4, "1").size, missingCredentials]).toEqual(
+      encryptionKey ? [1, 1, 0] : [0, 0, 2],
+    );
+  },
+);
 
 it("needs the key to read credentials, unless they are skipped", async () => {
   const store = emptyBucket();
@@ -37,6 +50,13 @@ it("needs the key to read credentials, unless they are skipped", async () => {
   await expect(read({ encryptionKey: undefined })).rejects.toThrow(/encryption.key is not set.*without-credentials/);
   await expect(read({ encryptionKey: "another key entirely" })).rejects.toThrow(/does not decrypt them/);
   expect(await read({ encryptionKey: undefined, skipsCredentials: true })).toMatchObject({ missingCredentials: 2 });
+});
+
+it("uploads the same metadata again for a new key", async () => {
+  const store = emptyBucket();
+  await upload(store, { encryptionKey: "the key before the rotation" });
+  await upload(store, { isForced: true });
+  expect(await readFormerCluster(store, SETTINGS, {})).toMatchObject({ missingCredentials: 0 });
 });
 
 it("authenticates the plain part together with the credentials", async () => {
@@ -48,10 +68,13 @@ it("authenticates the plain part together with the credentials", async () => {
 it("keeps only the latest state, whichever controller uploads last", async () => {
   const store = emptyBucket();
   const outcomes = [];
-  for (const offset of [9, 11, 10]) outcomes.push((await upload(store, { image: formerImage(offset), encryptionKey: undefined })).kind);
+  for (const offset of [9, 11, 10])
+    outcomes.push((await upload(store, { image: formerImage(offset), encryptionKey: undefined })).kind);
   expect(outcomes).toEqual(["uploaded", "uploaded", "current"]);
   expect(await stateKeys(store)).toEqual([expect.stringMatching(/^cluster\/state\/0-11-/)]);
-  expect(await upload(store, { image: formerImage(12), claim: { generation: 0, id: "other" } })).toMatchObject({ kind: "fenced" });
+  expect(await upload(store, { image: formerImage(12), claim: { generation: 0, id: "other" } })).toMatchObject({
+    kind: "fenced",
+  });
 });
 
 it("names an object that is damaged or missing", async () => {

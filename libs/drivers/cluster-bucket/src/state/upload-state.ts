@@ -10,6 +10,8 @@ export interface StateUpload extends CallOptions {
   readonly claim: BucketClaim;
   readonly encryptionKey: string | undefined;
   readonly nowMs: number;
+  /** Also replaces a state of the same offset, which may have another encryption key. */
+  readonly isForced?: boolean;
 }
 
 export type UploadOutcome =
@@ -31,7 +33,8 @@ export async function uploadState(store: ObjectStore, upload: StateUpload): Prom
     const former = await readOwner(store, { signal });
     if (former && !isSameClaim(former.owner, claim)) return { kind: "fenced", owner: former.owner };
     const stored = former?.owner.state;
-    if (stored?.generation === generation && stored.offset >= offset) return { kind: "current" };
+    const storedOffset = stored?.generation === generation ? stored.offset : -1;
+    if (storedOffset > offset || (storedOffset === offset && !upload.isForced)) return { kind: "current" };
     if (!uploaded) {
       const { bytes, omittedCredentials } = await encodeState(image, upload.encryptionKey);
       const sha256 = sha256Of(bytes);
