@@ -50,6 +50,23 @@ external:
   issuerRef: {}
   tlsSecret: ""
 
+# Keeps old segments and the cluster's state in a bucket (docs/operations/tiered-storage.md).
+tieredStorage:
+  # s3://BUCKET/PREFIX. An empty value turns tiered storage off.
+  url: ""
+  region: ""
+  # The URL of an S3-compatible store. Default: AWS.
+  endpoint: ""
+  # A Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. Default: the workload identity of `pods.serviceAccountName`.
+  credentialsSecret: ""
+  # A Secret with the `key` that encrypts credentials in the bucket. Required with security.enabled. Keep a copy elsewhere.
+  encryptionSecret: ""
+  # Whether a new cluster begins with the contents of the bucket. Has no effect once the controllers have data.
+  restore: false
+  # NetworkPolicy egress rules with which brokers and controllers reach the store and the source of their credentials.
+  egress:
+    - ports: [{ port: 443 }]
+
 # Settings for all pods. Setting one of these keys under a role replaces the value for that role.
 pods:
   # With required, two pods of a role never share a machine. With preferred, a single-node Kubernetes cluster works too.

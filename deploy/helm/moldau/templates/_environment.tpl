@@ -16,6 +16,9 @@
 {{- if eq $role "broker" }}
 - { name: ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }
 {{- end }}
+{{- if include "moldau.usesBucket" . }}
+{{- include "moldau.bucketVariables" . }}
+{{- end }}
 {{- if (include "moldau.files" (list $ $role) | fromYaml).profiles }}
 - { name: XDG_CONFIG_HOME, value: /etc }
 - { name: MOLDAU_PROFILE, value: admin }

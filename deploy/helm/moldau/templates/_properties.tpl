@@ -29,6 +29,9 @@ moldau.cluster.certificates: /etc/moldau/node-tls
 {{- else }}
 moldau.cluster.insecure: true
 {{- end }}
+{{- if include "moldau.usesBucket" . }}
+{{- include "moldau.bucketKeys" . }}
+{{- end }}
 {{- if and $secure (eq $role "controller") }}
 moldau.controller.initial.users.dir: /etc/moldau/users
 {{- end }}

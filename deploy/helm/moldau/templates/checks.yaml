@@ -19,6 +19,14 @@
 {{- if and (eq $external.type "LoadBalancer") (not $security.enabled) (not $external.sourceRanges) }}
 {{- fail "this load balancer would open a cluster without logins to every address: set external.sourceRanges, or security.enabled" }}
 {{- end }}
+{{- with .Values.tieredStorage }}
+{{- if and .restore (not .url) }}
+{{- fail "tieredStorage.restore needs the former cluster's bucket in tieredStorage.url" }}
+{{- end }}
+{{- if and .url $security.enabled (not .encryptionSecret) }}
+{{- fail "tieredStorage.encryptionSecret is not set, so a restore would lack all users. Run: kubectl create secret generic NAME --from-literal=key=$(openssl rand -hex 32)" }}
+{{- end }}
+{{- end }}
 {{- if and .Values.gateway.autoscaling.enabled (lt (int .Values.gateway.autoscaling.maxReplicas) (int .Values.gateway.replicas)) }}
 {{- fail "gateway.autoscaling.maxReplicas is below gateway.replicas" }}
 {{- end }}

@@ -78,6 +78,19 @@ spec:
       from: {{- toYaml $.Values.networkPolicy.adminFrom | nindent 8 }}
     {{- end }}
 {{- end }}
+{{- range $role := list "controller" "broker" }}
+{{- if and (include "moldau.usesBucket" (list $ $role)) ($.Values.tieredStorage).egress }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "moldau.metadata" (list $ (print $role "-bucket")) | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "moldau.roleLabels" (list $ $role) | nindent 6 }}
+  policyTypes: [Egress]
+  egress: {{- toYaml $.Values.tieredStorage.egress | nindent 4 }}
+{{- end }}
+{{- end }}
 {{- if and .Values.connect.enabled .Values.connect.egress }}
 ---
 apiVersion: networking.k8s.io/v1

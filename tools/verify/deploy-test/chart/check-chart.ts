@@ -20,6 +20,8 @@ const refused: Record<string, RegExp> = {
   "external.type=LoadBalancer": /external.host is not set/,
   "external.type=TLSRoute,external.host=a.example": /a Gateway in external.parentRefs/,
   "external.type=LoadBalancer,external.host=a.example,security.enabled=false": /without logins/,
+  "tieredStorage.url=s3://kafka/prod": /a restore would lack all users/,
+  "tieredStorage.restore=true": /bucket in tieredStorage.url/,
   "gateway.preStopSeconds=60": /at least 5 more/,
   "pods.env[0].name=UV_THREADPOOL_SIZE,pods.env[0].value=8": /UV_THREADPOOL_SIZE in quotes/,
 };
