@@ -1,5 +1,5 @@
 /** What a leader uploads next. No upload passes the last stable offset, so the bucket has only decided records. */
-import { localAgeOf, type LocalLog } from "./local-log";
+import { localAgeOf, type LocalLog, type LocalSegment } from "./local-log";
 import { type Manifest, sizeOf } from "./manifest";
 import type { TierSettings } from "./settings";
 
@@ -42,6 +42,8 @@ function nextOfTiered(manifest: Manifest, log: LocalLog, circumstances: Circumst
 }
 
 function nextOfCopy(manifest: Manifest, log: LocalLog, circumstances: Circumstances): Upload | undefined {
+  // A new leader's high watermark may be lower than its predecessor's for a moment.
+  if (log.lastStableOffset < Math.max(manifest.endOffset, log.cleanOffset)) return undefined;
   const isDue = isIntervalOver(manifest, circumstances);
   if (log.cleanOffset > manifest.cleanOffset) {
     if (isDue || circumstances.settings.uploadIntervalMs === Infinity) return { kind: "recopy" };
@@ -75,8 +77,12 @@ export interface UploadLag {
   readonly ms: number;
 }
 
-export function uploadLagOf(uploadedEndOffset: number, log: LocalLog, nowMs: number): UploadLag {
-  const waiting = log.segments.slice(0, -1).filter(({ endOffset }) => endOffset > uploadedEndOffset);
+export function uploadLagOf(
+  uploadedEndOffset: number,
+  segments: readonly Omit<LocalSegment, "maxTimestamp">[],
+  nowMs: number,
+): UploadLag {
+  const waiting = segments.slice(0, -1).filter(({ endOffset }) => endOffset > uploadedEndOffset);
   const ms = waiting.length === 0 ? 0 : Math.max(0, Math.round(nowMs - waiting[0]!.modifiedMs));
   return { segments: waiting.length, bytes: sizeOf(waiting), ms };
 }

@@ -1,4 +1,4 @@
-import { KafkaError, type KafkaErrorCode, type Uuid, ZERO_UUID } from "@moldau/base";
+import { KafkaError, type KafkaErrorCode, NO_NODE, type Uuid, ZERO_UUID } from "@moldau/base";
 import type { NodeRegistration, RoleContext } from "@moldau/host";
 import {
   ConfigResourceType,
@@ -23,6 +23,7 @@ import type { Partitions } from "./partitions/partitions";
 import type { ReplicaFetchers } from "./replication/replica-fetchers";
 import type { ReplicationThrottles } from "./replication/replication-throttles";
 import { SharedSettings, type TopicSettings } from "./partitions/topic-settings";
+import type { Tiering } from "./tiering/tiering";
 
 const { TOPIC, BROKER } = ConfigResourceType;
 
@@ -37,6 +38,7 @@ export interface MetadataApplierOptions {
   registration: NodeRegistration;
   metrics: BrokerMetrics;
   throttles: ReplicationThrottles;
+  tiering: Tiering;
 }
 
 /** So many partitions are opened before other work gets the event loop. */
@@ -311,14 +313,17 @@ export class MetadataApplier {
   #assign(hosted: HostedPartition): void {
     if (!this.#isRegistered) return;
     hosted.step(() => {
-      const { context, fetchers, directories, moves } = this.#options;
+      const { context, fetchers, directories, moves, tiering } = this.#options;
       const image: PartitionImage | undefined = context.observer.image.partition(hosted.topicId, hosted.partition);
       if (!image || hosted.isRemoved) return;
       if (this.#isOffline(hosted)) return fetchers.unfollow(hosted);
       this.#grantOwner(hosted, context.observer.image);
       directories.note(hosted);
       moves.note(hosted);
-      const { leader: leaderId, leaderEpoch, partitionEpoch, replicas, isr } = image;
+      // A leader that has to catch up with remote storage follows nobody until then, in the previous partition epoch.
+      const isAdmitted = tiering.admits(hosted, image, () => this.#assign(hosted));
+      const role = isAdmitted ? image : { ...image, leader: NO_NODE, partitionEpoch: image.partitionEpoch - 1 };
+      const { leader: leaderId, leaderEpoch, partitionEpoch, replicas, isr } = role;
       const nowMs = context.clock.nowMs();
       const transition = hosted.replica.assign({ leaderId, leaderEpoch, partitionEpoch, replicas, isr }, nowMs);
       hosted.settle();
@@ -333,6 +338,7 @@ export class MetadataApplier {
         }
         case "became-follower":
           log.debug({ partition: hosted.name, leaderEpoch, leaderId }, "following");
+          if (leaderId !== NO_NODE) tiering.noteFollowing(hosted);
           fetchers.follow(hosted, leaderId, leaderEpoch);
           break;
         case "isr-changed":
@@ -366,11 +372,13 @@ export class MetadataApplier {
     hosted.log.config = settings.log;
     hosted.replica.configure(settings.partition, this.#options.context.clock.nowMs());
     hosted.settle();
+    if (this.#options.tiering.noteSettings(hosted)) this.#assign(hosted);
   }
 
   #deleteTopic(topicId: Uuid, topic: string, image: MetadataImage): void {
     const { partitions, metrics } = this.#options;
     for (const hosted of [...partitions.ofTopic(topicId)]) this.#remove(hosted, KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
+    this.#options.tiering.noteDeletedTopic();
     if (!image.topicsByName.has(topic)) metrics.forgetTopic(topic);
   }
 
@@ -378,6 +386,7 @@ export class MetadataApplier {
     const { context, store, partitions, fetchers, moves } = this.#options;
     partitions.remove(hosted);
     fetchers.unfollow(hosted);
+    this.#options.tiering.forget(hosted);
     hosted.remove(error);
     const key = keyOf(hosted.topicId, hosted.partition);
     const removal = hosted

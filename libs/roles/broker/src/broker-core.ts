@@ -1,6 +1,6 @@
 import type { Clock, NodeId } from "@moldau/base";
 import type { Disk } from "@moldau/disk";
-import type { NodeRegistration } from "@moldau/host";
+import type { NodeRegistration, RoleContext } from "@moldau/host";
 import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { LogStore } from "@moldau/segment-store";
 import type { Tracing } from "@moldau/telemetry";
@@ -9,6 +9,7 @@ import type { BrokerMetrics } from "./broker-metrics";
 import type { Partitions } from "./partitions/partitions";
 import type { ReplicationThrottles } from "./replication/replication-throttles";
 import type { SchemaValidation } from "./schemas/schema-validation";
+import type { Tiering } from "./tiering/tiering";
 import type { TimerWheel } from "./timer-wheel";
 import type { TransactionVerification } from "./requests/transaction-verification";
 
@@ -29,6 +30,8 @@ export interface BrokerCore {
   /** Announced to followers; undefined if this broker accepts no replication streams. */
   readonly streamVersion: number | undefined;
   readonly throttles: ReplicationThrottles;
+  readonly config: RoleContext["config"];
+  readonly tiering: Tiering;
   readonly responseMemory: ResponseMemory;
   readonly verification: TransactionVerification;
   readonly schemas: SchemaValidation;

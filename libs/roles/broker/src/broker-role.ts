@@ -43,14 +43,21 @@ import { StreamToFollower } from "./replication/stream/stream-to-follower";
 import { onlyDeadLetters } from "./schemas/dead-letters";
 import { SchemaValidation } from "./schemas/schema-validation";
 import { ShareService } from "./share/share-service";
+import type { TieringOptions } from "./tiering/shared";
+import { Tiering } from "./tiering/tiering";
 import { TimerWheel } from "./timer-wheel";
 import { TransactionVerification } from "./requests/transaction-verification";
 import { createWriteMarkers } from "./requests/write-markers";
 
 /** The storage role: keeps the logs of its partitions, leads or follows them, answers the Broker service. */
-export const brokerRole: Role = { name: "broker", start: startBroker };
+export const brokerRole: Role = createBrokerRole();
 
-async function startBroker(context: RoleContext): Promise<RunningRole> {
+/** A broker with another remote storage than the configured one, for tests. */
+export function createBrokerRole(tiering: TieringOptions = {}): Role {
+  return { name: "broker", start: (context) => startBroker(context, tiering) };
+}
+
+async function startBroker(context: RoleContext, tieringOptions: TieringOptions): Promise<RunningRole> {
   const { config, clock, disk, incarnationId, observer, services, telemetry } = context;
   const directories = logDirectories(context);
   const facts = await inspectDirectories(disk, directories);
@@ -59,6 +66,8 @@ async function startBroker(context: RoleContext): Promise<RunningRole> {
   const timers = new TimerWheel(clock);
   const partitions = new Partitions(observer, timers);
   const metrics = brokerMetrics(telemetry.metrics);
+  const tiering = new Tiering(context, partitions, tieringOptions);
+  await tiering.check();
 
   // Set when the logs are open; a directory may fail before.
   let running: BrokerParts | undefined = undefined;
@@ -72,7 +81,7 @@ async function startBroker(context: RoleContext): Promise<RunningRole> {
     incarnationIds: [...facts.previousIncarnationIds, incarnationId],
   });
   const registration = register(context, store, clusterId, facts);
-  const parts = createParts(context, { store, registration, partitions, timers, metrics });
+  const parts = createParts(context, { store, registration, partitions, timers, metrics, tiering });
   running = parts;
   const core = createCore(context, parts);
   const stopGauges = registerGauges(context, parts);
@@ -86,6 +95,7 @@ async function startBroker(context: RoleContext): Promise<RunningRole> {
   parts.applier.start();
   parts.housekeeping.start();
   parts.cleaner.start();
+  tiering.start();
 
   const gate = isrGate(context, parts);
   return {
@@ -120,6 +130,7 @@ interface BrokerBase {
   partitions: Partitions;
   timers: TimerWheel;
   metrics: BrokerMetrics;
+  tiering: Tiering;
 }
 
 /** Everything that runs in a broker. */
@@ -204,12 +215,18 @@ function isrGate(context: RoleContext, { partitions, store }: BrokerBase): IsrGa
 }
 
 function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
-  const { store, registration, partitions, metrics } = base;
+  const { store, registration, partitions, metrics, tiering } = base;
   const isrChanges = new IsrChanges(context, registration);
   const assignments = new DirectoryAssignments(context, registration, store);
   const moves = new DirectoryMoves(context, store, partitions, assignments);
   const throttles = new ReplicationThrottles(context);
-  const fetchers = new ReplicaFetchers(context, { registration, fsync: isFsync(context.config), throttles, metrics });
+  const fetchers = new ReplicaFetchers(context, {
+    registration,
+    fsync: isFsync(context.config),
+    throttles,
+    metrics,
+    tiering,
+  });
   const applier = new MetadataApplier({
     context,
     store,
@@ -221,6 +238,7 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
     registration,
     metrics,
     throttles,
+    tiering,
   });
   const cleaner = new LogCleaner(context, store, partitions);
   const housekeeping = new Housekeeping(context, store, partitions, isrChanges);
@@ -244,6 +262,8 @@ function createCore(context: RoleContext, parts: BrokerParts): BrokerCore {
     fsync: isFsync(config),
     streamVersion: usesStreams(context) ? STREAM_VERSION : undefined,
     throttles,
+    config,
+    tiering: parts.tiering,
     responseMemory: new ResponseMemory(),
     verification: new TransactionVerification(context, timers),
     schemas: new SchemaValidation(context),
@@ -281,6 +301,7 @@ async function stopParts(parts: BrokerParts): Promise<void> {
   applier.stop();
   isrChanges.stop();
   assignments.stop();
+  await parts.tiering.stop();
   await moves.stop();
   await fetchers.stop();
   await housekeeping.stop();

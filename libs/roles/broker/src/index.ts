@@ -1,1 +1,2 @@
-export { brokerRole } from "./broker-role";
+export { brokerRole, createBrokerRole } from "./broker-role";
+export type { TieringOptions } from "./tiering/shared";

@@ -104,7 +104,11 @@ function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>):
   const led = (value: (hosted: HostedPartition) => number) => (hosted: HostedPartition) =>
     hosted.replica.isLeader ? value(hosted) : undefined;
   each("kafka_log_log_size", "Size of the partition's log in bytes.", ({ log }) => log.sizeBytes);
-  each("kafka_log_log_logstartoffset", "Log start offset.", ({ replica }) => replica.logStartOffset);
+  each(
+    "kafka_log_log_logstartoffset",
+    "Log start offset.",
+    ({ remote, replica }) => (remote ?? replica).logStartOffset,
+  );
   each("kafka_log_log_logendoffset", "Log end offset.", ({ replica }) => replica.logEndOffset);
   each(
     "kafka_topic_partition_current_offset",
@@ -114,7 +118,7 @@ function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>):
   each(
     "kafka_topic_partition_oldest_offset",
     "Log start offset on the leader.",
-    led(({ replica }) => replica.logStartOffset),
+    led((hosted) => hosted.logStartOffset),
   );
   for (const name of ["kafka_topic_partition_replicas", "kafka_cluster_partition_replicascount"]) {
     each(

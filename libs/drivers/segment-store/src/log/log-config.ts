@@ -22,6 +22,8 @@ export interface LogConfig {
   deleteRetentionMs: number;
   /** Whether cleanup.policy has `delete`. */
   deleteByPolicy: boolean;
+  /** remote.storage.enable: the owner applies retention, by raising the log start offset. */
+  tiered?: boolean;
   /** retention.ms, -1 for no limit. */
   retentionMs: number;
   /** retention.bytes, -1 for no limit. */

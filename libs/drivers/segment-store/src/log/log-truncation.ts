@@ -1,3 +1,4 @@
+import type { ProducerSnapshotEntry } from "../files/producer-snapshot";
 import { createdNow, Segment } from "../segment/segment";
 import { truncateSegment } from "../segment/segment-truncation";
 import type { OpenLog } from "./open-log";
@@ -19,7 +20,11 @@ export async function truncateLog(log: OpenLog, offset: number): Promise<void> {
 }
 
 /** See PartitionLog.truncateFullyAndStartAt. Nothing else may write to the log meanwhile. */
-export async function restartLog(log: OpenLog, offset: number): Promise<void> {
+export async function restartLog(
+  log: OpenLog,
+  offset: number,
+  producers: readonly ProducerSnapshotEntry[] = [],
+): Promise<void> {
   const { bounds, environment, path, segments } = log;
   log.isUntouched = false;
   // The producers' state belongs to the deleted records.
@@ -28,6 +33,8 @@ export async function restartLog(log: OpenLog, offset: number): Promise<void> {
   await segments.remove([...segments.all].reverse(), [next]);
   log.epochs.clear();
   bounds.logStartOffset = offset;
+  // The snapshot is written first, so that no crash leaves the log without it.
+  if (producers.length > 0) await log.snapshots.write(offset, producers);
   await segments.first.createFiles(environment);
   await endAt(log, offset);
 }

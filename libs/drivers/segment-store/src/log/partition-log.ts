@@ -8,7 +8,7 @@ import type { EpochEndOffset, LeaderEpochs } from "../files/leader-epochs";
 import type { ProducerSnapshotEntry } from "../files/producer-snapshot";
 import type { AbortedTransaction } from "../files/transaction-index";
 import type { ReadResult } from "../segment/read-result";
-import type { AppendPart, SegmentInfo } from "../segment/segment";
+import type { AppendPart, SegmentFile, SegmentInfo } from "../segment/segment";
 import { floorSegment } from "../segment/segment-list";
 import { detachSegment } from "../segment/segment-removal";
 import type { TimestampMatch } from "../segment/timestamp-search";
@@ -140,6 +140,13 @@ export class PartitionLog {
     );
   }
 
+  /** The segments, without what has to be read from their files. */
+  files(): SegmentFile[] {
+    return this.#log.segments.all.map(({ baseOffset, sizeBytes, modifiedMs }, i, all) => {
+      return { baseOffset, endOffset: all[i + 1]?.baseOffset ?? this.logEndOffset, sizeBytes, modifiedMs };
+    });
+  }
+
   /**
    * Appends the parts in order, and resolves when the operating system has them, or, because of flush.messages, the disk. The bytes are not
    * copied: they must not change until then. Rejects with a StorageError.
@@ -246,9 +253,9 @@ export class PartitionLog {
     await this.#runExclusively("Truncating", () => truncateLog(this.#log, offset));
   }
 
-  /** Deletes all records and continues at `offset`: for a follower whose leader has deleted the next records. */
-  async truncateFullyAndStartAt(offset: number): Promise<void> {
-    await this.#runExclusively("Truncating", () => restartLog(this.#log, offset));
+  /** Deletes all records and continues at `offset`: for a follower whose leader has deleted the next records. `producers` is their state there. */
+  async truncateFullyAndStartAt(offset: number, producers?: readonly ProducerSnapshotEntry[]): Promise<void> {
+    await this.#runExclusively("Truncating", () => restartLog(this.#log, offset, producers));
   }
 
   /** For DeleteRecords: records below `offset` cannot be read any more. The next retention step deletes their segments. */

@@ -8,6 +8,8 @@ export interface RetentionSegment {
 export interface RetentionLimits {
   /** Whether cleanup.policy has `delete`. Segments below the log start offset are deleted in any case. */
   deleteByPolicy: boolean;
+  /** Only the log start offset counts, and it may delete the active segment too. */
+  tiered?: boolean;
   /** -1 for no limit. */
   retentionMs: number;
   /** -1 for no limit. */
@@ -45,11 +47,13 @@ export function expiredSegments(
     return count;
   };
   const counts: Record<RetentionReason, number> = { time: 0, size: 0, logStart: 0 };
-  counts.logStart = leading((_segment, index) => index < segments.length - 1 && endOf(index) <= state.logStartOffset);
-  if (limits.deleteByPolicy && limits.retentionMs >= 0) {
+  const deletable = limits.tiered ? segments.length : segments.length - 1;
+  counts.logStart = leading((_segment, index) => index < deletable && endOf(index) <= state.logStartOffset);
+  const byPolicy = limits.deleteByPolicy && !limits.tiered;
+  if (byPolicy && limits.retentionMs >= 0) {
     counts.time = leading((segment) => state.nowMs - segment.largestTimestamp > limits.retentionMs);
   }
-  if (limits.deleteByPolicy && limits.retentionBytes >= 0) {
+  if (byPolicy && limits.retentionBytes >= 0) {
     let surplus = segments.reduce((sum, segment) => sum + segment.sizeBytes, 0) - limits.retentionBytes;
     counts.size = leading((segment) => {
       surplus -= segment.sizeBytes;

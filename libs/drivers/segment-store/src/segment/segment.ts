@@ -34,6 +34,14 @@ export interface SegmentInfo {
   maxTimestamp: number;
 }
 
+export interface SegmentFile {
+  baseOffset: number;
+  /** Exclusive. */
+  endOffset: number;
+  sizeBytes: number;
+  modifiedMs: number;
+}
+
 /** The time, and a random part of segment.jitter.ms, so that a thousand logs do not begin new segments at the same time. */
 export function createdNow(
   { clock, random }: Pick<Environment, "clock" | "random">,

@@ -3,10 +3,17 @@ import type { Uuid } from "@moldau/base";
 import { findInBatch, rewrite, unpack } from "@moldau/compression";
 import { type Disk, readText } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
-import { LogStore, readCleanShutdown, readMetaProperties, type StoreEvent } from "@moldau/segment-store";
+import {
+  defaultLogConfig,
+  LogStore,
+  readCleanShutdown,
+  readMetaProperties,
+  type StoreEvent,
+} from "@moldau/segment-store";
 import { type SurvivingIncarnations, survivingIncarnations } from "./incarnation-file";
 
 const PROGRESS_MS = 1_000;
+const withoutRetention = { ...defaultLogConfig, deleteByPolicy: false };
 
 /** What the files in the log directories say before the logs are opened. */
 export interface DirectoryFacts {
@@ -73,6 +80,8 @@ export function openStore(
     random,
     disk,
     reserveBytes: config.number("moldau.disk.reserve.bytes"),
+    // Nothing expires before the metadata have supplied the topic's own retention.
+    configOf: () => withoutRetention,
     batches: { findInBatch, unpack, rewrite },
     parallelLoads: config.number("num.recovery.threads.per.data.dir") * directories.length,
     onEvent: (event) => {

@@ -1,5 +1,5 @@
 import { InFlightMap, KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
-import { type Effects, PartitionReplica } from "@moldau/partition";
+import { type Effects, PartitionReplica, type ProducerSnapshotEntry } from "@moldau/partition";
 import type { PartitionLog } from "@moldau/segment-store";
 import { AppendQueue } from "./append-queue";
 import { loadProducers, ProducerSnapshots } from "./producer-snapshots";
@@ -7,6 +7,7 @@ import { WaitLists } from "./read-wait";
 import type { TracedAppends } from "./traced-appends";
 import type { TopicCells } from "../broker-metrics";
 import type { PushedBatch } from "../replication/stream/pushed-batch";
+import type { RemoteLog } from "../tiering/remote-log";
 import type { TopicSettings } from "./topic-settings";
 
 export interface Refusal {
@@ -63,6 +64,8 @@ export class HostedPartition {
   readonly readWaits = new WaitLists();
   readonly appendQueue = new AppendQueue();
   settings: TopicSettings;
+  /** Set while this broker leads a tiered partition. */
+  remote: RemoteLog | undefined;
   /** Sampled appends that followers still have to fetch. */
   traced: TracedAppends | undefined;
   /** By producer id, while a coordinator verifies its transaction: the batches that wait behind the one in question. */
@@ -121,6 +124,14 @@ export class HostedPartition {
   /** Read this property again after each `await`: a move to another log directory replaces the log. */
   get log(): PartitionLog {
     return this.#log;
+  }
+  /** The log start offset for clients. Those of `log` and `replica` are local, and a tiered partition begins earlier. */
+  get logStartOffset(): number {
+    return this.settings.tier.isTiered ? (this.remote?.logStartOffset ?? 0) : this.replica.logStartOffset;
+  }
+  /** Whether a record at this offset can be in remote storage only. */
+  isRemote(offset: number): boolean {
+    return this.settings.tier.isTiered && offset < this.#log.logStartOffset;
   }
   /** Its log is being replaced by a copy in another directory. Both have the same records, so reads continue. */
   get isMoving(): boolean {
@@ -294,6 +305,16 @@ export class HostedPartition {
     this.generation++;
     this.replica.onTruncated(end);
     await loadProducers(this, this.#host.nowMs());
+    this.settle();
+  }
+
+  /** Empties the log, which continues at `offset` with this state of the producers. Call this only within `step`. */
+  async restartAt(offset: number, producers: readonly ProducerSnapshotEntry[]): Promise<void> {
+    await this.log.truncateFullyAndStartAt(offset, producers);
+    this.generation++;
+    this.replica.onTruncated(offset);
+    await loadProducers(this, this.#host.nowMs());
+    this.replica.onLogStartOffset(offset);
     this.settle();
   }
 

@@ -2,11 +2,13 @@ import { compressionId, compressionNames } from "@moldau/compression";
 import { readThrottledReplicas, type PartitionSettings, type ThrottledReplicas } from "@moldau/partition";
 import { readSchemaRules, type SchemaRules } from "@moldau/schema-validation";
 import { defaultLogConfig, type LogConfig } from "@moldau/segment-store";
+import { readTierSettings, type TierSettings } from "@moldau/tiering";
 
 /** A topic's configuration, parsed. Times in milliseconds. */
 export interface TopicSettings {
   log: LogConfig;
   partition: PartitionSettings;
+  tier: TierSettings;
   maxMessageBytes: number;
   /** cleanup.policy has compact. */
   compacted: boolean;
@@ -73,7 +75,12 @@ export function readTopicSettings(given: (key: string) => string | undefined, br
     return text === undefined ? undefined : Number(text);
   };
   const maxRecordBytes = number("max.decompressed.message.bytes", RECORD_BYTES_UNBOUNDED);
+  const retentionMs = number("retention.ms", defaultLogConfig.retentionMs);
+  const retentionBytes = number("retention.bytes", defaultLogConfig.retentionBytes);
+  const unlimited = { retentionMs: -1, retentionBytes: -1 };
+  const tier = readTierSettings(value, policies.includes("delete") ? { retentionMs, retentionBytes } : unlimited);
   return {
+    tier,
     log: {
       segmentBytes: number("internal.segment.bytes", number("segment.bytes", defaultLogConfig.segmentBytes)),
       segmentMs: number("segment.ms", defaultLogConfig.segmentMs),
@@ -86,8 +93,9 @@ export function readTopicSettings(given: (key: string) => string | undefined, br
       maxCompactionLagMs: number("max.compaction.lag.ms", defaultLogConfig.maxCompactionLagMs),
       deleteRetentionMs: number("delete.retention.ms", defaultLogConfig.deleteRetentionMs),
       deleteByPolicy: policies.includes("delete"),
-      retentionMs: number("retention.ms", defaultLogConfig.retentionMs),
-      retentionBytes: number("retention.bytes", defaultLogConfig.retentionBytes),
+      tiered: tier.isTiered,
+      retentionMs,
+      retentionBytes,
       fileDeleteDelayMs: number("file.delete.delay.ms", defaultLogConfig.fileDeleteDelayMs),
       flushMessages: number("flush.messages", defaultLogConfig.flushMessages),
       flushMs: number("flush.ms", defaultLogConfig.flushMs),

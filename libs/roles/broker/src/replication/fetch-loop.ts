@@ -11,6 +11,8 @@ import type { ReplicationThrottles } from "./replication-throttles";
 
 /** A new leader hears of its role within milliseconds of its followers, and producers wait for them: the first delays are shorter. */
 const FIRST_RETRY_MS = 5;
+/** The timestamp with which ListOffsets returns the local log start offset. */
+const EARLIEST_LOCAL = -4;
 
 /** The outcome of one fetch request. */
 export interface FetchRound {
@@ -301,15 +303,13 @@ export class FetchLoop {
         await hosted.truncate(() => log.truncateTo(leaderEnd));
         return;
       }
-      const leaderStart = await ask(-2);
+      const leaderStart = await ask(EARLIEST_LOCAL);
       if (leaderStart === undefined || leaderStart <= log.logEndOffset) return;
-      telemetry.log.warn(
-        { partition: hosted.name, at: leaderStart },
+      await this.#options.tiering.restartFollower(hosted, leaderStart);
+      telemetry.log[hosted.settings.tier.isTiered ? "info" : "warn"](
+        { partition: hosted.name, at: hosted.log.logStartOffset },
         "the leader has deleted the next records; the log restarts at the leader's log start offset",
       );
-      await hosted.truncate(() => log.truncateFullyAndStartAt(leaderStart));
-      hosted.replica.onLogStartOffset(leaderStart);
-      hosted.settle();
     } catch (error) {
       if (error instanceof StorageError) throw error;
       following.notBeforeMs = this.#context.clock.monotonicMs() + RETRY_MS;

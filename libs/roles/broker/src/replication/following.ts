@@ -1,6 +1,7 @@
 import type { NodeRegistration, RoleContext } from "@moldau/host";
 import type { BrokerMetrics } from "../broker-metrics";
 import type { HostedPartition } from "../partitions/hosted-partition";
+import type { Tiering } from "../tiering/tiering";
 import type { ReplicationThrottles } from "./replication-throttles";
 
 /** Delay after an error that the next metadata update will explain. */
@@ -42,5 +43,6 @@ export interface FetchOptions {
   schemaTopic: string;
   metrics: BrokerMetrics;
   throttles: ReplicationThrottles;
+  tiering: Tiering;
   settings: FetchSettings;
 }

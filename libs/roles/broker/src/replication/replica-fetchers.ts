@@ -31,7 +31,10 @@ export class ReplicaFetchers {
   readonly #leaderOf = new Map<HostedPartition, NodeId>();
   #stopped = false;
 
-  constructor(context: RoleContext, parts: Pick<FetchOptions, "registration" | "fsync" | "throttles" | "metrics">) {
+  constructor(
+    context: RoleContext,
+    parts: Pick<FetchOptions, "registration" | "fsync" | "throttles" | "metrics" | "tiering">,
+  ) {
     const { config } = context;
     const settings = {
       waitMaxMs: config.number("replica.fetch.wait.max.ms"),

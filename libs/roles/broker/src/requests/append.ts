@@ -483,7 +483,7 @@ function rulesOf({ settings }: HostedPartition, { internal, produceVersion, nowM
 function fill(core: BrokerCore, result: AppendResult, asked: AppendPartition, outcome: Outcome): void {
   const hosted = core.partitions.get(asked.topicId, asked.partition);
   result.errorCode = outcome.error;
-  if (hosted) result.logStartOffset = hosted.replica.logStartOffset;
+  if (hosted) result.logStartOffset = hosted.logStartOffset;
   result.baseOffset = outcome.baseOffset ?? -1;
   if (outcome.error === KafkaError.NONE) {
     result.logAppendTimeMs = outcome.logAppendTimeMs ?? -1;

@@ -4,6 +4,7 @@ import { mapInTurns } from "@moldau/host";
 import { isInternalTopic } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
+import { within } from "../tiering/limits";
 
 /**
  * Moves log start offsets up (KIP-107); -1 means the high watermark. Answers when the in-sync followers, which learn the new start from
@@ -28,21 +29,32 @@ async function deleteOne(
   if (!hosted) return answer(core.partitions.absence(asked));
   // Coordinators load their whole state from these logs.
   if (!internal && isInternalTopic(hosted.topic)) return answer(KafkaError.INVALID_TOPIC_EXCEPTION);
-  const { replica, log, settings } = hosted;
+  const { replica, settings } = hosted;
   const error = replica.checkLeader(-1);
   if (error !== KafkaError.NONE) return answer(error);
   if (!settings.deletes) return answer(KafkaError.POLICY_VIOLATION);
   const offset = asked.offset === -1 ? replica.highWatermark : asked.offset;
   if (offset < 0 || offset > replica.highWatermark) return answer(KafkaError.OFFSET_OUT_OF_RANGE);
+  if (settings.tier.isTiered) {
+    // The manifest has the log start offset, so that no later leader can serve these records.
+    const raised = core.tiering.raiseLogStart(hosted, offset).then(
+      () => replica.checkLeader(-1),
+      () => replica.checkLeader(-1) || KafkaError.KAFKA_STORAGE_ERROR,
+    );
+    const outcome = await within(timeoutMs, raised, KafkaError.REQUEST_TIMED_OUT);
+    if (outcome !== KafkaError.NONE) return answer(outcome);
+  }
+  // In a tiered partition, the replicas' low watermark is that of their local logs.
+  const lowWatermark = () => Math.min(replica.lowWatermark, hosted.logStartOffset);
   try {
-    await log.advanceLogStartOffset(offset);
+    await hosted.log.advanceLogStartOffset(offset);
   } catch (failure) {
     if (!(failure instanceof StorageError)) throw failure;
     return answer(failure.code);
   }
-  replica.onLogStartOffset(log.logStartOffset);
+  replica.onLogStartOffset(hosted.log.logStartOffset);
   hosted.settle();
-  if (replica.lowWatermark >= offset) return answer(KafkaError.NONE, replica.lowWatermark);
+  if (replica.lowWatermark >= offset) return answer(KafkaError.NONE, lowWatermark());
   return new Promise<ReturnType<typeof answer>>((resolve) => {
     const timer = core.timers.after(timeoutMs, () => {
       cancel();
@@ -50,7 +62,7 @@ async function deleteOne(
     });
     const cancel = hosted.onLowWatermark(offset, (error) => {
       timer.cancel();
-      resolve(answer(error, error === KafkaError.NONE ? replica.lowWatermark : -1));
+      resolve(answer(error, error === KafkaError.NONE ? lowWatermark() : -1));
     });
   });
 }

@@ -17,6 +17,7 @@ export function createDescribeLogDirs(
         return {
           ...none,
           errorCode: KafkaError.NONE,
+          tieredGrowthBytesPerSecond: core.tiering.growth.bytesPerSecond(path),
           totalBytes: space?.totalBytes ?? -1,
           // Clients cannot write to the reserve. `moldau cluster health` recognizes a full directory by this.
           usableBytes: isFull ? 0 : (space?.usableBytes ?? -1),
@@ -30,9 +31,11 @@ export function createDescribeLogDirs(
     };
     await whenNoneIsReplaced(core);
     const turn = new LoopTurn(core.clock);
-    for (const { topicId, topic, partition, log, replica } of core.partitions.all()) {
+    for (const hosted of core.partitions.all()) {
+      const { topicId, topic, partition, log, replica } = hosted;
       if (turn.isOver()) await turn.next();
       if (wanted && !wanted.has(topicId)) continue;
+      const remote = core.tiering.factsOf(hosted);
       ofDirectory(log.directory)?.push({
         topicId,
         topicName: topic,
@@ -40,6 +43,10 @@ export function createDescribeLogDirs(
         sizeBytes: log.sizeBytes,
         offsetLag: Math.max(0, replica.isLeader ? 0 : replica.highWatermark - replica.logEndOffset),
         isFuture: false,
+        remoteSizeBytes: remote?.sizeBytes,
+        uploadLagBytes: remote?.lag.bytes,
+        uploadLagMs: remote?.lag.ms,
+        remoteError: remote?.problem,
       });
     }
     for (const copy of core.store.futureLogs()) {

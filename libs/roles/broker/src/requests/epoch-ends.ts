@@ -1,6 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import type { EpochEndsReply, EpochEndsRequest } from "@moldau/contracts";
 import { mapInTurns } from "@moldau/host";
+import { endOfEpoch } from "@moldau/tiering";
 import type { BrokerCore } from "../broker-core";
 
 /** OffsetForLeaderEpoch: the end offset of the largest epoch that is not above the requested one (KIP-101, KIP-279). */
@@ -15,7 +16,9 @@ export function createEpochEnds(core: BrokerCore): (request: EpochEndsRequest) =
         if (!hosted) return { ...none, errorCode: core.partitions.absence(asked) };
         const errorCode = hosted.replica.checkLeader(asked.currentLeaderEpoch);
         if (errorCode !== KafkaError.NONE) return { ...none, errorCode };
-        const { epoch, endOffset } = hosted.log.endOffsetForEpoch(asked.leaderEpoch);
+        const manifest = hosted.remote?.manifest;
+        const { epoch, endOffset } =
+          (manifest && endOfEpoch(manifest, asked.leaderEpoch)) ?? hosted.log.endOffsetForEpoch(asked.leaderEpoch);
         return { topicId, partition, errorCode, leaderEpoch: epoch, endOffset };
       }),
     };

@@ -6,12 +6,18 @@ import { mapInTurns } from "@moldau/host";
 import type { ReaderKind } from "@moldau/partition";
 import { StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
+import { within } from "../tiering/limits";
+import { RemoteOffsets } from "../tiering/remote-offsets";
 
-/** Kafka's special timestamps. There is no tiered storage, so -5 (the latest tiered offset) is not found. */
+/** Kafka's special timestamps. */
 const LATEST = -1;
 const EARLIEST = -2;
 const MAX_TIMESTAMP = -3;
 const EARLIEST_LOCAL = -4;
+const LATEST_TIERED = -5;
+const EARLIEST_PENDING_UPLOAD = -6;
+
+type Lookup = Pick<OffsetsRequest, "replicaId" | "isolationLevel"> & { timeoutMs?: number };
 
 /** Offsets by timestamp or special timestamp (KIP-79). If there is none, the answer is offset -1 without an error. */
 export function createListOffsets(core: BrokerCore): (request: OffsetsRequest) => Promise<OffsetsReply> {
@@ -24,11 +30,19 @@ export function createListOffsets(core: BrokerCore): (request: OffsetsRequest) =
 }
 
 /** Looks up one partition that is open. */
-export async function listOffset(
-  core: BrokerCore,
-  request: Pick<OffsetsRequest, "replicaId" | "isolationLevel">,
-  asked: OffsetsPartition,
-): Promise<OffsetsResult> {
+export function listOffset(core: BrokerCore, request: Lookup, asked: OffsetsPartition): Promise<OffsetsResult> {
+  const { topicId, partition } = asked;
+  const listed = listOne(core, request, asked);
+  if (!core.partitions.get(topicId, partition)?.remote) return listed;
+  const timeoutMs = Math.min(
+    request.timeoutMs || Infinity,
+    core.config.number("remote.list.offsets.request.timeout.ms"),
+  );
+  const none = { topicId, partition, timestamp: -1, offset: -1, leaderEpoch: -1 };
+  return within(timeoutMs, listed, { errorCode: KafkaError.REQUEST_TIMED_OUT, ...none });
+}
+
+async function listOne(core: BrokerCore, request: Lookup, asked: OffsetsPartition): Promise<OffsetsResult> {
   const { topicId, partition, timestamp } = asked;
   const answer = (errorCode: number, found?: { timestamp?: number; offset: number; leaderEpoch?: number }) => ({
     topicId,
@@ -46,7 +60,11 @@ export async function listOffset(
   const reader: ReaderKind =
     request.replicaId !== -1 ? "log-end" : request.isolationLevel === 1 ? "committed" : "uncommitted";
   const latest = replica.latestOffset(reader);
+  const tiers = hosted.settings.tier.isTiered ? new RemoteOffsets(hosted) : undefined;
   try {
+    if (tiers && timestamp === EARLIEST) return answer(KafkaError.NONE, await tiers.earliest());
+    if (timestamp === LATEST_TIERED) return answer(KafkaError.NONE, await tiers?.latestTiered());
+    if (timestamp === EARLIEST_PENDING_UPLOAD) return answer(KafkaError.NONE, await tiers?.earliestPendingUpload());
     if (timestamp === EARLIEST || timestamp === EARLIEST_LOCAL) {
       const offset = replica.logStartOffset;
       return answer(KafkaError.NONE, { offset, leaderEpoch: log.epochForOffset(offset) });
@@ -57,9 +75,9 @@ export async function listOffset(
     }
     const found =
       timestamp === MAX_TIMESTAMP
-        ? await log.maxTimestampOffset()
+        ? await (tiers ?? log).maxTimestampOffset()
         : timestamp >= 0
-          ? await log.offsetForTimestamp(timestamp)
+          ? await (tiers ?? log).offsetForTimestamp(timestamp)
           : undefined;
     if (found && found.offset < replica.readable(reader)) return answer(KafkaError.NONE, found);
     // A record above the readable bound may be the answer later.

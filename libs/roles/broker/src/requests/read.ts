@@ -10,16 +10,12 @@ import { LoopTurn } from "@moldau/host";
 import { isActive } from "@moldau/metadata";
 import { divergence, type ReaderKind } from "@moldau/partition";
 import type { CallContext } from "@moldau/rpc";
-import {
-  type AbortedTransaction,
-  StorageError,
-  type PartitionLog,
-  type ReadRequest as LogReadRequest,
-} from "@moldau/segment-store";
+import { StorageError } from "@moldau/segment-store";
 import { startChildSpan } from "@moldau/telemetry";
 import { leaderHint } from "./append";
 import type { BrokerCore } from "../broker-core";
 import type { HostedPartition } from "../partitions/hosted-partition";
+import { readLog } from "../partitions/read-log";
 import { ReadWait, type ReadEvents } from "../partitions/read-wait";
 
 /** `replica_id` of a coordinator, which reads to the end of the log. */
@@ -45,6 +41,8 @@ interface ReadPass {
   bounds: number[];
   /** By the index of `hosted`: its `changes` at that time. */
   changes: number[];
+  /** Downloads from remote storage. The read may wait for them, but only while it has too few other records. */
+  loading: Promise<void>[];
   call: CallContext;
 }
 
@@ -61,7 +59,9 @@ export function createRead(core: BrokerCore): (request: ReadRequest, call: CallC
     const span = startChildSpan(core.tracing, "broker read", call.traceparent);
     let pass = await readAll(core, request, call);
     const canWait = pass.hosted.length + pass.throttled.length > 0;
-    const mustWait = request.maxWaitMs > 0 && pass.bytes < pass.minBytes && !pass.urgent && canWait;
+    // As in Kafka, a reader that does not wait for new records still waits for a download.
+    const lacksDownload = pass.loading.length > 0 && pass.bytes === 0 && request.maxWaitMs >= 0 && !pass.urgent;
+    const mustWait = lacksDownload || (request.maxWaitMs > 0 && pass.bytes < pass.minBytes && !pass.urgent && canWait);
     if (mustWait && !call.signal?.aborted) {
       const wait = span?.child("wait for data");
       await untilReadable(core, request, pass, call);
@@ -97,7 +97,10 @@ function untilReadable(core: BrokerCore, request: ReadRequest, pass: ReadPass, c
       unreadable: pass.throttled,
       events: readerOf(request).events,
       missingBytes: pass.minBytes - pass.bytes,
-      maxWaitMs: request.maxWaitMs,
+      maxWaitMs:
+        pass.loading.length > 0 && pass.bytes === 0
+          ? core.config.number("remote.fetch.max.wait.ms")
+          : request.maxWaitMs,
       wantsHighWatermark: request.replicaId >= 0,
       timers: core.timers,
       done: () => {
@@ -107,6 +110,7 @@ function untilReadable(core: BrokerCore, request: ReadRequest, pass: ReadPass, c
     });
     const giveUp = () => wait.end();
     onAbort(call.signal, giveUp);
+    for (const loading of pass.loading) void loading.then(giveUp);
     // The log read is asynchronous: a partition may have changed between the read and this wait.
     const { kind } = readerOf(request);
     const hasChanged = ({ replica, changes }: HostedPartition, i: number) =>
@@ -126,6 +130,7 @@ async function readAll(core: BrokerCore, request: ReadRequest, call: CallContext
     hosted: [],
     bounds: [],
     changes: [],
+    loading: [],
     call,
   };
   // Followers and coordinators are few, and clients wait for them: they are not limited.
@@ -201,10 +206,11 @@ function mayReadFromFollower({ replicaId, rackId }: ReadRequest): boolean {
 
 /** Whether the log has the offset, and a follower's log is the same as this one up to there. */
 function checkOffset(one: PartitionRead): StepResult {
-  const { asked, pass, result, hosted } = one;
+  const { request, asked, pass, result, hosted } = one;
   const { replica, log } = hosted;
   const { fetchOffset } = asked;
   setBounds(one);
+  if (request.replicaId < 0 && hosted.isRemote(fetchOffset)) return undefined;
   if (fetchOffset < replica.logStartOffset) return refuse(one, KafkaError.OFFSET_OUT_OF_RANGE);
   if (asked.lastFetchedEpoch >= 0) {
     const { lastFetchedEpoch } = asked;
@@ -221,15 +227,17 @@ function checkOffset(one: PartitionRead): StepResult {
   return outOfRange === KafkaError.NONE ? undefined : refuse(one, outOfRange);
 }
 
-function setBounds({ result, hosted: { replica } }: PartitionRead): void {
+function setBounds({ request, result, hosted }: PartitionRead): void {
+  const { replica } = hosted;
   result.highWatermark = replica.highWatermark;
   result.lastStableOffset = replica.lastStableOffset;
-  result.logStartOffset = replica.logStartOffset;
+  // Followers keep the same local log as their leader.
+  result.logStartOffset = request.replicaId >= 0 ? replica.logStartOffset : hosted.logStartOffset;
 }
 
 /** Names a replica in the consumer's rack, if there is one; the consumer reads the records there. */
 function redirectToRack({ core, request, asked, pass, result, hosted }: PartitionRead): StepResult {
-  if (!mayReadFromFollower(request) || !core.readsFromClosest) return undefined;
+  if (!mayReadFromFollower(request) || !core.readsFromClosest || hosted.isRemote(asked.fetchOffset)) return undefined;
   result.preferredReadReplica = closestReplica(core, hosted, request.rackId, asked.fetchOffset);
   if (result.preferredReadReplica < 0) return undefined;
   pass.urgent = true;
@@ -280,7 +288,8 @@ async function readRecords(one: PartitionRead): Promise<LocalReadResult> {
     const acceptsFileRanges =
       request.replicaId === -1 && pass.call.acceptsFileRanges === true && pass.call.lend !== undefined;
     const wanted = { fetchOffset, upToOffset, maxBytes, atLeastOne: pass.bytes === 0, acceptsFileRanges };
-    const { read, skipped } = await readWithAborted(log, wanted, isCommitted);
+    const { read, skipped, loading } = await readLog(hosted, wanted, isCommitted);
+    if (loading) pass.loading.push(loading);
     // The log was truncated, or the leader epoch changed, during the read: bounds and bytes are not of one log (KAFKA-18723).
     if (
       hosted.generation !== generation ||
@@ -305,6 +314,7 @@ async function readRecords(one: PartitionRead): Promise<LocalReadResult> {
     // The replica has moved to another log directory; the next read uses the log there.
     if (hosted.isMoving || hosted.log !== log) return result;
     if (failure.code === KafkaError.KAFKA_STORAGE_ERROR) hosted.fail();
+    setBounds(one);
     return refuse(one, hosted.isRemoved ? core.partitions.absence(asked) : failure.code);
   }
   return result;
@@ -329,26 +339,5 @@ function count(core: BrokerCore, request: ReadRequest, pass: ReadPass): void {
     if (request.replicaId === COORDINATOR) continue;
     for (const chunk of result.records) out.value += chunk.length;
     out.value += result.recordsInFile?.length ?? 0;
-  }
-}
-
-/**
- * Batches and, for `read_committed`, the aborted transactions in them. The log cleaner deletes aborted records together with their
- * entries in the transaction index, so both are read again if it replaced segments in between.
- */
-export async function readWithAborted(log: PartitionLog, wanted: LogReadRequest, isCommitted: boolean) {
-  for (;;) {
-    const { replacements } = log;
-    const read = await log.read(wanted);
-    if (!isCommitted || read.sizeBytes === 0) return { read, skipped: [] };
-    let skipped: readonly AbortedTransaction[] | undefined;
-    try {
-      const aborted = log.abortedTransactions({ from: wanted.fetchOffset, to: read.nextOffset });
-      skipped = aborted instanceof Promise ? await aborted : aborted;
-      if (log.replacements === replacements) return { read, skipped };
-      skipped = undefined;
-    } finally {
-      if (skipped === undefined) read.release();
-    }
   }
 }

@@ -120,7 +120,7 @@ export class DeadLetterWriter {
   /** `count`: the number of letters that the batch settles; `written` of them are in it. */
   async #batchOf(letters: readonly DeadLetter[]): Promise<{ batch?: Uint8Array; count: number; written: number }> {
     const { hosted } = this.source;
-    const { logStartOffset } = hosted.replica;
+    const { logStartOffset } = hosted;
     const { offset } = letters[0]!;
     const request = { offset, maxBytes: BATCH_BYTES, readCommitted: false, withKeys: false };
     const page = offset < logStartOffset ? undefined : await readPage(hosted, request);

@@ -60,7 +60,7 @@ export async function describeSharePartition(
 }
 
 async function timestampAt({ hosted, config }: LedSharePartition, startOffset: number): Promise<number> {
-  const offset = Math.max(startOffset, hosted.replica.logStartOffset);
+  const offset = Math.max(startOffset, hosted.logStartOffset);
   try {
     const { readCommitted } = config;
     const page = await readPage(hosted, { offset, maxBytes: OLDEST_BYTES, readCommitted, withKeys: false });

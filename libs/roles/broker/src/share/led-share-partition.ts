@@ -212,7 +212,7 @@ export class LedSharePartition implements RecordSource {
     if (state === undefined || !this.checkLeader()) return;
     const { records } = state;
     this.#followConfig();
-    records.onLogStartOffset(this.hosted.replica.logStartOffset);
+    records.onLogStartOffset(this.hosted.logStartOffset);
     const queue = this.#queue;
     this.#awaitsLease = false;
     for (let i = 0; i < queue.length && this.#mayServe(records);) {

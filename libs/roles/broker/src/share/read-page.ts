@@ -16,7 +16,7 @@ import {
 import type { AbortedTransaction } from "@moldau/segment-store";
 import type { LogBatch, LogPage } from "@moldau/share-partition";
 import type { HostedPartition } from "../partitions/hosted-partition";
-import { readWithAborted } from "../requests/read";
+import { readLogPatiently } from "../partitions/read-log";
 
 /** A page with keys covers at most this many offsets: a small compressed batch can have millions of records. */
 const KEYS_MAX = 16_384;
@@ -52,7 +52,7 @@ export function readableOffset({ replica }: HostedPartition, readCommitted: bool
 export async function readPage(hosted: HostedPartition, request: PageRequest): Promise<Page | undefined> {
   const { offset, maxBytes, readCommitted } = request;
   const wanted = { fetchOffset: offset, upToOffset: readableOffset(hosted, readCommitted), maxBytes, atLeastOne: true };
-  const { read, skipped } = await readWithAborted(hosted.log, wanted, readCommitted);
+  const { read, skipped } = await readLogPatiently(hosted, wanted, readCommitted);
   if (read.sizeBytes === 0) return undefined;
   const batches: StoredBatch[] = [];
   for (const chunk of read.chunks) {

@@ -29,7 +29,8 @@ import {
   withSerialization,
 } from "@moldau/rpc";
 import { createTestTelemetry, type Telemetry } from "@moldau/telemetry";
-import { brokerRole } from "../broker-role";
+import { createBrokerRole } from "../broker-role";
+import type { TieringOptions } from "../tiering/shared";
 
 export const CLUSTER_ID = "moldauTestClusterAAAAA";
 
@@ -82,6 +83,8 @@ export class TestCluster {
   failing: (operation: keyof Disk, path: string) => string | undefined = () => undefined;
   /** Replaces the space that the file system reports for a log directory. */
   spaceOf: (path: string) => DiskSpace | undefined = () => undefined;
+  /** Replaces the remote storage of brokers that start later. */
+  tiering: TieringOptions = {};
   /** Registrations wait for this promise. */
   registrationsHeld: Promise<void> = Promise.resolve();
   /** Failed directories from heartbeats, by node. */
@@ -167,7 +170,7 @@ export class TestCluster {
       },
     };
     this.#observers.set(nodeId, observer);
-    const role = await brokerRole.start(context);
+    const role = await createBrokerRole(this.tiering).start(context);
     const service = offered.service!;
     this.nodes.set(nodeId, { role, service, telemetry, directories, reachable: true });
     await eventually(() => {

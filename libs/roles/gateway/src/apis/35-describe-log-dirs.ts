@@ -37,12 +37,13 @@ export async function describeLogDirs(call: Call, gateway: Gateway): Promise<Res
       .describeLogDirs({ topicIds: [...(wanted?.keys() ?? [])] }, callContext(call, gateway, timeoutMs));
     return encodeResponse(call, writeDescribeLogDirsResponse, {
       errorCode: 0,
-      results: reply.dirs.map(({ errorCode, path, replicas, totalBytes, usableBytes }) => ({
+      results: reply.dirs.map(({ errorCode, path, replicas, totalBytes, usableBytes, tieredGrowthBytesPerSecond }) => ({
         errorCode,
         logDir: path,
         topics: byTopic(wanted ? replicas.filter((each) => wanted.get(each.topicId)?.has(each.partition)) : replicas),
         totalBytes,
         usableBytes,
+        tieredGrowthBytesPerSecond,
       })),
     });
   } catch (error) {
@@ -69,10 +70,20 @@ function partitionsById(
 
 function byTopic(replicas: readonly LogDirReplica[]): DescribeLogDirsResponseDescribeLogDirsTopic[] {
   const topics = new Map<string, DescribeLogDirsResponseDescribeLogDirsTopic>();
-  for (const { topicName: name, partition, sizeBytes, offsetLag, isFuture } of replicas) {
+  for (const { topicName: name, partition, sizeBytes, offsetLag, isFuture, ...tiering } of replicas) {
+    const { remoteSizeBytes = -1, uploadLagBytes = -1, uploadLagMs = -1, remoteError = null } = tiering;
     let topic = topics.get(name);
     if (!topic) topics.set(name, (topic = { name, partitions: [] }));
-    topic.partitions.push({ partitionIndex: partition, partitionSize: sizeBytes, offsetLag, isFutureKey: isFuture });
+    topic.partitions.push({
+      partitionIndex: partition,
+      partitionSize: sizeBytes,
+      offsetLag,
+      isFutureKey: isFuture,
+      remoteSizeBytes,
+      uploadLagBytes,
+      uploadLagMs,
+      remoteError,
+    });
   }
   return [...topics.values()];
 }

@@ -40,6 +40,9 @@ interface FetchLimits {
   isolationLevel: number;
 }
 
+/** As `maxWaitMs`: the broker does not even wait for a download from remote storage. */
+const AT_ONCE = -1;
+
 type ReadFrom = (leaderId: NodeId, group: PartitionRead[], maxWaitMs: number, minBytes: number) => Promise<void>;
 
 export function consumerOf(call: Call, gateway: Gateway, asked: Omit<Consumer, "target">): Consumer {
@@ -112,7 +115,7 @@ export function readPartitions(
     return readFromSeveral(byLeader, limits, gateway.clock, readFrom);
   }
   // An error is reported at once.
-  const maxWaitMs = anyFailed ? 0 : request.maxWaitMs;
+  const maxWaitMs = anyFailed ? AT_ONCE : request.maxWaitMs;
   const minBytes = Math.min(request.minBytes, maxBytes);
   return Promise.all([...byLeader].map(([leaderId, group]) => readFrom(leaderId, group, maxWaitMs, minBytes)));
 }
@@ -129,7 +132,7 @@ async function readFromSeveral(
   readFrom: ReadFrom,
 ): Promise<void> {
   const deadlineMs = clock.monotonicMs() + maxWaitMs;
-  await Promise.all([...byLeader].map(([leaderId, group]) => readFrom(leaderId, group, 0, 0)));
+  await Promise.all([...byLeader].map(([leaderId, group]) => readFrom(leaderId, group, AT_ONCE, 0)));
   const all = [...byLeader.values()].flat();
   for (;;) {
     const missingBytes = minBytes - bytesOfAll(all);

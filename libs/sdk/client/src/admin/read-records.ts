@@ -13,6 +13,8 @@ type Position = Parameters<Admin["readRecords"]>[0];
 
 const ANSWER_BYTES = 16 * 1024 * 1024;
 const NO_SESSION_EPOCH = -1;
+/** A broker responds without records if their download from remote storage takes more than half a second. */
+const DOWNLOAD_ATTEMPTS = 20;
 
 export function readRecords(
   cluster: Cluster,
@@ -23,7 +25,14 @@ export function readRecords(
     if (number > 0 || cluster.topic(at.topic) === undefined) await cluster.metadata([at.topic]);
     const [leader] = byLeader(cluster, [at]).keys();
     const isolationLevel = isolation === "read_committed" ? 1 : 0;
-    const data = (await fetchOnce(cluster, leader!, [at], bytesMax, isolationLevel)).responses[0]?.partitions[0];
+    const fetch = async () =>
+      (await fetchOnce(cluster, leader!, [at], bytesMax, isolationLevel)).responses[0]?.partitions[0];
+    let data = await fetch();
+    for (let attempt = 1; attempt < DOWNLOAD_ATTEMPTS && data?.errorCode === KafkaError.NONE; attempt++) {
+      const endOffset = isolationLevel === 1 ? data.lastStableOffset : data.highWatermark;
+      if (data.records?.length || at.offset >= endOffset) break;
+      data = await fetch();
+    }
     // A fetch that exceeds a quota is answered without partitions.
     check(`read ${partitionName(at)}`, data?.errorCode ?? KafkaError.THROTTLING_QUOTA_EXCEEDED);
     const bytes = data?.records ?? new Uint8Array();

@@ -1,5 +1,5 @@
 // Generated from the table in libs/wire/protocol/schema by tools/generate/protocol/generate.ts. Do not edit.
-import { type Draft, notInVersion, versionError } from "../message";
+import { type Draft, notInVersion, nullIn, versionError } from "../message";
 import type { Reader, TaggedField } from "../reader";
 import type { Writer } from "../writer";
 
@@ -120,6 +120,7 @@ export interface DescribeLogDirsResponseDescribeLogDirsResult {
   totalBytes: number;
   usableBytes: number;
   isCordoned: boolean;
+  tieredGrowthBytesPerSecond: number;
   unknownTags?: TaggedField[];
 }
 
@@ -134,6 +135,10 @@ export interface DescribeLogDirsResponseDescribeLogDirsPartition {
   partitionSize: number;
   offsetLag: number;
   isFutureKey: boolean;
+  remoteSizeBytes: number;
+  uploadLagBytes: number;
+  uploadLagMs: number;
+  remoteError: string | null;
   unknownTags?: TaggedField[];
 }
 
@@ -144,7 +149,7 @@ export function readDescribeLogDirsResponse(reader: Reader, version: number): De
   const throttleTimeMs: number = reader.int32();
   const errorCode: number = version >= 3 ? reader.int16() : 0;
   let results: DescribeLogDirsResponseDescribeLogDirsResult[];
-  const resultsLength = flexible ? reader.compactArrayLength(4, 184) : reader.arrayLength(4, 184);
+  const resultsLength = flexible ? reader.compactArrayLength(4, 208) : reader.arrayLength(4, 208);
   if (resultsLength < 0) throw reader.nullError("results");
   {
     const list: DescribeLogDirsResponseDescribeLogDirsResult[] = [];
@@ -204,9 +209,21 @@ function readDescribeLogDirsResponseDescribeLogDirsResult(reader: Reader, versio
   const totalBytes: number = version >= 4 ? reader.int64() : -1;
   const usableBytes: number = version >= 4 ? reader.int64() : -1;
   const isCordoned: boolean = version >= 5 ? reader.bool() : false;
+  let tieredGrowthBytesPerSecond: number = -1;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
-    unknownTags = reader.unknownTags();
+    const tagCount = reader.uvarint();
+    if (tagCount > 0) reader.checkTags(tagCount);
+    let tag = -1;
+    for (let i = 0; i < tagCount; i++) {
+      tag = reader.tag(tag);
+      if (tag === 10000) {
+        const tagEnd = reader.beginTag();
+        tieredGrowthBytesPerSecond = reader.int64();
+        reader.endTag(tagEnd, "tieredGrowthBytesPerSecond");
+      }
+      else (unknownTags ??= []).push(reader.unknownTag(tag));
+    }
   }
   const message: DescribeLogDirsResponseDescribeLogDirsResult = {
     errorCode,
@@ -215,6 +232,7 @@ function readDescribeLogDirsResponseDescribeLogDirsResult(reader: Reader, versio
     totalBytes,
     usableBytes,
     isCordoned,
+    tieredGrowthBytesPerSecond,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -249,8 +267,21 @@ function writeDescribeLogDirsResponseDescribeLogDirsResult(writer: Writer, messa
   if (version >= 5) {
     writer.bool(isCordoned ?? false);
   }
+  const tieredGrowthBytesPerSecond = message.tieredGrowthBytesPerSecond;
   if (flexible) {
-    writer.unknownTags(message.unknownTags);
+    const kept = message.unknownTags;
+    let tagCount = kept === undefined ? 0 : kept.length;
+    const hasTieredGrowthBytesPerSecond = tieredGrowthBytesPerSecond !== undefined && tieredGrowthBytesPerSecond !== -1;
+    if (hasTieredGrowthBytesPerSecond) tagCount++;
+    writer.uvarint(tagCount);
+    let keptAt = 0;
+    if (hasTieredGrowthBytesPerSecond) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+      const mark = writer.beginTag(10000);
+      writer.int64(tieredGrowthBytesPerSecond ?? -1);
+      writer.endTag(mark);
+    }
+    if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
   }
   else if (message.unknownTags !== undefined && message.unknownTags.length > 0) throw notInVersion("DescribeLogDirsResponseDescribeLogDirsResult.unknownTags", version);
 }
@@ -259,7 +290,7 @@ function readDescribeLogDirsResponseDescribeLogDirsTopic(reader: Reader, version
   const flexible = version >= 2;
   const name: string = flexible ? reader.compactString() : reader.string();
   let partitions: DescribeLogDirsResponseDescribeLogDirsPartition[];
-  const partitionsLength = flexible ? reader.compactArrayLength(21, 104) : reader.arrayLength(21, 104);
+  const partitionsLength = flexible ? reader.compactArrayLength(21, 216) : reader.arrayLength(21, 216);
   if (partitionsLength < 0) throw reader.nullError("partitions");
   {
     const list: DescribeLogDirsResponseDescribeLogDirsPartition[] = [];
@@ -305,15 +336,49 @@ function readDescribeLogDirsResponseDescribeLogDirsPartition(reader: Reader, ver
   const partitionSize: number = reader.int64();
   const offsetLag: number = reader.int64();
   const isFutureKey: boolean = reader.bool();
+  let remoteSizeBytes: number = -1;
+  let uploadLagBytes: number = -1;
+  let uploadLagMs: number = -1;
+  let remoteError: string | null = null;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
-    unknownTags = reader.unknownTags();
+    const tagCount = reader.uvarint();
+    if (tagCount > 0) reader.checkTags(tagCount);
+    let tag = -1;
+    for (let i = 0; i < tagCount; i++) {
+      tag = reader.tag(tag);
+      if (tag === 10000) {
+        const tagEnd = reader.beginTag();
+        remoteSizeBytes = reader.int64();
+        reader.endTag(tagEnd, "remoteSizeBytes");
+      }
+      else if (tag === 10001) {
+        const tagEnd = reader.beginTag();
+        uploadLagBytes = reader.int64();
+        reader.endTag(tagEnd, "uploadLagBytes");
+      }
+      else if (tag === 10002) {
+        const tagEnd = reader.beginTag();
+        uploadLagMs = reader.int64();
+        reader.endTag(tagEnd, "uploadLagMs");
+      }
+      else if (tag === 10003) {
+        const tagEnd = reader.beginTag();
+        remoteError = version >= 2 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string());
+        reader.endTag(tagEnd, "remoteError");
+      }
+      else (unknownTags ??= []).push(reader.unknownTag(tag));
+    }
   }
   const message: DescribeLogDirsResponseDescribeLogDirsPartition = {
     partitionIndex,
     partitionSize,
     offsetLag,
     isFutureKey,
+    remoteSizeBytes,
+    uploadLagBytes,
+    uploadLagMs,
+    remoteError,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -329,8 +394,50 @@ function writeDescribeLogDirsResponseDescribeLogDirsPartition(writer: Writer, me
   writer.int64(offsetLag ?? 0);
   const isFutureKey = message.isFutureKey;
   writer.bool(isFutureKey ?? false);
+  const remoteSizeBytes = message.remoteSizeBytes;
+  const uploadLagBytes = message.uploadLagBytes;
+  const uploadLagMs = message.uploadLagMs;
+  const remoteError = message.remoteError;
   if (flexible) {
-    writer.unknownTags(message.unknownTags);
+    const kept = message.unknownTags;
+    let tagCount = kept === undefined ? 0 : kept.length;
+    const hasRemoteSizeBytes = remoteSizeBytes !== undefined && remoteSizeBytes !== -1;
+    if (hasRemoteSizeBytes) tagCount++;
+    const hasUploadLagBytes = uploadLagBytes !== undefined && uploadLagBytes !== -1;
+    if (hasUploadLagBytes) tagCount++;
+    const hasUploadLagMs = uploadLagMs !== undefined && uploadLagMs !== -1;
+    if (hasUploadLagMs) tagCount++;
+    const hasRemoteError = remoteError !== undefined && remoteError !== null;
+    if (hasRemoteError) tagCount++;
+    writer.uvarint(tagCount);
+    let keptAt = 0;
+    if (hasRemoteSizeBytes) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+      const mark = writer.beginTag(10000);
+      writer.int64(remoteSizeBytes ?? -1);
+      writer.endTag(mark);
+    }
+    if (hasUploadLagBytes) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+      const mark = writer.beginTag(10001);
+      writer.int64(uploadLagBytes ?? -1);
+      writer.endTag(mark);
+    }
+    if (hasUploadLagMs) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10002);
+      const mark = writer.beginTag(10002);
+      writer.int64(uploadLagMs ?? -1);
+      writer.endTag(mark);
+    }
+    if (hasRemoteError) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10003);
+      const mark = writer.beginTag(10003);
+      if (!(version >= 2) && (remoteError === undefined || remoteError === null)) throw nullIn("DescribeLogDirsResponseDescribeLogDirsPartition.remoteError", version);
+      if (flexible) writer.compactNullableString(remoteError ?? null);
+      else writer.nullableString(remoteError ?? null);
+      writer.endTag(mark);
+    }
+    if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
   }
   else if (message.unknownTags !== undefined && message.unknownTags.length > 0) throw notInVersion("DescribeLogDirsResponseDescribeLogDirsPartition.unknownTags", version);
 }

@@ -71,6 +71,7 @@ export interface ReadRequest {
   /** Node id of a follower; -1 for a consumer, -2 for a role that reads up to the log end offset. */
   replicaId: number;
   replicaEpoch: number;
+  /** With 0, a read still waits for a download from remote storage; with -1 it does not. */
   maxWaitMs: number;
   minBytes: number;
   maxBytes: number;
@@ -137,7 +138,10 @@ export interface OffsetsPartition {
   topicId: string;
   partition: number;
   currentLeaderEpoch: number;
-  /** Milliseconds, or one of Kafka's special values: -1 latest, -2 earliest, -3 max timestamp, -4 earliest local, -5 latest tiered. */
+  /**
+   * Milliseconds, or one of Kafka's special values: -1 latest, -2 earliest, -3 max timestamp, -4 earliest local, -5 latest tiered,
+   * -6 earliest pending upload.
+   */
   timestamp: number;
 }
 
@@ -218,6 +222,8 @@ export interface LogDir {
   totalBytes: number;
   usableBytes: number;
   replicas: LogDirReplica[];
+  /** How fast the logs of tiered topics have grown lately; absent if there are none. */
+  tieredGrowthBytesPerSecond?: number | undefined;
 }
 
 export interface LogDirReplica {
@@ -227,6 +233,17 @@ export interface LogDirReplica {
   sizeBytes: number;
   offsetLag: number;
   isFuture: boolean;
+  /** These are set by the leader of a partition that uses remote storage. The size is -1 until it is known. */
+  remoteSizeBytes?:
+    | number
+    | undefined;
+  /** The closed segments that are not uploaded, and how long the oldest has been waiting. */
+  uploadLagBytes?: number | undefined;
+  uploadLagMs?:
+    | number
+    | undefined;
+  /** Why the last upload, deletion or read failed. */
+  remoteError?: string | undefined;
 }
 
 export interface AlterReplicaLogDirsRequest {
@@ -2290,7 +2307,7 @@ export const DescribeLogDirsReply: MessageFns<DescribeLogDirsReply> = {
 };
 
 function createBaseLogDir(): LogDir {
-  return { errorCode: 0, path: "", totalBytes: 0, usableBytes: 0, replicas: [] };
+  return { errorCode: 0, path: "", totalBytes: 0, usableBytes: 0, replicas: [], tieredGrowthBytesPerSecond: undefined };
 }
 
 export const LogDir: MessageFns<LogDir> = {
@@ -2309,6 +2326,9 @@ export const LogDir: MessageFns<LogDir> = {
     }
     for (const v of message.replicas) {
       LogDirReplica.encode(v!, writer.uint32(42).fork()).join();
+    }
+    if (message.tieredGrowthBytesPerSecond !== undefined) {
+      writer.uint32(320).int64(message.tieredGrowthBytesPerSecond);
     }
     return writer;
   },
@@ -2366,6 +2386,14 @@ export const LogDir: MessageFns<LogDir> = {
             message.replicas.push(LogDirReplica.decode(reader, reader.uint32()));
             continue;
           }
+          case 40: {
+            if (tag !== 320) {
+              break;
+            }
+
+            message.tieredGrowthBytesPerSecond = longToNumber(reader.int64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2380,7 +2408,18 @@ export const LogDir: MessageFns<LogDir> = {
 };
 
 function createBaseLogDirReplica(): LogDirReplica {
-  return { topicId: "", topicName: "", partition: 0, sizeBytes: 0, offsetLag: 0, isFuture: false };
+  return {
+    topicId: "",
+    topicName: "",
+    partition: 0,
+    sizeBytes: 0,
+    offsetLag: 0,
+    isFuture: false,
+    remoteSizeBytes: undefined,
+    uploadLagBytes: undefined,
+    uploadLagMs: undefined,
+    remoteError: undefined,
+  };
 }
 
 export const LogDirReplica: MessageFns<LogDirReplica> = {
@@ -2402,6 +2441,18 @@ export const LogDirReplica: MessageFns<LogDirReplica> = {
     }
     if (message.isFuture !== false) {
       writer.uint32(48).bool(message.isFuture);
+    }
+    if (message.remoteSizeBytes !== undefined) {
+      writer.uint32(320).int64(message.remoteSizeBytes);
+    }
+    if (message.uploadLagBytes !== undefined) {
+      writer.uint32(328).int64(message.uploadLagBytes);
+    }
+    if (message.uploadLagMs !== undefined) {
+      writer.uint32(336).int64(message.uploadLagMs);
+    }
+    if (message.remoteError !== undefined) {
+      writer.uint32(346).string(message.remoteError);
     }
     return writer;
   },
@@ -2465,6 +2516,38 @@ export const LogDirReplica: MessageFns<LogDirReplica> = {
             }
 
             message.isFuture = reader.bool();
+            continue;
+          }
+          case 40: {
+            if (tag !== 320) {
+              break;
+            }
+
+            message.remoteSizeBytes = longToNumber(reader.int64());
+            continue;
+          }
+          case 41: {
+            if (tag !== 328) {
+              break;
+            }
+
+            message.uploadLagBytes = longToNumber(reader.int64());
+            continue;
+          }
+          case 42: {
+            if (tag !== 336) {
+              break;
+            }
+
+            message.uploadLagMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 43: {
+            if (tag !== 346) {
+              break;
+            }
+
+            message.remoteError = reader.string();
             continue;
           }
         }

@@ -1,0 +1,72 @@
+import { KafkaError } from "@moldau/base";
+import {
+  type AbortedTransaction,
+  type PartitionLog,
+  type ReadRequest,
+  type ReadResult,
+  StorageError,
+} from "@moldau/segment-store";
+import { within } from "../tiering/limits";
+import type { HostedPartition } from "./hosted-partition";
+
+const DOWNLOAD_WAIT_MS = 1_000;
+
+export interface LogRead {
+  readonly read: ReadResult;
+  /** For `read_committed`: the aborted transactions with records in the batches. */
+  readonly skipped: readonly AbortedTransaction[];
+  /** Set if the read is empty because its records are being downloaded. Read again when it resolves. */
+  readonly loading?: Promise<void> | undefined;
+}
+
+/** Reads batches from the local log, or from remote storage if they are below its start. Throws StorageError. */
+export async function readLog(hosted: HostedPartition, wanted: ReadRequest, isCommitted: boolean): Promise<LogRead> {
+  if (!hosted.isRemote(wanted.fetchOffset)) {
+    // Local retention may delete the segment, with its aborted transactions, during the read.
+    try {
+      const local = await readLocally(hosted.log, wanted, isCommitted);
+      if (!hosted.isRemote(wanted.fetchOffset)) return local;
+      local.read.release();
+    } catch (error) {
+      const isOutOfRange = error instanceof StorageError && error.code === KafkaError.OFFSET_OUT_OF_RANGE;
+      if (!isOutOfRange || !hosted.isRemote(wanted.fetchOffset)) throw error;
+    }
+  }
+  if (!hosted.remote)
+    throw new StorageError(KafkaError.NOT_LEADER_OR_FOLLOWER, hosted.name, "only the leader reads remote segments");
+  const remote = hosted.remote.read(wanted, isCommitted);
+  return "read" in remote ? remote : readLog(hosted, { ...wanted, fetchOffset: remote.continuesAt }, isCommitted);
+}
+
+/** Like `readLog`, for a reader of a single partition: it waits a moment for a download before it returns nothing. */
+export async function readLogPatiently(
+  hosted: HostedPartition,
+  wanted: ReadRequest,
+  isCommitted: boolean,
+): Promise<LogRead> {
+  const first = await readLog(hosted, wanted, isCommitted);
+  if (!first.loading) return first;
+  await within(DOWNLOAD_WAIT_MS, first.loading, undefined);
+  return readLog(hosted, wanted, isCommitted);
+}
+
+/**
+ * The log cleaner deletes aborted records together with their entries in the transaction index, so both are read again
+ * if it replaced segments in between.
+ */
+async function readLocally(log: PartitionLog, wanted: ReadRequest, isCommitted: boolean): Promise<LogRead> {
+  for (;;) {
+    const { replacements } = log;
+    const read = await log.read(wanted);
+    if (!isCommitted || read.sizeBytes === 0) return { read, skipped: [] };
+    let skipped: readonly AbortedTransaction[] | undefined;
+    try {
+      const aborted = log.abortedTransactions({ from: wanted.fetchOffset, to: read.nextOffset });
+      skipped = aborted instanceof Promise ? await aborted : aborted;
+      if (log.replacements === replacements) return { read, skipped };
+      skipped = undefined;
+    } finally {
+      if (skipped === undefined) read.release();
+    }
+  }
+}

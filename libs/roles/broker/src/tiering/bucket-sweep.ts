@@ -1,0 +1,142 @@
+import type { Uuid } from "@moldau/base";
+import { bucketClaimOf, isActive, type MetadataImage } from "@moldau/metadata";
+import type { ObjectEntry } from "@moldau/object-store";
+import {
+  type BucketPartition,
+  claimed,
+  manifestKey,
+  MANIFESTS_PREFIX,
+  partitionOfKey,
+  SEGMENTS_PREFIX,
+  topicKeyOf,
+} from "@moldau/tiering";
+import { deleteObjects, Fenced, listObjects, PartitionObjects } from "./partition-objects";
+import type { SharedTiering } from "./shared";
+
+/** Names the cluster that may delete objects. The controller writes it. */
+const OWNER_KEY = "cluster/owner";
+/** The scratch objects of the startup check. */
+const PROBE_PREFIX = "probe-";
+/** No running write has a scratch object or a temporary file of this age. */
+const ABANDONED_AFTER_MS = 3_600_000;
+
+/**
+ * Finds the objects for which no leader is responsible. Each broker looks for manifests of its partitions that no
+ * longer use the bucket. The active broker with the lowest id also deletes the objects of deleted topics.
+ */
+export class BucketSweep {
+  readonly #shared: SharedTiering;
+  readonly #onManifest: (partition: { topicId: Uuid; partition: number }) => void;
+  #running: Promise<void> | undefined;
+  #dueMs = 0;
+  /** Listing all segments is the expensive part, so the deletion of a topic does not cause it. */
+  #fullDueMs = 0;
+  #wasInCharge = false;
+
+  constructor(shared: SharedTiering, onManifest: (partition: { topicId: Uuid; partition: number }) => void) {
+    this.#shared = shared;
+    this.#onManifest = onManifest;
+  }
+
+  noteDeletedTopic(): void {
+    if (this.#wasInCharge) this.#dueMs = 0;
+  }
+
+  runIfDue(): void {
+    const { clock, config, observer, nodeId } = this.#shared.context;
+    if (this.#running || !observer.caughtUp) return;
+    const isInCharge = lowestActiveBroker(observer.image) === nodeId;
+    const isDue = clock.monotonicMs() >= this.#dueMs || (isInCharge && !this.#wasInCharge);
+    this.#wasInCharge = isInCharge;
+    if (!isDue) return;
+    const after = (key: string) => clock.monotonicMs() + config.number(key);
+    this.#dueMs = after("moldau.remote.storage.sweep.interval.ms");
+    this.#running = this.#run(isInCharge, this.#dueMs)
+      .catch((error: unknown) => {
+        this.#dueMs = Math.min(this.#dueMs, after("remote.log.manager.task.interval.ms"));
+        if (!this.#shared.signal.aborted) this.#shared.report(error, { doing: "sweep remote storage" });
+      })
+      .finally(() => (this.#running = undefined));
+  }
+
+  async whenIdle(): Promise<void> {
+    await this.#running;
+  }
+
+  async #run(isInCharge: boolean, nextMs: number): Promise<void> {
+    const { store, signal, context } = this.#shared;
+    const manifests = await listObjects(store, { prefix: MANIFESTS_PREFIX, signal });
+    const { image } = context.observer;
+    const topics = new Map([...image.topicsById.values()].map((topic) => [topicKeyOf(topic.id), topic]));
+    const unknown = new Map<string, BucketPartition>();
+    const note = ({ key }: ObjectEntry) => {
+      const found = partitionOfKey(key);
+      const topic = found && topics.get(found.topicKey);
+      if (found && !topic?.partitions[found.partition]) unknown.set(manifestKey(found), found);
+      else if (topic && key === manifestKey(found)) this.#onManifest({ topicId: topic.id, partition: found.partition });
+      return false;
+    };
+    manifests.forEach(note);
+    if (!isInCharge || !(await this.#ownsBucket(image))) return;
+    const isFull = context.clock.monotonicMs() >= this.#fullDueMs;
+    if (isFull) {
+      await listObjects(store, { prefix: SEGMENTS_PREFIX, signal, keeps: note });
+      await this.#deleteAbandoned(manifests.filter(({ key }) => key.endsWith(".tmp")));
+      await this.#deleteAbandoned(await listObjects(store, { prefix: PROBE_PREFIX, signal }));
+    }
+    const failures: unknown[] = [];
+    for (const each of unknown.values()) await this.#purge(each, image).catch((error: unknown) => failures.push(error));
+    if (failures.length > 0) throw failures[0];
+    if (isFull) this.#fullDueMs = nextMs;
+  }
+
+  /** Deletes a partition that `image` does not have. */
+  async #purge(partition: BucketPartition, image: MetadataImage): Promise<void> {
+    const { store, signal, context } = this.#shared;
+    const objects = new PartitionObjects(store, partition, signal);
+    const keys = async () => (await objects.list()).map(({ key }) => key);
+    // A manifest is older than its objects. So objects that exist while it does not are late uploads of a deleted topic.
+    const earlier = await keys();
+    const found = await objects.manifestIfAny();
+    if (!found) return objects.delete(earlier);
+    const { manifest, version } = found;
+    // A restore leaves the topics that it does not know to the operator.
+    if (manifest.claim.generation !== (bucketClaimOf(image)?.generation ?? 0)) return;
+    if (manifest.claim.metadataOffset > image.offset)
+      throw new Fenced(`${manifest.topic} may have been created just now`);
+    if (manifest.mode !== "deleted") {
+      await store.checked(signal);
+      const claimant = { ...manifest, ...manifest.claim, mode: "deleted", nowMs: context.clock.nowMs() } as const;
+      const tombstone = await objects.swapManifest(claimed(manifest, claimant), version);
+      if (!tombstone) throw new Fenced("another writer has changed the manifest");
+    }
+    await objects.delete(await keys());
+    await objects.deleteManifest();
+    const facts = { partition: `${manifest.topic}-${manifest.partition}` };
+    context.telemetry.log.info(facts, "deleted the remote segments of a deleted topic");
+  }
+
+  #deleteAbandoned(entries: readonly ObjectEntry[]): Promise<void> {
+    const { store, signal, context } = this.#shared;
+    const abandoned = entries.filter(({ modifiedMs }) => context.clock.nowMs() - modifiedMs > ABANDONED_AFTER_MS);
+    return deleteObjects(
+      store,
+      abandoned.map(({ key }) => key),
+      signal,
+    );
+  }
+
+  /** A fenced cluster, or a new one with the same URL, knows none of the bucket's topics, and must not delete them. */
+  async #ownsBucket(image: MetadataImage): Promise<boolean> {
+    const { store, signal } = this.#shared;
+    const bytes = await store.call(signal, (objects, deadline) => objects.get(OWNER_KEY, { signal: deadline.signal }));
+    const owner = bytes && (JSON.parse(bytes.toString()) as { generation: number; id: string });
+    const claim = bucketClaimOf(image);
+    return owner?.generation === claim?.generation && owner?.id === claim?.id;
+  }
+}
+
+function lowestActiveBroker({ brokers }: MetadataImage): number {
+  const active = [...brokers].filter(([, node]) => isActive(node) && node.roles.includes("broker"));
+  return Math.min(...active.map(([nodeId]) => nodeId));
+}

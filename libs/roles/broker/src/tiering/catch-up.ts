@@ -1,0 +1,132 @@
+/** Makes a replica's log continue the records in the bucket. */
+import {
+  batchesOf,
+  buildControlBatch,
+  isControl,
+  lastOffset,
+  readBatchHeader,
+  readControlMarker,
+} from "@moldau/record-batch";
+import { StorageError } from "@moldau/segment-store";
+import { type Manifest, openTransactionsOf, relationTo, type SegmentIndex } from "@moldau/tiering";
+import type { HostedPartition } from "../partitions/hosted-partition";
+import type { LedPartition } from "./led-partition";
+import type { PartitionObjects } from "./partition-objects";
+import type { RemoteSegments } from "./remote-segments";
+
+/**
+ * Prepares a leader whose log may lack committed records, after an unclean election, a lost disk or a restore. If the
+ * bucket has other records than the log, the bucket's are kept, because consumers may have read them. The replica must
+ * be a follower without a leader meanwhile.
+ */
+export async function continueFromBucket(led: LedPartition, manifest: Manifest): Promise<void> {
+  const { hosted, objects, segments, shared } = led;
+  const { logStartOffset, endOffset, mode } = manifest;
+  const relation = relationTo(manifest, hosted.log);
+  // Compaction may have removed all batches of an epoch, so the epochs of a copy prove no divergence.
+  const isReplaced = mode === "copy" ? relation === "behind" : relation !== "continues";
+  if (!isReplaced && hosted.log.logEndOffset > endOffset) return;
+  const last = endOffset > logStartOffset ? await segments.segmentAt(manifest, endOffset - 1) : undefined;
+  const index = last && (await objects.index(last.name));
+  if (isReplaced) {
+    const facts = { partition: hosted.name, logEndOffset: hosted.log.logEndOffset, remoteEndOffset: endOffset };
+    shared.context.telemetry.log.info(facts, "the log continues from the end of its records in remote storage");
+    if (mode === "copy" && last) await downloadCopy(led, manifest);
+    else await inStep(led, () => hosted.restartAt(endOffset, index?.producers ?? []));
+  }
+  if (index) await endTransactions(led, index);
+  await hosted.log.flush();
+}
+
+async function downloadCopy(led: LedPartition, manifest: Manifest): Promise<void> {
+  const { hosted, objects, shared } = led;
+  let hasBegun = false;
+  for await (const { name } of objects.segmentsOf(manifest)) {
+    for (const chunk of (await objects.index(name)).chunks) {
+      const bytes = await shared.downloads.run(() => objects.chunk(name, chunk));
+      // The log start offset may lie within the first batch.
+      const startOffset = Math.min(readBatchHeader(bytes, 0).baseOffset, manifest.logStartOffset);
+      if (!hasBegun) await inStep(led, () => hosted.restartAt(startOffset, []));
+      hasBegun = true;
+      await inStep(led, () => append(led, bytes));
+    }
+  }
+  await inStep(led, async () => {
+    if (!hasBegun) return hosted.restartAt(manifest.endOffset, []);
+    await hosted.log.advanceLogStartOffset(Math.min(manifest.logStartOffset, hosted.log.logEndOffset));
+    hosted.replica.onLogStartOffset(hosted.log.logStartOffset);
+    hosted.settle();
+  });
+}
+
+/** The markers of these transactions were beyond the bucket's end. Their coordinators will not write them again. */
+async function endTransactions(led: LedPartition, index: SegmentIndex): Promise<void> {
+  const { hosted, leaderEpoch, shared } = led;
+  const markers = openTransactionsOf(index).map(({ producer, outcome }, i) => {
+    const { producerId, producerEpoch, coordinatorEpoch } = producer;
+    return buildControlBatch({
+      marker: { kind: outcome, producerId, producerEpoch, coordinatorEpoch: Math.max(0, coordinatorEpoch) },
+      timestamp: shared.context.clock.nowMs(),
+      baseOffset: hosted.log.logEndOffset + i,
+      partitionLeaderEpoch: leaderEpoch,
+    });
+  });
+  if (markers.length > 0) await inStep(led, () => append(led, Buffer.concat(markers)));
+}
+
+async function append({ hosted, shared }: LedPartition, batches: Uint8Array): Promise<void> {
+  const { log, replica, snapshots } = hosted;
+  const nowMs = shared.context.clock.nowMs();
+  const writes: Promise<void>[] = [];
+  for (const { header, position } of batchesOf(batches)) {
+    const { baseOffset, sizeBytes, maxTimestamp, partitionLeaderEpoch: leaderEpoch } = header;
+    const marker = isControl(header.attributes) ? readControlMarker(batches, position, header) : undefined;
+    snapshots.beforeAppend({ sizeBytes, maxTimestamp, lastOffset: lastOffset(header) });
+    const taken = replica.appendAsFollower(header, marker, nowMs);
+    if (!taken)
+      throw new Error(`the remote batch at offset ${baseOffset} in epoch ${leaderEpoch} does not fit the log`);
+    const bytes = batches.subarray(position, position + sizeBytes);
+    writes.push(
+      log.append([{ bytes, baseOffset, lastOffset: lastOffset(header), maxTimestamp, leaderEpoch, ...taken }]),
+    );
+    snapshots.afterAppend();
+  }
+  await Promise.all(writes);
+  replica.onWritten(log.logEndOffset, batches.length, nowMs);
+  replica.onLeaderHighWatermark(log.logEndOffset);
+  hosted.settle();
+}
+
+/** Changes the log, unless another leader has been elected. Only a failure of the disk takes the replica offline. */
+function inStep({ hosted, objects }: LedPartition, work: () => Promise<void>): Promise<void> {
+  return new Promise((resolve, reject) => {
+    hosted.step(async () => {
+      try {
+        objects.signal.throwIfAborted();
+        resolve(await work());
+      } catch (error) {
+        reject(error as Error);
+        if (error instanceof StorageError) throw error;
+      }
+    });
+  });
+}
+
+/**
+ * Restarts a follower's log at the first end of a remote segment at or above `offset`, with the state of the producers
+ * there. Returns false if the bucket has no such segment. Call this only within `step`. Source: TierStateMachine.
+ */
+export async function restartAtRemoteEnd(
+  hosted: HostedPartition,
+  { objects, segments, offset }: { objects: PartitionObjects; segments: RemoteSegments; offset: number },
+): Promise<boolean> {
+  const manifest = (await objects.manifest())?.manifest;
+  if (manifest?.mode !== "tiered") return false;
+  const wanted = offset === Infinity ? manifest.endOffset : offset;
+  if (wanted <= manifest.logStartOffset || wanted > manifest.endOffset) return false;
+  const { name, endOffset } = await segments.segmentAt(manifest, wanted - 1);
+  const { producers } = await objects.index(name);
+  objects.signal.throwIfAborted();
+  await hosted.restartAt(endOffset, producers);
+  return true;
+}

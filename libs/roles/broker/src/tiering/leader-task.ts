@@ -1,0 +1,222 @@
+import { bucketClaimOf } from "@moldau/metadata";
+import { bucketPartitionOf, type Claimant, emptied, type Manifest, relationTo } from "@moldau/tiering";
+import type { HostedPartition } from "../partitions/hosted-partition";
+import { continueFromBucket } from "./catch-up";
+import { Expiry } from "./expiry";
+import type { LedPartition } from "./led-partition";
+import { ManifestWriter } from "./manifest-writer";
+import { PartitionObjects } from "./partition-objects";
+import { RemoteLog } from "./remote-log";
+import { RemoteSegments } from "./remote-segments";
+import type { SharedTiering } from "./shared";
+import { Uploader } from "./uploader";
+
+const FIRST_RETRY_MS = 100;
+const RETRY_MS_MAX = 10_000;
+/** A record reaches the bucket at most this fraction of the upload interval late. */
+const CHECKS_PER_INTERVAL = 10;
+
+export type TaskMode = "tiered" | "copy" | "disabled";
+
+export interface TaskOptions {
+  readonly hosted: HostedPartition;
+  readonly mode: TaskMode;
+  readonly leaderEpoch: number;
+  /** Set if the replica must not lead before its log continues the bucket. It is called then. */
+  readonly onCaughtUp: (() => void) | undefined;
+}
+
+/**
+ * A leader's work for the bucket, in rounds. Its states:
+ * - catching-up: the replica does not lead yet. → unchecked, when its log continues the bucket's records.
+ * - unchecked: it leads. → active, when it has claimed the manifest and compared it with the log.
+ * - active: each round applies retention, uploads, and deletes objects.
+ * - stopped, from any state: the leadership or the topic's mode has changed, or a disabled partition has been emptied.
+ */
+export class LeaderTask {
+  readonly hosted: HostedPartition;
+  readonly mode: TaskMode;
+  readonly leaderEpoch: number;
+  readonly remote: RemoteLog;
+  readonly #led: LedPartition;
+  readonly #uploader: Uploader;
+  readonly #expiry: Expiry;
+  readonly #abort = new AbortController();
+  readonly #onCaughtUp: (() => void) | undefined;
+  #state: "catching-up" | "unchecked" | "active" | "stopped";
+  #running: Promise<void> | undefined;
+  #dueMs = 0;
+  #sweepDueMs = 0;
+  #failures = 0;
+  #problem: string | undefined;
+
+  constructor(shared: SharedTiering, { hosted, mode, leaderEpoch, onCaughtUp }: TaskOptions) {
+    this.hosted = hosted;
+    this.mode = mode;
+    this.leaderEpoch = leaderEpoch;
+    this.#onCaughtUp = onCaughtUp;
+    this.#state = onCaughtUp ? "catching-up" : "unchecked";
+    const partition = bucketPartitionOf(hosted);
+    const objects = new PartitionObjects(shared.store, partition, this.#abort.signal);
+    // Downloads are shared through the cache, so they must outlast this task.
+    const forCache = new PartitionObjects(shared.store, partition, shared.signal);
+    const segments = new RemoteSegments(shared, forCache, () => shared.counters.of(hosted.topic).fetchedBytes);
+    const writer = new ManifestWriter(shared, objects, () => this.#claimant());
+    const isLeading = () => this.#state !== "stopped" && hosted.replica.checkLeader(leaderEpoch) === 0;
+    const needsSweep = () => this.#sweepAfter("remote.log.manager.task.interval.ms");
+    this.#led = { shared, hosted, leaderEpoch, objects, segments, writer, isLeading, needsSweep };
+    this.#uploader = new Uploader(this.#led);
+    this.#expiry = new Expiry(this.#led);
+    this.remote = new RemoteLog(shared, hosted, { writer, segments });
+  }
+
+  get isCatchingUp(): boolean {
+    return this.#state === "catching-up";
+  }
+  get isStopped(): boolean {
+    return this.#state === "stopped";
+  }
+  /** Why the last round, or a recent read, failed. */
+  get problem(): string | undefined {
+    return this.#problem ?? this.remote.problem;
+  }
+
+  /** Begins a round, unless one is running or it is too early. */
+  runIfDue(): void {
+    if (this.#running || this.isStopped || this.#nowMs() < this.#dueMs) return;
+    this.#dueMs = Infinity;
+    // The caller may be about to make the replica the leader.
+    this.#running = Promise.resolve()
+      .then(() => this.#round())
+      .finally(() => (this.#running = undefined));
+  }
+
+  /** The next round is due at once. */
+  wake(): void {
+    this.#dueMs = 0;
+  }
+
+  stop(): Promise<void> {
+    this.#state = "stopped";
+    this.#abort.abort(new Error(`this broker no longer leads ${this.hosted.name}`));
+    return this.#running ?? Promise.resolve();
+  }
+
+  /** DeleteRecords: the manifest has the new log start offset when this resolves. */
+  async raiseLogStart(offset: number): Promise<void> {
+    try {
+      await this.#expiry.raiseLogStart(offset);
+    } catch (error) {
+      this.#led.needsSweep();
+      this.#report(error, "delete records in remote storage");
+      throw error;
+    } finally {
+      this.wake();
+    }
+  }
+
+  async #round(): Promise<void> {
+    let problem: string | undefined;
+    const attempt = async <T>(doing: string, work: () => Promise<T>): Promise<T | undefined> => {
+      try {
+        return this.isStopped ? undefined : await work();
+      } catch (error) {
+        this.#led.needsSweep();
+        const message = this.#report(error, doing);
+        this.#problem = problem ??= message;
+        return undefined;
+      }
+    };
+    await attempt("claim the partition in remote storage", () => this.#prepare());
+    // Records with old timestamps expire as they arrive. One roll in a round keeps their segments from being tiny.
+    let mayRoll = true;
+    for (let hasUploaded = true; hasUploaded && this.#state === "active";) {
+      const { manifest } = this.#led.writer;
+      if (this.mode === "tiered") await attempt("delete local segments", () => this.#expiry.retainLocally(manifest!));
+      await attempt("apply retention in remote storage", () => this.#expiry.retain());
+      const uploaded = await attempt("upload to remote storage", () => this.#uploader.uploadNext({ mayRoll }));
+      hasUploaded = uploaded !== undefined;
+      if (uploaded === "roll") mayRoll = false;
+      await attempt("delete objects in remote storage", () => this.#deleteObjects());
+      this.#problem = problem;
+      if (hasUploaded) problem = undefined;
+    }
+    this.#problem = problem;
+    if (problem !== undefined) this.#led.shared.counters.of(this.hosted.topic).copyErrors.value++;
+    this.#failures = problem === undefined ? 0 : this.#failures + 1;
+    this.#dueMs = Math.min(this.#dueMs, this.#nowMs() + this.#pauseMs());
+  }
+
+  async #prepare(): Promise<void> {
+    const { writer, hosted } = this.#led;
+    if (this.#state === "catching-up") {
+      await continueFromBucket(this.#led, await writer.claim());
+      if (this.isStopped) return;
+      this.#state = "unchecked";
+      this.#onCaughtUp!();
+      await hosted.whenIdle();
+    }
+    // A partition that has never had a record costs no request.
+    const isUnused = hosted.log.logEndOffset === 0 && this.mode !== "disabled";
+    if (this.#state !== "unchecked" || isUnused || !this.#led.isLeading()) return;
+    await this.#check(await writer.claim());
+    if (!this.isStopped) this.#state = "active";
+  }
+
+  async #check(manifest: Manifest): Promise<void> {
+    const { hosted, writer, shared } = this.#led;
+    const { logStartOffset, logEndOffset } = hosted.log;
+    if (relationTo(manifest, hosted.log) !== "continues" && this.mode !== "disabled") {
+      if (this.mode === "copy") return this.#uploader.recopy();
+      throw new Error(
+        `the log, which ends at ${logEndOffset}, does not continue the remote segments, which end at ` +
+          `${manifest.endOffset}; to keep the remote records, stop the partition's brokers and remove its directories`,
+      );
+    }
+    if (this.mode !== "tiered" || logStartOffset <= manifest.endOffset) return;
+    if (manifest.endOffset > manifest.logStartOffset) {
+      const facts = { partition: hosted.name, remoteEndOffset: manifest.endOffset, logStartOffset };
+      const message =
+        "records were deleted while tiered storage was disabled, so the older remote segments are deleted too";
+      shared.context.telemetry.log.warn(facts, message);
+    }
+    await writer.commit((current) => emptied(current, Math.max(logStartOffset, current.logStartOffset)));
+  }
+
+  async #deleteObjects(): Promise<void> {
+    await this.#expiry.deleteDropped();
+    if (this.#nowMs() < this.#sweepDueMs) return;
+    this.#sweepDueMs = Infinity;
+    this.#sweepAfter("moldau.remote.storage.sweep.interval.ms");
+    await this.#expiry.sweep();
+    if (this.mode === "disabled") void this.stop();
+  }
+
+  #sweepAfter(intervalKey: string): void {
+    this.#sweepDueMs = Math.min(this.#sweepDueMs, this.#nowMs() + this.#led.shared.context.config.number(intervalKey));
+  }
+
+  #pauseMs(): number {
+    const roundMs = this.#led.shared.context.config.number("remote.log.manager.task.interval.ms");
+    const retryMs = this.#failures === 0 ? Infinity : Math.min(RETRY_MS_MAX, FIRST_RETRY_MS * 2 ** this.#failures);
+    return Math.min(roundMs, retryMs, this.hosted.settings.tier.uploadIntervalMs / CHECKS_PER_INTERVAL);
+  }
+
+  #report(error: unknown, doing: string): string | undefined {
+    if (this.isStopped) return undefined;
+    return this.#led.shared.report(error, { doing, partition: this.hosted.name });
+  }
+
+  #claimant(): Claimant {
+    const { observer, clock } = this.#led.shared.context;
+    const { topic, partition, log } = this.hosted;
+    const { mode, leaderEpoch } = this;
+    const generation = bucketClaimOf(observer.image)?.generation ?? 0;
+    const facts = { metadataOffset: observer.image.offset, logStartOffset: log.logStartOffset, nowMs: clock.nowMs() };
+    return { topic, partition, mode, generation, leaderEpoch, ...facts };
+  }
+
+  #nowMs(): number {
+    return this.#led.shared.context.clock.monotonicMs();
+  }
+}

@@ -1,0 +1,41 @@
+import type { LocalLog } from "@moldau/tiering";
+import type { HostedPartition } from "../partitions/hosted-partition";
+import type { ManifestWriter } from "./manifest-writer";
+import type { PartitionObjects } from "./partition-objects";
+import type { RemoteSegments } from "./remote-segments";
+import type { SharedTiering } from "./shared";
+
+/** A partition that uses the bucket, for one leader epoch of this broker. */
+export interface LedPartition {
+  readonly shared: SharedTiering;
+  readonly hosted: HostedPartition;
+  readonly leaderEpoch: number;
+  /** Its calls end with the leadership. */
+  readonly objects: PartitionObjects;
+  readonly segments: RemoteSegments;
+  readonly writer: ManifestWriter;
+  /** Check this after each `await`, before a change of the local log. */
+  isLeading(): boolean;
+  /** The bucket may have objects that the manifest does not reference. */
+  needsSweep(): void;
+}
+
+export async function localLogOf({ log, replica }: HostedPartition): Promise<LocalLog> {
+  // The offsets are read before the segments, so that none of them is beyond the last segment.
+  const { highWatermark, lastStableOffset } = replica;
+  const files = log.files();
+  const segments = (await log.segments()).map(({ maxTimestamp }, i) => ({ maxTimestamp, ...files[i]! }));
+  const { logStartOffset, cleanOffset = 0 } = log;
+  return { logStartOffset, highWatermark, lastStableOffset, cleanOffset, segments };
+}
+
+/** Raises the local log start offset, which the followers adopt, and deletes the segments below it. */
+export async function raiseLocalStart(led: LedPartition, offset: number): Promise<void> {
+  const { hosted, shared } = led;
+  const { log, replica } = hosted;
+  if (!led.isLeading() || hosted.isBusy || offset <= log.logStartOffset) return;
+  await log.advanceLogStartOffset(offset);
+  replica.onLogStartOffset(hosted.log.logStartOffset);
+  hosted.settle();
+  await log.retentionStep(shared.context.clock.nowMs());
+}

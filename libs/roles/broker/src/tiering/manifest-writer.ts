@@ -1,0 +1,83 @@
+import { Semaphore } from "@moldau/disk";
+import { type Claimant, claimed, fencingOf, type Manifest } from "@moldau/tiering";
+import { Fenced, type PartitionObjects } from "./partition-objects";
+import type { SharedTiering } from "./shared";
+
+/**
+ * A leader's access to its manifest. The leader first claims it, with a conditional write that makes all pending
+ * writes of earlier leaders fail. Each later write is conditional on the previous one.
+ *
+ * A write that has failed may still take effect, at any later time. So any failure ends the claim: the next claim reads
+ * the manifest again, and its own write settles the matter.
+ */
+export class ManifestWriter {
+  readonly #shared: SharedTiering;
+  readonly #objects: PartitionObjects;
+  readonly #claimant: () => Claimant;
+  readonly #writes = new Semaphore(1);
+  #manifest: Manifest | undefined;
+  #reading: Promise<Manifest> | undefined;
+  /** The version of `#manifest` while this leader has the claim. */
+  #version: string | undefined;
+
+  constructor(shared: SharedTiering, objects: PartitionObjects, claimant: () => Claimant) {
+    this.#shared = shared;
+    this.#objects = objects;
+    this.#claimant = claimant;
+  }
+
+  /** The newest manifest that this leader knows to be in the bucket. */
+  get manifest(): Manifest | undefined {
+    return this.#manifest;
+  }
+
+  /** The manifest for readers, who need no claim. They are served even if the store accepts no writes. */
+  async read(): Promise<Manifest> {
+    return this.#manifest ?? (this.#reading ??= this.#readUnclaimed().finally(() => (this.#reading = undefined)));
+  }
+
+  /** @throws Fenced, or a failure of the store */
+  claim(): Promise<Manifest> {
+    return this.#writes.run(() => this.#claim());
+  }
+
+  /** Writes the manifest that `change` makes of the current one, and returns both. */
+  commit(change: (current: Manifest) => Manifest | Promise<Manifest>): Promise<{ before: Manifest; after: Manifest }> {
+    return this.#writes.run(async () => {
+      const before = await this.#claim();
+      const changed = await change(before);
+      if (changed === before) return { before, after: before };
+      return { before, after: await this.#write({ ...changed, revision: before.revision + 1 }, this.#version!) };
+    });
+  }
+
+  async #readUnclaimed(): Promise<Manifest> {
+    const found = await this.#objects.manifest();
+    return (this.#manifest ??= this.#claimedFrom(found?.manifest));
+  }
+
+  async #claim(): Promise<Manifest> {
+    if (this.#version !== undefined) return this.#manifest!;
+    const { store, chores, signal } = this.#shared;
+    await store.checked(signal);
+    return chores.run(async () => {
+      const found = await this.#objects.manifest();
+      return this.#write(this.#claimedFrom(found?.manifest), found?.version ?? null);
+    });
+  }
+
+  #claimedFrom(found: Manifest | undefined): Manifest {
+    const claimant = this.#claimant();
+    const fencing = found && fencingOf(found, claimant);
+    if (fencing !== undefined) throw new Fenced(fencing);
+    return claimed(found, claimant);
+  }
+
+  async #write(manifest: Manifest, expected: string | null): Promise<Manifest> {
+    this.#version = undefined;
+    const written = await this.#objects.swapManifest(manifest, expected);
+    if (!written) throw new Fenced("another writer has changed the manifest");
+    this.#version = written.version;
+    return (this.#manifest = manifest);
+  }
+}

@@ -1,0 +1,200 @@
+import { assert, KafkaError } from "@moldau/base";
+import { findInBatch } from "@moldau/compression";
+import { batchesOf, lastOffset } from "@moldau/record-batch";
+import { emptyRead, type ReadRequest, selectBatches, StorageError, type TimestampMatch } from "@moldau/segment-store";
+import { abortedIn, type Extent, type Manifest, type RemoteSegment } from "@moldau/tiering";
+import type { HostedPartition } from "../partitions/hosted-partition";
+import type { LogRead } from "../partitions/read-log";
+import { sleep } from "./limits";
+import type { ManifestWriter } from "./manifest-writer";
+import { DamagedObject } from "./partition-objects";
+import type { RemoteSegments } from "./remote-segments";
+import type { SharedTiering } from "./shared";
+
+/** After a failed download, its readers wait this long for the next attempt. */
+const RETRY_MS = 500;
+/** For this long, reads of a damaged object fail without another download. */
+const DAMAGE_KEPT_MS = 5_000;
+/** For this long, a failed read is reported as the partition's problem. */
+const PROBLEM_KEPT_MS = 10 * 60_000;
+/** Limits what clients can make a partition remember: running loads, and the positions of sequential readers. */
+const OFFSETS_MAX = 256;
+
+interface Failure {
+  readonly offset: number;
+  readonly message: string;
+  readonly isDamage: boolean;
+  readonly atMs: number;
+}
+
+/** The leader's view of the records below its local log start offset. */
+export class RemoteLog {
+  readonly #shared: SharedTiering;
+  readonly #hosted: HostedPartition;
+  readonly #writer: ManifestWriter;
+  readonly #segments: RemoteSegments;
+  readonly #loads = new Map<number, Promise<void>>();
+  /** Where recent reads ended. A read that begins there is sequential, and is prefetched for. */
+  readonly #readEnds = new Set<number>();
+  #failure: Failure | undefined;
+
+  constructor(
+    shared: SharedTiering,
+    hosted: HostedPartition,
+    parts: { writer: ManifestWriter; segments: RemoteSegments },
+  ) {
+    this.#shared = shared;
+    this.#hosted = hosted;
+    this.#writer = parts.writer;
+    this.#segments = parts.segments;
+  }
+
+  /** Undefined until it has been read from the bucket. */
+  get manifest(): Manifest | undefined {
+    return this.#writer.manifest;
+  }
+
+  /** The log start offset of both tiers. It is 0, a safe lower bound, until the manifest has been read. */
+  get logStartOffset(): number {
+    const { manifest } = this;
+    const local = this.#hosted.log.logStartOffset;
+    if (!manifest) return 0;
+    return manifest.endOffset < local ? local : manifest.logStartOffset;
+  }
+
+  /** Why a recent read failed. */
+  get problem(): string | undefined {
+    return this.#failureWithin(PROBLEM_KEPT_MS)?.message;
+  }
+
+  /** @throws StorageError if the store fails */
+  loadManifest(): Promise<Manifest> {
+    return this.#reporting(-1, () => this.#writer.read());
+  }
+
+  /**
+   * Returns batches only if they are in memory, and otherwise begins their download. So a slow store never delays the
+   * other partitions of a fetch.
+   * @throws StorageError OFFSET_OUT_OF_RANGE, or CORRUPT_MESSAGE for a missing or corrupt object
+   */
+  read(wanted: ReadRequest, isCommitted: boolean): LogRead | { continuesAt: number } {
+    const { fetchOffset } = wanted;
+    const { manifest } = this;
+    if (fetchOffset < this.logStartOffset) {
+      throw this.#error(KafkaError.OFFSET_OUT_OF_RANGE, `offset ${fetchOffset} is below the log start offset`);
+    }
+    const found = manifest && this.#segments.cached(manifest, fetchOffset);
+    const loading = found ? undefined : this.#load(fetchOffset);
+    if (manifest && this.#readEnds.has(fetchOffset)) {
+      this.#segments.prefetch(manifest, { from: fetchOffset, to: this.#hosted.log.logStartOffset });
+    }
+    if (!found) return { read: emptyRead(fetchOffset), skipped: [], loading };
+    const range = selectBatches(found.bytes, found.bytes.length, wanted);
+    if (range.kind === "none") return { read: emptyRead(fetchOffset, true), skipped: [] };
+    // The topic was compacted before it was tiered.
+    if (range.kind === "passed") return { continuesAt: found.endOffset };
+    assert(range.kind === "batches", `${this.#hosted.name}: the verified chunk at offset ${fetchOffset} is malformed`);
+    const { start, end, baseOffset, nextOffset } = range;
+    this.#noteReadEnd(nextOffset);
+    const batches = { chunks: [found.bytes.subarray(start, end)], sizeBytes: end - start, baseOffset, nextOffset };
+    return {
+      read: { ...emptyRead(fetchOffset, true), ...batches },
+      skipped: isCommitted ? abortedIn(found.index, { from: fetchOffset, to: nextOffset }) : [],
+    };
+  }
+
+  /**
+   * The first record with at least this timestamp in the remote segments that begin below `endOffset`.
+   * @throws StorageError if the store fails
+   */
+  offsetForTimestamp(timestamp: number, endOffset: number): Promise<TimestampMatch | undefined> {
+    return this.#reporting(-1, async () => {
+      const manifest = await this.#writer.read();
+      const { cache } = this.#shared;
+      const startOffset = this.logStartOffset;
+      const mayMatch = (extent: Extent) =>
+        extent.maxTimestamp >= timestamp && extent.endOffset > startOffset && extent.baseOffset < endOffset;
+      for (const page of [...manifest.pages.filter(mayMatch), undefined]) {
+        const segments = page ? await cache.load(this.#segments.page(page)) : manifest.segments;
+        for (const segment of segments.filter(mayMatch)) {
+          const match = await this.#search(segment, { timestamp, startOffset }, mayMatch);
+          if (match) return match;
+        }
+      }
+      return undefined;
+    });
+  }
+
+  async #search(
+    segment: RemoteSegment,
+    wanted: { timestamp: number; startOffset: number },
+    mayMatch: (extent: Extent) => boolean,
+  ): Promise<TimestampMatch | undefined> {
+    const { cache } = this.#shared;
+    const { maxRecordBytes, maxBatchInsideBytes: maxBytes } = this.#hosted.settings.log;
+    for (const chunk of (await cache.load(this.#segments.index(segment))).chunks.filter(mayMatch)) {
+      const batches = await cache.load(this.#segments.chunk(segment, chunk));
+      for (const { header, position } of batchesOf(batches)) {
+        if (header.maxTimestamp < wanted.timestamp || lastOffset(header) < wanted.startOffset) continue;
+        const bytes = batches.subarray(position, position + header.sizeBytes);
+        const found = await findInBatch({ bytes, exact: false, maxRecordBytes, maxBytes, ...wanted });
+        if (found) return { leaderEpoch: header.partitionLeaderEpoch, ...found };
+      }
+    }
+    return undefined;
+  }
+
+  /** Resolves when the read should be tried again. */
+  #load(offset: number): Promise<void> {
+    const failure = this.#failureWithin(DAMAGE_KEPT_MS);
+    if (failure?.isDamage && failure.offset === offset) throw this.#error(KafkaError.CORRUPT_MESSAGE, failure.message);
+    const running = this.#loads.get(offset);
+    if (running) return running;
+    if (this.#loads.size >= OFFSETS_MAX) return sleep(RETRY_MS);
+    const load = this.#reporting(offset, async () => {
+      const manifest = await this.#writer.read();
+      if (offset >= this.logStartOffset) await this.#segments.load(manifest, offset);
+    })
+      .catch((error: unknown) =>
+        (error as StorageError).code === KafkaError.CORRUPT_MESSAGE ? undefined : sleep(RETRY_MS),
+      )
+      .finally(() => this.#loads.delete(offset));
+    this.#loads.set(offset, load);
+    return load;
+  }
+
+  /** Reports a failure of `work`, and turns it into an error for the client. `offset` is -1 for a search. */
+  async #reporting<T>(offset: number, work: () => Promise<T>): Promise<T> {
+    const startBefore = this.manifest?.logStartOffset;
+    try {
+      const result = await work();
+      if (this.#failure?.offset === offset || !this.#failure?.isDamage) this.#failure = undefined;
+      return result;
+    } catch (error) {
+      const { context, counters } = this.#shared;
+      const { name, topic, remote } = this.#hosted;
+      // Retention, or the next leader, may have deleted the object since this read began.
+      const isOutdated = remote !== this || this.manifest?.logStartOffset !== startBefore;
+      if (isOutdated) throw this.#error(KafkaError.KAFKA_STORAGE_ERROR, "the partition changed during the read");
+      const message = this.#shared.report(error, { doing: "read from remote storage", partition: name });
+      const isDamage = error instanceof DamagedObject;
+      counters.of(topic).fetchErrors.value++;
+      this.#failure = { offset, message, isDamage, atMs: context.clock.monotonicMs() };
+      throw this.#error(isDamage ? KafkaError.CORRUPT_MESSAGE : KafkaError.KAFKA_STORAGE_ERROR, message);
+    }
+  }
+
+  #failureWithin(ms: number): Failure | undefined {
+    const failure = this.#failure;
+    return failure && this.#shared.context.clock.monotonicMs() - failure.atMs < ms ? failure : undefined;
+  }
+
+  #noteReadEnd(offset: number): void {
+    this.#readEnds.add(offset);
+    if (this.#readEnds.size > OFFSETS_MAX) this.#readEnds.delete(this.#readEnds.values().next().value!);
+  }
+
+  #error(code: StorageError["code"], message: string): StorageError {
+    return new StorageError(code, this.#hosted.name, message);
+  }
+}

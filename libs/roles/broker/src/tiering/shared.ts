@@ -1,0 +1,80 @@
+import { InvariantError } from "@moldau/base";
+import type { RoleContext } from "@moldau/host";
+import { ByteQuota, Slots } from "./limits";
+import { DamagedObject, Fenced } from "./partition-objects";
+import { ReadCache } from "./read-cache";
+import { openConfiguredStore, Store, type StoreOpener } from "./store";
+import { type TieringCounters, tieringCounters } from "./tiering-metrics";
+
+const CHORES_AT_ONCE = 16;
+/** If the store is down, all partitions fail at each attempt. Health reports have the failure of each one. */
+const LOG_INTERVAL_MS = 10_000;
+
+/** Sizes that only tests change. */
+export interface TieringSizes {
+  /** The unit of downloads. A larger one needs fewer requests, and a smaller one lets the cache serve more readers. */
+  readonly chunkBytes: number;
+  /** The manifest's own segments move to a page when there are this many. */
+  readonly segmentsPerPage: number;
+  /** A request to the store fails if it makes no progress for this long. */
+  readonly requestTimeoutMs: number;
+}
+
+const defaultSizes: TieringSizes = { chunkBytes: 2 * 1024 * 1024, segmentsPerPage: 256, requestTimeoutMs: 60_000 };
+
+/** What the tiered partitions of a broker share. */
+export interface SharedTiering {
+  readonly context: RoleContext;
+  readonly sizes: TieringSizes;
+  readonly store: Store;
+  /** Aborted when the broker stops. */
+  readonly signal: AbortSignal;
+  readonly cache: ReadCache;
+  readonly uploads: Slots;
+  readonly downloads: Slots;
+  /** For claims and sweeps, of which thousands may be due at once. */
+  readonly chores: Slots;
+  readonly copyQuota: ByteQuota;
+  readonly fetchQuota: ByteQuota;
+  readonly counters: TieringCounters;
+  /** Logs a failure, unless one of its kind was logged just before, and returns its message. */
+  report(failure: unknown, facts: { doing: string; partition?: string }): string;
+}
+
+/** The simulation replaces the store. */
+export interface TieringOptions {
+  readonly openStore?: StoreOpener;
+  readonly sizes?: TieringSizes;
+}
+
+export function createSharedTiering(context: RoleContext, options: TieringOptions, signal: AbortSignal): SharedTiering {
+  const { config, clock, telemetry } = context;
+  const { openStore = openConfiguredStore, sizes = defaultSizes } = options;
+  const counters = tieringCounters(telemetry.metrics);
+  const current = (key: string) => () => config.number(key);
+  const loggedMs = new Map<string, number>();
+  return {
+    context,
+    sizes,
+    signal,
+    counters,
+    store: new Store(() => openStore(context, counters.onRequest), sizes.requestTimeoutMs),
+    cache: new ReadCache(current("moldau.remote.storage.cache.bytes")),
+    uploads: new Slots(current("remote.log.manager.copier.thread.pool.size")),
+    downloads: new Slots(current("remote.log.reader.threads")),
+    chores: new Slots(() => CHORES_AT_ONCE),
+    copyQuota: new ByteQuota(clock, current("remote.log.manager.copy.max.bytes.per.second")),
+    fetchQuota: new ByteQuota(clock, current("remote.log.manager.fetch.max.bytes.per.second")),
+    report(failure, { doing, partition }) {
+      if (failure instanceof InvariantError) context.fatal(failure);
+      const message = `cannot ${doing}: ${failure instanceof Error ? failure.message : String(failure)}`;
+      const level = failure instanceof DamagedObject ? "error" : failure instanceof Fenced ? "info" : "warn";
+      const kind = `${level} ${doing}`;
+      if (clock.monotonicMs() - (loggedMs.get(kind) ?? -Infinity) >= LOG_INTERVAL_MS) {
+        loggedMs.set(kind, clock.monotonicMs());
+        telemetry.log[level]({ partition }, message);
+      }
+      return message;
+    },
+  };
+}

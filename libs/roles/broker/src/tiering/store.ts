@@ -1,0 +1,97 @@
+/** The broker's connection to the object store: opened on first use, checked before the first write, with deadlines. */
+import { offAbort, onAbort, timerMs } from "@moldau/base";
+import type { RoleContext } from "@moldau/host";
+import type { CallOptions, ObjectStore, ObjectStoreError, RequestListener } from "@moldau/object-store";
+
+export interface OpenedStore {
+  readonly objects: ObjectStore;
+  enforcesConditions(options: CallOptions): Promise<boolean>;
+}
+
+export type StoreOpener = (context: RoleContext, onRequest: RequestListener) => Promise<OpenedStore>;
+
+/** A broker without tiered storage never loads the driver. */
+export const openConfiguredStore: StoreOpener = async ({ config }, onRequest) => {
+  if (!config.boolean("remote.log.storage.system.enable")) {
+    throw new Error("this broker has no remote storage; set remote.log.storage.system.enable=true and restart it");
+  }
+  const { openRemoteStorage, enforcesConditions } = await import("@moldau/object-store");
+  const objects = await openRemoteStorage(config, { onRequest, inThread: true });
+  return { objects, enforcesConditions: (options) => enforcesConditions(objects, options) };
+};
+
+/** The store did not respond in time. */
+export class StoreTimeout extends Error {
+  readonly kind = "unavailable";
+}
+
+/** Whether the failure may pass without an operator's help. */
+export function isUnavailable(error: unknown): boolean {
+  return (error as Partial<ObjectStoreError>).kind === "unavailable";
+}
+
+/** A call's deadline, which an upload suspends while it prepares its next bytes. */
+export interface Deadline {
+  readonly signal: AbortSignal;
+  suspend(): void;
+  restart(): void;
+}
+
+export class Store {
+  readonly #open: () => Promise<OpenedStore>;
+  readonly #timeoutMs: number;
+  #opening: Promise<OpenedStore> | undefined;
+  #checking: Promise<void> | undefined;
+
+  constructor(open: () => Promise<OpenedStore>, timeoutMs: number) {
+    this.#open = open;
+    this.#timeoutMs = timeoutMs;
+  }
+
+  /** Runs a call that fails if it makes no progress for the timeout, or when `signal` is aborted. */
+  async call<T>(signal: AbortSignal, work: (objects: ObjectStore, deadline: Deadline) => Promise<T>): Promise<T> {
+    const { objects } = await (this.#opening ??= this.#open());
+    signal.throwIfAborted();
+    const controller = new AbortController();
+    const abort = () => controller.abort(signal.reason);
+    const expire = () =>
+      controller.abort(new StoreTimeout(`${objects.location} did not respond within ${this.#timeoutMs} ms`));
+    let timer: NodeJS.Timeout | undefined;
+    const suspend = () => clearTimeout(timer);
+    const restart = () => {
+      suspend();
+      timer = setTimeout(expire, timerMs(this.#timeoutMs)).unref();
+    };
+    restart();
+    onAbort(signal, abort);
+    try {
+      return await work(objects, { signal: controller.signal, suspend, restart });
+    } finally {
+      suspend();
+      offAbort(signal, abort);
+    }
+  }
+
+  /** Resolves once the store has shown that it enforces conditional writes, on which fencing depends. */
+  checked(signal: AbortSignal): Promise<void> {
+    return (this.#checking ??= this.#check(signal).catch((error: unknown) => {
+      this.#checking = undefined;
+      throw error;
+    }));
+  }
+
+  async close(): Promise<void> {
+    const opened = await this.#opening?.catch(() => undefined);
+    opened?.objects.close();
+  }
+
+  #check(signal: AbortSignal): Promise<void> {
+    return this.call(signal, async ({ location }, deadline) => {
+      if (await (await this.#opening!).enforcesConditions({ signal: deadline.signal })) return;
+      throw new Error(
+        `${location} does not enforce conditional writes (If-Match and If-None-Match), without which a former ` +
+          "leader could damage a partition; use a store that does, such as Amazon S3, MinIO or SeaweedFS",
+      );
+    });
+  }
+}

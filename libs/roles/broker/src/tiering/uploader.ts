@@ -1,0 +1,120 @@
+import type { ProducerSnapshotEntry } from "@moldau/partition";
+import {
+  emptied,
+  encodePage,
+  type IndexedSegment,
+  type Manifest,
+  nextRange,
+  nextUpload,
+  objectName,
+  type Upload,
+  withPage,
+  withSegment,
+} from "@moldau/tiering";
+import { type LedPartition, localLogOf } from "./led-partition";
+import { DamagedObject, Fenced } from "./partition-objects";
+import { uploadSegment } from "./upload-segment";
+
+/** Carries out a leader's uploads, one at a time: first the objects, then the manifest. */
+export class Uploader {
+  readonly #led: LedPartition;
+  /** The state of the producers at the end of the last upload. */
+  #last: { name: string; producers: readonly ProducerSnapshotEntry[] } | undefined;
+
+  constructor(led: LedPartition) {
+    this.#led = led;
+  }
+
+  /** Performs the upload that is due, and returns its kind. */
+  async uploadNext({ mayRoll }: { mayRoll: boolean }): Promise<Upload["kind"] | undefined> {
+    const { shared, hosted, writer } = this.#led;
+    const manifest = await writer.claim();
+    const circumstances = { settings: hosted.settings.tier, nowMs: shared.context.clock.nowMs() };
+    const upload = nextUpload(manifest, await localLogOf(hosted), circumstances);
+    if (!upload || !this.#led.isLeading() || hosted.isBusy) return undefined;
+    switch (upload.kind) {
+      case "roll":
+        if (!mayRoll) return undefined;
+        hosted.log.roll();
+        break;
+      case "recopy":
+        await this.recopy();
+        break;
+      case "range": {
+        const uploaded = await this.#upload(manifest, upload);
+        await writer.commit((current) => {
+          assertUnchanged(current, manifest);
+          return this.#extended(current, uploaded);
+        });
+        break;
+      }
+    }
+    return upload.kind;
+  }
+
+  /** Uploads the whole of a compacted log, and replaces the previous copy with one write of the manifest. */
+  async recopy(): Promise<void> {
+    const { hosted, writer, shared } = this.#led;
+    const before = await writer.claim();
+    const { logStartOffset, lastStableOffset, cleanOffset } = await localLogOf(hosted);
+    let copy: Manifest = { ...emptied(before, logStartOffset), cleanOffset, uploadedMs: shared.context.clock.nowMs() };
+    for (;;) {
+      const log = await localLogOf(hosted);
+      // If compaction has continued meanwhile, a key's only remaining record may be beyond the earlier end.
+      const isComplete = copy.endOffset >= Math.max(lastStableOffset, log.cleanOffset);
+      const range = isComplete ? undefined : nextRange(copy, log);
+      if (!range) break;
+      copy = await this.#extended(copy, await this.#upload(copy, range));
+    }
+    if (copy.endOffset < cleanOffset) throw new Fenced("the high watermark is below the compacted records");
+    await writer.commit((current) => {
+      assertUnchanged(current, before);
+      return copy;
+    });
+    this.#led.needsSweep();
+  }
+
+  async #upload(manifest: Manifest, { from, to }: { from: number; to: number }): Promise<IndexedSegment> {
+    const { shared, hosted, objects } = this.#led;
+    const producers = await this.#producersAtEnd(manifest);
+    const upload = { hosted, objects, claimNumber: manifest.claim.number, from, to, producers };
+    const uploaded = await shared.uploads.run(() => uploadSegment(shared, upload));
+    shared.counters.of(hosted.topic).copiedBytes.value += uploaded.segment.sizeBytes;
+    this.#last = { name: uploaded.segment.name, producers: uploaded.index.producers };
+    return uploaded;
+  }
+
+  /** Appends the segment. The manifest always keeps its last segment outside of pages. */
+  async #extended(manifest: Manifest, uploaded: IndexedSegment): Promise<Manifest> {
+    const { shared, objects } = this.#led;
+    const { segments, claim } = manifest;
+    if (segments.length < shared.sizes.segmentsPerPage) return withSegment(manifest, uploaded);
+    const random = shared.context.random.next();
+    const name = objectName({ baseOffset: segments[0]!.baseOffset, claimNumber: claim.number, random });
+    await objects.putDocument(name, "page", encodePage({ name, segments }));
+    return withSegment(withPage(manifest, name), uploaded);
+  }
+
+  async #producersAtEnd(manifest: Manifest): Promise<readonly ProducerSnapshotEntry[]> {
+    const { shared, hosted, objects, segments } = this.#led;
+    const { logStartOffset, endOffset } = manifest;
+    try {
+      if (endOffset > logStartOffset) {
+        const { name } = await segments.segmentAt(manifest, endOffset - 1);
+        return this.#last?.name === name ? this.#last.producers : (await objects.index(name)).producers;
+      }
+    } catch (error) {
+      // One damaged object must not stop all later uploads, which would fill the disks.
+      if (!(error instanceof DamagedObject)) throw error;
+      shared.report(error, { doing: "read the state of producers", partition: hosted.name });
+    }
+    const snapshot = await hosted.log.latestProducerSnapshot(endOffset);
+    return snapshot?.offset === endOffset ? snapshot.entries : [];
+  }
+}
+
+/** DeleteRecords, or a new claim after a failed one, may come between an upload and its commit. */
+function assertUnchanged(current: Manifest, before: Manifest): void {
+  if (current.claim.number === before.claim.number && current.endOffset === before.endOffset) return;
+  throw new Fenced("the manifest has changed during the upload");
+}
