@@ -496,6 +496,7 @@ export class PartitionReplica {
    * batch, so it must be loaded again with importProducers and replay.
    */
   onTruncated(logEndOffset: number): void {
+    this.#endStreams("gap", -Infinity);
     this.#log.truncate(logEndOffset);
     this.#leaderHighWatermark = Math.min(this.#leaderHighWatermark, logEndOffset);
   }

@@ -28,8 +28,6 @@ export interface StreamListener {
   onEffects(effects: Effects): void;
   /** At a leader: a batch is written, and about to become readable. */
   onWritten?(batch: PushedBatch): void;
-  /** At a leader: see `HostedPartition.announce`. */
-  announce?(): void;
 }
 
 const NO_STREAMS: readonly StreamListener[] = [];
@@ -191,11 +189,6 @@ export class HostedPartition {
     // If a later batch was reported first, this append may be complete, and its memory reused.
     if (batch.endOffset <= this.replica.readable("log-end")) return;
     for (const stream of this.#streams) stream.onWritten?.(batch);
-  }
-
-  /** Tells the streaming followers about a change that is not an effect of `replica`. They do not fetch, so they would miss it. */
-  announce(): void {
-    for (const stream of this.#streams) stream.announce?.();
   }
 
   /** Carries out the effects of the last steps of `replica`. Call it after each step. */

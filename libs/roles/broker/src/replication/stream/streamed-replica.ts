@@ -50,7 +50,8 @@ export class StreamedReplica implements StreamListener {
     const hosted = this.#hosted;
     hosted.addStream(this);
     hosted.traced?.onFollowerFetch(this.#queue.followerId, this.#stream.pushedEnd);
-    this.announce();
+    this.#noteFacts();
+    this.#queue.enqueue(this, true);
     hosted.settle();
     hosted.noteLogStarts();
     if (this.#stream.state.at === "joining") void this.#pushBacklog();
@@ -73,12 +74,6 @@ export class StreamedReplica implements StreamListener {
       this.#noteFacts();
       this.#queue.enqueue(this, effects.wakeReaders);
     }
-  }
-
-  announce(): void {
-    if (this.#stream.state.at === "ended") return;
-    this.#noteFacts();
-    this.#queue.enqueue(this, true);
   }
 
   onProgress(progress: PartitionProgress, nowMs: number): void {
