@@ -29,6 +29,8 @@ export async function readSpans(
         const why = cause instanceof Error && cause.message !== "" ? cause.message : message;
         throw new CliError(`no response from the admin port ${address} (${why}): ${hint}`);
       }
+      // The response names the remedy, such as https for a port with TLS.
+      if (answer.status === 403) throw new CliError(`${address} rejected the request: ${(await answer.text()).trim()}`);
       if (!answer.ok) throw new CliError(`${address} has no traces (HTTP ${answer.status}): ${hint}`);
       return (await answer.json()) as Span[];
     }),

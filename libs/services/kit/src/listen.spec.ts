@@ -7,7 +7,7 @@ import type { TLSSocket } from "node:tls";
 import { createAuthority, issueCertificate, tlsSettingsOf } from "@moldau/tls";
 import { listen } from "./listen";
 
-it("requires a client's certificate if told to, and uses a renewed one of its own", async () => {
+it("requires a client's certificate if told to, explains plain HTTP, and uses a renewed certificate", async () => {
   const authority = await createAuthority("CN=spec");
   const issue = (name: string) => issueCertificate(authority, { subject: `CN=${name}`, addresses: ["127.0.0.1"] });
   const [first, second] = [await issue("first"), await issue("second")];
@@ -30,6 +30,8 @@ it("requires a client's certificate if told to, and uses a renewed one of its ow
   try {
     await expect(serverName({})).rejects.toThrow();
     expect(await serverName()).toBe("first");
+    const plain = await fetch(listener.url.replace("https", "http"), { method: "POST", body: Buffer.alloc(1 << 20) });
+    expect([plain.status, await plain.text()]).toEqual([400, expect.stringContaining("uses TLS: write https://")]);
     writeFileSync(file, second.key + second.certificate);
     while ((await serverName()) !== "second") await delay(100);
   } finally {

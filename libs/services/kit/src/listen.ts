@@ -4,6 +4,7 @@ import { type AddressInfo, createServer as createSocketServer, type Socket } fro
 import { formatAddress, timerMs } from "@moldau/base";
 import { Credentials, TlsError, type TlsSettings } from "@moldau/tls";
 import { addHttp2 } from "./http2";
+import { rejectingPlainHttp } from "./plain-http";
 import type { Handler } from "./routes";
 
 export interface ServerOptions {
@@ -80,6 +81,8 @@ export async function createHttpServer(options: ServerOptions): Promise<HttpServ
   server.timeout = SILENCE_MS;
   const sockets = new Set<Socket>();
   const negotiate = options.http2 ? await addHttp2(server, options.tls !== undefined) : undefined;
+  const connect = negotiate ?? ((socket: Socket): void => void server.emit("connection", socket));
+  const serve = options.tls === undefined ? connect : rejectingPlainHttp(connect, HANDSHAKE_MS);
   let running = 0;
   let onIdle: (() => void) | undefined;
   const onEnded = (): void => void (--running === 0 && onIdle?.());
@@ -101,8 +104,7 @@ export async function createHttpServer(options: ServerOptions): Promise<HttpServ
     accept(socket) {
       if (closed !== undefined || socket.destroyed || sockets.size >= CONNECTIONS_MAX) return void socket.destroy();
       sockets.add(socket.once("close", () => sockets.delete(socket)));
-      if (negotiate !== undefined) return negotiate(socket);
-      server.emit("connection", socket);
+      serve(socket);
       if (options.tls === undefined) socket.resume();
     },
     close: (graceMs = 2_000) => (closed ??= close(graceMs)),
