@@ -1,7 +1,7 @@
 import type { IncomingRecord } from "@moldau/client";
 import type { Output } from "@moldau/admin-kit";
 import type { RecordFormat } from "./format-record";
-import { envelopeOf } from "./record-envelope";
+import { envelopeOf } from "@moldau/inspect";
 
 /** Output is collected into chunks of this size: few system calls, little memory. */
 const chunkBytes = 256 << 10;

@@ -11,6 +11,7 @@ export {
   shareGroupOf,
 } from "./queue";
 export { type RedriveOptions, type RedriveResult, redrive, RedriveError } from "./redrive";
+export { envelopeOf, type RecordEnvelope } from "./record-envelope";
 export { NothingToShift, planReset, type Reset, type ResetTarget } from "./reset-plan";
 export { readStreamsGroup, type StreamsGroupLag, streamsGroupOf } from "./streams-group";
 export { CLI, labelOf, type Part, placeOf, type Span, type Trace, tracesOf, workMs } from "./trace";
