@@ -64,6 +64,7 @@ export class Tester {
     try {
       const remark = await run();
       assert.deepEqual(this.faults.splice(0), []);
+      assert.equal(await this.page.locator("main b, main img[src=x]").count(), 0, "a text has become markup");
       console.log(`ok     ${remark ? `${name.padEnd(24)} ${remark}` : name}`);
       this.passed++;
     } catch (error) {

@@ -95,7 +95,18 @@ it("searches", async () => {
   expect(lines.at(-1)!.rest).toEqual([]);
 });
 
-it.each(["reset", "config", "quota", "user", "add-acl", "remove-acl"])("refuses %s by default", async (name) => {
+it.each([
+  "produce",
+  "replay",
+  "delete-topic",
+  "register-schema",
+  "reset",
+  "config",
+  "quota",
+  "user",
+  "add-acl",
+  "remove-acl",
+])("refuses %s by default", async (name) => {
   const answer = await post(`${consoles.standalone}api/${name}`, {});
   expect([answer.status, await answer.text()]).toEqual([403, expect.stringContaining("moldau.console.writes=true")]);
 });

@@ -3,29 +3,35 @@ import { parseArgs } from "node:util";
 import { findChromium, Tester } from "./browser";
 import { checkChanges } from "./checks/changes";
 import { checkConnect } from "./checks/connect";
+import { checkDenied } from "./checks/denied";
 import { checkPages } from "./checks/pages";
+import { checkProducing } from "./checks/producing";
+import { checkReading } from "./checks/reading";
 import { checkRecords } from "./checks/records";
 import { checkRights } from "./checks/rights";
+import { checkSchemas } from "./checks/schemas";
 import { checkServiceAccess } from "./checks/service-access";
 import { checkSites } from "./checks/sites";
 import { checkSql } from "./checks/sql";
+import { checkTopics } from "./checks/topics";
 import { createBulk } from "./data/bulk";
 import { openShop } from "./data/shop";
 import { stopPrograms, temporaryFolder, up } from "./programs";
 import { record } from "./recording";
+
+const PARTS = ["pages", "use", "actions", "services", "rights", "denied", "service-access"];
+const NOT_BRIEF = ["denied", "service-access"];
 
 const help = `Tests the console in Chromium, against moldau up.
 
   npm run console-test                       10 million records, 5,000 topics
   npm run console-test -- --topics 10000     also --records N
   npm run console-test -- --brief            100,000 records, 100 topics, and the basics of SQL and Connect
-  npm run console-test -- --only pages       pages (their times), use, services, rights or service-access
+  npm run console-test -- --only pages       or several, with commas: ${PARTS.join(", ")}
   npm run console-test -- --shots DIR        also screenshots: light, dark and narrow
   npm run console-test -- --warm 300         first so many seconds of traffic, for the charts
   npm run console-test -- --record           only the recording for the README
   npm run console-test -- --serve            only a cluster with data, until Ctrl-C`;
-
-const PARTS = ["pages", "use", "services", "rights", "service-access"];
 
 const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
 
@@ -55,17 +61,17 @@ async function main(): Promise<void> {
     records: whole("records", 100_000, isSmall ? 100_000 : 10_000_000),
   };
   const warmSeconds = whole("warm", 0, values.record ? 300 : 0);
-  const { only } = values;
-  if (only !== undefined && !PARTS.includes(only)) throw new Error(`--only needs one of ${PARTS.join(", ")}`);
-  const wants = (part: string) => (only ?? part) === part;
+  const only = values.only?.split(",");
+  if (only?.some((part) => !PARTS.includes(part))) throw new Error(`--only needs one of ${PARTS.join(", ")}`);
   const isBrief = values.brief === true;
+  const wants = (part: string) => only?.includes(part) ?? !(isBrief && NOT_BRIEF.includes(part));
   const chromium = findChromium();
   if (chromium === undefined && !values.serve)
     return console.log("SKIPPED console-test: no chromium on PATH (Debian: apt-get install chromium)");
   let tester: Tester | undefined;
   const browser = async () => (tester ??= await Tester.launch(chromium!, values.shots));
   try {
-    if (["pages", "use", "services"].some(wants)) {
+    if (["pages", "use", "actions", "services"].some(wants)) {
       const folder = temporaryFolder();
       const cluster = await up(
         "--connect-allow",
@@ -78,7 +84,7 @@ async function main(): Promise<void> {
         "offsets.topic.num.partitions=3",
       );
       // Its burst would flatten the charts of the recording.
-      if (!values.record && only !== "services") await createBulk(cluster, size);
+      if (!values.record && ["pages", "use"].some(wants)) await createBulk(cluster, size);
       const shop = await openShop(cluster);
       console.log(`console: ${cluster.url}${warmSeconds > 0 ? `; ${warmSeconds} s of traffic` : ""}`);
       await (values.serve ? new Promise(() => undefined) : delay(1000 * warmSeconds));
@@ -94,11 +100,16 @@ async function main(): Promise<void> {
         await checkSql(await browser(), cluster, { isBrief });
         await checkConnect(await browser(), cluster, { folder, isBrief });
       }
+      if (wants("actions")) {
+        for (const check of [checkTopics, checkProducing, checkReading, checkSchemas])
+          await check(await browser(), cluster);
+      }
       await shop.close();
       await cluster.stop();
     }
     if (wants("rights")) await checkRights(await browser());
-    if (isBrief ? only === "service-access" : wants("service-access")) await checkServiceAccess(await browser());
+    if (wants("denied")) await checkDenied(await browser());
+    if (wants("service-access")) await checkServiceAccess(await browser());
     const { passed, failed } = await browser();
     console.log(`${passed} passed, ${failed} failed`);
     if (failed > 0) process.exitCode = 1;

@@ -2,7 +2,10 @@ import type {
   ClusterSource,
   ConsoleOptions,
   KnownNode,
+  ObjectStore,
   ProcessReport,
+  RemoteLog,
+  StoreRequests,
   ReportPart,
   TopicLoad,
 } from "@moldau/console-api";
@@ -10,6 +13,8 @@ import type { Span } from "@moldau/inspect";
 import { TtlCache } from "./ttl-cache";
 
 export type Options = ConsoleOptions<Span>;
+
+const NO_LOG: RemoteLog = { sizeBytes: 0, lagBytes: 0, lagSeconds: 0 };
 
 /**
  * The reports that processes provide outside Kafka's protocol, shared by all users. The cluster does not authorize
@@ -43,8 +48,41 @@ export class ClusterReports {
     return loads;
   }
 
+  /** Summed over the leaders. */
+  async remoteLogs(): Promise<Map<string, RemoteLog>> {
+    const logs = new Map<string, RemoteLog>();
+    for (const [name, log] of (await this.reports("topics")).flatMap(({ tiering }) => tiering?.topics ?? []))
+      logs.set(name, combined(logs.get(name) ?? NO_LOG, log));
+    return logs;
+  }
+
+  async objectStore(): Promise<ObjectStore | null> {
+    const reports = (await this.reports("topics")).flatMap(({ tiering }) => tiering ?? []);
+    if (reports.length === 0) return null;
+    const requests = new Map<string, StoreRequests>();
+    for (const each of reports.flatMap((report) => report.requests)) {
+      const sum = requests.get(each.operation);
+      if (sum === undefined) requests.set(each.operation, { ...each });
+      else for (const key of ["total", "failed", "perSecond"] as const) sum[key] += each[key];
+    }
+    return {
+      ...[...(await this.remoteLogs()).values()].reduce(combined, NO_LOG),
+      requests: [...requests.values()].sort((a, b) => a.operation.localeCompare(b.operation)),
+      failingPartitions: reports.reduce((sum, report) => sum + report.failingPartitions, 0),
+      cacheBytes: reports.reduce((sum, report) => sum + report.cacheBytes, 0),
+    };
+  }
+
   /** The coordinators estimate the lag without reading records. */
   async lagSeconds(): Promise<Map<string, number>> {
     return new Map((await this.reports("groups")).flatMap(({ groups }) => groups));
   }
+}
+
+function combined(a: RemoteLog, b: RemoteLog): RemoteLog {
+  return {
+    sizeBytes: a.sizeBytes + b.sizeBytes,
+    lagBytes: a.lagBytes + b.lagBytes,
+    lagSeconds: Math.max(a.lagSeconds, b.lagSeconds),
+  };
 }

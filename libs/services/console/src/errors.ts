@@ -1,8 +1,8 @@
 import { KafkaError } from "@moldau/base";
 import { KafkaClientError } from "@moldau/client";
 import { HttpError } from "@moldau/services-kit";
-import { NothingToShift } from "@moldau/inspect";
-import { SchemaRegistryError } from "@moldau/serdes";
+import { NothingToShift, RedriveError } from "@moldau/inspect";
+import { CodecError, SchemaRegistryError } from "@moldau/serdes";
 
 const denials = [
   KafkaError.TOPIC_AUTHORIZATION_FAILED,
@@ -16,9 +16,10 @@ export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
 
 /** Undefined for what is a fault of the console itself. */
 export function httpErrorOf(error: unknown): HttpError | undefined {
-  if (error instanceof NothingToShift) return new HttpError(400, error.message);
+  if (error instanceof NothingToShift || error instanceof CodecError) return new HttpError(400, error.message);
+  if (error instanceof RedriveError) return new HttpError(hasCode(error.cause, ...denials) ? 403 : 400, error.message);
   if (error instanceof SchemaRegistryError)
-    return new HttpError([403, 404].includes(error.status) ? error.status : 502, error.message);
+    return new HttpError([403, 404, 409, 422].includes(error.status) ? error.status : 502, error.message);
   if (!(error instanceof KafkaClientError)) return undefined;
   if (hasCode(error, ...denials)) return new HttpError(403, `you are not authorized to do this: ${error.message}`);
   if (hasCode(error, KafkaError.SECURITY_DISABLED))

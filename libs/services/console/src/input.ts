@@ -13,4 +13,7 @@ export const nonNegative = integerLike();
 /** A query parameter that is on if it is "true". */
 export const flag = Type.Optional(Type.String());
 
+/** A count of partitions, or a partition. */
+export const int32 = integerLike({ maximum: 2 ** 31 - 1 });
+
 export const topicInput = Type.Object({ topic: text });

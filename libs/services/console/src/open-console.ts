@@ -10,13 +10,20 @@ import { ClusterReports, type Options } from "./cluster-reports";
 import { connectorConfigReads, connectorRuns } from "./connect/configuration";
 import { connectorReads } from "./connect/status";
 import { clusterReads } from "./pages/cluster";
+import { consumerReads } from "./pages/consumers";
 import { groupReads, groupWrites } from "./pages/groups";
 import type { Readers, Writers } from "./pages/page";
-import { schemaReads } from "./pages/schemas";
 import { settingReads, settingWrites } from "./pages/settings";
+import { topicWrites } from "./pages/topic-changes";
 import { topicReads } from "./pages/topics";
 import { traceReads } from "./pages/traces";
-import { recordReads, Searches } from "./records/searches";
+import { recordReads } from "./records/detail";
+import { Downloads } from "./records/downloads";
+import { recordWrites } from "./records/produce";
+import { replayReads, replayWrites } from "./records/replays";
+import { Searches } from "./records/searches";
+import { checkSchema, comparisonReads } from "./schemas/comparison";
+import { schemaReads, schemaWrites } from "./schemas/subjects";
 import { sqlReads } from "./sql/catalog";
 import { Scripts } from "./sql/scripts";
 
@@ -24,15 +31,25 @@ const reads: Readers = {
   ...clusterReads,
   ...topicReads,
   ...recordReads,
+  ...replayReads,
   ...groupReads,
+  ...consumerReads,
   ...settingReads,
   ...schemaReads,
+  ...comparisonReads,
   ...traceReads,
   ...sqlReads,
   ...connectorReads,
   ...connectorConfigReads,
 };
-const writes: Writers = { ...groupWrites, ...settingWrites };
+const writes: Writers = {
+  ...topicWrites,
+  ...recordWrites,
+  ...replayWrites,
+  ...schemaWrites,
+  ...groupWrites,
+  ...settingWrites,
+};
 
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
 const LOGIN_BYTES_MAX = 16 * 1024;
@@ -50,6 +67,7 @@ export function openConsole(options: Options): {
   const clusterReports = new ClusterReports(options.cluster);
   const contexts = new UserContexts(settings, clusterReports);
   const searches = new Searches();
+  const downloads = new Downloads();
   const scripts = new Scripts();
   const runnerOf = async (request: IncomingMessage): Promise<UserContext> => {
     const ctx = await contexts.of(request);
@@ -68,6 +86,17 @@ export function openConsole(options: Options): {
     api("POST", "search", async ({ request, response }) =>
       searches.stream(await contexts.of(request), await bodyOf(request), response),
     ),
+    api("POST", "tail", async ({ request, response }) =>
+      searches.tail(await contexts.of(request), await bodyOf(request), response),
+    ),
+    api("POST", "download", async ({ request }) =>
+      downloads.prepare(await contexts.of(request), await bodyOf(request), () => contexts.of(request)),
+    ),
+    api("GET", "download", ({ query, response }) => downloads.send(query.get("ticket") ?? "", response)),
+    api("POST", "check-schema", async ({ request }) => {
+      const ctx = await contexts.of(request);
+      return checkSchema(await bodyOf(request), ctx);
+    }),
     api("POST", "sql", async ({ request, response }) => {
       const ctx = await contexts.of(request);
       if (!ctx.mayQuery) throw new HttpError(403, ctx.whyCannotRun!);
@@ -98,13 +127,14 @@ export function openConsole(options: Options): {
         const ctx = await contexts.of(request);
         if (!settings.allowsWrites)
           throw new HttpError(403, "this console is read-only; moldau.console.writes=true allows changes");
-        await write(await bodyOf(request), ctx);
+        const result = await write(await bodyOf(request), ctx);
         ctx.cache.clear();
         // The cluster's audit log has the details, but the console's address instead of the browser's.
         log.info(
           { change: name, principal: ctx.principal, from: request.socket.remoteAddress },
           "changed in the console",
         );
+        return result;
       }),
     ),
   ];

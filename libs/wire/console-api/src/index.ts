@@ -1,7 +1,10 @@
 export * from "./acl-words";
 export type * from "./connect";
 export * from "./process";
-export type * from "./records";
+export * from "./quantities";
+export * from "./records";
 export type * from "./routes";
+export * from "./schemas";
+export * from "./search-pattern";
 export * from "./sql";
 export type * from "./views";

@@ -22,6 +22,29 @@ export interface TopicLoad {
   sizeBytes: number;
 }
 
+/** The part of a topic that is in the object store, and what still has to be uploaded. */
+export interface RemoteLog {
+  sizeBytes: number;
+  lagBytes: number;
+  lagSeconds: number;
+}
+
+/** Counted since the start of the process. The rate is that of the last step. */
+export interface StoreRequests {
+  operation: string;
+  total: number;
+  failed: number;
+  perSecond: number;
+}
+
+export interface TieringReport {
+  /** Of the partitions that the process leads. */
+  topics: [name: string, log: RemoteLog][];
+  requests: StoreRequests[];
+  failingPartitions: number;
+  cacheBytes: number;
+}
+
 export type ReportPart = "load" | "topics" | "groups";
 
 /** What only a process itself knows. Of the lists, only the part that was asked for is filled. */
@@ -36,6 +59,8 @@ export interface ProcessReport {
   load: LoadSample[];
   /** Without topics that are empty and idle. */
   topics: [name: string, load: TopicLoad][];
+  /** Comes with the part "topics", from a process that uses an object store. */
+  tiering?: TieringReport;
   /** Without groups that have no lag. */
   groups: [id: string, lagSeconds: number][];
 }

@@ -1,7 +1,8 @@
 // The routes below /console/api/.
 import type * as Connect from "./connect";
 import type { LoadSample } from "./process";
-import type { RecordDetail, WantedFormat } from "./records";
+import type * as Records from "./records";
+import type * as Registry from "./schemas";
 import type { QueryRow, SqlCatalog } from "./sql";
 import type * as View from "./views";
 
@@ -27,22 +28,35 @@ type Route<Request, Response> = { request: Request; response: Response };
 export interface Reads {
   health: Route<object, View.Health>;
   load: Route<{ node?: number }, LoadSample[]>;
+  /** Null for a cluster without tiered storage. */
+  "object-store": Route<object, View.ObjectStore | null>;
   nodes: Route<PageQuery, Page<View.NodeRow>>;
   topics: Route<PageQuery & { sort?: string; internal?: boolean }, Page<View.TopicRow>>;
-  topic: Route<{ topic: string }, View.TopicRow>;
+  topic: Route<{ topic: string }, View.Topic>;
   partitions: Route<PageQuery & { topic: string }, Page<View.PartitionRow>>;
-  record: Route<{ topic: string; partition: number; offset: number; format: WantedFormat }, RecordDetail>;
+  /** The groups that read the topic, with their lag in that topic. */
+  consumers: Route<PageQuery & { topic: string }, Page<View.GroupRow>>;
+  record: Route<Records.RecordPlace & { topic: string; format: Records.WantedFormat }, Records.RecordDetail>;
+  /** The whole record, in formats that preserve its content when it is produced again. */
+  "record-draft": Route<Records.RecordPlace & { topic: string }, Records.RecordDraft>;
+  "replay-preview": Route<Pick<Records.ReplayRequest, "topic" | "group">, Records.Replayed>;
   groups: Route<PageQuery & { sort?: string }, Page<View.GroupRow>>;
   group: Route<{ group: string }, View.Group>;
   offsets: Route<PageQuery & { group: string }, Page<View.OffsetRow>>;
   members: Route<PageQuery & { group: string }, Page<View.MemberRow>>;
   "reset-preview": Route<View.ResetQuery, View.ResetRow[]>;
   configs: Route<PageQuery & View.ConfigResource, Page<View.ConfigRow>>;
+  /** The keys that can be set on topics, or for all brokers. */
+  "config-keys": Route<{ type: "topic" | "broker" }, View.ConfigKey[]>;
   quotas: Route<PageQuery, Page<View.QuotaRow>>;
   users: Route<PageQuery, Page<View.UserRow>>;
   acls: Route<PageQuery, Page<View.AclRow>>;
-  subjects: Route<PageQuery, Page<View.SubjectRow>>;
-  schema: Route<{ subject: string; version?: number }, View.Schema>;
+  subjects: Route<PageQuery, Page<Registry.SubjectRow>>;
+  schema: Route<{ subject: string; version?: number }, Registry.Schema>;
+  "schema-example": Route<{ subject: string; version?: number; message?: string }, Registry.SchemaExample>;
+  "schema-comparison": Route<{ subject: string; before: number; after: number }, Registry.SchemaComparison>;
+  /** Without a subject, the registry's default. */
+  compatibility: Route<{ subject?: string }, Registry.Compatibility>;
   traces: Route<PageQuery & { sample?: boolean }, Page<View.TraceRow>>;
   trace: Route<{ id: string }, View.Trace>;
   "sql-catalog": Route<object, SqlCatalog>;
@@ -62,15 +76,33 @@ export interface Runs {
   "control-connector": Route<{ name: string; action: Connect.ConnectorAction }, void>;
 }
 
+/** POST, with this body. They change nothing, so a read-only console serves them. */
+export interface Lookups {
+  tail: Route<Records.TailRequest, Records.TailResponse>;
+  /** `GET download?ticket=…` then returns the records as JSON lines, once. */
+  download: Route<Records.Selection, { ticket: string }>;
+  "check-schema": Route<Registry.NewSchema, Registry.SchemaCheck>;
+}
+
 /** POST, with this body. They need `moldau.console.writes`. Null removes. */
 export interface Writes {
-  /** The rows of a preview. Refused if the group has committed since. */
-  reset: { group: string; offsets: View.ResetRow[] };
-  config: View.ConfigResource & { key: string; value: string | null };
-  quota: Omit<View.QuotaRow, "value"> & { value: number | null };
-  user: { user: string; mechanism: string; password: string | null };
-  "add-acl": View.AclRow;
-  "remove-acl": View.AclRow;
+  produce: Route<Records.RecordDraft & { topic: string; partition?: number }, Records.RecordPlace>;
+  replay: Route<Records.ReplayRequest, Records.Replayed>;
+  "create-topic": Route<View.NewTopic, void>;
+  /** `count` is the new total. */
+  "add-partitions": Route<{ topic: string; count: number }, void>;
+  "empty-topic": Route<{ topic: string }, void>;
+  "delete-topic": Route<{ topic: string }, void>;
+  "register-schema": Route<Registry.NewSchema, { version: number }>;
+  "set-compatibility": Route<{ subject?: string; level: string | null }, void>;
+  /** The rows of a preview. Rejected if the group has committed since. */
+  reset: Route<{ group: string; offsets: View.ResetRow[] }, void>;
+  /** A duration or a size may have a unit. */
+  config: Route<View.ConfigResource & { key: string; value: string | null }, void>;
+  quota: Route<Omit<View.QuotaRow, "value"> & { value: number | null }, void>;
+  user: Route<{ user: string; mechanism: string; password: string | null }, void>;
+  "add-acl": Route<View.AclRow, void>;
+  "remove-acl": Route<View.AclRow, void>;
 }
 
 /** GET session. */

@@ -1,5 +1,6 @@
 // What the pages show. Null is what is unknown, or hidden from this user.
-import type { KnownNode, ProcessReport, TopicLoad } from "./process";
+import type { KnownNode, ProcessReport, RemoteLog, TieringReport, TopicLoad } from "./process";
+import type { Measure } from "./quantities";
 
 export interface Health {
   status: "healthy" | "degraded" | "unhealthy";
@@ -22,6 +23,27 @@ export interface TopicRow {
   /** Offsets between start and end; compaction and transactions make the records fewer. */
   records: number | null;
   load: TopicLoad | null;
+  /** Null for a topic that is not in the object store. */
+  remote: RemoteLog | null;
+}
+
+/** Summed over the brokers; the lag in seconds is the largest. */
+export type ObjectStore = RemoteLog & Omit<TieringReport, "topics">;
+
+export interface Topic extends TopicRow {
+  /** The user's permissions on the topic, in the words of `aclOperations`. */
+  operations: string[];
+  /** The values are those of the topic's configuration. */
+  policy: { cleanup: string[]; retentionMs: string; retentionBytes: string } | null;
+}
+
+export interface NewTopic {
+  topic: string;
+  /** Absent: the cluster's default. */
+  partitions?: number;
+  replicas?: number;
+  /** Durations and sizes may have units. */
+  configs: { key: string; value: string }[];
 }
 
 export interface PartitionRow {
@@ -39,8 +61,23 @@ export interface Lag {
   lagSeconds: number | null;
 }
 
+export type GroupKind = "consumer" | "share" | "streams";
+
+/** The jobs of a share group. */
+export interface Queue {
+  waiting: number | null;
+  running: number | null;
+  /** They wait for their retry backoff or the delivery delay. */
+  delayed: number | null;
+  /** They have failed, and their dead letters are not written yet. */
+  deadLettersPending: number | null;
+  /** `records` counts the letters that were not replayed. */
+  deadLetters: { topic: string; records: number | null } | null;
+}
+
 export interface GroupRow extends Lag {
   id: string;
+  kind: GroupKind;
   state: string;
   members: number | null;
   /** The first hundred. */
@@ -51,6 +88,7 @@ export interface Group extends GroupRow {
   type: string;
   assignor: string;
   coordinator: number;
+  queue: Queue | null;
   /** Newest first. */
   rebalances: Rebalance[];
 }
@@ -65,7 +103,8 @@ export interface Rebalance {
   removed: readonly string[];
 }
 
-export interface OffsetRow extends Lag {
+/** For a share group, `committed` is the start offset. */
+export interface OffsetRow extends Lag, Partial<Pick<Queue, "waiting" | "running" | "delayed">> {
   topic: string;
   partition: number;
   committed: number | null;
@@ -107,15 +146,25 @@ export interface ConfigResource {
   name: string;
 }
 
-export interface ConfigRow {
+/** What the field for a configuration key offers. */
+export interface ConfigKey extends Measure {
   key: string;
+  /** Empty if the key has no fixed set of values. */
+  allowed: string[];
+  /** Several of the allowed values may be combined, with commas. */
+  isList: boolean;
+  min: number | null;
+  max: number | null;
+  isSecret: boolean;
+  documentation: string;
+}
+
+export interface ConfigRow extends ConfigKey {
   value: string | null;
   source: string;
   /** Set on this resource itself, so that it can be removed here. */
   isOwn: boolean;
   isReadOnly: boolean;
-  isSecret: boolean;
-  documentation: string;
 }
 
 export interface QuotaRow {
@@ -135,22 +184,6 @@ export type AclRow = Record<
   "principal" | "permission" | "operation" | "resourceType" | "patternType" | "resourceName" | "host",
   string
 >;
-
-export interface SubjectRow {
-  subject: string;
-  latest: { version: number; id: number; type: string } | null;
-}
-
-export interface Schema {
-  version: number;
-  /** The newest ones. */
-  versions: number[];
-  id: number;
-  type: string;
-  compatibility: string | null;
-  text: string;
-  references: { name: string; subject: string; version: number }[];
-}
 
 export interface TraceRow {
   id: string;

@@ -55,10 +55,13 @@ export async function checkChanges(tester: Tester, cluster: Cluster): Promise<vo
     await tester.press("Edit");
     await tester.fill({ value: "soon" });
     await tester.press("Save");
+    await tester.sees("is neither a number of ms");
+    await tester.fill({ value: "0" });
+    await tester.press("Save");
     await tester.sees("INVALID_CONFIG");
     await tester.look("edit");
     await tester.submit("Save", { value: "86400000" });
-    await tester.sees("24 h");
+    await tester.sees("1 d");
     assert.equal(await value(), "86400000");
     await tester.press("Unset");
     await tester.submit("Unset");
@@ -69,7 +72,7 @@ export async function checkChanges(tester: Tester, cluster: Cluster): Promise<vo
     const quotas = async () => (await admin.describeClientQuotas({ clientId: "importer" })).map((each) => each.quotas);
     await tester.open(cluster, "quotas?q=importer");
     await tester.press("Add quota");
-    await tester.submit("Save", { clientId: "importer", value: "250000" });
+    await tester.submit("Save", { clientId: "importer", value: "250 kB/s" });
     await tester.sees("250 kB/s");
     assert.deepEqual(await quotas(), [{ producer_byte_rate: 250_000 }]);
     await tester.press("Remove");

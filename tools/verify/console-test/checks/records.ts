@@ -3,6 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { createProducer } from "@moldau/client";
 import type { Tester } from "../browser";
 import { LARGE_TOPIC, NEEDLE, type Size } from "../data/bulk";
+import { MARKUP } from "../data/records";
 import type { Cluster } from "../programs";
 
 export async function checkRecords(tester: Tester, cluster: Cluster, size: Size): Promise<void> {
@@ -89,16 +90,15 @@ async function checkFormats(tester: Tester, cluster: Cluster): Promise<void> {
     });
   }
 
-  const markup = `<img src=x onerror="document.title='run'"><b>bold</b>/?#%`;
   const topic = "oddities";
   await cluster.admin.createTopic({ name: topic, partitions: 1 });
   const producer = createProducer(cluster.client);
   await producer.sendAll([
     {
       topic,
-      key: markup,
-      value: JSON.stringify({ [markup]: "a\u202eb" }),
-      headers: [{ name: markup, value: Buffer.from(markup) }],
+      key: MARKUP,
+      value: JSON.stringify({ [MARKUP]: "a\u202eb" }),
+      headers: [{ name: MARKUP, value: Buffer.from(MARKUP) }],
     },
     { topic, value: '{"id":12345678901234567890}' },
     { topic, value: JSON.stringify(Array.from({ length: 100_000 }, (_, i) => i)) },
@@ -106,18 +106,18 @@ async function checkFormats(tester: Tester, cluster: Cluster): Promise<void> {
     { topic, value: null },
   ]);
   await producer.close();
-  await cluster.admin.commitOffsets(markup, [{ topic, partition: 0, offset: 0 }]);
+  await cluster.admin.commitOffsets(MARKUP, [{ topic, partition: 0, offset: 0 }]);
 
   await tester.check("markup in records and names stays text", async () => {
     const made = page.locator("main img, main b");
     await tester.open(cluster, `topics/${topic}?record=0-0&q=%3Cb%3E`);
-    assert.equal(await tester.dialog.getByText(markup, { exact: true }).count(), 3);
+    assert.equal(await tester.dialog.getByText(MARKUP, { exact: true }).count(), 3);
     await tester.sees("a\\u202eb", value);
     assert.equal(await made.count(), 0);
     await tester.open(cluster, "groups");
-    await page.getByRole("link", { name: markup }).click();
+    await page.getByRole("link", { name: MARKUP }).click();
     await tester.sees(`${topic}-0`);
-    assert.equal(await page.locator("h1").innerText(), markup);
+    assert.equal(await page.locator("h1").innerText(), MARKUP);
     assert.equal(await made.count(), 0);
   });
 

@@ -29,9 +29,15 @@ export async function checkSites(tester: Tester, { url, admin }: Cluster): Promi
       const outcomes = await page.evaluate(async (api) => {
         const body = JSON.stringify({ entity: { clientId: "other-site" }, key: "producer_byte_rate", value: 1 });
         const tried = [fetch(`${api}topics`), fetch(`${api}quota`, { method: "POST", body, mode: "no-cors" })];
+        const deletion = { method: "POST", body: '{"topic":"orders"}' };
+        tried.push(
+          fetch(`${api}delete-topic`, { ...deletion, mode: "no-cors" }),
+          fetch(`${api}delete-topic`, { ...deletion, headers: { "content-type": "application/json" } }),
+        );
         return (await Promise.allSettled(tried)).map(({ status }) => status);
       }, `${url}api/`);
-      assert.deepEqual(outcomes, ["rejected", "rejected"]);
+      assert.deepEqual(outcomes, ["rejected", "rejected", "rejected", "rejected"]);
+      await admin.describeTopics(["orders"]);
       assert.deepEqual(await admin.describeClientQuotas({ clientId: "other-site" }), []);
     } finally {
       await page.close();

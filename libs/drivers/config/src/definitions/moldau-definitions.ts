@@ -103,7 +103,7 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "boolean",
     "moldau.console.writes",
     "false",
-    "Whether the console may change offsets, configurations, quotas, users, ACLs, " +
+    "Whether the console may produce records, and change topics, schemas, offsets, configurations, quotas, users, ACLs, " +
       "SQL streams and connectors, within the permissions of its user.",
   ),
   define(

@@ -5,6 +5,7 @@ export const STEP_MS = 10_000;
 const SAMPLES_MAX = 3_600_000 / STEP_MS;
 
 const REQUEST_TIMES = "kafka_network_requestmetrics_totaltimems";
+export const STORE_REQUESTS = "moldau_broker_remote_storage_requests_total";
 const topicCounter = (name: string) => `kafka_server_brokertopicmetrics_${name}_total`;
 
 /** How fast counters grow, by key. Counters that are 0 take no memory. */
@@ -39,6 +40,7 @@ export class LoadHistory {
   private readonly bytesIn = new Rates();
   private readonly bytesOut = new Rates();
   private readonly requests = new Rates();
+  private readonly storeRequests = new Rates();
 
   constructor(private readonly metrics: Pick<Metrics, "read">) {}
 
@@ -49,6 +51,7 @@ export class LoadHistory {
     this.bytesIn.update(metrics.read(topicCounter("bytesin")), seconds);
     this.bytesOut.update(metrics.read(topicCounter("bytesout")), seconds);
     this.requests.update(metrics.read(REQUEST_TIMES), seconds);
+    this.storeRequests.update(metrics.read(STORE_REQUESTS), seconds);
     // A timer may be a little early, or seconds late.
     const atMs = Math.floor(nowMs / STEP_MS + 0.1) * STEP_MS;
     // The clock may have been set back.
@@ -67,6 +70,11 @@ export class LoadHistory {
   ratesOf(topic: string): Omit<TopicLoad, "sizeBytes"> {
     const of = ({ byKey }: Rates) => byKey.get(topic) ?? 0;
     return { recordsIn: of(this.recordsIn), bytesIn: of(this.bytesIn), bytesOut: of(this.bytesOut) };
+  }
+
+  /** Per second, for the counter of requests to the object store that has these labels. */
+  storeRateOf(labels: readonly string[]): number {
+    return this.storeRequests.byKey.get(labels.join(" ")) ?? 0;
   }
 
   /** Only produce requests: fetches and joins wait on purpose. */

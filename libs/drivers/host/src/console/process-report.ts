@@ -3,6 +3,7 @@ import type { ProcessReport } from "@moldau/console-api";
 import type { Metrics } from "@moldau/telemetry";
 import { version } from "../version";
 import type { LoadHistory } from "./load-history";
+import { tieringReport } from "./tiering-report";
 
 const READINGS_A_TURN = 5_000;
 
@@ -20,6 +21,7 @@ export async function processReport(
     disk: fullestDisk(metrics),
     load: part === "load" ? [...history.samples] : [],
     topics: sizes.map(([name, sizeBytes]) => [name, { sizeBytes, ...history.ratesOf(name) }]),
+    tiering: part === "topics" ? tieringReport(metrics, history) : undefined,
     groups: part === "groups" ? await byFirstLabel(metrics, "kafka_consumergroup_lag_seconds", Math.max) : [],
   };
 }

@@ -1,12 +1,13 @@
-import type { ConfigResource, ConfigRow } from "@moldau/console-api";
+import { type ConfigResource, type ConfigRow, printQuantity } from "@moldau/console-api";
+import { useState } from "preact/hooks";
 import { Await, Badge, Heading, type Parent } from "../parts/basics";
+import { ConfigField } from "../parts/config-field";
 import { Change, Field, Select } from "../parts/forms";
 import { type Column, List } from "../parts/table";
 import { write } from "../state/api";
 import { useRead } from "../state/hooks";
 import { setQuery, useRoute } from "../state/route";
 import { visible } from "../text/layout";
-import { bytes, millis } from "../text/units";
 
 export function ConfigurationPage() {
   const { broker } = useRoute().query;
@@ -22,8 +23,7 @@ export function ConfigurationPage() {
             write("config", { type: "broker", name: "", key: field("key").trim(), value: field("value") })
           }
         >
-          <Field label="Key" name="key" placeholder="log.retention.ms" required />
-          <Field label="Value" name="value" />
+          <KeyAndValue />
         </Change>
       </Heading>
       <Await loaded={brokers}>
@@ -46,22 +46,46 @@ export function ConfigurationPage() {
   );
 }
 
+function KeyAndValue() {
+  const keys = useRead("config-keys", { type: "broker" }, { refreshes: false }).data ?? [];
+  const [typed, setTyped] = useState("");
+  const known = keys.find(({ key }) => key === typed.trim());
+  return (
+    <>
+      <Field
+        label="Key"
+        name="key"
+        list="keys"
+        placeholder="log.retention.ms"
+        onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+        required
+      />
+      <datalist id="keys">
+        {keys.map(({ key }) => (
+          <option key={key} value={key} />
+        ))}
+      </datalist>
+      {known ? (
+        <ConfigField key={known.key} of={known} label="Value" name="value" />
+      ) : (
+        <Field label="Value" name="value" />
+      )}
+    </>
+  );
+}
+
 export function Configs({ children, ...resource }: ConfigResource & Parent) {
   const set = (key: string, value: string | null) => write("config", { ...resource, key, value });
   const owner = resource.name === "" ? "all brokers" : `${resource.type} ${resource.name}`;
-  const actions = ({ key, value, documentation, isOwn, isSecret }: ConfigRow) => (
+  const actions = (row: ConfigRow) => (
     <>
-      {isOwn && (
-        <Change isDangerous label="Unset" title={`Unset ${key}`} submit={() => set(key, null)}>
+      {row.isOwn && (
+        <Change isDangerous label="Unset" title={`Unset ${row.key}`} submit={() => set(row.key, null)}>
           <p>The default will apply to {owner} again.</p>
         </Change>
       )}
-      <Change label="Edit" title={`Configure ${owner}`} action="Save" submit={(field) => set(key, field("value"))}>
-        {isSecret ? (
-          <Field label={key} name="value" type="password" hint={documentation} required />
-        ) : (
-          <Field label={key} name="value" defaultValue={value ?? ""} hint={documentation} />
-        )}
+      <Change label="Edit" title={`Configure ${owner}`} action="Save" submit={(field) => set(row.key, field("value"))}>
+        <ConfigField of={row} name="value" initial={row.value ?? ""} />
       </Change>
     </>
   );
@@ -103,14 +127,12 @@ export function Configs({ children, ...resource }: ConfigResource & Parent) {
   );
 }
 
-function valueOf({ key, value, isSecret }: ConfigRow) {
+function valueOf({ value, isSecret, ...measure }: ConfigRow) {
   if (isSecret || !value) return <span class="muted">{isSecret ? "secret" : "none"}</span>;
-  const number = Number(value);
-  const unit = key.endsWith(".ms") ? millis : key.endsWith(".bytes") ? bytes : undefined;
   return (
     <>
       <span class="mono">{visible(value)}</span>
-      {unit && number >= 10_000 && <small>{Number.isSafeInteger(number) ? unit(number) : "no limit"}</small>}
+      <small>{printQuantity(value, measure)}</small>
     </>
   );
 }

@@ -1,11 +1,12 @@
-import type { Lag, MemberRow, OffsetRow, Rebalance } from "@moldau/console-api";
+import type { Group, Lag, MemberRow, OffsetRow, Rebalance } from "@moldau/console-api";
 import { Await, Badge, Facts, Heading, Link, Tabs } from "../parts/basics";
 import { type Column, List, type ListProps } from "../parts/table";
 import { useRead } from "../state/hooks";
 import { href } from "../state/route";
 import { visible } from "../text/layout";
-import { count, millis, seconds, time, UNKNOWN } from "../text/units";
+import { count, millis, plural, seconds, time, UNKNOWN } from "../text/units";
 import { Configs } from "./configs";
+import { ReplayButton } from "./records/replay";
 import { ResetOffsets } from "./reset-offsets";
 
 const NOTABLE_LAG_SECONDS = 60;
@@ -29,7 +30,16 @@ export const groupList: ListProps<"groups"> = {
   empty: "No groups yet. They appear when a consumer joins or commits.",
   keyOf: ({ id }) => id,
   columns: [
-    { title: "Group", look: "long", sort: "name", cell: ({ id }) => <Link to={["groups", id]} /> },
+    {
+      title: "Group",
+      look: "long",
+      sort: "name",
+      cell: ({ id, kind }) => (
+        <>
+          <Link to={["groups", id]} /> {kind !== "consumer" && <Badge tone="accent">{kind}</Badge>}
+        </>
+      ),
+    },
     { title: "State", cell: ({ state }) => <State of={state} /> },
     {
       title: "Topics",
@@ -71,6 +81,35 @@ const offsetColumns: Column<OffsetRow>[] = [
   { title: "Behind by", look: "number", cell: behindBy },
 ];
 
+const queueColumns: Column<OffsetRow>[] = [
+  offsetColumns[0]!,
+  { title: "Start offset", look: "number minor", cell: ({ committed }) => count(committed) },
+  { title: "Waiting", look: "number", cell: ({ waiting }) => count(waiting) },
+  { title: "Running", look: "number", cell: ({ running }) => count(running) },
+  { title: "Delayed", look: "number minor", cell: ({ delayed }) => count(delayed) },
+  { title: "Oldest job", look: "number minor", cell: behindBy },
+];
+
+function progressOf(group: Group) {
+  if (group.queue === null) return { "Behind by": behindBy(group), Lag: count(group.lag) };
+  const { waiting, running, delayed, deadLetters } = group.queue;
+  return {
+    Waiting: count(waiting),
+    Running: count(running),
+    Delayed: count(delayed),
+    Failed: deadLetters ? (
+      <a href={href(["topics", deadLetters.topic])} title="Dead letters that were not replayed">
+        {count(deadLetters.records)}
+      </a>
+    ) : (
+      <span class="muted" title="Failed jobs are kept only with errors.deadletterqueue.topic.name">
+        {UNKNOWN}
+      </span>
+    ),
+    "Oldest job": behindBy(group),
+  };
+}
+
 const memberColumns: Column<MemberRow>[] = [
   {
     title: "Client",
@@ -89,10 +128,14 @@ const memberColumns: Column<MemberRow>[] = [
 
 export function GroupPage({ group, tab }: { group: string; tab: string | undefined }) {
   const loaded = useRead("group", { group });
+  const { deadLetters, deadLettersPending } = loaded.data?.queue ?? {};
   return (
     <>
       <Heading above="Groups" title={group}>
-        {loaded.data && <ResetOffsets group={loaded.data} />}
+        <div class="buttons">
+          {deadLetters && <ReplayButton topic={deadLetters.topic} group={group} />}
+          {loaded.data && <ResetOffsets group={loaded.data} />}
+        </div>
       </Heading>
       <Await loaded={loaded}>
         {(found) => (
@@ -100,13 +143,17 @@ export function GroupPage({ group, tab }: { group: string; tab: string | undefin
             <Facts
               of={{
                 State: <State of={found.state} />,
-                "Behind by": behindBy(found),
-                Lag: count(found.lag),
+                ...progressOf(found),
                 Members: count(found.members),
                 Protocol: [found.type, found.assignor].filter(Boolean).join(", "),
                 Coordinator: <Link to={["nodes", found.coordinator]} />,
               }}
             />
+            {Boolean(deadLettersPending) && (
+              <p class="notice warn">
+                The dead letters of {plural(deadLettersPending!, "failed job")} are not written yet.
+              </p>
+            )}
             <Tabs
               base={["groups", group]}
               current={tab}
@@ -116,9 +163,9 @@ export function GroupPage({ group, tab }: { group: string; tab: string | undefin
                     name="offsets"
                     noun="partitions"
                     params={{ group }}
-                    columns={offsetColumns}
+                    columns={found.queue ? queueColumns : offsetColumns}
                     keyOf={({ topic, partition }) => `${topic}-${partition}`}
-                    empty="The group has committed no offsets."
+                    empty={found.queue ? "The group has read no partition yet." : "The group has committed no offsets."}
                   />
                 ),
                 Members: (
@@ -129,7 +176,7 @@ export function GroupPage({ group, tab }: { group: string; tab: string | undefin
                     empty="The group has no members now."
                   />
                 ),
-                Rebalances: <Rebalances of={found.rebalances} />,
+                ...(found.kind === "consumer" && { Rebalances: <Rebalances of={found.rebalances} /> }),
                 Configuration: <Configs type="group" name={group} />,
               }}
             />

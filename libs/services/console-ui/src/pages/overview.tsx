@@ -7,7 +7,8 @@ import { href } from "../state/route";
 import { count } from "../text/units";
 import { groupList } from "./groups";
 import { nodeList } from "./nodes";
-import { topicList } from "./topics";
+import { ObjectStore } from "./object-store";
+import { topicList } from "./topics/topics";
 
 const verdicts: Record<Health["status"], [word: string, tone: Tone]> = {
   healthy: ["Healthy.", "good"],
@@ -41,6 +42,7 @@ export function OverviewPage() {
         <Top title="Groups furthest behind" {...groupList} only={["Group", "State", "Lag", "Behind by"]} />
       </div>
       <Top title="Nodes" {...nodeList} size={10} />
+      <ObjectStore />
     </>
   );
 }

@@ -1,16 +1,37 @@
-import type { QuotaRow } from "@moldau/console-api";
+import { parseQuantity, printQuantity, type QuotaRow } from "@moldau/console-api";
 import { Heading } from "../parts/basics";
 import { Change, Choice, Field, type Fields } from "../parts/forms";
 import { type Column, List } from "../parts/table";
-import { write } from "../state/api";
-import { byteRate, count, perSecond } from "../text/units";
+import { ApiError, write } from "../state/api";
+import { count } from "../text/units";
+
+const BYTES = { unit: "bytes", unlimited: null } as const;
+
+function exactRate(value: number): string {
+  return `${printQuantity(String(value), BYTES) ?? `${value} B`}/s`;
+}
+
+/** Accepts a limit as the table shows it. */
+async function save(quota: Omit<QuotaRow, "value">, typed: string): Promise<void> {
+  const text = typed.trim().replace(/\s*(\/s|%)$/, "");
+  const isPlain = !quota.key.endsWith("byte_rate") || Number.isFinite(Number(text));
+  const parsed = isPlain ? { value: text } : parseQuantity(text, BYTES);
+  if ("problem" in parsed) throw new ApiError(400, parsed.problem);
+  const value = Number(parsed.value);
+  if (text === "" || !Number.isFinite(value)) throw new ApiError(400, `the limit "${typed}" is not a number`);
+  await write("quota", { ...quota, value });
+}
 
 const kinds: Record<string, { title: string; unit: string; format(value: number): string }> = {
-  producer_byte_rate: { title: "Produce", unit: "bytes per second", format: byteRate },
-  consumer_byte_rate: { title: "Fetch", unit: "bytes per second", format: byteRate },
+  producer_byte_rate: { title: "Produce", unit: "bytes per second", format: exactRate },
+  consumer_byte_rate: { title: "Fetch", unit: "bytes per second", format: exactRate },
   request_percentage: { title: "Request time", unit: "% of a thread", format: (value) => `${value} %` },
-  controller_mutation_rate: { title: "Partitions created or deleted", unit: "per second", format: perSecond },
-  connection_creation_rate: { title: "New connections", unit: "per second", format: perSecond },
+  controller_mutation_rate: {
+    title: "Partitions created or deleted",
+    unit: "per second",
+    format: (value) => `${value}/s`,
+  },
+  connection_creation_rate: { title: "New connections", unit: "per second", format: (value) => `${value}/s` },
 };
 const parts = [
   ["user", "user"],
@@ -52,16 +73,13 @@ const columns: Column<QuotaRow>[] = [
           label="Edit"
           title={`Quota of ${nameOf(row)}`}
           action="Save"
-          submit={(field) => write("quota", { ...row, value: Number(field("value")) })}
+          submit={(field) => save(row, field("value"))}
         >
           <Field
             label={row.key}
             hint={kinds[row.key]?.unit}
             name="value"
-            type="number"
-            step="any"
-            min={0}
-            defaultValue={String(row.value)}
+            defaultValue={(kinds[row.key]?.format ?? String)(row.value)}
             required
           />
         </Change>
@@ -83,9 +101,7 @@ export function QuotasPage() {
           isMain
           label="Add quota"
           action="Save"
-          submit={(field) =>
-            write("quota", { entity: entityOf(field), key: field("key"), value: Number(field("value")) })
-          }
+          submit={(field) => save({ entity: entityOf(field), key: field("key") }, field("value"))}
         >
           <p class="muted">
             For a user, a client id or both; for new connections, an address. <code>*</code> sets the default.
@@ -100,7 +116,7 @@ export function QuotasPage() {
             name="key"
             options={Object.entries(kinds).map(([key, { title, unit }]) => [key, `${title}, ${unit}`] as const)}
           />
-          <Field label="Limit" name="value" type="number" step="any" min={0} required />
+          <Field label="Limit" name="value" hint="A number, or a rate like 5 MB/s." required />
         </Change>
       </Heading>
       <List

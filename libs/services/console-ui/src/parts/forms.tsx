@@ -13,11 +13,14 @@ export function Dialog({
   look,
   onClose,
   children,
-}: Parent & { title: string; look?: "drawer" | "wide"; onClose: () => void }) {
+}: Parent & { title: string; look?: "drawer" | "wide" | "large"; onClose: () => void }) {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
     dialog.current!.showModal();
-    dialog.current!.querySelector<HTMLElement>("input, select")?.focus();
+    const first = (selector: string) => dialog.current!.querySelector<HTMLElement>(selector);
+    (first("[type=radio]:checked") ?? first(":is(input, select, textarea):enabled"))?.focus();
+    // Typing replaces a proposed value, instead of adding digits to it.
+    (first("input:focus") as HTMLInputElement | null)?.select();
   }, []);
   return (
     <dialog
@@ -55,31 +58,48 @@ export function fieldsOf(form: HTMLFormElement): Fields {
 interface FormProps extends Parent {
   action: string;
   isDangerous?: boolean;
-  submit: (fields: Fields) => Promise<void>;
+  /** Shown beside the button. */
+  status?: ComponentChildren;
+  submit: (fields: Fields, form: FormData) => Promise<void>;
 }
 
-/** Keeps the input if the server rejects it. */
-export function Form({ action, isDangerous, submit, children }: FormProps) {
+/** Keeps the input if the server rejects it. Ctrl+Enter submits it from any field. */
+export function Form({ action, isDangerous, status, submit, children }: FormProps) {
   const [{ isBusy, error }, setState] = useState<{ isBusy?: boolean; error?: ApiError }>({});
+  const footer = useRef<HTMLElement>(null);
+  useLayoutEffect(() => void (error && footer.current!.scrollIntoView({ block: "nearest" })), [error]);
   const onSubmit = (event: Event) => {
     event.preventDefault();
     if (isBusy) return;
     setState({ isBusy: true });
-    submit(fieldsOf(event.currentTarget as HTMLFormElement)).then(
+    const form = event.currentTarget as HTMLFormElement;
+    submit(fieldsOf(form), new FormData(form)).then(
       () => setState({}),
       (error: ApiError) => setState({ error }),
     );
   };
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
+    event.preventDefault();
+    (event.currentTarget as HTMLFormElement).requestSubmit();
+  };
   return (
-    <form class="form" onSubmit={onSubmit} aria-busy={isBusy}>
+    <form class="form" onSubmit={onSubmit} onKeyDown={onKeyDown} aria-busy={isBusy}>
       {children}
       <Problem error={error} />
-      <button class={isDangerous ? "danger" : "primary"}>{action}</button>
+      <footer ref={footer}>
+        {status !== undefined && <span role="status">{status}</span>}
+        <button class={isDangerous ? "danger" : "primary"}>{action}</button>
+      </footer>
     </form>
   );
 }
 
-export function Field({ label, hint, ...input }: { label: string; hint?: string } & ComponentProps<"input">) {
+export function Field({
+  label,
+  hint,
+  ...input
+}: { label: string; hint?: ComponentChildren } & ComponentProps<"input">) {
   return (
     <label class="field">
       <span>{label}</span>
@@ -126,44 +146,58 @@ export function Select({
   );
 }
 
-export function Choice(props: ComponentProps<typeof Select>) {
+export function Choice({ hint, ...props }: ComponentProps<typeof Select> & { hint?: string }) {
   return (
     <label class="field">
       <span>{props.label}</span>
       <Select {...props} />
+      {hint && <small>{hint}</small>}
     </label>
   );
 }
 
+interface ChangeProps extends Omit<FormProps, "action"> {
+  label: string;
+  action?: string;
+  title?: string;
+  /** The page's main button. */
+  isMain?: boolean;
+  /** Another button of the page, as opposed to a row's. */
+  isOnPage?: boolean;
+  /** Why the change is impossible, even in a console that allows changes. */
+  denial?: string;
+  shortcut?: string;
+}
+
+/** Why a change is impossible; undefined if it is possible. */
+export function useObstacle(denial?: string): string | undefined {
+  return useContext(AllowsWrites) ? denial : READ_ONLY;
+}
+
 /**
- * A button that opens a form for a change. The form keeps its initial values while the page refreshes. In a read-only
- * console, a row's button is omitted, and a page's button explains why it is disabled.
+ * A button that opens a form for a change. The form keeps its initial values while the page refreshes. If the change is
+ * impossible, a row's button is omitted, and a page's button explains why it is disabled.
  */
-export function Change({
-  label,
-  title = label,
-  isMain,
-  submit,
-  action = label,
-  ...form
-}: Omit<FormProps, "action"> & { label: string; action?: string; title?: string; isMain?: boolean }) {
-  const allowsWrites = useContext(AllowsWrites);
+export function Change(props: ChangeProps) {
+  const { label, title = label, action = label, isMain, isOnPage, denial, shortcut, submit, ...form } = props;
+  const obstacle = useObstacle(denial);
   const [dialog, setDialog] = useState<ComponentChildren>(null);
-  if (!allowsWrites)
-    return isMain ? (
-      <button disabled title={READ_ONLY}>
+  if (obstacle !== undefined)
+    return isMain || isOnPage ? (
+      <button disabled title={obstacle}>
         {label}
       </button>
     ) : null;
   const open = () =>
     setDialog(
       <Dialog title={title} onClose={() => setDialog(null)}>
-        <Form {...form} action={action} submit={(fields) => submit(fields).then(closeDialog)} />
+        <Form {...form} action={action} submit={(...given) => submit(...given).then(closeDialog)} />
       </Dialog>,
     );
+  const look = isMain ? "primary" : !isOnPage ? "quiet" : form.isDangerous ? "risky" : undefined;
   return (
     <>
-      <button class={isMain ? "primary" : "quiet"} onClick={open}>
+      <button class={look} aria-keyshortcuts={shortcut} onClick={open}>
         {label}
       </button>
       {dialog}

@@ -1,5 +1,6 @@
 import type { Session } from "@moldau/console-api";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { Announcements } from "../parts/announcements";
 import { Badge, Heading, Problem } from "../parts/basics";
 import { READ_ONLY } from "../parts/forms";
 import { type ApiError, events, logOut, readSession } from "../state/api";
@@ -94,6 +95,7 @@ function Shell({ session }: { session: Session }) {
           </RunRights.Provider>
         </AllowsWrites.Provider>
       </main>
+      <Announcements />
     </div>
   );
 }

@@ -6,11 +6,15 @@ import { sections } from "./sections";
 
 const keys = [
   ["/", "Filter, search or edit SQL"],
+  ["f", "Filter records on fields"],
+  ["l .", "Follow a topic live, and pause"],
+  ["p", "Produce a record"],
+  ["n", "New topic, schema or version"],
   ["j k", "Next and previous row"],
   ["Enter", "Open the row"],
   ["[ ]", "Previous and next page"],
   ["Esc", "Close, or stop a search or a query"],
-  ["Ctrl Enter", "Run the SQL script, or its selected part"],
+  ["Ctrl Enter", "Submit a form, or run the SQL script"],
   ...sections.map(({ key, title }) => [`g ${key}`, title] as const),
 ] as const;
 

@@ -6,9 +6,9 @@ import { GroupPage, GroupsPage } from "../pages/groups";
 import { NodePage, NodesPage } from "../pages/nodes";
 import { OverviewPage } from "../pages/overview";
 import { QuotasPage } from "../pages/quotas";
-import { SchemaPage, SchemasPage } from "../pages/schemas";
+import { SchemaPage, SchemasPage } from "../pages/schemas/schemas";
 import { SqlPage } from "../pages/sql/sql-page";
-import { TopicPage, TopicsPage } from "../pages/topics";
+import { TopicPage, TopicsPage } from "../pages/topics/topics";
 import { TracePage, TracesPage } from "../pages/traces";
 
 export interface Section {
@@ -42,7 +42,7 @@ export const sections: readonly Section[] = [
     title: "Schemas",
     key: "s",
     icon: "M7.5 3C3 3 7 10 3 10c4 0 0 7 4.5 7M12.5 3C17 3 13 10 17 10c-4 0 0 7-4.5 7",
-    page: (name) => (name ? <SchemaPage subject={name} /> : <SchemasPage />),
+    page: (name, tab) => (name ? <SchemaPage subject={name} tab={tab} /> : <SchemasPage />),
   },
   {
     path: "sql",

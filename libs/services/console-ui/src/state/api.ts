@@ -1,12 +1,14 @@
 import type {
   Failure,
   Login,
+  Lookups,
   Reads,
   Runs,
   ScriptEvent,
   ScriptRequest,
   SearchProgress,
   SearchRequest,
+  Selection,
   Session,
   Writes,
 } from "@moldau/console-api";
@@ -59,9 +61,28 @@ export async function read<Name extends keyof Reads>(
   return (await send(name + queryText(params), { signal })).json();
 }
 
-export async function write<Name extends keyof Writes>(name: Name, body: Writes[Name]): Promise<void> {
-  await send(name, { body });
+export async function lookUp<Name extends keyof Lookups>(
+  name: Name,
+  body: Lookups[Name]["request"],
+  signal?: AbortSignal,
+): Promise<Lookups[Name]["response"]> {
+  return (await send(name, { body, signal })).json();
+}
+
+export async function write<Name extends keyof Writes>(
+  name: Name,
+  body: Writes[Name]["request"],
+): Promise<Writes[Name]["response"]> {
+  const response = await send(name, { body });
+  const result = (response.status === 204 ? undefined : await response.json()) as Writes[Name]["response"];
   events.dispatchEvent(new Event("changed"));
+  return result;
+}
+
+/** The browser itself writes the file, so the page never holds its records. */
+export async function download(selection: Selection): Promise<void> {
+  const href = `api/download${queryText(await lookUp("download", selection))}`;
+  Object.assign(document.createElement("a"), { href, download: `${selection.topic}.jsonl` }).click();
 }
 
 export async function run<Name extends keyof Runs>(

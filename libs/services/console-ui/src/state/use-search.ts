@@ -1,10 +1,8 @@
-import type { Range, RecordRow, SearchRequest } from "@moldau/console-api";
+import { type Position, type Range, RECORD_ROWS_MAX, type RecordRow, type SearchRequest } from "@moldau/console-api";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type ApiError, search } from "./api";
 
 const ROWS_A_STEP = 50;
-/** Earlier rows are dropped, so that the page stays small however long a user goes on. */
-const ROWS_MAX = 500;
 
 export interface Search {
   /** paused: a step's rows were found. stopped: by the user, or by an error. */
@@ -13,6 +11,8 @@ export interface Search {
   found: number;
   passed: number;
   rest?: Range[];
+  /** Where a tail continues. */
+  ends?: Position[];
   offline: number[];
   error?: ApiError;
 }
@@ -22,7 +22,7 @@ const fresh: Search = { phase: "running", rows: [], found: 0, passed: 0, offline
 /** Restarts when the request or `round` changes. */
 export function useSearch(
   request: Omit<SearchRequest, "limit" | "rest">,
-  round: number,
+  round: string,
 ): Search & { stop(): void; more(): void } {
   const [state, setState] = useState(fresh);
   const running = useRef<AbortController | null>(null);
@@ -35,14 +35,15 @@ export function useSearch(
     try {
       // The server limits the duration of each response.
       while (now.found < goal && now.rest?.length !== 0) {
-        for await (const { records, passed, rest, offline } of search(
+        for await (const { records, passed, rest, offline, ends } of search(
           { ...request, limit: goal - now.found, rest: now.rest },
           signal,
         )) {
-          const rows = [...now.rows, ...records].slice(-ROWS_MAX);
+          const rows = [...now.rows, ...records].slice(-RECORD_ROWS_MAX);
           update({
             rows,
             rest,
+            ends: ends ?? now.ends,
             found: now.found + records.length,
             passed: now.passed + passed,
             ...(offline.length > 0 && { offline }),

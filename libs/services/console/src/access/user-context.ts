@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import { type Admin, createAdmin, type TopicDescription } from "@moldau/client";
+import { type Admin, type ClientOptions, createAdmin, type TopicDescription } from "@moldau/client";
 import type { ConsoleSettings } from "@moldau/console-api";
 import { type Caller, HttpError } from "@moldau/services-kit";
 import { createRegistryClient, type RegistryClient } from "@moldau/serdes";
@@ -15,6 +15,8 @@ const SCHEMA_BYTES_MAX = 8 * 1024 * 1024;
 /** One user's clients of the cluster and its services. Nothing that they fetch is shared with other users. */
 export class UserContext {
   readonly principal: string;
+  /** For a client that one request creates and closes, such as a producer. */
+  readonly client: ClientOptions;
   readonly admin: Admin;
   readonly registry: RegistryClient | undefined;
   readonly sql: ServiceClient;
@@ -32,6 +34,7 @@ export class UserContext {
     const { caller, authorization, settings } = parts;
     const admin = createAdmin(caller.client);
     this.principal = caller.principal;
+    this.client = caller.client;
     this.admin = {
       ...admin,
       describeTopics: (names) =>
@@ -75,6 +78,12 @@ export class UserContext {
     if (!this.parts.settings.allowsWrites)
       return "this console is read-only; moldau.console.writes=true allows changes to streams, tables and connectors";
     return undefined;
+  }
+
+  /** @throws HttpError if this console has no schema registry */
+  requireRegistry(): RegistryClient {
+    if (this.registry !== undefined) return this.registry;
+    throw new HttpError(404, "this console has no schema registry: set moldau.console.schema.registry.url");
   }
 
   async topic(name: string): Promise<TopicDescription> {

@@ -15,7 +15,7 @@ const FREE_SHARE_MIN = 0.15;
 
 const loadInput = Type.Object({ node: Type.Optional(nonNegative) });
 
-export const clusterReads: Readers<"health" | "load" | "nodes"> = {
+export const clusterReads: Readers<"health" | "load" | "object-store" | "nodes"> = {
   health: (_, ctx) =>
     ctx.cache
       .get("health", () => healthOf(ctx))
@@ -36,6 +36,8 @@ export const clusterReads: Readers<"health" | "load" | "nodes"> = {
     }
     return [...steps.values()].filter(({ atMs }) => atMs < Date.now() - SETTLE_MS).sort((a, b) => a.atMs - b.atMs);
   },
+
+  "object-store": async (_, ctx) => (await ctx.clusterReports()).objectStore(),
 
   nodes: async (input, ctx) =>
     pageOf(input, await nodeRows(await ctx.clusterReports()), ({ nodeId, roles, rack, state }) =>

@@ -1,10 +1,10 @@
 import type { Admin } from "@moldau/client";
 import type { GroupRow, Lag } from "@moldau/console-api";
 import { HttpError, validateInput } from "@moldau/services-kit";
-import { type GroupLag, partitionName, planReset, readGroupLag, type ResetTarget } from "@moldau/inspect";
+import { partitionName, planReset, shareGroupOf, type ResetTarget } from "@moldau/inspect";
 import { integerLike, nullable, type Static, stringEnum, Type } from "@moldau/validation";
-import type { UserContext } from "../access/user-context";
-import { nonNegative, text } from "../input";
+import { int32, nonNegative, text } from "../input";
+import { type AnyGroup, groupOf, kindOf } from "./group-kinds";
 import { pageOf, type Readers, sortedPageOf, type Writers } from "./page";
 
 const TOPICS_MAX = 100;
@@ -27,7 +27,7 @@ const resetInput = Type.Object({
   offsets: Type.Array(
     Type.Object({
       topic: text,
-      partition: integerLike({ maximum: 2 ** 31 - 1 }),
+      partition: int32,
       before: nullable(nonNegative),
       after: nonNegative,
     }),
@@ -45,10 +45,11 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
     const sorted = all.toSorted((a, b) => (estimates?.get(b.groupId) ?? 0) - (estimates?.get(a.groupId) ?? 0));
     const page = pageOf(input, sorted, ({ groupId }) => groupId);
     const rows = await Promise.all(
-      page.rows.map(({ groupId: id, state }) =>
+      page.rows.map(({ groupId: id, state, type }) =>
         // A user may be allowed to list a group, but not to describe it.
         groupOf(ctx, id).then(rowOf, (): GroupRow => ({
           id,
+          kind: kindOf(type),
           state,
           members: null,
           topics: [],
@@ -65,7 +66,8 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
     const rebalances = group.rebalances
       .map(({ members, ...facts }) => ({ ...facts, slowest: members.at(-1) ?? null }))
       .reverse();
-    return { ...rowOf(group), type: group.type, assignor: group.protocol, coordinator: group.coordinator, rebalances };
+    const { type, protocol: assignor, coordinator, queue } = group;
+    return { ...rowOf(group), type, assignor, coordinator, queue, rebalances };
   },
 
   offsets: async (input, ctx) =>
@@ -95,7 +97,7 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
   async "reset-preview"(input, ctx) {
     const preview = validateInput(previewInput, input);
     const target = targetOf(preview.to, input);
-    const committed = await committedBy(ctx.admin, preview.group);
+    const { committed } = await positionsOf(ctx.admin, preview.group);
     const named = preview.topic === undefined ? undefined : await ctx.topic(preview.topic);
     const partitions = (named?.partitions.map(({ partition }) => ({ topic: named.name, partition })) ?? committed)
       .filter(({ partition }) => partition === (preview.partition ?? partition))
@@ -121,34 +123,39 @@ export const groupWrites: Writers<"reset"> = {
       before: before ?? undefined,
       offset: after,
     }));
-    const [group] = await admin.describeGroups([id]);
-    if (group !== undefined && group.members.length > 0)
+    const { committed, hasMembers, isShareGroup } = await positionsOf(admin, id);
+    if (hasMembers)
       throw new HttpError(409, "the group has members, which would overwrite the change: stop them first");
-    const now = new Map((await committedBy(admin, id)).map((at) => [partitionName(at), at.offset]));
+    const now = new Map(committed.map((at) => [partitionName(at), at.offset]));
     if (offsets.some((at) => at.before !== now.get(partitionName(at))))
       throw new HttpError(409, "the group's offsets have changed since the preview: preview again");
-    await admin.commitOffsets(id, offsets);
+    if (!isShareGroup) return admin.commitOffsets(id, offsets);
+    for (const { error } of await admin.alterShareGroupOffsets(id, offsets)) if (error !== null) throw error as Error;
   },
 };
 
-async function groupOf({ cache, admin }: UserContext, id: string): Promise<GroupLag> {
-  const group = await cache.get(`group ${id}`, () => readGroupLag(admin, id, Date.now()));
-  if (group === undefined) throw new HttpError(404, `group ${id} does not exist`);
-  return group;
-}
-
-function rowOf({ groupId, state, members, partitions, lag, lagSeconds }: GroupLag): GroupRow {
+export function rowOf({ groupId, kind, state, members, partitions, lag, lagSeconds }: AnyGroup): GroupRow {
   const topics = [...new Set(partitions.map(({ topic }) => topic))].slice(0, TOPICS_MAX);
-  return { id: groupId, state, members: members.length, topics, lag, lagSeconds };
+  return { id: groupId, kind, state, members: members.length, topics, lag, lagSeconds };
 }
 
 /** Compares whole seconds, so that rows do not change places at each refresh. */
-function byLargestLag(a: Lag, b: Lag): number {
+export function byLargestLag(a: Lag, b: Lag): number {
   return Math.floor(b.lagSeconds ?? -1) - Math.floor(a.lagSeconds ?? -1);
 }
 
-async function committedBy(admin: Admin, id: string) {
-  return (await admin.committedOffsets(id)).filter(({ offset }) => offset >= 0);
+/** The committed offsets of a group, or the start offsets of a share group. They are read without the cache. */
+async function positionsOf(admin: Admin, id: string) {
+  const shareGroup = await shareGroupOf(admin, id);
+  const group = shareGroup ?? (await admin.describeGroups([id]))[0];
+  const offsets = shareGroup
+    ? (await admin.describeShareGroupOffsets(id)).map((at) => ({ ...at, offset: at.startOffset }))
+    : await admin.committedOffsets(id);
+  return {
+    isShareGroup: shareGroup !== undefined,
+    hasMembers: group !== undefined && group.members.length > 0,
+    committed: offsets.filter(({ offset }) => offset >= 0),
+  };
 }
 
 function targetOf(kind: Static<typeof resetKind>, input: unknown): ResetTarget {

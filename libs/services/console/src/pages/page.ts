@@ -9,7 +9,7 @@ export type Readers<Name extends keyof Reads = keyof Reads> = {
 };
 
 export type Writers<Name extends keyof Writes = keyof Writes> = {
-  [K in Name]: (input: unknown, ctx: UserContext) => Promise<void>;
+  [K in Name]: (input: unknown, ctx: UserContext) => Promise<Writes[K]["response"]>;
 };
 
 export type Runners = {

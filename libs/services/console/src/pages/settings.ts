@@ -4,6 +4,7 @@ import { aclOperations, aclResourceTypes, type ConfigResource, type QuotaRow } f
 import { HttpError, validateInput } from "@moldau/services-kit";
 import { nullable, nullish, numeric, stringEnum, Type } from "@moldau/validation";
 import { text } from "../input";
+import { configKeyOf, plainValue, settableKeys } from "./config-keys";
 import { pageOf, type Readers, sortedPageOf, type Writers } from "./page";
 
 /** By `DescribeConfigsResponse.ConfigSource`. */
@@ -39,12 +40,12 @@ const aclInput = Type.Object({
   resourceName: text,
 });
 
-export const settingReads: Readers<"configs" | "quotas" | "users" | "acls"> = {
+export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "users" | "acls"> = {
   async configs(input, { admin }) {
     const resource = resourceOf(input);
     const own = resource.name === "" ? "all brokers" : resource.type;
     const rows = (await admin.describeConfigs(resource)).map((entry) => ({
-      key: entry.name,
+      ...configKeyOf(resource.type, entry.name),
       value: entry.value,
       source: sources[entry.source] ?? "unknown",
       isOwn: sources[entry.source] === own,
@@ -59,6 +60,8 @@ export const settingReads: Readers<"configs" | "quotas" | "users" | "acls"> = {
       ({ key }) => key,
     );
   },
+
+  "config-keys": (input) => Promise.resolve(settableKeys(resourceOf(input).type)),
 
   async quotas(input, { admin }) {
     const rows = (await admin.describeClientQuotas({})).flatMap(({ entity, quotas }) =>
@@ -83,7 +86,8 @@ export const settingReads: Readers<"configs" | "quotas" | "users" | "acls"> = {
 export const settingWrites: Writers<"config" | "quota" | "user" | "add-acl" | "remove-acl"> = {
   config(input, { admin }) {
     const { key, value } = validateInput(configInput, input);
-    return admin.alterConfigs(resourceOf(input), { [key]: value });
+    const resource = resourceOf(input);
+    return admin.alterConfigs(resource, { [key]: value === null ? null : plainValue(resource.type, { key, value }) });
   },
 
   quota(input, { admin }) {

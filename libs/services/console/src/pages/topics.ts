@@ -1,5 +1,6 @@
 import type { Admin, TopicDescription } from "@moldau/client";
-import type { TopicLoad, TopicRow } from "@moldau/console-api";
+import { splitList } from "@moldau/config";
+import type { Topic, TopicLoad, TopicRow } from "@moldau/console-api";
 import { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName } from "@moldau/inspect";
 import { validateInput } from "@moldau/services-kit";
 import { stringEnum, Type } from "@moldau/validation";
@@ -26,12 +27,19 @@ export const topicReads: Readers<"topics" | "topic" | "partitions"> = {
     else if (sort !== "name")
       topics.sort((a, b) => loadOf(b)[sort] - loadOf(a)[sort] || loadOf(b).sizeBytes - loadOf(a).sizeBytes);
     const page = pageOf(input, topics, ({ name }) => name);
-    return { ...page, rows: await rowsOf(ctx.admin, page.rows, loads) };
+    return { ...page, rows: await rowsOf(ctx, page.rows, loads) };
   },
 
   async topic(input, ctx) {
     const [topic, loads] = await Promise.all([ctx.topic(validateInput(topicInput, input).topic), loadsFor(ctx)]);
-    return (await rowsOf(ctx.admin, [topic], loads))[0]!;
+    const [[row], { topics }] = await Promise.all([
+      rowsOf(ctx, [topic], loads),
+      ctx.admin.authorizedOperations([topic.name]),
+    ]);
+    const operations = topics.get(topic.name) ?? [];
+    // A request without the permission would add a denial to the audit log at each refresh.
+    const policy = operations.includes("describe-configs") ? await policyOf(ctx.admin, topic.name) : null;
+    return { ...row!, operations, policy };
   },
 
   async partitions(input, ctx) {
@@ -51,12 +59,23 @@ export const topicReads: Readers<"topics" | "topic" | "partitions"> = {
   },
 };
 
+async function policyOf(admin: Admin, name: string): Promise<Topic["policy"]> {
+  const entries = await admin.describeConfigs({ type: "topic", name });
+  const valueOf = (key: string) => entries.find((entry) => entry.name === key)?.value ?? "";
+  return {
+    cleanup: splitList(valueOf("cleanup.policy")),
+    retentionMs: valueOf("retention.ms"),
+    retentionBytes: valueOf("retention.bytes"),
+  };
+}
+
 async function loadsFor(ctx: UserContext): Promise<Loads> {
   return (await ctx.clusterReportsIfAllowed())?.topicLoads();
 }
 
-async function rowsOf(admin: Admin, topics: readonly TopicDescription[], loads: Loads): Promise<TopicRow[]> {
-  const boundsOf = await readBounds(admin, topics);
+async function rowsOf(ctx: UserContext, topics: readonly TopicDescription[], loads: Loads): Promise<TopicRow[]> {
+  const boundsOf = await readBounds(ctx.admin, topics);
+  const remoteLogs = await (await ctx.clusterReportsIfAllowed())?.remoteLogs();
   return topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions.length,
@@ -68,6 +87,7 @@ async function rowsOf(admin: Admin, topics: readonly TopicDescription[], loads: 
       return sum === null || start === null || end === null ? null : sum + end - start;
     }, 0),
     load: loads === undefined ? null : (loads.get(name) ?? idle),
+    remote: remoteLogs?.get(name) ?? null,
   }));
 }
 

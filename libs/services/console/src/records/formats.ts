@@ -6,6 +6,8 @@ import { namesSchema, printJson, readRecord, type RegistryClient, SchemaRegistry
 /** A key or value that was decoded with its schema. */
 export type Decoded = Pick<Shown, "format" | "text" | "schemaId"> | { problem: string };
 
+export type DecodedRecord = Partial<Record<"key" | "value", Decoded>>;
+
 const formats: Readonly<Record<string, Shown["format"]>> = { AVRO: "avro", PROTOBUF: "protobuf", JSON: "json" };
 const PREFIX_BYTES = 5;
 const FAILURES_MAX = 20;
@@ -84,7 +86,7 @@ export function show(
   return { ...decoded, format: isJson ? "json" : "text", text, bytes, isCut: bytes > lengthMax };
 }
 
-function parses(text: string): boolean {
+export function parses(text: string): boolean {
   try {
     JSON.parse(text);
     return true;
@@ -93,6 +95,6 @@ function parses(text: string): boolean {
   }
 }
 
-function bufferOf(bytes: Uint8Array): Buffer {
+export function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

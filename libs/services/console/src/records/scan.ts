@@ -38,7 +38,7 @@ const RECORD_OVERHEAD_BYTES = 16;
 /** Matches that wait, in all partitions together. */
 const WAITING_MAX = 5_000;
 /** The console shares its event loop with a broker or gateway. */
-const STRETCH_MS = 4;
+export const STRETCH_MS = 4;
 
 /**
  * Goes through the partitions of a topic together, by timestamp. Logs can only be read forwards, so "newest first"

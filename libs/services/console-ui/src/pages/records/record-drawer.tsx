@@ -1,10 +1,12 @@
 import type { Shown, WantedFormat } from "@moldau/console-api";
 import { useState } from "preact/hooks";
-import { Await, Badge, Json } from "../parts/basics";
-import { Dialog } from "../parts/forms";
-import { useRead } from "../state/hooks";
-import { hexDump, spacedHex, visible } from "../text/layout";
-import { bytes, count, time } from "../text/units";
+import { Await, Badge, Json } from "../../parts/basics";
+import { Dialog } from "../../parts/forms";
+import { useRead } from "../../state/hooks";
+import { setQuery } from "../../state/route";
+import { hexDump, spacedHex, visible } from "../../text/layout";
+import { bytes, count, time } from "../../text/units";
+import { DeadLetterOrigin } from "./replay";
 
 export const formatNames: Record<Shown["format"] | WantedFormat, string> = {
   auto: "Decoded",
@@ -16,8 +18,15 @@ export const formatNames: Record<Shown["format"] | WantedFormat, string> = {
   hex: "Hex",
 };
 
-/** `place` is PARTITION-OFFSET. */
-export function RecordDrawer({ topic, place, onClose }: { topic: string; place: string; onClose: () => void }) {
+interface RecordDrawerProps {
+  topic: string;
+  /** PARTITION-OFFSET. */
+  place: string;
+  whyNoProduce: string | undefined;
+  onClose: () => void;
+}
+
+export function RecordDrawer({ topic, place, whyNoProduce, onClose }: RecordDrawerProps) {
   const [partition = 0, offset = 0] = place.split("-").map(Number);
   const [format, setFormat] = useState<WantedFormat>("auto");
   const loaded = useRead("record", { topic, partition, offset, format }, { refreshes: false });
@@ -34,8 +43,9 @@ export function RecordDrawer({ topic, place, onClose }: { topic: string; place: 
         </div>
       </header>
       <Await loaded={loaded}>
-        {({ key, value, headers, headerCount }) => (
+        {({ key, value, headers, headerCount, deadLetter }) => (
           <>
+            {deadLetter && <DeadLetterOrigin topic={topic} at={{ partition, offset }} of={deadLetter} />}
             <Content title="Key" shown={key} />
             <Content title="Value" shown={value} />
             <section class="content" aria-label="Headers">
@@ -65,6 +75,15 @@ export function RecordDrawer({ topic, place, onClose }: { topic: string; place: 
                 ))}
               </dl>
             </section>
+            <div class="buttons">
+              <button
+                disabled={whyNoProduce !== undefined}
+                title={whyNoProduce}
+                onClick={() => setQuery({ record: undefined, produce: place })}
+              >
+                Edit and produce
+              </button>
+            </div>
           </>
         )}
       </Await>

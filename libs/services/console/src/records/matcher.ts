@@ -1,0 +1,69 @@
+import type { IncomingRecord } from "@moldau/client";
+import { type RecordRow, searchPattern } from "@moldau/console-api";
+import { deadLetterOrigin } from "@moldau/inspect";
+import type { RegistryClient } from "@moldau/serdes";
+import { HttpError } from "@moldau/services-kit";
+import { satisfies } from "./filter";
+import { parseFilter } from "./filter-syntax";
+import { type DecodedRecord, Decoder, searchedText, show } from "./formats";
+
+const TEXT_LENGTH_MAX = 1_000;
+/** Characters of a key or value in a row. */
+const ROW_LENGTH_MAX = 300;
+
+/** Converts a record if it matches. It returns no promise for a record that neither matches nor has a schema. */
+export type Matcher<Row> = (record: IncomingRecord) => Promise<Row | undefined> | undefined;
+
+/** @throws HttpError for an invalid filter */
+export function matcherOf<Row>(
+  registry: RegistryClient | undefined,
+  criteria: { text?: string | null; filter?: string | null },
+  convert: (record: IncomingRecord, decoded: DecodedRecord) => Row,
+): Matcher<Row> {
+  const [text, conditions] = [criteria.text ?? "", criteria.filter?.trim() ?? ""];
+  if (Math.max(text.length, conditions.length) > TEXT_LENGTH_MAX)
+    throw new HttpError(400, `a searched text or a filter can have at most ${TEXT_LENGTH_MAX} characters`);
+  const filter = conditions === "" ? undefined : parseFilter(conditions);
+  const isIn = finderOf(text);
+  const [keys, values] = [new Decoder(registry, "key"), new Decoder(registry, "value")];
+  const match = (record: IncomingRecord, decoded: DecodedRecord): Row | undefined => {
+    const hasText =
+      text === "" ||
+      isIn(searchedText(record.key, decoded.key)) ||
+      isIn(searchedText(record.value, decoded.value)) ||
+      record.headers.some((header) => isIn(`${header.name}=${searchedText(header.value)}`));
+    return hasText && (filter === undefined || satisfies(filter, record, decoded))
+      ? convert(record, decoded)
+      : undefined;
+  };
+  return (record) => {
+    const decoding = [keys.decode(record), values.decode(record)];
+    if (decoding[0] !== undefined || decoding[1] !== undefined)
+      return Promise.all(decoding).then(([key, value]) => match(record, { key, value }));
+    const row = match(record, {});
+    return row === undefined ? undefined : Promise.resolve(row);
+  };
+}
+
+export function rowOf(
+  { partition, offset, timestampMs, key, value, headers }: IncomingRecord,
+  decoded: DecodedRecord,
+): RecordRow {
+  return {
+    partition,
+    offset,
+    timestampMs,
+    key: show(key, { lengthMax: ROW_LENGTH_MAX, decoded: decoded.key }),
+    value: show(value, { lengthMax: ROW_LENGTH_MAX, decoded: decoded.value }),
+    isDeadLetter: deadLetterOrigin({ headers }) !== undefined,
+  };
+}
+
+/** Some JSON libraries, such as Python's, write each character beyond ASCII as an escape. */
+function finderOf(text: string): (searched: string) => boolean {
+  const pattern = searchPattern(text);
+  if (/^[ -~]*$/.test(text)) return (searched) => pattern.test(searched);
+  const unescaped = (searched: string) =>
+    searched.replace(/\\u([\da-f]{4})/gi, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
+  return (searched) => pattern.test(searched) || (searched.includes("\\u") && pattern.test(unescaped(searched)));
+}
