@@ -5,7 +5,7 @@ import { JOIN_EPOCH, STATIC_LEAVE_EPOCH } from "../consumer/consumer-member";
 import type { ConfiguredTopology } from "./configure-topology";
 import type { StreamsGroup } from "./streams-group";
 import type { CurrentAssignment, StreamsMember } from "./streams-member";
-import { containsTasks, countTasks, parseTaskId, type Tasks, taskRoles } from "./tasks";
+import { countTasks, parseTaskId, someTask, type Tasks, taskRoles } from "./tasks";
 import { topologyProblem } from "./topology";
 
 type Body = StreamsGroupHeartbeatRequest;
@@ -84,7 +84,7 @@ export function checkJoin(group: StreamsGroup, { memberId, instanceId }: Body, m
 
 /**
  * Accepts the member's current epoch. The previous epoch is accepted if the member owns only tasks that are assigned to
- * it, because the response with the current epoch may have been lost.
+ * it, or standbys that have become active, because the response with the current epoch may have been lost.
  */
 export function checkEpoch(
   { memberId, current }: StreamsMember,
@@ -96,7 +96,7 @@ export function checkEpoch(
     (epoch < current.memberEpoch &&
       epoch === current.previousMemberEpoch &&
       owned !== null &&
-      containsTasks(current.assigned, owned));
+      !someTask(owned, (task, role) => !current.assigned[role].has(task) && !current.assigned.active.has(task)));
   if (isCurrent && (current.state !== "Unknown" || (owned !== null && countTasks(owned) === 0))) return undefined;
   return {
     errorCode: KafkaError.FENCED_MEMBER_EPOCH,

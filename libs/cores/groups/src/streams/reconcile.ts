@@ -1,6 +1,6 @@
 import type { StreamsGroup } from "./streams-group";
 import { type CurrentAssignment, isReconciledTo, type StreamsMember } from "./streams-member";
-import { countTasks, filterTasks, NO_TASKS, sameTasks, someTask, type Tasks } from "./tasks";
+import { containsTasks, filterTasks, hasTask, NO_TASKS, sameTasks, someTask, type Tasks, tasksBy } from "./tasks";
 
 /**
  * Takes a member one step towards its target, and returns `member.current` itself if it cannot move. `owned` has the
@@ -11,14 +11,15 @@ import { countTasks, filterTasks, NO_TASKS, sameTasks, someTask, type Tasks } fr
  * - Stable → UnreleasedTasks, if other members still run some tasks of its target. It gets the target's epoch.
  * - UnreleasedTasks → Stable, once they have revoked them.
  *
- * Source: CurrentAssignmentBuilder (KIP-1071). Unlike in Kafka, a member does not wait for itself: it gets an active
- * task in response to the heartbeat that reports the revocation of its standby task, not one interval later.
+ * A task changes between active and standby within one response, so that the client recycles its state stores instead
+ * of closing them. An in-memory store would otherwise have to be restored from its changelog.
+ * Source: CurrentAssignmentBuilder of Kafka 4.4 (KIP-1071).
  */
 export function reconcile(group: StreamsGroup, member: StreamsMember, owned: Tasks | null): CurrentAssignment {
   const { current } = member;
   if (isReconciledTo(current, group.targetEpoch)) return current;
   if (current.state === "UnrevokedTasks") {
-    if (mayOwn(owned, current.pendingRevocation)) return current;
+    if (mayStillRun(owned, current)) return current;
     return advance(group, member, current.memberEpoch + 1, owned);
   }
   const next = advance(group, member, current.memberEpoch, owned);
@@ -30,37 +31,50 @@ export function reconcile(group: StreamsGroup, member: StreamsMember, owned: Tas
 }
 
 function advance(group: StreamsGroup, member: StreamsMember, epoch: number, owned: Tasks | null): CurrentAssignment {
-  const { current } = member;
+  const { assigned: before, memberEpoch: previousMemberEpoch, assignmentEpochs } = member.current;
   const target = group.targetOf(member.memberId);
-  const previousMemberEpoch = current.memberEpoch;
-  const revoked = filterTasks(current.assigned, (task, role) => !target[role].has(task));
-  if (mayOwn(owned, revoked)) {
+  // A standby that is to become active keeps running until then.
+  const kept = filterTasks(before, (task, role) => target[role].has(task) || target.active.has(task));
+  const demoted = [...before.active].filter((task) => target.standby.has(task));
+  const revoking = {
+    assigned: { ...kept, standby: new Set([...kept.standby, ...demoted]) },
+    pendingRevocation: filterTasks(before, (task, role) => !kept[role].has(task)),
+  };
+  if (mayStillRun(owned, revoking)) {
     return {
+      ...revoking,
       memberEpoch: epoch,
       previousMemberEpoch,
       state: "UnrevokedTasks",
-      assigned: filterTasks(current.assigned, (task, role) => target[role].has(task)),
-      pendingRevocation: revoked,
-      assignmentEpochs: new Map([...current.assignmentEpochs].filter(([task]) => current.assigned.active.has(task))),
+      assignmentEpochs: new Map([...assignmentEpochs].filter(([task]) => before.active.has(task))),
     };
   }
-  const assigned = filterTasks(
+  const granted = filterTasks(
     target,
-    (task, role) => current.assigned[role].has(task) || group.owners.isFreeFor(member, task, role),
+    (task, role) => kept[role].has(task) || group.owners.isFreeFor(member, task, role),
   );
-  const epochOf = (task: string) =>
-    current.assigned.active.has(task) ? current.assignmentEpochs.get(task)! : group.targetEpoch;
+  const assigned = tasksBy((role) => [...granted[role], ...[...kept[role]].filter((task) => !hasTask(granted, task))]);
+  const epochOf = (task: string) => (before.active.has(task) ? assignmentEpochs.get(task)! : group.targetEpoch);
   return {
     memberEpoch: group.targetEpoch,
     previousMemberEpoch,
-    state: countTasks(assigned) < countTasks(target) ? "UnreleasedTasks" : "Stable",
+    state: containsTasks(assigned, target) ? "Stable" : "UnreleasedTasks",
     assigned,
     pendingRevocation: NO_TASKS,
     assignmentEpochs: new Map([...assigned.active].map((task) => [task, epochOf(task)])),
   };
 }
 
-/** A member that does not report its tasks may own any. */
-function mayOwn(owned: Tasks | null, tasks: Tasks): boolean {
-  return someTask(tasks, (task, role) => owned === null || owned[role].has(task));
+/**
+ * Whether the member may still run a task that it has to revoke. A member that does not report its tasks may run any,
+ * and one that has missed a response may run a task in its earlier role.
+ */
+function mayStillRun(
+  owned: Tasks | null,
+  { assigned, pendingRevocation }: Pick<CurrentAssignment, "assigned" | "pendingRevocation">,
+): boolean {
+  return someTask(
+    pendingRevocation,
+    (task, role) => owned === null || owned[role].has(task) || (hasTask(owned, task) && !hasTask(assigned, task)),
+  );
 }
