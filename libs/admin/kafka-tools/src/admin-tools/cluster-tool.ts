@@ -52,6 +52,16 @@ export const clusterTool: KafkaTool = {
         }
       },
     },
+    "unregister-controller": {
+      summary: "unregister a controller",
+      options: [...shared, { flag: "id", short: "i", value: "id", type: "integer", help: "id of the controller" }],
+      async run({ options, print, withAdmin }) {
+        const id = options.integer("id");
+        if (id === undefined) throw new ToolUsageError("argument --id/-i is required");
+        await withAdmin((admin) => admin.unregisterController(id), settings);
+        print(`Controller ${id} is no longer registered.`);
+      },
+    },
     "list-endpoints": {
       summary: "list endpoints",
       options: [...shared, { flag: "include-fenced-brokers", help: "include fenced brokers" }],

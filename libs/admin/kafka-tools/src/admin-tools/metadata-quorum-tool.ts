@@ -72,6 +72,7 @@ export const metadataQuorumTool: KafkaTool = {
       options: [
         { flag: "controller-id", short: "i", value: "id", type: "integer", help: "id of the controller" },
         { flag: "controller-directory-id", short: "d", value: "id", help: "its directory id" },
+        { flag: "unregister", help: "also unregister the controller" },
         { flag: "dry-run", help: "only print the change" },
       ],
       async run({ options, print, withAdmin }) {
@@ -89,6 +90,9 @@ export const metadataQuorumTool: KafkaTool = {
         print(
           `${dryRun ? "DRY RUN of removing " : "Removed "} KRaft controller ${id} with directory id ${directoryId}`,
         );
+        if (!options.has("unregister")) return;
+        if (!dryRun) await withAdmin((admin) => admin.unregisterController(id), settings);
+        print(`${dryRun ? "DRY RUN of unregistering" : "Unregistered"} KRaft controller ${id}`);
       },
     },
   },

@@ -18,7 +18,7 @@ import { deleteRecords } from "./delete-records";
 import { describeNodes } from "./describe-nodes";
 import { describeTopicPartitions } from "./describe-topic-partitions";
 import { electLeaders } from "./elect-leaders";
-import { apiVersions, describeEndpoints, unregisterBroker } from "./endpoints";
+import { apiVersions, describeEndpoints, unregisterBroker, unregisterController } from "./endpoints";
 import { describeFeatures, updateFeatures } from "./features";
 import { listConfigResources } from "./list-config-resources";
 import { listOffsets } from "./list-offsets";
@@ -74,6 +74,7 @@ export const createAdmin: CreateAdmin = (options): Admin => {
     describeClientQuotas: (filter, options) => describeClientQuotas(cluster, filter, options),
     alterClientQuotas: (entity, changes, options) => alterClientQuotas(cluster, entity, changes, options),
     unregisterBroker: (brokerId) => unregisterBroker(cluster, brokerId),
+    unregisterController: (controllerId) => unregisterController(cluster, controllerId),
     listGroups: (filter) => listGroups(cluster, filter),
     describeGroups: (ids) => describeGroups(cluster, ids),
     describeStreamsGroups: (ids) => describeStreamsGroups(cluster, ids),

@@ -66,3 +66,10 @@ export async function unregisterBroker(cluster: Cluster, brokerId: number): Prom
     check(`unregister broker ${brokerId}`, answer.errorCode, answer.errorMessage);
   });
 }
+
+export async function unregisterController(cluster: Cluster, controllerId: number): Promise<void> {
+  await cluster.retry(async () => {
+    const response = await cluster.callAny(calls.unregisterController, { controllerId });
+    check(`unregister controller ${controllerId}`, response.errorCode, response.errorMessage);
+  });
+}

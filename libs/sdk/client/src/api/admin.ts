@@ -265,6 +265,8 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
   ): Promise<void>;
   /** Removes a permanently stopped broker from the cluster's metadata (KIP-500). */
   unregisterBroker(brokerId: number): Promise<void>;
+  /** Removes the registration of a controller that has left the quorum. Needs Kafka 4.4. */
+  unregisterController(controllerId: number): Promise<void>;
   /**
    * Lists groups. `type` and `state` are empty if the cluster is too old to report them. Filters that the cluster does
    * not support are applied by the client.
