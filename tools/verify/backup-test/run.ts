@@ -12,6 +12,7 @@ import { prepareReference, ReferenceCluster, referenceVersion } from "../../supp
 import { commandFor } from "./command";
 import { digestOf, setUp, write } from "./data";
 import { testEarlierRelease } from "./earlier-release";
+import { testGroupTypes } from "./group-types";
 import { hasS3Server, startS3Server } from "./s3-server";
 
 const USAGE = `npm run backup-test [-- --brief]
@@ -91,6 +92,7 @@ async function test(directory: string, isBrief = false): Promise<void> {
     await kafka.stop();
     await atTarget("restore s3://backups/kafka --prefix back.", { prints: /restored and verified/ });
     await compare("after the way back", target.bootstrap, "back.");
+    await testGroupTypes(directory);
   }
 
   const [damaged] = (await keysOf(store, "records/")) as [string];

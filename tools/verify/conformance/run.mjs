@@ -16,6 +16,7 @@ import { mixedGroupCases } from "./cases/mixed-groups.mjs";
 import { quotaCases } from "./cases/quotas.mjs";
 import { recordCases } from "./cases/records.mjs";
 import { rollingGroupCases } from "./cases/rolling-groups.mjs";
+import { runStreamsGroup, streamsGroupBounds, streamsGroupCase } from "./cases/streams-group.ts";
 import { telemetryCases } from "./cases/telemetry.mjs";
 import { transactionCases } from "./cases/transactions.mjs";
 import { oldVersionCases } from "./cases/old-versions.mjs";
@@ -54,6 +55,7 @@ const briefGatewayStops = new Set(["kafkajs", "moldau (libs/sdk/client)"]);
 /** Suites that `--clients` selects like a client. */
 const twins = "twins of Kafka's command-line tools";
 const kafkaTools = "tools of Kafka's distribution";
+const kafkaStreams = "Kafka Streams";
 
 const { values: options } = parseArgs({
   options: {
@@ -312,6 +314,34 @@ async function runGatewayStops(present, base) {
   }
 }
 
+/** Has a cluster of its own, because it kills every process. With `--brief` it kills only coordinators and gateways. */
+async function runKafkaStreams(shapeName, base) {
+  const dir = join(base, `${shapeName}-streams`);
+  const settings = Object.entries(streamsGroupBounds).flatMap(([key, value]) => ["-o", `${key}=${value}`]);
+  const ports = { port: Number(options.port), adminPort: Number(options.port) + 500 };
+  const cluster = reference
+    ? new RunningCluster(reference.bootstrap)
+    : new Cluster(shapes[shapeName], { dir: join(dir, "data"), ...ports, options: settings });
+  const disturb = async () => {
+    if (reference) return "no process killed";
+    if (shapeName === "one") return cluster.crash().then(() => "kill -9 of the cluster");
+    const roles = cluster.roles().filter((role) => !options.brief || /^(coordinator|gateway)/.test(role));
+    for (const role of roles) await cluster.kill(role);
+    return `kill -9 of ${roles.length} processes`;
+  };
+  await runCase({ name: kafkaStreams }, shapeName, streamsGroupCase, async () => {
+    try {
+      await cluster.start();
+      const { bootstrap, shape } = cluster;
+      const outcome = await runStreamsGroup({ bootstrap, dir, replicationFactor: shape.replicationFactor, disturb });
+      if (outcome.skipped) throw new Skip(outcome.skipped);
+      return outcome;
+    } finally {
+      await cluster.stop();
+    }
+  });
+}
+
 const certificateCase = "login: certificates change";
 const changeCertificates = (cluster, perClient, shapeName) => {
   const gateway = shapeName === "split" ? cluster.roles().find((role) => role.startsWith("gateway")) : undefined;
@@ -374,7 +404,7 @@ if (options.cases?.split(",").some(isOfService)) {
 if (!options["no-install"]) installClients(say);
 if (options["install-only"]) process.exit(0);
 const wantedClients = options.clients?.split(",").map((start) => {
-  const names = [...clients.map(({ name }) => name), twins, kafkaTools];
+  const names = [...clients.map(({ name }) => name), twins, kafkaTools, kafkaStreams];
   const name = names.find((each) => each.startsWith(start));
   if (name) return name;
   console.error(`--clients ${start}: no name begins so; the names are ${names.join(", ")}`);
@@ -398,10 +428,14 @@ for (const shape of options.shapes.split(",")) {
     console.error(`--shapes ${shape}: one of ${Object.keys(shapes).join(", ")}`);
     process.exit(2);
   }
-  if (!options.cases || options.cases.split(",").some((start) => !/^(login|gateway)/.test(start))) {
+  if (!options.cases || options.cases.split(",").some((start) => !/^(login|gateway|streams)/.test(start))) {
     await runShape(shape, present, base);
   }
   if (shape === "split" && wantedCase(gatewayStopCase)) await runGatewayStops(present, base);
+  const wantsStreams = options.cases
+    ? wantedCase(streamsGroupCase)
+    : (wantedClients?.includes(kafkaStreams) ?? !(options.brief && shape === "one"));
+  if (wantsStreams && (reference || !options.bootstrap)) await runKafkaStreams(shape, base);
   if (wantsLogins && !options.bootstrap && !(options.brief && shape !== "one")) {
     await runSecured(shape, present, base);
   }
@@ -419,7 +453,10 @@ async function startReference(dir) {
   }
   const settings = ["offsets.topic.replication.factor", "transaction.state.log.replication.factor"];
   const config = Object.fromEntries([...settings, "transaction.state.log.min.isr"].map((key) => [key, 1]));
-  const cluster = new ReferenceCluster({ dir, options: { ...config, "group.initial.rebalance.delay.ms": 0 } });
+  const cluster = new ReferenceCluster({
+    dir,
+    options: { ...config, ...streamsGroupBounds, "group.initial.rebalance.delay.ms": 0 },
+  });
   await cluster.start();
   options.bootstrap = cluster.bootstrap;
   return cluster;

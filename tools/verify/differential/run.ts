@@ -58,6 +58,8 @@ const config = {
   "transaction.state.log.replication.factor": "1",
   "transaction.state.log.min.isr": "1",
   "group.initial.rebalance.delay.ms": "0",
+  "group.streams.initial.rebalance.delay.ms": "0",
+  "group.streams.assignment.interval.ms": "0",
 };
 /** ApiVersions reports a lower minimum for Produce than is supported, for librdkafka's sake. */
 const firstProduce = 3;

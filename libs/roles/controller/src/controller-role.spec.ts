@@ -213,6 +213,7 @@ describe("one controller", () => {
       [ApiKey.UnregisterBroker, 0],
       [ApiKey.AddRaftVoter, 1],
       [ApiKey.RemoveRaftVoter, 0],
+      [ApiKey.UnregisterController, 0],
     ];
     for (const [apiKey, version] of apiVersions) {
       const answer = await node.service.handle(kafkaCall(apiKey, version, Uint8Array.of(0xff, 0xff)), noContext);

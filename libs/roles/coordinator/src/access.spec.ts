@@ -202,7 +202,7 @@ it("ListGroups shows the groups that may be described, or all to who may describ
   };
   expect(await list()).toEqual([0]);
   expect(await list("DESCRIBE GROUP c")).toEqual([0, "c"]);
-  expect(await list("DESCRIBE CLUSTER")).toEqual([0, "c", "g", "h", "s", "t"]);
+  expect(await list("DESCRIBE CLUSTER")).toEqual([0, "app", "c", "g", "h", "s", "t"]);
   expect([...access.asked].sort()).toEqual([...listedPermissions(ApiKey.ListGroups, "coordinator")].sort());
 });
 

@@ -70,6 +70,27 @@ class RandomClients {
           topicPartitions: this.pick(null, [], [{ topicId: ORDERS_ID, partitions: few(int) }]),
         },
       ],
+      () => {
+        const memberEpoch = this.pick(0, 0, generation, -2);
+        const tasks = memberEpoch === 0 ? [] : this.pick(null, [], [{ subtopologyId: "0", partitions: few(int) }]);
+        const subtopology = () => ({
+          subtopologyId: this.pick("0", "1"),
+          sourceTopics: this.pick(["orders"], few(topic)),
+          copartitionGroups: this.pick([], [{ sourceTopics: [this.pick(0, -1, 5)] }]),
+        });
+        const body = {
+          ...who,
+          memberEpoch,
+          instanceId: instance,
+          rebalanceTimeoutMs: this.pick(30, int()),
+          topology: memberEpoch === 0 ? { epoch: this.pick(0, int()), subtopologies: few(subtopology) } : null,
+          activeTasks: tasks,
+          standbyTasks: tasks,
+          warmupTasks: tasks,
+        };
+        return [ApiKey.StreamsGroupHeartbeat, 1, body];
+      },
+      () => [ApiKey.StreamsGroupDescribe, 1, { groupIds: [who.groupId] }],
       () => [ApiKey.OffsetCommit, 9, { ...who, generationIdOrMemberEpoch: generation, topics: few(committed) }],
       () => [
         ApiKey.OffsetDelete,
@@ -90,10 +111,14 @@ class RandomClients {
 it.each([1, 2, 3, 4, 5, 6])("random requests do not stop a shard, and all are answered (seed %i)", async (seed) => {
   const clients = new RandomClients(new SeededRandom(seed));
   const cluster = new FakeCluster(1);
-  cluster.write([record("FeatureLevelRecord", { name: "group.version", featureLevel: 1 })]);
+  cluster.write(
+    ["group.version", "streams.version"].map((name) => record("FeatureLevelRecord", { name, featureLevel: 1 })),
+  );
   const one = await cluster.startCoordinator(1, {
     "group.min.session.timeout.ms": "1",
     "group.consumer.session.timeout.ms": "60",
+    "group.streams.session.timeout.ms": "60",
+    "group.streams.initial.rebalance.delay.ms": "5",
   });
   cluster.assignAll(1, 1);
   await one.ready();

@@ -33,6 +33,7 @@ export const mainClasses = {
   "kafka-producer-perf-test": `${tools}.ProducerPerformance`,
   "kafka-consumer-perf-test": `${tools}.ConsumerPerformance`,
   "kafka-e2e-latency": `${tools}.EndToEndLatency`,
+  "kafka-streams-groups": `${tools}.streams.StreamsGroupCommand`,
   "kafka-streams-application-reset": `${tools}.StreamsResetter`,
 };
 

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { normalise } from "./normalise.mjs";
+import { playStreamsMember } from "./streams-member.ts";
 
 const here = dirname(fileURLToPath(import.meta.url));
 export const script = JSON.parse(readFileSync(join(here, "script.json"), "utf8"));
@@ -14,7 +15,7 @@ const patienceMs = 30_000;
  *
  * A step: `tool`, `args` with {bootstrap} and {file:NAME}, `stdin`, `files` by name; `until`: repeat until the output matches all
  * of these expressions; `background`: keep running under this name until a step with `stop`; `sort`, `mask`: see normalise.mjs;
- * `unrecorded`: run without comparing the output.
+ * `unrecorded`: run without comparing the output; `streamsMember` instead of a tool: see streams-member.ts.
  */
 export async function play(steps, { runner, bootstrap, dir, say = () => undefined }) {
   const results = [];
@@ -22,6 +23,10 @@ export async function play(steps, { runner, bootstrap, dir, say = () => undefine
   for (const step of steps) {
     if (step.waitMs) {
       await new Promise((resolve) => setTimeout(resolve, step.waitMs));
+      continue;
+    }
+    if (step.streamsMember) {
+      await playStreamsMember(bootstrap, step.streamsMember);
       continue;
     }
     const files = step.files ?? {};

@@ -1,7 +1,7 @@
 // Runs Kafka's own command-line tools, unmodified, against Moldau, and compares their output with that against Apache Kafka
 // (../goldens/tools.txt).
-//   npx tsx tools/verify/conformance/tools/run.mjs            runs and compares
-//   npx tsx tools/verify/conformance/tools/run.mjs --record   runs against Apache Kafka and records the output
+//   npx tsx --conditions=@moldau/source tools/verify/conformance/tools/run.mjs            runs and compares
+//   npx tsx --conditions=@moldau/source tools/verify/conformance/tools/run.mjs --record   runs against Apache Kafka and records the output
 import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";

@@ -1,6 +1,6 @@
 // Runs the tools' script with Moldau's versions of Kafka's tools, and compares their output with that of Kafka's own tools against
 // Apache Kafka. Needs only Node.
-//   npx tsx tools/verify/conformance/tools/twins.mjs
+//   npx tsx --conditions=@moldau/source tools/verify/conformance/tools/twins.mjs
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { compareWithGoldens, comparisons } from "./compare.mjs";

@@ -3,6 +3,7 @@ import { configScenarios } from "./configs";
 import { groupScenarios } from "./groups";
 import { recordScenarios } from "./records";
 import type { Scenario } from "./scenario";
+import { streamsGroupScenarios } from "./streams-groups";
 import { topicScenarios } from "./topics";
 import { transactionScenarios } from "./transactions";
 
@@ -13,4 +14,5 @@ export const allScenarios: readonly Scenario[] = [
   ...transactionScenarios,
   ...clusterScenarios,
   ...configScenarios,
+  ...streamsGroupScenarios,
 ];

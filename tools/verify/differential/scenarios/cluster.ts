@@ -11,6 +11,16 @@ export const clusterScenarios = [
     await stage.each(ApiKey.ApiVersions, "no version", { ...client, clientSoftwareVersion: "" }, { from: 3 });
     await stage.each(ApiKey.ApiVersions, "bad name", { ...client, clientSoftwareName: "a b" }, { from: 3 });
     await stage.each(ApiKey.ApiVersions, "dash at the end", { ...client, clientSoftwareName: "a-" }, { from: 3 });
+    const { clusterId } = await stage.until(ApiKey.DescribeCluster, 0, {}, () => true);
+    for (const [label, expected] of Object.entries({
+      "this node": { clusterId, nodeId: 1 },
+      "other node": { clusterId, nodeId: 2 },
+      "other cluster": { clusterId: strangeId, nodeId: 1 },
+      "node without cluster": { nodeId: 1 },
+      "cluster without node": { clusterId },
+    })) {
+      await stage.ask(ApiKey.ApiVersions, 5, label, { ...client, ...expected });
+    }
   }),
   scenario("DescribeCluster", async (stage) => {
     await stage.each(ApiKey.DescribeCluster, "brokers", {});
@@ -44,6 +54,10 @@ export const clusterScenarios = [
     await stage.each(ApiKey.DescribeQuorum, "nothing", { topics: [] });
     await stage.each(ApiKey.UnregisterBroker, "stranger", { brokerId: 77 });
     await stage.each(ApiKey.UnregisterBroker, "negative", { brokerId: -1 });
+    const metadataLog = { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] };
+    const { leaderId } = (await stage.until(ApiKey.DescribeQuorum, 0, metadataLog, () => true)).topics[0].partitions[0];
+    await stage.each(ApiKey.UnregisterController, "active controller", { controllerId: leaderId });
+    await stage.each(ApiKey.UnregisterController, "stranger", { controllerId: 77 });
     const voter = {
       clusterId: null,
       timeoutMs: 1000,

@@ -145,9 +145,10 @@ export const groupScenarios = [
     await stage.each(ApiKey.DescribeGroups, "none", { groups: [] });
     await stage.each(ApiKey.DescribeGroups, "duplicate entry", { groups: ["warm", "warm"] });
     await stage.each(ApiKey.DeleteGroups, "none", { groupsNames: [] });
-    await stage.each(ApiKey.DeleteGroups, "duplicate entry", (version) => ({
-      groupsNames: [["warm2", "warm3", "warm4"][version]!, ["warm2", "warm3", "warm4"][version]!],
-    }));
+    await stage.each(ApiKey.DeleteGroups, "duplicate entry", (version) => {
+      const groupId = ["warm2", "warm3", "warm4"][version] ?? "g-none";
+      return { groupsNames: [groupId, groupId] };
+    });
     await stage.each(ApiKey.ListGroups, "empty ones", { statesFilter: ["Empty"] }, { from: 4 });
     await stage.each(ApiKey.ListGroups, "in small letters", { statesFilter: ["empty"] }, { from: 4 });
     await stage.each(ApiKey.ListGroups, "invalid state", { statesFilter: ["Asleep"] }, { from: 4 });

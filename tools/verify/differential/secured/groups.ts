@@ -269,7 +269,11 @@ export const transactionRights = checks("rights: transactions", async (stage): P
         ...own,
         producerId: strangeProducer,
         groupId: "g-one",
-        topics: topics.map((name) => ({ name, partitions: [{ partitionIndex: 0, committedOffset: 7 }] })),
+        topics: topics.map((name) => ({
+          name,
+          topicId: stage.topicIds.get(name),
+          partitions: [{ partitionIndex: 0, committedOffset: 7 }],
+        })),
       }),
     },
     {

@@ -6,6 +6,7 @@ import { expressionRights, groupRights, transactionRights } from "./groups";
 import { loginScenario, reauthenticationScenario } from "./logins";
 import { recordRights } from "./records";
 import { openRules, ruleScenarios } from "./rules";
+import { streamsGroupRights } from "./streams-groups";
 import { tokenScenario } from "./tokens";
 import { configRights, topicRights } from "./topics";
 
@@ -24,6 +25,7 @@ export const securedRounds: readonly {
       configRights,
       groupRights,
       expressionRights,
+      streamsGroupRights,
       transactionRights,
       clusterRights,
       ...accountScenarios,

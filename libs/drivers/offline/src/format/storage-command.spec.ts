@@ -62,6 +62,8 @@ it("formats each directory once, and adds the first users to the metadata", asyn
     ["FeatureLevelRecord", "metadata.version"],
     ["FeatureLevelRecord", "transaction.version"],
     ["FeatureLevelRecord", "eligible.leader.replicas.version"],
+    ["FeatureLevelRecord", "share.version"],
+    ["FeatureLevelRecord", "streams.version"],
     ["UserScramCredentialRecord", "alice"],
   ]);
   await expect(format()).rejects.toThrow(/already formatted. Use --ignore-formatted/);

@@ -196,7 +196,8 @@ it("translates metadata: no leaders, owner epochs above Kafka's leader epochs, f
   const image = kafka([
     record("FeatureLevelRecord", { name: "metadata.version", featureLevel: 27 }),
     record("FeatureLevelRecord", { name: "kraft.version", featureLevel: 1 }),
-    record("FeatureLevelRecord", { name: "share.version", featureLevel: 1 }),
+    record("FeatureLevelRecord", { name: "future.version", featureLevel: 1 }),
+    record("FeatureLevelRecord", { name: "streams.version", featureLevel: 1 }),
     record("FeatureLevelRecord", { name: "group.version", featureLevel: 1 }),
     record("TopicRecord", { name: "__consumer_offsets", topicId: OFFSETS }),
     partition(OFFSETS, 0, { replicas: [5], isr: [5], leaderEpoch: 11 }),
@@ -221,6 +222,7 @@ it("translates metadata: no leaders, owner epochs above Kafka's leader epochs, f
   expect(made.clusterId).toBe("MkU3OEVBNTcwNTJENDM2Qg");
   expect([...made.features]).toEqual([
     ["metadata.version", 25],
+    ["streams.version", 1],
     ["group.version", 1],
     ["moldau.security.version", 1],
     ["moldau.tiering.version", 1],
@@ -244,7 +246,7 @@ it("translates metadata: no leaders, owner epochs above Kafka's leader epochs, f
   expect(made.brokers.size).toBe(0);
   expect(notes).toEqual([
     "feature metadata.version is lowered from level 27 to 25",
-    "feature share.version (level 1) is not supported and is skipped",
+    "feature future.version (level 1) is not supported and is skipped",
     "skipped dynamic configuration of broker 6, whose directories were not given: num.io.threads",
     "topic __consumer_offsets: leader.replication.throttled.replicas refers to old broker ids and is skipped",
   ]);

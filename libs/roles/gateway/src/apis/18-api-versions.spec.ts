@@ -1,6 +1,16 @@
-import { Reader, readApiVersionsResponse, readResponseHeader, ApiKey, UNLIMITED } from "@moldau/protocol";
+import { KafkaError } from "@moldau/base";
+import {
+  Reader,
+  readApiVersionsResponse,
+  readResponseHeader,
+  ApiKey,
+  UNLIMITED,
+  writeApiVersionsRequest,
+  Writer,
+} from "@moldau/protocol";
 import type { Gateway } from "../gateway";
 import type { Call } from "../requests/call";
+import { advertisedVersions } from "../requests/served-apis";
 import { apiVersions } from "./18-api-versions";
 
 it("follows the features of the newest metadata, and is encoded once for each", () => {
@@ -17,4 +27,32 @@ it("follows the features of the newest metadata, and is encoded once for each", 
   expect([ask(), ask()]).toEqual([[1], [1]]);
   gateway.image = { offset: 2, features: new Map() };
   expect(ask()).toEqual([2]);
+});
+
+it.each([
+  ["the node of its port", { clusterId: "ours", nodeId: 2 }, 2, KafkaError.NONE],
+  ["any node at a bootstrap port", { clusterId: "ours", nodeId: 2 }, undefined, KafkaError.NONE],
+  ["another node than its port's", { clusterId: "ours", nodeId: 2 }, 3, KafkaError.REBOOTSTRAP_REQUIRED],
+  ["another cluster", { clusterId: "theirs", nodeId: 2 }, undefined, KafkaError.REBOOTSTRAP_REQUIRED],
+  ["a node without a cluster", { nodeId: 2 }, 2, KafkaError.INVALID_REQUEST],
+])("checks a client that expects %s", (_, expected, targetNode, errorCode) => {
+  const writer = new Writer();
+  writeApiVersionsRequest(writer, { clientSoftwareName: "a", clientSoftwareVersion: "1", ...expected }, 5);
+  const call = { apiKey: ApiKey.ApiVersions, version: 5, correlationId: 7, body: writer.toBytes(), budget: UNLIMITED };
+  const gateway = { image: { offset: 1, clusterId: "ours", features: new Map() }, addressedNode: () => targetNode };
+  const response = apiVersions({ ...call, client: { port: 1 }, targetNode }, gateway as unknown as Gateway, () => []);
+  expect(Buffer.concat(response as Uint8Array[]).readInt16BE(4)).toBe(errorCode);
+});
+
+it("hides streams groups and the versions that an older coordinator cannot decode, until the cluster is finalized", () => {
+  const newest = (level: number) => {
+    const advertised = advertisedVersions(new Map([["streams.version", level]]));
+    return [ApiKey.TxnOffsetCommit, ApiKey.DeleteGroups, ApiKey.StreamsGroupHeartbeat].map(
+      (key) => advertised.find(({ apiKey }) => apiKey === key)?.maxVersion,
+    );
+  };
+  expect([newest(0), newest(1)]).toEqual([
+    [5, 2, undefined],
+    [6, 3, 1],
+  ]);
 });
