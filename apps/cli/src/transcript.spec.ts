@@ -110,7 +110,7 @@ function addQueues({ shareGroups, streamsGroups }: FakeQueues): void {
   const group = { coordinator: 101, groupEpoch: 2, targetAssignmentEpoch: 2 };
   const member = { memberId: "m-1", memberEpoch: 2, clientId: "app", host: "/127.0.0.1" };
   const assignment = [{ topic: "orders", partitions: [0] }];
-  const figures = { lag: 2, waiting: 1, running: 1, delayed: 0, deadLettersPending: 0 };
+  const figures = { lag: 2, waiting: 1, running: 1, delayed: 0, deadLettersPending: 0, deadLetterProblem: null };
   const at = { topic: "orders", partition: 0, startOffset: 0, leaderEpoch: 0, error: null };
   const share = (groupId: string) => ({
     ...group,

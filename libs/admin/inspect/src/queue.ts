@@ -21,7 +21,7 @@ export interface QueueFigures {
 export interface QueuePartition extends TopicPartition, QueueFigures {
   /** Null if the group has not started to read the partition. */
   startOffset: number | null;
-  /** Why the figures are missing. */
+  /** Why the figures are missing, or why dead letters cannot be written. */
   error: string | null;
 }
 
@@ -115,6 +115,6 @@ function partitionOf(at: SharePartitionOffsets, oldestMs: number | undefined, no
     delayed,
     deadLettersPending,
     oldestSeconds: lag === 0 ? 0 : age,
-    error: at.error?.message ?? null,
+    error: at.error?.message ?? at.deadLetterProblem,
   };
 }

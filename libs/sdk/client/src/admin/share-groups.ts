@@ -85,6 +85,7 @@ function offsetsOf(
     running: known(data.running),
     delayed: known(data.delayed),
     deadLettersPending: known(data.deadLettersPending),
+    deadLetterProblem: data.deadLetterProblem || null,
     oldestTimestampMs: known(data.oldestTimestampMs),
   };
 }

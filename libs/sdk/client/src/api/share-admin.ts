@@ -37,6 +37,8 @@ export interface SharePartitionOffsets extends PartitionOutcome {
   delayed: number | null;
   /** Records that have failed, and whose dead letters are not written yet. */
   deadLettersPending: number | null;
+  /** Why these dead letters cannot be written, if the last attempt has failed. */
+  deadLetterProblem: string | null;
   /** The timestamp of the oldest unfinished record. */
   oldestTimestampMs: number | null;
 }

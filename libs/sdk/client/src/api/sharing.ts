@@ -109,7 +109,8 @@ export interface WorkerOptions<K = Uint8Array | null, V = Uint8Array | null> ext
   concurrency?: number | undefined;
   /**
    * The maximum number of jobs that are acquired ahead. Within this limit, the worker acquires as many jobs as it has
-   * finished in the last 100 ms, so a worker with slow jobs leaves the waiting jobs to other workers. Default: 1,000.
+   * finished in the last 100 ms, so a worker with slow jobs leaves the waiting jobs to other workers. Jobs that a slow
+   * job keeps from starting within 5 s are released, which uses up their first attempt. Default: 1,000.
    */
   prefetchMax?: number | undefined;
   /** How long a stop waits for running jobs before it aborts their signals and releases them. Default: 25 s. */

@@ -15,6 +15,8 @@ const DEFAULT_PREFETCH_MAX = 1_000;
 /** Kubernetes kills a pod 30 s after SIGTERM. */
 const DEFAULT_STOP_TIMEOUT_MS = 25_000;
 const PREFETCH_PERIOD_MS = 100;
+/** Jobs that were prefetched before the worker became slow are left to other workers after this time. */
+const SURPLUS_MS = 5_000;
 /** How long after a stop the jobs that are already acquired may start. */
 const DRAIN_MS = 1_000;
 /** Handlers that never wait for I/O would otherwise keep the event loop from renewing locks. */
@@ -106,7 +108,10 @@ class ShareWorker<K, V> implements Worker<K, V> {
     signal?.addEventListener("abort", stop);
     if (signal?.aborted) stop();
     else this.member.subscribe(topics).catch((error: Error) => this.stop(error));
-    while (this.state === "running") await this.waker.sleep(Infinity);
+    while (this.state === "running") {
+      this.member.releaseSurplus({ beforeMs: performance.now() - SURPLUS_MS, keptPerBroker: this.concurrency });
+      await this.waker.sleep(SURPLUS_MS / 5);
+    }
     signal?.removeEventListener("abort", stop);
     for (let leftMs; (leftMs = this.stoppedAtMs + stopTimeoutMs - performance.now()) > 0;) {
       const mayStartMore =

@@ -75,6 +75,16 @@ it("renews the taken and the unread records, and sorts acknowledgements that fin
   expect(lease.overlaps([acquired(5, 9)])).toBe(true);
 });
 
+it("releases unread records only in their first delivery", () => {
+  const first = leaseOf([batch(0, [0, 1, 2])], acquired(0, 2)).lease;
+  first.take();
+  first.releaseUnread();
+  expect([shown(first.takeUnsent()), first.openCount]).toEqual([["release 1-2"], 1]);
+  const again = leaseOf([batch(0, [0, 1, 2])], acquired(0, 2, 2)).lease;
+  again.releaseUnread();
+  expect([again.hasUnsent, again.unreadCount]).toEqual([false, 3]);
+});
+
 it("sends nothing after its locks are lost, and aborts the signal of running jobs", () => {
   const { lease, unsent } = leaseOf([batch(0, [0, 1, 2])], acquired(0, 2));
   const { signal } = lease;

@@ -22,7 +22,9 @@ export interface LeaseOwner {
 
 export class Lease implements SkipListener {
   readonly at: SharePartition;
-  /** When the locks were acquired or renewed, on the clock of `performance.now()`. */
+  /** On the clock of `performance.now()`. */
+  readonly acquiredAtMs: number;
+  /** When the locks were acquired or renewed. */
   lockedAtMs: number;
   lockMs: number;
   /** "requested": the application has asked for a renewal. "refused": the broker does not renew these locks. */
@@ -40,7 +42,7 @@ export class Lease implements SkipListener {
     options: AcquiredRecordsOptions & { at: SharePartition; nowMs: number; lockMs: number },
   ) {
     this.at = options.at;
-    this.lockedAtMs = options.nowMs;
+    this.acquiredAtMs = this.lockedAtMs = options.nowMs;
     this.lockMs = options.lockMs;
     this.unread = new AcquiredRecords(options, this);
     const ranges = this.unread.remainingRanges();
@@ -99,6 +101,14 @@ export class Lease implements SkipListener {
     }
     this.taken.delete(offset);
     this.add(offset, offset, type);
+  }
+
+  /** Releases the unread records. That uses up an attempt, so it spares records that were delivered before. */
+  releaseUnread(): void {
+    const ranges = this.unread?.remainingRanges() ?? [];
+    if (ranges.some(({ deliveryCount }) => deliveryCount > 1)) return;
+    this.unread = undefined;
+    for (const { firstOffset, lastOffset } of ranges) this.add(firstOffset, lastOffset, "release");
   }
 
   takeUnsent(): AcknowledgedRange[] {

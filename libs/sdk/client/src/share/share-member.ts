@@ -128,6 +128,15 @@ export class ShareMember implements SessionHost {
     return undefined;
   }
 
+  /** Releases records that have been unread since before `beforeMs`, if there are more than `keptPerBroker`. */
+  releaseSurplus({ beforeMs, keptPerBroker }: { beforeMs: number; keptPerBroker: number }): void {
+    let count = 0;
+    for (const lease of this.unread) {
+      count += lease.unreadCount;
+      if (count > keptPerBroker * this.sessions.size && lease.acquiredAtMs < beforeMs) lease.releaseUnread();
+    }
+  }
+
   /** Call this when the application wants more records than before. */
   wake(): void {
     for (const session of this.sessions.values()) session.wake();
