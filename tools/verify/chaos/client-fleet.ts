@@ -45,6 +45,8 @@ const letters: Record<ClientKind, string> = {
   "assign-consumer": "c",
   "group-consumer": "g",
   "next-group-consumer": "n",
+  "share-consumer": "s",
+  "share-worker": "w",
   auditor: "a",
   administrator: "m",
   "final-reader": "r",

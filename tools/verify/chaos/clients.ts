@@ -14,6 +14,8 @@ export type ClientKind =
   | "assign-consumer"
   | "group-consumer"
   | "next-group-consumer"
+  | "share-consumer"
+  | "share-worker"
   | "final-reader"
   | "auditor"
   | "administrator"

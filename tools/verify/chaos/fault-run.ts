@@ -11,6 +11,7 @@ import type { Cluster } from "./cluster/nodes";
 import type { FaultClass } from "./options";
 import { type Run, startCluster } from "./cluster/prepare";
 import { describe, schedule, slotMs } from "./faults/schedule";
+import { createShareGroup, drainShareGroup } from "./share/share-workload";
 
 export const topics: readonly TopicPlan[] = [
   { name: "orders", partitions: 3 },
@@ -28,6 +29,7 @@ export async function faultRun(run: Run): Promise<number> {
   const random = new SeededRandom(options.seed + 1);
   // Short segments, so that faults coincide with segment rolls and deletions.
   await startCluster(run, topics, { "segment.ms": "20000" });
+  if (options.share) await createShareGroup(run);
   const fleet = new ClientFleet({
     directory,
     program: join(directory, "programs", "client.cjs"),
@@ -48,6 +50,7 @@ export async function faultRun(run: Run): Promise<number> {
     auditor: 1,
     administrator: 1,
     ...(run.librdkafka ? { "rdkafka-producer": 1, "rdkafka-consumer": 1 } : {}),
+    ...(options.share ? { "share-consumer": 3, "share-worker": 1 } : {}),
     // The second and the third share a transactional id and fence each other.
     ...(run.transactions ? { "rdkafka-transactor": 3, "rdkafka-transformer": 2, "rdkafka-committed-consumer": 1 } : {}),
   });
@@ -91,7 +94,7 @@ export async function faultRun(run: Run): Promise<number> {
   say("healing: restarting and resuming all processes, reconnecting the network");
   await healEverything(env);
   await delay(restMs);
-  const outcome = await finalReads(env);
+  const outcome = await finalReads(env, options.share ? () => drainShareGroup(run, topics) : undefined);
   clearInterval(status);
   const faults = [...applied].map(([name, count]) => `${name} ${count}`).join(", ");
   return judge(run, fleet, `${options.minutes} min of faults: ${faults}`, outcome);
@@ -110,7 +113,10 @@ async function healEverything(env: FaultEnvironment): Promise<void> {
 }
 
 /** Lets producers finish, then reads all partitions and the group's offsets with a new consumer, within 200 s in total. */
-export async function finalReads(env: Pick<FaultEnvironment, "cluster" | "fleet" | "say">): Promise<Outcome> {
+export async function finalReads(
+  env: Pick<FaultEnvironment, "cluster" | "fleet" | "say">,
+  drain?: () => Promise<Outcome["amend"]>,
+): Promise<Outcome> {
   const fromMs = monotonicMs();
   const leftMs = () => Math.max(1, fromMs + finalReadsMs - monotonicMs());
   const missing = await env.cluster.becomeReady(60_000);
@@ -134,6 +140,8 @@ export async function finalReads(env: Pick<FaultEnvironment, "cluster" | "fleet"
     ],
     Math.min(leftMs(), 30_000),
   );
+  const amend = await drain?.();
+  late.push(...(await env.fleet.stop(["share-consumer", "share-worker"], 60_000)));
   const tookMs = monotonicMs() - fromMs;
   env.fleet.killAll();
   const problems = [
@@ -144,7 +152,7 @@ export async function finalReads(env: Pick<FaultEnvironment, "cluster" | "fleet"
     ...(late.length > 0 ? [`clients that did not finish: ${late.join(", ")}`] : []),
   ];
   for (const problem of problems) env.say(problem);
-  return { completed: problems.length === 0, detail: problems.join("; ") || undefined, tookMs };
+  return { completed: problems.length === 0, detail: problems.join("; ") || undefined, tookMs, amend };
 }
 
 export function statusLines(

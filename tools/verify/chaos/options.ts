@@ -25,6 +25,8 @@ export interface ChaosOptions {
   hostile: boolean;
   seed: number;
   transactions: boolean;
+  /** A share group also works through the topics of a run with faults. */
+  share: boolean;
   durability: "fsync" | "os";
   /** Directory for history, logs and data; undefined: a temporary one, which is kept only after a violation. */
   keep: string | undefined;
@@ -77,6 +79,7 @@ clients in other processes use it, and checks the recorded history of these clie
   --rate N             operations a second of all clients together (default 100)
   --txn                also run transactional producers and read_committed consumers (librdkafka); a full upgrade does
                        unless --no-txn
+  --share              also run a share group, whose jobs succeed, fail and become dead letters
   --durability MODE    os (default; one storage node at a time loses power) or fsync (several or all may lose it at once)
   --failover N         instead of faults: kill -9 a partition's leader N times; measure the time to the next acknowledged write
   --stops N            instead of faults: stop each process cleanly N times; measure the slowest send, poll and commit
@@ -125,6 +128,10 @@ export function parseOptions(args: readonly string[], nowMs: number): ChaosOptio
   for (const name of ["apache-kafka", "at-least-once"] as const) {
     if (values[name] && !values.streams) throw new UsageError(`--${name} needs --streams`);
   }
+  const otherRuns = [values.failover, values.stops, values.clients, values.upgrade, values.day, values.streams];
+  if (values.share && (otherRuns.some(Boolean) || values.faults === hostile)) {
+    throw new UsageError("--share needs a run with scheduled faults");
+  }
   return {
     minutes: positive("--minutes", values.minutes),
     ...(values.faults === hostile
@@ -132,6 +139,7 @@ export function parseOptions(args: readonly string[], nowMs: number): ChaosOptio
       : { faults: parseFaults(values.faults), hostile: false }),
     seed: values.seed === undefined ? Math.floor(nowMs / 1000) % 1_000_000 : whole("--seed", values.seed, 0),
     transactions: values.txn ?? (values.upgrade && !values.brief),
+    share: values.share,
     durability: oneOf("--durability", values.durability, ["os", "fsync"] as const),
     keep: values.keep,
     mutant: values.mutant,
@@ -165,6 +173,7 @@ function parse(args: readonly string[]) {
         faults: { type: "string", default: faultClasses.join(",") },
         seed: { type: "string" },
         rate: { type: "string", default: "100" },
+        share: { type: "boolean", default: false },
         txn: { type: "boolean" },
         durability: { type: "string", default: "os" },
         failover: { type: "string" },

@@ -12,6 +12,8 @@ export interface Outcome {
   completed: boolean;
   detail?: string;
   tookMs: number;
+  /** Adds what only the run knows to the history of the clients. */
+  amend?: (events: readonly HistoryEvent[]) => HistoryEvent[];
 }
 
 /** Additional checks of a kind of run. */
@@ -34,7 +36,8 @@ export async function judge(
 ): Promise<number> {
   const files = readdirSync(fleet.historyDirectory).sort();
   const histories = files.map((name) => fromLines(readFileSync(join(fleet.historyDirectory, name), "utf8"), name));
-  const events: HistoryEvent[] = settleCommits(merge(histories));
+  const recorded = settleCommits(merge(histories));
+  const events: HistoryEvent[] = outcome.amend?.(recorded) ?? recorded;
   const lastMs = events.length === 0 ? 0 : Number.MAX_SAFE_INTEGER;
   events.push({ type: "final-reads", completed: outcome.completed, detail: outcome.detail, atMs: lastMs });
   writeFileSync(join(run.directory, "history.jsonl"), events.map(toLine).join(""));

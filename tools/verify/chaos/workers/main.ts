@@ -5,6 +5,7 @@ import { assigned, member } from "./consumers";
 import { life, progress, task } from "./context";
 import { onProbe, producer } from "./producer";
 import { auditor, finalReader } from "./readers";
+import { shareConsumer, shareWorker } from "./share-members";
 
 const kinds: Partial<Record<ClientKind, () => Promise<void>>> = {
   producer,
@@ -12,6 +13,8 @@ const kinds: Partial<Record<ClientKind, () => Promise<void>>> = {
   "assign-consumer": assigned,
   "group-consumer": () => member("classic"),
   "next-group-consumer": () => member("consumer"),
+  "share-consumer": shareConsumer,
+  "share-worker": shareWorker,
   auditor,
   administrator,
   "final-reader": finalReader,
