@@ -54,9 +54,9 @@ async function order(url: string, customer: string, count: number): Promise<void
 }
 
 export const serviceExamples: Check = {
-  what: "docs/examples: an HTTP service and a worker",
+  what: "docs/examples: an HTTP service, a worker and a job queue",
   async run(place) {
-    await compile(place, "http-service", "worker");
+    await compile(place, "http-service", "worker", "queue");
     await withCluster(place, async (KAFKA) => {
       const worker = new Running(place, "worker", { KAFKA });
       await withService(place, KAFKA, async (url) => {
@@ -67,6 +67,10 @@ export const serviceExamples: Check = {
         await worker.printed(/^ada gets 2 tea$/m);
       });
       await worker.end();
+      const queue = new Running(place, "queue", { KAFKA });
+      await queue.printed(/^sent to ada@example.com in attempt 2$/m);
+      await queue.printed(/RejectedJobError: nobody is not an address$/m);
+      await queue.end();
     });
   },
 };
