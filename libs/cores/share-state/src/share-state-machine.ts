@@ -88,9 +88,9 @@ export class ShareStateMachine implements ShardMachine<
       case "initialize":
         return this.checkPartition(request.key) ?? this.initialize(request, step);
       case "read":
-        return this.checkPartition(request.key) ?? this.read(request, step);
+        return this.read(request, step);
       case "write":
-        return this.checkPartition(request.key) ?? this.write(request, step);
+        return this.write(request, step);
       case "delete":
         return this.checkPartition(request.key) ?? this.delete(request.key, step);
       case "summarize":
@@ -132,6 +132,8 @@ export class ShareStateMachine implements ShardMachine<
     if (stored === undefined) return invalid("Read operation on uninitialized share partition not allowed.");
     const { snapshot } = stored;
     if (isOlder(leaderEpoch, snapshot.leaderEpoch)) return fencedLeader;
+    const unknown = this.checkPartition(key);
+    if (unknown !== undefined) return unknown;
     const { snapshotEpoch, stateEpoch, startOffset, deliveryCompleteCount, stateBatches } = snapshot;
     if (leaderEpoch > snapshot.leaderEpoch) {
       this.update(stored, { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches: [] }, step);
@@ -145,6 +147,8 @@ export class ShareStateMachine implements ShardMachine<
     const { snapshot } = stored;
     if (isOlder(ask.leaderEpoch, snapshot.leaderEpoch)) return fencedLeader;
     if (isOlder(ask.stateEpoch, snapshot.stateEpoch)) return fencedState;
+    const unknown = this.checkPartition(ask.key);
+    if (unknown !== undefined) return unknown;
     const { stateBatches } = ask;
     if (
       !stateBatches.every((each) => each.firstOffset <= each.lastOffset && Number.isSafeInteger(each.lastOffset + 1))

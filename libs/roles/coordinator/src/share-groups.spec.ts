@@ -75,7 +75,7 @@ async function deleteGroup(): Promise<number> {
   return results[0]!.errorCode;
 }
 
-it("the first heartbeat returns partitions whose state exists, and new partitions follow", async () => {
+it("the first heartbeat returns partitions whose state exists, and added partitions start at 0", async () => {
   await start();
   const joined = await beat("a", 0);
   expect(partitionsOf(joined)).toEqual([0, 1]);
@@ -83,6 +83,7 @@ it("the first heartbeat returns partitions whose state exists, and new partition
   expect((await beat("a", joined.memberEpoch)).assignment).toBeNull();
   cluster.write([partitionRecord(ORDERS_ID, 2)]);
   expect(partitionsOf(await beat("a", joined.memberEpoch))).toEqual([0, 1, 2]);
+  expect(await startOffsets()).toEqual([-1, -1, 0]);
   // The response with the new epoch was lost.
   expect(partitionsOf(await beat("a", joined.memberEpoch))).toEqual([0, 1, 2]);
   expect((await beat("a", 99)).errorCode).toBe(KafkaError.FENCED_MEMBER_EPOCH);

@@ -14,8 +14,15 @@ export function raiseShareEpoch(state: GroupState, group: ShareGroup, reason: st
   const value = { epoch: epochs.epoch + 1, metadataHash: hashOf(assignableOf(state, group)) };
   recordAndApply(state, step, { kind: "share", name: "ShareGroupMetadata", groupId, value });
   group.reason = reason;
-  if (group.members.size === 0) step.report({ event: "group is empty", groupId, generation: value.epoch });
-  else step.report({ event: "rebalance started", groupId, generation: epochs.epoch, reason });
+  if (group.members.size > 0)
+    return step.report({ event: "rebalance started", groupId, generation: epochs.epoch, reason });
+  recordAssignmentEpoch(state, group, step);
+  step.report({ event: "group is empty", groupId, generation: value.epoch });
+}
+
+function recordAssignmentEpoch(state: GroupState, { groupId, epochs }: ShareGroup, step: Step): void {
+  const value = { assignmentEpoch: epochs.epoch, assignmentTimestamp: step.nowMs };
+  recordAndApply(state, step, { kind: "share", name: "ShareGroupTargetAssignmentMetadata", groupId, value });
 }
 
 /** Follows changes of the subscribed topics, and computes the target if the group epoch is ahead of it. */
@@ -39,8 +46,7 @@ export function updateShareTarget(state: GroupState, group: ShareGroup, step: St
     const value = { topicPartitions: topicPartitionsOf(target) };
     recordAndApply(state, step, { kind: "share", name: "ShareGroupTargetAssignmentMember", groupId, memberId, value });
   }
-  const value = { assignmentEpoch: epochs.epoch, assignmentTimestamp: step.nowMs };
-  recordAndApply(state, step, { kind: "share", name: "ShareGroupTargetAssignmentMetadata", groupId, value });
+  recordAssignmentEpoch(state, group, step);
   const facts = { generation: epochs.epoch, memberCount: members.length, protocol: SHARE_ASSIGNOR, reason, tookMs: 0 };
   step.report({ event: "rebalance completed", groupId, ...facts });
 }

@@ -17,7 +17,7 @@ export const shareGroupType: GroupType<ShareGroup> = {
 
   checkOffsetCommit: () => KafkaError.GROUP_ID_NOT_FOUND,
   onOffsetCommit: () => undefined,
-  checkOffsetFetch: () => KafkaError.GROUP_ID_NOT_FOUND,
+  checkOffsetFetch: () => KafkaError.NONE,
   checkOffsetDelete: () => KafkaError.GROUP_ID_NOT_FOUND,
   subscriptionOf: () => () => false,
   retentionStartOf: () => undefined,

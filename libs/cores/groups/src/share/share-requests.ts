@@ -43,6 +43,7 @@ export function decideShareRequest(
 
 /** Source: ShareGroup.asDescribedGroup. */
 function describeShareGroup(state: GroupState, groupId: string): DescribedShareGroup {
+  if (groupId === "") return { groupId, errorCode: KafkaError.INVALID_GROUP_ID };
   const group = findShareGroup(state, groupId);
   if ("errorCode" in group) return { groupId, ...group };
   return {

@@ -28,14 +28,18 @@ export function partitionsWithState({ cluster }: GroupState, group: ShareGroup |
   return new Map([...initialized].filter(([topicId]) => cluster.topicName(topicId) !== undefined));
 }
 
-export function beginInitialize(state: GroupState, { groupId }: Ask<"shareBeginInitialize">, step: Step): Assignment {
+export function beginInitialize(
+  state: GroupState,
+  { groupId }: Ask<"shareBeginInitialize">,
+  step: Step,
+): ShareCalls["shareBeginInitialize"]["reply"] {
   const group = state.shareGroups.get(groupId);
-  if (group === undefined) return NO_PARTITIONS;
+  if (group === undefined) return { missing: NO_PARTITIONS, initialized: NO_PARTITIONS };
   const subscribed = new Map<Uuid, number[]>();
   for (const topic of group.subscribedNames().flatMap((name) => state.cluster.topic(name) ?? [])) {
     subscribed.set(topic.id, [...Array<number>(topic.partitionCount).keys()]);
   }
-  return markInitializing(state, group, subscribed, step);
+  return { missing: markInitializing(state, group, subscribed, step), initialized: group.statePartitions.initialized };
 }
 
 export function beginReset(state: GroupState, ask: Ask<"shareBeginReset">, step: Step): ShareRejection | null {

@@ -44,7 +44,6 @@ export const describeShareGroupOffsets: ApiHandler = async (call, context, signa
   const request = decode(call, readDescribeShareGroupOffsetsRequest);
   const groups = await mapInTurns(context.clock, request.groups, async ({ groupId, topics }) => {
     if (!mayUseGroup(call, context, DESCRIBE, groupId)) return { groupId, errorCode: GROUP_AUTHORIZATION_FAILED };
-    if (groupId === "") return { groupId, errorCode: KafkaError.INVALID_GROUP_ID };
     const answer = await context.shards.ask(groupId, "sharePartitions", { groupId }, signal);
     if ("refused" in answer) return { groupId, errorCode: answer.refused };
     const asked = topics === null ? visibleTopics(call, context, answer.reply) : namedTopics(call, context, topics);

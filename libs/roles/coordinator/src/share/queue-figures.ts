@@ -1,10 +1,14 @@
+import { KafkaError, type NodeId } from "@moldau/base";
+import type { DescribeSharePartitionsReply } from "@moldau/contracts";
+import type { MetadataImage } from "@moldau/metadata";
+import { type Peers, PeerUnavailable } from "@moldau/rpc";
 import type { TopicPartitionId } from "./share-state-client";
 
 /** A share-partition as its leader sees it. */
-export type QueueFigures = Record<
-  "startOffset" | "waiting" | "running" | "delayed" | "deadLettersPending" | "oldestTimestampMs",
-  number
-> & { deadLetterProblem: string };
+export type QueueFigures = DescribeSharePartitionsReply["partitions"][number];
+
+const PARTITIONS_PER_REQUEST = 500;
+const TIMEOUT_MS = 5000;
 
 /** Records that the group has not finished (KIP-1226). */
 export function lagOf({ waiting, running, delayed, deadLettersPending }: QueueFigures): number {
@@ -15,10 +19,32 @@ export function lagOf({ waiting, running, delayed, deadLettersPending }: QueueFi
  * Asks the partitions' leaders, and returns their figures in order. A partition has none if its leader does not
  * respond, or if the group has no start offset for it yet.
  */
-export function queueFigures(
-  _context: object,
-  _groupId: string,
+export async function queueFigures(
+  { peers, nodeId, image }: { peers: Peers; nodeId: NodeId; image(): MetadataImage },
+  groupId: string,
   partitions: readonly TopicPartitionId[],
 ): Promise<(QueueFigures | undefined)[]> {
-  return Promise.resolve(partitions.map(() => undefined));
+  const byLeader = new Map<NodeId, TopicPartitionId[]>();
+  for (const each of partitions) {
+    const leader = image().partition(each.topicId, each.partition)?.leader ?? -1;
+    if (leader >= 0 && !byLeader.has(leader)) byLeader.set(leader, []);
+    byLeader.get(leader)?.push(each);
+  }
+  const figures = new Map<TopicPartitionId, QueueFigures>();
+  const call = { traceparent: "", deadlineMs: TIMEOUT_MS, callerNodeId: nodeId };
+  const ask = async ([leader, led]: [NodeId, TopicPartitionId[]]): Promise<void> => {
+    try {
+      for (let from = 0; from < led.length; from += PARTITIONS_PER_REQUEST) {
+        const some = led.slice(from, from + PARTITIONS_PER_REQUEST);
+        const reply = await peers.broker(leader).describeSharePartitions({ groupId, partitions: some }, call);
+        reply.partitions.forEach((each, i) => {
+          if (each.errorCode === KafkaError.NONE && each.startOffset >= 0) figures.set(some[i]!, each);
+        });
+      }
+    } catch (error) {
+      if (!(error instanceof PeerUnavailable)) throw error;
+    }
+  };
+  await Promise.all([...byLeader].map(ask));
+  return partitions.map((each) => figures.get(each));
 }

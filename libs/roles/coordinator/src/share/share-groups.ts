@@ -3,7 +3,7 @@ import { type Assignment, assignmentOf } from "@moldau/groups";
 import type { MetadataImage } from "@moldau/metadata";
 import { type Logger, rateLimited } from "@moldau/telemetry";
 import type { GroupShards } from "../groups/group-kind";
-import type { Outcome, ShareStateClient, TopicPartitionId } from "./share-state-client";
+import type { Outcome, PartitionStart, ShareStateClient, TopicPartitionId } from "./share-state-client";
 
 export interface ShareGroupsContext {
   readonly shards: GroupShards;
@@ -39,10 +39,7 @@ export class ShareGroups {
   }
 
   /** Returns an outcome for each partition, or one for the group. */
-  reset(
-    groupId: string,
-    offsets: readonly (TopicPartitionId & { startOffset: number })[],
-  ): Promise<Outcome | Outcome[]> {
+  reset(groupId: string, offsets: readonly PartitionStart[]): Promise<Outcome | Outcome[]> {
     const { shards, state } = this.context;
     return this.inTurn(groupId, async () => {
       const begun = await shards.ask(groupId, "shareBeginReset", { groupId, partitions: toAssignment(offsets) });
@@ -75,8 +72,12 @@ export class ShareGroups {
   private async initializeNow(groupId: string): Promise<void> {
     const { shards, state, log } = this.context;
     const begun = await shards.ask(groupId, "shareBeginInitialize", { groupId });
-    if ("refused" in begun || begun.reply.size === 0) return;
-    const missing = partitionsOf(begun.reply);
+    if ("refused" in begun || begun.reply.missing.size === 0) return;
+    // A partition that is added to one of the group's topics starts at 0, or "latest" would skip its first records.
+    const missing = partitionsOf(begun.reply.missing).map((each) => ({
+      ...each,
+      startOffset: begun.reply.initialized.has(each.topicId) ? 0 : -1,
+    }));
     const outcomes = await state.create(groupId, missing);
     const failed = outcomes.find(({ errorCode }) => errorCode !== KafkaError.NONE);
     if (failed !== undefined) {
@@ -85,7 +86,11 @@ export class ShareGroups {
         "partitions of a share group are not assigned until their state is written; check __share_group_state",
       );
     }
-    const partitions = toAssignment(missing.filter((_, i) => outcomes[i]!.errorCode === KafkaError.NONE));
+    // A topic counts as a whole, so that the next attempt does not take its remaining partitions for added ones.
+    const incomplete = new Set(
+      missing.filter((_, i) => outcomes[i]!.errorCode !== KafkaError.NONE).map(({ topicId }) => topicId),
+    );
+    const partitions = toAssignment(missing.filter(({ topicId }) => !incomplete.has(topicId)));
     await shards.ask(groupId, "shareEndInitialize", { groupId, partitions });
   }
 

@@ -32,6 +32,10 @@ export interface TopicPartitionId {
   readonly partition: number;
 }
 
+export interface PartitionStart extends TopicPartitionId {
+  readonly startOffset: number;
+}
+
 /** The outcome for one partition. */
 export interface Outcome {
   readonly errorCode: number;
@@ -67,14 +71,13 @@ const retriable: ReadonlySet<number> = new Set([
 export class ShareStateClient {
   constructor(private readonly context: ShareStateClientContext) {}
 
-  /** Creates the state of partitions that have none. Their leaders apply `share.auto.offset.reset`. */
-  create(groupId: string, partitions: readonly TopicPartitionId[]): Promise<Outcome[]> {
-    const unset = partitions.map((each) => ({ ...each, startOffset: -1 }));
-    return this.initialize(groupId, unset, { keepExisting: true });
+  /** Creates the state of partitions that have none. For start offset -1, the leader applies `share.auto.offset.reset`. */
+  create(groupId: string, partitions: readonly PartitionStart[]): Promise<Outcome[]> {
+    return this.initialize(groupId, partitions, { keepExisting: true });
   }
 
   /** Replaces the state, with a new state epoch. */
-  reset(groupId: string, partitions: readonly (TopicPartitionId & { startOffset: number })[]): Promise<Outcome[]> {
+  reset(groupId: string, partitions: readonly PartitionStart[]): Promise<Outcome[]> {
     return this.initialize(groupId, partitions, { keepExisting: false });
   }
 
@@ -98,7 +101,7 @@ export class ShareStateClient {
 
   private initialize(
     groupId: string,
-    partitions: readonly (TopicPartitionId & { startOffset: number })[],
+    partitions: readonly PartitionStart[],
     { keepExisting }: { keepExisting: boolean },
   ): Promise<Outcome[]> {
     const withEpoch = partitions.map((each) => ({ ...each, stateEpoch: -1 }));
