@@ -156,6 +156,9 @@ export class FakeCluster {
           [Symbol.asyncDispose]: () => this.close(),
         };
       },
+      createShareConsumer: () => {
+        throw new Error("the fake cluster has no share groups");
+      },
       createConsumer: (options) => new FakeConsumer(this, options.groupId, options.offsetReset, options.onAssigned),
       examineConnections: ({ bootstrap }) =>
         Promise.resolve(bootstrap.map((address) => ({ address, error: null, ...this.connection }))),

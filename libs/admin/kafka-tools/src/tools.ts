@@ -25,6 +25,10 @@ import { consoleProducerTool } from "./console/console-producer-tool";
 import { schemaTwins } from "./console/schema-classes";
 import { consumerGroupsTool } from "./consumer-groups/consumer-groups-tool";
 import { replicaVerificationTool } from "./replica-verification/replica-verification-tool";
+import { consoleShareConsumerTool } from "./share-groups/console-share-consumer-tool";
+import { shareConsumerPerfTestTool } from "./share-groups/share-consumer-perf-test-tool";
+import { shareGroupsTool } from "./share-groups/share-groups-tool";
+import { verifiableShareConsumerTool } from "./share-groups/verifiable-share-consumer-tool";
 import { runTool } from "./run-tool";
 import type { KafkaTool } from "./tool";
 import { streamsGroupsTool } from "./streams/streams-groups-tool";
@@ -39,6 +43,8 @@ export const kafkaTools: readonly KafkaTool[] = [
   consoleConsumerTool,
   consumerGroupsTool,
   groupsTool,
+  shareGroupsTool,
+  consoleShareConsumerTool,
   aclsTool,
   getOffsetsTool,
   reassignPartitionsTool,
@@ -55,10 +61,12 @@ export const kafkaTools: readonly KafkaTool[] = [
   delegationTokensTool,
   producerPerfTestTool,
   consumerPerfTestTool,
+  shareConsumerPerfTestTool,
   e2eLatencyTool,
   verifiableProducerTool,
   verifiableConsumerTool,
   streamsGroupsTool,
+  verifiableShareConsumerTool,
   streamsResetTool,
   ...schemaTwins(consoleProducerTool, "line-reader"),
   ...schemaTwins(consoleConsumerTool, "formatter"),

@@ -13,6 +13,9 @@ const config = {
   "transaction.state.log.num.partitions": "2",
   "transaction.state.log.replication.factor": "1",
   "transaction.state.log.min.isr": "1",
+  "share.coordinator.state.topic.num.partitions": "2",
+  "share.coordinator.state.topic.replication.factor": "1",
+  "share.coordinator.state.topic.min.isr": "1",
   "group.initial.rebalance.delay.ms": "0",
   // There are access rights to list and to change, and nobody needs any.
   "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",

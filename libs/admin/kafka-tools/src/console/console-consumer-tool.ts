@@ -1,7 +1,7 @@
 // kafka-console-consumer. Source: org.apache.kafka.tools.consumer.ConsoleConsumer of Kafka 4.1.
 import type { Admin, Consumer, ConsumerOptions, IncomingRecord } from "@moldau/client";
 import { parsePairs } from "@moldau/admin-kit";
-import { bootstrapServer, type Options, requireOptions } from "../options";
+import { bootstrapServer, type OptionDefinition, type Options, requireOptions } from "../options";
 import type { KafkaTool, ToolRun } from "../tool";
 import { ToolError, ToolUsageError } from "../tool-error";
 import { topicNames } from "../topic-names";
@@ -13,6 +13,22 @@ const DEFAULT_FORMATTER = "org.apache.kafka.tools.consumer.DefaultMessageFormatt
 /** Longest wait for records, so that an interruption is noticed in time. */
 const POLL_MS = 500;
 const COMMIT_INTERVAL_MS = 5_000;
+
+export const formatterOptions: readonly OptionDefinition[] = [
+  { flag: "formatter", value: "class", default: DEFAULT_FORMATTER, help: "class that formats records" },
+  {
+    flag: "property",
+    also: "formatter-property",
+    value: "key=value",
+    help:
+      "property of the formatter; may be repeated: print.timestamp, print.key, print.offset, print.epoch, print.partition, print.headers, " +
+      "print.value, key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer, " +
+      "headers.deserializer",
+  },
+  { flag: "formatter-config", value: "file", help: "file with properties of the formatter" },
+  { flag: "key-deserializer", value: "class", help: "class that decodes keys" },
+  { flag: "value-deserializer", value: "class", help: "class that decodes values" },
+];
 
 export const consoleConsumerTool: KafkaTool = {
   name: "kafka-console-consumer",
@@ -49,19 +65,7 @@ export const consoleConsumerTool: KafkaTool = {
         default: "read_uncommitted",
         help: "read_committed skips records of open and aborted transactions",
       },
-      { flag: "formatter", value: "class", default: DEFAULT_FORMATTER, help: "class that formats records" },
-      {
-        flag: "property",
-        also: "formatter-property",
-        value: "key=value",
-        help:
-          "property of the formatter; may be repeated: print.timestamp, print.key, print.offset, print.epoch, print.partition, print.headers, " +
-          "print.value, key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer, " +
-          "headers.deserializer",
-      },
-      { flag: "formatter-config", value: "file", help: "file with properties of the formatter" },
-      { flag: "key-deserializer", value: "class", help: "class that decodes keys" },
-      { flag: "value-deserializer", value: "class", help: "class that decodes values" },
+      ...formatterOptions,
       {
         flag: "consumer-property",
         also: "command-property",
@@ -142,7 +146,7 @@ function groupOf(options: Options, properties: ReadonlyMap<string, string>): str
   return [...ids][0];
 }
 
-async function formatterProperties(tool: ToolRun): Promise<Map<string, string>> {
+export async function formatterProperties(tool: ToolRun): Promise<Map<string, string>> {
   const { options } = tool;
   const properties = await tool.properties("formatter-config");
   for (const what of ["key", "value"]) {

@@ -1,5 +1,5 @@
-// Formats records of __consumer_offsets and __transaction_state as JSON. Source: OffsetsMessageFormatter,
-// GroupMetadataMessageFormatter and TransactionLogMessageFormatter of Kafka 4.1, which write no newline between records either.
+// Formats records of the coordinators' topics as JSON. Source: OffsetsMessageFormatter, GroupMetadataMessageFormatter,
+// TransactionLogMessageFormatter and ShareGroupStateMessageFormatter, which write no newline between records either.
 import type { IncomingRecord } from "@moldau/client";
 import {
   type FieldShape,
@@ -10,6 +10,10 @@ import {
   readOffsetCommitKey,
   readOffsetCommitValue,
   Reader,
+  readShareSnapshotKey,
+  readShareSnapshotValue,
+  readShareUpdateKey,
+  readShareUpdateValue,
   readTransactionLogKey,
   readTransactionLogValue,
   recordShapes,
@@ -42,6 +46,22 @@ const kinds: Readonly<Record<string, ReadonlyMap<number, Kind>>> = {
       {
         key: { read: readGroupMetadataKey, shape: recordShapes.GroupMetadataKey },
         value: { read: readGroupMetadataValue, shape: recordShapes.GroupMetadataValue },
+      },
+    ],
+  ]),
+  ShareGroupStateMessageFormatter: new Map<number, Kind>([
+    [
+      0,
+      {
+        key: { read: readShareSnapshotKey, shape: recordShapes.ShareSnapshotKey },
+        value: { read: readShareSnapshotValue, shape: recordShapes.ShareSnapshotValue },
+      },
+    ],
+    [
+      1,
+      {
+        key: { read: readShareUpdateKey, shape: recordShapes.ShareUpdateKey },
+        value: { read: readShareUpdateValue, shape: recordShapes.ShareUpdateValue },
       },
     ],
   ]),

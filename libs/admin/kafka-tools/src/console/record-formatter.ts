@@ -1,5 +1,5 @@
 // Formats records for kafka-console-consumer. Source: org.apache.kafka.tools.consumer.DefaultMessageFormatter of Kafka 4.1.
-import type { IncomingRecord } from "@moldau/client";
+import type { IncomingRecord, ShareRecord } from "@moldau/client";
 import { ToolUsageError } from "../tool-error";
 import { coordinatorFormatter } from "./coordinator-formatter";
 import { type Deserializer, deserializerOf } from "./deserializers";
@@ -19,12 +19,13 @@ export function formatterOf(className: string, properties: ReadonlyMap<string, s
     case "OffsetsMessageFormatter":
     case "GroupMetadataMessageFormatter":
     case "TransactionLogMessageFormatter":
+    case "ShareGroupStateMessageFormatter":
       return coordinatorFormatter(name);
     default:
       throw new ToolUsageError(
         `${className}: Java classes are not supported, except for DefaultMessageFormatter, NoOpMessageFormatter, ` +
           "OffsetsMessageFormatter, GroupMetadataMessageFormatter, TransactionLogMessageFormatter, " +
-          "AvroMessageFormatter, JsonSchemaMessageFormatter and ProtobufMessageFormatter",
+          "ShareGroupStateMessageFormatter, AvroMessageFormatter, JsonSchemaMessageFormatter and ProtobufMessageFormatter",
       );
   }
 }
@@ -52,8 +53,12 @@ function defaultFormatter(properties: ReadonlyMap<string, string>): RecordFormat
   }
   if (yes("print.partition")) columns.push(({ partition }) => Buffer.from(`Partition:${partition}`));
   if (yes("print.offset")) columns.push(({ offset }) => Buffer.from(`Offset:${offset}`));
-  // Kafka's console consumer passes neither of these to its formatter.
-  if (yes("print.delivery")) columns.push(() => Buffer.from("Delivery:NOT_PRESENT"));
+  if (yes("print.delivery")) {
+    columns.push((record) =>
+      Buffer.from(`Delivery:${(record as Partial<ShareRecord>).deliveryCount ?? "NOT_PRESENT"}`),
+    );
+  }
+  // Kafka's console consumers do not pass the epoch to their formatter.
   if (yes("print.epoch")) columns.push(() => Buffer.from("Epoch:NOT_PRESENT"));
   if (yes("print.headers")) {
     columns.push(({ headers }) => {

@@ -189,7 +189,7 @@ export async function offsetsAt(
 }
 
 /** The first record at or after a time; the end if there is none. */
-async function atTime(
+export async function atTime(
   { print }: ToolRun,
   admin: Admin,
   partitions: readonly TopicPartitionName[],
@@ -204,7 +204,7 @@ async function atTime(
 }
 
 /** Limits offsets to the range of the log. */
-async function withinLog(admin: Admin, wanted: readonly NewOffset[]): Promise<NewOffset[]> {
+export async function withinLog(admin: Admin, wanted: readonly NewOffset[]): Promise<NewOffset[]> {
   const [starts, ends] = await Promise.all([offsetsAt(admin, wanted, "earliest"), offsetsAt(admin, wanted, "latest")]);
   return wanted.map((at, index) => {
     const start = starts[index];

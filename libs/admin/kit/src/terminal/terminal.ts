@@ -5,6 +5,7 @@ import type {
   CreateConsumer,
   CreateProducer,
   CreateTransactionalProducer,
+  createShareConsumer,
   examineConnections,
 } from "@moldau/client";
 
@@ -13,6 +14,7 @@ export interface Client {
   createProducer: CreateProducer;
   createTransactionalProducer: CreateTransactionalProducer;
   createConsumer: CreateConsumer;
+  createShareConsumer: typeof createShareConsumer;
   examineConnections: typeof examineConnections;
 }
 
