@@ -4,6 +4,8 @@ import { groupScenarios } from "./groups";
 import { recordScenarios } from "./records";
 import type { Scenario } from "./scenario";
 import { streamsGroupScenarios } from "./streams-groups";
+import { shareGroupScenarios } from "./share-groups";
+import { shareSessionScenarios } from "./share-sessions";
 import { topicScenarios } from "./topics";
 import { transactionScenarios } from "./transactions";
 
@@ -15,4 +17,6 @@ export const allScenarios: readonly Scenario[] = [
   ...clusterScenarios,
   ...configScenarios,
   ...streamsGroupScenarios,
+  ...shareGroupScenarios,
+  ...shareSessionScenarios,
 ];

@@ -7,6 +7,7 @@ import { loginScenario, reauthenticationScenario } from "./logins";
 import { recordRights } from "./records";
 import { openRules, ruleScenarios } from "./rules";
 import { streamsGroupRights } from "./streams-groups";
+import { shareGroupRights } from "./share-groups";
 import { tokenScenario } from "./tokens";
 import { configRights, topicRights } from "./topics";
 
@@ -28,6 +29,7 @@ export const securedRounds: readonly {
       streamsGroupRights,
       transactionRights,
       clusterRights,
+      shareGroupRights,
       ...accountScenarios,
       tokenScenario,
       loginScenario,
