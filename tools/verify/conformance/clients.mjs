@@ -1,5 +1,5 @@
 // The clients of the conformance run: how to find, install and start them.
-import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { referenceVersion } from "../../support/apache-kafka/reference.mjs";
@@ -9,6 +9,7 @@ const here = dirname(fileURLToPath(import.meta.url));
 const nodeHome = join(work, "node");
 const java = join(work, `java-${referenceVersion}`);
 const javaTools = join(work, "java-tools");
+const go = join(work, "go");
 const driver = (name) => join(here, "drivers", name);
 // Up to six run at once, so each JVM gets a small heap, one GC thread and one compiler.
 const javaOptions = ["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
@@ -18,6 +19,8 @@ const everyProtocol = ["range", "cooperative-sticky", "consumer"];
 const nodeVersion = (name) =>
   JSON.parse(readFileSync(join(nodeHome, "node_modules", name, "package.json"), "utf8")).version;
 const pythonVersion = (name) => attempt(python, ["-c", `import importlib.metadata as m; print(m.version("${name}"))`]);
+
+const isBuilt = (output, source) => existsSync(output) && statSync(output).mtimeMs > statSync(source).mtimeMs;
 
 function installNode(say) {
   const wanted = readFileSync(join(here, "package.json"), "utf8");
@@ -42,8 +45,8 @@ function installNode(say) {
 }
 
 function installJava(say) {
-  const compiled = join(java, "classes/Driver.class");
-  if (existsSync(compiled) && statSync(compiled).mtimeMs > statSync(driver("java/Driver.java")).mtimeMs) return;
+  const names = ["Driver", "ShareDriver"];
+  if (names.every((name) => isBuilt(join(java, `classes/${name}.class`), driver(`java/${name}.java`)))) return;
   if (!attempt("javac", ["-version"]).ok || !attempt("mvn", ["-v"]).ok) return;
   say("fetching Kafka's Java client and compiling its driver …");
   if (!existsSync(join(java, "lib"))) {
@@ -51,7 +54,20 @@ function installJava(say) {
       cwd: driver("java"),
     });
   }
-  attempt("javac", ["-cp", join(java, "lib/*"), "-d", join(java, "classes"), driver("java/Driver.java")]);
+  attempt("javac", [
+    "-cp",
+    join(java, "lib/*"),
+    "-d",
+    join(java, "classes"),
+    ...names.map((name) => driver(`java/${name}.java`)),
+  ]);
+}
+
+function installGo(say) {
+  if (isBuilt(join(go, "driver"), driver("go/driver.go")) || !attempt("go", ["version"]).ok) return;
+  say("fetching franz-go and compiling its driver …");
+  cpSync(driver("go"), go, { recursive: true });
+  attempt("go", ["build", "-mod=mod", "-buildvcs=false", "-o", "driver", "."], { cwd: go });
 }
 
 function installJavaTools(say) {
@@ -71,6 +87,10 @@ function installJavaTools(say) {
 /** The version of a jar in a folder. */
 const jarVersion = (folder, name) => new RegExp(`${name}-([\\d.]+)\\.jar`).exec(readdirSync(folder).join("\n"))?.[1];
 
+const javaCommand = (...args) => [
+  "java",
+  [...javaOptions, "-cp", `${join(java, "lib/*")}:${join(java, "classes")}`, ...args],
+];
 const skipped = (reason) => ({ skipped: reason });
 const nodeClient = (name, file, packageName) => ({
   name,
@@ -91,6 +111,7 @@ const nodeClient = (name, file, packageName) => ({
  * KIP-848; `mechanisms`: those with which it can log in; `staticMembers`: those that support static members; `transactions.workers`:
  * how many processes may share a transactional stage: more than one only if commits carry the member's generation (KIP-447). `mixes`:
  * protocols with which it is a member of groups of several clients; `invitesOthers`: whose cases those groups are.
+ * `shareMember`: the command of a member of a share group.
  * `idleNeedsBootstrap`: an idle producer ignores a closed connection, so it finds another gateway only among its bootstrap addresses.
  */
 export const clients = [
@@ -153,6 +174,7 @@ export const clients = [
         : skipped("confluent-kafka could not be installed (needs python3 with venv and PyPI)");
     },
     command: (task) => [python, [driver("confluent.py"), JSON.stringify(task)]],
+    shareMember: (args) => [python, [driver("confluent_share.py"), ...args]],
     mechanisms: everyMechanism,
     protocols: everyProtocol,
     mixes: everyProtocol,
@@ -180,10 +202,8 @@ export const clients = [
         return skipped("no JDK with Maven, or Maven Central cannot be reached");
       return { version: jarVersion(join(java, "lib"), "kafka-clients") ?? "?" };
     },
-    command: (task) => [
-      "java",
-      [...javaOptions, "-cp", `${join(java, "lib/*")}:${join(java, "classes")}`, "Driver", JSON.stringify(task)],
-    ],
+    command: (task) => javaCommand("Driver", JSON.stringify(task)),
+    shareMember: (args) => javaCommand("ShareDriver", ...args),
     mechanisms: everyMechanism,
     protocols: everyProtocol,
     mixes: everyProtocol,
@@ -205,6 +225,17 @@ export const clients = [
     reassigns: true,
     readsLag: true,
     resetsOffsets: true,
+  },
+  {
+    name: "franz-go",
+    install: installGo,
+    detect: () =>
+      existsSync(join(go, "driver"))
+        ? { version: /franz-go v(\S+)/.exec(readFileSync(join(go, "go.mod"), "utf8"))[1] }
+        : skipped("Go is not installed, or its module proxy cannot be reached"),
+    shareMember: (args) => [join(go, "driver"), args],
+    cannotCreate: true,
+    onlyOwnCases: true,
   },
   {
     name: "burrow",

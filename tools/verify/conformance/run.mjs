@@ -17,6 +17,7 @@ import { quotaCases } from "./cases/quotas.mjs";
 import { recordCases } from "./cases/records.mjs";
 import { rollingGroupCases } from "./cases/rolling-groups.mjs";
 import { runStreamsGroup, streamsGroupBounds, streamsGroupCase } from "./cases/streams-group.ts";
+import { shareGroupCases } from "./cases/share-groups.mjs";
 import { telemetryCases } from "./cases/telemetry.mjs";
 import { transactionCases } from "./cases/transactions.mjs";
 import { oldVersionCases } from "./cases/old-versions.mjs";
@@ -36,6 +37,7 @@ const casesOf = (context) => [
   ...(context.client.onlyOwnCases ? [] : recordCases(context)),
   ...(isLeftOut(context, briefGroups) ? [] : rollingGroupCases(context)),
   ...(context.options.brief ? [] : mixedGroupCases(context)),
+  ...shareGroupCases(context),
   ...lagCases(context),
   ...oldVersionCases(context),
   ...(isLeftOut(context, briefQuotas) ? [] : quotaCases(context)),
@@ -452,7 +454,10 @@ async function startReference(dir) {
     process.exit(0);
   }
   const settings = ["offsets.topic.replication.factor", "transaction.state.log.replication.factor"];
-  const config = Object.fromEntries([...settings, "transaction.state.log.min.isr"].map((key) => [key, 1]));
+  const ofShareState = ["replication.factor", "min.isr"].map((name) => `share.coordinator.state.topic.${name}`);
+  const config = Object.fromEntries(
+    [...settings, ...ofShareState, "transaction.state.log.min.isr"].map((key) => [key, 1]),
+  );
   const cluster = new ReferenceCluster({
     dir,
     options: { ...config, ...streamsGroupBounds, "group.initial.rebalance.delay.ms": 0 },
