@@ -39,6 +39,8 @@ export interface ChaosOptions {
   stops: number | undefined;
   /** Commit whose programs the cluster starts with; undefined: no upgrade. */
   upgradeFrom: string | undefined;
+  /** End an upgrade by replacing all processes and raising the feature levels. */
+  finalize: boolean;
   /** Upgrade one process of each role, and not back again. */
   brief: boolean;
   /** Number of light clients while gateways come and go; undefined: no such run. */
@@ -87,6 +89,7 @@ clients in other processes use it, and checks the recorded history of these clie
                        checkout's, and then each by the older one again
   --from COMMIT        with --upgrade: the older release (default ${firstRelease}; npm run upgrade runs from each release)
   --brief              with --upgrade: one process of each role, and not back again
+  --finalize           with --brief: then replace the rest, finalize, and try share groups; a full upgrade does
   --clients N          instead of faults: N light clients, first with two gateways, then with four, then with two again
   --day                instead of faults: ordinary trouble for programs with this repository's client, for --minutes (10 is a day):
                        brokers restart and freeze, a topic grows, handlers are slow or fail, members come and go
@@ -146,6 +149,7 @@ export function parseOptions(args: readonly string[], nowMs: number): ChaosOptio
     rate: positive("--rate", values.rate),
     failover: values.failover === undefined ? undefined : whole("--failover", values.failover, 1),
     stops: values.stops === undefined ? undefined : whole("--stops", values.stops, 1),
+    finalize: values.finalize ?? !values.brief,
     upgradeFrom: values.upgrade ? values.from : undefined,
     brief: values.brief,
     clients: values.clients === undefined ? undefined : whole("--clients", values.clients, 1),
@@ -178,6 +182,7 @@ function parse(args: readonly string[]) {
         durability: { type: "string", default: "os" },
         failover: { type: "string" },
         stops: { type: "string" },
+        finalize: { type: "boolean" },
         upgrade: { type: "boolean", default: false },
         from: { type: "string", default: firstRelease },
         brief: { type: "boolean", default: false },

@@ -1,4 +1,5 @@
-// A rolling upgrade under load: a cluster of an older release is replaced process after process, and then each process goes back.
+// A rolling upgrade under load: a cluster of an older release is replaced process after process, and then each process
+// goes back. Finally all processes are replaced again, and the upgrade is finalized.
 import { join } from "node:path";
 import { SeededRandom } from "@moldau/base";
 import type { HistoryEvent } from "@moldau/history";
@@ -13,6 +14,7 @@ import { type Phase, row, sendsWithin } from "../hostile/verdict";
 import { percentile } from "../verdicts/distribution";
 import { judge } from "../verdicts/judge";
 import { table } from "../verdicts/verdict";
+import { expectNoShareGroups, expectShareGroups, finalize } from "./finalize";
 import { buildOlderRelease } from "./older-release";
 
 const stopTimeoutMs = 30_000;
@@ -63,6 +65,20 @@ export async function upgradeRun(run: Run, from: string): Promise<number> {
     : nodes;
   for (const node of some) await replace(node, "newer");
   if (!options.brief) for (const node of shuffle(random, nodes)) await replace(node, "older");
+  if (options.finalize) {
+    const { bootstrap } = cluster;
+    const remaining = nodes.filter(({ name }) => otherPrograms.has(name));
+    const last = remaining.find(({ role }) => role === "coordinator")!;
+    for (const node of remaining) if (node !== last) await replace(node, "newer");
+    if ((await finalize(bootstrap)) === undefined) throw new Error(`finalized although ${last.name} is older`);
+    await replace(last, "newer");
+    await expectNoShareGroups(bootstrap);
+    const rejection = await finalize(bootstrap);
+    if (rejection !== undefined) throw new Error(`the upgrade was not finalized: ${rejection}`);
+    await delay(settleMs);
+    await expectShareGroups(bootstrap);
+    say("share groups were rejected until the upgrade was finalized, and worked afterwards");
+  }
   current = "none";
   const outcome = await finalReads({ fleet, cluster, say });
   clearInterval(status);

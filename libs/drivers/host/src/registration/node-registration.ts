@@ -1,7 +1,7 @@
 import { formatAddress, KafkaError, kafkaErrorName, timerMs, type Uuid } from "@moldau/base";
 import { type Config, protocolsOf, splitList } from "@moldau/config";
 import type { Endpoint } from "@moldau/contracts";
-import { BROKERS_ONLY_MARKER } from "@moldau/metadata";
+import { clusterFeatures, BROKERS_ONLY_MARKER, SHARE_FEATURE } from "@moldau/metadata";
 import type { CallContext } from "@moldau/rpc";
 import { isEveryAddress, isForControllers, type Listener, parseListeners } from "../parse-listeners";
 import type { RoleContext } from "../role";
@@ -242,6 +242,7 @@ class Registration implements NodeRegistration {
         logDirs: [...(this.#options.logDirs ?? [])],
         previousNodeEpoch: this.#options.previousNodeEpoch ?? -1,
         previousIncarnationIds: [...(this.#options.previousIncarnationIds ?? [])],
+        shareVersion: clusterFeatures.get(SHARE_FEATURE)!.max,
       },
       this.#call(),
     );

@@ -1,5 +1,5 @@
 import { atOnce, type Clock, KafkaError, kafkaErrorName } from "@moldau/base";
-import type { ControllerDefinition } from "@moldau/contracts";
+import type { ControllerDefinition, RegisterNodeRequest } from "@moldau/contracts";
 import {
   allocateProducerIds,
   alterPartitionInSteps,
@@ -16,6 +16,7 @@ import type { Logger } from "@moldau/telemetry";
 import { type ControllerQueue, isTemporaryFailure } from "../metadata/controller-queue";
 import type { MetadataLog } from "../metadata/metadata-log";
 import type { Quorum } from "../quorum";
+import { admitOlderNode, isOlderNode } from "./admit-older-node";
 
 export interface NodeServicesOptions {
   queue: Pick<ControllerQueue, "decide">;
@@ -45,14 +46,30 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     }
   };
 
+  const admitOlder = async (request: RegisterNodeRequest): Promise<string | undefined> => {
+    const { reply: rejection } = await queue.decide((image) => admitOlderNode(image, request));
+    if (rejection === undefined) {
+      const remedy = "upgrade it and run moldau cluster finalize";
+      log.warn({ nodeId: request.nodeId }, `share groups are disabled because a node runs an older release; ${remedy}`);
+    }
+    return rejection;
+  };
+
   return {
     registerNode: (request) =>
       orNotActive(
         async () => {
-          const { reply, offset } = await queue.decide((image) =>
-            registerNodeInSteps(image, settings, sessions, request, clock.monotonicMs()),
-          );
           const { nodeId, roles } = request;
+          const tooOld = isOlderNode(metadata.image, request) ? await admitOlder(request) : undefined;
+          const { reply, offset } =
+            tooOld === undefined
+              ? await queue.decide((image) =>
+                  registerNodeInSteps(image, settings, sessions, request, clock.monotonicMs()),
+                )
+              : {
+                  reply: { errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage: tooOld, nodeEpoch: -1 },
+                  offset: -1,
+                };
           const nodeEpoch = reply.nodeEpoch >= 0 ? reply.nodeEpoch : (offset ?? -1);
           if (reply.errorCode === KafkaError.NONE) {
             sessions.touch(nodeId, nodeEpoch, clock.monotonicMs());

@@ -9,7 +9,15 @@ import {
   type RegisterNodeReply,
 } from "@moldau/contracts";
 import { type AuditEvent, openAccess, type RoleContext, type RunningRole, systemEnvironment } from "@moldau/host";
-import { applyRecords, emptyImage, imageOf, type MetadataImage, readMetadataRecord } from "@moldau/metadata";
+import {
+  clusterFeatures,
+  applyRecords,
+  emptyImage,
+  imageOf,
+  type MetadataImage,
+  readMetadataRecord,
+  SHARE_FEATURE,
+} from "@moldau/metadata";
 import { apis, Reader, Writer } from "@moldau/protocol";
 import { createServiceRegistry, type LocalServices, noContext, PeerUnavailable, type Service } from "@moldau/rpc";
 import { controllerRole } from "../controller-role";
@@ -202,6 +210,7 @@ export async function join(
       logDirs: [],
       previousNodeEpoch: -1,
       previousIncarnationIds: [],
+      shareVersion: clusterFeatures.get(SHARE_FEATURE)!.max,
     },
     noContext,
   );

@@ -34,6 +34,8 @@ export interface RegisterNodeRequest {
   previousNodeEpoch: number;
   /** Later incarnations that ended before they learned their epochs, and lost no writes either. */
   previousIncarnationIds: string[];
+  /** The highest level of share.version that the node supports; absent in releases without share groups. */
+  shareVersion?: number | undefined;
 }
 
 export interface RegisterNodeReply {
@@ -259,6 +261,7 @@ function createBaseRegisterNodeRequest(): RegisterNodeRequest {
     logDirs: [],
     previousNodeEpoch: 0,
     previousIncarnationIds: [],
+    shareVersion: undefined,
   };
 }
 
@@ -290,6 +293,9 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
     }
     for (const v of message.previousIncarnationIds) {
       writer.uint32(74).string(v!);
+    }
+    if (message.shareVersion !== undefined) {
+      writer.uint32(240).int32(message.shareVersion);
     }
     return writer;
   },
@@ -377,6 +383,14 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
             }
 
             message.previousIncarnationIds.push(reader.string());
+            continue;
+          }
+          case 30: {
+            if (tag !== 240) {
+              break;
+            }
+
+            message.shareVersion = reader.int32();
             continue;
           }
         }

@@ -1,0 +1,24 @@
+import type { RegisterNodeRequest } from "@moldau/contracts";
+import type { Decision } from "@moldau/control";
+import { type MetadataImage, record, SHARE_FEATURE, SHARE_GROUP_STATE_TOPIC } from "@moldau/metadata";
+
+type Registering = Pick<RegisterNodeRequest, "nodeId" | "shareVersion">;
+
+/** Whether the node's release lacks the cluster's level of `share.version`. */
+export function isOlderNode({ features }: MetadataImage, { shareVersion = 0 }: Registering): boolean {
+  return shareVersion < (features.get(SHARE_FEATURE) ?? 0);
+}
+
+/**
+ * A node of an older release must never own a share group or its state. While share groups are unused, the node is
+ * admitted and the feature is lowered to its level, as during an upgrade. After that the reply is why it is rejected.
+ */
+export function admitOlderNode(image: MetadataImage, node: Registering): Decision<string | undefined> {
+  if (!isOlderNode(image, node)) return { records: [], reply: undefined };
+  if (image.topicsByName.has(SHARE_GROUP_STATE_TOPIC)) {
+    const level = `${SHARE_FEATURE} ${image.features.get(SHARE_FEATURE)}`;
+    return { records: [], reply: `The cluster uses share groups (${level}), so node ${node.nodeId} must be upgraded.` };
+  }
+  const lowered = record("FeatureLevelRecord", { name: SHARE_FEATURE, featureLevel: node.shareVersion ?? 0 });
+  return { records: [lowered], reply: undefined };
+}
