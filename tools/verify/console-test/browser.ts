@@ -101,6 +101,12 @@ export class Tester {
     await within.getByText(text).first().waitFor();
   }
 
+  /** Waits for these figures below the page's title. */
+  async seesFacts(facts: Record<string, string | RegExp>): Promise<void> {
+    for (const [name, value] of Object.entries(facts))
+      await this.page.locator(`.facts dt:text-is("${name}") + dd`).getByText(value, { exact: true }).waitFor();
+  }
+
   press(name: string, within: Page | Locator = this.page): Promise<void> {
     return within.getByRole("button", { name, exact: true }).click();
   }

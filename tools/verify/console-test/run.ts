@@ -4,6 +4,7 @@ import { findChromium, Tester } from "./browser";
 import { checkChanges } from "./checks/changes";
 import { checkConnect } from "./checks/connect";
 import { checkDenied } from "./checks/denied";
+import { checkGroupKinds } from "./checks/group-kinds";
 import { checkPages } from "./checks/pages";
 import { checkProducing } from "./checks/producing";
 import { checkReading } from "./checks/reading";
@@ -13,14 +14,15 @@ import { checkSchemas } from "./checks/schemas";
 import { checkServiceAccess } from "./checks/service-access";
 import { checkSites } from "./checks/sites";
 import { checkSql } from "./checks/sql";
+import { checkTiering } from "./checks/tiering";
 import { checkTopics } from "./checks/topics";
 import { createBulk } from "./data/bulk";
 import { openShop } from "./data/shop";
 import { stopPrograms, temporaryFolder, up } from "./programs";
 import { record } from "./recording";
 
-const PARTS = ["pages", "use", "actions", "services", "rights", "denied", "service-access"];
-const NOT_BRIEF = ["denied", "service-access"];
+const PARTS = ["pages", "use", "actions", "groups", "services", "tiering", "rights", "denied", "service-access"];
+const NOT_BRIEF = ["tiering", "denied", "service-access"];
 
 const help = `Tests the console in Chromium, against moldau up.
 
@@ -71,7 +73,7 @@ async function main(): Promise<void> {
   let tester: Tester | undefined;
   const browser = async () => (tester ??= await Tester.launch(chromium!, values.shots));
   try {
-    if (["pages", "use", "actions", "services"].some(wants)) {
+    if (["pages", "use", "actions", "groups", "services"].some(wants)) {
       const folder = temporaryFolder();
       const cluster = await up(
         "--connect-allow",
@@ -104,9 +106,11 @@ async function main(): Promise<void> {
         for (const check of [checkTopics, checkProducing, checkReading, checkSchemas])
           await check(await browser(), cluster);
       }
+      if (wants("groups")) await checkGroupKinds(await browser(), cluster);
       await shop.close();
       await cluster.stop();
     }
+    if (wants("tiering")) await checkTiering(await browser());
     if (wants("rights")) await checkRights(await browser());
     if (wants("denied")) await checkDenied(await browser());
     if (wants("service-access")) await checkServiceAccess(await browser());

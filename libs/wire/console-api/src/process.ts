@@ -22,7 +22,7 @@ export interface TopicLoad {
   sizeBytes: number;
 }
 
-/** The part of a topic that is in the object store, and what still has to be uploaded. */
+/** The part of a topic that is in the object store, and the closed segments that wait for their upload. */
 export interface RemoteLog {
   sizeBytes: number;
   lagBytes: number;

@@ -75,6 +75,14 @@ export interface Queue {
   deadLetters: { topic: string; records: number | null } | null;
 }
 
+export interface Subtopology {
+  id: string;
+  /** Source topics, and the repartition topics that it reads. */
+  inputs: string[];
+  repartitionSinks: string[];
+  changelogs: string[];
+}
+
 export interface GroupRow extends Lag {
   id: string;
   kind: GroupKind;
@@ -89,6 +97,8 @@ export interface Group extends GroupRow {
   assignor: string;
   coordinator: number;
   queue: Queue | null;
+  /** Of a streams group. */
+  topology: Subtopology[] | null;
   /** Newest first. */
   rebalances: Rebalance[];
 }
@@ -119,6 +129,8 @@ export interface MemberRow {
   host: string;
   partitions: number;
   assignment: string;
+  /** Of a streams group's member, such as "active 0_0, 0_1; standby 0_2". */
+  tasks: string | null;
 }
 
 export interface ResetQuery {

@@ -1,6 +1,11 @@
 // Every action in a read-only console, and as a user without the permission for it.
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
 import type { Writes } from "@moldau/console-api";
+import { launcher } from "../../../support/cluster";
 import type { Tester } from "../browser";
 import { avroRecord, recordsOf, registryOf, send } from "../data/records";
 import { type Cluster, post, statusOf, up } from "../programs";
@@ -178,10 +183,17 @@ async function checkUnauthorized(tester: Tester): Promise<void> {
     await assert.rejects(download(() => post(`${api}logout`, {}, headers)));
   });
 
-  await tester.check("http:// on a port with TLS is explained", async () => {
-    for (const service of ["sql", "connect"] as const) {
-      const response = await fetch((await cluster.serviceUrl(service)).replace("https:", "http:"));
-      assert.deepEqual([response.status, /uses TLS: write https:/.test(await response.text())], [400, true]);
+  await tester.check("the commands explain http:// on a port with TLS", async () => {
+    const registryUrl = readFileSync(join(cluster.data, "run/registry.url"), "utf8").trim();
+    const commands = [
+      [["schema", "list", "--registry"], registryUrl],
+      [["connect", "list", "--url"], await cluster.serviceUrl("connect")],
+      [["sql", "-e", "SHOW STREAMS;", "--server"], await cluster.serviceUrl("sql")],
+    ] as const;
+    const env = { ...process.env, MOLDAU_BOOTSTRAP: cluster.client.bootstrap.toString() };
+    for (const [args, url] of commands) {
+      const run = promisify(execFile)(process.execPath, [launcher, ...args, url.replace("https:", "http:")], { env });
+      await assert.rejects(run, { code: 1, stderr: /uses TLS: write https:\/\/ instead of http:/ });
     }
   });
   await tester.leave();

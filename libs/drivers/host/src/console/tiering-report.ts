@@ -13,15 +13,15 @@ export function tieringReport(metrics: Pick<Metrics, "read">, history: LoadHisto
     sum.perSecond += history.storeRateOf(labels);
     requests.set(operation, sum);
   }
-  const byTopic = (name: string) => {
+  const byTopic = (name: string, combine = (a: number, b: number) => a + b) => {
     const values = new Map<string, number>();
-    for (const [[topic = ""], value] of metrics.read(name)) values.set(topic, value);
+    for (const [[topic = ""], value] of metrics.read(name)) values.set(topic, combine(values.get(topic) ?? 0, value));
     return values;
   };
   const sizes = byTopic("kafka_server_brokertopicmetrics_remotelogsizebytes");
   if (requests.size === 0 && sizes.size === 0) return undefined;
   const lagBytes = byTopic("kafka_server_brokertopicmetrics_remotecopylagbytes");
-  const lagSeconds = byTopic("moldau_broker_remote_copy_lag_seconds");
+  const lagSeconds = byTopic("moldau_broker_remote_copy_lag_seconds", Math.max);
   const sumOf = (name: string) => [...metrics.read(name)].reduce((sum, [, value]) => sum + value, 0);
   return {
     topics: [...sizes].map(([topic, sizeBytes]) => [

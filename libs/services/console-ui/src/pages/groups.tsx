@@ -1,6 +1,6 @@
-import type { Group, Lag, MemberRow, OffsetRow, Rebalance } from "@moldau/console-api";
+import type { Group, Lag, MemberRow, OffsetRow, Rebalance, Subtopology } from "@moldau/console-api";
 import { Await, Badge, Facts, Heading, Link, Tabs } from "../parts/basics";
-import { type Column, List, type ListProps } from "../parts/table";
+import { type Column, List, type ListProps, Table } from "../parts/table";
 import { useRead } from "../state/hooks";
 import { href } from "../state/route";
 import { visible } from "../text/layout";
@@ -122,8 +122,33 @@ const memberColumns: Column<MemberRow>[] = [
     ),
   },
   { title: "Host", look: "mono minor", cell: ({ host }) => host.replace(/^\//, "") },
-  { title: "Assignment", look: "long", cell: ({ assignment }) => assignment || UNKNOWN },
+  {
+    title: "Assignment",
+    look: "long",
+    cell: ({ assignment, tasks }) => (
+      <>
+        {assignment || UNKNOWN}
+        {tasks && <small>Tasks: {visible(tasks)}</small>}
+      </>
+    ),
+  },
   { title: "Partitions", look: "number minor", cell: ({ partitions }) => count(partitions) },
+];
+
+const topicLinks = (names: string[]) =>
+  names.length === 0
+    ? UNKNOWN
+    : names.map((name) => (
+        <p>
+          <Link to={["topics", name]} />
+        </p>
+      ));
+
+const topologyColumns: Column<Subtopology>[] = [
+  { title: "Subtopology", look: "long", cell: ({ id }) => id },
+  { title: "Reads", look: "long", cell: ({ inputs }) => topicLinks(inputs) },
+  { title: "Repartitions to", look: "long minor", cell: ({ repartitionSinks }) => topicLinks(repartitionSinks) },
+  { title: "Changelogs", look: "long minor", cell: ({ changelogs }) => topicLinks(changelogs) },
 ];
 
 export function GroupPage({ group, tab }: { group: string; tab: string | undefined }) {
@@ -177,6 +202,13 @@ export function GroupPage({ group, tab }: { group: string; tab: string | undefin
                   />
                 ),
                 ...(found.kind === "consumer" && { Rebalances: <Rebalances of={found.rebalances} /> }),
+                ...(found.topology && {
+                  Topology: (
+                    <div class="card">
+                      <Table columns={topologyColumns} rows={found.topology} />
+                    </div>
+                  ),
+                }),
                 Configuration: <Configs type="group" name={group} />,
               }}
             />

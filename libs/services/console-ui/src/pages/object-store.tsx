@@ -6,7 +6,7 @@ import { bytes, count, perSecond, plural, seconds } from "../text/units";
 const columns: Column<StoreRequests>[] = [
   { title: "Request", cell: ({ operation }) => operation },
   { title: "Rate", look: "number", cell: (row) => perSecond(row.perSecond) },
-  { title: "Since the start", look: "number", cell: ({ total }) => count(total) },
+  { title: "Since the brokers started", look: "number minor", cell: ({ total }) => count(total) },
   {
     title: "Failed",
     look: "number",
@@ -14,7 +14,7 @@ const columns: Column<StoreRequests>[] = [
   },
 ];
 
-/** How far uploads are behind: the age of the oldest record that is only on the brokers' disks, and all their bytes. */
+/** How long the oldest closed segment has waited for its upload, and the size of all that wait. */
 export function uploadLag({ lagBytes, lagSeconds }: { lagBytes: number; lagSeconds: number }): string {
   return lagBytes === 0 ? "none" : `${seconds(lagSeconds)}, ${bytes(lagBytes)}`;
 }

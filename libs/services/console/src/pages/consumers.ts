@@ -56,11 +56,12 @@ async function topicsOf(
   try {
     if (kindOf(type) === "share")
       return new Set((await admin.describeShareGroupOffsets(groupId)).map(({ topic }) => topic));
+    const describe = kindOf(type) === "streams" ? admin.describeStreamsGroups : admin.describeGroups;
     const [committed, described] = await Promise.all([
       admin.committedOffsets(groupId),
-      state === "Empty" ? [] : admin.describeGroups([groupId]),
+      state === "Empty" ? [] : describe([groupId]),
     ]);
-    const assigned = described.flatMap(({ members }) => members).flatMap(({ assignment }) => assignment);
+    const assigned = described.flatMap(({ members }) => members.flatMap(({ assignment }) => assignment));
     return new Set([...committed, ...assigned].map(({ topic }) => topic));
   } catch (error) {
     if (hasCode(error, KafkaError.GROUP_AUTHORIZATION_FAILED, KafkaError.GROUP_ID_NOT_FOUND)) return new Set();

@@ -1,7 +1,17 @@
 // Presents each kind of group in one form, so that lists and pages treat them alike.
-import type { Admin } from "@moldau/client";
-import type { GroupKind, Queue } from "@moldau/console-api";
-import { type GroupLag, type PartitionLag, type QueueSummary, readGroupLag, readQueue } from "@moldau/inspect";
+import type { Admin, StreamsGroupMember } from "@moldau/client";
+import type { GroupKind, Queue, Subtopology } from "@moldau/console-api";
+import {
+  type GroupLag,
+  type PartitionLag,
+  type QueueSummary,
+  readGroupLag,
+  readQueue,
+  readStreamsGroup,
+  shareGroupOf,
+  streamsGroupOf,
+  type StreamsGroupLag,
+} from "@moldau/inspect";
 import { HttpError } from "@moldau/services-kit";
 import type { UserContext } from "../access/user-context";
 
@@ -11,10 +21,13 @@ export interface AnyGroup extends Pick<
 > {
   kind: GroupKind;
   type: string;
-  members: Pick<GroupLag["members"][number], "memberId" | "instanceId" | "clientId" | "host" | "assignment">[];
+  members: (Pick<GroupLag["members"][number], "memberId" | "instanceId" | "clientId" | "host" | "assignment"> & {
+    tasks?: string;
+  })[];
   /** For a share group, `committed` is the start offset, and `lagSeconds` the age of the oldest unfinished job. */
   partitions: (Omit<PartitionLag, "memberId" | "host"> & Partial<Pick<Queue, "waiting" | "running" | "delayed">>)[];
   queue: Queue | null;
+  topology: Subtopology[] | null;
 }
 
 export async function groupOf({ cache, admin }: UserContext, id: string): Promise<AnyGroup> {
@@ -29,11 +42,58 @@ export function kindOf(type: string): GroupKind {
   return name === "share" || name === "streams" ? name : "consumer";
 }
 
+/** The committed offsets of a group, or the start offsets of a share group. They are read without the cache. */
+export async function positionsOf(admin: Admin, id: string) {
+  const shareGroup = await shareGroupOf(admin, id);
+  const group = shareGroup ?? (await streamsGroupOf(admin, id)) ?? (await admin.describeGroups([id]))[0];
+  const offsets = shareGroup
+    ? (await admin.describeShareGroupOffsets(id)).map((at) => ({ ...at, offset: at.startOffset }))
+    : await admin.committedOffsets(id);
+  return {
+    isShareGroup: shareGroup !== undefined,
+    hasMembers: group !== undefined && group.members.length > 0,
+    committed: offsets.filter(({ offset }) => offset >= 0),
+  };
+}
+
+/** The APIs of consumer groups report a group of another kind as dead. */
 async function readGroup(admin: Admin, id: string): Promise<AnyGroup | undefined> {
-  const group = await readGroupLag(admin, id, Date.now());
-  if (group !== undefined) return { ...group, kind: kindOf(group.type), queue: null };
+  const found = await readGroupLag(admin, id, Date.now());
+  const consumers: AnyGroup | undefined = found && { ...found, kind: "consumer", queue: null, topology: null };
+  if (consumers !== undefined && consumers.state !== "Dead") return consumers;
   const queue = await readQueue(admin, id, Date.now());
-  return queue && fromQueue(queue);
+  if (queue !== undefined) return fromQueue(queue);
+  const streams = await readStreamsGroup(admin, id, Date.now());
+  return streams === undefined ? consumers : fromStreams(streams);
+}
+
+function fromStreams(group: StreamsGroupLag): AnyGroup {
+  return {
+    ...group,
+    kind: "streams",
+    protocol: group.assignor,
+    rebalances: [],
+    members: group.members.map((member) => ({ ...member, tasks: tasksOf(member) })),
+    queue: null,
+    topology: group.subtopologies.map((each) => ({
+      id: each.subtopologyId,
+      inputs: [...each.sourceTopics, ...each.repartitionSourceTopics.map(({ name }) => name)],
+      repartitionSinks: each.repartitionSinkTopics,
+      changelogs: each.changelogTopics.map(({ name }) => name),
+    })),
+  };
+}
+
+/** With the ids that Kafka Streams gives its tasks. */
+function tasksOf({ tasks }: StreamsGroupMember): string {
+  return (["active", "standby", "warmup"] as const)
+    .flatMap((role) => {
+      const ids = tasks[role].flatMap(({ subtopologyId, partitions }) =>
+        partitions.map((n) => `${subtopologyId}_${n}`),
+      );
+      return ids.length === 0 ? [] : [`${role} ${ids.join(", ")}`];
+    })
+    .join("; ");
 }
 
 function fromQueue(summary: QueueSummary): AnyGroup {
@@ -53,5 +113,6 @@ function fromQueue(summary: QueueSummary): AnyGroup {
       lagSeconds: at.oldestSeconds,
     })),
     queue: { waiting, running, delayed, deadLettersPending, deadLetters },
+    topology: null,
   };
 }

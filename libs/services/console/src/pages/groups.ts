@@ -1,10 +1,9 @@
-import type { Admin } from "@moldau/client";
 import type { GroupRow, Lag } from "@moldau/console-api";
 import { HttpError, validateInput } from "@moldau/services-kit";
-import { partitionName, planReset, shareGroupOf, type ResetTarget } from "@moldau/inspect";
+import { partitionName, planReset, type ResetTarget } from "@moldau/inspect";
 import { integerLike, nullable, type Static, stringEnum, Type } from "@moldau/validation";
 import { int32, nonNegative, text } from "../input";
-import { type AnyGroup, groupOf, kindOf } from "./group-kinds";
+import { type AnyGroup, groupOf, kindOf, positionsOf } from "./group-kinds";
 import { pageOf, type Readers, sortedPageOf, type Writers } from "./page";
 
 const TOPICS_MAX = 100;
@@ -66,8 +65,8 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
     const rebalances = group.rebalances
       .map(({ members, ...facts }) => ({ ...facts, slowest: members.at(-1) ?? null }))
       .reverse();
-    const { type, protocol: assignor, coordinator, queue } = group;
-    return { ...rowOf(group), type, assignor, coordinator, queue, rebalances };
+    const { type, protocol: assignor, coordinator, queue, topology } = group;
+    return { ...rowOf(group), type, assignor, coordinator, queue, topology, rebalances };
   },
 
   offsets: async (input, ctx) =>
@@ -80,7 +79,7 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
   async members(input, ctx) {
     const { members } = await groupOf(ctx, validateInput(groupInput, input).group);
     const page = sortedPageOf(input, members, ({ clientId, memberId, host }) => `${clientId} ${memberId} ${host}`);
-    const rows = page.rows.map(({ memberId, instanceId, clientId, host, assignment }) => {
+    const rows = page.rows.map(({ memberId, instanceId, clientId, host, assignment, tasks }) => {
       const text = assignment.map(({ topic, partitions }) => `${topic}: ${partitions.join(", ")}`).join("; ");
       return {
         memberId,
@@ -88,7 +87,8 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
         clientId,
         host,
         partitions: assignment.reduce((sum, { partitions }) => sum + partitions.length, 0),
-        assignment: text.length > ASSIGNMENT_LENGTH_MAX ? `${text.slice(0, ASSIGNMENT_LENGTH_MAX)}…` : text,
+        assignment: shortened(text),
+        tasks: tasks === undefined ? null : shortened(tasks),
       };
     });
     return { ...page, rows };
@@ -144,18 +144,8 @@ export function byLargestLag(a: Lag, b: Lag): number {
   return Math.floor(b.lagSeconds ?? -1) - Math.floor(a.lagSeconds ?? -1);
 }
 
-/** The committed offsets of a group, or the start offsets of a share group. They are read without the cache. */
-async function positionsOf(admin: Admin, id: string) {
-  const shareGroup = await shareGroupOf(admin, id);
-  const group = shareGroup ?? (await admin.describeGroups([id]))[0];
-  const offsets = shareGroup
-    ? (await admin.describeShareGroupOffsets(id)).map((at) => ({ ...at, offset: at.startOffset }))
-    : await admin.committedOffsets(id);
-  return {
-    isShareGroup: shareGroup !== undefined,
-    hasMembers: group !== undefined && group.members.length > 0,
-    committed: offsets.filter(({ offset }) => offset >= 0),
-  };
+function shortened(text: string): string {
+  return text.length > ASSIGNMENT_LENGTH_MAX ? `${text.slice(0, ASSIGNMENT_LENGTH_MAX)}…` : text;
 }
 
 function targetOf(kind: Static<typeof resetKind>, input: unknown): ResetTarget {
