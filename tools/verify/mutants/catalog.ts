@@ -5,6 +5,7 @@ import { gatewayMutants } from "./catalog/gateways";
 import { groupMutants } from "./catalog/groups";
 import { partitionMutants } from "./catalog/partition";
 import { raftMutants } from "./catalog/raft";
+import { shareGroupMutants } from "./catalog/share-groups";
 import { transactionMutants } from "./catalog/transactions";
 import type { Mutant } from "./mutant";
 
@@ -17,6 +18,7 @@ export const mutants: readonly Mutant[] = [
   ...groupMutants,
   ...transactionMutants,
   ...gatewayMutants,
+  ...shareGroupMutants,
 ];
 
 /** @throws Error with the known names. */

@@ -84,6 +84,8 @@ const rows: readonly [key: number, name: string, needs: Partial<Record<Authorizi
   [75, "DescribeTopicPartitions", { gateway: "DESCRIBE TOPIC" }],
   [76, "ShareGroupHeartbeat", { coordinator: "READ GROUP, DESCRIBE TOPIC" }],
   [77, "ShareGroupDescribe", { coordinator: "DESCRIBE GROUP, DESCRIBE TOPIC" }],
+  [78, "ShareFetch", { gateway: "READ GROUP, READ TOPIC" }],
+  [79, "ShareAcknowledge", { gateway: "READ GROUP, READ TOPIC" }],
   [80, "AddRaftVoter", { controller: "ALTER CLUSTER" }],
   [81, "RemoveRaftVoter", { controller: "ALTER CLUSTER" }],
   [83, "InitializeShareGroupState", { gateway: "CLUSTER_ACTION CLUSTER" }],

@@ -35,6 +35,8 @@ function implementation(): Broker {
     claim: refuse,
     writeMarkers: refuse,
     appendDeadLetters: refuse,
+    share: refuse,
+    describeSharePartitions: refuse,
   };
 }
 

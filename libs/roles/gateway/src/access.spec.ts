@@ -1,15 +1,16 @@
 // What each API of the gateway asks for, and what it answers without the right.
 import { KafkaError } from "@moldau/base";
 import type { AppendRequest, ReadRequest } from "@moldau/contracts";
-import { newReadResult } from "@moldau/contracts";
+import { newReadResult, newShareResult } from "@moldau/contracts";
 import { ApiKey, apis, type Draft, type MetadataResponse, Reader, readResponseHeader } from "@moldau/protocol";
 import { apiPermissions, listedPermissions, RecordedAccess } from "@moldau/security";
-import { appended, type Brokers, noMemory, startGateway, topicId } from "./testing/one-gateway";
+import { appended, type Brokers, image, noMemory, startGateway, topicId } from "./testing/one-gateway";
 
 const denials: readonly number[] = [29, 30, 31, 53];
 const { TOPIC_AUTHORIZATION_FAILED } = KafkaError;
 
 const brokers: Brokers = {
+  share: (_id, request) => Promise.resolve({ partitions: request.partitions.map(() => newShareResult()) }),
   append: (_id, request: AppendRequest) => Promise.resolve(appended(request, 5)),
   read: (_id, request: ReadRequest) =>
     Promise.resolve({ partitions: request.partitions.map((partition) => newReadResult(partition, 0)) }),
@@ -19,7 +20,7 @@ function start(granted: readonly string[] = [], { creates = false } = {}) {
   const access = new RecordedAccess();
   for (const right of granted) access.granted.add(right);
   const overrides = new Map([["auto.create.topics.enable", String(creates)]]);
-  const send = startGateway(brokers, undefined, noMemory, undefined, { access, overrides });
+  const send = startGateway(brokers, undefined, noMemory, image({ shareGroups: true }), { access, overrides });
   const ask = async <S>(apiKey: number, version: number, request: object, atController = false): Promise<S> => {
     const api = apis.get(apiKey)!;
     const answer = await send(
@@ -159,6 +160,25 @@ it.each(cases)("%s", async (...each: Case) => {
   }
 });
 
+const shareRequest = (shareSessionEpoch: number) => ({
+  groupId: "g",
+  memberId: "m",
+  shareSessionEpoch,
+  maxRecords: 1,
+  topics: [{ topicId, partitions: [{ partitionIndex: 0 }] }],
+});
+
+it("share sessions need Read on the group and on the topic", async () => {
+  const codes = async (...rights: string[]) => {
+    const { ask } = start(rights);
+    const responses = [await ask(78, 2, shareRequest(0)), await ask(79, 2, shareRequest(1))];
+    return codesIn(responses).filter((code) => code !== 0);
+  };
+  expect(await codes("READ TOPIC t")).toEqual([30, 30]);
+  expect(await codes("READ GROUP g")).toEqual([29, 29]);
+  expect(await codes("READ GROUP g", "READ TOPIC t")).toEqual([]);
+});
+
 it("asks for what the table of rights says", async () => {
   const asked = new Map<number, Set<string>>();
   const note = (key: number, rights: Iterable<string>) => {
@@ -183,6 +203,12 @@ it("asks for what the table of rights says", async () => {
     await ask(key, version, request, atController);
     await without.ask(key, version, request, atController);
     note(key, [...access.asked, ...without.access.asked]);
+  }
+  const member = start(["READ GROUP g"]);
+  for (const key of [ApiKey.ShareFetch, ApiKey.ShareAcknowledge]) {
+    member.access.asked.clear();
+    await member.ask(key, 2, shareRequest(key - ApiKey.ShareFetch));
+    note(key, member.access.asked);
   }
   const listed = [...apiPermissions].filter(([, { needs }]) => needs.some(({ role }) => role === "gateway"));
   // Delegation tokens have a test of their own.

@@ -178,8 +178,8 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
     drain: async () => {
       const deadlineMs = context.clock.monotonicMs() + times.gatewayMs;
       moves?.stop();
-      // Without other gateways, the broker of this process moves its partitions next, and needs its time for that.
-      const shareJobs = gateway.shareSessions.drain(shared ? times.gatewayMs : times.clientsMs);
+      // If this node has other roles, they drain next and need their part of the time.
+      const shareJobs = gateway.shareSessions.drain(shared && registration ? times.gatewayMs : times.clientsMs);
       const isGranted = (await registration?.shutDown(times.handoverMs)) === true;
       if (isGranted) await handOver(gateway, server, policies, deadlineMs);
       await shareJobs;

@@ -532,7 +532,9 @@ it.each(cases)("%s", (_name, events, expected) => {
 });
 
 it("covers every invariant", () => {
-  expect([...new Set(cases.flatMap(([, , expected]) => expected))].sort()).toEqual([...invariants].sort());
+  // checkers/share-groups.spec.ts has the others.
+  const here = invariants.filter((invariant) => !invariant.startsWith("share-"));
+  expect([...new Set(cases.flatMap(([, , expected]) => expected))].sort()).toEqual(here.sort());
 });
 
 it("uses an outcome that was recorded later", () => {

@@ -38,7 +38,8 @@ type Corruption = (
   pick: <T>(from: readonly T[]) => T | undefined,
 ) => HistoryEvent[] | undefined;
 
-const corruptions: Record<Invariant, Corruption> = {
+/** The model has no share groups; the mutants of the simulation test their checkers. */
+const corruptions: Record<Exclude<Invariant, `share-${string}`>, Corruption> = {
   "lost-write": (events, pick) => {
     const lost = pick(readBelowTheEnd(events));
     return lost && withoutValue(events, lost);

@@ -23,6 +23,8 @@ export interface Plan {
   readonly consumerProtocol: boolean;
   /** With KIP-848: they report their rack. */
   readonly memberRacks: boolean;
+  /** Members of a share group; they need gateways. */
+  readonly shareMembers: number;
   readonly inFlightMax: number;
   readonly pauseMs: number;
   readonly fsync: boolean;
@@ -83,6 +85,19 @@ export const profiles: Readonly<Record<string, readonly FaultKind[]>> = {
     "weather",
     "client-kill",
   ],
+  share: [
+    "move-leader",
+    "move-leader",
+    "move-leader",
+    "kill",
+    "kill",
+    "clean-restart",
+    "coordinator-gone",
+    "pause",
+    "cut",
+    "weather",
+    "clock-step",
+  ],
   all: [
     "kill",
     "kill",
@@ -123,7 +138,7 @@ export function drawPlan(seed: number, profile: string): Plan {
   const transactorCount = ofGateway ? 0 : random.pick(profile === "transactions" ? [1, 2] : [0, 0, 1, 2]);
   const transactors = Array.from({ length: transactorCount }, () => random.pick([1, 2] as const));
   // Most bugs need little time, so most runs are short, and a few are long. Group runs outlast a session, to cover expirations.
-  const isShort = ofGateway || random.chance(groups ? 0.5 : 0.9);
+  const isShort = ofGateway || random.chance(groups || profile === "share" ? 0.5 : 0.9);
   const chaosMs = isShort ? 200 + random.below(1_000) : 2_000 + random.below(5_000);
   const size = { controllers, brokers, coordinators, gateways, clients: producers };
   const members = ofGateway ? 0 : random.pick(groups ? [2, 3, 4] : [0, 0, 0, 2, 3]);
@@ -186,6 +201,7 @@ export function drawPlan(seed: number, profile: string): Plan {
     staticMembers: groups ? ofMembers.below(members + 1) : 0,
     consumerProtocol,
     memberRacks: groups && ofMembers.chance(0.5),
+    shareMembers: drawShareMembers(seed, profile, advertise !== undefined),
     inFlightMax: 1 + random.below(4),
     pauseMs: random.pick(ofGateway ? [10, 20] : [40, 100, 250]),
     fsync,
@@ -203,7 +219,7 @@ export function drawPlan(seed: number, profile: string): Plan {
  */
 function drawGateways(seed: number, profile: string): { advertise: "self" | "ports" | undefined; gateways: NodeId[] } {
   const random = new SeededRandom(seed ^ 0x510e527f);
-  const hasGateways = profile === "gateway" || (profile === "all" && random.chance(0.5));
+  const hasGateways = profile === "gateway" || profile === "share" || (profile === "all" && random.chance(0.5));
   const advertise = hasGateways ? random.pick(["self", "ports"] as const) : undefined;
   return { advertise, gateways: advertise === "ports" ? idsFrom(301, random.pick([1, 1, 2])) : [] };
 }
@@ -220,6 +236,11 @@ function streamConfig(seed: number, profile: string, nodeId: NodeId): [string, s
     ["moldau.replication.stream.window.bytes", String(random.pick([8_192, 32_768, 16_777_216]))],
     ["replica.fetch.backoff.ms", String(random.pick([20, 100, 100, 1_000]))],
   ];
+}
+
+function drawShareMembers(seed: number, profile: string, hasGateways: boolean): number {
+  const random = new SeededRandom(seed ^ 0x428a2f98);
+  return profile === "share" || (profile === "all" && hasGateways && random.chance(0.4)) ? 2 + random.below(3) : 0;
 }
 
 /** A standalone gateway opens further ports, one for each node id. */
@@ -246,6 +267,7 @@ function sharedConfig(random: SeededRandom, controllers: readonly NodeId[], fsyn
     ["group.consumer.session.timeout.ms", "1500"],
     ["group.consumer.min.heartbeat.interval.ms", "100"],
     ["group.consumer.heartbeat.interval.ms", "200"],
+    ["group.share.min.record.lock.duration.ms", "1000"],
     ["moldau.disk.reserve.bytes", "4096"],
     // A full disk runs retention at once, and the timestamps of the clients count from the start of the run.
     ["log.retention.ms", "-1"],

@@ -117,6 +117,7 @@ async function run(world: World, faults: readonly Fault[]): Promise<void> {
   const busy = [...world.producers, ...transactors, ...members];
   await time.run(time.nowMs + 30_000, () => busy.every(({ isIdle }) => isIdle));
   await finalReads(world);
+  await world.share?.drain();
   checkImpliedAcks(world);
   await checkAccounts(world);
   compareImages(world);

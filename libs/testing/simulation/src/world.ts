@@ -15,6 +15,7 @@ import { normalConditions, Network } from "./network/network";
 import { type Plan, rackOf } from "./plan";
 import { SimulatedNode } from "./node/simulated-node";
 import type { LogLine } from "./node/simulated-telemetry";
+import { ShareWorkload } from "./share-workload";
 import { Trace } from "./trace";
 import { SIMULATION, type VirtualTime } from "./time/virtual-time";
 
@@ -47,6 +48,8 @@ export class World {
   readonly partitions: readonly TopicPartition[];
   readonly admin: Admin;
   readonly accounts: AccountMaker;
+  /** Undefined if the run has no share group. */
+  readonly share: ShareWorkload | undefined;
   producers: (Producer | KafkaProducer)[] = [];
   consumers: Consumer[] = [];
   committers: Committer[] = [];
@@ -93,6 +96,7 @@ export class World {
     }
     this.admin = new Admin(this.#clientOptions());
     this.accounts = new AccountMaker(this.admin);
+    this.share = plan.shareMembers > 0 ? new ShareWorkload(this, () => this.#clientOptions()) : undefined;
   }
 
   get brokers(): SimulatedNode[] {
@@ -135,6 +139,7 @@ export class World {
         { name: OFFSETS_TOPIC, partitions: plan.shards, ...compacted },
         ...(plan.transactors.length === 0 ? [] : [{ name: TRANSACTIONS_TOPIC, partitions: plan.shards, ...compacted }]),
       ]);
+      await this.share?.prepare();
       onDone();
     });
   }
@@ -153,6 +158,7 @@ export class World {
       this.committers.push(committer);
       committer.start();
     }
+    this.share?.start();
     this.accounts.start();
     this.time.after(0, () => this.#sampleWatermarks(), SIMULATION);
   }

@@ -15,6 +15,8 @@ export function broker(methods: Partial<Service<typeof BrokerDefinition>>): Serv
     claim: unused,
     writeMarkers: unused,
     appendDeadLetters: unused,
+    share: unused,
+    describeSharePartitions: unused,
     ...methods,
   };
 }

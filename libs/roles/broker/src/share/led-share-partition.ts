@@ -18,6 +18,8 @@ const RETRY_MS = 100;
 const LOG_WAIT_MS = 60_000;
 /** A share-partition without requests and without work is unloaded after this time. */
 const IDLE_MS = 5 * 60_000;
+/** The same without a state. Clients choose the group ids, so such entries must not accumulate. */
+const UNLOADED_IDLE_MS = 5_000;
 
 const notLoaded: Rejection = {
   error: KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
@@ -326,7 +328,10 @@ export class LedSharePartition implements RecordSource {
     const state = this.#state;
     const hasWork =
       state !== undefined && (!state.isDurable || state.records.counts.acquired + state.records.counts.archiving > 0);
-    if (!hasWork && this.host.core.clock.monotonicMs() - this.#usedMs > IDLE_MS) {
+    if (
+      !hasWork &&
+      this.host.core.clock.monotonicMs() - this.#usedMs > (state === undefined ? UNLOADED_IDLE_MS : IDLE_MS)
+    ) {
       this.close({ error: KafkaError.NOT_LEADER_OR_FOLLOWER, message: "" });
     }
   }

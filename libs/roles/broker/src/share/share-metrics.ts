@@ -21,7 +21,7 @@ export function shareMetrics(metrics: Metrics, loaded: () => Iterable<[Labels, S
     "Ranges of unfinished records that a share-partition keeps in memory.",
     ({ ranges }) => ranges.length,
   );
-  const acknowledgements = metrics.counter(
+  const byType = metrics.counter(
     "kafka_server_sharegroupmetrics_recordacknowledgements_total",
     "Records acknowledged by share consumers.",
     ["acktype"],
@@ -29,8 +29,28 @@ export function shareMetrics(metrics: Metrics, loaded: () => Iterable<[Labels, S
   const acknowledged: Cell[] = [];
   return {
     countAcknowledged: (type: number, records: number): void => {
-      (acknowledged[type] ??= acknowledgements.cell(ACKNOWLEDGE_TYPES[type]!)).value += records;
+      (acknowledged[type] ??= byType.cell(ACKNOWLEDGE_TYPES[type]!)).value += records;
     },
+    fetches: metrics.counter(
+      "kafka_server_brokertopicmetrics_totalsharefetchrequests_total",
+      "Share fetches, one per partition of a request.",
+      ["topic"],
+    ),
+    failedFetches: metrics.counter(
+      "kafka_server_brokertopicmetrics_failedsharefetchrequests_total",
+      "Failed share fetches, one per partition of a request.",
+      ["topic"],
+    ),
+    acknowledgements: metrics.counter(
+      "kafka_server_brokertopicmetrics_totalshareacknowledgementrequests_total",
+      "Share acknowledgements, one per partition of a request.",
+      ["topic"],
+    ),
+    failedAcknowledgements: metrics.counter(
+      "kafka_server_brokertopicmetrics_failedshareacknowledgementrequests_total",
+      "Failed share acknowledgements, one per partition of a request.",
+      ["topic"],
+    ),
     lockTimeouts: metrics.counter(
       "kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total",
       "Records whose acquisition lock has expired.",

@@ -2,6 +2,7 @@ import {
   type DescribeSharePartitionsReply,
   type DescribeSharePartitionsRequest,
   newShareResult,
+  type SharePartitionRequest,
   type ShareReply,
   type ShareRequest,
   type ShareResult,
@@ -67,9 +68,19 @@ export class ShareService {
     await fetch.run(this.#fetches++);
     for (const acknowledged of pending) await acknowledged;
     opened.forEach((led, i) => {
-      if (led instanceof LedSharePartition) results[i]!.heldRecords = led.records?.heldBy(holder) ?? 0;
+      if (!(led instanceof LedSharePartition)) return;
+      results[i]!.heldRecords = led.records?.heldBy(holder) ?? 0;
+      if (!led.hosted.isRemoved) this.#count(led.hosted.topic, request.partitions[i]!, results[i]!);
     });
     return { partitions: results };
+  }
+
+  #count(topic: string, { acquires, acknowledgements }: SharePartitionRequest, result: ShareResult): void {
+    const metrics = this.#metrics;
+    if (acquires) metrics.fetches.cell(topic).value++;
+    if (acknowledgements.length > 0) metrics.acknowledgements.cell(topic).value++;
+    if (result.errorCode !== 0) metrics.failedFetches.cell(topic).value++;
+    if (result.acknowledgeErrorCode !== 0) metrics.failedAcknowledgements.cell(topic).value++;
   }
 
   async describe({ groupId, partitions }: DescribeSharePartitionsRequest): Promise<DescribeSharePartitionsReply> {

@@ -77,6 +77,8 @@ export function fakeBroker(topics: Record<string, readonly FakePartition[]>): Se
     describeProducers: unused,
     writeMarkers: unused,
     appendDeadLetters: unused,
+    share: unused,
+    describeSharePartitions: unused,
     deleteRecords({ partitions: asked, internal }) {
       expect(internal).toBe(true);
       const { topicId, partition, offset } = asked[0]!;

@@ -7,6 +7,7 @@ import type {
   KafkaCall,
   OffsetsRequest,
   ReadRequest,
+  ShareRequest,
 } from "@moldau/contracts";
 import { openAccess, type RoleContext } from "@moldau/host";
 import { imageOf, type MetadataImage, record } from "@moldau/metadata";
@@ -25,7 +26,13 @@ export const topicId = "AAAAAAAAAAAAAAAAAAAAAQ";
 const offsetsId = "AAAAAAAAAAAAAAAAAAAAAg";
 
 /** Two brokers, a coordinator in a process of its own, and topic t: partition 0 on broker 1, 1 on broker 2, 2 without a leader. */
-export function image({ leaderOf0 = 1, listeners = ["RPC"], fenced = -1, epochsLater = 0 } = {}): MetadataImage {
+export function image({
+  leaderOf0 = 1,
+  listeners = ["RPC"],
+  fenced = -1,
+  epochsLater = 0,
+  shareGroups = false,
+} = {}): MetadataImage {
   const node = (brokerId: number, roles: string[]) => [
     record("RegisterBrokerRecord", {
       brokerId,
@@ -56,6 +63,7 @@ export function image({ leaderOf0 = 1, listeners = ["RPC"], fenced = -1, epochsL
   return imageOf(
     [
       record("ClusterIdRecord", { clusterId: "the-cluster" }),
+      ...(shareGroups ? [record("FeatureLevelRecord", { name: "share.version", featureLevel: 2 })] : []),
       ...node(1, ["broker"]),
       ...node(2, ["broker"]),
       ...node(101, ["coordinator"]),
@@ -72,6 +80,7 @@ export function image({ leaderOf0 = 1, listeners = ["RPC"], fenced = -1, epochsL
 }
 
 export interface Brokers {
+  share?(brokerId: number, request: ShareRequest): Promise<unknown>;
   listOffsets?(brokerId: number, request: OffsetsRequest): Promise<unknown>;
   epochEnds?(brokerId: number, request: EpochEndsRequest): Promise<unknown>;
   append?(brokerId: number, request: AppendRequest, observer: { image: MetadataImage }): Promise<unknown>;
@@ -121,6 +130,7 @@ export function startGateway(
       broker: (brokerId: number) => ({
         append: (request: AppendRequest) => brokers.append!(brokerId, request, observer),
         read: (request: ReadRequest, call: CallContext) => brokers.read!(brokerId, request, call),
+        share: (request: ShareRequest) => brokers.share!(brokerId, request),
         listOffsets: (request: OffsetsRequest) => brokers.listOffsets!(brokerId, request),
         deleteRecords: (request: DeleteRecordsRequest) => brokers.deleteRecords!(brokerId, request),
         epochEnds: (request: EpochEndsRequest) => brokers.epochEnds!(brokerId, request),

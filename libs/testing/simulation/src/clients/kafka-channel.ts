@@ -52,6 +52,11 @@ export class KafkaChannel {
     );
   }
 
+  /** The next request connects again. */
+  close(): void {
+    if (this.#socket !== undefined) this.#close(this.#socket);
+  }
+
   #connect(): KafkaSocket | undefined {
     const socket: KafkaSocket | undefined = this.ports.connect(this.port, {
       process: this.client.process,

@@ -39,9 +39,14 @@ export class KafkaCluster {
     this.#bootstrap = around.bootstrapPorts.map((port) => new KafkaChannel(client, around.ports, port));
   }
 
+  /** -1 if the metadata name no leader. */
+  leaderIdOf(partition: number): NodeId {
+    return this.#leaderOfPartition.get(partition) ?? -1;
+  }
+
   /** The connection to the partition's leader; undefined if the metadata name none. */
   leaderOf(partition: number): KafkaChannel | undefined {
-    const port = this.#portOfBroker.get(this.#leaderOfPartition.get(partition) ?? -1);
+    const port = this.#portOfBroker.get(this.leaderIdOf(partition));
     if (port === undefined) return undefined;
     if (!this.#channels.has(port)) this.#channels.set(port, new KafkaChannel(this.client, this.around.ports, port));
     return this.#channels.get(port);

@@ -1,0 +1,109 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { kafkaErrorName } from "@moldau/base";
+import { AcknowledgeType } from "./acknowledgements";
+import { DeliveryState } from "./durable-state";
+import { SharePartition } from "./share-partition";
+import { anyRequest, defaultSettings, ModelCoordinator, ModelLog } from "./testing/model-log";
+import { runTranscript } from "./testing/transcript";
+
+const directory = join(__dirname, "../testdata");
+const stateNames = Object.keys(DeliveryState);
+
+function span({ firstOffset, lastOffset }: { firstOffset: number; lastOffset: number }): string {
+  return firstOffset === lastOffset ? `${firstOffset}` : `${firstOffset}-${lastOffset}`;
+}
+
+/** "3-5" or "3". */
+function spanOf(text: string): { firstOffset: number; lastOffset: number } {
+  const [firstOffset, lastOffset] = text.split("-").map(Number);
+  return { firstOffset: firstOffset!, lastOffset: lastOffset ?? firstOffset! };
+}
+
+function newSession(): (command: string, args: Map<string, string>) => string {
+  const now = { monotonicMs: 0, wallMs: 0 };
+  const [log, coordinator] = [new ModelLog(), new ModelCoordinator()];
+  let settings = defaultSettings;
+  let records = new SharePartition(coordinator.state, settings, now);
+
+  const commands: Record<
+    string,
+    (args: Map<string, string>, number: (name: string, fallback?: number) => number) => string | void
+  > = {
+    set(args) {
+      settings = { ...settings, ...Object.fromEntries([...args].map(([key, value]) => [key, JSON.parse(value)])) };
+      records.configure(settings);
+    },
+    append(args, number) {
+      const keys = [...(args.get("keys") ?? "-".repeat(number("records", 1)))].map((key) =>
+        key === "-" ? NaN : key.charCodeAt(0),
+      );
+      const batch = {
+        isDeliverable: !args.has("aborted") && !args.has("marker"),
+        maxTimestamp: number("timestamp", now.wallMs),
+      };
+      for (let i = 0; i < number("batches", 1); i++) log.append(keys, batch);
+    },
+    compact: (_, number) => void (log.batches = log.batches.filter(({ baseOffset }) => baseOffset !== number("batch"))),
+    "log-start": (_, number) => records.onLogStartOffset(number("offset")),
+    fetch(args, number) {
+      const offset = records.nextOffset(0);
+      if (offset === undefined) return "nothing";
+      const limits = {
+        maxRecords: number("max", 500),
+        maxBytes: number("bytes", Infinity),
+        batchSize: number("batchSize", 500),
+        isRecordLimit: args.has("exact"),
+      };
+      const request = { ...anyRequest, ...limits, holder: args.get("by")!, readableOffset: log.endOffset };
+      const { ranges } = records.acquire(request, log.page(offset), now);
+      return ranges.map((range) => `${span(range)} (attempt ${range.deliveryCount})`).join(", ") || "nothing";
+    },
+    ack(args) {
+      const batches = [...args]
+        .filter(([key]) => key !== "by")
+        .map(([key, types]) => ({
+          ...spanOf(key),
+          types: types.split(",").map((type) => AcknowledgeType[type as "gap"] ?? 9),
+        }));
+      const rejection = records.acknowledge(args.get("by")!, batches, now);
+      return rejection && `${kafkaErrorName(rejection.error)}: ${rejection.message}`;
+    },
+    close: (args) => records.release((holder) => holder === args.get("by"), { backsOff: args.has("lost") }, now),
+    wait(_, number) {
+      now.monotonicMs += number("ms");
+      now.wallMs += number("ms");
+      const expired = records.dueMs <= now.monotonicMs ? records.expire(now) : 0;
+      return expired > 0 ? `${expired} locks expired` : "";
+    },
+    write() {
+      const write = records.takeWrite(now);
+      if (write === undefined) return "nothing to write";
+      coordinator.write(write);
+      records.onWritten(write);
+      const batches = write.batches.map(
+        (batch) =>
+          `; ${span(batch)} ${stateNames[batch.deliveryState]} after ${batch.deliveryCount}${batch.notBeforeMs > 0 ? `, not before ${batch.notBeforeMs}` : ""}`,
+      );
+      return `write: start ${write.startOffset}, complete ${write.deliveryCompleteCount}${batches.join("")}`;
+    },
+    "new-leader"() {
+      now.monotonicMs += 1_000_000;
+      records = new SharePartition(coordinator.state, settings, now);
+    },
+    "dead-letters"(args) {
+      const letters = records.deadLetters(100);
+      if (args.has("written")) for (const { offset } of letters) records.onDeadLetterWritten(offset);
+      return `dead letters: ${letters.map((each) => `${each.offset} ${each.isRejected ? "rejected" : "exhausted"}`).join(", ") || "none"}`;
+    },
+    show() {
+      const ranges = records.ranges.map(
+        (range) => `; ${span(range)} ${range.state}${range.holder && ` by ${range.holder}`}`,
+      );
+      return `start ${records.startOffset}, end ${records.endOffset}${ranges.join("")}`;
+    },
+  };
+  return (command, args) => commands[command]!(args, (name, fallback) => Number(args.get(name) ?? fallback)) ?? "";
+}
+
+it.each(readdirSync(directory))("%s", (name) => runTranscript(join(directory, name), newSession()));
