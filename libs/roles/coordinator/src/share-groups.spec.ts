@@ -156,6 +156,21 @@ it("deletes the offsets of a topic once", async () => {
   expect((await remove()).errorCode).toBe(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
 });
 
+it("reports the leader's figures as lag, on request, and as metrics", async () => {
+  await start({ "moldau.group.lag.interval.ms": "10" });
+  await reset(7);
+  Object.assign(cluster.queue, { waiting: 5, running: 2, delayed: 1 });
+  const describe = async (includeQueueFigures: boolean) => {
+    const request = { groups: [{ groupId, topics: null }], includeQueueFigures };
+    const response = await ask<DescribeShareGroupOffsetsResponse>(groups, ApiKey.DescribeShareGroupOffsets, request);
+    return response.groups[0]!.topics[0]!.partitions[0];
+  };
+  expect(await describe(false)).toMatchObject({ lag: 8, waiting: -1 });
+  expect(await describe(true)).toMatchObject({ lag: 8, waiting: 5, running: 2, delayed: 1 });
+  const lag = 'moldau_share_group_lag{group="jobs",topic="orders",partition="0"} 8';
+  await until(async () => (await cluster.telemetry.metrics.render()).includes(lag));
+});
+
 it("the pruned log has the whole state, and the state of a deleted topic is dropped", async () => {
   await start({ "share.coordinator.state.topic.prune.interval.ms": "20" });
   await reset(0);

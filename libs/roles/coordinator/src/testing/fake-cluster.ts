@@ -54,6 +54,16 @@ export class FakeCluster {
   readonly offsetsAsked: OffsetsRequest[] = [];
   /** The answer of the transaction coordinator to `verifyTransaction`. */
   verify: (request: VerifyTransactionRequest) => number | Promise<number> = () => 0;
+  /** Figures that the leader reports for every share-partition. */
+  queue = {
+    startOffset: 0,
+    endOffset: 0,
+    waiting: 0,
+    running: 0,
+    delayed: 0,
+    deadLettersPending: 0,
+    oldestTimestampMs: -1,
+  };
   private image: MetadataImage = emptyImage();
   private readonly listeners = new Set<MetadataListener>();
   private readonly coordinators: { nodeId: NodeId; service: CoordinatorService; role: RunningRole }[] = [];
@@ -134,7 +144,15 @@ export class FakeCluster {
             })),
           });
         };
-        return { ...fakeBroker({ [OFFSETS_ID]: this.partitions, [SHARE_STATE_ID]: [this.shareState] }), listOffsets };
+        const describeSharePartitions: BrokerService["describeSharePartitions"] = ({ partitions }) =>
+          Promise.resolve({
+            partitions: partitions.map((each) => ({ ...each, errorCode: 0, deadLetterProblem: "", ...this.queue })),
+          });
+        return {
+          ...fakeBroker({ [OFFSETS_ID]: this.partitions, [SHARE_STATE_ID]: [this.shareState] }),
+          listOffsets,
+          describeSharePartitions,
+        };
       },
       coordinator: (asked) => {
         const unused = (): Promise<never> => Promise.reject(new Error("not part of this test"));
