@@ -6,6 +6,7 @@ import { groupMutants } from "./catalog/groups";
 import { partitionMutants } from "./catalog/partition";
 import { raftMutants } from "./catalog/raft";
 import { shareGroupMutants } from "./catalog/share-groups";
+import { replicationMutants } from "./catalog/replication";
 import { transactionMutants } from "./catalog/transactions";
 import type { Mutant } from "./mutant";
 
@@ -14,6 +15,7 @@ export const mutants: readonly Mutant[] = [
   ...partitionMutants,
   ...controllerMutants,
   ...brokerMutants,
+  ...replicationMutants,
   ...coordinatorMutants,
   ...groupMutants,
   ...transactionMutants,

@@ -4,6 +4,7 @@ import { scenarios as controllerScenarios } from "./controller";
 import { scenarios as coordinatorScenarios } from "./coordinator";
 import { scenarios as partitionScenarios } from "./partition";
 import { scenarios as raftScenarios } from "./raft";
+import { scenarios as replicationScenarios } from "./replication";
 import type { Scenario } from "./scenario";
 import { scenarios as shardScenarios } from "./shards";
 import { scenarios as storageScenarios } from "./storage";
@@ -17,6 +18,7 @@ export const scenarioFiles: Readonly<Record<string, Readonly<Record<string, Scen
   coordinator: coordinatorScenarios,
   partition: partitionScenarios,
   raft: raftScenarios,
+  replication: replicationScenarios,
   shards: shardScenarios,
   storage: storageScenarios,
   transactions: transactionScenarios,
