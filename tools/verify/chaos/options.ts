@@ -41,7 +41,7 @@ export interface ChaosOptions {
   upgradeFrom: string | undefined;
   /** End an upgrade by replacing all processes and raising the feature levels. */
   finalize: boolean;
-  /** Upgrade one process of each role, and not back again. */
+  /** Upgrade one process of each role and a second broker, and take only one broker back. */
   brief: boolean;
   /** Number of light clients while gateways come and go; undefined: no such run. */
   clients: number | undefined;
@@ -88,7 +88,7 @@ clients in other processes use it, and checks the recorded history of these clie
   --upgrade            instead of faults: start the cluster from an older release, replace process after process by this
                        checkout's, and then each by the older one again
   --from COMMIT        with --upgrade: the older release (default ${firstRelease}; npm run upgrade runs from each release)
-  --brief              with --upgrade: one process of each role, and not back again
+  --brief              with --upgrade: one process of each role and a second broker; only one broker goes back
   --finalize           with --brief: then replace the rest, finalize, and try share groups; a full upgrade does
   --clients N          instead of faults: N light clients, first with two gateways, then with four, then with two again
   --day                instead of faults: ordinary trouble for programs with this repository's client, for --minutes (10 is a day):

@@ -130,6 +130,16 @@ export class Node {
     }
   }
 
+  /** Reads its metrics. The result gives the sum of a metric's series, and 0 for a metric that the process lacks. */
+  async metrics(): Promise<(name: string) => number> {
+    const response = await fetch(`http://${this.admin}/metrics`, { signal: AbortSignal.timeout(10_000) });
+    const lines = (await response.text()).split("\n");
+    return (name) =>
+      lines
+        .filter((line) => line.startsWith(`${name} `) || line.startsWith(`${name}{`))
+        .reduce((sum, line) => sum + Number(line.slice(line.lastIndexOf(" "))), 0);
+  }
+
   private launch(): void {
     const { directory, network, slot } = this.cluster;
     const config = join(directory, "config", `${this.name}.properties`);

@@ -15,6 +15,7 @@ import { percentile } from "../verdicts/distribution";
 import { judge } from "../verdicts/judge";
 import { table } from "../verdicts/verdict";
 import { expectNoShareGroups, expectShareGroups, finalize } from "./finalize";
+import { whyNoReplication } from "./mixed-replication";
 import { buildOlderRelease } from "./older-release";
 
 const stopTimeoutMs = 30_000;
@@ -27,6 +28,8 @@ interface Step extends Phase {
   process: string;
   to: "newer" | "older";
   stop: { tookMs: number; clean: boolean };
+  /** Of a broker: see `whyNoReplication`. */
+  replicationProblems: string[] | undefined;
 }
 
 /** Returns the exit status: 0 if no client noticed more than a delay, and every invariant held. */
@@ -56,7 +59,11 @@ export async function upgradeRun(run: Run, from: string): Promise<number> {
     if (!(await inSync(run, inSyncTimeoutMs)))
       throw new Error(`after ${current} not every replica is in sync; see the logs`);
     await delay(settleMs);
-    steps.push({ process: node.name, to, stop, fromMs: fromMs - originMs, toMs: monotonicMs() - originMs });
+    const isNewer = (name: string) => !otherPrograms.has(name);
+    const replicationProblems = node.role === "broker" ? await whyNoReplication(cluster, isNewer) : undefined;
+    for (const problem of replicationProblems ?? []) say(`${current}: ${problem}`);
+    const times = { fromMs: fromMs - originMs, toMs: monotonicMs() - originMs };
+    steps.push({ process: node.name, to, stop, replicationProblems, ...times });
     say(`${current}: stopped in ${stop.tookMs.toFixed(0)} ms`);
   };
   const nodes = shuffle(random, cluster.nodes);
@@ -64,7 +71,12 @@ export async function upgradeRun(run: Run, from: string): Promise<number> {
     ? nodes.filter((node, at) => nodes.findIndex(({ role }) => role === node.role) === at)
     : nodes;
   for (const node of some) await replace(node, "newer");
-  if (!options.brief) for (const node of shuffle(random, nodes)) await replace(node, "older");
+  if (options.brief) {
+    // Two newer brokers stream to each other beside an older one, and then one of them goes back.
+    const [first, second] = nodes.filter(({ role }) => role === "broker");
+    await replace(second!, "newer");
+    await replace(first!, "older");
+  } else for (const node of shuffle(random, nodes)) await replace(node, "older");
   if (options.finalize) {
     const { bootstrap } = cluster;
     const remaining = nodes.filter(({ name }) => otherPrograms.has(name));
@@ -133,8 +145,10 @@ function describeSteps(events: readonly HistoryEvent[], steps: readonly Step[]) 
     const figures = [step.stop.tookMs, ...longest, percentile(times, 0.99), percentile(times, 1)];
     return [step.process, step.to, ...figures.map(ms)];
   });
+  const ofBrokers = steps.flatMap(({ replicationProblems }) => replicationProblems?.length ?? []);
   return {
     rows: [
+      row("brokers-replicate-to-each-other", ofBrokers.length, ofBrokers.filter((problems) => problems > 0).length),
       row("sends-are-acknowledged", all.times.length + all.lost, all.lost),
       row("processes-stop-by-themselves", steps.length, steps.filter(({ stop }) => !stop.clean).length),
     ],
