@@ -62,6 +62,8 @@ export class ApacheKafka implements System {
     readonly brokers: number,
     private readonly place: Place,
     private readonly jvm: readonly string[] = serverJvm,
+    /** Further settings of one broker, which take precedence. */
+    private readonly optionsOf?: (id: number, listeners: readonly string[]) => Record<string, string>,
   ) {
     this.dir = place.dir;
     this.bootstrap = `${place.isEncrypted ? "tls://" : ""}127.0.0.1:${place.port}`;
@@ -144,6 +146,7 @@ export class ApacheKafka implements System {
       "log.initial.task.delay.ms": 100,
       ...sharedOptions,
       ...this.security,
+      ...this.optionsOf?.(id, listeners),
     };
     return Object.entries(options).map(([key, value]) => `${key}=${value}`);
   }

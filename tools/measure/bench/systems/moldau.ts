@@ -5,7 +5,7 @@ import { makeCertificate } from "./certificate";
 import { end, start } from "./children";
 import { type Place, sharedOptions, type System } from "./system";
 
-const moldau = join(__dirname, "../../../../apps/cli/bin/moldau.cjs");
+export const moldauProgram = join(__dirname, "../../../../apps/cli/bin/moldau.cjs");
 
 /** A cluster started with `moldau up`. */
 export class Moldau implements System {
@@ -24,6 +24,7 @@ export class Moldau implements System {
     private readonly args: readonly string[],
     private readonly place: Place,
     private readonly profiles?: string,
+    private readonly program = moldauProgram,
   ) {
     this.dir = place.dir;
     this.bootstrap = `${place.isEncrypted ? "tls://" : ""}127.0.0.1:${place.port}`;
@@ -43,7 +44,7 @@ export class Moldau implements System {
 
   launch(): void {
     const { dir, port, adminPort } = this.place;
-    const args = [moldau, "up", ...this.args, "--brokers", String(this.brokers), "--data", dir];
+    const args = [this.program, "up", ...this.args, "--brokers", String(this.brokers), "--data", dir];
     args.push("--port", String(port), "--admin-port", String(adminPort));
     for (const [key, value] of Object.entries({ ...sharedOptions, ...this.security }))
       args.push("-o", `${key}=${value}`);

@@ -55,7 +55,7 @@ export function produceFigures({ result, systemCpuSeconds, generatorCpuSeconds, 
 }
 
 /** Writes at least one batch to each partition, so that creating its files is not measured. */
-async function begin(topic: Topic, point: ProducePoint): Promise<void> {
+export async function begin(topic: Topic, point: ProducePoint): Promise<void> {
   // Connections are not equally fast; twice the number reaches all partitions.
   const bytesMax = 2 * point.partitions * batchOf(point).payloadBytes;
   await produceAtPeak(topic, batchOf(point), { ...point, acks: -1 }, { inFlight: 1, durationMs: 60_000, bytesMax });
