@@ -1,5 +1,14 @@
 import type { ReadResult } from "@moldau/contracts";
-import { batchesOf, checkCrc, isControl, lastOffset, readControlMarker } from "@moldau/record-batch";
+import {
+  type BatchHeader,
+  batchesOf,
+  checkCrc,
+  type ControlMarker,
+  CorruptBatchError,
+  isControl,
+  lastOffset,
+  readControlMarker,
+} from "@moldau/record-batch";
 import type { AppendPart } from "@moldau/segment-store";
 import { startChildSpan } from "@moldau/telemetry";
 import type { HostedPartition } from "../partitions/hosted-partition";
@@ -9,73 +18,95 @@ import { type FetchOptions, type Following, RETRY_MS } from "./following";
 /** What a leader says about a partition in addition to its batches, both in a fetch response and in a push. */
 export type LeaderFacts = Pick<ReadResult, "highWatermark" | "logStartOffset" | "traceparent">;
 
-/** Appends the batches that a leader has sent, and applies its offsets. Resolves when the batches are written; undefined if there are none. */
+/**
+ * Appends the batches that a leader has sent, and applies its offsets. Resolves when the batches are written; undefined if there
+ * are none.
+ */
 export function appendReplicated(
   options: FetchOptions,
   following: Following,
-  result: LeaderFacts,
+  facts: LeaderFacts,
   records: readonly Uint8Array[],
 ): Promise<void> | undefined {
-  const { context, fsync, throttles } = options;
+  const { context } = options;
   const { hosted } = following;
+  const { replica } = hosted;
+  const batches: ReplicatedBatch[] = [];
+  if (!readIntact(records, batches)) {
+    const offset = batches.length === 0 ? replica.assignedEndOffset : lastOffset(batches.at(-1)!.header) + 1;
+    context.telemetry.log.error({ partition: hosted.name, offset }, "the leader sent a corrupt batch");
+    following.notBeforeMs = context.clock.monotonicMs() + RETRY_MS;
+  }
+  const written = batches.length === 0 ? undefined : write(options, hosted, batches, facts.traceparent);
+  following.inSync = replica.assignedEndOffset >= facts.highWatermark;
+  replica.onLeaderHighWatermark(facts.highWatermark);
+  hosted.settle();
+  if (facts.logStartOffset > replica.logStartOffset) raiseLogStart(hosted, facts.logStartOffset);
+  return written;
+}
+
+interface ReplicatedBatch {
+  bytes: Uint8Array;
+  header: BatchHeader;
+  marker: ControlMarker | undefined;
+}
+
+/** Adds the batches to `batches`. Returns false at the first corrupt one: any later batch would leave a gap in the log. */
+function readIntact(records: readonly Uint8Array[], batches: ReplicatedBatch[]): boolean {
+  try {
+    for (const chunk of records) {
+      for (const { header, position } of batchesOf(chunk)) {
+        if (!checkCrc(chunk, position, header)) return false;
+        const marker = isControl(header.attributes) ? readControlMarker(chunk, position, header) : undefined;
+        batches.push({ bytes: chunk.subarray(position, position + header.sizeBytes), header, marker });
+      }
+    }
+    return true;
+  } catch (error) {
+    if (error instanceof CorruptBatchError) return false;
+    throw error;
+  }
+}
+
+function write(
+  { context, fsync, throttles }: FetchOptions,
+  hosted: HostedPartition,
+  batches: readonly ReplicatedBatch[],
+  traceparent: string,
+): Promise<void> | undefined {
   const { replica, log, cells } = hosted;
-  const nowMs = context.clock.nowMs();
+  const { clock, telemetry, nodeId } = context;
+  const nowMs = clock.nowMs();
   const parts: AppendPart[] = [];
   const earlier: Promise<unknown>[] = [];
   let sizeBytes = 0;
   let unwritten = 0;
-  let endOffset = -1;
-  for (const chunk of records) {
-    for (const { header, position } of batchesOf(chunk)) {
-      if (!checkCrc(chunk, position, header)) {
-        context.telemetry.log.error(
-          { partition: hosted.name, offset: header.baseOffset },
-          "the leader sent a corrupt batch",
-        );
-        following.notBeforeMs = context.clock.monotonicMs() + RETRY_MS;
-        break;
-      }
-      const marker = isControl(header.attributes) ? readControlMarker(chunk, position, header) : undefined;
-      const { maxTimestamp } = header;
-      const next = { sizeBytes: unwritten + header.sizeBytes, maxTimestamp, lastOffset: lastOffset(header) };
-      if (log.wouldRoll(next)) {
-        // Write the batches before it first: the snapshot is of the state at the beginning of the new segment.
-        if (parts.length > 0) earlier.push(log.append(parts.splice(0)).catch(() => undefined));
-        hosted.snapshots.beforeAppend(next);
-        unwritten = 0;
-      }
-      const taken = replica.appendAsFollower(header, marker, nowMs);
-      if (!taken) continue;
-      unwritten += header.sizeBytes;
-      endOffset = lastOffset(header) + 1;
-      sizeBytes += header.sizeBytes;
-      parts.push({
-        bytes: chunk.subarray(position, position + header.sizeBytes),
-        baseOffset: header.baseOffset,
-        lastOffset: lastOffset(header),
-        maxTimestamp: header.maxTimestamp,
-        leaderEpoch: header.partitionLeaderEpoch,
-        aborted: taken.aborted,
-      });
+  for (const { bytes, header, marker } of batches) {
+    const { baseOffset, maxTimestamp, partitionLeaderEpoch: leaderEpoch } = header;
+    const next = { sizeBytes: unwritten + bytes.length, maxTimestamp, lastOffset: lastOffset(header) };
+    if (log.wouldRoll(next)) {
+      // Write the batches before it first: the snapshot is of the state at the beginning of the new segment.
+      if (parts.length > 0) earlier.push(log.append(parts.splice(0)).catch(() => undefined));
+      hosted.snapshots.beforeAppend(next);
+      unwritten = 0;
     }
+    const taken = replica.appendAsFollower(header, marker, nowMs);
+    if (!taken) continue;
+    unwritten += bytes.length;
+    sizeBytes += bytes.length;
+    parts.push({ bytes, baseOffset, lastOffset: next.lastOffset, maxTimestamp, leaderEpoch, aborted: taken.aborted });
   }
+  if (sizeBytes === 0) return undefined;
   throttles.noteReceived(hosted, sizeBytes);
-  following.inSync = replica.assignedEndOffset >= result.highWatermark;
-  replica.onLeaderHighWatermark(result.highWatermark);
-  hosted.settle();
-  if (result.logStartOffset > replica.logStartOffset) raiseLogStart(hosted, result.logStartOffset);
-  if (endOffset < 0) return undefined;
-  // Even if the last append is rejected immediately, earlier appends may still use the memory of the response.
-  const settled = earlier.length === 0 ? undefined : Promise.all(earlier).then(() => undefined);
   cells.replicationBytesIn.value += sizeBytes;
-  const { telemetry, nodeId } = context;
-  const span = startChildSpan(telemetry.tracing, "follower write", result.traceparent);
+  // Even if the last append is rejected immediately, earlier appends may still use the leader's message.
+  const settled = earlier.length === 0 ? undefined : Promise.all(earlier).then(() => undefined);
+  const span = startChildSpan(telemetry.tracing, "follower write", traceparent);
   span?.setAttribute("moldau.node.id", nodeId);
   const written = log.append(parts);
   hosted.snapshots.afterAppend();
   return new Promise((resolve) => {
-    const core = { fsync, clock: context.clock };
-    reportWritten(core, hosted, written, endOffset, sizeBytes, () => {
+    reportWritten({ fsync, clock }, hosted, written, replica.assignedEndOffset, sizeBytes, () => {
       span?.end();
       resolve(settled);
     });

@@ -92,7 +92,7 @@ export class TestCluster {
   /** The brokers that asked for a controlled shutdown. */
   readonly shutDownsAsked = new Set<NodeId>();
   /** While it returns true, the messages of that stream wait; see `releaseStreams`. */
-  holdsStream: (message: { from: NodeId; to: NodeId }) => boolean = () => false;
+  holdsStream: (direction: { from: NodeId; to: NodeId }, message: Uint8Array) => boolean = () => false;
   readonly #heldMessages: (() => void)[] = [];
   readonly #streamAcceptors = new Map<NodeId, StreamAcceptor>();
   /** The replication streams that followers have opened, oldest first. */
@@ -267,7 +267,8 @@ export class TestCluster {
         onClose: (reason) => receiver.onClose(reason),
         onMessage: (message, release) => {
           if (!this.nodes.get(leaderId)?.reachable) stream.close(`broker ${leaderId} is not there`);
-          else if (this.holdsStream(direction)) this.#heldMessages.push(() => receiver.onMessage(message, release));
+          else if (this.holdsStream(direction, message))
+            this.#heldMessages.push(() => receiver.onMessage(message, release));
           else receiver.onMessage(message, release);
         },
       });

@@ -1,5 +1,5 @@
 import { KafkaError, type NodeId, type Uuid } from "@moldau/base";
-import { buildBatch } from "@moldau/record-batch";
+import { buildBatch, Layout } from "@moldau/record-batch";
 import { appendOf, eventually, noContext, readOf, TestCluster } from "../../testing/test-cluster";
 
 const batch = (sizeBytes = 10) =>
@@ -98,6 +98,23 @@ it("stops pushing to a slow follower when the window is full; the follower fetch
   cluster.releaseStreams();
   await committedAtFollower(topic, 10);
   expect(await fallbacks("window-full")).toBe(1);
+  await allStream();
+});
+
+it.each([
+  ["its records", (size: number) => size - 1],
+  ["its header", () => Layout.magic],
+])("fetches a batch that arrives with a wrong byte in %s", async (_, positionIn) => {
+  const topic = await streamedTopic();
+  const before = await fallbacks("gap");
+  const size = batch().length;
+  cluster.holdsStream = ({ to }, message) => {
+    if (to === 2 && message.length > size) message[message.length - size + positionIn(size)]! ^= 0x55;
+    return false;
+  };
+  await produce(topic);
+  cluster.releaseStreams();
+  expect(await fallbacks("gap")).toBe(before + 1);
   await allStream();
 });
 
