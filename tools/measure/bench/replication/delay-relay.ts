@@ -1,8 +1,7 @@
-// Relays TCP connections on loopback, and delays their bytes in both directions.
-//   delay-relay DELAY_MS FROM_PORT:TO_PORT...      DELAY_MS: for each direction
+// Relays TCP connections to the same port of 127.0.0.1, and delays their bytes in both directions.
+//   delay-relay DELAY_MS HOST PORT...      DELAY_MS: for each direction
 import { connect, createServer, type Socket } from "node:net";
 
-const host = "127.0.0.1";
 /** A timer cannot wait for less than a millisecond, so the relay polls for the rest if it is shorter than this. */
 const POLL_MS = 0.3;
 const delayMs = Number(process.argv[2]);
@@ -31,11 +30,10 @@ function pass(from: Socket, to: Socket): void {
   from.on("error", () => undefined);
 }
 
-for (const ports of process.argv.slice(3)) {
-  const [fromPort, toPort] = ports.split(":").map(Number);
+for (const port of process.argv.slice(4).map(Number)) {
   createServer({ noDelay: true }, (near) => {
-    const far = connect({ host, port: toPort!, noDelay: true });
+    const far = connect({ host: "127.0.0.1", port, noDelay: true });
     pass(near, far);
     pass(far, near);
-  }).listen(fromPort, host);
+  }).listen(port, process.argv[3]);
 }

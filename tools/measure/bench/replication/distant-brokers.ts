@@ -1,8 +1,9 @@
 // Clusters whose brokers reach each other through a relay that delays their bytes. Clients connect directly.
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
+import { hostname } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { planTopology } from "@moldau/host";
@@ -14,8 +15,8 @@ import { type Place, sharedOptions, type System } from "../systems/system";
 
 const host = "127.0.0.1";
 const BROKER_IDS = [1, 2, 3];
-/** The relay listens this far above the port that it relays to. */
-const RELAY_OFFSET = 400;
+/** Another loopback address. The relay listens there, on the ports that it relays to. */
+const relayHost = "127.0.0.2";
 const PROBES = 200;
 
 /** Moldau's ports for other nodes are those of `moldau up`. */
@@ -25,19 +26,19 @@ export const kafkaPeerPorts = ({ port }: Place): number[] => BROKER_IDS.map((id)
 /** Starts the relay for these ports. Returns it with the measured round-trip time to an echo server at `probePort`. */
 export async function startRelay(options: { ports: readonly number[]; probePort: number; roundTripMs: number }) {
   const { ports, probePort, roundTripMs } = options;
-  const pairs = [...ports, probePort].map((port) => `${port + RELAY_OFFSET}:${port}`);
-  const args = ["--import", "tsx", join(__dirname, "delay-relay.ts"), String(roundTripMs / 2), ...pairs];
+  const relayed = [...ports, probePort].map(String);
+  const args = ["--import", "tsx", join(__dirname, "delay-relay.ts"), String(roundTripMs / 2), relayHost, ...relayed];
   const relay = start(process.execPath, args, { stdio: "inherit" });
   const echo = createServer({ noDelay: true }, (socket) => socket.pipe(socket)).listen(probePort, host);
   try {
-    return { relay, measuredMs: await probe(probePort + RELAY_OFFSET, relay) };
+    return { relay, measuredMs: await probe(probePort, relay) };
   } finally {
     echo.close();
   }
 }
 
 async function probe(port: number, relay: ChildProcess): Promise<number> {
-  const socket = connect({ host, port, noDelay: true });
+  const socket = connect({ host: relayHost, port, noDelay: true });
   try {
     await once(socket, "connect");
   } catch (error) {
@@ -56,16 +57,31 @@ async function probe(port: number, relay: ChildProcess): Promise<number> {
   return median(timesMs);
 }
 
-export function distantKafka(name: string, place: Place): System {
-  return new ApacheKafka(name, name, BROKER_IDS.length, place, serverJvm, (id, listeners) => {
+/** How many bytes the relay has read. */
+export function relayedBytes({ pid }: ChildProcess): number {
+  return Number(/^rchar: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, "utf8"))![1]);
+}
+
+/**
+ * Three brokers that reach each other directly or through the relay, so that one warm-up of the JVMs serves both. They find each
+ * other in a hosts file, and connect again for the first topic after all topics were deleted.
+ */
+export function reroutableKafka(name: string, place: Place): { system: System; useRelay(isUsed: boolean): void } {
+  const hostsFile = `${place.dir}.hosts`;
+  const useRelay = (isUsed: boolean) =>
+    writeFileSync(hostsFile, `${isUsed ? relayHost : host} peer\n${host} localhost ${hostname()}\n`);
+  useRelay(false);
+  const jvm = [...serverJvm, `-Djdk.net.hosts.file=${hostsFile}`, "-Dsun.net.inetaddr.ttl=0"];
+  const system = new ApacheKafka(name, name, BROKER_IDS.length, place, jvm, (id, listeners) => {
     const port = kafkaPeerPorts(place)[id - 1]!;
     return {
       listeners: [...listeners, `REPLICATION://${host}:${port}`].join(","),
-      "advertised.listeners": [...listeners, `REPLICATION://${host}:${port + RELAY_OFFSET}`].join(","),
+      "advertised.listeners": [...listeners, `REPLICATION://peer:${port}`].join(","),
       "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,REPLICATION:PLAINTEXT",
       "inter.broker.listener.name": "REPLICATION",
     };
   });
+  return { system, useRelay };
 }
 
 /** The processes of `moldau up --split --advertise self`, which cannot give each broker an advertised address. */
@@ -102,7 +118,7 @@ export class DistantMoldau implements System {
         const values = { ...Object.fromEntries(config), ...sharedOptions, ...this.overrides };
         values["moldau.admin.listener"] = `${host}:${adminPort + index}`;
         const peerPort = moldauPeerPorts(this.place)[nodeId - 1];
-        if (peerPort !== undefined) values["advertised.listeners"] = `RPC://${host}:${peerPort + RELAY_OFFSET}`;
+        if (peerPort !== undefined) values["advertised.listeners"] = `RPC://${relayHost}:${peerPort}`;
         const file = join(dataDir, `${name}.properties`);
         const lines = Object.entries(values).map(([key, value]) => `${key}=${value}\n`);
         writeFileSync(file, lines.join(""));

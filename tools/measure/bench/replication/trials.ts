@@ -1,58 +1,83 @@
 // Starts systems, warms them up, and measures them in turn.
-import { rmSync } from "node:fs";
 import { compilerSeconds, cpuSeconds } from "../figures/process";
 import { median, ratioOf } from "../figures/statistics";
-import { COMPILING_SHARE_MAX, standsStill } from "../figures/steady";
+import { COMPILING_SHARE_MAX } from "../figures/steady";
 import type { Figures } from "../measurement";
-import { treeOf } from "../systems/children";
 import { untilReady } from "../systems/ready";
 import type { System } from "../systems/system";
+import { base, produceFigures, produceInto, type ProducePoint } from "../workloads/produce";
 import type { Amounts, Bench, Outcome } from "../workloads/step";
+import { withTopic } from "../workloads/topic";
 
 export type Run = (bench: Bench) => Promise<Outcome>;
+
+/** The figures of one system, by round. */
+export type Series = Figures[];
 
 export interface TrialOptions {
   amounts: Amounts;
   rounds: number;
-  /** After this time, a system is measured although it is not warm. */
-  warmUpMsMax: number;
   say: (line: string) => void;
 }
 
+/** One step of a warm-up. */
+const WARM_UP_STEP_MS = 4_000;
 let topics = 0;
 
-/** Runs `work` while the systems are up, and removes their files afterwards. */
-export async function withSystems<S extends readonly System[], T>(
-  systems: readonly [...S],
-  { amounts, say }: TrialOptions,
-  work: (benches: { [K in keyof S]: Bench }) => Promise<T>,
-): Promise<T> {
-  say(`starting ${systems.map(({ name }) => name).join(", ")}`);
-  try {
-    await Promise.all(
-      systems.map(async (system) => {
-        await system.prepare();
-        system.launch();
-        await untilReady(system);
-      }),
-    );
-    const benches = systems.map((system) => benchOf(system, amounts)) as { [K in keyof S]: Bench };
-    return await Promise.race([work(benches), ...systems.map(({ failed }) => failed)]);
-  } finally {
-    // A clean shutdown would take long, and the data is not needed.
-    for (const system of systems) await kill(system);
-    for (const { dir } of systems) rmSync(dir, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 });
-  }
-}
+/** Systems that stay up until the benchmark ends, so that each needs only one warm-up. */
+export class Trials {
+  /** For the report: the systems that were measured before they were warm. */
+  readonly notWarm: string[] = [];
+  private readonly benches = new Map<System, Bench>();
 
-async function kill(system: System): Promise<void> {
-  try {
-    const pids = new Set(system.processes().flatMap(({ pid }) => treeOf(pid)));
-    for (const pid of pids) process.kill(pid, "SIGKILL");
-  } catch {
-    // The system has failed to start, or has already ended.
+  constructor(private readonly options: TrialOptions) {}
+
+  /** Starts the system and warms it up for at most `warmUpMs`, unless that has been done. */
+  async warm(system: System, warmUpMs: number): Promise<Bench> {
+    const known = this.benches.get(system);
+    if (known !== undefined) return known;
+    this.options.say(`starting ${system.name}`);
+    await system.prepare();
+    system.launch();
+    await untilReady(system);
+    const bench = benchOf(system, this.options.amounts);
+    this.benches.set(system, bench);
+    // Compilers count calls, not bytes, so small batches warm the request path soonest.
+    const untilMs = performance.now() + warmUpMs;
+    await this.loadUntilCompiled(bench, { ...base, batchBytes: base.recordBytes }, untilMs - warmUpMs / 2);
+    if (!(await this.loadUntilCompiled(bench, base, untilMs))) this.notWarm.push(system.name);
+    return bench;
   }
-  await system.stop();
+
+  /** Measures the systems in turn (A B A B). */
+  async inTurn<B extends readonly Bench[]>(benches: readonly [...B], run: Run): Promise<{ [K in keyof B]: Series }> {
+    const { rounds, say } = this.options;
+    const series = benches.map((): Series => []);
+    for (let round = 1; round <= rounds; round++) {
+      say(`${benches.map(({ system }) => system.name).join(", ")}: round ${round} of ${rounds}`);
+      for (const [i, bench] of benches.entries()) {
+        series[i]!.push((await Promise.race([run(bench), bench.system.failed])).figures);
+      }
+    }
+    return series as { [K in keyof B]: Series };
+  }
+
+  /** Returns whether the system's compilers have become quiet in time. */
+  private async loadUntilCompiled(bench: Bench, point: ProducePoint, untilMs: number): Promise<boolean> {
+    const { system } = bench;
+    const sumOf = (of: typeof cpuSeconds) => system.processes().reduce((sum, { pid }) => sum + of(pid), 0);
+    for (;;) {
+      const durationMs = Math.min(WARM_UP_STEP_MS, Math.max(300, untilMs - performance.now()));
+      const step = { ...bench, amounts: { ...bench.amounts, durationMs } };
+      const before = { all: sumOf(cpuSeconds), compiling: sumOf(compilerSeconds) };
+      const load = await withTopic(bench, point.partitions, (topic) => produceInto(step, topic, point));
+      const share = (sumOf(compilerSeconds) - before.compiling) / (sumOf(cpuSeconds) - before.all);
+      const cost = `${produceFigures(load).cpuUsPerRequest.toFixed(0)} CPU µs per batch of ${point.batchBytes} bytes`;
+      this.options.say(`warming up ${system.name}: ${cost}, ${(100 * share).toFixed(0)} % in compilers`);
+      if (share <= COMPILING_SHARE_MAX) return true;
+      if (performance.now() >= untilMs) return false;
+    }
+  }
 }
 
 function benchOf(system: System, amounts: Amounts): Bench {
@@ -69,47 +94,6 @@ function benchOf(system: System, amounts: Amounts): Bench {
       throw new Error("this benchmark starts no further systems");
     },
   };
-}
-
-/** Repeats `run` until the cost per byte stops falling. Returns the figures of the last run, and whether the system is warm. */
-export async function warmUp(
-  bench: Bench,
-  run: Run,
-  options: TrialOptions,
-): Promise<{ last: Figures; isWarm: boolean }> {
-  const { system } = bench;
-  const sumOf = (of: typeof cpuSeconds) => system.processes().reduce((sum, { pid }) => sum + of(pid), 0);
-  const costs: number[] = [];
-  const untilMs = performance.now() + options.warmUpMsMax;
-  for (;;) {
-    const before = { all: sumOf(cpuSeconds), compiling: sumOf(compilerSeconds) };
-    const { figures } = await run(bench);
-    costs.push(figures.cpuSecondsPerGb!);
-    const compiling = sumOf(compilerSeconds) - before.compiling;
-    const isWarm = standsStill(costs) && compiling <= COMPILING_SHARE_MAX * (sumOf(cpuSeconds) - before.all);
-    if (!isWarm && performance.now() < untilMs) continue;
-    options.say(
-      `${system.name} ${isWarm ? "is warm" : "is NOT WARM"}: ${costs.map((cost) => cost.toFixed(1)).join(" ")} CPU-s/GB`,
-    );
-    return { last: figures, isWarm };
-  }
-}
-
-/** The figures of one system, by round. */
-export type Series = Figures[];
-
-/** Measures the systems in turn (A B A B). */
-export async function inTurn<B extends readonly Bench[]>(
-  benches: readonly [...B],
-  run: Run,
-  { rounds, say }: TrialOptions,
-): Promise<{ [K in keyof B]: Series }> {
-  const series = benches.map((): Series => []);
-  for (let round = 1; round <= rounds; round++) {
-    say(`round ${round} of ${rounds}`);
-    for (const [i, bench] of benches.entries()) series[i]!.push((await run(bench)).figures);
-  }
-  return series as { [K in keyof B]: Series };
 }
 
 /** A row of the report: both medians, and the median and range of the rounds' ratios. */
