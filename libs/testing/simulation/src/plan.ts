@@ -203,7 +203,7 @@ export function drawPlan(seed: number, profile: string): Plan {
     memberRacks: groups && ofMembers.chance(0.5),
     shareMembers: drawShareMembers(seed, profile, advertise !== undefined),
     inFlightMax: 1 + random.below(4),
-    pauseMs: random.pick(ofGateway ? [10, 20] : [40, 100, 250]),
+    pauseMs: random.pick(ofGateway || profile === "replication" ? [10, 20] : [40, 100, 250]),
     fsync,
     throughTheWire: random.chance(0.15),
     network: { latencyMaxMs: random.pick([1, 3, 10]) },

@@ -14,7 +14,7 @@ export const replicationMutants: readonly Mutant[] = [
     find: "this.#pushedEnd = range.endOffset;",
     replace: "this.#pushedEnd = this.follower.logEndOffset = range.endOffset;",
     also: [{ find: "logEndOffset >= this.follower.logEndOffset && ", replace: "" }],
-    breaks: ["lost-write", "inconsistent-offsets"],
+    breaks: ["lost-write", "inconsistent-offsets", "sequence-refused"],
     why: "a batch that is pushed may never arrive",
   },
   {
@@ -25,6 +25,7 @@ export const replicationMutants: readonly Mutant[] = [
     replace: "this.onFollowerFetch({ ...fetch, fetchOffset: this.#log.readableEnd }, nowMs);",
     also: [{ find: " && this.#log.assignedEnd === offset", replace: "" }],
     breaks: ["log-prefix", "lost-write"],
+    direct: "a follower that joins before the end of the log gets the missing batches first",
     why: "batches that are appended between a follower's last fetch and its join would be missing in its log",
   },
   {

@@ -6,8 +6,8 @@ const LAG_MAX_MS = 10_000;
 const assignment: Assignment = { leaderId: 1, leaderEpoch: 3, partitionEpoch: 5, replicas: [1, 2], isr: [1, 2] };
 const fetch = { replicaId: 2, fetchOffset: 5, logStartOffset: 0, nodeEpoch: 12, eligible: true };
 
-/** A leader with five records, and the stream of a follower that has five records too. */
-function streaming(epochEndOffset = 5): { leader: PartitionReplica; stream: FollowerStream } {
+/** A leader with five records, and the stream of a follower that by default has them too. */
+function streaming({ epochEndOffset = 5, fetchOffset = 5 } = {}): { leader: PartitionReplica; stream: FollowerStream } {
   const leader = new PartitionReplica({
     nodeId: 1,
     settings: { minInsyncReplicas: 1, replicaLagTimeMaxMs: LAG_MAX_MS, producerIdExpirationMs: 86_400_000 },
@@ -16,7 +16,8 @@ function streaming(epochEndOffset = 5): { leader: PartitionReplica; stream: Foll
     highWatermark: 0,
   });
   leader.assign(assignment, 0);
-  const join = { fetch, leaderEpoch: 3, lastFetchedEpoch: 1, epochEnd: { epoch: 1, endOffset: epochEndOffset } };
+  const epochEnd = { epoch: 1, endOffset: epochEndOffset };
+  const join = { fetch: { ...fetch, fetchOffset }, leaderEpoch: 3, lastFetchedEpoch: 1, epochEnd };
   return { leader, stream: leader.openStream(join, new StreamWindow(1e9), 0)! };
 }
 
@@ -28,6 +29,12 @@ function push(leader: PartitionReplica, stream: FollowerStream, nowMs: number): 
 }
 
 export const scenarios: Readonly<Record<string, Scenario>> = {
+  "a follower that joins before the end of the log gets the missing batches first": () => {
+    const { leader, stream } = streaming({ fetchOffset: 3 });
+    expect(stream.state.at === "joining" && stream.pushedEnd === 3, "offsets 3 and 4 are still to be pushed");
+    expect(leader.highWatermark === 3, "they are not committed");
+  },
+
   "a stream ends with its leader epoch": () => {
     const { leader, stream } = streaming();
     leader.assign({ ...assignment, leaderId: 2, leaderEpoch: 4, partitionEpoch: 6 }, 0);
@@ -47,7 +54,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
 
   "a follower with a diverged log cannot stream": () => {
-    expect(streaming(4).stream === undefined, "the follower has to truncate first");
+    expect(streaming({ epochEndOffset: 4 }).stream === undefined, "the follower has to truncate first");
   },
 
   "the first batch after a long pause does not shrink the ISR": () => {
