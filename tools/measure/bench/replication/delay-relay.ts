@@ -2,8 +2,9 @@
 //   delay-relay DELAY_MS HOST PORT...      DELAY_MS: for each direction
 import { connect, createServer, type Socket } from "node:net";
 
-/** A timer cannot wait for less than a millisecond, so the relay polls for the rest if it is shorter than this. */
-const POLL_MS = 0.3;
+/** Timers count whole milliseconds, so the relay sleeps instead, and reads its sockets after each sleep of this length. */
+const SLEEP_MS = 0.2;
+const neverSet = new Int32Array(new SharedArrayBuffer(4));
 const delayMs = Number(process.argv[2]);
 
 /** In the order of arrival, which is also the order of their due times. `bytes` is undefined at the end of a connection. */
@@ -16,14 +17,13 @@ function deliver(): void {
     else to.write(bytes);
   }
   if (waiting.length === 0) return;
-  const leftMs = waiting[0]!.dueMs - performance.now();
-  if (leftMs < POLL_MS) setImmediate(deliver);
-  else setTimeout(deliver, Math.ceil(leftMs));
+  Atomics.wait(neverSet, 0, 0, Math.min(SLEEP_MS, waiting[0]!.dueMs - performance.now()));
+  setImmediate(deliver);
 }
 
 function pass(from: Socket, to: Socket): void {
   const delay = (bytes?: Buffer): void => {
-    if (waiting.push({ dueMs: performance.now() + delayMs, to, bytes }) === 1) deliver();
+    if (waiting.push({ dueMs: performance.now() + delayMs, to, bytes }) === 1) setImmediate(deliver);
   };
   from.on("data", delay);
   from.on("close", () => delay());

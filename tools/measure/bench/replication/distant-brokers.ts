@@ -8,10 +8,12 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { planTopology } from "@moldau/host";
 import { median } from "../figures/statistics";
+import { makeTopic } from "../generator/topics";
 import { ApacheKafka, serverJvm } from "../systems/apache-kafka";
 import { end, start } from "../systems/children";
 import { moldauProgram } from "../systems/moldau";
 import { type Place, sharedOptions, type System } from "../systems/system";
+import { dropTopic } from "../workloads/topic";
 
 const host = "127.0.0.1";
 const BROKER_IDS = [1, 2, 3];
@@ -64,13 +66,16 @@ export function relayedBytes({ pid }: ChildProcess): number {
 
 /**
  * Three brokers that reach each other directly or through the relay, so that one warm-up of the JVMs serves both. They find each
- * other in a hosts file, and connect again for the first topic after all topics were deleted.
+ * other in a hosts file. Call `useRelay` while there is no topic.
  */
-export function reroutableKafka(name: string, place: Place): { system: System; useRelay(isUsed: boolean): void } {
+export function reroutableKafka(
+  name: string,
+  place: Place,
+): { system: System; useRelay(isUsed: boolean): Promise<void> } {
   const hostsFile = `${place.dir}.hosts`;
-  const useRelay = (isUsed: boolean) =>
+  const writeHosts = (isUsed: boolean) =>
     writeFileSync(hostsFile, `${isUsed ? relayHost : host} peer\n${host} localhost ${hostname()}\n`);
-  useRelay(false);
+  writeHosts(false);
   const jvm = [...serverJvm, `-Djdk.net.hosts.file=${hostsFile}`, "-Dsun.net.inetaddr.ttl=0"];
   const system = new ApacheKafka(name, name, BROKER_IDS.length, place, jvm, (id, listeners) => {
     const port = kafkaPeerPorts(place)[id - 1]!;
@@ -81,6 +86,13 @@ export function reroutableKafka(name: string, place: Place): { system: System; u
       "inter.broker.listener.name": "REPLICATION",
     };
   });
+  const useRelay = async (isUsed: boolean) => {
+    writeHosts(isUsed);
+    // A broker closes the connections of idle fetchers when it gets a new partition (ReplicaManager.applyDelta).
+    const topic = `reroute-${String(isUsed)}`;
+    await makeTopic(system.bootstrap, { name: topic, partitions: 2 * BROKER_IDS.length, replicationFactor: 1 });
+    await dropTopic(system, topic);
+  };
   return { system, useRelay };
 }
 

@@ -93,8 +93,8 @@ const warmKafka = () => trials.warm(kafka.system, 5 * warmUpMs);
 const warm = (system: System) => trials.warm(system, warmUpMs / (system.brokers === 1 ? 3 : 1));
 
 async function throughput(): Promise<string[][]> {
-  kafka.useRelay(false);
   const benches = [await warmKafka(), await warm(three), await warm(one)] as const;
+  await kafka.useRelay(false);
   const [ofKafka, ours, single] = await trials.inTurn(benches, produce(base));
   return [
     compared("Produce, MB/s, to Apache Kafka", "mbPerSecond", { ours, theirs: ofKafka }, "≥ 2.0"),
@@ -129,7 +129,7 @@ async function latency(): Promise<string[][]> {
   const { relay, measuredMs } = await startRelay({ ports, probePort: placeOf("probe", 4).port, roundTripMs });
   const moldau = new DistantMoldau("distant-3", place, overrides);
   const benches = [await warmKafka(), await warm(moldau)] as const;
-  kafka.useRelay(true);
+  await kafka.useRelay(true);
   const peaks: number[] = [];
   for (const bench of benches) peaks.push((await produce(base)(bench)).figures.requestsPerSecond!);
   const rate = Math.min(...peaks) / 2;

@@ -66,7 +66,7 @@ export class Trials {
   private async loadUntilCompiled(bench: Bench, point: ProducePoint, untilMs: number): Promise<boolean> {
     const { system } = bench;
     const sumOf = (of: typeof cpuSeconds) => system.processes().reduce((sum, { pid }) => sum + of(pid), 0);
-    for (;;) {
+    for (let quietSteps = 0; ;) {
       const durationMs = Math.min(WARM_UP_STEP_MS, Math.max(300, untilMs - performance.now()));
       const step = { ...bench, amounts: { ...bench.amounts, durationMs } };
       const before = { all: sumOf(cpuSeconds), compiling: sumOf(compilerSeconds) };
@@ -74,8 +74,8 @@ export class Trials {
       const share = (sumOf(compilerSeconds) - before.compiling) / (sumOf(cpuSeconds) - before.all);
       const cost = `${produceFigures(load).cpuUsPerRequest.toFixed(0)} CPU µs per batch of ${point.batchBytes} bytes`;
       this.options.say(`warming up ${system.name}: ${cost}, ${(100 * share).toFixed(0)} % in compilers`);
-      if (share <= COMPILING_SHARE_MAX) return true;
-      if (performance.now() >= untilMs) return false;
+      quietSteps = share <= COMPILING_SHARE_MAX ? quietSteps + 1 : 0;
+      if (quietSteps === 2 || performance.now() >= untilMs) return quietSteps > 0;
     }
   }
 }
