@@ -22,18 +22,12 @@ import type {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
 } from "@moldau/protocol";
+import type { Caller } from "./caller";
 import type { TransactionRef } from "./group-record";
 import type { ShareCalls } from "./share/share-calls";
 import type { StreamsCalls } from "./streams/streams-calls";
 
-/** The client that sent a request. */
-export interface Caller {
-  readonly apiVersion: number;
-  readonly clientId: string;
-  /** In Kafka's format: `/10.0.0.7`. */
-  readonly clientHost: string;
-}
-
+export type { Caller };
 export type DescribedGroup = Draft<DescribeGroupsResponse["groups"][number]>;
 export type DescribedConsumerGroup = Draft<ConsumerGroupDescribeResponse["groups"][number]>;
 export type ListedGroup = Draft<ListGroupsResponse["groups"][number]>;

@@ -4,7 +4,7 @@ import type {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
 } from "@moldau/protocol";
-import type { Caller } from "../group-calls";
+import type { Caller } from "../caller";
 import type { Status } from "./status";
 import type { InternalTopic } from "./topology";
 

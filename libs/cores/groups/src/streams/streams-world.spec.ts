@@ -56,7 +56,7 @@ class World {
       return;
     }
     client.epoch = reply.memberEpoch!;
-    if (reply.activeTasks !== undefined) client.running = tasksOf(reply as TaskLists);
+    if (reply.activeTasks !== undefined) client.running = tasksOf(reply as unknown as TaskLists);
   }
 
   crash(id: number): void {

@@ -6,13 +6,14 @@ import { KafkaError } from "@moldau/base";
 import {
   type Draft,
   readUnregisterControllerRequest,
+  type UnregisterControllerRequest,
   type UnregisterControllerResponse,
   writeUnregisterControllerResponse,
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
 import { controllerApi } from "./controller-api";
 
-export const unregisterController = controllerApi({
+export const unregisterController = controllerApi<UnregisterControllerRequest, UnregisterControllerResponse>({
   read: readUnregisterControllerRequest,
   write: writeUnregisterControllerResponse,
   needs: AclOperation.ALTER,
