@@ -22,6 +22,7 @@ export function showRecord(record: GroupRecord): string {
   if (record.kind === "marker") {
     return `marker ${record.commit ? "commit" : "abort"} ${record.producerId}/${record.producerEpoch}`;
   }
+  if (record.kind === "share") return `${record.groupId} ${record.name}${record.value === null ? " tombstone" : ""}`;
   if (isStreamsRecord(record)) return showStreamsRecord(record);
   if (isConsumerRecord(record)) return showConsumerRecord(record);
   const { groupId, value } = record;

@@ -42,7 +42,7 @@ export class QueueMetrics {
     metrics.gauge(
       "moldau_share_group_records",
       "Unfinished records of a share group by state: waiting, running, delayed or dead_letter_pending.",
-      [...LABELS, "state"],
+      ["group", "topic", "partition", "state"],
       () =>
         this.each().flatMap(({ labels, figures }): GaugeReading[] => [
           [[...labels, "waiting"], figures.waiting],
