@@ -1,4 +1,5 @@
 import type { Invariant } from "@moldau/history";
+import type { BucketInvariant } from "@moldau/simulation";
 
 /** The simulation that looks for a mutant: raft's own, or that of the whole cluster. */
 export type Arena = "raft" | "cluster";
@@ -21,7 +22,7 @@ export interface Mutant extends Edit {
   /** Further edits in the same file, if a single one is not enough. */
   also?: readonly Edit[];
   /** The violated invariants; which one is reported first depends on the seed. Producers report sequence gaps themselves. */
-  breaks: readonly (Invariant | "sequence-refused")[];
+  breaks: readonly (Invariant | BucketInvariant | "sequence-refused")[];
   /** A direct scenario that finds it, if random runs are unlikely to. */
   direct?: string;
   /** The reason for the original code: what would go wrong with the fault. */

@@ -2,6 +2,7 @@ import type { NodeId } from "@moldau/base";
 import { describeFault, type Fault } from "./schedule";
 import type { SimulatedNode } from "./node/simulated-node";
 import { normalConditions } from "./network/network";
+import { calmStore } from "./tiering/simulated-store";
 import { SIMULATION } from "./time/virtual-time";
 import type { World } from "./world";
 
@@ -22,6 +23,7 @@ export class Faults {
     this.#healed = true;
     const { world } = this;
     world.network.mendAll();
+    if (world.bucket) world.bucket.store.conditions = calmStore;
     world.network.conditions = { ...normalConditions };
     for (const node of world.nodes.values()) {
       node.endTrouble();
@@ -91,6 +93,11 @@ export class Faults {
       }
       case "disk-error":
         return this.#failDisk(fault, later);
+      case "store-trouble": {
+        const { store } = world.bucket!;
+        store.conditions = fault;
+        return void later(fault.forMs, () => (store.conditions = calmStore));
+      }
       case "clock-step":
         this.#node(fault.node).wallSkewMs += fault.byMs;
         return;

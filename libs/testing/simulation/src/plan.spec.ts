@@ -8,7 +8,7 @@ it("a seed determines the plan", () => {
 it("some hundred seeds cover every fault, size and durability", () => {
   const plans = Array.from({ length: 400 }, (_, i) => drawPlan(i, "all"));
   const kinds = new Set(plans.flatMap(({ schedule }) => schedule.map(({ kind }) => kind)));
-  expect([...kinds].sort()).toEqual([...new Set(profiles["all"])].sort());
+  expect([...kinds].sort()).toEqual([...new Set(profiles["all"]), "store-trouble"].sort());
   expect(new Set(plans.map(({ controllers }) => controllers.length))).toEqual(new Set([1, 3]));
   expect(new Set(plans.map(({ fsync }) => fsync))).toEqual(new Set([true, false]));
 });

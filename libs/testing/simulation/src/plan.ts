@@ -3,6 +3,7 @@ import { OPERATING_SYSTEMS } from "@moldau/disk";
 import type { NetworkConditions } from "./network/network";
 import { drawSchedule, type Fault, type FaultKind } from "./schedule";
 import type { NodeSpec } from "./node/simulated-node";
+import { drawTiering, type TieringPlan } from "./tiering/tiering-plan";
 
 /** Everything about a run that is decided in advance, from the seed. Times in virtual ms. */
 export interface Plan {
@@ -32,6 +33,8 @@ export interface Plan {
   readonly network: Partial<NetworkConditions>;
   /** Segment size of the coordinators' topics, which are compacted as soon as a segment is full. */
   readonly compactedSegmentBytes: number;
+  /** Set if the clients' topic is tiered. */
+  readonly tiering?: TieringPlan;
   readonly chaosMs: number;
   readonly schedule: readonly Fault[];
 }
@@ -59,6 +62,18 @@ export const profiles: Readonly<Record<string, readonly FaultKind[]>> = {
     "weather",
     "slow-disk",
     "reassign",
+  ],
+  tiering: [
+    "move-leader",
+    "move-leader",
+    "reassign",
+    "reassign",
+    "kill",
+    "power-cut",
+    "pause",
+    "pause",
+    "cut",
+    "client-kill",
   ],
   groups: [
     "member-replaced",
@@ -121,6 +136,15 @@ export const profiles: Readonly<Record<string, readonly FaultKind[]>> = {
 
 /** Draws a run: sizes, settings, network conditions and faults all follow from the seed. */
 export function drawPlan(seed: number, profile: string): Plan {
+  const plan = drawWithoutTiering(seed, profile);
+  const added = drawTiering(seed, profile, plan.chaosMs);
+  if (added === undefined) return plan;
+  const nodes = plan.nodes.map((node) => ({ ...node, config: new Map([...node.config, ...added.config]) }));
+  const schedule = [...plan.schedule, ...added.faults].sort((a, b) => a.atMs - b.atMs);
+  return { ...plan, nodes, schedule, tiering: added.tiering };
+}
+
+function drawWithoutTiering(seed: number, profile: string): Plan {
   const kinds = profiles[profile];
   if (kinds === undefined) {
     throw new Error(`--profile ${profile}: unknown profile; choose one of ${Object.keys(profiles).join(", ")}`);
@@ -135,7 +159,9 @@ export function drawPlan(seed: number, profile: string): Plan {
   const coordinators = idsFrom(101, random.pick(groups ? [2, 2, 3] : [1, 2]));
   const producers = random.chance(0.7) ? 1 : 2;
   const fsync = random.chance(0.3);
-  const transactorCount = ofGateway ? 0 : random.pick(profile === "transactions" ? [1, 2] : [0, 0, 1, 2]);
+  const transactorCount = ofGateway
+    ? 0
+    : random.pick(profile === "transactions" || profile === "tiering" ? [1, 2] : [0, 0, 1, 2]);
   const transactors = Array.from({ length: transactorCount }, () => random.pick([1, 2] as const));
   // Most bugs need little time, so most runs are short, and a few are long. Group runs outlast a session, to cover expirations.
   const isShort = ofGateway || random.chance(groups || profile === "share" ? 0.5 : 0.9);

@@ -8,6 +8,7 @@ import { KafkaProducer } from "./clients/kafka-producer";
 import { storedLog } from "./node/disk-logs";
 import { drawPlan } from "./plan";
 import type { Fault } from "./schedule";
+import { checkTiering } from "./tiering/check-tiering";
 import { replaceGlobals } from "./time/virtual-globals";
 import { VirtualTime } from "./time/virtual-time";
 import { type SimulationViolation, World } from "./world";
@@ -122,6 +123,7 @@ async function run(world: World, faults: readonly Fault[]): Promise<void> {
   await checkAccounts(world);
   compareImages(world);
   await compareLogs(world);
+  if (world.bucket && world.violations.length === 0) await checkTiering(world, world.bucket);
 }
 
 function notReady(world: World): string {

@@ -15,6 +15,8 @@ export type Fault = { readonly atMs: number } & (
   | { kind: "slow-disk"; node: NodeId; latencyMaxMs: number; forMs: number }
   /** Disk operations fail at random; the process gives up and is restarted on a working disk. */
   | { kind: "disk-error"; node: NodeId; errno: "EIO" | "ENOSPC"; chance: number; forMs: number }
+  /** The object store is slow, and its requests fail in several ways; with `failChance` 1 it is down. */
+  | { kind: "store-trouble"; latencyMaxMs: number; failChance: number; forMs: number }
   | { kind: "clock-step"; node: NodeId; byMs: number }
   | { kind: "client-kill"; client: number }
   /** A successor takes over a transactional id; the old producer dies, or continues until it is fenced. */
@@ -95,6 +97,14 @@ function drawFault(random: SeededRandom, size: ClusterSize, kind: FaultKind, atM
         node,
         errno: random.chance(0.5) ? "EIO" : "ENOSPC",
         chance: 0.02 + 0.3 * random.next(),
+        forMs,
+      };
+    case "store-trouble":
+      return {
+        atMs,
+        kind,
+        latencyMaxMs: random.pick([4, 40, 300]),
+        failChance: random.pick([0.1, 0.3, 0.3, 1]),
         forMs,
       };
     case "clock-step":

@@ -16,6 +16,7 @@ import { type Plan, rackOf } from "./plan";
 import { SimulatedNode } from "./node/simulated-node";
 import type { LogLine } from "./node/simulated-telemetry";
 import { ShareWorkload } from "./share-workload";
+import { Bucket } from "./tiering/bucket";
 import { Trace } from "./trace";
 import { SIMULATION, type VirtualTime } from "./time/virtual-time";
 
@@ -45,6 +46,7 @@ export class World {
   readonly trace: Trace;
   readonly network: Network;
   readonly ports: KafkaPorts;
+  readonly bucket: Bucket | undefined;
   readonly partitions: readonly TopicPartition[];
   readonly admin: Admin;
   readonly accounts: AccountMaker;
@@ -79,6 +81,7 @@ export class World {
     this.network.conditions = { ...normalConditions, ...plan.network };
     this.network.throughTheWire = plan.throughTheWire;
     this.ports = new KafkaPorts(this.network);
+    this.bucket = plan.tiering && new Bucket(plan.tiering, { time, seed }, (...found) => this.violation(...found));
     this.faultRandom = new SeededRandom(seed ^ 0x6a09e667);
     this.#clientRandom = new SeededRandom(seed ^ 0x5bd1e995);
     this.partitions = Array.from({ length: plan.partitions }, (_, partition) => ({ topic: TOPIC, partition }));
@@ -89,6 +92,7 @@ export class World {
         network: this.network,
         ports: this.ports,
         random: nodeRandom,
+        roleOf: (of) => this.bucket?.roleOf(of),
         onLog: (of, line) => this.#onLog(of, line),
         onFatal: (of, error) => this.#onFatal(of, error),
       });
@@ -122,7 +126,7 @@ export class World {
   createTopics(onDone: () => void): void {
     const { plan } = this;
     const safe = ["min.insync.replicas", "2"] as const;
-    const replication = { replicationFactor: 3, configs: [safe] as const };
+    const replication = { replicationFactor: 3, configs: [safe, ...(plan.tiering?.topicConfigs ?? [])] };
     const compacted = {
       replicationFactor: 3,
       configs: [

@@ -7,7 +7,14 @@ import { ToolError } from "../tool-error";
 import { isInternalTopic, topicPattern } from "../topic-names";
 
 /** Special timestamps of ListOffsets, by number. */
-const specs: readonly OffsetSpec[] = ["latest", "earliest", "max-timestamp", "earliest-local", "latest-tiered"];
+const specs: readonly OffsetSpec[] = [
+  "latest",
+  "earliest",
+  "max-timestamp",
+  "earliest-local",
+  "latest-tiered",
+  "earliest-pending-upload",
+];
 
 export const getOffsetsTool: KafkaTool = {
   name: "kafka-get-offsets",
@@ -36,7 +43,7 @@ export const getOffsetsTool: KafkaTool = {
         flag: "time",
         value: "time",
         default: "latest",
-        help: "ms since 1970, or latest (-1), earliest (-2), max-timestamp (-3), earliest-local (-4), latest-tiered (-5)",
+        help: "ms since 1970, or latest (-1), earliest (-2), max-timestamp (-3), earliest-local (-4), latest-tiered (-5), earliest-pending-upload (-6)",
       },
       { flag: "exclude-internal-topics", help: "leave out internal topics" },
     ],
@@ -58,7 +65,7 @@ function timestampOf(text: string): number | OffsetSpec {
   if (!/^-?\d+$/.test(text)) {
     throw new ToolError(
       `Malformed time argument ${text}. Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / ` +
-        "-5 or latest-tiered, or a specified long format timestamp",
+        "-5 or latest-tiered / -6 or earliest-pending-upload, or a specified long format timestamp",
     );
   }
   return specs[-Number(text) - 1] ?? Number(text);

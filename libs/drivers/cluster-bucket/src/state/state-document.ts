@@ -1,6 +1,5 @@
 // The cluster's metadata as one object of the bucket. Credentials are encrypted, or omitted if there is no key.
 import { createHash } from "node:crypto";
-import { setImmediate as nextIteration } from "node:timers/promises";
 import { isSecretKey } from "@moldau/config";
 import {
   BUCKET_RESOURCE_TYPE,
@@ -112,4 +111,9 @@ function isState({ name, value }: MetadataRecord): boolean {
 function hasCredentials({ name, value }: MetadataRecord): boolean {
   if (name === "ConfigRecord") return value.resourceType === ConfigResourceType.BROKER && isSecretKey(value.name);
   return name === "UserScramCredentialRecord" || name === "DelegationTokenRecord";
+}
+
+/** It uses the global timer, which the simulation replaces. */
+function nextIteration(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve));
 }

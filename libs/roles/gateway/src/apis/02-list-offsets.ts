@@ -1,6 +1,6 @@
 /**
  * ListOffsets, versions 0–11. Each partition's leader answers; v0 (many offsets) is answered with at most one. Needs Describe on each topic.
- * KIPs: 79, 207 (OFFSET_NOT_AVAILABLE from v5), 734 (max timestamp, v7), 405 (v8), 1005 (v9).
+ * KIPs: 79, 207 (OFFSET_NOT_AVAILABLE from v5), 734 (max timestamp, v7), 405 (v8), 1005 (v9), 1023 (v11).
  */
 import { KafkaError } from "@moldau/base";
 import type { OffsetsResult } from "@moldau/contracts";

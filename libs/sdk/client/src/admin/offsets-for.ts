@@ -11,12 +11,14 @@ const specialTimes: Readonly<Record<OffsetSpec, number>> = {
   "max-timestamp": -3,
   "earliest-local": -4,
   "latest-tiered": -5,
+  "earliest-pending-upload": -6,
 };
-/** The first version that knows each special time: KIP-734, KIP-405, KIP-1005. */
+/** The first version that knows each special time: KIP-734, KIP-405, KIP-1005, KIP-1023. */
 const since: Readonly<Partial<Record<OffsetSpec, number>>> = {
   "max-timestamp": 7,
   "earliest-local": 8,
   "latest-tiered": 9,
+  "earliest-pending-upload": 11,
 };
 
 /** The request's version must be high enough for all of the special times in it. */

@@ -33,6 +33,8 @@ export interface NodeEnvironment {
   readonly network: Network;
   readonly ports: KafkaPorts;
   readonly random: SeededRandom;
+  /** Replaces the node's role by one that uses the simulated object store. */
+  roleOf(node: SimulatedNode): Role | undefined;
   onLog(node: SimulatedNode, line: LogLine): void;
   /** A role gave up, or failed to start. */
   onFatal(node: SimulatedNode, error: Error): void;
@@ -169,7 +171,7 @@ export class SimulatedNode {
   }
 
   #rolesOf(process: SimulatedProcess): Role[] {
-    const own = this.role === "gateway" ? [] : [roles[this.role]];
+    const own = this.role === "gateway" ? [] : [this.around.roleOf(this) ?? roles[this.role]];
     if (this.spec.bootstrapPort === undefined) return own;
     return [...own, createGatewayRole((options) => this.around.ports.serverOf(process, options))];
   }

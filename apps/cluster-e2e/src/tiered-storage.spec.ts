@@ -1,0 +1,94 @@
+// Tiered storage as clients see it, with a directory as the store.
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+import { type Admin, createAdmin, createConsumer, createProducer, createShareConsumer } from "@moldau/client";
+import { startCluster, type TestCluster } from "@moldau/testkit";
+
+const RECORDS = 60;
+const tiered = { "remote.storage.enable": "true", "internal.segment.bytes": "2000", "local.retention.bytes": "1" };
+const at = { topic: "history", partition: 0 };
+const offsets = Array.from({ length: RECORDS }, (_, offset) => offset);
+
+const bucket = mkdtempSync(join(tmpdir(), "moldau-bucket-"));
+let cluster: TestCluster;
+let admin: Admin;
+
+async function until(isTrue: () => boolean | Promise<boolean>): Promise<void> {
+  while (!(await isTrue())) await delay(10);
+}
+
+async function offsetFor(timestamp: Parameters<Admin["offsetsFor"]>[0][number]["timestamp"]): Promise<number> {
+  return (await admin.offsetsFor([{ ...at, timestamp }]))[0]!.offset;
+}
+
+beforeAll(async () => {
+  cluster = await startCluster({
+    brokers: 2,
+    config: {
+      "remote.log.storage.system.enable": "true",
+      "moldau.remote.storage.url": pathToFileURL(bucket).href,
+      "remote.log.manager.task.interval.ms": "20",
+      "share.coordinator.state.topic.num.partitions": "1",
+    },
+  });
+  admin = createAdmin({ bootstrap: cluster.bootstrap });
+  await admin.createTopic({ name: at.topic, assignments: [[1]], configs: tiered });
+  const producer = createProducer({ bootstrap: cluster.bootstrap, lingerMs: 0 });
+  for (const offset of offsets) await producer.send({ topic: at.topic, value: String(offset).padEnd(200) });
+  await producer.close();
+  await until(async () => (await offsetFor("earliest-local")) > RECORDS - 10);
+});
+afterAll(async () => {
+  await admin.close();
+  await cluster.stop();
+  rmSync(bucket, { recursive: true });
+});
+
+it("serves the history from a broker that has never had it", async () => {
+  await admin.reassignPartitions([{ ...at, replicas: [2] }]);
+  await until(async () => (await admin.listReassignments()).length === 0);
+  const consumer = createConsumer({ bootstrap: cluster.bootstrap });
+  await consumer.assign([{ ...at, offset: "earliest" }]);
+  const read: number[] = [];
+  while (read.length < RECORDS)
+    read.push(...(await consumer.poll(250)).map(({ value }) => Number(Buffer.from(value!))));
+  await consumer.close();
+  expect(read).toEqual(offsets);
+  expect(await offsetFor("earliest-local")).toBeGreaterThan(RECORDS - 10);
+  expect(await offsetFor("earliest-pending-upload")).toBe((await offsetFor("latest-tiered")) + 1);
+  const { records } = await admin.readRecords({ ...at, offset: 3 }, { bytesMax: 1 });
+  expect([...records][0]!.offset).toBe(3);
+  expect(await cluster.metrics()).toMatch(/remotelogsizebytes\{topic="history"\} [1-9]/);
+});
+
+it("gives the history to a share group", async () => {
+  await admin.alterConfigs({ type: "group", name: "jobs" }, { "share.auto.offset.reset": "earliest" });
+  const consumer = createShareConsumer({ bootstrap: cluster.bootstrap, groupId: "jobs" });
+  await consumer.subscribe([at.topic]);
+  const read: number[] = [];
+  while (read.length < RECORDS) read.push(...(await consumer.poll(250)).map(({ offset }) => offset));
+  await consumer.close();
+  expect(read).toEqual(offsets);
+});
+
+it.each([
+  [{ "cleanup.policy": "compact" }, "only supports topics with cleanup.policy=delete"],
+  [{ "retention.ms": "5", "local.retention.ms": "6" }, "must not be more than retention.ms"],
+  [{ "retention.bytes": "5", "local.retention.bytes": "-1" }, "must not be -1"],
+  [{ "remote.copy.lag.bytes": "2" }, "must not exceed local.retention.bytes"],
+  [{ "remote.log.copy.disable": "true" }, "must be -2 or equal to retention.bytes"],
+  [{ "remote.storage.enable": "false" }, "invalid to disable remote storage without deleting"],
+])("rejects %j", async (changes, message) => {
+  await expect(admin.alterConfigs({ type: "topic", name: at.topic }, changes)).rejects.toThrow(message);
+});
+
+it("leaves no file of a deleted topic", async () => {
+  const count = () =>
+    readdirSync(bucket, { recursive: true }).filter((name) => /\.(log|index)$/.test(String(name))).length;
+  expect(count()).toBeGreaterThan(10);
+  await admin.deleteTopic(at.topic);
+  await until(() => count() === 0);
+});
