@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
 import { nodeDisk } from "@moldau/disk";
-import { packEntry, record, SECURITY_FEATURE, writeMetadataRecord } from "@moldau/metadata";
+import { packEntry, record, SECURITY_FEATURE, TIERING_FEATURE, writeMetadataRecord } from "@moldau/metadata";
 import {
   type AlterUserScramCredentialsResponse,
   ApiKey,
@@ -130,6 +130,7 @@ it("begins with the users and features that the directory was formatted with", a
   expect([...first.image.features]).toEqual([
     ["metadata.version", 25],
     [SECURITY_FEATURE, 1],
+    [TIERING_FEATURE, 1],
   ]);
   expect(await setPassword(node, "alice")).toBe(KafkaError.NONE);
   await cluster.stop(201);

@@ -31,6 +31,8 @@ export async function threadedStore(settings: ThreadSettings, onRequest?: Reques
     });
     worker.on("error", (error: Error) => started.end(`the thread for ${settings.location} failed: ${error.message}`));
     worker.on("exit", () => started.end(`the thread for ${settings.location} has ended`));
+    // A broker that fails to start does not close its store.
+    worker.unref();
     thread = { worker, channel: started };
     return started;
   }
@@ -50,7 +52,8 @@ export async function threadedStore(settings: ThreadSettings, onRequest?: Reques
       throw bodyFailure ?? error;
     } finally {
       bodies.delete(id);
-      await chunks.return?.();
+      // A body that is stalled must not delay the cancellation.
+      chunks.return?.().catch(() => undefined);
     }
   }
 

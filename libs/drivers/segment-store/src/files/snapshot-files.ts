@@ -18,6 +18,8 @@ export class SnapshotFiles {
   #offsets: number[];
   /** Base offset of the first segment that a recovery would read. The snapshot there tells which transactions are open. */
   recoveryStart: () => number = () => 0;
+  /** Whether the state at this offset could not be rebuilt from the log. */
+  isIrreplaceable: (offset: number) => boolean = () => false;
 
   constructor(disk: Disk, directory: string, offsets: readonly number[]) {
     this.#disk = disk;
@@ -65,7 +67,7 @@ export class SnapshotFiles {
   async #deleteUnlessNeeded(offsets: readonly number[]): Promise<void> {
     const start = this.recoveryStart();
     const needed = this.#offsets.findLast((at) => at <= start);
-    for (const old of offsets) if (old !== needed) await this.#delete(old);
+    for (const old of offsets) if (old !== needed && !this.isIrreplaceable(old)) await this.#delete(old);
   }
 
   async #delete(offset: number): Promise<void> {

@@ -95,6 +95,9 @@ export function openLog(environment: Environment, home: LogHome, loaded: LoadedL
   const reads = new LogReads({ ...shared, bounds, segments, tail, config });
   const flusher = new LogFlusher(environment, home, io, { path, bounds, segments, epochFile, writer }, loaded);
   snapshots.recoveryStart = () => segments.all[floorSegment(segments.all, flusher.recoveryPoint)]!.baseOffset;
+  // Any segment of a tiered log may become its first one.
+  snapshots.isIrreplaceable = (offset) =>
+    config().tiered === true && segments.all[floorSegment(segments.all, offset)]!.baseOffset === offset;
   return {
     environment,
     home,

@@ -261,6 +261,11 @@ export class PartitionLog {
   /** For DeleteRecords: records below `offset` cannot be read any more. The next retention step deletes their segments. */
   async advanceLogStartOffset(offset: number): Promise<void> {
     this.#log.io.throwIfRefused();
+    if (this.config.tiered && offset > this.recoveryPoint) {
+      // After a power failure, a log that ends below its start would be emptied, and lose the state of its producers.
+      await this.flushUpTo(offset);
+      if (offset > this.#log.bounds.logEndOffset || this.#exclusive > 0) return;
+    }
     if (offset <= this.#log.bounds.logStartOffset) return;
     assert(
       offset <= this.#log.bounds.logEndOffset,

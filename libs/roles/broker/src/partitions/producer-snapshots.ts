@@ -20,7 +20,8 @@ export async function loadProducers(hosted: ProducerStateOwner, nowMs: number): 
   const end = log.logEndOffset;
   const snapshot = await log.latestProducerSnapshot(end);
   replica.importProducers(snapshot?.entries ?? [], nowMs);
-  const from = Math.max(snapshot?.offset ?? 0, log.logStartOffset);
+  // Records below the local start of a tiered log still exist, so their producers and transactions count.
+  const from = Math.max(snapshot?.offset ?? 0, log.config.tiered ? log.firstSegmentOffset : log.logStartOffset);
   // A log that never had a batch needs no snapshot, as in Kafka: thousands of idle partitions would each write an empty one.
   hosted.snapshots.noteLoaded(snapshot?.offset ?? (end === 0 ? 0 : -1));
   if (from >= end) return;

@@ -11,6 +11,11 @@ import type { HostedPartition } from "./hosted-partition";
 
 const DOWNLOAD_WAIT_MS = 1_000;
 
+export interface LogReadRequest extends ReadRequest {
+  /** False: remote records are returned only if they are in memory. */
+  mayDownload?: boolean;
+}
+
 export interface LogRead {
   readonly read: ReadResult;
   /** For `read_committed`: the aborted transactions with records in the batches. */
@@ -20,7 +25,7 @@ export interface LogRead {
 }
 
 /** Reads batches from the local log, or from remote storage if they are below its start. Throws StorageError. */
-export async function readLog(hosted: HostedPartition, wanted: ReadRequest, isCommitted: boolean): Promise<LogRead> {
+export async function readLog(hosted: HostedPartition, wanted: LogReadRequest, isCommitted: boolean): Promise<LogRead> {
   if (!hosted.isRemote(wanted.fetchOffset)) {
     // Local retention may delete the segment, with its aborted transactions, during the read.
     try {

@@ -20,6 +20,8 @@ import { ReadWait, type ReadEvents } from "../partitions/read-wait";
 
 /** `replica_id` of a coordinator, which reads to the end of the log. */
 const COORDINATOR = -2;
+/** One fetch begins at most this many downloads. Those of hundreds of partitions would evict each other from the cache. */
+const DOWNLOADS_MAX = 16;
 
 /** One look at all partitions of a request. */
 interface ReadPass {
@@ -287,7 +289,8 @@ async function readRecords(one: PartitionRead): Promise<LocalReadResult> {
     // A range is read when it is sent. Above the high watermark a truncation may have replaced its batches by then.
     const acceptsFileRanges =
       request.replicaId === -1 && pass.call.acceptsFileRanges === true && pass.call.lend !== undefined;
-    const wanted = { fetchOffset, upToOffset, maxBytes, atLeastOne: pass.bytes === 0, acceptsFileRanges };
+    const mayDownload = pass.loading.length < DOWNLOADS_MAX && (maxBytes > 0 || pass.bytes === 0);
+    const wanted = { fetchOffset, upToOffset, maxBytes, atLeastOne: pass.bytes === 0, acceptsFileRanges, mayDownload };
     const { read, skipped, loading } = await readLog(hosted, wanted, isCommitted);
     if (loading) pass.loading.push(loading);
     // The log was truncated, or the leader epoch changed, during the read: bounds and bytes are not of one log (KAFKA-18723).

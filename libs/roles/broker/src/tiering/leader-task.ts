@@ -1,3 +1,4 @@
+import { KafkaError } from "@moldau/base";
 import { bucketClaimOf } from "@moldau/metadata";
 import { bucketPartitionOf, type Claimant, emptied, type Manifest, relationTo } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
@@ -62,7 +63,7 @@ export class LeaderTask {
     const forCache = new PartitionObjects(shared.store, partition, shared.signal);
     const segments = new RemoteSegments(shared, forCache, () => shared.counters.of(hosted.topic).fetchedBytes);
     const writer = new ManifestWriter(shared, objects, () => this.#claimant());
-    const isLeading = () => this.#state !== "stopped" && hosted.replica.checkLeader(leaderEpoch) === 0;
+    const isLeading = () => this.#state !== "stopped" && hosted.replica.checkLeader(leaderEpoch) === KafkaError.NONE;
     const needsSweep = () => this.#sweepAfter("remote.log.manager.task.interval.ms");
     this.#led = { shared, hosted, leaderEpoch, objects, segments, writer, isLeading, needsSweep };
     this.#uploader = new Uploader(this.#led);

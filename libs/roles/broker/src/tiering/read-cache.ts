@@ -1,3 +1,5 @@
+const READER_IDLE_MS = 10_000;
+
 interface Entry {
   readonly value: unknown;
   readonly sizeBytes: number;
@@ -21,6 +23,8 @@ export class ReadCache {
   /** In the order of their last use. */
   readonly #entries = new Map<string, Entry>();
   readonly #downloads = new Map<string, Promise<unknown>>();
+  /** When each partition was last read sequentially, least recent first. */
+  readonly #readers = new Map<object, number>();
   #sizeBytes = 0;
   #unreadBytes = 0;
 
@@ -35,6 +39,17 @@ export class ReadCache {
   /** Prefetched chunks may take half of the cache. More would evict each other before their readers arrive. */
   get hasRoomToPrefetch(): boolean {
     return this.#unreadBytes < this.#limitBytes() / 2;
+  }
+
+  /** How far a partition may be prefetched. The partitions that are being read share a quarter of the cache. */
+  prefetchBytesOf(partition: object, nowMs: number): number {
+    this.#readers.delete(partition);
+    this.#readers.set(partition, nowMs);
+    for (const [each, readMs] of this.#readers) {
+      if (nowMs - readMs < READER_IDLE_MS) break;
+      this.#readers.delete(each);
+    }
+    return this.#limitBytes() / 4 / this.#readers.size;
   }
 
   /** The value, if it is in memory. */

@@ -1,10 +1,10 @@
 import { assert, KafkaError } from "@moldau/base";
 import { findInBatch } from "@moldau/compression";
 import { batchesOf, lastOffset } from "@moldau/record-batch";
-import { emptyRead, type ReadRequest, selectBatches, StorageError, type TimestampMatch } from "@moldau/segment-store";
+import { emptyRead, selectBatches, StorageError, type TimestampMatch } from "@moldau/segment-store";
 import { abortedIn, type Extent, type Manifest, type RemoteSegment } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
-import type { LogRead } from "../partitions/read-log";
+import type { LogRead, LogReadRequest } from "../partitions/read-log";
 import { sleep } from "./limits";
 import type { ManifestWriter } from "./manifest-writer";
 import { DamagedObject } from "./partition-objects";
@@ -77,13 +77,14 @@ export class RemoteLog {
    * other partitions of a fetch.
    * @throws StorageError OFFSET_OUT_OF_RANGE, or CORRUPT_MESSAGE for a missing or corrupt object
    */
-  read(wanted: ReadRequest, isCommitted: boolean): LogRead | { continuesAt: number } {
+  read(wanted: LogReadRequest, isCommitted: boolean): LogRead | { continuesAt: number } {
     const { fetchOffset } = wanted;
     const { manifest } = this;
     if (fetchOffset < this.logStartOffset) {
       throw this.#error(KafkaError.OFFSET_OUT_OF_RANGE, `offset ${fetchOffset} is below the log start offset`);
     }
     const found = manifest && this.#segments.cached(manifest, fetchOffset);
+    if (!found && wanted.mayDownload === false) return { read: emptyRead(fetchOffset), skipped: [] };
     const loading = found ? undefined : this.#load(fetchOffset);
     if (manifest && this.#readEnds.has(fetchOffset)) {
       this.#segments.prefetch(manifest, { from: fetchOffset, to: this.#hosted.log.logStartOffset });

@@ -10,7 +10,7 @@ export type ReadIndex = Pick<SegmentIndex, "chunks" | "aborted">;
 
 /** Estimates the memory of one decoded entry of a page or an index. */
 const ENTRY_BYTES = 200;
-/** A sequential reader has this many chunks ahead of it, which hides the latency of the store. */
+/** A sequential reader has up to this many chunks ahead of it, which hides the latency of the store. */
 const PREFETCHED_CHUNKS = 8;
 
 /** The pages, indexes and chunks of one partition, read through the broker's cache. */
@@ -94,9 +94,13 @@ export class RemoteSegments {
 
   /** Begins the downloads for the chunks in [from, to), as far as they delay no other reader. */
   prefetch(manifest: Manifest, { from, to }: { from: number; to: number }): void {
-    const { cache, downloads } = this.#shared;
+    const { cache, downloads, sizes, context } = this.#shared;
+    const ahead = Math.min(
+      PREFETCHED_CHUNKS,
+      cache.prefetchBytesOf(this, context.clock.monotonicMs()) / sizes.chunkBytes,
+    );
     let offset = from;
-    for (let count = 0; count <= PREFETCHED_CHUNKS && offset < to; count++) {
+    for (let count = 0; count <= ahead && offset < to; count++) {
       if (!downloads.hasFree || !cache.hasRoomToPrefetch) return;
       const page = extentAt(manifest.pages, offset);
       const segments = page ? cache.get(this.page(page)) : manifest.segments;

@@ -1,6 +1,7 @@
 import { KafkaError, type Uuid } from "@moldau/base";
 import { record } from "@moldau/metadata";
 import { ObjectStoreError } from "@moldau/object-store";
+import { buildBatch } from "@moldau/record-batch";
 import { bucketPartitionOf, encodeManifest, manifestKey } from "@moldau/tiering";
 import { eventually, noContext, readOf } from "../testing/test-cluster";
 import { FIRST_MS, tiered, TieredCluster, values } from "../testing/tiered-cluster";
@@ -187,6 +188,32 @@ it("continues from the bucket after the loss of all disks, and ends the transact
   await eventually(async () => expect(await cluster.offset(2, topicId, -1)).toBe(8));
   await cluster.produce(2, topicId, 8, 10);
   expect(await consume(2, topicId)).toEqual([...values(0, 4), "t2", "v8", "v9"]);
+});
+
+it("keeps the bucket's records if an unclean leader has others at the same offsets", async () => {
+  await Promise.all([cluster.startBroker(1), cluster.startBroker(2)]);
+  const topicId = cluster.createTopic("t", 1, [2, 1], tiered);
+  await cluster.stopBroker(1);
+  for (let i = 0; i < 14; i++) {
+    await appendTo(
+      cluster,
+      2,
+      topicId,
+      buildBatch({ records: [{ value: Buffer.from("lost"), timestamp: FIRST_MS }] }),
+      { acks: 1 },
+    );
+  }
+  await cluster.stopBroker(2);
+  cluster.elect(topicId, 0, 1, [1]);
+  await cluster.startBroker(1);
+  await eventually(async () => expect(await cluster.offset(1, topicId, -1)).toBe(0));
+  await cluster.produce(1, topicId, 0, 12);
+  await cluster.untilLocalStart(1, topicId, 10);
+  await cluster.stopBroker(1);
+  cluster.electUncleanly(topicId, 2);
+  await cluster.startBroker(2);
+  await eventually(async () => expect(await cluster.offset(2, topicId, -1)).toBe(10));
+  expect(await consume(2, topicId)).toEqual(values(0, 10));
 });
 
 it("copies a compacted log again after compaction, and downloads it to an empty leader", async () => {

@@ -1,4 +1,4 @@
-import { InvariantError, timerMs, type Uuid } from "@moldau/base";
+import { InvariantError, KafkaError, timerMs, type Uuid } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
 import { LeaderRecoveryState, type PartitionImage, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
@@ -52,6 +52,10 @@ export class Tiering {
    * because producers and readers of new data do not need it. It is checked before the first write.
    */
   async check(): Promise<void> {
+    const { config, telemetry } = this.#context;
+    if (!this.#isEnabled && config.string("moldau.remote.storage.url") !== "") {
+      telemetry.log.warn("moldau.remote.storage.url has no effect without remote.log.storage.system.enable=true");
+    }
     if (!this.#isEnabled) return;
     const { store, signal } = this.#shared;
     const checked = store.checked(signal).catch((error: unknown) => error as Error);
@@ -59,9 +63,7 @@ export class Tiering {
     const failure = await within(STARTUP_CHECK_MS, checked, slow);
     if (!failure) return;
     if (isUnavailable(failure)) {
-      return this.#context.telemetry.log.warn(
-        `remote storage is unavailable, and uploads wait for it: ${failure.message}`,
-      );
+      return telemetry.log.warn(`remote storage is unavailable, and uploads wait for it: ${failure.message}`);
     }
     await this.stop();
     throw new Error(`cannot use moldau.remote.storage.url: ${failure.message}`, { cause: failure });
@@ -91,7 +93,7 @@ export class Tiering {
     if (before && before.mode === mode && before.leaderEpoch === leaderEpoch) return !before.isCatchingUp;
     void this.#end(hosted);
     if (mode === undefined || this.#abort.signal.aborted) return true;
-    const isNew = hosted.replica.checkLeader(leaderEpoch) !== 0;
+    const isNew = hosted.replica.checkLeader(leaderEpoch) !== KafkaError.NONE;
     const mustCatchUp = isNew && mode !== "disabled" && mayLackRecords(hosted, image);
     this.#begin(hosted, { mode, leaderEpoch, onCaughtUp: mustCatchUp ? assignAgain : undefined });
     return !mustCatchUp;

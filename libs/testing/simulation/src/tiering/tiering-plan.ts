@@ -38,6 +38,8 @@ export function drawTiering(
       topicConfigs: [
         ["remote.storage.enable", "true"],
         ["internal.segment.bytes", String(random.pick([200, 400, 1_000]))],
+        // The timestamps of clients count from the start of the run, so each transaction marker would close a segment.
+        ["segment.ms", String(Number.MAX_SAFE_INTEGER)],
         random.pick([
           ["local.retention.bytes", "0"],
           ["local.retention.bytes", "500"],
