@@ -258,6 +258,19 @@ export class PartitionReplica {
     return { kind: "became-leader", leaderEpoch, epochStartOffset };
   }
 
+  /**
+   * This replica is the leader of the epoch, but first has to take records from remote storage. It follows no broker
+   * until `assign` is called, and accepts those records through `appendAsFollower`.
+   */
+  awaitLeadership(leaderEpoch: number, nowMs: number): void {
+    if (this.#isClosed) return;
+    this.#producerState.clearVerifications();
+    this.#endStreams("leader-epoch-changed", nowMs);
+    this.#state = { role: "follower", leaderEpoch, leaderId: -1 };
+    this.#log.failCommits(KafkaError.NOT_LEADER_OR_FOLLOWER);
+    this.#effects.current.wakeReaders = true;
+  }
+
   /** Disk failure, deletion or stop. All requests get `error` from now on. */
   goOffline(error: KafkaErrorCode): void {
     this.#isClosed = true;

@@ -320,10 +320,12 @@ export class MetadataApplier {
       this.#grantOwner(hosted, context.observer.image);
       directories.note(hosted);
       moves.note(hosted);
-      // A leader that has to catch up with remote storage follows nobody until then, in the previous partition epoch.
-      const isAdmitted = tiering.admits(hosted, image, () => this.#assign(hosted));
-      const role = isAdmitted ? image : { ...image, leader: NO_NODE, partitionEpoch: image.partitionEpoch - 1 };
-      const { leader: leaderId, leaderEpoch, partitionEpoch, replicas, isr } = role;
+      const { leader: leaderId, leaderEpoch, partitionEpoch, replicas, isr } = image;
+      if (!tiering.admits(hosted, image, () => this.#assign(hosted))) {
+        fetchers.unfollow(hosted);
+        hosted.replica.awaitLeadership(leaderEpoch, context.clock.nowMs());
+        return hosted.settle();
+      }
       const nowMs = context.clock.nowMs();
       const transition = hosted.replica.assign({ leaderId, leaderEpoch, partitionEpoch, replicas, isr }, nowMs);
       hosted.settle();

@@ -166,9 +166,11 @@ it.each(["false", "true"])(
   },
 );
 
-it("continues from the bucket after the loss of all disks, and ends the transactions that are open there", async () => {
-  await Promise.all([cluster.startBroker(1), cluster.startBroker(2)]);
-  const topicId = cluster.createTopic("t", 1, [1], { ...tiered, "moldau.remote.upload.interval.ms": "0" });
+it("continues from the bucket after an unclean election, and ends the transactions that are open there", async () => {
+  await cluster.startBroker(1);
+  const topicId = cluster.createTopic("t", 1, [1, 2], { ...tiered, "moldau.remote.upload.interval.ms": "0" });
+  cluster.elect(topicId, 0, 1, [1]);
+  await eventually(async () => expect(await cluster.offset(1, topicId, -1)).toBe(0));
   const write = (producerId: number) =>
     appendTo(cluster, 1, topicId, transactionalBatch(`t${producerId}`, { producerId, baseSequence: 0 }));
   await cluster.produce(1, topicId, 0, 4);
@@ -179,6 +181,7 @@ it("continues from the bucket after the loss of all disks, and ends the transact
   await cluster.untilLocalStart(1, topicId, 5);
   expect(await consume(1, topicId)).toEqual([...values(0, 4), "t2"]);
   await cluster.stopBroker(1);
+  await cluster.startBroker(2);
 
   cluster.intercept = down;
   cluster.electUncleanly(topicId, 2);

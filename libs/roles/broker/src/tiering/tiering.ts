@@ -1,4 +1,4 @@
-import { InvariantError, KafkaError, timerMs, type Uuid } from "@moldau/base";
+import { InvariantError, timerMs, type Uuid } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
 import { LeaderRecoveryState, type PartitionImage, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
@@ -93,8 +93,9 @@ export class Tiering {
     if (before && before.mode === mode && before.leaderEpoch === leaderEpoch) return !before.isCatchingUp;
     void this.#end(hosted);
     if (mode === undefined || this.#abort.signal.aborted) return true;
-    const isNew = hosted.replica.checkLeader(leaderEpoch) !== KafkaError.NONE;
-    const mustCatchUp = isNew && mode !== "disabled" && mayLackRecords(hosted, image);
+    // No other broker can have led the partition in between.
+    const continuesToLead = hosted.replica.isLeader && hosted.replica.leaderEpoch >= leaderEpoch - 1;
+    const mustCatchUp = !continuesToLead && mode !== "disabled" && mayLackRecords(hosted, image);
     this.#begin(hosted, { mode, leaderEpoch, onCaughtUp: mustCatchUp ? assignAgain : undefined });
     return !mustCatchUp;
   }
