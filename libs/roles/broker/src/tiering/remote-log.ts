@@ -175,7 +175,8 @@ export class RemoteLog {
       const { context, counters } = this.#shared;
       const { name, topic, remote } = this.#hosted;
       // Retention, or the next leader, may have deleted the object since this read began.
-      const isOutdated = remote !== this || this.manifest?.logStartOffset !== startBefore;
+      const isOutdated =
+        remote !== this || (startBefore !== undefined && this.manifest?.logStartOffset !== startBefore);
       if (isOutdated) throw this.#error(KafkaError.KAFKA_STORAGE_ERROR, "the partition changed during the read");
       const message = this.#shared.report(error, { doing: "read from remote storage", partition: name });
       const isDamage = error instanceof DamagedObject;
