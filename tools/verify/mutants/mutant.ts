@@ -22,7 +22,7 @@ export interface Mutant extends Edit {
   /** Further edits in the same file, if a single one is not enough. */
   also?: readonly Edit[];
   /** The violated invariants; which one is reported first depends on the seed. Producers report sequence gaps themselves. */
-  breaks: readonly (Invariant | BucketInvariant | "sequence-refused")[];
+  breaks: readonly (Invariant | BucketInvariant | "sequence-refused" | "position-out-of-range")[];
   /** A direct scenario that finds it, if random runs are unlikely to. */
   direct?: string;
   /** The reason for the original code: what would go wrong with the fault. */

@@ -134,6 +134,14 @@ export class Faults {
         return world.admin.client.run(() => world.admin.electLeaders());
       case "move-leader":
         return this.#moveLeader(fault.pick);
+      case "depose-leader": {
+        const partition = world.partitions[fault.pick % world.partitions.length]!;
+        const leader = world.admin.client.imageOf(partition)?.image.leader ?? -1;
+        if (leader < 0) return;
+        const { atMs, forMs } = fault;
+        this.#begin({ atMs, kind: "cut", from: world.plan.controllers, to: [leader], bothWays: true, forMs });
+        return this.#moveLeader(fault.pick);
+      }
       case "reassign":
         return this.#reassign(fault.pick, fault.cancelAfterMs);
     }

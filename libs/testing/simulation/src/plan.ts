@@ -64,7 +64,9 @@ export const profiles: Readonly<Record<string, readonly FaultKind[]>> = {
     "reassign",
   ],
   tiering: [
-    "move-leader",
+    "depose-leader",
+    "depose-leader",
+    "depose-leader",
     "move-leader",
     "reassign",
     "reassign",
@@ -181,7 +183,9 @@ function drawWithoutTiering(seed: number, profile: string): Plan {
       : drawSchedule(random, size, {
           fromMs: 0,
           untilMs: chaosMs,
-          everyMs: random.pick(ofGateway ? [20, 40] : groups ? [100, 200, 400] : [150, 300, 700, 1_500]),
+          everyMs: random.pick(
+            ofGateway ? [20, 40] : groups || profile === "tiering" ? [100, 200, 400] : [150, 300, 700, 1_500],
+          ),
           kinds: allowed,
         });
   const shared = sharedConfig(random, controllers, fsync);

@@ -30,6 +30,8 @@ export type Fault = { readonly atMs: number } & (
   | { kind: "elect-preferred" }
   /** Another replica of a partition becomes its preferred leader, and is elected. */
   | { kind: "move-leader"; pick: number }
+  /** The same, but the former leader is cut off from the controllers, and does not hear of it. */
+  | { kind: "depose-leader"; pick: number; forMs: number }
   | { kind: "reassign"; pick: number; cancelAfterMs: number }
 );
 
@@ -115,6 +117,7 @@ function drawFault(random: SeededRandom, size: ClusterSize, kind: FaultKind, atM
     case "member-replaced":
       return { atMs, kind, pick: random.below(1_000_000), dies: random.chance(0.6) };
     case "member-pause":
+    case "depose-leader":
       return { atMs, kind, pick: random.below(1_000_000), forMs };
     case "coordinator-gone":
       return { atMs, kind, pick: random.below(1_000_000), forMs, dies: random.chance(0.5) };

@@ -12,7 +12,7 @@ export const tieringMutants: readonly Mutant[] = [
     file: `${core}/retention.ts`,
     find: "Math.min(manifest.endOffset, log.highWatermark)",
     replace: "log.highWatermark",
-    breaks: ["lost-write", "unseen-after-heal", "bucket-gap"],
+    breaks: ["position-out-of-range", "lost-write", "bucket-gap"],
     why: "a segment that is not in the manifest would be deleted from the only places that have it",
   },
   {

@@ -10,7 +10,7 @@ import { calmStore } from "./simulated-store";
 import { Twin } from "./twin";
 
 const CHECK_MS = 60_000;
-/** Reads and searches are compared at about this many offsets of a partition. */
+/** Reads and searches are compared at about this many offsets of a partition, and at each aborted transaction. */
 const SAMPLES = 12;
 
 export async function checkTiering(world: World, bucket: Bucket): Promise<void> {
@@ -53,7 +53,9 @@ async function checkPartition(world: World, bucket: Bucket, partition: TopicPart
   const twin = await twinOf(world, bucket, partition);
   const differs = (what: string) => world.violation("twin-reads", `${name}: ${what}`);
 
-  const samples = twin.batches.filter((_, i, all) => i % Math.ceil(all.length / SAMPLES) === 0);
+  const samples = twin.batches.filter(
+    ({ header }, i, all) => i % Math.ceil(all.length / SAMPLES) === 0 || twin.beginsAborted(header.baseOffset),
+  );
   for (const { header } of samples) {
     const { records, aborted } = await leader.read(header.baseOffset);
     const expected = twin.read(header.baseOffset, records.length);

@@ -50,6 +50,10 @@ export class Twin {
     return { records, aborted: aborted.map(({ producerId, firstOffset }) => `${producerId}@${firstOffset}`) };
   }
 
+  beginsAborted(offset: number): boolean {
+    return this.#aborted.some(({ firstOffset }) => firstOffset === offset);
+  }
+
   offsetForTimestamp(wanted: number): number {
     const records = this.batches.flatMap(({ bytes }) => [...readRecords(bytes, 0)]);
     return records.find(({ timestamp }) => timestamp >= wanted)?.offset ?? -1;
