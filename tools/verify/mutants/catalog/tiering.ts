@@ -31,6 +31,7 @@ export const tieringMutants: readonly Mutant[] = [
     find: "if (claim.leaderEpoch > claimant.leaderEpoch)",
     replace: "if (claim.leaderEpoch > Infinity)",
     breaks: ["bucket-fencing"],
+    direct: "a deposed leader does not write the manifest",
     why: "a leader that has not heard of its successor would take the manifest back",
   },
   {
@@ -41,6 +42,7 @@ export const tieringMutants: readonly Mutant[] = [
     replace:
       "    expected = expected && ((await this.manifestIfAny())?.version ?? null);\n    const version = await this.store.call(",
     breaks: ["bucket-fencing", "bucket-gap"],
+    direct: "a deposed leader does not write the manifest",
     why: "a former leader would overwrite what its successor has added",
   },
   {
@@ -50,6 +52,7 @@ export const tieringMutants: readonly Mutant[] = [
     find: "    this.#version = undefined;\n",
     replace: "",
     breaks: ["bucket-gap", "twin-reads"],
+    direct: "a leader learns of a write whose response was lost",
     why: "a write may take effect after its caller gave up, and the sweep would then delete a listed segment",
   },
   {

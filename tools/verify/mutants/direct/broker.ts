@@ -31,6 +31,7 @@ async function reopened(): Promise<PartitionReplica> {
     highWatermark: 0,
   });
   const log = {
+    config: {},
     logStartOffset: 0,
     logEndOffset: 2,
     latestProducerSnapshot: () => Promise.resolve({ offset: 1, entries: [snapshotEntry] }),

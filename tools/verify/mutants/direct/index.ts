@@ -8,6 +8,7 @@ import { scenarios as replicationScenarios } from "./replication";
 import type { Scenario } from "./scenario";
 import { scenarios as shardScenarios } from "./shards";
 import { scenarios as storageScenarios } from "./storage";
+import { scenarios as tieringScenarios } from "./tiering";
 import { scenarios as transactionScenarios } from "./transactions";
 
 /** Scenarios by file and name. A mutant names the one that finds it if random runs are unlikely to. */
@@ -21,6 +22,7 @@ export const scenarioFiles: Readonly<Record<string, Readonly<Record<string, Scen
   replication: replicationScenarios,
   shards: shardScenarios,
   storage: storageScenarios,
+  tiering: tieringScenarios,
   transactions: transactionScenarios,
 };
 
