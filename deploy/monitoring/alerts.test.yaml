@@ -262,6 +262,62 @@ tests:
               listener: SSL
             exp_annotations:
               summary: "The certificate of listener SSL on a:9644 expires in 13 days"
+  - name: MoldauBucketFailing
+    interval: 1m
+    input_series:
+      - series: 'moldau_broker_remote_storage_failing_partitions{job="moldau",instance="a"}'
+        values: 0x4 3x10
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: MoldauBucketFailing
+      - eval_time: 11m
+        alertname: MoldauBucketFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, job: moldau, instance: a }
+            exp_annotations:
+              summary: "a cannot use the bucket for 3 partitions"
+  - name: MoldauUploadsBehind
+    interval: 1m
+    input_series:
+      - series: 'moldau_broker_remote_copy_lag_seconds{job="moldau",instance="a",topic="orders"}'
+        values: 0x4 1200x10
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: MoldauUploadsBehind
+      - eval_time: 11m
+        alertname: MoldauUploadsBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, job: moldau, topic: orders }
+            exp_annotations:
+              summary: "A segment of orders has waited 20m 0s for its upload"
+  - name: MoldauMetadataUploadBehind
+    interval: 1m
+    input_series:
+      - series: 'moldau_remote_storage_metadata_lag_seconds{job="moldau",instance="a"}'
+        values: 0x4 600x10
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: MoldauMetadataUploadBehind
+      - eval_time: 11m
+        alertname: MoldauMetadataUploadBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, job: moldau, instance: a }
+            exp_annotations:
+              summary: "A restore would miss the metadata changes of the last 10m 0s"
+  - name: MoldauBucketFenced
+    interval: 1m
+    input_series:
+      - series: 'moldau_remote_storage_fenced{job="moldau",instance="a"}'
+        values: 0x4 1x10
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: MoldauBucketFenced
+      - eval_time: 11m
+        alertname: MoldauBucketFenced
+        exp_alerts:
+          - exp_labels: { severity: critical, job: moldau, instance: a }
+            exp_annotations:
+              summary: "Another cluster owns the bucket, so this cluster uploads nothing"
   - name: MoldauClusterCertificateExpires
     interval: 1m
     input_series:

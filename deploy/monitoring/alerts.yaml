@@ -92,6 +92,34 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} rejects writes to {{ $labels.logDirectory }}, because only the disk's reserve is left"
+      - alert: MoldauBucketFailing
+        expr: moldau_broker_remote_storage_failing_partitions > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the bucket for {{ $value }} partitions"
+      - alert: MoldauUploadsBehind
+        expr: max by (job, namespace, strimzi_io_cluster, topic) (moldau_broker_remote_copy_lag_seconds) > 900
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A segment of {{ $labels.topic }} has waited {{ $value | humanizeDuration }} for its upload"
+      - alert: MoldauMetadataUploadBehind
+        expr: moldau_remote_storage_metadata_lag_seconds > 300
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A restore would miss the metadata changes of the last {{ $value | humanizeDuration }}"
+      - alert: MoldauBucketFenced
+        expr: moldau_remote_storage_fenced > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Another cluster owns the bucket, so this cluster uploads nothing"
       - alert: MoldauEventLoopBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent < 0.1
         for: 5m

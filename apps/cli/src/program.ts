@@ -7,6 +7,7 @@ import { backupCommands } from "./commands/backup";
 import { clusterHealth } from "./commands/cluster-health";
 import { clusterInfo } from "./commands/cluster-info";
 import { clusterQuorum } from "./commands/cluster-quorum";
+import { clusterStorage } from "./commands/cluster-storage";
 import { clusterPrograms } from "./commands/cluster-programs";
 import { completion } from "./commands/completion";
 import { configCommands } from "./commands/config";
@@ -86,7 +87,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   const txn = program.command("txn").description("list, describe and abort transactions, find hanging ones");
   for (const add of [txnList, txnDescribe, txnAbort, txnFindHanging]) add(txn, session);
   const cluster = program.command("cluster").description("show the nodes, health and quorum of a cluster");
-  for (const add of [clusterInfo, clusterHealth, clusterQuorum, clusterFinalize]) add(cluster, session);
+  for (const add of [clusterInfo, clusterHealth, clusterStorage, clusterQuorum, clusterFinalize]) add(cluster, session);
   const partition = program
     .command("partition")
     .description("list partitions, elect leaders, change the number of replicas");

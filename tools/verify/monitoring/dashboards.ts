@@ -203,8 +203,71 @@ const topicsAndGroups: Dashboard = {
   },
 };
 
+const largest = (metric: string) => `topk(10, sum by (topic) (${metric}{${CLUSTER}}))`;
+
+const tieredStorage: Dashboard = {
+  uid: "moldau-tiered-storage",
+  title: "Moldau: tiered storage",
+  choices: clusterChoices("moldau_broker_remote_cache_bytes"),
+  rows: {
+    Health: [
+      {
+        title: "Partitions that cannot use the bucket",
+        help: "moldau cluster health names the cause.",
+        unit: "none",
+        queries: { "": `sum(moldau_broker_remote_storage_failing_partitions{${CLUSTER}})` },
+        redAbove: 0,
+      },
+      {
+        title: "Age of the oldest segment that is not uploaded",
+        unit: "s",
+        queries: { "": `max(moldau_broker_remote_copy_lag_seconds{${CLUSTER}})` },
+        redAbove: 900,
+      },
+      {
+        title: "Age of the oldest metadata change that is not uploaded",
+        unit: "s",
+        queries: { "": `max(moldau_remote_storage_metadata_lag_seconds{${CLUSTER}})` },
+        redAbove: 300,
+      },
+    ],
+    "Sizes, for the ten largest topics": [
+      { title: "Local, with all replicas", unit: "bytes", queries: { "{{topic}}": largest("kafka_log_log_size") } },
+      {
+        title: "Remote",
+        unit: "bytes",
+        queries: { "{{topic}}": largest("kafka_server_brokertopicmetrics_remotelogsizebytes") },
+      },
+      {
+        title: "Upload lag",
+        unit: "bytes",
+        queries: { "{{topic}}": largest("kafka_server_brokertopicmetrics_remotecopylagbytes") },
+      },
+    ],
+    Store: [
+      {
+        title: "Requests to the store",
+        unit: "reqps",
+        queries: {
+          "{{operation}} {{outcome}}": `sum by (operation, outcome) (rate(moldau_broker_remote_storage_requests_total{${CLUSTER}}${RATE}))`,
+        },
+      },
+      {
+        title: "Uploaded and read",
+        unit: "Bps",
+        queries: {
+          uploaded: `sum(rate(kafka_server_brokertopicmetrics_remotecopybytes_total{${CLUSTER}}${RATE}))`,
+          read: `sum(rate(kafka_server_brokertopicmetrics_remotefetchbytes_total{${CLUSTER}}${RATE})) or vector(0)`,
+        },
+      },
+      { title: "Read cache", unit: "bytes", queries: { [PROCESS]: `moldau_broker_remote_cache_bytes{${CLUSTER}}` } },
+    ],
+  },
+};
+
 /** By file name. */
 export const dashboards: Readonly<Record<string, Dashboard>> = {
   "cluster.json": cluster,
   "topics-and-groups.json": topicsAndGroups,
+  "tiered-storage.json": tieredStorage,
 };

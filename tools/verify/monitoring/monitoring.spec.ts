@@ -1,5 +1,7 @@
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { createMetrics, createTestTelemetry } from "@moldau/telemetry";
 import { startCluster } from "@moldau/testkit";
 import { parse } from "yaml";
@@ -48,9 +50,15 @@ it("no rule adds up the series of several clusters", () => {
 
 it("dashboards and alerts use metrics that a cluster has", async () => {
   const telemetry = { ...createTestTelemetry(), metrics: createMetrics({ process: true }) };
-  const cluster = await startCluster({ telemetry, offsetsTopic: true });
+  const bucket = mkdtempSync(join(tmpdir(), "moldau-bucket-"));
+  const config = {
+    "remote.log.storage.system.enable": "true",
+    "moldau.remote.storage.url": pathToFileURL(bucket).href,
+  };
+  const cluster = await startCluster({ telemetry, offsetsTopic: true, config });
   const text = await cluster.metrics();
   await cluster.stop();
+  rmSync(bucket, { recursive: true });
   // Only with certificates between the roles.
   const known = new Set(["moldau_cluster_certificate_expires_seconds", ...rules.flatMap(({ record }) => record ?? [])]);
   for (const [, name, kind] of text.matchAll(/^# TYPE (\S+) (\S+)$/gm))

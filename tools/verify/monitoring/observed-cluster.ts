@@ -1,5 +1,9 @@
 // A cluster as users start it, with a topic, a producer, and a group that stays a little behind.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
 import { createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { startLocalCluster } from "../../support/cluster";
 
@@ -12,13 +16,27 @@ export interface ObservedCluster {
 }
 
 export async function startObservedCluster(signal: AbortSignal): Promise<ObservedCluster> {
-  const { bootstrap, adminUrl, stop } = await startLocalCluster({ args: ["--brokers", "2"] });
+  const bucket = mkdtempSync(join(tmpdir(), "moldau-bucket-"));
+  const config = {
+    "remote.log.storage.system.enable": true,
+    "moldau.remote.storage.url": pathToFileURL(bucket).href,
+    "remote.log.manager.task.interval.ms": 1000,
+    "moldau.log.remote.upload.interval.ms": 2000,
+  };
+  const cluster = await startLocalCluster({ args: ["--brokers", "2"], config });
+  const { bootstrap, adminUrl } = cluster;
+  const stop = () => cluster.stop().finally(() => rmSync(bucket, { recursive: true }));
   return { admin: new URL(adminUrl).host, work: (ms) => work(bootstrap, ms, signal), stop };
 }
 
 async function work(bootstrap: string[], ms: number, signal: AbortSignal): Promise<void> {
   const admin = createAdmin({ bootstrap });
-  await admin.createTopic({ name: "orders", partitions: 2, replicationFactor: 2 });
+  await admin.createTopic({
+    name: "orders",
+    partitions: 2,
+    replicationFactor: 2,
+    configs: { "remote.storage.enable": "true" },
+  });
   await admin.close();
   const producer = createProducer({ bootstrap });
   const consumer = createConsumer({ bootstrap, groupId: "billing", offsetReset: "earliest" });

@@ -1,5 +1,7 @@
 import type { BrokerLogDirs, TopicDescription } from "@moldau/client";
+import { partitionStorageOf, storageProblemsOf, totalStorageOf } from "@moldau/inspect";
 import { bytes } from "../terminal/progress";
+import { storageLine } from "./storage-text";
 
 /** The result of one check. */
 export interface Finding {
@@ -59,6 +61,7 @@ export function diagnose(facts: DoctorFacts): Finding[] {
     ...reachability(facts),
     ...clocks(facts),
     ...disks(facts),
+    ...tieredStorage(facts),
     ...replication(facts),
     ...quorum(facts),
     ...openFiles(facts.processes),
@@ -154,6 +157,15 @@ function disks({ logDirs }: DoctorFacts): Finding[] {
   return findings.length > 0
     ? findings
     : [{ check, level: "ok", message: `${count} log directories online, each with more than 15 % left` }];
+}
+
+function tieredStorage({ logDirs = [] }: DoctorFacts): Finding[] {
+  const check = "tiered storage";
+  const partitions = partitionStorageOf(logDirs);
+  const fix = "repair the store or its credentials; brokers keep what is not uploaded, and continue by themselves";
+  const findings = storageProblemsOf(logDirs).map((message): Finding => ({ check, level: "warning", message, fix }));
+  if (findings.length > 0 || partitions.length === 0) return findings;
+  return [{ check, level: "ok", message: storageLine(totalStorageOf(partitions)) }];
 }
 
 function replication({ topics, minInSync, brokers }: DoctorFacts): Finding[] {

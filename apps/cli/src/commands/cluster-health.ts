@@ -11,6 +11,7 @@ import {
   type Session,
   wholeNumber,
 } from "@moldau/admin-kit";
+import { storageLine } from "../cluster/storage-text";
 
 interface Options {
   wait?: number;
@@ -96,6 +97,7 @@ function textOf(health: Health): string {
     ["Below min ISR", health.underMinIsrPartitions.length],
     ["Under-replicated", health.underReplicatedPartitions.length],
     ["Reassigning", health.reassigningPartitions.length],
+    ...(health.tieredStorage ? ([["Tiered storage", storageLine(health.tieredStorage)]] as const) : []),
     ...health.problems.map((problem) => ["Problem", problem] as const),
   ]);
 }

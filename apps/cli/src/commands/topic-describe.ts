@@ -1,7 +1,14 @@
 import type { Admin } from "@moldau/client";
-import { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName } from "@moldau/inspect";
+import {
+  endOffsetsWhereKnown,
+  firstOffsetsWhereKnown,
+  logDirsOf,
+  partitionName,
+  partitionStorageOf,
+} from "@moldau/inspect";
 import type { Command } from "commander";
 import { examples, fields, plural, type Session, table } from "@moldau/admin-kit";
+import { STORAGE_COLUMNS, storageCells } from "../cluster/storage-text";
 import { withTopic } from "../nearest";
 
 export function topicDescribe(parent: Command, session: Session): void {
@@ -44,6 +51,8 @@ async function describe(admin: Admin, name: string, allConfigs: boolean) {
     endOffsetsWhereKnown(admin, led),
     admin.describeConfigs({ type: "topic", name }),
   ]);
+  const isTiered = configs.some(({ name, value }) => name === "remote.storage.enable" && value === "true");
+  const storage = await storageByPartition(admin, name, isTiered ? topic.partitions.map(({ leader }) => leader) : []);
   return {
     name,
     topicId: topic.topicId,
@@ -59,8 +68,19 @@ async function describe(admin: Admin, name: string, allConfigs: boolean) {
         ...partition,
         firstOffset: first.get(partitionName({ topic: name, partition: partition.partition })) ?? null,
         endOffset: end.get(partitionName({ topic: name, partition: partition.partition })) ?? null,
+        tieredStorage: storage.get(partition.partition),
       })),
   };
+}
+
+async function storageByPartition(admin: Admin, name: string, leaders: readonly number[]) {
+  const asked = [...new Set(leaders)].filter((leader) => leader >= 0);
+  const all = partitionStorageOf((await Promise.all(asked.map((leader) => logDirsOf(admin, leader)))).flat());
+  return new Map(
+    all.flatMap(({ topic, partition, leader: _, ...figures }) =>
+      topic === name ? [[partition, figures] as const] : [],
+    ),
+  );
 }
 
 /** ConfigSource DYNAMIC_TOPIC_CONFIG of DescribeConfigs: set on this topic, not inherited from a broker. */
@@ -75,6 +95,7 @@ async function textOf(topic: Described): Promise<string> {
     ["Partitions", `${topic.partitions.length}, ${plural(topic.replicationFactor, "replica")} each`],
   ];
   const configs = topic.configs.map(({ name, value }): [string, string] => [`  ${name}`, value ?? "(not shown)"]);
+  const storageColumns = topic.partitions.some(({ tieredStorage }) => tieredStorage) ? STORAGE_COLUMNS : [];
   const rows = topic.partitions.map((partition) => [
     partition.partition,
     partition.leader < 0 ? "none" : String(partition.leader),
@@ -82,11 +103,12 @@ async function textOf(topic: Described): Promise<string> {
     partition.isr.join(",") || "none",
     partition.firstOffset ?? undefined,
     partition.endOffset ?? undefined,
+    ...(partition.tieredStorage ? storageCells(partition.tieredStorage) : storageColumns.map(() => undefined)),
   ]);
   return [
     fields(head),
     ...(configs.length > 0 ? [`Configs:\n${fields(configs)}`] : []),
     "",
-    await table(["PARTITION", "LEADER", "REPLICAS", "IN SYNC", "FIRST OFFSET", "END OFFSET"], rows),
+    await table(["PARTITION", "LEADER", "REPLICAS", "IN SYNC", "FIRST OFFSET", "END OFFSET", ...storageColumns], rows),
   ].join("\n");
 }

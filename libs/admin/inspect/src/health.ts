@@ -1,5 +1,6 @@
-import type { Admin, ClusterNode, TopicDescription } from "@moldau/client";
+import type { Admin, BrokerLogDirs, ClusterNode, TopicDescription } from "@moldau/client";
 import { partitionName } from "./offsets";
+import { partitionStorageOf, type StorageFigures, storageProblemsOf, totalStorageOf } from "./tiered-storage";
 import { findStuckDeadLetters, type StuckDeadLetters } from "./stuck-dead-letters";
 
 export interface Health {
@@ -24,6 +25,8 @@ export interface Health {
   reassigningPartitions: string[];
   /** Log directories that reject writes because their disk is full. */
   fullLogDirs: FullLogDir[];
+  /** Absent if no partition uses tiered storage. */
+  tieredStorage?: StorageFigures;
   /** One line each, the worst first. */
   problems: string[];
 }
@@ -49,6 +52,7 @@ export interface HealthFacts {
   /** By topic; only for topics with replicas out of sync. */
   minInSync: ReadonlyMap<string, number>;
   fullLogDirs?: readonly FullLogDir[];
+  logDirs?: readonly BrokerLogDirs[];
   stuckDeadLetters?: readonly StuckDeadLetters[];
 }
 
@@ -72,7 +76,8 @@ export async function examineHealth(admin: Admin): Promise<Health> {
   const minInSync = new Map([...values].map(([name, value]) => [name, Number(value)]));
   const brokers = nodes.filter(({ state, roles }) => state === "up" && roles.includes("broker"));
   const stuck = orNothing(findStuckDeadLetters(admin, topics));
-  const fullLogDirs = (await Promise.all(brokers.map(({ nodeId }) => fullLogDirsOf(admin, nodeId)))).flat();
+  const logDirs = (await Promise.all(brokers.map(({ nodeId }) => logDirsOf(admin, nodeId)))).flat();
+  const fullLogDirs = logDirs.flatMap(fullLogDirsOf);
   return assessHealth({
     nodes,
     controllerId,
@@ -81,15 +86,14 @@ export async function examineHealth(admin: Admin): Promise<Health> {
     reassigning,
     minInSync,
     fullLogDirs,
+    logDirs,
     stuckDeadLetters: await stuck,
   });
 }
 
 /** Empty if the broker does not respond, or this user may not describe the cluster. */
-async function fullLogDirsOf(admin: Admin, brokerId: number): Promise<FullLogDir[]> {
-  const [broker] = await orNothing(admin.describeLogDirs([brokerId]));
-  const full = broker?.dirs.filter(({ totalBytes, usableBytes }) => totalBytes > 0 && usableBytes === 0) ?? [];
-  return full.map(({ path }) => ({ brokerId, path }));
+export function logDirsOf(admin: Admin, brokerId: number): Promise<BrokerLogDirs[]> {
+  return orNothing(admin.describeLogDirs([brokerId]));
 }
 
 /** Empty if the request fails or is slow. */
@@ -99,6 +103,11 @@ async function orNothing<T>(findings: Promise<T[]>): Promise<T[]> {
   const found = await Promise.race([findings.catch(() => []), late]);
   clearTimeout(timer);
   return found;
+}
+
+function fullLogDirsOf({ brokerId, dirs }: BrokerLogDirs): FullLogDir[] {
+  const full = dirs.filter(({ totalBytes, usableBytes }) => totalBytes > 0 && usableBytes === 0);
+  return full.map(({ path }) => ({ brokerId, path }));
 }
 
 /** Assesses a cluster from what any client may ask for. */
@@ -158,6 +167,8 @@ export function assessHealth(facts: HealthFacts): Health {
   if (underReplicated.length > 0) {
     weak.push(`${count(underReplicated.length, "partition")} under-replicated: ${listed(underReplicated)}`);
   }
+  const stored = partitionStorageOf(facts.logDirs ?? []);
+  weak.push(...storageProblemsOf(facts.logDirs ?? []));
   const silent =
     quorum?.voters.filter(({ behind, silentMs }) => behind < 0 || silentMs > SILENT_MS).map(({ id }) => id) ?? [];
   if (silent.length > 0) weak.push(`${count(silent.length, "controller")} not responding: ${silent.join(", ")}`);
@@ -181,6 +192,7 @@ export function assessHealth(facts: HealthFacts): Health {
     underReplicatedPartitions: underReplicated,
     reassigningPartitions: [...adding.keys()],
     fullLogDirs,
+    ...(stored.length > 0 && { tieredStorage: totalStorageOf(stored) }),
     problems: [...broken, ...weak],
   };
 }

@@ -1,6 +1,6 @@
 export { type DeadLetterOrigin, deadLetterOrigin } from "./dead-letter";
 export { type GroupLag, type PartitionLag, readGroupLag } from "./group-lag";
-export { examineHealth, type Health } from "./health";
+export { examineHealth, type Health, logDirsOf } from "./health";
 export { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName, type TopicPartition } from "./offsets";
 export {
   type DeadLetterSummary,
@@ -15,3 +15,11 @@ export { envelopeOf, type RecordEnvelope } from "./record-envelope";
 export { NothingToShift, planReset, type Reset, type ResetTarget } from "./reset-plan";
 export { readStreamsGroup, type StreamsGroupLag, streamsGroupOf } from "./streams-group";
 export { CLI, labelOf, type Part, placeOf, type Span, type Trace, tracesOf, workMs } from "./trace";
+export {
+  durationText,
+  type PartitionStorage,
+  partitionStorageOf,
+  type StorageFigures,
+  storageProblemsOf,
+  totalStorageOf,
+} from "./tiered-storage";

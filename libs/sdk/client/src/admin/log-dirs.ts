@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import type { Admin, BrokerLogDirs } from "../api";
+import type { Admin, BrokerLogDirs, RemoteLog } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
@@ -26,25 +26,42 @@ export function describeLogDirs(cluster: Cluster, brokerIds?: readonly number[])
         check(`log directories of broker ${brokerId}`, answer.errorCode);
         return {
           brokerId,
-          dirs: answer.results.map(({ logDir, errorCode, totalBytes, usableBytes, topics }) => ({
-            path: logDir,
-            error: errorCode === 0 ? null : refused(`log directory ${logDir} of broker ${brokerId}`, errorCode),
-            totalBytes: asVersion >= VOLUME_SINCE_VERSION ? totalBytes : UNKNOWN_BYTES,
-            usableBytes: asVersion >= VOLUME_SINCE_VERSION ? usableBytes : UNKNOWN_BYTES,
-            replicas: topics.flatMap(({ name, partitions }) =>
-              partitions.map(({ partitionIndex, partitionSize, offsetLag, isFutureKey }) => ({
-                topic: name,
-                partition: partitionIndex,
-                bytes: partitionSize,
-                offsetLag,
-                isFuture: isFutureKey,
-              })),
-            ),
-          })),
+          dirs: answer.results.map(
+            ({ logDir, errorCode, totalBytes, usableBytes, topics, tieredGrowthBytesPerSecond }) => ({
+              path: logDir,
+              error: errorCode === 0 ? null : refused(`log directory ${logDir} of broker ${brokerId}`, errorCode),
+              totalBytes: asVersion >= VOLUME_SINCE_VERSION ? totalBytes : UNKNOWN_BYTES,
+              usableBytes: asVersion >= VOLUME_SINCE_VERSION ? usableBytes : UNKNOWN_BYTES,
+              ...(tieredGrowthBytesPerSecond > 0 && { tieredGrowthBytesPerSecond }),
+              replicas: topics.flatMap(({ name, partitions }) =>
+                partitions.map(({ partitionIndex, partitionSize, offsetLag, isFutureKey, ...tiering }) => ({
+                  topic: name,
+                  partition: partitionIndex,
+                  bytes: partitionSize,
+                  offsetLag,
+                  isFuture: isFutureKey,
+                  ...remoteLogOf(tiering),
+                })),
+              ),
+            }),
+          ),
         };
       }),
     );
   });
+}
+
+function remoteLogOf(fields: {
+  remoteSizeBytes: number;
+  uploadLagBytes: number;
+  uploadLagMs: number;
+  remoteError: string | null;
+}): { remote?: RemoteLog } {
+  const { remoteSizeBytes: bytes, uploadLagBytes, uploadLagMs, remoteError: error } = fields;
+  if (bytes < 0 && error === null) return {};
+  return {
+    remote: { bytes, uploadLagBytes: Math.max(0, uploadLagBytes), uploadLagMs: Math.max(0, uploadLagMs), error },
+  };
 }
 
 /** Each broker moves its own replicas; if a broker cannot be reached, all of its moves fail. Source: KIP-113. */

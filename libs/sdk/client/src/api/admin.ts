@@ -428,6 +428,8 @@ export interface BrokerLogDirs {
     /** Size of the volume; -1 if the cluster is too old to report it. */
     totalBytes: number;
     usableBytes: number;
+    /** Moldau only: how fast the tiered partitions in this directory are being written. Absent if they are not. */
+    tieredGrowthBytesPerSecond?: number;
     replicas: {
       topic: string;
       partition: number;
@@ -436,8 +438,21 @@ export interface BrokerLogDirs {
       offsetLag: number;
       /** Whether the replica is being moved to this directory. */
       isFuture: boolean;
+      /** Moldau only: present on the leader of a partition that uses tiered storage. */
+      remote?: RemoteLog;
     }[];
   }[];
+}
+
+/** A partition's data in the bucket of tiered storage. */
+export interface RemoteLog {
+  /** -1 until the leader has read the partition's manifest. */
+  bytes: number;
+  /** The size of the closed segments that are not uploaded yet, and how long the oldest has waited. */
+  uploadLagBytes: number;
+  uploadLagMs: number;
+  /** Why the leader cannot use the bucket; null if it can. */
+  error: string | null;
 }
 
 export interface FeatureLevels {

@@ -1,0 +1,83 @@
+// What brokers report about the bucket of tiered storage, in their responses to DescribeLogDirs.
+import type { BrokerLogDirs } from "@moldau/client";
+import { partitionName } from "./offsets";
+
+export interface StorageFigures {
+  /** On the leaders' disks. */
+  localBytes: number;
+  remoteBytes: number;
+  /** The size of the closed segments that are not uploaded yet, and how long the oldest has waited. */
+  uploadLagBytes: number;
+  uploadLagMs: number;
+}
+
+/** A partition that is tiered, or of which the bucket has a copy. */
+export interface PartitionStorage extends StorageFigures {
+  topic: string;
+  partition: number;
+  leader: number;
+  error: string | null;
+}
+
+/** Uploads that are this late have fallen behind, even if no request fails. */
+const LATE_MS = 15 * 60_000;
+
+/** Sorted by name. Empty for a cluster without tiered storage, and for Apache Kafka. */
+export function partitionStorageOf(brokers: readonly BrokerLogDirs[]): PartitionStorage[] {
+  const all = brokers.flatMap(({ brokerId: leader, dirs }) =>
+    dirs.flatMap(({ replicas }) =>
+      replicas.flatMap(({ topic, partition, bytes: localBytes, remote }) => {
+        if (remote === undefined) return [];
+        const { bytes, ...uploads } = remote;
+        return { topic, partition, leader, localBytes, remoteBytes: Math.max(0, bytes), ...uploads };
+      }),
+    ),
+  );
+  return all.sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
+}
+
+export function totalStorageOf(parts: readonly StorageFigures[]): StorageFigures {
+  const total = { localBytes: 0, remoteBytes: 0, uploadLagBytes: 0, uploadLagMs: 0 };
+  for (const each of parts) {
+    total.localBytes += each.localBytes;
+    total.remoteBytes += each.remoteBytes;
+    total.uploadLagBytes += each.uploadLagBytes;
+    total.uploadLagMs = Math.max(total.uploadLagMs, each.uploadLagMs);
+  }
+  return total;
+}
+
+/** One line for each broker whose uploads fail or are late: the cause, and for how long its disks have room. */
+export function storageProblemsOf(brokers: readonly BrokerLogDirs[]): string[] {
+  return brokers.flatMap((broker) => {
+    const partitions = partitionStorageOf([broker]);
+    const failing = partitions.filter(({ error }) => error !== null);
+    const { uploadLagMs } = totalStorageOf(partitions);
+    if (failing.length === 0 && uploadLagMs < LATE_MS) return [];
+    const [first] = failing;
+    const others = failing.length > 1 ? ` and ${failing.length - 1} more` : "";
+    const cause = first
+      ? `cannot use the bucket for ${partitionName(first)}${others}: ${first.error}`
+      : `is ${durationText(uploadLagMs)} behind with its uploads`;
+    return `broker ${broker.brokerId} ${cause}; ${roomText(broker)}`;
+  });
+}
+
+function roomText({ dirs }: BrokerLogDirs): string {
+  const roomsMs = dirs.flatMap(({ usableBytes, tieredGrowthBytesPerSecond: growth }) =>
+    growth ? (1000 * usableBytes) / growth : [],
+  );
+  if (roomsMs.length === 0) return "its tiered partitions are not growing";
+  return `at the current rate of writes, its disk has room for ${durationText(Math.min(...roomsMs))}`;
+}
+
+/** Rounded to the largest unit of which there are at least two. */
+export function durationText(ms: number): string {
+  const units = [
+    ["days", 86_400_000],
+    ["h", 3_600_000],
+    ["min", 60_000],
+  ] as const;
+  const [name, unitMs] = units.find(([, each]) => ms >= 2 * each) ?? ["s", 1000];
+  return `${Math.round(ms / unitMs)} ${name}`;
+}
