@@ -1,6 +1,7 @@
 export const referenceVersion: string;
 export const classPath: string;
 export function prepareReference(say?: (line: string) => void): string | undefined;
+export function prepareTieredStorage(folder: string): Record<string, string | number> | string;
 export class ReferenceCluster {
   constructor(how: {
     dir: string;

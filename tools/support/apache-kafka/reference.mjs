@@ -20,6 +20,22 @@ const classes = join(work, "classes");
 /** Class path of the broker and of the programs beside this file. */
 export const classPath = `${join(jars, "*")}:${classes}`;
 
+/** Fetches Kafka's store for tests. Returns the settings that make a broker tier into `folder`, or why that is not possible. */
+export function prepareTieredStorage(folder) {
+  const storeJars = join(work, "tiered-storage");
+  return (
+    fetchJars(join(here, "tiered-storage.xml"), storeJars) ?? {
+      "remote.log.storage.manager.class.name": "org.apache.kafka.server.log.remote.storage.LocalTieredStorage",
+      "remote.log.storage.manager.class.path": join(storeJars, "*"),
+      "remote.log.metadata.manager.listener.name": "PLAINTEXT",
+      "rlmm.config.remote.log.metadata.topic.num.partitions": 1,
+      "rlmm.config.remote.log.metadata.topic.replication.factor": 1,
+      "rlmm.config.remote.log.metadata.topic.min.isr": 1,
+      "rsm.config.dir": folder,
+    }
+  );
+}
+
 const quietly = (command, args) => {
   try {
     execFileSync(command, args, { stdio: ["ignore", "pipe", "pipe"], encoding: "utf8" });

@@ -2,9 +2,10 @@
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { ApiKey, apis, readApiVersionsResponse, Reader, readResponseHeader } from "@moldau/protocol";
-import { prepareReference, ReferenceCluster } from "../../support/apache-kafka/reference.mjs";
+import { prepareReference, prepareTieredStorage, ReferenceCluster } from "../../support/apache-kafka/reference.mjs";
 import { Cluster, shapes } from "../conformance/cluster.mjs";
 import { compare, explanationOf, type Explanation } from "./compare";
 import { Connection, type ConnectionOptions } from "./connection";
@@ -17,12 +18,14 @@ import { type SecuredCluster, securedKafka, securedMoldau } from "./secured/clus
 import { administrator } from "./secured/rights";
 import { securedRounds } from "./secured/rounds";
 import { type Exchange, Stage, type VersionRange } from "./stage";
+import { tieredScenarios } from "./tiered/scenarios";
 
 const { values: options } = parseArgs({
   options: {
     port: { type: "string", default: "29500" },
     scenarios: { type: "string" },
     secured: { type: "boolean", default: false },
+    tiered: { type: "boolean", default: false },
     self: { type: "boolean", default: false },
     verbose: { type: "boolean", short: "v", default: false },
     out: { type: "string" },
@@ -35,6 +38,7 @@ if (options.help) {
   console.log(`Sends the same requests to Apache Kafka and to Moldau, and compares the answers field by field.
 
   --secured         clusters with logins and access rights: each request with each relevant right granted, denied and absent
+  --tiered          clusters with tiered storage: Kafka with its store for tests, Moldau with a directory
   --self            with --secured: Apache Kafka against itself, to see which answers vary
   --scenarios a,b   scenarios by the beginning of their names (default all)
   --verbose         print explained differences as well
@@ -114,15 +118,15 @@ interface Round {
   readonly scenarios: readonly Scenario[];
 }
 
-function openRound(dir: string, port: number): Round {
+function openRound(dir: string, port: number, own: { apache?: object; moldau?: object } = {}): Round {
   const moldau = new Cluster(shapes.one, {
     dir: join(dir, "moldau"),
     port: port + 20,
     adminPort: port + 21,
-    options: Object.entries(config).flatMap(([key, value]) => ["-o", `${key}=${value}`]),
+    options: Object.entries({ ...config, ...own.moldau }).flatMap(([key, value]) => ["-o", `${key}=${value}`]),
   });
   return {
-    apache: new ReferenceCluster({ dir: join(dir, "apache"), port, options: config }),
+    apache: new ReferenceCluster({ dir: join(dir, "apache"), port, options: { ...config, ...own.apache } }),
     moldau: {
       bootstrap: `127.0.0.1:${port + 20}`,
       start: async () => void (await moldau.start()),
@@ -130,6 +134,19 @@ function openRound(dir: string, port: number): Round {
     },
     scenarios: allScenarios,
   };
+}
+
+function tieredRound(dir: string, port: number): Round {
+  const store = prepareTieredStorage(join(dir, "apache-store"));
+  if (typeof store === "string") throw new Error(`Kafka's store for tests cannot be fetched: ${store}`);
+  const shared = {
+    "remote.log.storage.system.enable": true,
+    "remote.log.manager.task.interval.ms": 200,
+    "log.retention.check.interval.ms": 200,
+  };
+  const apache = { ...shared, ...store, "log.initial.task.delay.ms": 200 };
+  const moldau = { ...shared, "moldau.remote.storage.url": pathToFileURL(join(dir, "moldau-store")).href };
+  return { ...openRound(dir, port, { apache, moldau }), scenarios: tieredScenarios };
 }
 
 function securedRoundsOf(dir: string, port: number): Round[] {
@@ -156,13 +173,14 @@ async function main(): Promise<number> {
     return 0;
   }
   const explained = (file: string) => JSON.parse(readFileSync(join(__dirname, file), "utf8")) as Explanation[];
-  const own = explained(options.secured ? "secured/explained.json" : "explained.json");
-  const explanations = options.secured ? [...own, ...explained("explained.json")] : own;
+  const folder = options.secured ? "secured" : options.tiered ? "tiered" : "";
+  const own = explained(join(folder, "explained.json"));
+  const explanations = folder === "" ? own : [...own, ...explained("explained.json")];
   const wanted = options.scenarios?.split(",");
   const isWanted = ({ name }: Scenario) => !wanted || wanted.some((start) => name.startsWith(start));
   const dir = mkdtempSync(join(tmpdir(), "moldau-differential-"));
   const port = Number(options.port);
-  const rounds = options.secured ? securedRoundsOf(dir, port) : [openRound(dir, port)];
+  const rounds = options.secured ? securedRoundsOf(dir, port) : [(options.tiered ? tieredRound : openRound)(dir, port)];
   const report = new Report(explanations);
   let versions: ReadonlyMap<number, VersionRange> = new Map();
   try {
@@ -185,7 +203,10 @@ async function main(): Promise<number> {
     report.print({
       versions,
       verbose: options.verbose,
-      expected: wanted === undefined ? { apis: options.secured ? "secured" : "open", explanations: own } : undefined,
+      expected:
+        wanted === undefined && !options.tiered
+          ? { apis: options.secured ? "secured" : "open", explanations: own }
+          : undefined,
     });
     if (options.out) writeFileSync(options.out, JSON.stringify(report.differences, null, 1));
     return report.isClean ? 0 : 1;
