@@ -1,0 +1,130 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+import {
+  type Acl,
+  type Admin,
+  createAdmin,
+  createConsumer,
+  createProducer,
+  createTransactionalProducer,
+} from "@moldau/client";
+import { previewOf } from "@moldau/cluster-bucket";
+import { loadConfig } from "@moldau/config";
+import { startCluster, type TestCluster } from "@moldau/testkit";
+
+const bucket = mkdtempSync(join(tmpdir(), "moldau-bucket-"));
+const config = {
+  "remote.log.storage.system.enable": "true",
+  "moldau.remote.storage.url": pathToFileURL(bucket).href,
+  "moldau.remote.storage.encryption.key": "a key for this test only",
+  "moldau.log.remote.upload.interval.ms": "50",
+  "remote.log.manager.task.interval.ms": "50",
+  "offsets.topic.num.partitions": "1",
+  "transaction.state.log.num.partitions": "1",
+};
+const acl: Acl = {
+  resourceType: "topic",
+  resourceName: "orders",
+  patternType: "literal",
+  principal: "User:alice",
+  host: "*",
+  operation: "read",
+  permission: "allow",
+};
+const clusters: TestCluster[] = [];
+
+afterAll(async () => {
+  for (const cluster of clusters) await cluster.stop();
+  rmSync(bucket, { recursive: true });
+});
+
+async function start(brokers: number, more: Record<string, string> = {}): Promise<TestCluster> {
+  const authorizer = {
+    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users": "User:ANONYMOUS",
+  };
+  const cluster = await startCluster({ brokers, config: { ...config, ...authorizer, ...more } });
+  clusters.push(cluster);
+  return cluster;
+}
+
+async function until(isDone: () => Promise<boolean>): Promise<void> {
+  while (!(await isDone())) await delay(25);
+}
+
+async function read({ bootstrap }: TestCluster, topic: string, count: number): Promise<string[]> {
+  await using consumer = createConsumer({ bootstrap, isolation: "read_committed" });
+  await consumer.assign([{ topic, partition: 0, offset: "earliest" }]);
+  const lines: string[] = [];
+  while (lines.length < count) {
+    for (const { offset, value } of await consumer.poll(100)) lines.push(`${offset} ${Buffer.from(value!)}`);
+  }
+  return lines;
+}
+
+async function fill({ bootstrap }: TestCluster, admin: Admin): Promise<void> {
+  await admin.createTopic({ name: "orders", replicationFactor: 2, configs: { "remote.storage.enable": "true" } });
+  await admin.createTopic({ name: "prices", replicationFactor: 2, configs: { "cleanup.policy": "compact" } });
+  await admin.createTopic({ name: "local", configs: { "retention.ms": "123456789" } });
+  await admin.createAcls([acl]);
+  await admin.alterUserScramCredentials([{ user: "alice", mechanism: "SCRAM-SHA-256", password: "secret" }]);
+  await using producer = createTransactionalProducer({ bootstrap, transactionalId: "shop" });
+  const send = (value: string) =>
+    producer.send(["orders", "prices", "local"].map((topic) => ({ topic, key: "k", value })));
+  await producer.transaction(() => send("committed"));
+  await producer.transaction(() => send("aborted").then(() => Promise.reject(new Error("no")))).catch(() => undefined);
+  await admin.alterShareGroupOffsets("jobs", [
+    { topic: "orders", partition: 0, offset: 1 },
+    { topic: "local", partition: 0, offset: 2 },
+  ]);
+  await admin.commitOffsets("billing", [
+    { topic: "orders", partition: 0, offset: 1 },
+    { topic: "local", partition: 0, offset: 2 },
+  ]);
+}
+
+it("restores a cluster from its bucket onto fewer brokers, and fences the former cluster", async () => {
+  const former = await start(2);
+  await using formerAdmin = createAdmin({ bootstrap: former.bootstrap });
+  await fill(former, formerAdmin);
+  await until(async () => {
+    const preview = await previewOf(loadConfig({ overrides: new Map(Object.entries(config)) }));
+    return (
+      preview.partitions.filter(({ topic, endOffset }) => /orders|prices/.test(topic) && endOffset === 4).length ===
+        2 && preview.cutOffsets.length === 2
+    );
+  });
+  await expect(start(1)).rejects.toThrow(/contains cluster .* moldau up --restore/);
+
+  const restored = await start(1, {
+    "moldau.remote.storage.restore": "true",
+    "moldau.remote.storage.restore.brokers": "1",
+  });
+  await using admin = createAdmin({ bootstrap: restored.bootstrap });
+  expect(await admin.describeAcls()).toEqual([acl]);
+  expect(await admin.describeUserScramCredentials()).toMatchObject([{ user: "alice", error: null }]);
+  expect(await admin.topicConfigValues(["local"], "retention.ms")).toEqual(new Map([["local", "123456789"]]));
+  const committed = await admin.committedOffsets("billing");
+  expect(Object.fromEntries(committed.map(({ topic, offset }) => [topic, offset]))).toEqual({ orders: 1, local: 0 });
+  const shared = await admin.describeShareGroupOffsets("jobs");
+  expect(Object.fromEntries(shared.map(({ topic, startOffset }) => [topic, startOffset]))).toEqual({
+    orders: 1,
+    local: 0,
+  });
+
+  await using formerProducer = createProducer({ bootstrap: former.bootstrap });
+  await formerProducer.send({ topic: "orders", value: "to the former cluster" });
+  await until(
+    async () => (await former.metrics()).match(/^moldau_broker_remote_storage_failing_partitions\S* [1-9]/m) !== null,
+  );
+
+  await using producer = createTransactionalProducer({ bootstrap: restored.bootstrap, transactionalId: "shop" });
+  await producer.transaction(() =>
+    producer.send(["orders", "prices"].map((topic) => ({ topic, key: "k", value: "new" }))),
+  );
+  await restored.restart();
+  for (const topic of ["orders", "prices"]) expect(await read(restored, topic, 2)).toEqual(["0 committed", "4 new"]);
+}, 60_000);

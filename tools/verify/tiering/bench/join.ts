@@ -1,0 +1,61 @@
+// The time until a new replica is in sync, for a short history and for ten times that history.
+import { createAdmin } from "@moldau/client";
+import { until } from "../../../support/cluster";
+import type { MinioServer } from "../../../support/minio/minio-server";
+import { Bucket, isBrief, TIERED } from "../tiered-cluster";
+import { median, MIB, printGoal, ratios, ROUNDS, spread, timed } from "./figures";
+import { fill, replicaOf, untilTiered } from "./load";
+
+const SEGMENT_BYTES = (isBrief ? 1 : 16) * MIB;
+const HISTORY_BYTES = 4 * SEGMENT_BYTES;
+/** Local retention deletes whole segments, so both topics keep between four and five. */
+const LOCAL_BYTES = 4 * SEGMENT_BYTES;
+/** What "the same time" allows for noise. */
+const RATIO_MAX = 1.25;
+
+export async function measureJoin(minio: MinioServer): Promise<void> {
+  const config = { "log.retention.check.interval.ms": 200, "log.segment.delete.delay.ms": 0 };
+  const cluster = await new Bucket(minio, "join").startCluster({ config, args: ["--brokers", "2"] });
+  const admin = createAdmin({ bootstrap: cluster.bootstrap });
+  async function assign(topic: string, replicas: number[]): Promise<void> {
+    await admin.reassignPartitions([{ topic, partition: 0, replicas }]);
+    const isInSync = async () =>
+      (await admin.describeTopics([topic]))[0]!.partitions[0]!.isr.length === replicas.length;
+    await until(`${topic} is on ${replicas.join()}`, isInSync, { intervalMs: 5 });
+  }
+  async function joinMs(topic: string): Promise<number> {
+    const seconds = await timed(() => assign(topic, [1, 2]));
+    await assign(topic, [1]);
+    await until("the replica is deleted", async () => (await replicaOf(admin, topic, 2)) === undefined);
+    return 1000 * seconds;
+  }
+  try {
+    const configs = { ...TIERED, "segment.bytes": `${SEGMENT_BYTES}`, "local.retention.bytes": `${LOCAL_BYTES}` };
+    for (const [name, bytes] of [
+      ["short", HISTORY_BYTES],
+      ["long", 10 * HISTORY_BYTES],
+    ] as const) {
+      await admin.createTopic({ name, assignments: [[1]], configs });
+      await fill(cluster.bootstrap, name, bytes + LOCAL_BYTES);
+      await untilTiered(admin, name, LOCAL_BYTES + SEGMENT_BYTES);
+    }
+    await joinMs("short");
+    const [short, long]: [number[], number[]] = [[], []];
+    for (let round = 0; round < 2 * ROUNDS - 1; round++) {
+      short.push(await joinMs("short"));
+      long.push(await joinMs("long"));
+    }
+    const ratio = ratios(long, short);
+    const local = await Promise.all(
+      ["short", "long"].map(async (name) => Math.round((await replicaOf(admin, name))!.bytes / MIB)),
+    );
+    printGoal(
+      `a broker joins a topic with ten times the history in the same time: ${spread(ratio, 2)}`,
+      median(ratio) <= RATIO_MAX,
+      `ms: ${spread(short)} with ${HISTORY_BYTES / MIB} MiB of history, ${spread(long)} with ${(10 * HISTORY_BYTES) / MIB} MiB; local MiB: ${local.join(" and ")}`,
+    );
+  } finally {
+    await admin.close();
+    await cluster.stop();
+  }
+}
