@@ -6,7 +6,7 @@ import {
   type RemoteSegment,
   withLogStart,
 } from "@moldau/tiering";
-import { type LedPartition, localLogOf, raiseLocalStart } from "./led-partition";
+import { isPruned, type LedPartition, localLogOf, raiseLocalStart } from "./led-partition";
 
 /** A leader's deletions. An object is deleted only after a manifest without it has been written. */
 export class Expiry {
@@ -32,7 +32,7 @@ export class Expiry {
     for (;;) {
       const manifest = await writer.claim();
       const log = await localLogOf(hosted);
-      if (manifest.mode === "copy") return this.raiseLogStart(log.logStartOffset);
+      if (manifest.mode === "copy" && !isPruned(hosted)) return this.raiseLogStart(log.logStartOffset);
       const limits = hosted.settings.tier.total;
       if (manifest.mode !== "tiered" || (limits.retentionMs < 0 && limits.retentionBytes < 0)) return;
       const oldest = await segments.around(manifest, manifest.logStartOffset);

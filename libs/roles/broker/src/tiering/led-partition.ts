@@ -1,3 +1,4 @@
+import { SHARE_GROUP_STATE_TOPIC } from "@moldau/metadata";
 import type { LocalLog } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { ManifestWriter } from "./manifest-writer";
@@ -18,6 +19,14 @@ export interface LedPartition {
   isLeading(): boolean;
   /** The bucket may have objects that the manifest does not reference. */
   needsSweep(): void;
+}
+
+/**
+ * Whether a coordinator writes its state again and then deletes the earlier records. The copy of such a log is replaced
+ * as a whole, because it would have no state between the deletion and the next upload.
+ */
+export function isPruned({ topic }: HostedPartition): boolean {
+  return topic === SHARE_GROUP_STATE_TOPIC;
 }
 
 export async function localLogOf({ log, replica }: HostedPartition): Promise<LocalLog> {

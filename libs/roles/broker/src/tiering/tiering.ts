@@ -1,6 +1,11 @@
 import { InvariantError, timerMs, type Uuid } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
-import { LeaderRecoveryState, type PartitionImage, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
+import {
+  LeaderRecoveryState,
+  type PartitionImage,
+  SHARE_GROUP_STATE_TOPIC,
+  TRANSACTION_STATE_TOPIC,
+} from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
 import { bucketPartitionOf, remoteSizeOf, segmentCountOf, uploadLagOf } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
@@ -170,7 +175,8 @@ export class Tiering {
   /** A restore starts `__transaction_state` empty, so it needs no copy. */
   #modeOf({ settings, topic }: HostedPartition): TaskMode | undefined {
     if (settings.tier.isTiered) return "tiered";
-    return this.#isEnabled && settings.compacted && topic !== TRANSACTION_STATE_TOPIC ? "copy" : undefined;
+    const isState = settings.compacted || topic === SHARE_GROUP_STATE_TOPIC;
+    return this.#isEnabled && isState && topic !== TRANSACTION_STATE_TOPIC ? "copy" : undefined;
   }
 
   #begin(hosted: HostedPartition, options: { mode: TaskMode; leaderEpoch: number; onCaughtUp?: () => void }): void {

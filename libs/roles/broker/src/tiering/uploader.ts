@@ -11,7 +11,7 @@ import {
   withPage,
   withSegment,
 } from "@moldau/tiering";
-import { type LedPartition, localLogOf } from "./led-partition";
+import { isPruned, type LedPartition, localLogOf } from "./led-partition";
 import { DamagedObject, Fenced } from "./partition-objects";
 import { uploadSegment } from "./upload-segment";
 
@@ -30,7 +30,13 @@ export class Uploader {
     const { shared, hosted, writer } = this.#led;
     const manifest = await writer.claim();
     const circumstances = { settings: hosted.settings.tier, nowMs: shared.context.clock.nowMs() };
-    const upload = nextUpload(manifest, await localLogOf(hosted), circumstances);
+    const log = await localLogOf(hosted);
+    const isOutdated =
+      manifest.mode === "copy" &&
+      isPruned(hosted) &&
+      log.logStartOffset > manifest.logStartOffset &&
+      log.lastStableOffset >= manifest.endOffset;
+    const upload: Upload | undefined = isOutdated ? { kind: "recopy" } : nextUpload(manifest, log, circumstances);
     if (!upload || !this.#led.isLeading() || hosted.isBusy) return undefined;
     switch (upload.kind) {
       case "roll":
