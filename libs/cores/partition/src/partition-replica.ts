@@ -237,9 +237,7 @@ export class PartitionReplica {
       if (state.role === "follower" && state.leaderEpoch === leaderEpoch && state.leaderId === leaderId) {
         return { kind: "unchanged" };
       }
-      this.#state = { role: "follower", leaderEpoch, leaderId };
-      this.#log.failCommits(KafkaError.NOT_LEADER_OR_FOLLOWER);
-      this.#effects.current.wakeReaders = true;
+      this.#follow({ leaderEpoch, leaderId });
       return { kind: "became-follower", leaderId, leaderEpoch };
     }
 
@@ -266,7 +264,11 @@ export class PartitionReplica {
     if (this.#isClosed) return;
     this.#producerState.clearVerifications();
     this.#endStreams("leader-epoch-changed", nowMs);
-    this.#state = { role: "follower", leaderEpoch, leaderId: -1 };
+    this.#follow({ leaderEpoch, leaderId: -1 });
+  }
+
+  #follow(leader: { leaderEpoch: number; leaderId: NodeId }): void {
+    this.#state = { role: "follower", ...leader };
     this.#log.failCommits(KafkaError.NOT_LEADER_OR_FOLLOWER);
     this.#effects.current.wakeReaders = true;
   }
