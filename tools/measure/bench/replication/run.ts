@@ -150,7 +150,7 @@ async function single(): Promise<string[][]> {
   const release = releases.at(-1)!;
   say(`building ${release}`);
   const program = join(releaseTree(release, dir).directory, "apps/cli/bin/moldau.cjs");
-  const released = new Moldau(release, release, 1, [], placeOf(release, 5), undefined, program);
+  const released = new Moldau(release, release, 1, [], placeOf("released", 5), undefined, program);
   const benches = [await warm(one), await warm(released)] as const;
   const rows: string[][] = [];
   const filled = new FilledTopic();
@@ -198,8 +198,13 @@ async function main(): Promise<void> {
   for (const [name, value] of Object.entries(machine(dir))) console.log(`${name}: ${value}`);
   for (const name of names) {
     const why = parts[name]!.whyNot?.();
-    if (why === undefined) rows.push(...(await parts[name]!.measure()));
-    else console.log(`SKIPPED ${name}: ${why}`);
+    try {
+      if (why === undefined) rows.push(...(await parts[name]!.measure()));
+      else console.log(`SKIPPED ${name}: ${why}`);
+    } catch (error) {
+      console.log(`FAILED ${name}: ${error instanceof Error ? error.message : String(error)}`);
+      process.exitCode = 2;
+    }
   }
   say("done");
 }
