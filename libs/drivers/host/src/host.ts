@@ -2,6 +2,7 @@ import { type NodeId, randomUuid, type Uuid } from "@moldau/base";
 import type { Config, DynamicConfig } from "@moldau/config";
 import { NodeDefinition } from "@moldau/contracts";
 import { nodeDisk } from "@moldau/disk";
+import type { MetadataImage } from "@moldau/metadata";
 import { type MetadataObserver, startMetadataObserver, type RunningMetadataObserver } from "@moldau/metadata-observer";
 import {
   createPeers,
@@ -131,6 +132,8 @@ class Host implements RunningHost {
   private readonly auditLogs = new Map<string, AuditLog | undefined>();
   private readonly storedSettings: StoredSettingsReport;
   private observer: RunningMetadataObserver | undefined;
+  /** In a process without an observer: the metadata of its controller, as of the last time that it was active. */
+  private controllerImage: MetadataImage | undefined;
   private failed = false;
   private rejectStart: (error: Error) => void = () => undefined;
   /** Rejects at the first fatal error, so that no role's start waits for a role that has failed. */
@@ -243,7 +246,7 @@ class Host implements RunningHost {
     const peers = createPeers({
       nodeId,
       localNode: (id) => this.services.get(id),
-      addressOf: (id) => this.view.image?.brokers.get(id)?.endpoints.get("RPC"),
+      addressOf: (id) => this.newestImage()?.brokers.get(id)?.endpoints.get("RPC"),
       // A bootstrap server has no id, so a single node would call itself through the port that it has closed.
       controllers: controllersOf(config).map((each) =>
         security.protection.kind === "single-node" ? { ...each, id: nodeId } : each,
@@ -316,11 +319,18 @@ class Host implements RunningHost {
       access,
       audit,
       sharedPort,
-      checkStoredSettings: (image) => {
-        if (!this.observes()) this.storedSettings.check(spec, image);
+      onControllerImage: (image) => {
+        if (this.observes()) return;
+        this.controllerImage = image;
+        this.storedSettings.check(spec, image);
       },
       fatal: (error) => this.fatal(error),
     };
+  }
+
+  private newestImage(): MetadataImage | undefined {
+    const { image } = this.view;
+    return (this.controllerImage?.offset ?? -1) > (image?.offset ?? -1) ? this.controllerImage : image;
   }
 
   /** The nodes of a process may share a file. */

@@ -36,8 +36,11 @@ export interface RoleContext extends Environment {
   audit?: AuditLog | undefined;
   /** The port that this node's clients share with the other roles. */
   sharedPort?: SharedPort | undefined;
-  /** Warns of the node's settings that this image overrides. For the controller, whose process may have no observer. */
-  checkStoredSettings?(image: MetadataImage): void;
+  /**
+   * The active controller's metadata, for a process that may have no observer. The host takes the addresses of other
+   * nodes from them, and warns of the node's settings that they override.
+   */
+  onControllerImage?(image: MetadataImage): void;
   /** Reports a failure after which the role cannot continue. The host logs it, stops cleanly and exits with status 1. */
   fatal(error: Error): void;
 }

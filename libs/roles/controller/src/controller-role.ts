@@ -212,7 +212,7 @@ function followMetadata(context: RoleContext, parts: ControllerParts, directory:
     for (const id of delta.nodes) if (!delta.after.brokers.has(id)) sessions.forget(id);
     if (!quorum.isActive) return;
     logChanges(log, delta);
-    context.checkStoredSettings?.(metadata.image);
+    context.onControllerImage?.(metadata.image);
     if (delta.nodes.size > 0) fencing.watch();
   });
 }
@@ -231,7 +231,7 @@ function followLeadership(context: RoleContext, parts: ControllerParts, bucket: 
     if (!active) return;
     const { offset, brokers, topicsById } = metadata.image;
     log.info({ epoch, offset, nodes: brokers.size, topics: topicsById.size }, "this controller is active");
-    context.checkStoredSettings?.(metadata.image);
+    context.onControllerImage?.(metadata.image);
     sessions.reset(metadata.image, context.clock.monotonicMs());
     fencing.watch();
     probes.start();

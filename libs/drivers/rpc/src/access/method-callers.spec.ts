@@ -48,7 +48,7 @@ it("shows who may call what", () => {
     "Coordinator.verifyTransaction: broker coordinator",
     "Coordinator.writeMarkers: coordinator gateway",
     "Coordinator.prepareShards: coordinator",
-    "Node.describe: gateway",
+    "Node.describe: controller gateway",
     "Node.alterLoggers: gateway",
     "Node.traces: controller broker coordinator gateway",
     "Node.report: controller broker coordinator gateway",

@@ -98,7 +98,8 @@ const coordinator: Rules<typeof CoordinatorDefinition> = {
 };
 
 const node: Rules<typeof NodeDefinition> = {
-  describe: { callers: ["gateway"] },
+  // The controller reads the features of each node's release before it finalizes them.
+  describe: { callers: ["controller", "gateway"] },
   alterLoggers: { callers: ["gateway"] },
   traces: { callers: all },
   report: { callers: all },
