@@ -124,6 +124,9 @@ export const shareGroupScenarios = [
     await alter("unknown partition", "s-offsets", 9);
     await describe("one partition is set", null);
     await joinShareGroup(stage, groupId, "s-offsets");
+    await stage.until(ApiKey.DescribeShareGroupOffsets, 1, { groups: [{ groupId, topics: null }] }, ({ groups }) => {
+      return groups[0].topics[0].partitions.length === 2;
+    });
     await describe("all topics", null);
     await describe("no topics", []);
     await describe("unknown topic", [{ topicName: "absent", partitions: [0] }]);

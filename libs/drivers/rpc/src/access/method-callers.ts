@@ -73,7 +73,10 @@ const broker: Rules<typeof BrokerDefinition> = {
   },
   listOffsets: { callers: ["gateway", "coordinator", "broker"] },
   epochEnds: { callers: ["gateway", "broker"] },
-  deleteRecords: { callers: ["gateway"] },
+  deleteRecords: {
+    callers: ["gateway", "coordinator"],
+    claims: ({ internal }) => ({ roles: [internal ? "coordinator" : "gateway"] }),
+  },
   describeLogDirs: { callers: ["gateway"] },
   alterReplicaLogDirs: { callers: ["gateway"] },
   describeProducers: { callers: ["gateway"] },
@@ -84,12 +87,12 @@ const broker: Rules<typeof BrokerDefinition> = {
   describeSharePartitions: { callers: ["coordinator"] },
 };
 
-/** ReadShareGroupState and WriteShareGroupState: the calls of the leaders of share-partitions. */
-const shareStateApis: ReadonlySet<number> = new Set([84, 85]);
+/** The APIs of share state, which the leaders of share-partitions and the coordinators of share groups call. */
+const shareStateApis: ReadonlySet<number> = new Set([83, 84, 85, 86, 87]);
 
 const coordinator: Rules<typeof CoordinatorDefinition> = {
   handle: {
-    callers: ["gateway", "broker"],
+    callers: ["gateway", "broker", "coordinator"],
     claims: ({ apiKey }) => (shareStateApis.has(apiKey) ? {} : { roles: ["gateway"] }),
   },
   verifyTransaction: { callers: ["broker", "coordinator"] },
