@@ -11,21 +11,21 @@ import type {
   TypedRecord,
 } from "./api";
 import { KafkaClientError } from "./client-error";
+import { asBuffer } from "./consumer/fetched-records";
 import { plainRecord, readHeaders } from "./producer/read-record";
 import { partitionName } from "./topic-partition";
 
 /** UTF-8, like Java's StringSerializer. */
 export const text: Serde<string | null> = {
   serialize: (value) => value,
-  deserialize: (bytes) =>
-    bytes === null ? null : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString(),
+  deserialize: (bytes) => (bytes === null ? null : asBuffer(bytes).toString()),
 };
 
 /** JSON. A null value, which deletes a key in a compacted topic, stays null. */
 export function json<T>(): Serde<T> {
   return {
     serialize: (value) => (value === null ? null : JSON.stringify(value)),
-    deserialize: (bytes) => (bytes === null ? null : JSON.parse(Buffer.from(bytes).toString())) as T,
+    deserialize: (bytes) => (bytes === null ? null : JSON.parse(asBuffer(bytes).toString())) as T,
   };
 }
 

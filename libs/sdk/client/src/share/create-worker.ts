@@ -69,6 +69,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
         recordsWanted: () => this.recordsWanted(),
         onFetched: () => {
           this.isTracing = isTracingEnabled();
+          this.sliceEndMs = performance.now() + SLICE_MS;
           this.startJobs();
         },
         onFatal: (error) => this.stop(error),

@@ -7,7 +7,6 @@ import { check, KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
 import type { Connection } from "../connection";
 import { groupBy } from "../group-by";
-import { whileResponsible } from "../while-responsible";
 import { type PartitionAcknowledgements, requestTopics, type SharePartition } from "./acknowledgements";
 import { shareCalls } from "./share-calls";
 
@@ -38,6 +37,9 @@ export interface FetchTerms {
 export class ShareChannel {
   private epoch = 0;
   private partitions: ReadonlyMap<string, SharePartition> = new Map();
+  /** When the request in flight is overdue. One timer watches all requests, which is cheaper than a timer for each. */
+  private overdueAtMs = Infinity;
+  private readonly watch = setInterval(() => void this.checkSilence(), SILENT_MS / 2).unref();
 
   private constructor(
     private readonly cluster: Cluster,
@@ -99,6 +101,7 @@ export class ShareChannel {
   }
 
   disconnect(reason: string): void {
+    clearInterval(this.watch);
     this.connection.close(new KafkaClientError(reason, KafkaError.NETWORK_EXCEPTION));
   }
 
@@ -113,12 +116,10 @@ export class ShareChannel {
     request: RequestFor<Q>,
     waitMs: number,
   ): Promise<S> {
+    this.overdueAtMs = performance.now() + waitMs + SILENT_MS;
     try {
-      const response = await whileResponsible(this.connection.request(call, request, waitMs + this.cluster.timeoutMs), {
-        checkIntervalMs: waitMs + SILENT_MS,
-        isResponsible: () => this.leadsAnyPartition(),
-        giveUp: () => this.disconnect(`node ${this.nodeId} is not responding, and its partitions have other leaders`),
-      });
+      const response = await this.connection.request(call, request, waitMs + this.cluster.timeoutMs);
+      this.overdueAtMs = Infinity;
       const what = `share session of group ${this.identity.groupId} with node ${this.nodeId}`;
       check(what, response.errorCode, response.errorMessage);
       return response;
@@ -126,6 +127,15 @@ export class ShareChannel {
       this.disconnect((error as Error).message);
       throw error;
     }
+  }
+
+  /** The connection to a frozen broker stays open, and other brokers take over long before a request times out. */
+  private async checkSilence(): Promise<void> {
+    if (this.isClosed) return clearInterval(this.watch);
+    const { overdueAtMs } = this;
+    if (performance.now() < overdueAtMs || (await this.leadsAnyPartition().catch(() => true))) return;
+    if (this.overdueAtMs !== overdueAtMs) return;
+    this.disconnect(`node ${this.nodeId} is not responding, and its partitions have other leaders`);
   }
 
   private async leadsAnyPartition(): Promise<boolean> {
