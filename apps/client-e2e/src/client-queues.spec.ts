@@ -1,0 +1,209 @@
+import { setTimeout as delay } from "node:timers/promises";
+import {
+  type Admin,
+  createAdmin,
+  createProducer,
+  createShareConsumer,
+  createWorker,
+  json,
+  KafkaError,
+  type Producer,
+  RejectedJobError,
+  type ShareConsumer,
+  type ShareRecord,
+  text,
+  type WorkerOptions,
+} from "@moldau/client";
+import { readQueue, redrive } from "@moldau/inspect";
+import { startCluster, type TestCluster } from "@moldau/testkit";
+
+// Share consumers, workers and dead letters. Each test has a topic and a share group of the same name.
+
+const LOCK_MS = 2_000;
+
+let cluster: TestCluster;
+let admin: Admin;
+let producer: Producer;
+beforeAll(async () => {
+  cluster = await startCluster({ brokers: 2, config: { "group.share.min.record.lock.duration.ms": "1000" } });
+  admin = createAdmin({ bootstrap: cluster.bootstrap });
+  producer = createProducer({ bootstrap: cluster.bootstrap });
+});
+afterAll(async () => {
+  await Promise.all([admin.close(), producer.close()]);
+  await cluster.stop();
+});
+
+async function queue(name: string, jobs: number, { partitions = 1, settings = {} } = {}): Promise<void> {
+  await admin.createTopic({ name, partitions });
+  if (Object.keys(settings).length > 0) await admin.alterConfigs({ type: "group", name }, settings);
+  const record = (n: number) => ({ topic: name, partition: n % partitions, value: `${n}`, headers: { own: "yes" } });
+  await producer.send(Array.from({ length: jobs }, (_, n) => record(n)));
+}
+
+function memberOf(name: string) {
+  return { bootstrap: cluster.bootstrap, groupId: name, offsetReset: "earliest" as const, maxWaitMs: 100 };
+}
+
+function workerOf(name: string, more: Partial<WorkerOptions<string | null, number>> = {}) {
+  return createWorker({ ...memberOf(name), topics: [name], key: text, value: json<number>(), onFailure() {}, ...more });
+}
+
+async function receive(consumer: ShareConsumer, count: number): Promise<ShareRecord[]> {
+  const records: ShareRecord[] = [];
+  while (records.length < count) records.push(...(await consumer.poll(1_000, count - records.length)));
+  return records;
+}
+
+async function until(isTrue: () => boolean | Promise<boolean>): Promise<void> {
+  while (!(await isTrue())) await delay(20);
+}
+
+const lagOf = async (name: string) => (await readQueue(admin, name, Date.now()))?.lag;
+const deliveries = (records: ShareRecord[]) => records.map(({ offset, deliveryCount }) => [offset, deliveryCount]);
+
+it.concurrent("two workers share the jobs of several brokers, and run each job once", async () => {
+  await queue("shared", 600, { partitions: 2 });
+  const seen: number[] = [];
+  const most = [0, 0];
+  const workers = most.map(() => workerOf("shared", { concurrency: 8 }));
+  const runs = workers.map((worker, index) => {
+    let running = 0;
+    return worker.run(async ({ value }) => {
+      most[index] = Math.max(most[index]!, ++running);
+      await delay(2);
+      running--;
+      seen.push(value);
+    });
+  });
+  await until(() => seen.length >= 600);
+  await Promise.all([...workers.map((worker) => worker.close()), ...runs]);
+  expect(seen.sort((a, b) => a - b)).toEqual(Array.from({ length: 600 }, (_, n) => n));
+  expect(Math.max(...most)).toBe(8);
+  expect(await readQueue(admin, "shared", Date.now())).toMatchObject({ state: "Empty", lag: 0, oldestSeconds: 0 });
+});
+
+it.concurrent("a job that throws is retried, a rejected one becomes a dead letter, and can be sent back", async () => {
+  const topic = "dlq.failing";
+  await admin.createTopic({ name: topic, configs: { "errors.deadletterqueue.group.enable": "true" } });
+  await queue("failing", 3, { settings: { "errors.deadletterqueue.topic.name": topic } });
+  const attempts: string[] = [];
+  const failures: number[] = [];
+  await using worker = workerOf("failing", { onFailure: ({ offset }) => failures.push(offset) });
+  const running = worker.run(({ value, deliveryCount, offset, headers }) => {
+    attempts.push(`${value}#${deliveryCount} ${headers.map(({ name }) => name).join()}`);
+    if (offset === 0 && deliveryCount < 3) throw new Error("not yet");
+    if (offset === 1) throw new RejectedJobError("never");
+  });
+  const failed = async () => (await readQueue(admin, "failing", Date.now()))?.deadLetters?.records;
+  await until(async () => (await failed()) === 1 && attempts.length === 5);
+  expect(attempts.sort()).toEqual(["0#1 own", "0#2 own", "0#3 own", "1#1 own", "2#1 own"]);
+  expect(failures.sort()).toEqual([0, 0, 1]);
+
+  expect(await redrive({ admin, producer }, { topic, groupId: "failing" })).toMatchObject({ sent: 1, skipped: 0 });
+  await until(() => attempts.length === 6);
+  expect(attempts[5]).toBe("1#1 own,moldau.redrive.count");
+  expect(await failed()).toBe(0);
+  expect(await redrive({ admin, producer }, { topic })).toMatchObject({ sent: 0, skipped: 0 });
+  await worker.close();
+  await running;
+});
+
+it.concurrent("a job keeps its lock for longer than the lock duration, also during a graceful stop", async () => {
+  await queue("slow", 1, { settings: { "share.record.lock.duration.ms": `${LOCK_MS}` } });
+  const warnings: string[] = [];
+  const worker = workerOf("slow", { onWarning: (message) => warnings.push(message) });
+  let isAborted: boolean | undefined;
+  await worker.run(async (_job, { signal }) => {
+    void worker.close();
+    await delay(1.2 * LOCK_MS);
+    isAborted = signal.aborted;
+  });
+  expect({ isAborted, warnings }).toEqual({ isAborted: false, warnings: [] });
+  expect(await lagOf("slow")).toBe(0);
+});
+
+it.concurrent(
+  "a stop aborts and releases a job that outlasts its timeout, and a slow worker hoards no jobs",
+  async () => {
+    await queue("stuck", 3);
+    const stop = new AbortController();
+    const worker = workerOf("stuck", { signal: stop.signal, stopTimeoutMs: 50, onWarning() {} });
+    let jobSignal: AbortSignal | undefined;
+    await worker.run((_job, { signal }) => {
+      jobSignal = signal;
+      stop.abort();
+      return new Promise(() => undefined);
+    });
+    expect(jobSignal?.aborted).toBe(true);
+    await using consumer = createShareConsumer(memberOf("stuck"));
+    await consumer.subscribe(["stuck"]);
+    expect(deliveries(await receive(consumer, 3)).sort()).toEqual([
+      [0, 2],
+      [1, 1],
+      [2, 1],
+    ]);
+  },
+);
+
+it.concurrent("a share consumer acknowledges single records, and reports a lock that has expired", async () => {
+  await queue("manual", 4, { settings: { "share.record.lock.duration.ms": `${LOCK_MS}` } });
+  const outcomes: string[] = [];
+  await using consumer = createShareConsumer({
+    ...memberOf("manual"),
+    onWarning() {},
+    onAcknowledged: ({ firstOffset, type, error }) => outcomes.push(`${type} ${firstOffset} ${error?.code ?? "ok"}`),
+  });
+  await consumer.subscribe(["manual"]);
+  const [accepted, released, rejected, late] = await receive(consumer, 4);
+  consumer.acknowledge(rejected!, "reject");
+  consumer.acknowledge(released!, "release");
+  consumer.acknowledge(accepted!);
+  expect(() => consumer.acknowledge(accepted!)).toThrow("already acknowledged");
+  await consumer.commit();
+  expect(outcomes).toEqual(["accept 0 ok", "release 1 ok", "reject 2 ok"]);
+  for (const expected of [1, 3]) {
+    const records = await receive(consumer, 1);
+    expect(deliveries(records)).toEqual([[expected, 2]]);
+    consumer.acknowledge(records[0]!);
+    await consumer.commit();
+  }
+  consumer.acknowledge(late!);
+  await expect(consumer.commit()).rejects.toMatchObject({ code: KafkaError.INVALID_RECORD_STATE });
+  expect(await lagOf("manual")).toBe(0);
+});
+
+it.concurrent("a new group says that it skips existing records, and a reset delivers them", async () => {
+  await queue("late", 5);
+  const warnings: string[] = [];
+  const options = { ...memberOf("late"), offsetReset: undefined, onWarning: (line: string) => warnings.push(line) };
+  const first = createShareConsumer(options);
+  await first.subscribe(["late"]);
+  expect(warnings).toEqual([expect.stringContaining("It skips the 5 records that exist")]);
+  const late = { topic: "late", partition: 0 };
+  await until(async () => {
+    await producer.send({ ...late, value: "new" });
+    return (await first.poll(200, 1)).length > 0;
+  });
+  const [group] = await admin.describeShareGroups(["late"]);
+  expect(group!.members.map(({ assignment }) => assignment)).toEqual([[{ topic: "late", partitions: [0] }]]);
+  const reset = () => admin.alterShareGroupOffsets("late", [{ ...late, offset: 2 }]);
+  await expect(reset()).rejects.toMatchObject({ code: KafkaError.NON_EMPTY_GROUP });
+  await first.close();
+
+  expect(await reset()).toEqual([{ ...late, error: null }]);
+  const second = createShareConsumer(options);
+  await second.subscribe(["late"]);
+  expect(deliveries(await receive(second, 1))).toEqual([[2, 1]]);
+  expect(warnings).toHaveLength(1);
+  await second.close();
+  expect(await admin.deleteShareGroupOffsets("late", ["late"])).toEqual([{ topic: "late", error: null }]);
+  await admin.deleteGroup("late");
+  expect(await readQueue(admin, "late", Date.now())).toBeUndefined();
+});
+
+it.concurrent("a worker fails if its group is a consumer group", async () => {
+  await queue("taken", 1);
+  await admin.commitOffsets("taken", [{ topic: "taken", partition: 0, offset: 0 }]);
+  await expect(workerOf("taken").run(() => undefined)).rejects.toThrow(/share group taken/);
+});
