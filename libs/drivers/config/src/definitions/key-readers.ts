@@ -42,6 +42,8 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
   [/^group\.(share|streams)\.(min\.|max\.(?!size$))/, { roles: ["controller"] }],
   [/^group\.share\.(delivery|partition|record)\./, { roles: ["broker"] }],
   [/^share\.coordinator\.state\.topic\.(num|replication|min|segment)\./, { roles: ["gateway"] }],
+  [/^errors\.deadletterqueue\.auto\./, { roles: ["gateway"] }],
+  [/^errors\.deadletterqueue\./, { roles: ["broker", "gateway"] }],
   [/^share\.coordinator\./, { roles: ["coordinator"] }],
   ...only(
     "controller",

@@ -3,9 +3,10 @@ import { admitOlderNode } from "./admit-older-node";
 
 const level = (featureLevel: number) => record("FeatureLevelRecord", { name: "share.version", featureLevel });
 const stateTopic = record("TopicRecord", { name: "__share_group_state", topicId: "c2hhcmVTdGF0ZUFBQUFBQQ" });
+const position = { offset: 1, epoch: 1 };
 
 it("an older node disables share groups while they are unused, and is rejected once they are in use", () => {
-  const [unused, used] = [imageOf([level(2)]), imageOf([level(2), stateTopic])];
+  const [unused, used] = [imageOf([level(2)], position), imageOf([level(2), stateTopic], position)];
   expect(admitOlderNode(unused, { nodeId: 1 })).toEqual({ records: [level(0)], reply: undefined });
   expect(admitOlderNode(used, { nodeId: 1 })).toEqual({ records: [], reply: expect.stringContaining("node 1") });
   expect(admitOlderNode(used, { nodeId: 1, shareVersion: 2 })).toEqual({ records: [], reply: undefined });
