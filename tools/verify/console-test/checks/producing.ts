@@ -12,11 +12,11 @@ export async function checkProducing(tester: Tester, cluster: Cluster): Promise<
     await page.keyboard.press("Control+Enter");
     await tester.sees(`Produced to partition 0 at offset ${offset}`);
   };
-  for (const name of ["notes", "refunds", "parcels"]) await cluster.admin.createTopic({ name, partitions: 1 });
+  for (const name of ["memos", "vouchers", "parcels"]) await cluster.admin.createTopic({ name, partitions: 1 });
   const registry = registryOf(cluster);
 
   await tester.check("a record is produced by keyboard, with markup everywhere", async () => {
-    await tester.open(cluster, "topics/notes");
+    await tester.open(cluster, "topics/memos");
     await tester.sees("Cleanup policy");
     await page.getByRole("button", { name: "Produce" }).waitFor();
     await page.keyboard.press("p");
@@ -37,7 +37,7 @@ export async function checkProducing(tester: Tester, cluster: Cluster): Promise<
     await dialog.getByRole("link").click();
     await tester.sees("Partition 0, offset 1");
     assert.deepEqual(
-      (await recordsOf(cluster, "notes")).map(({ key, value, headers }) => [
+      (await recordsOf(cluster, "memos")).map(({ key, value, headers }) => [
         textOf(key),
         textOf(value),
         ...headers.flatMap(({ name, value }) => [name, textOf(value)]),
@@ -51,13 +51,13 @@ export async function checkProducing(tester: Tester, cluster: Cluster): Promise<
 
   await tester.check("an existing record is produced again with the same bytes", async () => {
     const headers = { a: [null, "", "two\nlines", Buffer.of(0xff, 0)] };
-    await send(cluster, [{ topic: "notes", key: Buffer.of(0, 0, 0, 0, 0, 0, 0, 42), value: "a\r\nb", headers }]);
-    await tester.open(cluster, "topics/notes?record=0-2");
+    await send(cluster, [{ topic: "memos", key: Buffer.of(0, 0, 0, 0, 0, 0, 0, 42), value: "a\r\nb", headers }]);
+    await tester.open(cluster, "topics/memos?record=0-2");
     await tester.press("Edit and produce");
     await dialog.locator("textarea[name=value]:focus").waitFor();
     assert.equal(await field("Key content").inputValue(), "00 00 00 00 00 00 00 2a");
     await produce(3);
-    const [original, copy] = (await recordsOf(cluster, "notes")).slice(2);
+    const [original, copy] = (await recordsOf(cluster, "memos")).slice(2);
     assert.deepEqual([copy!.key, copy!.value, copy!.headers], [original!.key, original!.value, original!.headers]);
   });
 
@@ -67,8 +67,8 @@ export async function checkProducing(tester: Tester, cluster: Cluster): Promise<
       { name: "at", type: { type: "long", logicalType: "timestamp-millis" } },
       { name: "reason", type: ["null", "string"], default: null },
     ]);
-    await registry.register("refunds-value", { schema });
-    await tester.open(cluster, "topics/refunds?produce=new");
+    await registry.register("vouchers-value", { schema });
+    await tester.open(cluster, "topics/vouchers?produce=new");
     const example = await field("Value content").inputValue();
     await field("Value content").fill(example.replace('"order": 0', `"order": ${JSON.stringify(MARKUP)}`));
     await tester.press("Produce", dialog);
@@ -76,11 +76,11 @@ export async function checkProducing(tester: Tester, cluster: Cluster): Promise<
     await field("Value content").fill(example.replace('"order": 0', '"order": 9007199254740993'));
     await produce(0);
     await tester.look("produce avro");
-    await tester.open(cluster, "topics/refunds?produce=0-0");
+    await tester.open(cluster, "topics/vouchers?produce=0-0");
     assert.match(await field("Value content").inputValue(), /"order": 9007199254740993/);
     await produce(1);
-    const [first, second] = await recordsOf(cluster, "refunds");
-    const { value } = await readRecord(registry, first!.value!, { topic: "refunds", isKey: false });
+    const [first, second] = await recordsOf(cluster, "vouchers");
+    const { value } = await readRecord(registry, first!.value!, { topic: "vouchers", isKey: false });
     assert.equal((value as { order: bigint }).order, 9007199254740993n);
     assert.deepEqual(second!.value, first!.value);
   });

@@ -31,7 +31,7 @@ export function useTail(selection: Selection, start: Position[] | undefined, isR
       setState((now) => ({ start, tail: change(now.start === start ? now.tail : fresh) }));
     let timer: number | undefined;
     const later = (delayMs: number) => {
-      timer = setTimeout(() => (document.hidden ? later(POLL_MS) : void poll()), delayMs);
+      timer = setTimeout(() => (document.hidden ? later(POLL_MS) : void poll()), Math.min(RETRY_MS, delayMs));
     };
     let hasFailed = false;
     const poll = async () => {
