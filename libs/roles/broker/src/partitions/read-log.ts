@@ -1,28 +1,10 @@
 import { KafkaError } from "@moldau/base";
-import {
-  type AbortedTransaction,
-  type PartitionLog,
-  type ReadRequest,
-  type ReadResult,
-  StorageError,
-} from "@moldau/segment-store";
+import { type AbortedTransaction, type PartitionLog, type ReadRequest, StorageError } from "@moldau/segment-store";
 import { within } from "../tiering/limits";
 import type { HostedPartition } from "./hosted-partition";
+import type { LogRead, LogReadRequest } from "./log-read";
 
 const DOWNLOAD_WAIT_MS = 1_000;
-
-export interface LogReadRequest extends ReadRequest {
-  /** False: remote records are returned only if they are in memory. */
-  mayDownload?: boolean;
-}
-
-export interface LogRead {
-  readonly read: ReadResult;
-  /** For `read_committed`: the aborted transactions with records in the batches. */
-  readonly skipped: readonly AbortedTransaction[];
-  /** Set if the read is empty because its records are being downloaded. Read again when it resolves. */
-  readonly loading?: Promise<void> | undefined;
-}
 
 /** Reads batches from the local log, or from remote storage if they are below its start. Throws StorageError. */
 export async function readLog(hosted: HostedPartition, wanted: LogReadRequest, isCommitted: boolean): Promise<LogRead> {

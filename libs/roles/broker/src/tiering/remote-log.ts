@@ -1,10 +1,10 @@
 import { assert, KafkaError } from "@moldau/base";
 import { findInBatch } from "@moldau/compression";
 import { batchesOf, lastOffset } from "@moldau/record-batch";
-import { emptyRead, selectBatches, StorageError, type TimestampMatch } from "@moldau/segment-store";
+import { emptyRead, type PartitionLog, selectBatches, StorageError, type TimestampMatch } from "@moldau/segment-store";
 import { abortedIn, type Extent, type Manifest, type RemoteSegment } from "@moldau/tiering";
-import type { HostedPartition } from "../partitions/hosted-partition";
-import type { LogRead, LogReadRequest } from "../partitions/read-log";
+import type { LogRead, LogReadRequest } from "../partitions/log-read";
+import type { TopicSettings } from "../partitions/topic-settings";
 import { sleep } from "./limits";
 import type { ManifestWriter } from "./manifest-writer";
 import { DamagedObject } from "./partition-objects";
@@ -27,10 +27,19 @@ interface Failure {
   readonly atMs: number;
 }
 
+/** The part of a hosted partition that its remote log uses. */
+interface LocalReplica {
+  readonly name: string;
+  readonly topic: string;
+  readonly log: Pick<PartitionLog, "logStartOffset">;
+  readonly settings: TopicSettings;
+  readonly remote: RemoteLog | undefined;
+}
+
 /** The leader's view of the records below its local log start offset. */
 export class RemoteLog {
   readonly #shared: SharedTiering;
-  readonly #hosted: HostedPartition;
+  readonly #hosted: LocalReplica;
   readonly #writer: ManifestWriter;
   readonly #segments: RemoteSegments;
   readonly #loads = new Map<number, Promise<void>>();
@@ -40,7 +49,7 @@ export class RemoteLog {
 
   constructor(
     shared: SharedTiering,
-    hosted: HostedPartition,
+    hosted: LocalReplica,
     parts: { writer: ManifestWriter; segments: RemoteSegments },
   ) {
     this.#shared = shared;
