@@ -26,7 +26,7 @@ import { readFormattedMetadata } from "./metadata/formatted-metadata";
 import { INITIAL_USERS, listedUsers, readInitialUsers } from "./metadata/initial-users";
 import { MetadataLog } from "./metadata/metadata-log";
 import { startMutationQuotas } from "./mutation-quotas";
-import { olderReleases } from "./nodes/older-releases";
+import { type LastHeartbeats, olderReleases } from "./nodes/older-releases";
 import { NodeProbes } from "./nodes/node-probes";
 import { nodeServices } from "./nodes/node-services";
 import { sharedMachine } from "./nodes/voter-machines";
@@ -300,6 +300,7 @@ function controllerService(
 ): Service<typeof ControllerDefinition> {
   const { config, clock, random, telemetry } = context;
   const { identity, metadata, queue, quorum, sessions, settings } = parts;
+  const heartbeats: LastHeartbeats = new Map();
   const { log, tracing } = telemetry;
   const source = { metadata, quorum, stopping };
   const handling: ControllerContext = {
@@ -319,6 +320,7 @@ function controllerService(
     olderReleases: (wanted) =>
       olderReleases(
         {
+          heartbeats,
           peers: context.peers,
           nodeId: context.nodeId,
           image: () => metadata.image,
@@ -332,7 +334,7 @@ function controllerService(
     isHost,
   };
   return {
-    ...nodeServices({ queue, metadata, quorum, settings, sessions, clock, log }),
+    ...nodeServices({ queue, metadata, quorum, settings, sessions, heartbeats, clock, log }),
     async handle(call, { traceparent }) {
       const span = startChildSpan(tracing, "controller.handle", traceparent);
       span?.setAttribute("kafka.api", call.apiKey);

@@ -286,6 +286,7 @@ class Registration implements NodeRegistration {
         wantFence: false,
         wantShutDown: this.#wantShutDown,
         offlineLogDirs: [...(this.#options.offlineLogDirs?.() ?? [])],
+        release: { features: [...clusterFeatures].map(([name, { max }]) => ({ name, maxLevel: max })) },
       },
       this.#call(),
     );

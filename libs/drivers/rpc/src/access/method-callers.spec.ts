@@ -59,8 +59,8 @@ it("shows who may call what", () => {
 });
 
 it("lets a process with several roles do what any of them may, and others nothing", () => {
-  expect(methodRefusal(of("broker", "gateway"), "moldau.v1.Coordinator", "handle")).toBeUndefined();
-  expect(methodRefusal(of("broker"), "moldau.v1.Coordinator", "handle")).toBe(
+  expect(methodRefusal(of("broker", "gateway"), "moldau.v1.Node", "alterLoggers")).toBeUndefined();
+  expect(methodRefusal(of("broker"), "moldau.v1.Node", "alterLoggers")).toBe(
     "the method is restricted to gateway, but the caller's certificate names broker",
   );
   expect(methodRefusal(of("gateway"), "moldau.v1.Coordinator", "toString")).toBe("no role may call this method");

@@ -17,6 +17,7 @@ import { type ControllerQueue, isTemporaryFailure } from "../metadata/controller
 import type { MetadataLog } from "../metadata/metadata-log";
 import type { Quorum } from "../quorum";
 import { admitOlderNode, isOlderNode } from "./admit-older-node";
+import type { LastHeartbeats } from "./older-releases";
 
 export interface NodeServicesOptions {
   queue: Pick<ControllerQueue, "decide">;
@@ -24,6 +25,7 @@ export interface NodeServicesOptions {
   quorum: Pick<Quorum, "isActive" | "leaderId">;
   settings: ControlSettings;
   sessions: NodeSessions;
+  heartbeats: LastHeartbeats;
   clock: Pick<Clock, "monotonicMs">;
   log: Pick<Logger, "info" | "warn">;
 }
@@ -35,7 +37,7 @@ type NodeServices = Pick<
 
 /** The requests of nodes. A controller that is not active answers with the id of the active one. */
 export function nodeServices(options: NodeServicesOptions): NodeServices {
-  const { queue, metadata, quorum, settings, sessions, clock, log } = options;
+  const { queue, metadata, quorum, settings, sessions, heartbeats, clock, log } = options;
   const orNotActive = async <R>(work: () => Promise<R>, refuse: () => R): Promise<R> => {
     if (!quorum.isActive) return refuse();
     try {
@@ -104,6 +106,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
           const { image } = metadata;
           const direct = mayChangeNode(image, request) ? undefined : atOnce(decide(image));
           const { reply } = direct?.records.length === 0 ? direct : await queue.decide(decide);
+          if (reply.errorCode === KafkaError.NONE) heartbeats.set(request.nodeId, request);
           return { ...reply, leaderId: quorum.leaderId };
         },
         () => ({

@@ -12,7 +12,11 @@ function clusterOf(nodes: Record<number, number | "old" | "off">): ClusterNodes 
   return {
     peers: { node: (id: number) => ({ describe: () => describe(id) }) } as unknown as ClusterNodes["peers"],
     nodeId: 201,
-    image: () => ({ brokers: new Map(ids.map((id) => [id, {}])) as never, features: new Map([["group.version", 0]]) }),
+    heartbeats: new Map(),
+    image: () => ({
+      brokers: new Map(ids.map((id) => [id, { epoch: 7 }])) as never,
+      features: new Map([["group.version", 0]]),
+    }),
     controllers: () => [201],
   };
 }
@@ -27,4 +31,15 @@ it("names the nodes whose release does not support a level", async () => {
 
 it("asks nobody about levels that every release supports", async () => {
   expect(await olderReleases(clusterOf({ 1: "off" }), wanted("group.version", 1))).toBeUndefined();
+});
+
+it("takes the release of a node that cannot be called from a heartbeat of its current registration", async () => {
+  const cluster = clusterOf({ 1: "off" });
+  const release = { features: [{ name: "new.version", maxLevel: 1 }] };
+  cluster.heartbeats.set(1, { nodeEpoch: 6, release });
+  expect(await olderReleases(cluster, wanted("new.version", 1))).toMatch(/^node 1 does not respond/);
+  cluster.heartbeats.set(1, { nodeEpoch: 7 });
+  expect(await olderReleases(cluster, wanted("new.version", 1))).toMatch(/^node 1 runs a release that does not/);
+  cluster.heartbeats.set(1, { nodeEpoch: 7, release });
+  expect(await olderReleases(cluster, wanted("new.version", 1))).toBeUndefined();
 });

@@ -1,4 +1,5 @@
 import type { NodeId } from "@moldau/base";
+import type { NodeHeartbeatRequest } from "@moldau/contracts";
 import type { MetadataImage } from "@moldau/metadata";
 import { noContext, type Peers } from "@moldau/rpc";
 
@@ -17,7 +18,11 @@ export interface WantedLevel {
   readonly maxVersionLevel: number;
 }
 
+/** By node: the last heartbeat that this controller has accepted. */
+export type LastHeartbeats = Map<NodeId, Pick<NodeHeartbeatRequest, "nodeEpoch" | "release">>;
+
 export interface ClusterNodes {
+  readonly heartbeats: LastHeartbeats;
   readonly peers: Pick<Peers, "node">;
   readonly nodeId: NodeId;
   image(): Pick<MetadataImage, "brokers" | "features">;
@@ -46,12 +51,18 @@ export async function olderReleases(
 }
 
 async function reasonOf(
-  { peers }: ClusterNodes,
+  { peers, heartbeats, image }: ClusterNodes,
   nodeId: NodeId,
   raised: readonly WantedLevel[],
 ): Promise<string | undefined> {
+  const describe = () => peers.node(nodeId).describe({}, { ...noContext, deadlineMs: ANSWER_MS });
   try {
-    const { features } = await peers.node(nodeId).describe({}, { ...noContext, deadlineMs: ANSWER_MS });
+    const last = heartbeats.get(nodeId);
+    const isCurrent = last !== undefined && last.nodeEpoch === image().brokers.get(nodeId)?.epoch;
+    // A node of an older release reports its features only when it is asked, and a gateway may have no listener for that.
+    const { features } = isCurrent
+      ? (last.release ?? (await describe().catch(() => ({ features: [] }))))
+      : await describe();
     const known = new Map(features.map(({ name, maxLevel }) => [name, maxLevel]));
     const lacking = raised.find(({ feature, maxVersionLevel }) => maxVersionLevel > (known.get(feature) ?? 0));
     if (lacking === undefined) return undefined;

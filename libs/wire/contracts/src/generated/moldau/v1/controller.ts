@@ -7,6 +7,7 @@
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { ControllerList, Frame, KafkaAnswer, KafkaCall } from "./common";
+import { SupportedFeature } from "./node";
 
 export interface Endpoint {
   /** Listener name: PLAINTEXT, SSL, ... for Kafka clients, RPC for the other roles. */
@@ -56,6 +57,13 @@ export interface NodeHeartbeatRequest {
   wantFence: boolean;
   wantShutDown: boolean;
   offlineLogDirs: string[];
+  /** Absent in older releases. A gateway without an RPC listener cannot be asked with Node.Describe. */
+  release?: NodeRelease | undefined;
+}
+
+export interface NodeRelease {
+  /** The highest levels of the cluster's features that the node can work with. */
+  features: SupportedFeature[];
 }
 
 export interface NodeHeartbeatReply {
@@ -497,7 +505,15 @@ export const RegisterNodeReply: MessageFns<RegisterNodeReply> = {
 };
 
 function createBaseNodeHeartbeatRequest(): NodeHeartbeatRequest {
-  return { nodeId: 0, nodeEpoch: 0, metadataOffset: 0, wantFence: false, wantShutDown: false, offlineLogDirs: [] };
+  return {
+    nodeId: 0,
+    nodeEpoch: 0,
+    metadataOffset: 0,
+    wantFence: false,
+    wantShutDown: false,
+    offlineLogDirs: [],
+    release: undefined,
+  };
 }
 
 export const NodeHeartbeatRequest: MessageFns<NodeHeartbeatRequest> = {
@@ -519,6 +535,9 @@ export const NodeHeartbeatRequest: MessageFns<NodeHeartbeatRequest> = {
     }
     for (const v of message.offlineLogDirs) {
       writer.uint32(50).string(v!);
+    }
+    if (message.release !== undefined) {
+      NodeRelease.encode(message.release, writer.uint32(242).fork()).join();
     }
     return writer;
   },
@@ -582,6 +601,60 @@ export const NodeHeartbeatRequest: MessageFns<NodeHeartbeatRequest> = {
             }
 
             message.offlineLogDirs.push(reader.string());
+            continue;
+          }
+          case 30: {
+            if (tag !== 242) {
+              break;
+            }
+
+            message.release = NodeRelease.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseNodeRelease(): NodeRelease {
+  return { features: [] };
+}
+
+export const NodeRelease: MessageFns<NodeRelease> = {
+  encode(message: NodeRelease, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.features) {
+      SupportedFeature.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeRelease {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNodeRelease();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.features.push(SupportedFeature.decode(reader, reader.uint32()));
             continue;
           }
         }
