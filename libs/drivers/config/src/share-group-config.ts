@@ -24,6 +24,10 @@ type Values = ReadonlyMap<string, string>;
 
 /** Kafka's ConfigResource.Type of groups. */
 const GROUP_RESOURCE = 32;
+/** The protocol has 16 bits for a delivery count. */
+const DELIVERY_COUNT_MAX = 32_767;
+/** The most that Kafka allows. It bounds the memory and the stored state of a share-partition. */
+const RECORD_LOCKS_MAX = 10_000;
 
 /** Images share the values of a group until they change, and the nodes' defaults are read-only. */
 const known = new WeakMap<object, WeakMap<Values, ShareGroupConfig>>();
@@ -59,8 +63,8 @@ function read(values: Values, config: Pick<Config, "number">): ShareGroupConfig 
   };
   return {
     recordLockDurationMs: inherited("group.share.record.lock.duration.ms"),
-    deliveryCountLimit: inherited("group.share.delivery.count.limit"),
-    partitionMaxRecordLocks: inherited("group.share.partition.max.record.locks"),
+    deliveryCountLimit: Math.min(DELIVERY_COUNT_MAX, inherited("group.share.delivery.count.limit")),
+    partitionMaxRecordLocks: Math.min(RECORD_LOCKS_MAX, inherited("group.share.partition.max.record.locks")),
     autoOffsetReset: readOffsetReset(text("share.auto.offset.reset"))!,
     readCommitted: text("share.isolation.level") === "read_committed",
     renewAcknowledgeEnable: flag("share.renew.acknowledge.enable"),

@@ -58,7 +58,7 @@ interface WantedConfig {
  */
 export function resourceProblem(
   { type, name, values, current }: WantedConfig,
-  config: Pick<Config, "number" | "string" | "topicDefaults">,
+  config: Pick<Config, "number" | "string" | "isSet" | "topicDefaults">,
 ): ResourceProblem | undefined {
   const changed = new Map([...values].filter(([key, value]) => current?.get(key) !== value));
   if (type === resource.broker) {
@@ -73,7 +73,9 @@ export function resourceProblem(
   }
   const message =
     type === resource.group
-      ? (groupContradiction(values, config) ?? shareGroupProblem({ values, changed }, config) ?? streamsGroupProblem({ values, changed }, config))
+      ? (groupContradiction(values, config) ??
+        shareGroupProblem({ values, changed }, config) ??
+        streamsGroupProblem({ values, changed }, config))
       : type === resource.topic
         ? (topicContradiction(values, config.topicDefaults()) ?? tieredTopicProblem({ values, current }, config))
         : undefined;

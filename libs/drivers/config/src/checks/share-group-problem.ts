@@ -1,10 +1,10 @@
 import type { Config } from "../config";
 import { groupConfigDefinitions } from "../definitions/definitions";
+import { boundsProblem, type GroupBounds } from "./group-bounds";
 
 type Values = ReadonlyMap<string, string>;
 
-/** A group's key, and the broker keys of its lowest and highest value. */
-const bounds = [
+const bounds: readonly GroupBounds[] = [
   ["share.heartbeat.interval.ms", "group.share.min.heartbeat.interval.ms", "group.share.max.heartbeat.interval.ms"],
   ["share.session.timeout.ms", "group.share.min.session.timeout.ms", "group.share.max.session.timeout.ms"],
   [
@@ -18,7 +18,7 @@ const bounds = [
     "group.share.min.partition.max.record.locks",
     "group.share.max.partition.max.record.locks",
   ],
-] as const;
+];
 
 /**
  * Why a group's share keys are out of bounds or contradict each other; undefined if they may be set. Only changed keys
@@ -26,16 +26,10 @@ const bounds = [
  */
 export function shareGroupProblem(
   { values, changed }: { values: Values; changed: Values },
-  config: Pick<Config, "number">,
+  config: Pick<Config, "number" | "isSet">,
 ): string | undefined {
-  for (const [key, min, max] of bounds) {
-    const value = changed.get(key);
-    if (value === undefined) continue;
-    const [lowest, highest] = [config.number(min), config.number(max)];
-    if (Number(value) < lowest || Number(value) > highest) {
-      return `${key} must be in the range ${lowest} to ${highest} inclusive.`;
-    }
-  }
+  const outOfBounds = boundsProblem(changed, bounds, config);
+  if (outOfBounds !== undefined) return outOfBounds;
   const [heartbeat, session] = ["share.heartbeat.interval.ms", "share.session.timeout.ms"];
   const inForce = (key: string): number => Number(values.get(key) ?? config.number(`group.${key}`));
   if ((changed.has(heartbeat) || changed.has(session)) && inForce(session) <= inForce(heartbeat)) {

@@ -186,7 +186,7 @@ export const shareGroupRows: readonly ConfigDefinition[] = [
     "int",
     "share.partition.max.record.locks",
     2000,
-    "Maximum number of unfinished records in flight for each partition of this share group.",
+    "Maximum number of unfinished records in flight for each partition of this share group. Values above 10,000 count as 10,000.",
     { min: 100, ...defaultFrom("group.share.partition.max.record.locks") },
   ),
   define(
