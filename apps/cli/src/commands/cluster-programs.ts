@@ -74,7 +74,10 @@ export function clusterPrograms(program: Command): void {
     .argument("[options...]")
     .allowUnknownOption()
     .helpOption(false)
-    .addHelpText("after", examples([["moldau bucket preview --config tiering.properties", "where each partition would end"]]))
+    .addHelpText(
+      "after",
+      examples([["moldau bucket preview --config tiering.properties", "where each partition would end"]]),
+    )
     .action(() => rejectLeadingOptions("bucket"));
   program
     .command("kafka-dump-log")

@@ -73,7 +73,11 @@ export function upDefinition(): Command {
       "create a cluster with TLS, authentication and ACLs; the option is not needed on later starts",
       false,
     )
-    .option("--restore", "create the cluster from the bucket of its tiered storage, and fence the former cluster", false)
+    .option(
+      "--restore",
+      "create the cluster from the bucket of its tiered storage, and fence the former cluster",
+      false,
+    )
     .option("--data <dir>", "data directory", "./data")
     .addOption(
       new Option("--port <p>", "bootstrap port; 0 lets the system choose")

@@ -16,7 +16,8 @@ const check = (plan: object, admin: object) =>
 it("rejects offsets for a group with members, but not for an empty one", async () => {
   const states = { active: "Stable", idle: "Empty", unrelated: "Stable" };
   const admin = {
-    listGroups: () => Promise.resolve(Object.entries(states).map(([groupId, state]) => ({ groupId, state, type: "classic" }))),
+    listGroups: () =>
+      Promise.resolve(Object.entries(states).map(([groupId, state]) => ({ groupId, state, type: "classic" }))),
   };
   const groups = (...ids: string[]) => ({ groups: ids.map((groupId) => ({ groupId, offsets: [] })) });
   await expect(check(groups("active", "idle"), admin)).rejects.toThrow("cannot get offsets: active; stop them");

@@ -32,7 +32,8 @@ it("saves the committed offsets of groups, and the start offsets of share groups
   const admin = adminWith({
     listGroups: () => Promise.resolve(groups),
     committedOffsets: () => Promise.resolve([committed, { ...at, partition: 1, offset: -1 }]),
-    describeShareGroupOffsets: () => Promise.resolve([7, -1].map((startOffset, partition) => ({ ...at, partition, startOffset, error: null }))),
+    describeShareGroupOffsets: () =>
+      Promise.resolve([7, -1].map((startOffset, partition) => ({ ...at, partition, startOffset, error: null }))),
   });
   const settings = await readSettings(admin, {});
   expect(settings.groups).toEqual([{ groupId: "billing", offsets: [committed] }]);

@@ -20,7 +20,11 @@ const ofPartition: readonly number[] = [
 ];
 
 /** `--delete-offsets`: prints the result and a table of all partitions. A scope is `topic` or `topic:0,1`. */
-export async function deleteOffsets({ options, print, write }: ToolRun, admin: Admin, scopes: readonly string[]): Promise<void> {
+export async function deleteOffsets(
+  { options, print, write }: ToolRun,
+  admin: Admin,
+  scopes: readonly string[],
+): Promise<void> {
   const groupId = options.required("group");
   const outcomes = new Map<string, { at: TopicPartitionName; error: unknown }>();
   const partitions: TopicPartitionName[] = [];

@@ -19,18 +19,18 @@ export const resetScenarios = [
 ] as const;
 
 export const resetScenarioOptions: readonly OptionDefinition[] = [
-      { flag: "to-offset", value: "offset", type: "integer", help: "reset to this offset" },
-      { flag: "from-file", value: "csv", help: "reset to the offsets of a file: topic,partition,offset" },
-      {
-        flag: "to-datetime",
-        value: "YYYY-MM-DDThh:mm:ss.sss",
-        help: "reset to the first record at or after this time",
-      },
-      { flag: "by-duration", value: "PnDTnHnMnS", help: "reset to the first record of this last period" },
-      { flag: "to-earliest", help: "reset to the beginning" },
-      { flag: "to-latest", help: "reset to the end" },
-      { flag: "to-current", help: "reset to the committed offsets" },
-      { flag: "shift-by", value: "n", type: "integer", help: "shift by n records, back if negative" },
+  { flag: "to-offset", value: "offset", type: "integer", help: "reset to this offset" },
+  { flag: "from-file", value: "csv", help: "reset to the offsets of a file: topic,partition,offset" },
+  {
+    flag: "to-datetime",
+    value: "YYYY-MM-DDThh:mm:ss.sss",
+    help: "reset to the first record at or after this time",
+  },
+  { flag: "by-duration", value: "PnDTnHnMnS", help: "reset to the first record of this last period" },
+  { flag: "to-earliest", help: "reset to the beginning" },
+  { flag: "to-latest", help: "reset to the end" },
+  { flag: "to-current", help: "reset to the committed offsets" },
+  { flag: "shift-by", value: "n", type: "integer", help: "shift by n records, back if negative" },
 ];
 
 export type NewOffset = TopicPartitionName & { offset: number };
@@ -93,7 +93,11 @@ interface ResetScope {
 }
 
 /** Computes the new offsets of one group for the scenario on the command line. */
-export async function planFor(tool: ToolRun, admin: Admin, { groupId, partitions, files }: ResetScope): Promise<NewOffset[]> {
+export async function planFor(
+  tool: ToolRun,
+  admin: Admin,
+  { groupId, partitions, files }: ResetScope,
+): Promise<NewOffset[]> {
   const { options, print } = tool;
   const scenario = resetScenarios.find((name) => options.has(name));
   switch (scenario) {

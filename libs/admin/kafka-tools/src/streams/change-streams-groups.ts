@@ -3,7 +3,14 @@ import { isKafkaClientError } from "@moldau/admin-kit";
 import { KafkaError } from "@moldau/base";
 import type { Admin, StreamsGroupDescription, TopicPartitionName } from "@moldau/client";
 import { deleteOffsets } from "../consumer-groups/delete-offsets";
-import { committedBy, keyOf, type NewOffset, planFor, planFromFile, printPlans } from "../consumer-groups/reset-offsets";
+import {
+  committedBy,
+  keyOf,
+  type NewOffset,
+  planFor,
+  planFromFile,
+  printPlans,
+} from "../consumer-groups/reset-offsets";
 import { byTopicAndPartition, partitionsInScope } from "../consumer-groups/topic-scope";
 import { toText } from "../java-error";
 import type { ToolRun } from "../tool";
@@ -84,7 +91,11 @@ export async function deleteStreamsGroups(tool: ToolRun, admin: Admin, ids: read
 }
 
 /** Returns the reason of a failure, in the words of Kafka's tool. */
-async function deleteGroup(admin: Admin, groupId: string, group?: StreamsGroupDescription): Promise<string | undefined> {
+async function deleteGroup(
+  admin: Admin,
+  groupId: string,
+  group?: StreamsGroupDescription,
+): Promise<string | undefined> {
   if (group === undefined) {
     return `java.lang.IllegalArgumentException: Group '${groupId}' does not exist or is not a streams group.`;
   }
@@ -101,7 +112,9 @@ async function deleteTopicsOfGroups(tool: ToolRun, admin: Admin, groups: readonl
     const topics = internalTopicsOf(tool, group);
     const error = await deleteTopics(admin, topics);
     if (error) {
-      failures.push(`* Internal topics of the streams group '${group.groupId}' could not be deleted due to: ${toText(error)}`);
+      failures.push(
+        `* Internal topics of the streams group '${group.groupId}' could not be deleted due to: ${toText(error)}`,
+      );
     } else if (topics.length > 0) cleaned.push(group.groupId);
   }
   if (failures.length > 0) tool.print(["Deletion of some associated internal topics failed:", ...failures].join("\n"));
@@ -132,7 +145,10 @@ function internalTopicsOf({ print }: ToolRun, { groupId, subtopologies }: Stream
 
 /** The partitions of the topology's source topics that have committed offsets. */
 async function committedInputs(admin: Admin, groupId: string): Promise<TopicPartitionName[]> {
-  const [[group], committed] = await Promise.all([admin.describeStreamsGroups([groupId]), admin.committedOffsets(groupId)]);
+  const [[group], committed] = await Promise.all([
+    admin.describeStreamsGroups([groupId]),
+    admin.committedOffsets(groupId),
+  ]);
   const sources = new Set(group!.subtopologies.flatMap(({ sourceTopics }) => sourceTopics));
   return committed
     .filter(({ topic, offset }) => offset >= 0 && sources.has(topic))

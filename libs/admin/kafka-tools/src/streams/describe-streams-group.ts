@@ -24,9 +24,21 @@ function printTable({ options, print }: ToolRun, columns: readonly Column[], row
   const shown = [...columns.keys()].filter((index) => options.has("verbose") || !columns[index]![2]);
   const widths = shown.map((index) => {
     const [, least] = columns[index]!;
-    return least && widthOf(least, rows.map((cells) => String(cells[index])));
+    return (
+      least &&
+      widthOf(
+        least,
+        rows.map((cells) => String(cells[index])),
+      )
+    );
   });
-  for (const cells of [columns.map(([title]) => title), ...rows]) print(row(shown.map((index) => cells[index]!), widths));
+  for (const cells of [columns.map(([title]) => title), ...rows])
+    print(
+      row(
+        shown.map((index) => cells[index]!),
+        widths,
+      ),
+    );
 }
 
 async function printState(tool: ToolRun, admin: Admin, group: StreamsGroupDescription): Promise<void> {
@@ -43,7 +55,9 @@ async function printState(tool: ToolRun, admin: Admin, group: StreamsGroupDescri
     ["TARGET-ASSIGNMENT-EPOCH", 25, true],
     ["#MEMBERS", 0],
   ];
-  printTable(tool, columns, [[groupId, coordinator, assignor || NONE, state, groupEpoch, targetAssignmentEpoch, members.length]]);
+  printTable(tool, columns, [
+    [groupId, coordinator, assignor || NONE, state, groupEpoch, targetAssignmentEpoch, members.length],
+  ]);
 }
 
 function printMembers(tool: ToolRun, group: StreamsGroupDescription): void {
@@ -61,7 +75,17 @@ function printMembers(tool: ToolRun, group: StreamsGroupDescription): void {
   const rows = group.members.map(({ memberId, memberEpoch, processId, clientId, tasks, targetTasks }) => {
     const assignments = tasksText(tasks, "") + (tool.options.has("verbose") ? tasksText(targetTasks, "TARGET-") : "");
     const { groupId, targetAssignmentEpoch, topologyEpoch } = group;
-    return [groupId, targetAssignmentEpoch, topologyEpoch, memberId, "streams", memberEpoch, processId, clientId, assignments];
+    return [
+      groupId,
+      targetAssignmentEpoch,
+      topologyEpoch,
+      memberId,
+      "streams",
+      memberEpoch,
+      processId,
+      clientId,
+      assignments,
+    ];
   });
   printTable(tool, columns, rows);
 }
@@ -71,7 +95,9 @@ function tasksText(assignment: StreamsAssignment, prefix: string): string {
   return (["active", "standby", "warmup"] as const)
     .filter((role) => assignment[role].length > 0)
     .map((role) => {
-      const tasks = assignment[role].map(({ subtopologyId, partitions }) => `${subtopologyId}:[${partitions.join(",")}]; `);
+      const tasks = assignment[role].map(
+        ({ subtopologyId, partitions }) => `${subtopologyId}:[${partitions.join(",")}]; `,
+      );
       return `${prefix}${role.toUpperCase()}: ${tasks.join("")}`;
     })
     .join("");

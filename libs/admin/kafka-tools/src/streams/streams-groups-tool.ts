@@ -3,7 +3,14 @@ import type { Admin } from "@moldau/client";
 import { row, widthOf } from "../columns";
 import { resetScenarioOptions, resetScenarios } from "../consumer-groups/reset-offsets";
 import { toText } from "../java-error";
-import { bootstrapServer, commandConfig, type Options, rejectCombination, requireOneOf, requireOptions } from "../options";
+import {
+  bootstrapServer,
+  commandConfig,
+  type Options,
+  rejectCombination,
+  requireOneOf,
+  requireOptions,
+} from "../options";
 import type { KafkaTool, ToolRun } from "../tool";
 import { ToolError, ToolUsageError } from "../tool-error";
 import { deleteStreamsGroups, deleteStreamsOffsets, resetStreamsOffsets } from "./change-streams-groups";

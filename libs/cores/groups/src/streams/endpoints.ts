@@ -27,7 +27,11 @@ export function endpointInformationOf(group: StreamsGroup, cluster: ClusterView)
     .flatMap(({ metadata: { userEndpoint }, current: { assigned } }) => {
       if (userEndpoint === null) return [];
       const activePartitions = partitionsOf(assigned.active);
-      return { userEndpoint, activePartitions, standbyPartitions: partitionsOf([...assigned.standby, ...assigned.warmup]) };
+      return {
+        userEndpoint,
+        activePartitions,
+        standbyPartitions: partitionsOf([...assigned.standby, ...assigned.warmup]),
+      };
     });
   const hash = new Hash64();
   hash.add(JSON.stringify(endpoints));

@@ -57,7 +57,12 @@ export class StreamsGroup {
     this.owners = new TaskOwners(timeline);
     this.taskOffsets = new TimelineMap(timeline);
     this.soft = new TimelineValue(timeline, NEW_SOFT_STATE);
-    const epoch: GroupEpoch = { epoch: FIRST_EPOCH, metadataHash: 0n, validatedTopologyEpoch: -1, assignmentConfigs: [] };
+    const epoch: GroupEpoch = {
+      epoch: FIRST_EPOCH,
+      metadataHash: 0n,
+      validatedTopologyEpoch: -1,
+      assignmentConfigs: [],
+    };
     this.recorded = new TimelineValue(timeline, { epoch, targetEpoch: FIRST_EPOCH, topology: NO_TOPOLOGY });
     this.revision = new TimelineValue<object>(timeline, {});
     this.staticMembers = new TimelineMap(timeline);

@@ -204,6 +204,8 @@ function notAStreamsGroup(state: GroupState, groupId: string): Rejection {
   return {
     errorCode: KafkaError.GROUP_ID_NOT_FOUND,
     errorMessage:
-      type === undefined ? `Streams group ${groupId} not found.` : `Group ${groupId} is a ${type} group, not a streams group.`,
+      type === undefined
+        ? `Streams group ${groupId} not found.`
+        : `Group ${groupId} is a ${type} group, not a streams group.`,
   };
 }

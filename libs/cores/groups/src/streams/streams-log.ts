@@ -90,7 +90,8 @@ function currentValue(current: CurrentAssignment): CurrentValue {
   const { assigned, pendingRevocation: pending } = current;
   const epochsOf = ({ subtopologyId, partitions }: TaskIds) =>
     partitions.map((partition) => current.assignmentEpochs.get(taskId(subtopologyId, partition))!);
-  const active = (tasks: Iterable<TaskId>) => taskIdsOf(tasks).map((ids) => ({ ...ids, assignmentEpochs: epochsOf(ids) }));
+  const active = (tasks: Iterable<TaskId>) =>
+    taskIdsOf(tasks).map((ids) => ({ ...ids, assignmentEpochs: epochsOf(ids) }));
   const passive = (tasks: Iterable<TaskId>) => taskIdsOf(tasks).map((ids) => ({ ...ids, assignmentEpochs: [] }));
   return {
     memberEpoch: current.memberEpoch,
@@ -110,7 +111,10 @@ function currentFrom(value: CurrentValue): CurrentAssignment {
   for (const tasks of [...value.activeTasks, ...value.activeTasksPendingRevocation]) {
     // Kafka 4.1 wrote no assignment epochs.
     tasks.partitions.forEach((partition, index) =>
-      assignmentEpochs.set(taskId(tasks.subtopologyId, partition), tasks.assignmentEpochs?.[index] ?? value.memberEpoch),
+      assignmentEpochs.set(
+        taskId(tasks.subtopologyId, partition),
+        tasks.assignmentEpochs?.[index] ?? value.memberEpoch,
+      ),
     );
   }
   const states = Object.keys(stateNumbers) as MemberState[];

@@ -74,7 +74,7 @@ export function repartitionCounts(
   for (const { name, partitions } of subtopologies.flatMap((each) => each.repartitionSourceTopics)) {
     if (partitions > 0) counts.set(name, partitions);
   }
-  for (let waiting = subtopologies, before = Infinity; waiting.length < before; ) {
+  for (let waiting = subtopologies, before = Infinity; waiting.length < before;) {
     before = waiting.length;
     waiting = waiting.filter(({ sourceTopics, repartitionSourceTopics, repartitionSinkTopics }) => {
       const count = largest([

@@ -19,12 +19,20 @@ interface Stamp {
 const BATCH_BYTES = 64 * 1024;
 
 /** Ends the transactions that are open at the end of the bucket's log, each with the outcome that it had in the former cluster. */
-export function markersAfter(index: SegmentIndex, stamp: Stamp & { manifest: Pick<Manifest, "endOffset"> }): ClosingSegment {
+export function markersAfter(
+  index: SegmentIndex,
+  stamp: Stamp & { manifest: Pick<Manifest, "endOffset"> },
+): ClosingSegment {
   const open = openTransactionsOf(index);
   const { endOffset } = stamp.manifest;
   const batches = open.map(({ producer: { producerId, producerEpoch, coordinatorEpoch }, outcome: kind }, count) => {
     const marker = { kind, producerId, producerEpoch, coordinatorEpoch: Math.max(0, coordinatorEpoch) };
-    return buildControlBatch({ marker, timestamp: stamp.nowMs, baseOffset: endOffset + count, partitionLeaderEpoch: lastEpochOf(stamp) });
+    return buildControlBatch({
+      marker,
+      timestamp: stamp.nowMs,
+      baseOffset: endOffset + count,
+      partitionLeaderEpoch: lastEpochOf(stamp),
+    });
   });
   const aborted = open.flatMap(({ producer: { producerId, currentTxnFirstOffset: firstOffset }, outcome }, count) =>
     // The lowest possible stable offset is always correct: a reader only looks further than it needs to.

@@ -21,7 +21,7 @@ export async function readFormerCluster(
   settings: BucketSettings,
   { signal }: CallOptions,
 ): Promise<FormerCluster> {
-  for (let missingKey: string | undefined; ; ) {
+  for (let missingKey: string | undefined; ;) {
     const stored = await readOwner(store, { signal });
     const pointer = stored?.owner.state;
     if (!pointer) {

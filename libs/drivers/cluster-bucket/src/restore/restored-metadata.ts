@@ -106,7 +106,9 @@ export function restoredMetadata(
     const isEnabled = /true/i.test(former.configs(ConfigResourceType.TOPIC, resourceName).get(TIERING) ?? "");
     if (isEnabled || !partitions.some(({ partition }) => foundOf(id, partition).isTiered)) continue;
     // The setting was a broker's default, or is later than the uploaded state. Without it, the leader would discard the history.
-    records.push(record("ConfigRecord", { resourceType: ConfigResourceType.TOPIC, resourceName, name: TIERING, value: "true" }));
+    records.push(
+      record("ConfigRecord", { resourceType: ConfigResourceType.TOPIC, resourceName, name: TIERING, value: "true" }),
+    );
   }
   nextProducerId += PRODUCER_ID_MARGIN;
   records.push(record("ProducerIdsRecord", { brokerId: -1, brokerEpoch: -1, nextProducerId }));
@@ -114,12 +116,15 @@ export function restoredMetadata(
 }
 
 /** Only the first replica is in sync, so that no follower can be elected before it has copied the leader's log. */
-function partitionRecord(partition: {
-  topicId: Uuid;
-  partitionId: number;
-  replicas: readonly NodeId[];
-  leaderEpoch: number;
-}, { hasRecords }: FoundPartition): MetadataRecord {
+function partitionRecord(
+  partition: {
+    topicId: Uuid;
+    partitionId: number;
+    replicas: readonly NodeId[];
+    leaderEpoch: number;
+  },
+  { hasRecords }: FoundPartition,
+): MetadataRecord {
   const { replicas } = partition;
   return record("PartitionRecord", {
     ...partition,

@@ -4,14 +4,30 @@ import { applyRecords, emptyImage, imageOf, type MetadataImage, type MetadataRec
 import { directoryStore, type ObjectStore } from "@moldau/object-store";
 import type { AbortedTransaction } from "@moldau/partition";
 import { batchesOf, lastOffset } from "@moldau/record-batch";
-import { bucketPartitionOf, claimed, encodeIndex, encodeManifest, manifestKey, objectKey, objectName, SegmentIndexer, withSegment } from "@moldau/tiering";
+import {
+  bucketPartitionOf,
+  claimed,
+  encodeIndex,
+  encodeManifest,
+  manifestKey,
+  objectKey,
+  objectName,
+  SegmentIndexer,
+  withSegment,
+} from "@moldau/tiering";
 import type { NewCluster } from "../restore/restore";
 import type { BucketSettings } from "../settings";
 
 export const ORDERS = "b3JkZXJzLW9yZGVycy0wMQ";
 export const OFFSETS = "b2Zmc2V0cy1vZmZzZXRzMQ";
 export const CLAIM = { generation: 0, id: "former" };
-export const SETTINGS: BucketSettings = { encryptionKey: "sixteen characters", restores: true, skipsCredentials: false, brokers: [], hasAuthorizer: true };
+export const SETTINGS: BucketSettings = {
+  encryptionKey: "sixteen characters",
+  restores: true,
+  skipsCredentials: false,
+  brokers: [],
+  hasAuthorizer: true,
+};
 
 export function emptyBucket(): ObjectStore {
   return directoryStore("/bucket", new MemoryDisk());
@@ -19,7 +35,14 @@ export function emptyBucket(): ObjectStore {
 
 export function user(name: string, secret: string, mechanism = 1): MetadataRecord {
   const bytes = Buffer.from(secret);
-  return record("UserScramCredentialRecord", { name, mechanism, salt: bytes, storedKey: bytes, serverKey: bytes, iterations: 4096 });
+  return record("UserScramCredentialRecord", {
+    name,
+    mechanism,
+    salt: bytes,
+    storedKey: bytes,
+    serverKey: bytes,
+    iterations: 4096,
+  });
 }
 
 export function topic(name: string, topicId: string, ...assignments: number[][]): MetadataRecord[] {
@@ -59,7 +82,10 @@ export async function uploadPartition(
   const claimant = { generation: 0, leaderEpoch: 6, metadataOffset: 99, logStartOffset: 0, nowMs: 0 };
   await store.put(objectKey(keys, name, "log"), bytes);
   await store.put(objectKey(keys, name, "index"), encodeIndex(indexed.index));
-  await store.put(manifestKey(keys), encodeManifest(withSegment(claimed(undefined, { topic: "", partition: 0, mode, ...claimant }), indexed)));
+  await store.put(
+    manifestKey(keys),
+    encodeManifest(withSegment(claimed(undefined, { topic: "", partition: 0, mode, ...claimant }), indexed)),
+  );
 }
 
 export function newCluster(claimId: string, initialUsers: MetadataRecord[] = []): NewCluster {

@@ -7,7 +7,7 @@ const problemOf = (key: string, value: string, node: Record<string, string> = {}
   resourceProblem(
     { type: GROUP_RESOURCE, name: "g", values: new Map([[key, value]]) },
     loadConfig({ overrides: new Map(Object.entries(node)) }),
-  )?.message;
+  )?.errorMessage;
 
 it.each([
   ["share.record.lock.duration.ms", "5000", "group.share.max.record.lock.duration.ms", "60000"],

@@ -197,7 +197,13 @@ export const brokerClusterRows: readonly ConfigDefinition[] = [
     min: 0,
   }),
   define("int", "replica.fetch.wait.max.ms", 500, "Maximum time that a follower's fetch waits for new records.", high),
-  define("int", "replica.fetch.min.bytes", 1, "Minimum number of bytes that a follower's fetch waits for. A replication stream does not wait.", high),
+  define(
+    "int",
+    "replica.fetch.min.bytes",
+    1,
+    "Minimum number of bytes that a follower's fetch waits for. A replication stream does not wait.",
+    high,
+  ),
   define(
     "int",
     "replica.fetch.backoff.ms",

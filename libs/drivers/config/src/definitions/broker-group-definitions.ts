@@ -14,9 +14,15 @@ export const brokerGroupRows: readonly ConfigDefinition[] = [
     "How long an empty group waits for more members before its first rebalance.",
   ),
   define("int", "group.max.size", INT_MAX, "Maximum number of members in a group.", { min: 1 }),
-  define("list", "group.coordinator.rebalance.protocols", "classic,consumer,streams", "The enabled rebalance protocols.", {
-    allowed: ["consumer", "classic", "share", "streams"],
-  }),
+  define(
+    "list",
+    "group.coordinator.rebalance.protocols",
+    "classic,consumer,streams",
+    "The enabled rebalance protocols.",
+    {
+      allowed: ["consumer", "classic", "share", "streams"],
+    },
+  ),
   define("int", "group.coordinator.threads", 4, "Number of threads in Kafka's group coordinator.", {
     ...high,
     min: 1,

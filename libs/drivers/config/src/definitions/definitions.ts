@@ -72,7 +72,12 @@ export function isSecretKey(key: string): boolean {
 }
 
 /** Keys of a group, by name, in alphabetical order. */
-export const groupConfigDefinitions: ConfigDefinitions = table(groupRows, shareGroupRows, streamsGroupRows, absentGroupRows);
+export const groupConfigDefinitions: ConfigDefinitions = table(
+  groupRows,
+  shareGroupRows,
+  streamsGroupRows,
+  absentGroupRows,
+);
 
 /** Keys of a client metrics subscription, by name, in alphabetical order. */
 export const clientMetricsConfigDefinitions: ConfigDefinitions = table(clientMetricsRows);

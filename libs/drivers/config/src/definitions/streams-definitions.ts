@@ -6,14 +6,40 @@ const onlySticky = "sticky is the only assignor";
 
 /** A key of one group. The broker key with the prefix `group.` sets its default. */
 const settings: readonly ConfigDefinition[] = [
-  define("int", "streams.heartbeat.interval.ms", 5000, "How often members of a streams group send heartbeats.", { min: 1 }),
+  define("int", "streams.heartbeat.interval.ms", 5000, "How often members of a streams group send heartbeats.", {
+    min: 1,
+  }),
   define("int", "streams.session.timeout.ms", 45_000, "Session timeout for members of a streams group.", { min: 1 }),
-  define("int", "streams.initial.rebalance.delay.ms", 3000, "How long an empty streams group waits for more members before its first assignment.", { min: 0 }),
-  define("int", "streams.num.standby.replicas", 0, "Number of standby replicas for each stateful task of a streams group.", { min: 0 }),
-  define("list", "streams.rack.aware.assignment.tags", "", "Client tags across whose values the replicas of a streams task are spread.", { importance: "low" }),
+  define(
+    "int",
+    "streams.initial.rebalance.delay.ms",
+    3000,
+    "How long an empty streams group waits for more members before its first assignment.",
+    { min: 0 },
+  ),
+  define(
+    "int",
+    "streams.num.standby.replicas",
+    0,
+    "Number of standby replicas for each stateful task of a streams group.",
+    { min: 0 },
+  ),
+  define(
+    "list",
+    "streams.rack.aware.assignment.tags",
+    "",
+    "Client tags across whose values the replicas of a streams task are spread.",
+    { importance: "low" },
+  ),
 ];
 
-const interval = define("int", "streams.assignment.interval.ms", 1000, "Interval between assignment updates of a streams group.", { min: 0, inert: atOnce });
+const interval = define(
+  "int",
+  "streams.assignment.interval.ms",
+  1000,
+  "Interval between assignment updates of a streams group.",
+  { min: 0, inert: atOnce },
+);
 
 export const streamsGroupRows: readonly ConfigDefinition[] = [
   ...[...settings, interval].map((each) => ({ ...each, synonyms: [{ key: `group.${each.name}`, scale: 1 }] })),
@@ -34,10 +60,18 @@ export const streamsBrokerRows: readonly ConfigDefinition[] = [
   bound("max.standby.replicas", 2, "Maximum number of standby replicas", { min: 0 }),
   bound("min.assignment.interval.ms", 0, "Minimum assignment interval", { min: 0, inert: atOnce }),
   bound("max.assignment.interval.ms", 15_000, "Maximum assignment interval", { min: 0, inert: atOnce }),
-  define("list", "group.streams.assignors", "sticky", "Assignors of streams groups; the first is the default.", { inert: onlySticky }),
-  define("class", "group.streams.topology.description.plugin.class", null, "Plugin that stores topology descriptions.", {
-    inert: "Java plugins are not supported",
+  define("list", "group.streams.assignors", "sticky", "Assignors of streams groups; the first is the default.", {
+    inert: onlySticky,
   }),
+  define(
+    "class",
+    "group.streams.topology.description.plugin.class",
+    null,
+    "Plugin that stores topology descriptions.",
+    {
+      inert: "Java plugins are not supported",
+    },
+  ),
 ];
 
 function bound(name: string, value: number, what: string, options: { min: number; inert?: string }): ConfigDefinition {

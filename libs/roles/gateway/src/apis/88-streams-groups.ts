@@ -36,12 +36,19 @@ export const streamsGroupHeartbeat: Handler = (call, gateway) => {
 
 export const streamsGroupDescribe: Handler = async (call, gateway) => {
   const request = decode(call, readStreamsGroupDescribeRequest);
-  const groups = await perOwner<string, DescribedGroup>(call, gateway, GROUP_METADATA_TOPIC, request.groupIds, (id) => id, {
-    write: (writer, groupIds, version) => writeStreamsGroupDescribeRequest(writer, { ...request, groupIds }, version),
-    read: (reader, version) => readStreamsGroupDescribeResponse(reader, version).groups,
-    refused: (groupId, errorCode) => ({ groupId, errorCode }),
-    keyOf: ({ groupId }) => groupId!,
-  });
+  const groups = await perOwner<string, DescribedGroup>(
+    call,
+    gateway,
+    GROUP_METADATA_TOPIC,
+    request.groupIds,
+    (id) => id,
+    {
+      write: (writer, groupIds, version) => writeStreamsGroupDescribeRequest(writer, { ...request, groupIds }, version),
+      read: (reader, version) => readStreamsGroupDescribeResponse(reader, version).groups,
+      refused: (groupId, errorCode) => ({ groupId, errorCode }),
+      keyOf: ({ groupId }) => groupId!,
+    },
+  );
   return respondInSlices(call, gateway.clock, writeStreamsGroupDescribeResponse, {
     items: groups,
     describe: (each) => each,
