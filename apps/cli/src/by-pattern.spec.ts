@@ -45,3 +45,8 @@ it("does not ask with --yes, and deletes nothing with --dry-run", async () => {
 it.each(["*", "x)|(.*"])("rejects the expression %s", async (pattern) => {
   expect(await deleting(["-r", pattern])).toMatchObject({ status: 2, deleted: [] });
 });
+
+it("explains why a shell's wildcard matches nothing", async () => {
+  expect((await deleting(["-r", "test-*"])).out).toBe("no topic matches test-*; for any text, write .* instead of *\n");
+  expect((await deleting(["-r", "none-.*"])).out).toBe("no topic matches none-.*\n");
+});

@@ -29,7 +29,9 @@ export async function chooseNames(
   const names = (await listAll()).filter((name) => expressions.some((expression) => expression.test(name)));
   if (names.length === 0 || options.dryRun) {
     const lines = names.map((name) => `would delete ${noun} ${name}`);
-    const text = (): string => lines.join("\n") || `no ${noun} matches ${args.join(" or ")}`;
+    // In a shell, test-* matches test-1.
+    const hint = args.some((pattern) => /[\w-]\*/.test(pattern)) ? "; for any text, write .* instead of *" : "";
+    const text = (): string => lines.join("\n") || `no ${noun} matches ${args.join(" or ")}${hint}`;
     await session.print({ data: names.map((name) => ({ name, deleted: false })), text });
     return undefined;
   }

@@ -1,4 +1,5 @@
-import type { Command } from "commander";
+import type { Command, Option } from "commander";
+import { brokerConfigDefinitions } from "@moldau/config";
 import { downDefinition } from "./background/down-command";
 import { statusDefinition } from "./background/status-command";
 import { upDefinition } from "./up-options";
@@ -15,7 +16,13 @@ export function completeFlags([name = "", ...words]: readonly string[]): string 
   const typed = words.at(-1) ?? "";
   const awaiting = options.find(({ long, short, required }) => required && [long, short].includes(words.at(-2) ?? ""));
   const candidates = awaiting
-    ? (awaiting.argChoices ?? []).map((choice) => [choice, ""])
+    ? valuesOf(awaiting)
     : [...options.map(({ long, description }) => [long!, description]), ["--help", "show help"]];
   return candidates.flatMap(([word, meaning]) => (word!.startsWith(typed) ? `${word}\t${meaning}\n` : [])).join("");
+}
+
+function valuesOf({ long, argChoices = [] }: Option): string[][] {
+  if (long !== "--option") return argChoices.map((choice) => [choice, ""]);
+  const effective = [...brokerConfigDefinitions.values()].filter(({ inert }) => inert === undefined);
+  return effective.map(({ name, documentation }) => [`${name}=`, documentation.replace(/\s+/g, " ")]);
 }

@@ -51,6 +51,7 @@ it("starts a cluster in the background, reports it, and stops it", async () => {
 it("completes the flags of up, status and down, and their values", async () => {
   expect((await moldau("__complete", "--", "up", "--det")).out).toMatch(/^--detach\t.+\n$/);
   expect(completeFlags(["up", "--advertise", ""])).toBe("self\t\nports\t\n");
+  expect(completeFlags(["up", "-o", "num.part"])).toMatch(/^num\.partitions=\t.+\n$/);
   expect(completeFlags(["up", "--data", ""])).toBe("");
   expect(completeFlags(["status", "--o"])).toBe("--output\toutput format\n");
 });
