@@ -10,7 +10,7 @@ import { hasCode } from "../errors";
 import { nonNegative, text } from "../input";
 import type { ScanOptions } from "./scan";
 
-const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024;
+export const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024;
 
 export const selectionFields = {
   topic: text,
