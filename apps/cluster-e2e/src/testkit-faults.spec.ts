@@ -135,3 +135,31 @@ it("names the remedy for a call that cannot work", async () => {
   await expect(cluster.failRequests({ api: "Produce", error: "OOPS" as never })).rejects.toThrow("but is OOPS");
   await expect(cluster.delayRequests({ api: "produce" as never, delayMs: 1 })).rejects.toThrow("one of Produce");
 });
+
+it("rejects the options that a test without types has misspelled, before they have an effect", async () => {
+  const untyped = cluster as unknown as Record<keyof TestCluster, (...args: unknown[]) => Promise<unknown>>;
+  const failure = { api: "Produce", error: "NOT_ENOUGH_REPLICAS" };
+  const calls = [
+    ["failRequests", [{ ...failure, topic: "a" }], "has no option topic; its options are api, clientId"],
+    ["failRequests", [{ ...failure, error: "NOT_LEADER_FOR_PARTITION" }], "did you mean NOT_LEADER_OR_FOLLOWER?"],
+    ["cutConnections", ["billing"], "needs an object with the options clientId"],
+    ["expireMember", ["g", { clientID: "x" }], "did you mean clientId?"],
+    ["waitForRecords", ["a"], "needs the number of records"],
+    ["waitForGroup", ["g", { timeout: 5 }], "did you mean timeoutMs?"],
+    ["createTopics", [["a"]], "takes topics by name"],
+    ["createTopics", [{ a: {}, b: { numPartitions: 3 } }], "the topic b has no option numPartitions"],
+    ["createTopics", [{ a: { records: [{ id: 1 }] } }], "record 0 of a has no value"],
+  ] as const;
+  for (const [name, args, message] of calls) await expect(untyped[name](...args)).rejects.toThrow(message);
+  await cluster.createTopics({ a: {} });
+});
+
+it("warns of an unknown option of the cluster", async () => {
+  const warn = jest.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  try {
+    await expect(startCluster({ broker: 3, mode: "none" } as never)).rejects.toThrow("the mode none is unknown");
+    expect(warn).toHaveBeenCalledWith("startCluster has no option broker; did you mean brokers?", "MoldauWarning");
+  } finally {
+    warn.mockRestore();
+  }
+});

@@ -54,7 +54,7 @@ it("serves from a child process while the test blocks, and resets its services",
 
   const ksql =
     "CREATE STREAM a (n INT) WITH (kafka_topic='a', partitions=1, value_format='AVRO');" +
-    "CREATE STREAM b AS SELECT * FROM a; INSERT INTO a VALUES (1);";
+    "CREATE TYPE point AS STRUCT<x INT>; CREATE STREAM b AS SELECT * FROM a; INSERT INTO a VALUES (1);";
   await call(`${cluster.sqlUrl}/ksql`, { ksql, streamsProperties: { "auto.offset.reset": "earliest" } });
   const config = { "connector.class": "DatagenConnector", "kafka.topic": "c", quickstart: "users", iterations: "2" };
   await call(`${cluster.connectUrl}/connectors`, { name: "users", config });
@@ -64,6 +64,7 @@ it("serves from a child process while the test blocks, and resets its services",
   expect(await call(`${cluster.registryUrl}/subjects?deleted=true`)).toEqual([]);
   expect(await call(`${cluster.connectUrl}/connectors`)).toEqual([]);
   expect(await call(`${cluster.sqlUrl}/ksql`, { ksql: "SHOW STREAMS;" })).toMatchObject([{ streams: [] }]);
+  await call(`${cluster.sqlUrl}/ksql`, { ksql: "CREATE TYPE point AS STRUCT<x INT>;" });
 });
 
 it("reports why a child process cannot start", async () => {

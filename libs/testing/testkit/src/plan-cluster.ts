@@ -1,6 +1,7 @@
 import { entriesOf, fakeTimersProblem } from "@moldau/base";
 import { chooseFreePorts, type ClusterShape, type NodePlan, planTopology } from "@moldau/host";
 import type { TestClusterOptions } from "./api";
+import { warnOfUnknownOptions } from "./check-arguments";
 import type { Security } from "./security";
 
 const MODES = ["embedded", "child", "split"];
@@ -9,6 +10,7 @@ const NEED_A_CLIENT = ["offsetsTopic", "registry", "rest", "sql", "connect"] as 
 /** Rejects options that contradict each other, before anything is created. */
 export function checkOptions(options: TestClusterOptions): void {
   const { mode = "embedded", clientListener } = options;
+  warnOfUnknownOptions(options);
   const problem = fakeTimersProblem(setTimeout);
   if (problem !== undefined) throw new Error(problem);
   if (!MODES.includes(mode)) throw new Error(`the mode ${mode} is unknown; choose one of ${MODES.join(", ")}`);

@@ -4,6 +4,7 @@ import { leaderOf, moveLeader } from "./actions/leaders";
 import { deleteEverything } from "./actions/reset";
 import { createTopics, waitForRecords } from "./actions/topics";
 import type { NodeSelector, TestCluster } from "./api";
+import { checked } from "./check-arguments";
 import { type ClusterControl, type ClusterFacts, ownAdmin } from "./control";
 import { addFault, delay, failure } from "./faults/add-fault";
 
@@ -31,8 +32,9 @@ export function testClusterOf(facts: ClusterFacts, control: ClusterControl): Tes
     bootstrap: client.bootstrap,
     ...{ client, nodes, dataDir, registryUrl, restUrl, sqlUrl, connectUrl },
     createTopics: async (topics) => createTopics(admin(), facts, topics),
-    waitForRecords: async (topic, count, options) => waitForRecords(admin(), { topic, count }, options),
-    waitForGroup: async (groupId, options) => waitForGroup(admin(), groupId, options),
+    waitForRecords: async (topic, count, options) =>
+      waitForRecords(admin(), { topic, count }, checked("waitForRecords", options)),
+    waitForGroup: async (groupId, options) => waitForGroup(admin(), groupId, checked("waitForGroup", options)),
     async reset() {
       await control.recover();
       await deleteEverything(admin(), facts);
@@ -42,11 +44,11 @@ export function testClusterOf(facts: ClusterFacts, control: ClusterControl): Tes
     startNode: async (node) => control.startNode(idOf(node)),
     restartNode: async (node) => control.restartNode(idOf(node)),
     leaderOf: async (topic, partition = 0) => leaderOf(admin(), topic, partition),
-    moveLeader: async (topic, options) => moveLeader(admin(), topic, options),
-    cutConnections: (filter = {}) => control.cutConnections(filter),
-    failRequests: async (fault) => addFault({ control, dataDir }, fault, failure(fault)),
-    delayRequests: async (fault) => addFault({ control, dataDir }, fault, delay(fault)),
-    expireMember: async (groupId, member) => expireMember(admin(), groupId, member),
+    moveLeader: async (topic, options) => moveLeader(admin(), topic, checked("moveLeader", options)),
+    cutConnections: async (filter = {}) => control.cutConnections(checked("cutConnections", filter)),
+    failRequests: async (fault) => addFault({ control, dataDir }, checked("failRequests", fault), failure(fault)),
+    delayRequests: async (fault) => addFault({ control, dataDir }, checked("delayRequests", fault), delay(fault)),
+    expireMember: async (groupId, member) => expireMember(admin(), groupId, checked("expireMember", member)),
     metrics: () => control.metrics(),
     restart: () => control.restart(),
     stop,

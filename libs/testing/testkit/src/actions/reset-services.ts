@@ -31,12 +31,14 @@ async function deleteConnectors(send: Send): Promise<void> {
 }
 
 async function dropSources(send: Send): Promise<void> {
-  type Listed = Partial<Record<"queries" | "streams" | "tables" | "types", { name: string; type: string }[]>>;
+  type Listed = Partial<Record<"queries" | "streams" | "tables", { name: string; type: string }[]> & { types: object }>;
+  const quoted = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
   const run = (ksql: string) => send<Listed[]>("POST", "/ksql", { ksql });
-  const [running, streams, tables] = await run("SHOW QUERIES; SHOW STREAMS; SHOW TABLES;");
+  const [running, streams, tables, types] = await run("SHOW QUERIES; SHOW STREAMS; SHOW TABLES; SHOW TYPES;");
   if (running!.queries!.length > 0) await run("TERMINATE ALL;");
   const sources = [...streams!.streams!, ...tables!.tables!];
-  await inDependencyOrder(sources, ({ name, type }) => run(`DROP ${type} \`${name.replaceAll("`", "``")}\`;`));
+  await inDependencyOrder(sources, ({ name, type }) => run(`DROP ${type} ${quoted(name)};`));
+  for (const name of Object.keys(types!.types!)) await run(`DROP TYPE ${quoted(name)};`);
 }
 
 async function deleteSubjects(send: Send): Promise<void> {

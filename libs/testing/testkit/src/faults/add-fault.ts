@@ -1,14 +1,27 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import { KafkaError } from "@moldau/base";
+import { KafkaError, nearestName } from "@moldau/base";
 import type { RequestFault, RequestSelector, TestCluster } from "../api";
 import type { ClusterControl } from "../control";
 import { apiNames } from "./error-responses";
 import { type FaultEffect, hitsOf } from "./fault-rule";
 
+const errorNames = Object.keys(KafkaError).filter((name) => name !== "NONE");
+/** kafkajs and librdkafka still report errors under the names that Kafka had for them earlier. */
+const FORMER_NAMES = new Map([
+  ["NOT_LEADER_FOR_PARTITION", "NOT_LEADER_OR_FOLLOWER"],
+  ["NOT_COORDINATOR_FOR_GROUP", "NOT_COORDINATOR"],
+  ["GROUP_COORDINATOR_NOT_AVAILABLE", "COORDINATOR_NOT_AVAILABLE"],
+  ["GROUP_LOAD_IN_PROGRESS", "COORDINATOR_LOAD_IN_PROGRESS"],
+]);
+
 export function failure({ error, applied = false }: Parameters<TestCluster["failRequests"]>[0]): FaultEffect {
-  if (!Object.hasOwn(KafkaError, error) || (error as string) === "NONE") {
-    throw new Error(`error must be the name of one of Kafka's errors, such as NOT_ENOUGH_REPLICAS, but is ${error}`);
+  if (!errorNames.includes(error)) {
+    const nearest = FORMER_NAMES.get(error) ?? nearestName(String(error), errorNames);
+    const remedy = nearest === undefined ? "" : `; did you mean ${nearest}?`;
+    throw new Error(
+      `error must be the name of one of Kafka's errors, such as NOT_ENOUGH_REPLICAS, but is ${error}${remedy}`,
+    );
   }
   return { kind: "fail", errorCode: KafkaError[error], applied };
 }
