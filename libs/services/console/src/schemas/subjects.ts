@@ -2,7 +2,7 @@
 import { compatibilityLevels, type SchemaContent } from "@moldau/console-api";
 import { exampleOf } from "@moldau/schema-codecs";
 import { printJson, type Schema, SchemaRegistryError } from "@moldau/serdes";
-import { validateInput } from "@moldau/services-kit";
+import { HttpError, validateInput } from "@moldau/services-kit";
 import { integerLike, nullable, stringEnum, Type } from "@moldau/validation";
 import { nonNegative, text } from "../input";
 import { type Readers, sortedPageOf, type Writers } from "../pages/page";
@@ -113,5 +113,7 @@ export function unlessMissing(error: unknown): undefined {
 }
 
 function configPath(subject: string | undefined): string {
+  // As a path segment, these names would select the registry's default instead of a subject.
+  if (subject !== undefined && /^\.{0,2}$/.test(subject)) throw new HttpError(400, `"${subject}" is not a subject`);
   return subject === undefined ? "/config" : `/config/${encodeURIComponent(subject)}`;
 }
