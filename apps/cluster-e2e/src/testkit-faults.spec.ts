@@ -6,7 +6,8 @@ import { Kafka, logLevel } from "kafkajs";
 let cluster: TestCluster;
 beforeAll(async () => {
   const config = {
-    "transaction.state.log.num.partitions": "1",
+    // A test without types may pass a number.
+    "transaction.state.log.num.partitions": 1 as never,
     "group.consumer.min.heartbeat.interval.ms": "50",
     "group.consumer.heartbeat.interval.ms": "50",
   };

@@ -50,8 +50,13 @@ export async function planNodes(options: TestClusterOptions, dataDir: string, se
       ["offsets.topic.num.partitions", "4"],
       ["group.initial.rebalance.delay.ms", "0"],
       ...security.settings,
-      ...entriesOf(options.config ?? {}),
+      ...entriesOf(options.config ?? {}).map(([key, value]): [string, string] => [key, textOf(value)]),
     ]),
   });
   return planTopology(shape);
+}
+
+/** Tests in JavaScript also pass numbers and booleans. */
+function textOf(value: string | number | boolean): string {
+  return typeof value === "number" || typeof value === "boolean" ? String(value) : value;
 }
