@@ -1,6 +1,7 @@
 // Producing records, and replaying dead letters.
 import assert from "node:assert/strict";
 import { readRecord } from "@moldau/serdes";
+import { until } from "../../../support/cluster";
 import type { Tester } from "../browser";
 import { avroRecord, MARKUP, recordsOf, registryOf, send, textOf } from "../data/records";
 import type { Cluster } from "../programs";
@@ -94,10 +95,12 @@ export async function checkProducing(tester: Tester, cluster: Cluster): Promise<
     await field("Value subject").fill(MARKUP);
     await page.keyboard.press("Enter");
     await field("Value message").selectOption("Label");
-    await page.waitForFunction(`document.querySelector("[name=value]").value.includes("text")`);
+    // waitForFunction polls with eval, which the page's content security policy forbids.
+    await until("the example is a Label", async () => (await field("Value content").inputValue()).includes("text"));
     await field("Value content").fill('{"text": "fragile"}');
     await produce(0);
     await tester.open(cluster, "topics/parcels?produce=0-0");
+    await dialog.locator("textarea[name=value]:focus").waitFor();
     await produce(1);
     for (const { value } of await recordsOf(cluster, "parcels")) {
       const read = await readRecord(registry, value!, { topic: "parcels", isKey: false, form: "json" });
