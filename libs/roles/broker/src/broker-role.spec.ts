@@ -617,6 +617,22 @@ describe("three brokers", () => {
     expect(await read(3, topic, { fetchOffset: 2 })).toEqual(["c"]);
   });
 
+  it.each([
+    ["an earlier", ["d"]],
+    ["the last", []],
+  ])("copy all records to a new follower if the log start offset is within %s batch", async (_, later) => {
+    const topic = cluster.createTopic("orders", 1, [1]);
+    await append(1, topic, batch(["a", "b", "c"]));
+    for (const value of later) await append(1, topic, batch([value]));
+    const partitions = [{ topicId: topic, partition: 0, offset: 1 }];
+    await cluster.broker(1).deleteRecords({ timeoutMs: 5_000, partitions }, noContext);
+    cluster.apply([record("PartitionChangeRecord", { topicId: topic, partitionId: 0, replicas: [1, 2] })]);
+    await eventually(() => expect(cluster.image.partition(topic, 0)!.isr).toHaveLength(2));
+    cluster.elect(topic, 0, 2);
+    await eventually(async () => expect(await read(2, topic, { fetchOffset: 1 })).toEqual(["a", "b", "c", ...later]));
+    expect(await read(2, topic)).toBe("OFFSET_OUT_OF_RANGE");
+  });
+
   it("does not acknowledge below min.insync.replicas, and times out if a replica is missing", async () => {
     const topic = cluster.createTopic("orders", 1, [1, 2], { "min.insync.replicas": "2" });
     expect(await append(1, topic, batch(["a"]))).toBe(0);

@@ -37,12 +37,39 @@ export function appendReplicated(
     context.telemetry.log.error({ partition: hosted.name, offset }, "the leader sent a corrupt batch");
     following.notBeforeMs = context.clock.monotonicMs() + RETRY_MS;
   }
+  const baseOffset = batches[0]?.header.baseOffset ?? Infinity;
+  if (baseOffset < replica.assignedEndOffset) {
+    if (hosted.log.logStartOffset === hosted.log.logEndOffset) {
+      return restartAtBatch(hosted, baseOffset, () => appendReplicated(options, following, facts, records));
+    }
+    const where = { partition: hosted.name, baseOffset, logEndOffset: replica.assignedEndOffset };
+    context.telemetry.log.error(where, "the leader sent a batch that begins before the end of this replica's log");
+    following.notBeforeMs = context.clock.monotonicMs() + RETRY_MS;
+    return undefined;
+  }
   const written = batches.length === 0 ? undefined : write(options, hosted, batches, facts.traceparent);
   following.inSync = replica.assignedEndOffset >= facts.highWatermark;
   replica.onLeaderHighWatermark(facts.highWatermark);
   hosted.settle();
   if (facts.logStartOffset > replica.logStartOffset) raiseLogStart(hosted, facts.logStartOffset);
   return written;
+}
+
+/**
+ * After DeleteRecords, the leader's log start offset may lie within a batch. An empty log that was restarted there has to
+ * begin with that batch. Source: Partition.appendRecordsToFollowerOrFutureReplica.
+ */
+function restartAtBatch(
+  hosted: HostedPartition,
+  baseOffset: number,
+  append: () => Promise<void> | undefined,
+): Promise<void> {
+  hosted.step(async () => {
+    await hosted.restartAt(baseOffset, []);
+    // The batch cannot be fetched again: the leader rejects a fetch below its log start offset.
+    await append();
+  });
+  return hosted.whenIdle();
 }
 
 interface ReplicatedBatch {
@@ -91,7 +118,8 @@ function write(
       unwritten = 0;
     }
     const taken = replica.appendAsFollower(header, marker, nowMs);
-    if (!taken) continue;
+    // Any later batch would leave a gap in the log.
+    if (!taken) break;
     unwritten += bytes.length;
     sizeBytes += bytes.length;
     parts.push({ bytes, baseOffset, lastOffset: next.lastOffset, maxTimestamp, leaderEpoch, aborted: taken.aborted });

@@ -7,8 +7,8 @@ import type { BrokerCore } from "../broker-core";
 import { within } from "../tiering/limits";
 
 /**
- * Moves log start offsets up (KIP-107); -1 means the high watermark. Answers when the in-sync followers, which learn the new start from
- * their fetches, have moved theirs.
+ * Moves log start offsets up (KIP-107); -1 means the high watermark. Responds when the in-sync followers, which get the new
+ * start in a push or a fetch response, have moved theirs.
  */
 export function createDeleteRecords(core: BrokerCore): (request: DeleteRecordsRequest) => Promise<DeleteRecordsReply> {
   return async (request) => {
