@@ -69,10 +69,21 @@ export class FollowerStream {
     return this.#pushedEnd;
   }
 
+  /**
+   * How much may be pushed now. A member of the ISR can be far behind, since producers with acks=1 do not wait for it. Its
+   * backlog must not fill the window, or the follower's other partitions would lose their streams. Unit: bytes.
+   */
+  get roomBytes(): number {
+    const { limitBytes, usedBytes } = this.#window;
+    const shareBytes = this.#state.at === "joining" ? Math.floor(limitBytes / 2) : limitBytes;
+    return Math.max(0, shareBytes - usedBytes);
+  }
+
   /** Decides about batches that were written or read. After `push`, the driver must send them. */
   offer(range: BatchRange, readableEnd: number, nowMs: number): "push" | "skip" | "window-full" {
     if (this.#state.at === "ended" || range.fromOffset !== this.#pushedEnd) return "skip";
-    if (!this.#window.take(range.sizeBytes)) return "window-full";
+    if (range.sizeBytes > this.roomBytes) return "window-full";
+    this.#window.take(range.sizeBytes);
     this.#creditIdleTime(nowMs);
     this.#pushedEnd = range.endOffset;
     this.#noteBacklog(readableEnd);
@@ -111,14 +122,14 @@ const PUSH_BYTES_MIN = 4 * 1024;
 
 /** The bytes that a leader has pushed to one follower, for all partitions, and that the follower has not finished writing. */
 export class StreamWindow {
-  readonly #limitBytes: number;
+  readonly limitBytes: number;
   /** All three are sums since the stream was opened. */
   #takenBytes = 0;
   #sentBytes = 0;
   #releasedBytes = 0;
 
   constructor(limitBytes: number) {
-    this.#limitBytes = limitBytes;
+    this.limitBytes = limitBytes;
   }
 
   get usedBytes(): number {
@@ -130,11 +141,8 @@ export class StreamWindow {
     return this.#takenBytes - this.#sentBytes;
   }
 
-  /** Returns false, and takes nothing, if the window has no room. */
-  take(sizeBytes: number): boolean {
-    if (this.usedBytes + sizeBytes > this.#limitBytes) return false;
+  take(sizeBytes: number): void {
     this.#takenBytes += sizeBytes;
-    return true;
   }
 
   /** The next push is sent. Returns the bytes that the follower will release for it. */

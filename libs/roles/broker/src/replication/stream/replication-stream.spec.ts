@@ -1,5 +1,6 @@
 import { KafkaError, type NodeId, type Uuid } from "@moldau/base";
 import { buildBatch, Layout } from "@moldau/record-batch";
+import { PartitionLog } from "@moldau/segment-store";
 import { appendOf, eventually, noContext, readOf, TestCluster } from "../../testing/test-cluster";
 
 const batch = (sizeBytes = 10) =>
@@ -98,6 +99,28 @@ it("stops pushing to a slow follower when the window is full; the follower fetch
   cluster.releaseStreams();
   await committedAtFollower(topic, 10);
   expect(await fallbacks("window-full")).toBe(1);
+  await allStream();
+});
+
+it("reads one backlog at a time, and keeps half of the window for live partitions", async () => {
+  const live = await streamedTopic();
+  cluster.holdsStream = ({ from }) => from === 2;
+  const lagging = [await streamedTopic(), await streamedTopic(), await streamedTopic()];
+  for (const topic of [...lagging, ...lagging]) await produce(topic, { acks: 1, sizeBytes: 30_000 });
+  const sent = () => metric(1, "kafka_server_brokertopicmetrics_replicationbytesout_total");
+  const before = await sent();
+  const batchesSent = async () => Math.floor(((await sent()) - before) / 30_000);
+  const read = jest.spyOn(PartitionLog.prototype, "read");
+  cluster.releaseStreams();
+  cluster.holdsStream = ({ to }) => to === 2;
+  const readsAtOnce = read.mock.calls.length;
+  read.mockRestore();
+  expect(readsAtOnce).toBe(1);
+  await eventually(async () => expect(await batchesSent()).toBe(1));
+  await produce(live, { acks: 1, sizeBytes: 30_000 });
+  expect(await batchesSent()).toBe(2);
+  cluster.releaseStreams();
+  for (const topic of lagging) await committedAtFollower(topic, 2);
   await allStream();
 });
 

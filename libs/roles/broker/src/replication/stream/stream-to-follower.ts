@@ -1,5 +1,6 @@
 import type { NodeId } from "@moldau/base";
 import { codecs, type FollowerReport, type JoinedPartition, pushAround, type PushedPartition } from "@moldau/contracts";
+import { Semaphore } from "@moldau/disk";
 import { isActive } from "@moldau/metadata";
 import { StreamWindow } from "@moldau/partition";
 import { type StreamReceiver, type StreamSender, writeAtEndOfTurn } from "@moldau/rpc";
@@ -18,6 +19,7 @@ const PUSH_BYTES = 1024 * 1024;
  */
 export class StreamToFollower implements StreamReceiver, PushQueue {
   readonly followerId: NodeId;
+  readonly backlogReads = new Semaphore(1);
   readonly #core: BrokerCore;
   readonly #sender: StreamSender;
   readonly #window: StreamWindow;

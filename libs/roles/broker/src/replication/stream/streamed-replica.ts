@@ -1,5 +1,6 @@
 import type { NodeId } from "@moldau/base";
 import type { PartitionProgress, PushedPartition } from "@moldau/contracts";
+import type { Semaphore } from "@moldau/disk";
 import type { BatchRange, Effects, FollowerStream, StreamEndReason } from "@moldau/partition";
 import { StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../../broker-core";
@@ -12,6 +13,8 @@ const READ_BYTES_MAX = 1024 * 1024;
 /** What a streamed replica needs of its stream. */
 export interface PushQueue {
   readonly followerId: NodeId;
+  /** The window does not count a read in progress, so joining partitions read one at a time. */
+  readonly backlogReads: Semaphore;
   /** The replica has something for the next push. A high watermark alone is not `isUrgent`. */
   enqueue(replica: StreamedReplica, isUrgent: boolean): void;
   /** Keeps the batch until the next push is sent. */
@@ -123,27 +126,30 @@ export class StreamedReplica implements StreamListener {
 
   /** On a busy partition, a follower is never exactly at the end of the log when its join arrives. */
   async #pushBacklog(): Promise<void> {
-    const hosted = this.#hosted;
     try {
-      while (this.#stream.state.at === "joining") {
-        const fromOffset = this.#stream.pushedEnd;
-        const upToOffset = hosted.replica.readable("log-end");
-        const wanted = { fetchOffset: fromOffset, upToOffset, maxBytes: READ_BYTES_MAX, atLeastOne: true };
-        const read = await hosted.log.read(wanted);
-        if (read.sizeBytes === 0) this.end("gap");
-        else if (this.#offer({ fromOffset, endOffset: read.nextOffset, sizeBytes: read.sizeBytes })) {
-          for (const chunk of read.chunks) this.#batches.push(chunk);
-          this.#queue.enqueue(this, true);
-          this.#queue.flush();
-        }
-        read.release();
-        hosted.settle();
-      }
+      while (this.#stream.state.at === "joining") await this.#queue.backlogReads.run(() => this.#pushFromLog());
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       // The follower's next fetch gets the error, and takes the replica offline if the disk has failed.
       this.end("read-failed");
     }
+  }
+
+  async #pushFromLog(): Promise<void> {
+    const hosted = this.#hosted;
+    const { state, pushedEnd: fromOffset, roomBytes } = this.#stream;
+    if (state.at !== "joining") return;
+    const upToOffset = hosted.replica.readable("log-end");
+    const maxBytes = Math.min(READ_BYTES_MAX, roomBytes);
+    const read = await hosted.log.read({ fetchOffset: fromOffset, upToOffset, maxBytes, atLeastOne: true });
+    if (read.sizeBytes === 0) this.end("gap");
+    else if (this.#offer({ fromOffset, endOffset: read.nextOffset, sizeBytes: read.sizeBytes })) {
+      for (const chunk of read.chunks) this.#batches.push(chunk);
+      this.#queue.enqueue(this, true);
+      this.#queue.flush();
+    }
+    read.release();
+    hosted.settle();
   }
 }
 
