@@ -79,7 +79,10 @@ export interface ShareConsumer {
   commit(): Promise<void>;
   /** The partitions from which this member fetches. Other members may fetch from them too. */
   assignment(): TopicPartitionName[];
-  /** Sends the remaining acknowledgements, releases all other records, and leaves the group. */
+  /**
+   * Sends the remaining acknowledgements, releases all other records, and leaves the group. A failed acknowledgement
+   * that `commit` has not reported becomes a warning.
+   */
   close(): Promise<void>;
   /** Calls `close`; supports `await using`. */
   [Symbol.asyncDispose](): Promise<void>;

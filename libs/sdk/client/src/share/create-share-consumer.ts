@@ -99,10 +99,13 @@ class PollingShareConsumer implements ShareConsumer {
     return this.member.assignment();
   }
 
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.state = "closed";
     this.waker.wake();
-    return this.member.close();
+    await this.member.close();
+    const error = this.acknowledgementError;
+    this.acknowledgementError = undefined;
+    if (error !== undefined) this.member.warn(`acknowledged records may be delivered again: ${error.message}`);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -3,6 +3,7 @@
 import type { JobContext, JobHandler, ShareRecord, Worker, WorkerOptions } from "../api";
 import { Waker } from "../consumer/waker";
 import { isTracingEnabled } from "../opentelemetry";
+import { timedOut, within } from "../retry";
 import { inTraceOf } from "../spans";
 import { partitionName } from "../topic-partition";
 import { isThenable, withDeserializers } from "./deserialize-job";
@@ -21,6 +22,11 @@ const SURPLUS_MS = 5_000;
 const DRAIN_MS = 1_000;
 /** Handlers that never wait for I/O would otherwise keep the event loop from renewing locks. */
 const SLICE_MS = 20;
+/**
+ * A handler that blocks the event loop for this share of the lock duration is followed by a pause of at most the same
+ * share. Without the pause, a session could send only one request for each such job, and its locks would expire.
+ */
+const BLOCKING_SHARE = 1 / 10;
 
 /** Thrown by a handler to reject its job, which then gets no further attempt. */
 export class RejectedJobError extends Error {
@@ -144,13 +150,16 @@ class ShareWorker<K, V> implements Worker<K, V> {
   }
 
   private startJobs(): void {
-    while (!this.isYielding && this.runningCount < this.concurrency) {
-      const nowMs = performance.now();
+    for (let nowMs = performance.now(); !this.isYielding && this.runningCount < this.concurrency;) {
       if (nowMs >= this.stoppedAtMs + DRAIN_MS) break;
       if (nowMs >= this.sliceEndMs) return this.yield();
       const taken = this.member.take(nowMs);
       if (taken === undefined) break;
-      this.start(taken, nowMs);
+      const startedMs = nowMs;
+      this.start(taken, startedMs);
+      nowMs = performance.now();
+      const blockingMs = taken.lease.lockMs * BLOCKING_SHARE;
+      if (nowMs - startedMs >= blockingMs) return this.catchUp(nowMs + blockingMs);
     }
     if (this.state === "running") this.member.wake();
     else this.waker.wake();
@@ -158,11 +167,19 @@ class ShareWorker<K, V> implements Worker<K, V> {
 
   private yield(): void {
     this.isYielding = true;
-    setImmediate(() => {
-      this.isYielding = false;
-      this.sliceEndMs = performance.now() + SLICE_MS;
-      this.startJobs();
-    });
+    setImmediate(() => this.resume());
+  }
+
+  private catchUp(deadlineMs: number): void {
+    this.isYielding = true;
+    const resume = (): void => this.resume();
+    within(deadlineMs, this.member.flush(), () => timedOut("acknowledge")).then(resume, resume);
+  }
+
+  private resume(): void {
+    this.isYielding = false;
+    this.sliceEndMs = performance.now() + SLICE_MS;
+    this.startJobs();
   }
 
   private start(taken: TakenRecord, nowMs: number): void {

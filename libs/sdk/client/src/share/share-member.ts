@@ -20,7 +20,7 @@ import { type SessionHost, type SessionSettings, ShareSession } from "./share-se
 export interface RecordTaker {
   /** How many records the application can take now, including the records that are already fetched. */
   recordsWanted(): number;
-  /** A fetch has ended. */
+  /** A fetch or a renewal has ended, so `take` may return further records. */
   onFetched(): void;
   /** The member cannot work until an operator acts, for example by granting a permission. */
   onFatal(error: KafkaClientError): void;
@@ -119,9 +119,10 @@ export class ShareMember implements SessionHost {
     await this.membership.subscribe(topics);
   }
 
-  /** The next acquired record whose lock has not expired. */
+  /** The next acquired record whose lock has not expired. An expired lease stays, since a renewal may be in flight. */
   take(nowMs: number): TakenRecord | undefined {
-    for (let lease; (lease = this.unread[0]) !== undefined; this.unread.shift()) {
+    while (this.unread[0]?.unreadCount === 0) this.unread.shift();
+    for (const lease of this.unread) {
       const record = lease.isExpired(nowMs) ? undefined : lease.take();
       if (record !== undefined) return { record, lease };
     }
@@ -165,6 +166,10 @@ export class ShareMember implements SessionHost {
 
   onFetched(leases: readonly Lease[]): void {
     this.unread = [...this.unread.filter((lease) => lease.unreadCount > 0), ...leases];
+    this.taker.onFetched();
+  }
+
+  onRenewed(): void {
     this.taker.onFetched();
   }
 

@@ -111,13 +111,15 @@ export class ShareMembership {
           this.confirmed = undefined;
           const request = { memberEpoch: this.epoch, subscribedTopicNames, ...this.member };
           const response = await ask(shareCalls.heartbeat, request, { timeoutMs: this.intervalMs + ANSWER_SLACK_MS });
-          if (fenced.includes(response.errorCode)) {
+          // The group may have been deleted after this member's session had expired. Joining creates it again.
+          const isDeleted = response.errorCode === KafkaError.GROUP_ID_NOT_FOUND && this.epoch !== JOIN_EPOCH;
+          const errorCode = isDeleted ? KafkaError.UNKNOWN_MEMBER_ID : response.errorCode;
+          if (fenced.includes(errorCode)) {
             this.epoch = JOIN_EPOCH;
             this.hurriedMs = FIRST_INTERVAL_MS;
             this.assign([]);
           }
-          if (response.errorCode !== 0)
-            throw refused(`share group ${groupId}`, response.errorCode, response.errorMessage);
+          if (errorCode !== 0) throw refused(`share group ${groupId}`, errorCode, response.errorMessage);
           this.confirmed = topics;
           this.epoch = response.memberEpoch;
           if (response.heartbeatIntervalMs > 0) this.intervalMs = response.heartbeatIntervalMs;

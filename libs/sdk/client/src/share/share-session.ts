@@ -36,6 +36,8 @@ export interface SessionHost {
   recordsWanted(session: ShareSession): number;
   /** A fetch has ended, with or without records. */
   onFetched(leases: readonly Lease[]): void;
+  /** A renewal has ended. It may have extended locks that seemed to have expired. */
+  onRenewed(): void;
   onAcknowledged(at: SharePartition, ranges: readonly AcknowledgedRange[], error: KafkaClientError | null): void;
   /** A request or one of its partitions has failed, and will be tried again after `pauseMs`. */
   onError(error: KafkaClientError, attempt: number, pauseMs: number): void;
@@ -45,6 +47,8 @@ export interface SessionHost {
 const DEFAULT_LOCK_MS = 30_000;
 /** Locks are renewed after a third of their duration. Locks of half that age join the request. */
 const RENEW_AFTER = 1 / 3;
+/** A response counts as late after this share of the lock duration. */
+const LATE_SHARE = 1 / 10;
 /** How often a session that holds records looks at its locks and its connection. */
 const CHECK_MS = 100;
 const IDLE_MS = 60_000;
@@ -103,7 +107,7 @@ export class ShareSession implements LeaseOwner {
     this.waker.wake();
   }
 
-  /** Resolves when all acknowledgements so far have a result. */
+  /** Resolves when all acknowledgements so far, and the renewals that are due, have a result. */
   flush(): Promise<void> {
     if (this.isClosing) return this.running;
     this.wake();
@@ -207,6 +211,11 @@ export class ShareSession implements LeaseOwner {
         if (at === undefined) continue;
         if (data.errorCode !== 0) error = this.partitionFailed(at, data, response);
         else if (data.acquiredRecords.length > 0) acquired.push(this.lease(at, data, response));
+      }
+      // After a late response, as when the event loop was blocked, the age of the locks is unknown.
+      const lateMs = performance.now() - nowMs - maxWaitMs;
+      for (const lease of acquired) {
+        if (settings.renewLocks && lateMs >= lease.lockMs * LATE_SHARE) lease.renewal = "requested";
       }
       if (error !== undefined) return this.backOff(error, acquired.length > 0);
       this.failures = 0;
@@ -339,6 +348,7 @@ export class ShareSession implements LeaseOwner {
         this.warn(error.message);
       }
     }
+    this.host.onRenewed();
     if (isRetried) await pause(CHECK_MS, this.cluster.signal);
   }
 
