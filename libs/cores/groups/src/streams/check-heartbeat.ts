@@ -5,8 +5,8 @@ import { JOIN_EPOCH, STATIC_LEAVE_EPOCH } from "../consumer/consumer-member";
 import type { ConfiguredTopology } from "./configure-topology";
 import type { StreamsGroup } from "./streams-group";
 import type { CurrentAssignment, StreamsMember } from "./streams-member";
-import { countTasks, parseTaskId, someTask, type Tasks, taskRoles } from "./tasks";
-import { topologyProblem } from "./topology";
+import { countTasks, parseTaskId, someTask, type TaskIds, type Tasks, taskRoles } from "./tasks";
+import { SUBTOPOLOGY_ID_MAX, TASKS_MAX, topologyProblem } from "./topology";
 
 type Body = StreamsGroupHeartbeatRequest;
 
@@ -46,13 +46,25 @@ export function checkBody(body: Body): Rejection | undefined {
     if (taskLists.includes(null) && taskLists.some((list) => list !== null)) {
       return invalidRequest("A member must report its active, standby and warm-up tasks together.");
     }
-    return topology === null ? undefined : invalidRequest("Only a member that joins may send a topology.");
+    if (topology !== null) return invalidRequest("Only a member that joins may send a topology.");
+    return checkReportSize(taskLists.flatMap((list) => list ?? []));
   }
   if (body.rebalanceTimeoutMs === -1) return invalidRequest("A member that joins must have a rebalance timeout.");
   if (taskLists.some((list) => list?.length !== 0)) return invalidRequest("A member that joins must not have tasks.");
   if (topology === null) return invalidRequest("A member that joins must send its topology.");
   const errorMessage = topologyProblem(topology);
   return errorMessage === undefined ? undefined : { errorCode: KafkaError.STREAMS_INVALID_TOPOLOGY, errorMessage };
+}
+
+/** A task takes four bytes in the request, and as much memory as the id of its subtopology once it has a task id. */
+function checkReportSize(report: readonly TaskIds[]): Rejection | undefined {
+  if (report.some(({ subtopologyId }) => subtopologyId.length > SUBTOPOLOGY_ID_MAX)) {
+    return invalidRequest(`A subtopology id is longer than ${SUBTOPOLOGY_ID_MAX} characters.`);
+  }
+  const count = report.reduce((sum, { partitions }) => sum + partitions.length, 0);
+  return count > TASKS_MAX
+    ? invalidRequest(`The member reports ${count} tasks; the maximum is ${TASKS_MAX}.`)
+    : undefined;
 }
 
 /** Finds the member that sent a request other than a join. */

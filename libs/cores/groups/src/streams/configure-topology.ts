@@ -7,12 +7,10 @@ import {
   largest,
   repartitionCounts,
   type Subtopology,
+  TASKS_MAX,
   type Topology,
   topicsOfTopology,
 } from "./topology";
-
-/** An assignment is computed in one step, and must fit into one batch of the log. */
-const TASKS_MAX = 100_000;
 
 /** A topology, resolved against the topics of the cluster. */
 export interface ConfiguredTopology {

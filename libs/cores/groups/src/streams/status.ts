@@ -16,6 +16,13 @@ export const StatusCode = {
 } as const;
 
 const NAMED_MAX = 3;
+/** A string of the protocol has at most 32,767 bytes, and a character takes up to three. */
+const TEXT_MAX = 4_000;
+
+/** Shortens a status detail or an error message, which may repeat names that a client has chosen. */
+export function shortenText(text: string): string {
+  return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}...` : text;
+}
 
 /** Lists the first few topics of a status. */
 export function summarizeTopics(topics: readonly string[]): string {

@@ -20,7 +20,7 @@ import { endpointInformationOf } from "./endpoints";
 import { recordMetadata, recordTaskOffsets } from "./member-report";
 import { awaitRevocation, removeMember, replaceStaticMember, suspendStaticMember } from "./membership";
 import { reconcile } from "./reconcile";
-import { type Status, StatusCode } from "./status";
+import { shortenText, type Status, StatusCode } from "./status";
 import type { StreamsCalls, StreamsHeartbeatReply } from "./streams-calls";
 import type { StreamsGroup } from "./streams-group";
 import type { StreamsMember } from "./streams-member";
@@ -45,7 +45,13 @@ const ACCEPTABLE_RECOVERY_LAG = 10_000;
  * completely before anything is recorded. Source: GroupMetadataManager.streamsGroupHeartbeat.
  */
 export function streamsHeartbeat(state: GroupState, call: CallId, ask: Ask, step: Step): void {
-  step.answer("streamsHeartbeat", call, { status: [], ...decide(state, ask, step) });
+  const reply: StreamsHeartbeatReply = { status: [], ...decide(state, ask, step) };
+  const { errorMessage, status } = reply;
+  step.answer("streamsHeartbeat", call, {
+    ...reply,
+    ...(errorMessage ? { errorMessage: shortenText(errorMessage) } : {}),
+    status: status.map(({ statusCode, statusDetail }) => ({ statusCode, statusDetail: shortenText(statusDetail) })),
+  });
 }
 
 function decide(state: GroupState, ask: Ask, step: Step): Decided {
@@ -162,7 +168,8 @@ function applyHeartbeat(
     ...(sendsTasks ? taskListsOf(current.assigned) : {}),
     endpointInformationEpoch,
     partitionsByUserEndpoint: endpointInformationEpoch === body.endpointInformationEpoch ? null : endpoints,
-    missingTopics,
+    // Topics are created with the member's ACLs, so they must be those of the topology that it has sent.
+    missingTopics: before.metadata.topologyEpoch === group.topology.epoch ? missingTopics : [],
   };
 }
 

@@ -7,10 +7,13 @@ export type Subtopology = Topology["subtopologies"][number];
 /** A repartition or changelog topic. A partition count or replication factor of 0 leaves the choice to the cluster. */
 export type InternalTopic = Subtopology["stateChangelogTopics"][number];
 
-/** Resolving partition counts takes quadratic time in the worst case. */
+/** In the worst case, resolving partition counts takes time in proportion to the product of these two limits. */
 const SUBTOPOLOGIES_MAX = 2_000;
+const TOPICS_MAX = 10_000;
+/** An assignment is computed in one step. */
+export const TASKS_MAX = 100_000;
 /** Each task id contains the id of its subtopology. */
-const SUBTOPOLOGY_ID_MAX = 255;
+export const SUBTOPOLOGY_ID_MAX = 255;
 
 /** Copies a topology without unknown tags and in a canonical order, so that equal topologies have equal JSON. */
 export function copyTopology({ epoch, subtopologies }: Topology): Topology {
@@ -41,12 +44,12 @@ export function sameTopology(a: Topology, b: Topology): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }
 
-/** The topics whose partitions the tasks of a subtopology consume. */
+/** The topics whose partitions the tasks of a subtopology consume, without duplicates. */
 export function inputTopicsOf({
   sourceTopics,
   repartitionSourceTopics,
 }: Pick<Subtopology, "sourceTopics" | "repartitionSourceTopics">): string[] {
-  return [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)];
+  return [...new Set([...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)])];
 }
 
 /** All topics that subtopologies name, without duplicates. */
@@ -100,6 +103,8 @@ export function topologyProblem(topology: Topology): string | undefined {
   if (subtopologies.length > SUBTOPOLOGIES_MAX) {
     return `The topology has ${subtopologies.length} subtopologies; the maximum is ${SUBTOPOLOGIES_MAX}.`;
   }
+  const topicCount = subtopologies.reduce((sum, each) => sum + countTopics(each), 0);
+  if (topicCount > TOPICS_MAX) return `The subtopologies list ${topicCount} topics; the maximum is ${TOPICS_MAX}.`;
   if (new Set(subtopologies.map(({ subtopologyId }) => subtopologyId)).size < subtopologies.length) {
     return "Several subtopologies have the same id.";
   }
@@ -110,6 +115,13 @@ export function topologyProblem(topology: Topology): string | undefined {
   const counts = repartitionCounts(topology, () => 1);
   const unfed = subtopologies.flatMap((each) => each.repartitionSourceTopics).find(({ name }) => !counts.has(name));
   return unfed && `No records of a source topic reach repartition topic ${unfed.name}, so it has no partition count.`;
+}
+
+function countTopics(subtopology: Subtopology): number {
+  const { sourceTopics, repartitionSourceTopics, repartitionSinkTopics, stateChangelogTopics } = subtopology;
+  return (
+    sourceTopics.length + repartitionSourceTopics.length + repartitionSinkTopics.length + stateChangelogTopics.length
+  );
 }
 
 function subtopologyProblem(subtopology: Subtopology): string | undefined {

@@ -3,7 +3,7 @@
  * topology. Missing internal topics are created with the member's ACLs, and a failure is added to its status.
  */
 import { KafkaError, type KafkaErrorCode, topicNameProblem } from "@moldau/base";
-import { StatusCode, topicsOfTopology } from "@moldau/groups";
+import { shortenText, StatusCode, topicsOfTopology } from "@moldau/groups";
 import { isInternalTopic } from "@moldau/metadata";
 import { readStreamsGroupHeartbeatRequest, writeStreamsGroupHeartbeatResponse } from "@moldau/protocol";
 import { createStreamsTopics } from "../groups/create-streams-topics";
@@ -26,7 +26,11 @@ const NAME_SHOWN_MAX = 300;
 export const streamsGroupHeartbeat: ApiHandler = async (call, context, signal) => {
   const body = decode(call, readStreamsGroupHeartbeatRequest);
   const reject = (errorCode: KafkaErrorCode, errorMessage: string | null = null) =>
-    encode(call, writeStreamsGroupHeartbeatResponse, { errorCode, errorMessage, status: [] });
+    encode(call, writeStreamsGroupHeartbeatResponse, {
+      errorCode,
+      errorMessage: errorMessage && shortenText(errorMessage),
+      status: [],
+    });
   const disabled = context.whyNoStreamsGroups();
   if (disabled !== undefined) return reject(KafkaError.UNSUPPORTED_VERSION, disabled);
   if (!mayUseGroup(call, context, READ, body.groupId)) return reject(GROUP_AUTHORIZATION_FAILED);
@@ -41,7 +45,7 @@ export const streamsGroupHeartbeat: ApiHandler = async (call, context, signal) =
   const failure = missingTopics.length === 0 ? undefined : await createStreamsTopics(call, context, missingTopics);
   const status = response.status.map((each) =>
     failure !== undefined && each.statusCode === StatusCode.MISSING_INTERNAL_TOPICS
-      ? { ...each, statusDetail: `${each.statusDetail}; ${failure}` }
+      ? { ...each, statusDetail: shortenText(`${each.statusDetail}; ${failure}`) }
       : each,
   );
   return encode(call, writeStreamsGroupHeartbeatResponse, { ...response, status });
