@@ -5,6 +5,16 @@ const level = (featureLevel: number) => record("FeatureLevelRecord", { name: "sh
 const stateTopic = record("TopicRecord", { name: "__share_group_state", topicId: "c2hhcmVTdGF0ZUFBQUFBQQ" });
 const position = { offset: 1, epoch: 1 };
 
+it("an older node disables streams groups, also if share groups are disabled already", () => {
+  const streams = (featureLevel: number) => record("FeatureLevelRecord", { name: "streams.version", featureLevel });
+  expect(admitOlderNode(imageOf([level(2), streams(1)], position), { nodeId: 1 }).records).toEqual([
+    level(0),
+    streams(0),
+  ]);
+  expect(admitOlderNode(imageOf([streams(1)], position), { nodeId: 1 }).records).toEqual([streams(0)]);
+  expect(admitOlderNode(imageOf([streams(1)], position), { nodeId: 1, shareVersion: 2 }).records).toEqual([]);
+});
+
 it("an older node disables share groups while they are unused, and is rejected once they are in use", () => {
   const [unused, used] = [imageOf([level(2)], position), imageOf([level(2), stateTopic], position)];
   expect(admitOlderNode(unused, { nodeId: 1 })).toEqual({ records: [level(0)], reply: undefined });

@@ -1,6 +1,6 @@
 import type { RegisterNodeRequest } from "@moldau/contracts";
 import type { Decision } from "@moldau/control";
-import { type MetadataImage, record, SHARE_FEATURE, SHARE_GROUP_STATE_TOPIC } from "@moldau/metadata";
+import { type MetadataImage, record, SHARE_FEATURE, SHARE_GROUP_STATE_TOPIC, STREAMS_FEATURE } from "@moldau/metadata";
 
 type Registering = Pick<RegisterNodeRequest, "nodeId" | "shareVersion">;
 
@@ -14,11 +14,21 @@ export function isOlderNode({ features }: MetadataImage, { shareVersion = 0 }: R
  * admitted and the feature is lowered to its level, as during an upgrade. After that the reply is why it is rejected.
  */
 export function admitOlderNode(image: MetadataImage, node: Registering): Decision<string | undefined> {
-  if (!isOlderNode(image, node)) return { records: [], reply: undefined };
+  const streamsOff = record("FeatureLevelRecord", { name: STREAMS_FEATURE, featureLevel: 0 });
+  const records = lacksStreamsGroups(image, node) ? [streamsOff] : [];
+  if (!isOlderNode(image, node)) return { records, reply: undefined };
   if (image.topicsByName.has(SHARE_GROUP_STATE_TOPIC)) {
     const level = `${SHARE_FEATURE} ${image.features.get(SHARE_FEATURE)}`;
     return { records: [], reply: `The cluster uses share groups (${level}), so node ${node.nodeId} must be upgraded.` };
   }
   const lowered = record("FeatureLevelRecord", { name: SHARE_FEATURE, featureLevel: node.shareVersion ?? 0 });
-  return { records: [lowered], reply: undefined };
+  return { records: [lowered, ...records], reply: undefined };
+}
+
+/**
+ * Releases without share groups also lack streams groups, and the request versions that gateways advertise with
+ * `streams.version`. Admitting such a node therefore lowers that feature too.
+ */
+export function lacksStreamsGroups({ features }: MetadataImage, { shareVersion = 0 }: Registering): boolean {
+  return shareVersion === 0 && (features.get(STREAMS_FEATURE) ?? 0) > 0;
 }

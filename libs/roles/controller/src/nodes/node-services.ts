@@ -16,8 +16,8 @@ import type { Logger } from "@moldau/telemetry";
 import { type ControllerQueue, isTemporaryFailure } from "../metadata/controller-queue";
 import type { MetadataLog } from "../metadata/metadata-log";
 import type { Quorum } from "../quorum";
-import { admitOlderNode, isOlderNode } from "./admit-older-node";
 import type { LastHeartbeats } from "./older-releases";
+import { admitOlderNode, isOlderNode, lacksStreamsGroups } from "./admit-older-node";
 
 export interface NodeServicesOptions {
   queue: Pick<ControllerQueue, "decide">;
@@ -52,7 +52,10 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     const { reply: rejection } = await queue.decide((image) => admitOlderNode(image, request));
     if (rejection === undefined) {
       const remedy = "upgrade it and run moldau cluster finalize";
-      log.warn({ nodeId: request.nodeId }, `share groups are disabled because a node runs an older release; ${remedy}`);
+      log.warn(
+        { nodeId: request.nodeId },
+        `share groups and streams groups are disabled because a node runs an older release; ${remedy}`,
+      );
     }
     return rejection;
   };
@@ -62,7 +65,8 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       orNotActive(
         async () => {
           const { nodeId, roles } = request;
-          const tooOld = isOlderNode(metadata.image, request) ? await admitOlder(request) : undefined;
+          const isOlder = isOlderNode(metadata.image, request) || lacksStreamsGroups(metadata.image, request);
+          const tooOld = isOlder ? await admitOlder(request) : undefined;
           const { reply, offset } =
             tooOld === undefined
               ? await queue.decide((image) =>
