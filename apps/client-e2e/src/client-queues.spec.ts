@@ -99,6 +99,10 @@ it.concurrent("a job that throws is retried, a rejected one becomes a dead lette
   await until(async () => (await failed()) === 1 && attempts.length === 5);
   expect(attempts.sort()).toEqual(["0#1 own", "0#2 own", "0#3 own", "1#1 own", "2#1 own"]);
   expect(failures.sort()).toEqual([0, 0, 1]);
+  const [letter] = (await admin.readRecords({ topic, partition: 0, offset: 0 }, { bytesMax: 1 })).records;
+  const [source] = await admin.describeTopics(["failing"]);
+  const header = letter!.headers.find(({ name }) => name === "__dlq.errors.topic.id");
+  expect(Buffer.from(header!.value!).toString()).toBe(source!.topicId);
 
   expect(await redrive({ admin, producer }, { topic, groupId: "failing" })).toMatchObject({ sent: 1, skipped: 0 });
   await until(() => attempts.length === 6);

@@ -69,6 +69,18 @@ it.concurrent("skips what cannot or should not be sent, and sends a single lette
   await expect(run({ only: [{ partition: 0, offset: 6 }] })).rejects.toThrow("has no record at offset 6");
 });
 
+it.concurrent("does not send the record that has a letter's offset in a restored topic", async () => {
+  const { bury, run, arrived } = await topics("restored");
+  await producer.send({ topic: "restored", partition: 1, value: "old job" });
+  const [described] = await admin.describeTopics(["restored"]);
+  for (const topicId of ["kH8xr4K6S0aTSbZhoGa2fQ", described!.topicId]) {
+    await bury("__dlq.errors.", null, { "__dlq.errors.offset": "0", "__dlq.errors.topic.id": topicId });
+  }
+  const skippedLetters = [{ offset: 0, reason: expect.stringContaining("recreated or restored") as string }];
+  expect(await run()).toMatchObject({ sent: 1, skippedLetters });
+  expect(await arrived()).toEqual(["old job", "old job moldau.redrive.count=1"]);
+});
+
 it.concurrent("continues at the first record that was not acknowledged", async () => {
   const { topic, bury, run, arrived } = await topics("outage");
   for (const value of ["a", "b"]) await bury("dead-letter.", value);

@@ -51,6 +51,11 @@ export function deadLetterOrigin({ headers }: Pick<IncomingRecord, "headers">): 
   };
 }
 
+/** The id of the topic in which a share group's record has failed; null in the dead letters of Apache Kafka. */
+export function originTopicId(headers: readonly Header[]): string | null {
+  return textIn(headers, `${writers.share.prefix}topic.id`);
+}
+
 export function redrivesOf(headers: readonly Header[]): number {
   return numberIn(headers, REDRIVE_HEADER) ?? 0;
 }

@@ -144,9 +144,7 @@ class Redrive {
       return this.skip(letter, "it has not passed its source connector; use moldau connect replay");
     }
     const content = await this.restorer.restore(letter, origin);
-    if (content === undefined) {
-      return this.skip(letter, `it has no copy of the record, and ${origin.topic} no longer has the record`);
-    }
+    if (typeof content === "string") return this.skip(letter, content);
     const redrives = redrivesOf(content.headers);
     if (!only && redrives >= redrivesMax) return this.skip(letter, `it was already sent back ${redrives} times`);
     const target = await this.target(to ?? origin.topic, letter);

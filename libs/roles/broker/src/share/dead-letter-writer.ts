@@ -176,6 +176,8 @@ export class DeadLetterWriter {
       group: key.groupId,
       "delivery.count": deliveryCount,
       message: isRejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold.",
+      // Not in Kafka. In a topic that was recreated or restored from a backup, the offset belongs to another record.
+      "topic.id": key.topicId,
     };
     const copied = config.deadLetters?.copyRecord === true ? original : undefined;
     return {
