@@ -113,6 +113,24 @@ it.concurrent("a job that throws is retried, a rejected one becomes a dead lette
   await running;
 });
 
+it.concurrent("a queue's summary reports a dead-letter topic that would not work, before a job fails", async () => {
+  await queue("unready", 1, { settings: { "errors.deadletterqueue.topic.name": "dlq.unready" } });
+  await admin.alterShareGroupOffsets("unready", [{ topic: "unready", partition: 0, offset: 0 }]);
+  const reports = (problem: string) => async () =>
+    (await readQueue(admin, "unready", Date.now()))?.deadLetterProblem?.includes(problem) === true;
+  await until(reports("dlq.unready does not exist"));
+  await admin.createTopic({ name: "dlq.unready" });
+  await until(reports("dlq.unready accepts no dead letters"));
+
+  const describeConfigs = () => Promise.reject(new Error("not authorized"));
+  expect(
+    await readQueue(Object.create(admin, { describeConfigs: { value: describeConfigs } }) as Admin, "unready", 0),
+  ).toMatchObject({
+    deadLetters: null,
+    deadLetterProblem: "the failed jobs cannot be counted: not authorized",
+  });
+});
+
 it.concurrent("a job keeps its lock for longer than the lock duration, also during a graceful stop", async () => {
   await queue("slow", 1, { settings: { "share.record.lock.duration.ms": `${LOCK_MS}` } });
   const warnings: string[] = [];

@@ -21,7 +21,8 @@ export async function queueText(queue: QueueSummary): Promise<string> {
   const parts = [head];
   if (queue.partitions.length > 0) parts.push(await partitionsOf(queue));
   if (queue.members.length > 0) parts.push(await membersOf(queue));
-  parts.push(...queue.partitions.flatMap(({ error }) => error ?? []));
+  const problems = [queue.deadLetterProblem, ...queue.partitions.map(({ error }) => error)];
+  parts.push(...new Set(problems.filter((problem) => problem !== null)));
   return parts.join("\n\n");
 }
 
@@ -38,10 +39,11 @@ export function queueWords(queue: QueueSummary): string[] {
   return Object.entries(figures).flatMap(([name, figure]) => ((figure ?? null) === null ? [] : `${name} ${figure}`));
 }
 
-function failedText({ deadLetters, deadLettersPending }: QueueSummary): string {
-  if (deadLetters === null) return "not kept (no errors.deadletterqueue.topic.name)";
+function failedText({ deadLetters, deadLettersPending, deadLetterProblem }: QueueSummary): string {
+  if (deadLetters === null)
+    return deadLetterProblem === null ? "not kept (no errors.deadletterqueue.topic.name)" : "unknown";
   const { topic, records } = deadLetters;
-  const written = records === null ? `${topic} cannot be read` : `${records} in ${topic}`;
+  const written = records === null ? `unknown number in ${topic}` : `${records} in ${topic}`;
   return deadLettersPending ? `${written}; ${plural(deadLettersPending, "dead letter")} not written yet` : written;
 }
 

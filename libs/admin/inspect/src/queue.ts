@@ -39,7 +39,13 @@ export interface QueueSummary extends ShareGroupDescription, QueueFigures {
   partitions: QueuePartition[];
   /** Null if the group has no dead-letter topic, or this user may not describe the group's configuration. */
   deadLetters: DeadLetterSummary | null;
+  /** Why the failed jobs cannot be counted, or why the next dead letter could not be written. */
+  deadLetterProblem: string | null;
 }
+
+type DeadLetterState = Pick<QueueSummary, "deadLetters" | "deadLetterProblem">;
+
+const ENABLE_KEY = "errors.deadletterqueue.group.enable";
 
 /** Undefined if there is no share group with this id, also on a cluster without share groups. */
 export async function readQueue(admin: Admin, groupId: string, nowMs: number): Promise<QueueSummary | undefined> {
@@ -68,7 +74,7 @@ export async function readQueue(admin: Admin, groupId: string, nowMs: number): P
     deadLettersPending: sum("deadLettersPending"),
     oldestSeconds: known("oldestSeconds").length === 0 ? null : Math.max(...known("oldestSeconds")),
     partitions,
-    deadLetters,
+    ...deadLetters,
   };
 }
 
@@ -88,18 +94,37 @@ export async function deadLetterTopicOf(admin: Admin, groupId: string): Promise<
   return entries.find(({ name }) => name === "errors.deadletterqueue.topic.name")?.value || undefined;
 }
 
-async function deadLettersOf(admin: Admin, groupId: string): Promise<DeadLetterSummary | null> {
-  const topic = await deadLetterTopicOf(admin, groupId).catch(() => undefined);
-  if (topic === undefined) return null;
+async function deadLettersOf(admin: Admin, groupId: string): Promise<DeadLetterState> {
+  let topic: string | undefined;
+  const uncounted = (deadLetterProblem: string | null): DeadLetterState => ({
+    deadLetters: topic === undefined ? null : { topic, records: null },
+    deadLetterProblem,
+  });
   try {
+    topic = await deadLetterTopicOf(admin, groupId);
+    if (topic === undefined) return uncounted(null);
     const [described] = await admin.describeTopics([topic]);
     // A request for offsets would wait for the missing leader until its time limit.
-    if (described!.partitions.some(({ leader }) => leader < 0)) return { topic, records: null };
+    if (described!.partitions.some(({ leader }) => leader < 0))
+      return uncounted(`the dead-letter topic ${topic} has a partition without a leader`);
     const ranges = await pendingRanges(admin, described!, groupId);
-    return { topic, records: ranges.reduce((sum, { start, end }) => sum + end - start, 0) };
-  } catch {
-    return { topic, records: null };
+    const records = ranges.reduce((sum, { start, end }) => sum + end - start, 0);
+    return { deadLetters: { topic, records }, deadLetterProblem: await disabledProblem(admin, topic) };
+  } catch (error) {
+    const { code, message } = error as Error & { code?: number };
+    return uncounted(
+      code === KafkaError.UNKNOWN_TOPIC_OR_PARTITION
+        ? `the dead-letter topic ${topic} does not exist; create it with ${ENABLE_KEY}=true`
+        : `the failed jobs cannot be counted: ${message}`,
+    );
   }
+}
+
+/** Reports the missing setting before the first job fails. The user may lack the permission to see it. */
+async function disabledProblem(admin: Admin, topic: string): Promise<string | null> {
+  const entries = await admin.describeConfigs({ type: "topic", name: topic }).catch(() => []);
+  const isDisabled = entries.some(({ name, value }) => name === ENABLE_KEY && value === "false");
+  return isDisabled ? `the topic ${topic} accepts no dead letters; set its ${ENABLE_KEY} to true` : null;
 }
 
 function partitionOf(at: SharePartitionOffsets, oldestMs: number | undefined, nowMs: number): QueuePartition {

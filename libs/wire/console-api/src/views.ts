@@ -73,6 +73,8 @@ export interface Queue {
   deadLettersPending: number | null;
   /** `records` counts the letters that were not replayed. */
   deadLetters: { topic: string; records: number | null } | null;
+  /** Why the failed jobs cannot be counted, or why dead letters cannot be written. */
+  deadLetterProblem: string | null;
 }
 
 export interface Subtopology {

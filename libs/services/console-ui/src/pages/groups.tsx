@@ -153,7 +153,7 @@ const topologyColumns: Column<Subtopology>[] = [
 
 export function GroupPage({ group, tab }: { group: string; tab: string | undefined }) {
   const loaded = useRead("group", { group });
-  const { deadLetters, deadLettersPending } = loaded.data?.queue ?? {};
+  const { deadLetters, deadLettersPending, deadLetterProblem } = loaded.data?.queue ?? {};
   return (
     <>
       <Heading above="Groups" title={group}>
@@ -179,6 +179,7 @@ export function GroupPage({ group, tab }: { group: string; tab: string | undefin
                 The dead letters of {plural(deadLettersPending!, "failed job")} are not written yet.
               </p>
             )}
+            {deadLetterProblem && <p class="notice warn">Dead letters: {deadLetterProblem}.</p>}
             <Tabs
               base={["groups", group]}
               current={tab}

@@ -97,7 +97,7 @@ function tasksOf({ tasks }: StreamsGroupMember): string {
 }
 
 function fromQueue(summary: QueueSummary): AnyGroup {
-  const { waiting, running, delayed, deadLettersPending, deadLetters } = summary;
+  const { waiting, running, delayed, deadLettersPending, deadLetters, deadLetterProblem } = summary;
   return {
     ...summary,
     kind: "share",
@@ -112,7 +112,7 @@ function fromQueue(summary: QueueSummary): AnyGroup {
       clientId: null,
       lagSeconds: at.oldestSeconds,
     })),
-    queue: { waiting, running, delayed, deadLettersPending, deadLetters },
+    queue: { waiting, running, delayed, deadLettersPending, deadLetters, deadLetterProblem },
     topology: null,
   };
 }
