@@ -227,5 +227,5 @@ it.concurrent("a new group says that it skips existing records, and a reset deli
 it.concurrent("a worker fails if its group is a consumer group", async () => {
   await queue("taken", 1);
   await admin.commitOffsets("taken", [{ topic: "taken", partition: 0, offset: 0 }]);
-  await expect(workerOf("taken").run(() => undefined)).rejects.toThrow(/share group taken/);
+  await expect(workerOf("taken").run(() => undefined)).rejects.toThrow(/share group taken.*choose another groupId/);
 });

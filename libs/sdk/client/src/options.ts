@@ -186,6 +186,9 @@ const absent: Readonly<Record<string, string>> = {
   autocommit: "each and for await commit handled records; poll commits nothing",
 };
 
+/** Settings of a share group. The two exceptions are settings of Java's share consumer. */
+const shareGroupKey = /^((moldau\.)?share\.(?!acknowledgement\.|acquire\.)|errors\.deadletterqueue\.)/;
+
 const knownNames = [rules, otherNames, otherFlags, absent].flatMap((table) => Object.keys(table));
 
 /**
@@ -224,7 +227,8 @@ function reportUnknown(read: Readonly<Record<string, unknown>>): void {
       const what = `${name}: this client has no such option; optionsFromProperties converts it to tls and sasl`;
       throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
     } else if (Object.hasOwn(absent, name) || (name.includes(".") && otherNames[name] === undefined)) {
-      warnOnce(`${name}: this client has no such option, so it has no effect; ${absent[name] ?? "remove it"}`);
+      const remedy = absent[name] ?? (shareGroupKey.test(name) ? "set it with moldau config set group" : "remove it");
+      warnOnce(`${name}: this client has no such option, so it has no effect; ${remedy}`);
     }
   }
 }

@@ -10,9 +10,32 @@ it.each([
   [{ topics: /mail.*/ }, "do not support patterns"],
   [{ concurrency: 0 }, 'concurrency: expected a whole number of at least 1, not "0"'],
   [{ offsetReset: "none" }, 'offsetReset: expected "earliest", "latest", not "none"'],
+  [{ offsetReset: "beginning" }, 'expected "earliest", "latest", not "beginning"'],
+  [{ "auto.offset.reset": "none" }, 'expected "earliest", "latest", not "none"'],
   [{ value: JSON.parse }, "value: expected a serde"],
 ])("a worker rejects the options %j", (options, message) => {
   expect(() => createWorker({ ...valid, ...options } as never)).toThrow(message);
+});
+
+it("a worker that is created like one of BullMQ shows the right call", () => {
+  expect(() => createWorker("emails" as never)).toThrow("createWorker({ bootstrap, groupId, topics }).run(handler)");
+});
+
+it.each([
+  [{ attempts: 3 }, "moldau config set group mailers share.delivery.count.limit=VALUE"],
+  [{ backoff: { type: "exponential", delay: 1_000 } }, "moldau.share.retry.backoff.ms"],
+  [{ visibilityTimeout: 30 }, "share.record.lock.duration.ms"],
+  [{ sessionTimeout: 30_000 }, "share.session.timeout.ms"],
+  [{ limiter: { max: 1, duration: 1_000 } }, "limiter has no effect"],
+  [{ "moldau.share.order.by.key": true }, "set it with moldau config set group"],
+])("a worker warns that %j has no effect", (options, message) => {
+  const warn = jest.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  try {
+    createWorker({ ...valid, ...options });
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(message), "MoldauWarning"]]);
+  } finally {
+    warn.mockRestore();
+  }
 });
 
 it("a worker takes numbers from the environment, and a single topic", () => {

@@ -5,7 +5,7 @@ import { KafkaClientError } from "../client-error";
 import { readSubscription } from "../consumer/read-arguments";
 import { callback, flag, readOption, readOptions, type Rule, word } from "../options";
 import { wholeNumberOf } from "../read-offsets";
-import { warnOnce } from "../warn-once";
+import { reportForeignOptions } from "./foreign-options";
 
 function count(min: number): Rule {
   return {
@@ -22,6 +22,7 @@ function objectWith(method: string, expected: string): Rule {
 }
 
 const serde = objectWith("deserialize", "a serde, such as text or json()");
+const offsetResets = word("earliest", "latest");
 const memberRules = { onAcknowledged: callback, onWarning: callback };
 const consumerRules = { ...memberRules, acquireMode: word("record_limit", "batch_optimized"), renewLocks: flag };
 const workerRules = {
@@ -35,18 +36,14 @@ const workerRules = {
   value: serde,
 };
 
-/** Options of `createConsumer` that a share group has as settings of the group. */
-const groupSettings = {
-  isolation: "share.isolation.level",
-  sessionTimeoutMs: "share.session.timeout.ms",
-  heartbeatIntervalMs: "share.heartbeat.interval.ms",
-};
-
 export function readShareConsumerOptions(options: ShareConsumerOptions): ShareConsumerOptions {
   return readMemberOptions(options, consumerRules);
 }
 
 export function readWorkerOptions<K, V>(options: WorkerOptions<K, V>): WorkerOptions<K, V> {
+  if (typeof options !== "object") {
+    throw invalid("createWorker: expected options, as in createWorker({ bootstrap, groupId, topics }).run(handler)");
+  }
   const read = readMemberOptions(options, workerRules);
   const { topics, topic } = fieldsOf(options as { topics?: unknown; topic?: unknown }, ["topics", "topic"]);
   if ((topics ?? topic) === undefined) throw invalid('topics: name the topics of the jobs, e.g. topics: ["emails"]');
@@ -62,12 +59,13 @@ export function readShareTopics(given: unknown): string[] {
 }
 
 function readMemberOptions<O extends ShareMemberOptions>(options: O, rules: Readonly<Record<string, Rule>>): O {
+  // The general rule also accepts "none", which its error would offer.
+  const { offsetReset } = fieldsOf(options, ["offsetReset"]);
+  if (offsetReset !== undefined) readOption("offsetReset", offsetReset, offsetResets);
   const read = readOptions(options) as O & Record<string, unknown>;
   if (!read.groupId) throw invalid('groupId: name the share group, e.g. groupId: "mailers"');
-  if (read.offsetReset !== undefined) readOption("offsetReset", read.offsetReset, word("earliest", "latest"));
-  for (const [name, key] of Object.entries(groupSettings)) {
-    if (read[name] !== undefined) warnOnce(`${name} has no effect in a share group; set ${key} for the group instead`);
-  }
+  if (read.offsetReset !== undefined) readOption("offsetReset", read.offsetReset, offsetResets);
+  reportForeignOptions({ given: options, read }, read.groupId);
   const own = Object.entries(fieldsOf(options as Record<string, unknown>, Object.keys(rules)))
     .filter(([, given]) => given !== undefined)
     .map(([name, given]) => [name, readOption(name, given, rules[name])] as const);

@@ -128,7 +128,9 @@ export class ShareMembership {
         { again },
       );
     } catch (error) {
-      throw isClientError(error, KafkaError.UNSUPPORTED_VERSION) ? withoutShareGroups(error) : error;
+      if (isClientError(error, KafkaError.UNSUPPORTED_VERSION)) throw withoutShareGroups(error);
+      const isJoining = this.epoch === JOIN_EPOCH;
+      throw isJoining && isClientError(error, KafkaError.GROUP_ID_NOT_FOUND) ? ofAnotherType(groupId, error) : error;
     }
   }
 
@@ -136,6 +138,12 @@ export class ShareMembership {
     this.assignedTopics = assignment.filter(({ partitions }) => partitions.length > 0).length;
     if (!this.hasLeft) this.events.onAssignment(assignment);
   }
+}
+
+/** Joining creates a missing group, so the group is "not found" only if it has another type. */
+function ofAnotherType(groupId: string, cause: KafkaClientError): KafkaClientError {
+  const remedy = `choose another groupId, or delete the existing group with moldau group delete ${groupId}`;
+  return new KafkaClientError(`${cause.message}; ${remedy}`, cause.code, { cause });
 }
 
 export function withoutShareGroups(cause: KafkaClientError): KafkaClientError {
