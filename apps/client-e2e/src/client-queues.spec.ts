@@ -193,6 +193,7 @@ it.concurrent("a share consumer acknowledges single records, and reports a lock 
   consumer.acknowledge(late!);
   await expect(consumer.commit()).rejects.toMatchObject({ code: KafkaError.INVALID_RECORD_STATE });
   expect(await lagOf("manual")).toBe(0);
+  expect(await cluster.metrics()).toMatch(/^moldau_share_group_dropped_records_total\{.*group="manual".*\} 1$/m);
 });
 
 it.concurrent("a new group says that it skips existing records, and a reset delivers them", async () => {

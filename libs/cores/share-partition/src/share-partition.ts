@@ -44,6 +44,7 @@ export class SharePartition {
   #finishedKeys: { offset: number; writeNumber: number }[] = [];
   /** No lock or backoff ends earlier. Unit: monotonic ms. */
   #dueMs = Infinity;
+  #dropped = 0;
 
   constructor(state: StoredState, settings: ShareSettings, now: Now) {
     const { deliveryCountLimit, retryBackoffMaxMs } = settings;
@@ -98,7 +99,7 @@ export class SharePartition {
       for (const range of this.#inState("blocked")) window.set(range, "available");
     }
     if (settings.hasDeadLetters) return;
-    for (const range of this.#inState("archiving")) this.#finish(range, DeliveryState.archived);
+    for (const range of this.#inState("archiving")) this.#drop(range);
   }
 
   // ---- acquiring -----------------------------------------------------------------------------------------------------
@@ -276,9 +277,14 @@ export class SharePartition {
   }
 
   #giveUp(range: Range): void {
-    if (!this.#settings.hasDeadLetters) return this.#finish(range, DeliveryState.archived);
+    if (!this.#settings.hasDeadLetters) return this.#drop(range);
     this.#window.set(range, "archiving");
     this.#changes.noteUnfinished(range);
+  }
+
+  #drop(range: Range): void {
+    this.#dropped += sizeOf(range);
+    this.#finish(range, DeliveryState.archived);
   }
 
   #makeAvailable(range: Range): void {
@@ -320,6 +326,13 @@ export class SharePartition {
       }
     }
     return letters;
+  }
+
+  /** The number of records that have failed without a dead-letter topic since the previous call. */
+  takeDropped(): number {
+    const dropped = this.#dropped;
+    this.#dropped = 0;
+    return dropped;
   }
 
   /** The dead-letter topic has the record. */

@@ -229,6 +229,17 @@ export class LedSharePartition implements RecordSource {
     state.writeChanges();
     this.#setTimer(records);
     if (records.counts.archiving > 0) (this.#deadLetters ??= new DeadLetterWriter(this.host, this, state)).start();
+    this.#reportDropped(records.takeDropped());
+  }
+
+  #reportDropped(records: number): void {
+    if (records === 0) return;
+    const { groupId } = this.key;
+    this.host.metrics.droppedRecords.cell(groupId).value += records;
+    this.host.log.warn(
+      { groupId, partition: this.hosted.name, records },
+      "failed records are dropped, because the share group has no errors.deadletterqueue.topic.name",
+    );
   }
 
   /** After a load, a read or a new lease, fetches that only waited for it may end. */

@@ -65,6 +65,11 @@ export function shareMetrics(metrics: Metrics, loaded: () => Iterable<[Labels, S
       "Dead letters written for a share group.",
       ["group"],
     ),
+    droppedRecords: metrics.counter(
+      "moldau_share_group_dropped_records_total",
+      "Records that were rejected or used up their attempts in a share group without a dead-letter topic.",
+      ["group"],
+    ),
     deadLetterRequests: metrics.counter(
       "kafka_server_sharegroupmetrics_deadletterqueuetotalproducerequests_total",
       "Attempts to write a batch of dead letters.",
