@@ -318,6 +318,36 @@ tests:
           - exp_labels: { severity: critical, job: moldau, instance: a }
             exp_annotations:
               summary: "Another cluster owns the bucket, so this cluster uploads nothing"
+  - name: MoldauQueueBehind
+    interval: 1m
+    input_series:
+      - series: 'moldau_share_group_oldest_record_age_seconds{job="moldau",group="mailers",topic="emails",partition="0"}'
+        values: 600x30
+      - series: 'moldau_share_group_records{job="moldau",group="mailers",topic="emails",partition="0",state="waiting"}'
+        values: 0x14 3x15
+    alert_rule_test:
+      - eval_time: 24m
+        alertname: MoldauQueueBehind
+      - eval_time: 26m
+        alertname: MoldauQueueBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, job: moldau, group: mailers, topic: emails }
+            exp_annotations:
+              summary: "Jobs of share group mailers are waiting in emails, and the oldest is 10m 0s old"
+  - name: MoldauDeadLettersWaiting
+    interval: 1m
+    input_series:
+      - series: 'moldau_share_group_records{job="moldau",group="mailers",topic="emails",partition="0",state="dead_letter_pending"}'
+        values: 0x4 2x10
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: MoldauDeadLettersWaiting
+      - eval_time: 11m
+        alertname: MoldauDeadLettersWaiting
+        exp_alerts:
+          - exp_labels: { severity: warning, job: moldau, group: mailers }
+            exp_annotations:
+              summary: "Share group mailers cannot write 2 dead letters"
   - name: MoldauClusterCertificateExpires
     interval: 1m
     input_series:

@@ -140,6 +140,28 @@ groups:
           severity: warning
         annotations:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
+      - alert: MoldauQueueBehind
+        # A job may be old because it runs for long or is delayed, so the age counts only while jobs wait for a member.
+        expr: >-
+          max by (job, namespace, strimzi_io_cluster, group, topic) (
+            moldau_share_group_oldest_record_age_seconds
+            and ignoring (state) moldau_share_group_records{state="waiting"} > 0
+          ) > 300
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Jobs of share group {{ $labels.group }} are waiting in {{ $labels.topic }}, and the oldest is {{ $value | humanizeDuration }} old"
+      - alert: MoldauDeadLettersWaiting
+        expr: >-
+          sum by (job, namespace, strimzi_io_cluster, group) (
+            moldau_share_group_records{state="dead_letter_pending"}
+          ) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Share group {{ $labels.group }} cannot write {{ $value }} dead letters"
       - alert: MoldauCertificateExpires
         expr: moldau_certificate_expiry_days < 14
         for: 10m
