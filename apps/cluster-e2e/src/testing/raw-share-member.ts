@@ -1,0 +1,153 @@
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
+import { setTimeout as delay } from "node:timers/promises";
+import { splitAddress } from "@moldau/base";
+import {
+  ApiKey,
+  apis,
+  type MetadataResponse,
+  Reader,
+  readResponseHeader,
+  type ShareAcknowledgeResponse,
+  type ShareFetchResponse,
+  type ShareGroupHeartbeatResponse,
+  Writer,
+  writeRequestHeader,
+} from "@moldau/protocol";
+
+export const [GAP, ACCEPT, RELEASE, REJECT, RENEW] = [0, 1, 2, 3, 4];
+
+type Acknowledgement = [firstOffset: number, lastOffset: number, type: number];
+
+/** One connection, with one request at a time. */
+class RawConnection {
+  readonly socket: Socket;
+  #received = Buffer.alloc(0);
+
+  constructor(host: string, port: number) {
+    this.socket = connect(port, host).on("error", () => undefined);
+  }
+
+  send<Response>(apiKey: number, apiVersion: number, request: object): Promise<Response> {
+    const { socket } = this;
+    const api = apis.get(apiKey)!;
+    const writer = new Writer();
+    writeRequestHeader(writer, { apiKey, apiVersion, correlationId: 1, clientId: "raw" });
+    api.writeRequest(writer, request, apiVersion);
+    const frame = Buffer.concat([Buffer.alloc(4), writer.toBytes()]);
+    frame.writeInt32BE(frame.length - 4);
+    return new Promise((resolve, reject) => {
+      const onClose = () => reject(new Error("the connection was closed"));
+      const onData = (bytes: Buffer) => {
+        const received = (this.#received = Buffer.concat([this.#received, bytes]));
+        if (received.length < 4 || received.length < 4 + received.readInt32BE()) return;
+        this.#received = Buffer.alloc(0);
+        socket.off("data", onData).off("close", onClose);
+        const reader = new Reader(received.subarray(4));
+        readResponseHeader(reader, apiKey, apiVersion);
+        resolve(api.readResponse(reader, apiVersion) as Response);
+      };
+      if (!socket.writable) return onClose();
+      socket.on("data", onData).on("close", onClose).write(frame);
+    });
+  }
+}
+
+/** A member of a share group that sends exactly the requests that a test asks for, to the leader of a topic's partition 0. */
+export class RawShareMember {
+  epoch = 0;
+  readonly #memberId = randomUUID();
+
+  private constructor(
+    private readonly connection: RawConnection,
+    private readonly groupId: string,
+    private readonly topicId: string,
+  ) {}
+
+  /** Joins the group, so that the share-partition is initialized, and leaves it again: leaders do not check membership. */
+  static async connect(bootstrap: string, topic: string, groupId = topic): Promise<RawShareMember> {
+    const { host, port } = splitAddress(bootstrap);
+    const first = new RawConnection(host, port);
+    const { brokers, topics } = await first.send<MetadataResponse>(ApiKey.Metadata, 12, { topics: [{ name: topic }] });
+    await first.send(ApiKey.FindCoordinator, 4, { keyType: 0, coordinatorKeys: [groupId] });
+    first.socket.destroy();
+    const leader = brokers.find(({ nodeId }) => nodeId === topics[0]!.partitions[0]!.leaderId)!;
+    const member = new RawShareMember(new RawConnection(leader.host, leader.port), groupId, topics[0]!.topicId);
+    const deadlineMs = Date.now() + 30_000;
+    for (let memberEpoch = 0; ; await delay(20)) {
+      const response = await member.#heartbeat({ memberEpoch, subscribedTopicNames: [topic] });
+      if (response.assignment?.topicPartitions.length) break;
+      if (Date.now() > deadlineMs) throw new Error(`no assignment: ${JSON.stringify(response)}`);
+      memberEpoch = response.errorCode === 0 ? response.memberEpoch : 0;
+    }
+    await member.#heartbeat({ memberEpoch: -1 });
+    return member;
+  }
+
+  #heartbeat(request: object): Promise<ShareGroupHeartbeatResponse> {
+    return this.connection.send(ApiKey.ShareGroupHeartbeat, 1, {
+      groupId: this.groupId,
+      memberId: this.#memberId,
+      ...request,
+    });
+  }
+
+  #request(acknowledgements: readonly Acknowledgement[]) {
+    const acknowledgementBatches = acknowledgements.map(([firstOffset, lastOffset, type]) => ({
+      firstOffset,
+      lastOffset,
+      acknowledgeTypes: [type],
+    }));
+    const topics = [{ topicId: this.topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] }];
+    return { groupId: this.groupId, memberId: this.#memberId, shareSessionEpoch: this.epoch++, topics };
+  }
+
+  /** `ranges` has the form "0-4#1 7-7#2", with the delivery count after each range. */
+  async fetch(maxRecords: number, more: object = {}, ...acknowledgements: Acknowledgement[]) {
+    const limits = {
+      maxRecords,
+      batchSize: maxRecords,
+      maxWaitMs: 0,
+      minBytes: 1,
+      maxBytes: 1 << 20,
+      shareAcquireMode: 1,
+    };
+    const request = { ...this.#request(acknowledgements), ...limits, ...more };
+    const response = await this.connection.send<ShareFetchResponse>(ApiKey.ShareFetch, 2, request);
+    const partition = response.responses[0]?.partitions[0];
+    const ranges = (partition?.acquiredRecords ?? []).map(
+      (each) => `${each.firstOffset}-${each.lastOffset}#${each.deliveryCount}`,
+    );
+    return {
+      ranges: ranges.join(" "),
+      errorCode: response.errorCode || (partition?.errorCode ?? 0),
+      response,
+      partition,
+    };
+  }
+
+  /** Waits for records, and returns their ranges. */
+  async take(maxRecords: number): Promise<string> {
+    const { ranges, errorCode } = await this.fetch(maxRecords, { maxWaitMs: 20_000 });
+    return errorCode === 0 ? ranges : `error ${errorCode}`;
+  }
+
+  /** Returns the error code. */
+  async acknowledge(...acknowledgements: Acknowledgement[]): Promise<number> {
+    const request = {
+      ...this.#request(acknowledgements),
+      isRenewAck: acknowledgements.some(([, , type]) => type === RENEW),
+    };
+    const response = await this.connection.send<ShareAcknowledgeResponse>(ApiKey.ShareAcknowledge, 2, request);
+    return response.errorCode || response.responses[0]!.partitions[0]!.errorCode;
+  }
+
+  async whenClosed(): Promise<void> {
+    if (!this.connection.socket.closed) await once(this.connection.socket.resume(), "close");
+  }
+
+  [Symbol.dispose](): void {
+    this.connection.socket.destroy();
+  }
+}
