@@ -21,6 +21,7 @@ import type { VirtualTime } from "./time/virtual-time";
 const GROUP = "queue";
 const GROUP_RESOURCE = 32;
 const DEAD_LETTERS = { topic: "dlq.queue", partition: 0 };
+const SAFE = ["min.insync.replicas", "2"] as const;
 /** The minimum in the configuration of these runs. */
 const LOCK_MS = 1_000;
 /** Time limit for finishing all records after everything has healed. */
@@ -44,6 +45,8 @@ interface World {
 export class ShareWorkload {
   readonly #members: ShareMember[] = [];
   readonly #readCommitted: boolean;
+  /** The dead-letter topic is created only at the end of the run. */
+  readonly #isTopicMissing: boolean;
   readonly #configs: Record<string, string | number | boolean>;
 
   constructor(
@@ -62,21 +65,16 @@ export class ShareWorkload {
       "moldau.share.delivery.delay.ms": random.pick([0, 0, 0, 100]),
       "moldau.share.order.by.key": random.chance(0.25),
     };
+    this.#isTopicMissing = random.chance(0.3);
   }
 
   /** Creates the topics and configures the group. Call it in the administrator's process. */
   async prepare(): Promise<void> {
     const { admin, plan } = this.world;
-    const safe = ["min.insync.replicas", "2"] as const;
     await admin.createTopics([
-      {
-        name: DEAD_LETTERS.topic,
-        partitions: 1,
-        replicationFactor: 3,
-        configs: [safe, ["errors.deadletterqueue.group.enable", "true"]],
-      },
-      { name: SHARE_GROUP_STATE_TOPIC, partitions: plan.shards, replicationFactor: 3, configs: [safe] },
+      { name: SHARE_GROUP_STATE_TOPIC, partitions: plan.shards, replicationFactor: 3, configs: [SAFE] },
     ]);
+    if (!this.#isTopicMissing) await this.#createDeadLetterTopic();
     const writer = new Writer();
     const configs = Object.entries(this.#configs).map(([name, value]) => ({
       name,
@@ -97,6 +95,11 @@ export class ShareWorkload {
     const isKnown = () =>
       this.world.brokers.every(({ image }) => (image?.configs(GROUP_RESOURCE, GROUP).size ?? 0) > 0);
     while (!isKnown()) await admin.client.sleep(10);
+  }
+
+  #createDeadLetterTopic(): Promise<void> {
+    const configs = [SAFE, ["errors.deadletterqueue.group.enable", "true"]] as const;
+    return this.world.admin.createTopics([{ name: DEAD_LETTERS.topic, partitions: 1, replicationFactor: 3, configs }]);
   }
 
   start(): void {
@@ -133,6 +136,8 @@ export class ShareWorkload {
     const { time, admin, history, partitions } = this.world;
     let missing: string | undefined = "nothing was described";
     admin.client.run(async () => {
+      if (this.#isTopicMissing) await this.#createDeadLetterTopic();
+      while (admin.client.imageOf(DEAD_LETTERS) === undefined) await admin.client.sleep(50);
       while ((missing = (await this.#unfinished()) ?? (await this.#readDeadLetters())) !== undefined)
         await admin.client.sleep(200);
     });
