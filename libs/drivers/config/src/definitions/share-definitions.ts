@@ -211,7 +211,7 @@ export const shareGroupRows: readonly ConfigDefinition[] = [
     "boolean",
     "errors.deadletterqueue.copy.record.enable",
     false,
-    "Whether a dead letter includes the key, value and headers of the original record.",
+    "Whether a dead letter includes the key and value of the original record. It always includes the headers.",
   ),
 
   define(
