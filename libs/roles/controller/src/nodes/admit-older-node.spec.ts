@@ -21,3 +21,8 @@ it("an older node disables share groups while they are unused, and is rejected o
   expect(admitOlderNode(used, { nodeId: 1 })).toEqual({ records: [], reply: expect.stringContaining("node 1") });
   expect(admitOlderNode(used, { nodeId: 1, shareVersion: 2 })).toEqual({ records: [], reply: undefined });
 });
+
+it("an older node is also rejected if share groups were disabled after their use", () => {
+  const disabled = imageOf([level(2), stateTopic, level(0)], position);
+  expect(admitOlderNode(disabled, { nodeId: 1 })).toEqual({ records: [], reply: expect.stringContaining("node 1") });
+});

@@ -4,9 +4,11 @@ import { type MetadataImage, record, SHARE_FEATURE, SHARE_GROUP_STATE_TOPIC, STR
 
 type Registering = Pick<RegisterNodeRequest, "nodeId" | "shareVersion">;
 
-/** Whether the node's release lacks the cluster's level of `share.version`. */
-export function isOlderNode({ features }: MetadataImage, { shareVersion = 0 }: Registering): boolean {
-  return shareVersion < (features.get(SHARE_FEATURE) ?? 0);
+/** Whether the node's release lacks the cluster's level of `share.version`, or cannot read its share groups. */
+export function isOlderNode(image: MetadataImage, { shareVersion = 0 }: Registering): boolean {
+  // Disabling the feature deletes neither the groups nor their state.
+  if (shareVersion === 0 && image.topicsByName.has(SHARE_GROUP_STATE_TOPIC)) return true;
+  return shareVersion < (image.features.get(SHARE_FEATURE) ?? 0);
 }
 
 /**
@@ -18,7 +20,7 @@ export function admitOlderNode(image: MetadataImage, node: Registering): Decisio
   const records = lacksStreamsGroups(image, node) ? [streamsOff] : [];
   if (!isOlderNode(image, node)) return { records, reply: undefined };
   if (image.topicsByName.has(SHARE_GROUP_STATE_TOPIC)) {
-    const level = `${SHARE_FEATURE} ${image.features.get(SHARE_FEATURE)}`;
+    const level = `${SHARE_FEATURE} ${image.features.get(SHARE_FEATURE) ?? 0}`;
     return { records: [], reply: `The cluster uses share groups (${level}), so node ${node.nodeId} must be upgraded.` };
   }
   const lowered = record("FeatureLevelRecord", { name: SHARE_FEATURE, featureLevel: node.shareVersion ?? 0 });
