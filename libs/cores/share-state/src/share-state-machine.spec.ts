@@ -69,3 +69,15 @@ it("pruning is due only if something was written since the last time", () => {
   write(1);
   expect(isDue()).toBe(true);
 });
+
+it("a recreated group gets a new state epoch, also after pruning and a reload", () => {
+  ask({ call: "delete", key });
+  log = [];
+  expect(ask({ call: "keys" })).toEqual([]);
+  expect(machine.onTimer("prune", 0).events).toEqual([]);
+  machine = newMachine();
+  for (const record of log) machine.replay(record);
+  expect(machine.state.size).toBe(0);
+  ask({ call: "initialize", key, stateEpoch: -1, startOffset: -1, keepExisting: true });
+  expect(write(7)).toMatchObject({ errorCode: KafkaError.FENCED_STATE_EPOCH });
+});

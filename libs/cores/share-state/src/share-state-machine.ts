@@ -97,6 +97,7 @@ export class ShareStateMachine implements ShardMachine<
         return this.checkPartition(request.key) ?? this.summarize(request.key);
       case "keys":
         this.replayedWhenRewritten = this.state.replayed;
+        this.keepHighestEpoch(step);
         return this.state.keys();
       case "rewrite":
         return this.rewrite(request.keys, step);
@@ -189,18 +190,27 @@ export class ShareStateMachine implements ShardMachine<
     return { errorCode: KafkaError.NONE, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount };
   }
 
+  /** Without it, a recreated group could get the state epoch of its predecessor, whose state a leader still has. */
+  private keepHighestEpoch(step: Step): void {
+    const deleted = this.state.deletedHighest;
+    if (deleted === undefined) return;
+    step.record(nextSnapshot(deleted.key, deleted.snapshot, step.nowMs));
+    step.record({ kind: "snapshot", key: deleted.key, value: null });
+    this.replayedWhenRewritten += step.recordCount;
+  }
+
   private rewrite(keys: readonly SharePartitionKey[], step: Step): number {
     let [count, bytes] = [0, 0];
     for (const key of keys) {
       const snapshot = this.state.get(key)?.snapshot;
       if (snapshot !== undefined) {
-        const record: ShareStateRecord =
-          this.config.partitionCount(key.topicId) === undefined
-            ? { kind: "snapshot", key, value: null }
-            : nextSnapshot(key, snapshot, step.nowMs);
+        const isOrphan = this.config.partitionCount(key.topicId) === undefined;
+        const record = nextSnapshot(key, isOrphan ? { ...snapshot, stateBatches: [] } : snapshot, step.nowMs);
         bytes += sizeOfShareStateRecord(record);
         if (step.recordCount > 0 && bytes > REWRITE_BYTES_MAX) break;
         step.record(record);
+        // The snapshot before the tombstone keeps the state epoch, which may be the highest.
+        if (isOrphan) step.record({ kind: "snapshot", key, value: null });
       }
       count++;
     }

@@ -13,7 +13,8 @@ export interface StoredState {
 /** All share-partitions of one shard. */
 export class ShareStates {
   private readonly states: TimelineMap<string, StoredState>;
-  private highestStateEpoch = 0;
+  /** The snapshot with the highest state epoch so far. Its share-partition may have been deleted. */
+  private highest: Omit<StoredState, "updateCount"> | undefined;
   /** Counts the replayed records, including those that were rolled back. */
   replayed = 0;
 
@@ -27,7 +28,13 @@ export class ShareStates {
 
   /** Higher than the epoch of any state in the log, even a deleted one, so that it fences a former group of that id. */
   get nextStateEpoch(): number {
-    return this.highestStateEpoch + 1;
+    return (this.highest?.snapshot.stateEpoch ?? 0) + 1;
+  }
+
+  /** The deleted share-partition that had the highest state epoch. Pruning must keep that epoch in the log. */
+  get deletedHighest(): Omit<StoredState, "updateCount"> | undefined {
+    const { highest } = this;
+    return highest !== undefined && this.get(highest.key) === undefined ? highest : undefined;
   }
 
   get(key: SharePartitionKey): StoredState | undefined {
@@ -43,7 +50,7 @@ export class ShareStates {
     const id = idOf(key);
     if (value === null) this.states.delete(id);
     else if (kind === "snapshot") {
-      this.highestStateEpoch = Math.max(this.highestStateEpoch, value.stateEpoch);
+      if (value.stateEpoch >= this.nextStateEpoch) this.highest = { key, snapshot: { ...value, stateBatches: [] } };
       const stateBatches = combineBatches([], value.stateBatches, value.startOffset);
       this.states.set(id, { key, snapshot: { ...value, stateBatches }, updateCount: 0 });
     } else {
