@@ -137,6 +137,20 @@ it.concurrent("a dead letter waits for its topic, and keeps its headers", async 
   await until(async () => (await describeQueue("failing")).lag === 0);
 });
 
+it.concurrent("a dead letter that is too large for its topic does not hold up the others", async () => {
+  const name = "dlq.large";
+  const configs = { "errors.deadletterqueue.group.enable": "true", "max.message.bytes": "2000" };
+  await cluster.createTopics({ [name]: { partitions: 1, configs } });
+  const settings = { "errors.deadletterqueue.topic.name": name, "errors.deadletterqueue.copy.record.enable": "true" };
+  using member = await (await queue("large", ["x".repeat(3_000), "a", "b"], settings))();
+  expect(await member.take(3)).toBe("0-2#1");
+  expect(await member.acknowledge([0, 2, REJECT])).toBe(KafkaError.NONE);
+  await until(async () => (await describeQueue("large")).deadLettersPending === 1);
+  expect((await describeQueue("large")).deadLetterProblem).toContain("max.message.bytes is 2000");
+  await admin.alterConfigs({ type: "topic", name }, { "max.message.bytes": "4000" });
+  expect((await cluster.waitForRecords(name, 3)).map(({ value }) => value!.length)).toEqual([1, 1, 3_000]);
+});
+
 it.concurrent("orders compressed records by key, and delays new records", async () => {
   using member = await (
     await queue("ordered", [], { "moldau.share.order.by.key": "true", "moldau.share.delivery.delay.ms": "600000" })

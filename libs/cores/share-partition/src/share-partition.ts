@@ -316,12 +316,12 @@ export class SharePartition {
 
   // ---- dead letters and writes ---------------------------------------------------------------------------------------
 
-  /** Up to `max` failed records, in ascending order. A record is listed once its failure is durable (KIP-1191). */
-  deadLetters(max: number): DeadLetter[] {
+  /** Up to `max` failed records from `fromOffset` on. A record is listed once its failure is durable (KIP-1191). */
+  deadLetters(max: number, fromOffset = 0): DeadLetter[] {
     const letters: DeadLetter[] = [];
     for (const { firstOffset, lastOffset, deliveryCount, isRejected, writeNumber } of this.#inState("archiving")) {
       if (writeNumber > this.confirmedWrite) continue;
-      for (let offset = firstOffset; offset <= lastOffset && letters.length < max; offset++) {
+      for (let offset = Math.max(firstOffset, fromOffset); offset <= lastOffset && letters.length < max; offset++) {
         letters.push({ offset, deliveryCount, isRejected });
       }
     }

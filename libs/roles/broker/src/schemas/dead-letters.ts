@@ -1,5 +1,5 @@
 // The dead-letter topic has a fixed name: if a topic's configuration chose it, the right to alter one topic would be a right to write to all.
-import { isRetriable, KafkaError, kafkaErrorName } from "@moldau/base";
+import { isRetriable, KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
 import { newAppendResult } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
 import type { MetadataImage } from "@moldau/metadata";
@@ -17,16 +17,10 @@ export async function writeDeadLetters(
   const name = source.topic + SUFFIX;
   const topic = context.observer.image.topicsByName.get(name);
   if (topic === undefined) return `create the topic ${name} for its dead letters`;
-  const target = { topicId: topic.id, partition: source.partition % topic.partitions.length };
-  const terms = { acks: -1, timeoutMs: CALL_TIMEOUT_MS, transactionalId: "", produceVersion: 0, internal: false };
   try {
-    const { broker, leaderEpoch, call } = leaderOf(context, topic.id, target.partition);
     for (const records of batches) {
-      const partitions = [{ ...target, leaderEpoch, ownerEpoch: -1, claimOffset: -1, records }];
-      const { errorCode, errorMessage } = (await broker.appendDeadLetters({ ...terms, partitions }, call))
-        .partitions[0]!;
+      const { errorCode, reason } = await appendDeadLetters(context, topic, source.partition, records);
       if (errorCode === KafkaError.NONE) continue;
-      const reason = errorMessage || kafkaErrorName(errorCode);
       if (isRetriable(errorCode)) throw new Error(reason);
       return `${name} also rejects it: ${reason}`;
     }
@@ -34,6 +28,21 @@ export async function writeDeadLetters(
   } catch (cause) {
     throw new Error(`the topic ${name} cannot be written: ${(cause as Error).message}`, { cause });
   }
+}
+
+/** Appends a batch with acks=all, to the partition that corresponds to the source's. Rejects if no leader responds. */
+export async function appendDeadLetters(
+  context: RoleContext,
+  topic: { readonly id: Uuid; readonly partitions: readonly unknown[] },
+  sourcePartition: number,
+  records: Uint8Array,
+): Promise<{ errorCode: number; reason: string }> {
+  const partition = sourcePartition % topic.partitions.length;
+  const { broker, leaderEpoch, call } = leaderOf(context, topic.id, partition);
+  const partitions = [{ topicId: topic.id, partition, leaderEpoch, ownerEpoch: -1, claimOffset: -1, records }];
+  const terms = { acks: -1, timeoutMs: CALL_TIMEOUT_MS, transactionalId: "", produceVersion: 0, internal: false };
+  const { errorCode, errorMessage } = (await broker.appendDeadLetters({ ...terms, partitions }, call)).partitions[0]!;
+  return { errorCode, reason: errorMessage || kafkaErrorName(errorCode) };
 }
 
 /** Whether share groups may write their dead letters to the topic (KIP-1191). */

@@ -1,10 +1,9 @@
-import { KafkaError, kafkaErrorName } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { ShareGroupConfig } from "@moldau/config";
 import { buildBatch, estimateRecordBytes, type RecordDraft } from "@moldau/record-batch";
 import type { DeadLetter } from "@moldau/share-partition";
 import type { HostedPartition } from "../partitions/hosted-partition";
-import { acceptsShareDeadLetters } from "../schemas/dead-letters";
-import { CALL_TIMEOUT_MS, leaderOf } from "../schemas/leader-of";
+import { acceptsShareDeadLetters, appendDeadLetters } from "../schemas/dead-letters";
 import { type DurableRecords, sleep } from "./durable-records";
 import type { SharePartitionKey } from "./persister";
 import { readPage, visitRecords } from "./read-page";
@@ -15,6 +14,15 @@ const BATCH_BYTES = 256 * 1024;
 const RETRY_MS_MIN = 100;
 const RETRY_MS_MAX = 2_000;
 const HEADER_PREFIX = "__dlq.errors.";
+
+/** Errors that concern the records of a batch. The topic may accept other letters. */
+const RECORD_ERRORS: ReadonlySet<number> = new Set([
+  KafkaError.MESSAGE_TOO_LARGE,
+  KafkaError.RECORD_LIST_TOO_LARGE,
+  KafkaError.INVALID_RECORD,
+]);
+
+class RejectedLettersError extends Error {}
 
 const utf8 = new TextEncoder();
 
@@ -40,7 +48,7 @@ export class DeadLetterWriter {
     private readonly state: DurableRecords,
   ) {}
 
-  /** Empty unless the last attempt has failed. */
+  /** Empty unless a dead letter waits after a failed attempt. */
   get problem(): string {
     return this.#problem;
   }
@@ -53,20 +61,34 @@ export class DeadLetterWriter {
     const { host, source, state } = this;
     const { groupId } = source.key;
     this.#isRunning = true;
-    for (let retryMs = 0; !state.isClosed;) {
-      // After a failure one record is tried alone, in case the batch was too large for the topic.
-      const letters = state.records.deadLetters(retryMs === 0 ? RECORDS_MAX : 1);
-      if (letters.length === 0) break;
+    // A letter that the topic rejects must not hold up the others, so the search continues after it and then wraps around.
+    let fromOffset = 0;
+    let lettersMax = RECORDS_MAX;
+    let retryMs = 0;
+    while (!state.isClosed) {
+      const letters = state.records.deadLetters(lettersMax, fromOffset);
+      if (letters.length === 0) {
+        if (fromOffset === 0) break;
+        fromOffset = 0;
+        continue;
+      }
       host.metrics.deadLetterRequests.cell(groupId).value++;
       try {
         for (const { offset } of await this.#write(letters)) state.records.onDeadLetterWritten(offset);
-        this.#problem = "";
+        if (fromOffset === 0) this.#problem = "";
+        lettersMax = Math.min(RECORDS_MAX, 2 * lettersMax);
         retryMs = 0;
         source.serve();
       } catch (error) {
-        this.#problem = (error as Error).message;
         host.metrics.failedDeadLetterRequests.cell(groupId).value++;
-        host.log.warn({ groupId, partition: source.hosted.name }, `dead letters are waiting: ${this.#problem}`);
+        const { offset } = letters[0]!;
+        if (error instanceof RejectedLettersError) {
+          lettersMax = 1;
+          if (letters.length > 1) continue;
+          fromOffset = offset + 1;
+        }
+        this.#problem = (error as Error).message;
+        host.log.warn({ groupId, partition: source.hosted.name, offset }, `dead letters are waiting: ${this.#problem}`);
         retryMs = Math.min(RETRY_MS_MAX, Math.max(RETRY_MS_MIN, 2 * retryMs));
         await sleep(host, retryMs);
       }
@@ -77,22 +99,19 @@ export class DeadLetterWriter {
 
   /** Writes the first letters, as many as fit into one batch, and returns them. Throws with the reason for a person. */
   async #write(letters: readonly DeadLetter[]): Promise<readonly DeadLetter[]> {
-    const { context, metrics } = this.host;
+    const { metrics } = this.host;
     const { key, config } = this.source;
     const topic = this.#topic(config.deadLetters!.topic);
     const { batch, count, written } = await this.#batchOf(letters);
     if (batch === undefined) return letters.slice(0, count);
-    const target = { topicId: topic.id, partition: key.partition % topic.partitions.length };
-    try {
-      const { broker, leaderEpoch, call } = leaderOf(context, topic.id, target.partition);
-      const partitions = [{ leaderEpoch, ownerEpoch: -1, claimOffset: -1, records: batch, ...target }];
-      const terms = { acks: -1, timeoutMs: CALL_TIMEOUT_MS, transactionalId: "", produceVersion: 0, internal: false };
-      const { errorCode, errorMessage } = (await broker.appendDeadLetters({ partitions, ...terms }, call))
-        .partitions[0]!;
-      if (errorCode !== KafkaError.NONE) throw new Error(errorMessage || kafkaErrorName(errorCode));
-    } catch (cause) {
-      throw new Error(`the dead-letter topic ${topic.name} cannot be written: ${(cause as Error).message}`, { cause });
+    const cannotWrite = `the dead-letter topic ${topic.name} cannot be written`;
+    const { errorCode, reason } = await appendDeadLetters(this.host.context, topic, key.partition, batch).catch(
+      (cause: Error) => Promise.reject(new Error(`${cannotWrite}: ${cause.message}`, { cause })),
+    );
+    if (RECORD_ERRORS.has(errorCode)) {
+      throw new RejectedLettersError(`the dead-letter topic ${topic.name} rejects a record: ${reason}`);
     }
+    if (errorCode !== KafkaError.NONE) throw new Error(`${cannotWrite}: ${reason}`);
     metrics.deadLetters.cell(key.groupId).value += written;
     return letters.slice(0, count);
   }
