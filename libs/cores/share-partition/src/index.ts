@@ -1,6 +1,6 @@
-export { type Acknowledgement, AcknowledgeType, checkAcknowledgements, type Rejection } from "./acknowledgements";
-export type { AcquiredRange, AcquireRequest, Acquisition, BatchPart } from "./acquisition";
-export { DeliveryState, type StateBatch, type StateWrite, type StoredState } from "./durable-state";
+export type { Acknowledgement, Rejection } from "./acknowledgements";
+export type { AcquireRequest, Acquisition, BatchPart } from "./acquisition";
+export type { StateBatch, StateWrite } from "./durable-state";
 export type { LogBatch, LogPage } from "./log-page";
 export type { Now, ShareSettings } from "./settings";
 export { type DeadLetter, SharePartition } from "./share-partition";

@@ -198,9 +198,16 @@ export class SharePartition {
     if (this.#order !== undefined) this.#order.knownOffset = Math.max(this.#order.knownOffset, lastOffset + 1);
   }
 
-  /** Retention or DeleteRecords has removed the records below the offset. Call it before `nextOffset`. */
-  onLogStartOffset(logStartOffset: number): void {
-    if (logStartOffset > this.startOffset) this.#skip(this.startOffset, logStartOffset - 1);
+  /**
+   * Retention or DeleteRecords has removed the records below the offset. Call it before `nextOffset`. Returns the number
+   * of offsets that the group has lost unfinished.
+   */
+  onLogStartOffset(logStartOffset: number): number {
+    const window = this.#window;
+    if (logStartOffset <= window.startOffset) return 0;
+    const finishedBefore = window.endOffset - window.unfinished;
+    this.#skip(window.startOffset, logStartOffset - 1);
+    return window.endOffset - window.unfinished - finishedBefore;
   }
 
   // ---- acknowledging -------------------------------------------------------------------------------------------------

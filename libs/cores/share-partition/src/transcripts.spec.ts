@@ -45,7 +45,7 @@ function newSession(): (command: string, args: Map<string, string>) => string {
       for (let i = 0; i < number("batches", 1); i++) log.append(keys, batch);
     },
     compact: (_, number) => void (log.batches = log.batches.filter(({ baseOffset }) => baseOffset !== number("batch"))),
-    "log-start": (_, number) => records.onLogStartOffset(number("offset")),
+    "log-start": (_, number) => `${records.onLogStartOffset(number("offset"))} lost`,
     fetch(args, number) {
       const offset = records.nextOffset(0);
       if (offset === undefined) return "nothing";

@@ -1,11 +1,11 @@
 import { KafkaError } from "@moldau/base";
 import type { ShareGroupConfig } from "@moldau/config";
+import type { SharePartitionId } from "@moldau/metadata";
 import { buildBatch, estimateRecordBytes, type RecordDraft } from "@moldau/record-batch";
 import type { DeadLetter } from "@moldau/share-partition";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { acceptsShareDeadLetters, appendDeadLetters } from "../schemas/dead-letters";
 import { type DurableRecords, sleep } from "./durable-records";
-import type { SharePartitionKey } from "./persister";
 import { readPage, visitRecords } from "./read-page";
 import type { ShareHost } from "./share-host";
 
@@ -28,7 +28,7 @@ const utf8 = new TextEncoder();
 
 /** The share-partition whose records have failed. */
 interface Source {
-  readonly key: SharePartitionKey;
+  readonly key: SharePartitionId;
   readonly hosted: HostedPartition;
   readonly config: ShareGroupConfig;
   serve(): void;

@@ -1,6 +1,7 @@
-import { KafkaError } from "@moldau/base";
+import { KafkaError, kafkaErrorName } from "@moldau/base";
+import type { SharePartitionId } from "@moldau/metadata";
 import type { Now, Rejection, SharePartition, StateWrite } from "@moldau/share-partition";
-import { isCoordinatorUnavailable, type SharePartitionKey, type StateUpdate } from "./persister";
+import { isCoordinatorUnavailable, type Outcome, type StateUpdate } from "./persister";
 import type { ShareHost } from "./share-host";
 
 const RETRY_MS = 100;
@@ -28,13 +29,7 @@ export function sleep({ core }: ShareHost, delayMs: number): Promise<void> {
 }
 
 /** What a client learns of an error of the share coordinator. Source: SharePartition.fetchPersisterError. */
-export function rejectionOf({
-  errorCode,
-  errorMessage,
-}: {
-  errorCode: number;
-  errorMessage?: string | null;
-}): Rejection {
+export function rejectionOf({ errorCode, errorMessage }: Outcome): Rejection {
   const message = errorMessage ?? "";
   switch (errorCode) {
     case KafkaError.FENCED_LEADER_EPOCH:
@@ -48,7 +43,7 @@ export function rejectionOf({
 }
 
 export interface DurableRecordsOptions {
-  readonly key: SharePartitionKey;
+  readonly key: SharePartitionId;
   readonly leaderEpoch: number;
   readonly stateEpoch: number;
   readonly records: SharePartition;
@@ -128,7 +123,7 @@ export class DurableRecords {
       if (this.#isClosed) return;
       if (outcome.errorCode === KafkaError.NONE) this.#onWritten(startedMs);
       else if (isCoordinatorUnavailable(outcome.errorCode)) await this.#onUnavailable(startedMs);
-      else return options.onFenced(rejectionOf(outcome));
+      else return this.#onRejected(outcome);
     }
     this.#isWriting = false;
   }
@@ -148,6 +143,17 @@ export class DurableRecords {
     this.#failingSinceMs = undefined;
     this.#resolveWaits(this.records.confirmedWrite, undefined);
     this.options.onWritten();
+  }
+
+  #onRejected(outcome: Outcome): void {
+    const rejection = rejectionOf(outcome);
+    if (rejection.error === KafkaError.UNKNOWN_SERVER_ERROR) {
+      this.host.log.warn(
+        { error: kafkaErrorName(outcome.errorCode), reason: rejection.message, ...this.options.key },
+        "the share coordinator rejected a write; unfinished records will be delivered again",
+      );
+    }
+    this.options.onFenced(rejection);
   }
 
   #onUnavailable(startedMs: number): Promise<void> {

@@ -1,5 +1,6 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { type ShareGroupConfig, shareGroupConfigOf } from "@moldau/config";
+import type { SharePartitionId } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
 import { type Acknowledgement, type Rejection, SharePartition } from "@moldau/share-partition";
 import type { HostedPartition } from "../partitions/hosted-partition";
@@ -9,7 +10,7 @@ import { DeadLetterWriter } from "./dead-letter-writer";
 import { DurableRecords, nowOf, rejectionOf, sleep } from "./durable-records";
 import { initialOffset, settingsOf } from "./group-settings";
 import { PageCache } from "./page-cache";
-import { isCoordinatorUnavailable, type ReadOutcome, type SharePartitionKey } from "./persister";
+import { isCoordinatorUnavailable, type ReadOutcome } from "./persister";
 import { readableOffset, readPage } from "./read-page";
 import type { ShareHost } from "./share-host";
 import type { FetchPart, RecordSource } from "./waiting-fetch";
@@ -32,7 +33,7 @@ const wasReset: Rejection = { error: KafkaError.NOT_LEADER_OR_FOLLOWER, message:
  * timer for locks and pauses, and has the changes and the dead letters written. Every event ends in `serve`.
  */
 export class LedSharePartition implements RecordSource {
-  readonly key: SharePartitionKey;
+  readonly key: SharePartitionId;
   readonly #leaderEpoch: number;
   readonly #queue: FetchPart[] = [];
   readonly #pages: PageCache;
@@ -206,6 +207,16 @@ export class LedSharePartition implements RecordSource {
     this.records?.configure(settingsOf(config, this.host.context.observer.image));
   }
 
+  #followLogStart(records: SharePartition): void {
+    const { logStartOffset, name } = this.hosted;
+    const skipped = records.onLogStartOffset(logStartOffset);
+    if (skipped === 0) return;
+    this.host.log.warn(
+      { groupId: this.key.groupId, partition: name, skipped, logStartOffset },
+      "records were deleted before a share group finished them; check the topic's retention and the group's lag",
+    );
+  }
+
   // ---- serving -------------------------------------------------------------------------------------------------------
 
   /** Gives records to the fetches in the queue, first come, first served. Then starts what the changes require. */
@@ -214,7 +225,7 @@ export class LedSharePartition implements RecordSource {
     if (state === undefined || !this.checkLeader()) return;
     const { records } = state;
     this.#followConfig();
-    records.onLogStartOffset(this.hosted.logStartOffset);
+    this.#followLogStart(records);
     const queue = this.#queue;
     this.#awaitsLease = false;
     for (let i = 0; i < queue.length && this.#mayServe(records);) {
@@ -337,14 +348,13 @@ export class LedSharePartition implements RecordSource {
     this.#pages.sweep();
     this.serve();
     const state = this.#state;
+    const idleMs = this.host.core.clock.monotonicMs() - this.#usedMs;
+    if (idleMs <= (state === undefined ? UNLOADED_IDLE_MS : IDLE_MS)) return;
     const hasWork =
       state !== undefined && (!state.isDurable || state.records.counts.acquired + state.records.counts.archiving > 0);
-    if (
-      !hasWork &&
-      this.host.core.clock.monotonicMs() - this.#usedMs > (state === undefined ? UNLOADED_IDLE_MS : IDLE_MS)
-    ) {
-      this.close({ error: KafkaError.NOT_LEADER_OR_FOLLOWER, message: "" });
-    }
+    // Dead letters can wait for ever, and only a read shows that their group was deleted.
+    if (hasWork) void this.load();
+    else this.close({ error: KafkaError.NOT_LEADER_OR_FOLLOWER, message: "" });
   }
 
   close(rejection: Rejection): void {

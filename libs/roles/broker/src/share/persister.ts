@@ -1,6 +1,6 @@
 import { KafkaError, partitionKey, type NodeId, type Uuid } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
-import { shareStateOwner } from "@moldau/metadata";
+import { type SharePartitionId, shareStateOwner } from "@moldau/metadata";
 import {
   ApiKey,
   Reader,
@@ -14,12 +14,6 @@ import type { StateBatch } from "@moldau/share-partition";
 
 const DEADLINE_MS = 6_000;
 
-export interface SharePartitionKey {
-  readonly groupId: string;
-  readonly topicId: Uuid;
-  readonly partition: number;
-}
-
 export interface StateRead {
   readonly partition: number;
   readonly leaderEpoch: number;
@@ -32,7 +26,7 @@ export interface StateUpdate extends StateRead {
   readonly stateBatches: StateBatch[];
 }
 
-interface Outcome {
+export interface Outcome {
   readonly errorCode: number;
   readonly errorMessage?: string | null;
 }
@@ -70,7 +64,7 @@ interface StateApi<Part, Result> {
 }
 
 interface Entry<Part, Result> {
-  readonly key: SharePartitionKey;
+  readonly key: SharePartitionId;
   /** Called when the request is built, so that it has the newest changes. Undefined withdraws the entry. */
   readonly part: () => Part | undefined;
   readonly resolve: (outcome: Result | Outcome) => void;
@@ -87,7 +81,7 @@ class CombinedCalls<Part, Result extends Outcome> {
     private readonly api: StateApi<Part, Result>,
   ) {}
 
-  call(key: SharePartitionKey, part: () => Part | undefined): Promise<Result | Outcome> {
+  call(key: SharePartitionId, part: () => Part | undefined): Promise<Result | Outcome> {
     return new Promise((resolve) => {
       if (this.#entries.push({ key, part, resolve }) === 1) setImmediate(() => this.#flush());
     });
