@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { KafkaError } from "@moldau/base";
+import { KafkaError, splitAddress } from "@moldau/base";
 import { type Admin, createAdmin, createProducer, createTransactionalProducer } from "@moldau/client";
 import { batchesOf, crc32c, Layout, readRecords } from "@moldau/record-batch";
 import { startCluster, type TestCluster, type TopicToCreate } from "@moldau/testkit";
@@ -12,7 +12,7 @@ let admin: Admin;
 
 beforeAll(async () => {
   const config = { "group.share.min.record.lock.duration.ms": "1000", "offsets.topic.num.partitions": "2" };
-  cluster = await startCluster({ mode: "split", brokers: 2, advertise: "ports", config });
+  cluster = await startCluster({ mode: "split", brokers: 2, gateways: 2, advertise: "ports", config });
   admin = createAdmin(cluster.client);
 });
 afterAll(async () => {
@@ -187,27 +187,34 @@ it.concurrent("skips aborted and deleted records, and follows a reset", async ()
   expect(await second.take(9)).toBe("5-5#1");
 });
 
-describe("gateways", () => {
-  it("one that stops waits for the jobs of its clients, and one that is killed loses them", async () => {
-    const member = await queue("stopping", jobs(50), { "share.record.lock.duration.ms": "60000" });
-    using working = await member();
-    expect(await working.take(1)).toBe("0-0#1");
-    const stopped = cluster.stopNode("gateway");
-    let last = 0;
-    while ((await working.fetch(1, { maxWaitMs: 100 })).ranges !== "") await delay(20, last++);
-    await delay(200);
-    expect(await working.acknowledge([0, last, ACCEPT])).toBe(KafkaError.NONE);
-    await stopped;
+it("a gateway that stops keeps its addresses and waits for the jobs of its clients; a killed one loses them", async () => {
+  await queue("stopping", jobs(500), { "share.record.lock.duration.ms": "60000" });
+  const leaderId = await cluster.leaderOf("stopping");
+  const gateways = cluster.nodes
+    .filter(({ roles }) => roles.includes("gateway"))
+    .map(({ nodeId }, i) => ({ nodeId, address: cluster.bootstrap[i]! }));
+  using working = await RawShareMember.connect(gateways[0]!.address, "stopping");
+  const stopping = gateways.find(({ address }) => splitAddress(address).port + leaderId === working.port)!;
+  const other = gateways.find((each) => each !== stopping)!;
+  const member = () => RawShareMember.connect(other.address, "stopping");
 
-    await cluster.startNode("gateway");
-    using killed = await member();
-    expect(await killed.take(1)).toBe(`${last + 1}-${last + 1}#1`);
-    await cluster.killNode("gateway");
-    await cluster.startNode("gateway");
-    await until(async () => (await describeQueue("stopping")).running === 0);
-    using next = await member();
-    expect(await next.take(1)).toBe(`${last + 1}-${last + 1}#2`);
-  });
+  expect(await working.take(1)).toBe("0-0#1");
+  const stopped = cluster.stopNode(stopping.nodeId);
+  let last = 0;
+  while ((await working.fetch(1, { maxWaitMs: 100 })).ranges !== "") await delay(20, last++);
+  await delay(200);
+  using late = await member();
+  expect(late.port).toBe(working.port);
+  expect(await working.acknowledge([0, last, ACCEPT])).toBe(KafkaError.NONE);
+  await stopped;
+
+  using killed = await member();
+  expect(await killed.take(1)).toBe(`${last + 1}-${last + 1}#1`);
+  await cluster.killNode(other.nodeId);
+  await cluster.startNode(other.nodeId);
+  using next = await member();
+  await until(async () => (await describeQueue("stopping")).running === 0);
+  expect(await next.take(1)).toBe(`${last + 1}-${last + 1}#2`);
 });
 
 it("a connection that is rotated stays open until its records are acknowledged", async () => {

@@ -16,7 +16,7 @@ import {
   writeRequestHeader,
 } from "@moldau/protocol";
 
-export const [GAP, ACCEPT, RELEASE, REJECT, RENEW] = [0, 1, 2, 3, 4];
+export const [ACCEPT, RELEASE, REJECT, RENEW] = [1, 2, 3, 4];
 
 type Acknowledgement = [firstOffset: number, lastOffset: number, type: number];
 
@@ -25,7 +25,10 @@ class RawConnection {
   readonly socket: Socket;
   #received = Buffer.alloc(0);
 
-  constructor(host: string, port: number) {
+  constructor(
+    host: string,
+    readonly port: number,
+  ) {
     this.socket = connect(port, host).on("error", () => undefined);
   }
 
@@ -83,6 +86,11 @@ export class RawShareMember {
     }
     await member.#heartbeat({ memberEpoch: -1 });
     return member;
+  }
+
+  /** The port of the leader at its gateway. */
+  get port(): number {
+    return this.connection.port;
   }
 
   #heartbeat(request: object): Promise<ShareGroupHeartbeatResponse> {

@@ -266,7 +266,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     } else if (this.reading && this.reader.midFrame && silentMs >= maxStallMs) {
       this.close(`the client stalled in the middle of a request for ${maxStallMs} ms (${STALL_KEY})`, "stalled");
     } else if (this.slots.length === 0 && this.ready === undefined && this.reading && silentMs >= maxIdleMs) {
-      this.close(`idle for ${maxIdleMs} ms (connections.max.idle.ms)`, "idle");
+      if (this.isNeeded?.() !== true) this.close(`idle for ${maxIdleMs} ms (connections.max.idle.ms)`, "idle");
     }
   }
 

@@ -112,6 +112,18 @@ describe("connection limits", () => {
     expect(busy.closed).toBe(false);
   });
 
+  it("keep an idle connection for as long as it is needed", async () => {
+    let checks = 0;
+    const { port, closed } = await serve({
+      limits: { maxIdleMs: 100 },
+      sweepMs: 10,
+      open: (connection) => void Object.assign(connection, { isNeeded: () => ++checks < 5 }),
+    });
+    const client = new Client(port);
+    await until(() => client.closed, "the close");
+    expect([checks, closed[0]![1]]).toEqual([5, "idle for 100 ms (connections.max.idle.ms)"]);
+  });
+
   it("close a connection that stops in the middle of a request", async () => {
     const { port, closed } = await serve({ limits: { maxStallMs: 100 }, sweepMs: 10 });
     const client = new Client(port);

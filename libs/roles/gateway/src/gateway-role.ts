@@ -178,8 +178,11 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
     drain: async () => {
       const deadlineMs = context.clock.monotonicMs() + times.gatewayMs;
       moves?.stop();
+      const isStandalone = shared && registration !== undefined;
       // If this node has other roles, they drain next and need their part of the time.
-      const shareJobs = gateway.shareSessions.drain(shared && registration ? times.gatewayMs : times.clientsMs);
+      const shareJobs = gateway.shareSessions.drain(isStandalone ? times.gatewayMs : times.clientsMs);
+      // Some clients close a connection when the metadata give its node another address, which releases their records.
+      if (isStandalone) await gateway.shareSessions.drain(times.shareJobsMs);
       const isGranted = (await registration?.shutDown(times.handoverMs)) === true;
       if (isGranted) await handOver(gateway, server, policies, deadlineMs);
       await shareJobs;

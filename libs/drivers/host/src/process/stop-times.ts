@@ -6,6 +6,8 @@ export interface StopTimes {
   readonly processMs: number;
   /** How long a coordinator waits for its successors to read the logs of its shards. */
   readonly readAheadMs: number;
+  /** How long a standalone gateway keeps its addresses for the jobs of share groups. Part of `gatewayMs`. */
+  readonly shareJobsMs: number;
   /** How long a node waits for the controller to move its leaders, shards or addresses. The rest is for flushing and closing. */
   readonly handoverMs: number;
   /** The time over which a gateway closes the connections of its clients. */
@@ -19,6 +21,7 @@ export function stopTimes(config: Pick<Config, "number">): StopTimes {
   return {
     processMs: timeoutMs - 500,
     readAheadMs: 0.2 * timeoutMs,
+    shareJobsMs: 0.2 * timeoutMs,
     handoverMs: 0.4 * timeoutMs,
     clientsMs: 0.3 * timeoutMs,
     gatewayMs: 0.75 * timeoutMs,

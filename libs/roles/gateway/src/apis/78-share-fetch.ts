@@ -132,7 +132,9 @@ async function acquire(
   const deadlineMs = call.startedMs + request.maxWaitMs;
   const leftMs = () => Math.max(0, Math.ceil(deadlineMs - clock.monotonicMs()));
   if (request.maxRecords <= 0 || shareSessions.isDraining(session)) {
-    await askBroker(call, gateway, target, NO_RECORDS);
+    // A stopping gateway waits for a moment without calls, so sessions that hold nothing make none.
+    const hasNews = session.holdsRecords(clock.monotonicMs()) || items.some(({ isAcknowledged }) => isAcknowledged);
+    if (hasNews) await askBroker(call, gateway, target, NO_RECORDS);
     const isClosedNext = call.channel.isLeaving === true && !session.holdsRecords(clock.monotonicMs());
     if (!isClosedNext) await new Promise((resolve) => setTimeout(resolve, timerMs(Math.min(IDLE_WAIT_MS, leftMs()))));
     return;
