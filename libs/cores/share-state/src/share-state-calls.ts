@@ -29,11 +29,11 @@ export interface ShareStateCalls {
   delete: { ask: { key: SharePartitionKey }; reply: StateResult };
   /** A share-partition without state has start offset -1. */
   summarize: { ask: { key: SharePartitionKey }; reply: StateResult & Partial<StateSummary> };
-  /** Begins a round of pruning. Records the highest state epoch again if its share-partition was deleted. */
   keys: { ask: object; reply: SharePartitionKey[] };
   /**
    * Writes a snapshot of each of these share-partitions, or a tombstone if its topic was deleted, so that older records
-   * are no longer needed. Returns how many keys, from the first on, fitted into one batch.
+   * are no longer needed. Also keeps the highest state epoch, so call it even without keys.
+   * Returns how many keys, from the first on, fitted into one batch.
    */
   rewrite: { ask: { keys: readonly SharePartitionKey[] }; reply: number };
 }

@@ -74,6 +74,7 @@ it("a recreated group gets a new state epoch, also after pruning and a reload", 
   ask({ call: "delete", key });
   log = [];
   expect(ask({ call: "keys" })).toEqual([]);
+  ask({ call: "rewrite", keys: [] });
   expect(machine.onTimer("prune", 0).events).toEqual([]);
   machine = newMachine();
   for (const record of log) machine.replay(record);

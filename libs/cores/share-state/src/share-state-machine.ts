@@ -97,7 +97,6 @@ export class ShareStateMachine implements ShardMachine<
         return this.checkPartition(request.key) ?? this.summarize(request.key);
       case "keys":
         this.replayedWhenRewritten = this.state.replayed;
-        this.keepHighestEpoch(step);
         return this.state.keys();
       case "rewrite":
         return this.rewrite(request.keys, step);
@@ -196,7 +195,6 @@ export class ShareStateMachine implements ShardMachine<
     if (deleted === undefined) return;
     step.record(nextSnapshot(deleted.key, deleted.snapshot, step.nowMs));
     step.record({ kind: "snapshot", key: deleted.key, value: null });
-    this.replayedWhenRewritten += step.recordCount;
   }
 
   private rewrite(keys: readonly SharePartitionKey[], step: Step): number {
@@ -214,6 +212,7 @@ export class ShareStateMachine implements ShardMachine<
       }
       count++;
     }
+    this.keepHighestEpoch(step);
     this.replayedWhenRewritten += step.recordCount;
     return count;
   }

@@ -69,10 +69,11 @@ async function prune(shard: ShareStateShard): Promise<void> {
   await Promise.resolve();
   const listed = await shard.ask("keys", {});
   if ("refused" in listed) return;
-  for (let keys = listed.reply; keys.length > 0;) {
+  let keys = listed.reply;
+  do {
     const rewritten = await shard.ask("rewrite", { keys });
     if ("refused" in rewritten) return;
     keys = keys.slice(rewritten.reply);
-  }
+  } while (keys.length > 0);
   await shard.log.deleteBelow(committedOffset);
 }
