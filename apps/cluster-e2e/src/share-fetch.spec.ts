@@ -133,6 +133,7 @@ it.concurrent("a dead letter waits for its topic, and keeps its headers", async 
     "__dlq.errors.group=failing",
     "__dlq.errors.delivery.count=1",
     "__dlq.errors.message=Offset rejected by client.",
+    expect.stringMatching(/^__dlq\.errors\.topic\.id=[\w-]{22}$/),
   ]);
   await until(async () => (await describeQueue("failing")).lag === 0);
 });
