@@ -114,6 +114,7 @@ export class S3Client {
       const isExpected = request.expected?.some((each) => each === failure?.code || each === failure?.status) ?? false;
       this.report(request, { startMs, isOk: !failure || isExpected, response });
       if (!failure) {
+        if (CRC_HEADER in headers) this.checkCrc(request, { sent: headers[CRC_HEADER]!, response });
         if (request.isComplete?.(response) ?? true)
           return { wasRetried: attempt > 1, sentCrc: headers[CRC_HEADER], ...response };
         if (attempt >= attemptsMax) throw this.notS3(`the response to ${method} is incomplete or malformed`);
@@ -144,6 +145,17 @@ export class S3Client {
       // On a POST, the CRC header would describe the object instead of the body.
       ...(await digestsOf(body, method === "PUT" ? checksum : "md5")),
     };
+  }
+
+  /** S3 returns the CRC of what it has stored. Some stores accept the header without a check, but they do verify MD5. */
+  private checkCrc({ key, query }: S3Request, { sent, response }: { sent: string; response: HttpResponse }): void {
+    const stored = response.headers[CRC_HEADER];
+    if (stored === undefined) {
+      // The parts of a running upload must keep their algorithm.
+      if (!query) this.checksum = "md5";
+    } else if (stored !== sent) {
+      throw this.error("unavailable", `${key} was damaged on its way to the store`);
+    }
   }
 
   private report(request: S3Request, attempt: { startMs: number; isOk: boolean; response?: HttpResponse }): void {

@@ -233,6 +233,19 @@ describe("CRC-32C", () => {
     for (const key of ["first", "second"]) await store.put(key, content);
     expect(requests.map(({ headers }) => "content-md5" in headers)).toEqual([false, true, true]);
   });
+
+  it("is replaced by MD5 once a response does not confirm it", async () => {
+    const { store, faults, requests } = await scene({ checksum: "crc32c", partBytes: 100 });
+    faults.push(undefined, () => ({ headers: { etag: '"unchecked"' } }));
+    for (const key of ["first", "second", "third"]) await store.put(key, content);
+    expect(requests.map(({ headers }) => "content-md5" in headers)).toEqual([false, false, true]);
+  });
+
+  it("must equal the one that the store returns", async () => {
+    const { store, faults } = await scene({ checksum: "crc32c", partBytes: 100 });
+    faults.push(() => ({ headers: { etag: '"other"', "x-amz-checksum-crc32c": "AAAAAA==" } }));
+    await expect(store.put("new", content)).rejects.toThrow("was damaged on its way");
+  });
 });
 
 it.each<[string, Fault]>([

@@ -51,7 +51,9 @@ export class MockBucket {
       const isUnexpected = headers["if-match"]
         ? headers["if-match"] !== object?.headers.etag
         : headers["if-none-match"] && object;
-      return isUnexpected ? s3Error(412, "PreconditionFailed") : { headers: this.store(key, body) };
+      if (isUnexpected) return s3Error(412, "PreconditionFailed");
+      const crc = headers["x-amz-checksum-crc32c"];
+      return { headers: { ...this.store(key, body), ...(crc && { "x-amz-checksum-crc32c": String(crc) }) } };
     }
     if (method === "DELETE") return { status: this.objects.delete(key) ? 204 : 200 };
     if (!object) return s3Error(404, "NoSuchKey");
