@@ -29,6 +29,15 @@ export function bucketClaimRecords({ generation, id }: BucketClaim): MetadataRec
   return [valueRecord("generation", String(generation)), valueRecord("id", id)];
 }
 
+/** The URL of the bucket that has the cluster's state. Undefined until the first upload has succeeded. */
+export function bucketLocationOf(image: Pick<MetadataImage, "configs">): string | undefined {
+  return image.configs(BUCKET_RESOURCE_TYPE, "").get("location");
+}
+
+export function bucketLocationRecord(location: string): MetadataRecord {
+  return valueRecord("location", location);
+}
+
 /** Whether a restore has written only a part of the metadata. */
 export function isRestoring(image: Pick<MetadataImage, "configs">): boolean {
   return image.configs(BUCKET_RESOURCE_TYPE, "").has("restoring");

@@ -8,6 +8,8 @@ import { type Clock, type Random, randomUuid } from "@moldau/base";
 import {
   bucketClaimOf,
   bucketClaimRecords,
+  bucketLocationOf,
+  bucketLocationRecord,
   isRestoring,
   type MetadataDelta,
   type MetadataRecord,
@@ -104,8 +106,9 @@ export class BucketKeeper {
         await controller.bootstrap();
         const claim = bucketClaimOf(controller.image()) ?? (await this.claim(claimId, signal));
         signal.throwIfAborted();
-        const { encryptionKey } = settings;
-        this.uploads = new StateUploads({ store, claim, encryptionKey, clock, log, image: () => controller.image() });
+        const { encryptionKey, acceptsEmpty } = settings;
+        const calls = { image: () => controller.image(), onStored: () => this.noteLocation(signal) };
+        this.uploads = new StateUploads({ store, claim, encryptionKey, acceptsEmpty, clock, log, ...calls });
         return;
       } catch (error) {
         if (signal.aborted) return;
@@ -114,6 +117,13 @@ export class BucketKeeper {
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS).unref());
       }
     }
+  }
+
+  /** Lets later terms tell a wrong bucket from a new one. If the write fails, the next upload repeats it. */
+  private noteLocation(signal: AbortSignal): void {
+    const { store, controller } = this.options;
+    if (signal.aborted || bucketLocationOf(controller.image()) === store.location) return;
+    controller.write([bucketLocationRecord(store.location)]).catch(() => undefined);
   }
 
   /** Returns undefined if another attempt may succeed. A cluster that already serves does not stop because its store fails. */

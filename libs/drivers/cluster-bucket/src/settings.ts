@@ -3,10 +3,13 @@ import type { Config } from "@moldau/config";
 
 export const RESTORE_KEY = "moldau.remote.storage.restore";
 export const BROKERS_KEY = "moldau.remote.storage.restore.brokers";
+export const ACCEPT_EMPTY_KEY = "moldau.remote.storage.accept.empty";
 export const ENCRYPTION_KEY = "moldau.remote.storage.encryption.key";
 
 export interface BucketSettings {
   readonly encryptionKey: string | undefined;
+  /** Whether an empty bucket may replace the one that the cluster has used. */
+  readonly acceptsEmpty: boolean;
   /** Whether a new cluster begins with the contents of the bucket. */
   readonly restores: boolean;
   readonly skipsCredentials: boolean;
@@ -15,10 +18,11 @@ export interface BucketSettings {
   readonly hasAuthorizer: boolean;
 }
 
-export function bucketSettingsOf(config: Pick<Config, "string" | "list">): BucketSettings {
+export function bucketSettingsOf(config: Pick<Config, "string" | "boolean" | "list">): BucketSettings {
   const restore = config.string(RESTORE_KEY);
   return {
     encryptionKey: config.string(ENCRYPTION_KEY).trim() || undefined,
+    acceptsEmpty: config.boolean(ACCEPT_EMPTY_KEY),
     restores: restore !== "false",
     skipsCredentials: restore === "without-credentials",
     brokers: config.list(BROKERS_KEY).map(Number),

@@ -11,9 +11,12 @@ export interface StateUploadsOptions {
   readonly store: ObjectStore;
   readonly claim: BucketClaim;
   readonly encryptionKey: string | undefined;
+  readonly acceptsEmpty: boolean;
   readonly clock: Clock;
   readonly log: Pick<Logger, "info" | "warn" | "error">;
   image(): MetadataImage;
+  /** Called whenever the bucket is known to have the cluster's state. */
+  onStored(): void;
 }
 
 /** A lasting change is uploaded at once, unless the previous upload ended less than this long ago. */
@@ -88,13 +91,14 @@ export class StateUploads {
   }
 
   private async upload(): Promise<void> {
-    const { store, claim, encryptionKey, clock, log } = this.options;
+    const { store, claim, encryptionKey, acceptsEmpty, clock, log } = this.options;
     const { signal } = this.stopping;
     this.changedAtMs = undefined;
     try {
       const image = this.options.image();
       const isForced = this.pendingSinceMs !== undefined;
-      const outcome = await uploadState(store, { isForced, image, claim, encryptionKey, nowMs: clock.nowMs(), signal });
+      const upload = { isForced, image, claim, encryptionKey, acceptsEmpty, nowMs: clock.nowMs(), signal };
+      const outcome = await uploadState(store, upload);
       if (outcome.kind === "fenced") return this.reportFenced(outcome.owner);
       if (outcome.kind === "uploaded" && outcome.omittedCredentials > 0) this.warnOfCredentials();
       if (this.lastFailure !== undefined) log.info("the cluster's state is uploaded to the bucket again");
@@ -102,6 +106,7 @@ export class StateUploads {
       this.isFenced = false;
       this.pendingSinceMs = this.changedAtMs;
       this.pausedUntilMs = clock.monotonicMs() + PAUSE_MS;
+      this.options.onStored();
     } catch (error) {
       const { message } = error as Error;
       if (!this.stopping.signal.aborted && this.lastFailure === undefined) {

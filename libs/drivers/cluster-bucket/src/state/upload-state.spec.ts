@@ -1,4 +1,4 @@
-import { record } from "@moldau/metadata";
+import { bucketLocationRecord, record } from "@moldau/metadata";
 import type { ObjectStore } from "@moldau/object-store";
 import { readFormerCluster } from "../restore/former-cluster";
 import { CLAIM, emptyBucket, formerImage, SETTINGS } from "../testing/former-cluster";
@@ -75,6 +75,15 @@ it("keeps only the latest state, whichever controller uploads last", async () =>
   expect(await upload(store, { image: formerImage(12), claim: { generation: 0, id: "other" } })).toMatchObject({
     kind: "fenced",
   });
+});
+
+it("does not claim an empty bucket for a cluster that has used one, unless the operator accepts that", async () => {
+  const store = emptyBucket();
+  const image = formerImage(10, bucketLocationRecord("s3://right/prod"));
+  await expect(upload(store, { image })).rejects.toThrow(/no cluster.*s3:..right.prod.*accept.empty=true/);
+  expect(await stateKeys(store)).toEqual([]);
+  expect(await upload(store, { image, acceptsEmpty: true })).toMatchObject({ kind: "uploaded" });
+  expect(await upload(store, { image })).toEqual({ kind: "current" });
 });
 
 it("names an object that is damaged or missing", async () => {

@@ -1,6 +1,8 @@
-import type { BucketClaim, MetadataImage } from "@moldau/metadata";
+import { type BucketClaim, bucketLocationOf, type MetadataImage } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { BucketError } from "../bucket-error";
 import { isSameClaim, type Owner, readOwner, type StatePointer, swapOwner } from "../owner";
+import { ACCEPT_EMPTY_KEY } from "../settings";
 import { encodeState, sha256Of } from "./state-document";
 
 const STATE_PREFIX = "cluster/state/";
@@ -12,6 +14,7 @@ export interface StateUpload extends CallOptions {
   readonly nowMs: number;
   /** Also replaces a state of the same offset, which may have another encryption key. */
   readonly isForced?: boolean;
+  readonly acceptsEmpty?: boolean;
 }
 
 export type UploadOutcome =
@@ -23,6 +26,7 @@ export type UploadOutcome =
 /**
  * Uploads the state as a new object, and then points the owner at it with a conditional write. So neither a fenced cluster nor
  * a deposed controller can replace a later state. The first upload also claims an empty bucket.
+ * @throws BucketError if the bucket is empty although the cluster has uploaded its state before
  */
 export async function uploadState(store: ObjectStore, upload: StateUpload): Promise<UploadOutcome> {
   const { image, claim, signal } = upload;
@@ -32,6 +36,7 @@ export async function uploadState(store: ObjectStore, upload: StateUpload): Prom
   for (;;) {
     const former = await readOwner(store, { signal });
     if (former && !isSameClaim(former.owner, claim)) return { kind: "fenced", owner: former.owner };
+    if (!former && !upload.acceptsEmpty) requireFirstBucket(store, image);
     const stored = former?.owner.state;
     const storedOffset = stored?.generation === generation ? stored.offset : -1;
     if (storedOffset > offset || (storedOffset === offset && !upload.isForced)) return { kind: "current" };
@@ -47,6 +52,16 @@ export async function uploadState(store: ObjectStore, upload: StateUpload): Prom
     await deleteEarlierStates(store, { generation, offset, signal });
     return { kind: "uploaded", omittedCredentials: uploaded.omittedCredentials };
   }
+}
+
+/** With a wrong URL or an unmounted folder, brokers would hide the history, and move new records to the wrong place. */
+function requireFirstBucket({ location }: ObjectStore, image: MetadataImage): void {
+  const used = bucketLocationOf(image);
+  if (used === undefined) return;
+  throw new BucketError(
+    `${location} contains no cluster, but this cluster has uploaded to ${used}; check moldau.remote.storage.url and ` +
+      `.endpoint. If the bucket is lost, set ${ACCEPT_EMPTY_KEY}=true to continue without its records`,
+  );
 }
 
 /** The last state of each earlier generation stays, since it may have credentials that a restore has skipped. */

@@ -23,6 +23,7 @@ export const OFFSETS = "b2Zmc2V0cy1vZmZzZXRzMQ";
 export const CLAIM = { generation: 0, id: "former" };
 export const SETTINGS: BucketSettings = {
   encryptionKey: "sixteen characters",
+  acceptsEmpty: false,
   restores: true,
   skipsCredentials: false,
   brokers: [],

@@ -27,6 +27,14 @@ export const restoreRows: readonly ConfigDefinition[] = [
     { importance: "high", check: longEnough },
   ),
   define(
+    "boolean",
+    "moldau.remote.storage.accept.empty",
+    false,
+    "Whether a cluster that already has a bucket may continue with an empty one, without its remote records. " +
+      "Set it on the controllers only after the bucket was lost, and then remove it.",
+    { importance: "low" },
+  ),
+  define(
     "string",
     "moldau.remote.storage.restore",
     "false",
