@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -15,7 +15,8 @@ import { previewOf } from "@moldau/cluster-bucket";
 import { loadConfig } from "@moldau/config";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
-const bucket = mkdtempSync(join(tmpdir(), "moldau-bucket-"));
+const root = mkdtempSync(join(tmpdir(), "moldau-bucket-"));
+const bucket = join(root, "bucket");
 const config = {
   "remote.log.storage.system.enable": "true",
   "moldau.remote.storage.url": pathToFileURL(bucket).href,
@@ -38,21 +39,25 @@ const clusters: TestCluster[] = [];
 
 afterAll(async () => {
   for (const cluster of clusters) await cluster.stop();
-  rmSync(bucket, { recursive: true });
+  rmSync(root, { recursive: true });
 });
 
-async function start(brokers: number, more: Record<string, string> = {}): Promise<TestCluster> {
+async function start(brokers: number, more: Record<string, string> = {}, dataDir?: string): Promise<TestCluster> {
   const authorizer = {
     "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "super.users": "User:ANONYMOUS",
   };
-  const cluster = await startCluster({ brokers, config: { ...config, ...authorizer, ...more } });
+  const cluster = await startCluster({ brokers, dataDir, config: { ...config, ...authorizer, ...more } });
   clusters.push(cluster);
   return cluster;
 }
 
 async function until(isDone: () => Promise<boolean>): Promise<void> {
   while (!(await isDone())) await delay(25);
+}
+
+function untilFailing(cluster: TestCluster): Promise<void> {
+  return until(async () => /^moldau_broker_remote_storage_failing_partitions\S* [1-9]/m.test(await cluster.metrics()));
 }
 
 async function read({ bootstrap }: TestCluster, topic: string, count: number): Promise<string[]> {
@@ -99,10 +104,9 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
   });
   await expect(start(1)).rejects.toThrow(/contains cluster .* moldau up --restore/);
 
-  const restored = await start(1, {
-    "moldau.remote.storage.restore": "true",
-    "moldau.remote.storage.restore.brokers": "1",
-  });
+  const restoring = { "moldau.remote.storage.restore": "true", "moldau.remote.storage.restore.brokers": "1" };
+  const dataDir = join(root, "data");
+  const restored = await start(1, restoring, dataDir);
   await using admin = createAdmin({ bootstrap: restored.bootstrap });
   expect(await admin.describeAcls()).toEqual([acl]);
   expect(await admin.describeUserScramCredentials()).toMatchObject([{ user: "alice", error: null }]);
@@ -117,9 +121,7 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
 
   await using formerProducer = createProducer({ bootstrap: former.bootstrap });
   await formerProducer.send({ topic: "orders", value: "to the former cluster" });
-  await until(
-    async () => (await former.metrics()).match(/^moldau_broker_remote_storage_failing_partitions\S* [1-9]/m) !== null,
-  );
+  await untilFailing(former);
 
   await using producer = createTransactionalProducer({ bootstrap: restored.bootstrap, transactionalId: "shop" });
   await producer.transaction(() =>
@@ -127,4 +129,12 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
   );
   await restored.restart();
   for (const topic of ["orders", "prices"]) expect(await read(restored, topic, 2)).toEqual(["0 committed", "4 new"]);
+
+  // The folder is not mounted at the next start.
+  await Promise.all([former.stop(), restored.stop()]);
+  renameSync(bucket, join(root, "unmounted"));
+  const withoutBucket = await start(1, {}, dataDir);
+  await untilFailing(withoutBucket);
+  expect(await read(withoutBucket, "prices", 2)).toEqual(["0 committed", "4 new"]);
+  expect(["cluster", "manifests"].filter((folder) => existsSync(join(bucket, folder)))).toEqual([]);
 }, 60_000);

@@ -1,4 +1,5 @@
 import { epochAt, type Extent, type Manifest } from "./manifest";
+import type { TierSettings } from "./settings";
 
 export interface LocalSegment extends Extent {
   readonly modifiedMs: number;
@@ -33,4 +34,12 @@ export function relationTo(
   if (log.logEndOffset < endOffset) return "behind";
   if (log.logStartOffset >= endOffset || logStartOffset === endOffset) return "continues";
   return log.epochForOffset(endOffset - 1) === epochAt(manifest, endOffset - 1) ? "continues" : "diverged";
+}
+
+/**
+ * Whether neither tier has the records between the manifest's end and the local log, as with an outdated copy of the
+ * bucket. Turning tiering off and on again explains such a gap, and permits the deletion of the segments before it.
+ */
+export function hasGap(manifest: Manifest, localStartOffset: number, { deletesOnDisable }: TierSettings): boolean {
+  return manifest.logStartOffset < manifest.endOffset && manifest.endOffset < localStartOffset && !deletesOnDisable;
 }

@@ -10,6 +10,8 @@ export interface TierSettings {
   readonly isTiered: boolean;
   /** remote.log.copy.disable */
   readonly isCopyDisabled: boolean;
+  /** remote.log.delete.on.disable */
+  readonly deletesOnDisable: boolean;
   /** For both tiers together. */
   readonly total: RetentionLimits;
   readonly local: RetentionLimits;
@@ -39,6 +41,7 @@ export function readTierSettings(given: (key: string) => string | undefined, tot
   return {
     isTiered: isOn("remote.storage.enable"),
     isCopyDisabled: isOn("remote.log.copy.disable"),
+    deletesOnDisable: isOn("remote.log.delete.on.disable"),
     total,
     local,
     copyLagMs: lag(number("remote.copy.lag.ms", 0), local.retentionMs),

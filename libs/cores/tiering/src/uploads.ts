@@ -19,6 +19,7 @@ interface Circumstances {
 }
 
 export function nextUpload(manifest: Manifest, log: LocalLog, circumstances: Circumstances): Upload | undefined {
+  if (circumstances.settings.isCopyDisabled) return undefined;
   if (manifest.mode === "tiered") return nextOfTiered(manifest, log, circumstances);
   return manifest.mode === "copy" ? nextOfCopy(manifest, log, circumstances) : undefined;
 }
@@ -27,7 +28,6 @@ function nextOfTiered(manifest: Manifest, log: LocalLog, circumstances: Circumst
   const { settings, nowMs } = circumstances;
   const { local, copyLagMs, copyLagBytes } = settings;
   const active = log.segments.at(-1)!;
-  if (settings.isCopyDisabled) return undefined;
   const isDelayed = copyLagMs > 0 && copyLagBytes > 0;
   const at = log.segments.findIndex(({ endOffset }) => endOffset > manifest.endOffset);
   const segment = log.segments[at];

@@ -29,7 +29,7 @@ function bucket() {
     async () => ({ objects: objects as ObjectStore, enforcesConditions: async () => true }),
     60_000,
   );
-  const shared = { store, signal, chores: new Slots(() => 1) } as SharedTiering;
+  const shared = { store, signal, chores: new Slots(() => 1), requireOwnBucket: async () => {} } as SharedTiering;
   const facts = { topic: "t", partition: 0, generation: 0, metadataOffset: 0, logStartOffset: 0, nowMs: 0 };
   const writerOf = (leaderEpoch: number) =>
     new ManifestWriter(shared, new PartitionObjects(store, { topicKey: "t", partition: 0 }, signal), () => ({

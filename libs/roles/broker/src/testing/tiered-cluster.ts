@@ -1,6 +1,6 @@
 import { kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
 import { MemoryDisk } from "@moldau/disk";
-import { record } from "@moldau/metadata";
+import { bucketClaimRecords, record } from "@moldau/metadata";
 import { directoryStore, enforcesConditions, type ObjectStore } from "@moldau/object-store";
 import { buildBatch } from "@moldau/record-batch";
 import { bucketPartitionOf, decodeManifest, type Manifest, manifestKey } from "@moldau/tiering";
@@ -18,6 +18,8 @@ export const tiered = {
   "file.delete.delay.ms": "0",
 };
 
+const CLAIM = { generation: 0, id: "test" };
+
 /** Brokers with a bucket in memory, tiny chunks and pages, and a round every few milliseconds. */
 export class TieredCluster extends TestCluster {
   readonly bucket: ObjectStore = directoryStore("/bucket", new MemoryDisk());
@@ -33,6 +35,8 @@ export class TieredCluster extends TestCluster {
       "transaction.partition.verification.enable": "false",
       ...config,
     });
+    this.apply(bucketClaimRecords(CLAIM));
+    const claimed = this.bucket.put("cluster/owner", Buffer.from(JSON.stringify(CLAIM)));
     const objects: ObjectStore = { ...this.bucket };
     for (const method of ["get", "getVersioned", "put", "swap", "deleteMany"] as const) {
       const call = this.bucket[method] as (...args: unknown[]) => Promise<never>;
@@ -43,7 +47,10 @@ export class TieredCluster extends TestCluster {
     }
     this.tiering = {
       sizes: { chunkBytes: 200, segmentsPerPage: 3, requestTimeoutMs: 60_000 },
-      openStore: async () => ({ objects, enforcesConditions: (options) => enforcesConditions(objects, options) }),
+      async openStore() {
+        await claimed;
+        return { objects, enforcesConditions: (options) => enforcesConditions(objects, options) };
+      },
     };
   }
 
@@ -80,6 +87,20 @@ export class TieredCluster extends TestCluster {
     const keys: string[] = [];
     for await (const { key } of this.bucket.list(prefix)) keys.push(key);
     return keys.sort();
+  }
+
+  /** Replaces all objects of the bucket, and returns those that it had. */
+  async exchangeObjects(objects: ReadonlyMap<string, Buffer>): Promise<Map<string, Buffer>> {
+    const former = await this.objects();
+    await this.bucket.deleteMany([...former.keys()]);
+    for (const [key, bytes] of objects) await this.bucket.put(key, bytes);
+    return former;
+  }
+
+  async objects(): Promise<Map<string, Buffer>> {
+    const objects = new Map<string, Buffer>();
+    for (const key of await this.keys("")) objects.set(key, (await this.bucket.get(key))!);
+    return objects;
   }
 
   /** DescribeLogDirs for the topic's replica on this broker. */

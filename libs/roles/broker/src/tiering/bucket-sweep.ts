@@ -10,11 +10,10 @@ import {
   SEGMENTS_PREFIX,
   topicKeyOf,
 } from "@moldau/tiering";
+import { ownershipProblem } from "./bucket-owner";
 import { deleteObjects, Fenced, listObjects, PartitionObjects } from "./partition-objects";
 import type { SharedTiering } from "./shared";
 
-/** Names the cluster that may delete objects. The controller writes it. */
-const OWNER_KEY = "cluster/owner";
 /** The scratch objects of the startup check. */
 const PROBE_PREFIX = "probe-";
 /** No running write has a scratch object or a temporary file of this age. */
@@ -77,7 +76,8 @@ export class BucketSweep {
       return false;
     };
     manifests.forEach(note);
-    if (!isInCharge || !(await this.#ownsBucket(image))) return;
+    // A fenced cluster, or another one with the same URL, does not know the bucket's topics, and must not delete them.
+    if (!isInCharge || (await ownershipProblem(store, { image, signal }))) return;
     const isFull = context.clock.monotonicMs() >= this.#fullDueMs;
     if (isFull) {
       await listObjects(store, { prefix: SEGMENTS_PREFIX, signal, keeps: note });
@@ -124,15 +124,6 @@ export class BucketSweep {
       abandoned.map(({ key }) => key),
       signal,
     );
-  }
-
-  /** A fenced cluster, or a new one with the same URL, knows none of the bucket's topics, and must not delete them. */
-  async #ownsBucket(image: MetadataImage): Promise<boolean> {
-    const { store, signal } = this.#shared;
-    const bytes = await store.call(signal, (objects, deadline) => objects.get(OWNER_KEY, { signal: deadline.signal }));
-    const owner = bytes && (JSON.parse(bytes.toString()) as { generation: number; id: string });
-    const claim = bucketClaimOf(image);
-    return owner?.generation === claim?.generation && owner?.id === claim?.id;
   }
 }
 

@@ -1,4 +1,5 @@
 /** Makes a replica's log continue the records in the bucket. */
+import { LeaderRecoveryState, type PartitionImage } from "@moldau/metadata";
 import {
   batchesOf,
   buildControlBatch,
@@ -13,6 +14,32 @@ import type { HostedPartition } from "../partitions/hosted-partition";
 import type { LedPartition } from "./led-partition";
 import type { PartitionObjects } from "./partition-objects";
 import type { RemoteSegments } from "./remote-segments";
+
+/**
+ * Whether a new leader compares its log with the bucket before it leads.
+ * - none: after a clean election it has all committed records, so it does not wait for a store that may be down.
+ * - optional: it is the only replica, and still has its log, which it flushed before each upload. So it leads even if
+ *   the store fails. The controller reports an unclean election after each crash of such a replica.
+ * - required: another replica may have uploaded records that it lacks, or it has lost its log.
+ */
+export type CatchUp = "none" | "optional" | "required";
+
+export function catchUpOf({ log, replica, settings }: HostedPartition, image: PartitionImage): CatchUp {
+  const { leaderRecoveryState, leaderEpoch, isr, replicas } = image;
+  const isUnclean = leaderRecoveryState === LeaderRecoveryState.RECOVERING;
+  if (!isUnclean && (leaderEpoch === 0 || isr.length > 1)) return "none";
+  // A catch-up may have been interrupted before its transaction markers, or during the download of a copy.
+  const hasLog = settings.tier.isTiered
+    ? log.logEndOffset > log.logStartOffset || (log.logEndOffset > 0 && !hasOpenTransaction(replica))
+    : replica.highWatermark > log.logStartOffset;
+  if (!hasLog) return "required";
+  if (!isUnclean) return "none";
+  return replicas.length === 1 ? "optional" : "required";
+}
+
+function hasOpenTransaction(replica: HostedPartition["replica"]): boolean {
+  return replica.exportProducers().some(({ currentTxnFirstOffset }) => currentTxnFirstOffset >= 0);
+}
 
 /**
  * Prepares a leader whose log may lack committed records, after an unclean election, a lost disk or a restore. If the
@@ -53,6 +80,9 @@ async function downloadCopy(led: LedPartition, manifest: Manifest): Promise<void
   }
   await inStep(led, async () => {
     if (!hasBegun) return hosted.restartAt(manifest.endOffset, []);
+    // The high watermark rises last, so that `catchUpOf` recognizes an interrupted download.
+    await hosted.log.flush();
+    commitAll(hosted);
     await hosted.log.advanceLogStartOffset(Math.min(manifest.logStartOffset, hosted.log.logEndOffset));
     hosted.replica.onLogStartOffset(hosted.log.logStartOffset);
     hosted.settle();
@@ -71,7 +101,16 @@ async function endTransactions(led: LedPartition, index: SegmentIndex): Promise<
       partitionLeaderEpoch: leaderEpoch,
     });
   });
-  if (markers.length > 0) await inStep(led, () => append(led, Buffer.concat(markers)));
+  if (markers.length === 0) return;
+  await inStep(led, async () => {
+    await append(led, Buffer.concat(markers));
+    commitAll(hosted);
+  });
+}
+
+function commitAll(hosted: HostedPartition): void {
+  hosted.replica.onLeaderHighWatermark(hosted.log.logEndOffset);
+  hosted.settle();
 }
 
 async function append({ hosted, shared }: LedPartition, batches: Uint8Array): Promise<void> {
@@ -93,7 +132,6 @@ async function append({ hosted, shared }: LedPartition, batches: Uint8Array): Pr
   }
   await Promise.all(writes);
   replica.onWritten(log.logEndOffset, batches.length, nowMs);
-  replica.onLeaderHighWatermark(log.logEndOffset);
   hosted.settle();
 }
 

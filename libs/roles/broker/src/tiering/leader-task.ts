@@ -5,6 +5,7 @@ import type { HostedPartition } from "../partitions/hosted-partition";
 import { continueFromBucket } from "./catch-up";
 import { Expiry } from "./expiry";
 import type { LedPartition } from "./led-partition";
+import { within } from "./limits";
 import { ManifestWriter } from "./manifest-writer";
 import { PartitionObjects } from "./partition-objects";
 import { RemoteLog } from "./remote-log";
@@ -16,6 +17,8 @@ const FIRST_RETRY_MS = 100;
 const RETRY_MS_MAX = 10_000;
 /** A record reaches the bucket at most this fraction of the upload interval late. */
 const CHECKS_PER_INTERVAL = 10;
+/** A leader whose catch-up is optional waits this long for the manifest. */
+const OPTIONAL_CATCH_UP_MS = 5_000;
 
 export type TaskMode = "tiered" | "copy" | "disabled";
 
@@ -23,8 +26,8 @@ export interface TaskOptions {
   readonly hosted: HostedPartition;
   readonly mode: TaskMode;
   readonly leaderEpoch: number;
-  /** Set if the replica must not lead before its log continues the bucket. It is called then. */
-  readonly onCaughtUp: (() => void) | undefined;
+  /** Set if the replica must not lead before its log continues the bucket. See `CatchUp`. */
+  readonly catchUp?: { readonly isOptional: boolean; onDone(): void } | undefined;
 }
 
 /**
@@ -43,7 +46,7 @@ export class LeaderTask {
   readonly #uploader: Uploader;
   readonly #expiry: Expiry;
   readonly #abort = new AbortController();
-  readonly #onCaughtUp: (() => void) | undefined;
+  readonly #catchUp: TaskOptions["catchUp"];
   #state: "catching-up" | "unchecked" | "active" | "stopped";
   #running: Promise<void> | undefined;
   #dueMs = 0;
@@ -51,12 +54,12 @@ export class LeaderTask {
   #failures = 0;
   #problem: string | undefined;
 
-  constructor(shared: SharedTiering, { hosted, mode, leaderEpoch, onCaughtUp }: TaskOptions) {
+  constructor(shared: SharedTiering, { hosted, mode, leaderEpoch, catchUp }: TaskOptions) {
     this.hosted = hosted;
     this.mode = mode;
     this.leaderEpoch = leaderEpoch;
-    this.#onCaughtUp = onCaughtUp;
-    this.#state = onCaughtUp ? "catching-up" : "unchecked";
+    this.#catchUp = catchUp;
+    this.#state = catchUp ? "catching-up" : "unchecked";
     const partition = bucketPartitionOf(hosted);
     const objects = new PartitionObjects(shared.store, partition, this.#abort.signal);
     // Downloads are shared through the cache, so they must outlast this task.
@@ -151,10 +154,19 @@ export class LeaderTask {
   async #prepare(): Promise<void> {
     const { writer, hosted } = this.#led;
     if (this.#state === "catching-up") {
-      await continueFromBucket(this.#led, await writer.claim());
+      const claim = writer.claim();
+      // The next claim reports the failure.
+      const ifAvailable = () =>
+        within(
+          OPTIONAL_CATCH_UP_MS,
+          claim.catch(() => undefined),
+          undefined,
+        );
+      const manifest = await (this.#catchUp!.isOptional ? ifAvailable() : claim);
+      if (manifest) await continueFromBucket(this.#led, manifest);
       if (this.isStopped) return;
       this.#state = "unchecked";
-      this.#onCaughtUp!();
+      this.#catchUp!.onDone();
       await hosted.whenIdle();
     }
     // A partition that has never had a record costs no request.
@@ -168,20 +180,29 @@ export class LeaderTask {
     const { hosted, writer, shared } = this.#led;
     const { logStartOffset, logEndOffset } = hosted.log;
     if (relationTo(manifest, hosted.log) !== "continues" && this.mode !== "disabled") {
-      if (this.mode === "copy") return this.#uploader.recopy();
+      if (this.mode === "copy") return this.#replaceCopy();
       throw new Error(
         `the log, which ends at ${logEndOffset}, does not continue the remote segments, which end at ` +
           `${manifest.endOffset}; to keep the remote records, stop the partition's brokers and remove its directories`,
       );
     }
     if (this.mode !== "tiered" || logStartOffset <= manifest.endOffset) return;
-    if (manifest.endOffset > manifest.logStartOffset) {
+    // The missing records may have expired, and then the remote segments before them have expired too.
+    if (this.remote.gap !== undefined) await this.#expiry.retain();
+    if (this.remote.gap !== undefined) throw new Error(this.remote.gap);
+    if (hosted.settings.tier.deletesOnDisable && manifest.endOffset > manifest.logStartOffset) {
       const facts = { partition: hosted.name, remoteEndOffset: manifest.endOffset, logStartOffset };
       const message =
         "records were deleted while tiered storage was disabled, so the older remote segments are deleted too";
       shared.context.telemetry.log.warn(facts, message);
     }
     await writer.commit((current) => emptied(current, Math.max(logStartOffset, current.logStartOffset)));
+  }
+
+  async #replaceCopy(): Promise<void> {
+    const { hosted, writer } = this.#led;
+    if (!hosted.settings.tier.isCopyDisabled) return this.#uploader.recopy();
+    await writer.commit((current) => ({ ...emptied(current, hosted.log.logStartOffset), cleanOffset: 0 }));
   }
 
   async #deleteObjects(): Promise<void> {

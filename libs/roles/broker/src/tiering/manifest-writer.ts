@@ -1,6 +1,6 @@
 import { Semaphore } from "@moldau/disk";
 import { type Claimant, claimed, fencingOf, type Manifest } from "@moldau/tiering";
-import { Fenced, type PartitionObjects } from "./partition-objects";
+import { Fenced, type PartitionObjects, type VersionedManifest } from "./partition-objects";
 import type { SharedTiering } from "./shared";
 
 /**
@@ -52,7 +52,7 @@ export class ManifestWriter {
   }
 
   async #readUnclaimed(): Promise<Manifest> {
-    const found = await this.#objects.manifest();
+    const found = await this.#find();
     return (this.#manifest ??= this.#claimedFrom(found?.manifest));
   }
 
@@ -61,9 +61,16 @@ export class ManifestWriter {
     const { store, chores, signal } = this.#shared;
     await store.checked(signal);
     return chores.run(async () => {
-      const found = await this.#objects.manifest();
+      const found = await this.#find();
       return this.#write(this.#claimedFrom(found?.manifest), found?.version ?? null);
     });
+  }
+
+  /** A missing manifest means that the partition has no remote records, but only in the cluster's own bucket. */
+  async #find(): Promise<VersionedManifest | undefined> {
+    const found = await this.#objects.manifest();
+    if (!found) await this.#shared.requireOwnBucket();
+    return found;
   }
 
   #claimedFrom(found: Manifest | undefined): Manifest {

@@ -1,8 +1,16 @@
-import { assert, KafkaError } from "@moldau/base";
+import { assert, KafkaError, type Uuid } from "@moldau/base";
 import { findInBatch } from "@moldau/compression";
 import { batchesOf, lastOffset } from "@moldau/record-batch";
 import { emptyRead, type PartitionLog, selectBatches, StorageError, type TimestampMatch } from "@moldau/segment-store";
-import { abortedIn, type Extent, type Manifest, type RemoteSegment } from "@moldau/tiering";
+import {
+  abortedIn,
+  bucketPartitionOf,
+  type Extent,
+  hasGap,
+  type Manifest,
+  manifestKey,
+  type RemoteSegment,
+} from "@moldau/tiering";
 import type { LogRead, LogReadRequest } from "../partitions/log-read";
 import type { TopicSettings } from "../partitions/topic-settings";
 import { sleep } from "./limits";
@@ -29,6 +37,8 @@ interface Failure {
 
 /** The part of a hosted partition that its remote log uses. */
 interface LocalReplica {
+  readonly topicId: Uuid;
+  readonly partition: number;
   readonly name: string;
   readonly topic: string;
   readonly log: Pick<PartitionLog, "logStartOffset">;
@@ -68,7 +78,19 @@ export class RemoteLog {
     const { manifest } = this;
     const local = this.#hosted.log.logStartOffset;
     if (!manifest) return 0;
-    return manifest.endOffset < local ? local : manifest.logStartOffset;
+    return manifest.endOffset < local && this.gap === undefined ? local : manifest.logStartOffset;
+  }
+
+  /** Describes the records that are in neither tier, if there are any. */
+  get gap(): string | undefined {
+    const { manifest } = this;
+    const { log, settings } = this.#hosted;
+    if (!manifest || !hasGap(manifest, log.logStartOffset, settings.tier)) return undefined;
+    return (
+      `${manifestKey(bucketPartitionOf(this.#hosted))} ends at offset ${manifest.endOffset}, but the local log begins ` +
+      `at ${log.logStartOffset}; restart the broker with the current bucket, or delete the records before ` +
+      `${log.logStartOffset} if those in between are lost`
+    );
   }
 
   /** Why a recent read failed. */
@@ -92,6 +114,7 @@ export class RemoteLog {
     if (fetchOffset < this.logStartOffset) {
       throw this.#error(KafkaError.OFFSET_OUT_OF_RANGE, `offset ${fetchOffset} is below the log start offset`);
     }
+    if (manifest && fetchOffset >= manifest.endOffset) this.#rejectGap();
     const found = manifest && this.#segments.cached(manifest, fetchOffset);
     if (!found && wanted.mayDownload === false) return { read: emptyRead(fetchOffset), skipped: [] };
     const loading = found ? undefined : this.#load(fetchOffset);
@@ -117,8 +140,8 @@ export class RemoteLog {
    * The first record with at least this timestamp in the remote segments that begin below `endOffset`.
    * @throws StorageError if the store fails
    */
-  offsetForTimestamp(timestamp: number, endOffset: number): Promise<TimestampMatch | undefined> {
-    return this.#reporting(-1, async () => {
+  async offsetForTimestamp(timestamp: number, endOffset: number): Promise<TimestampMatch | undefined> {
+    const found = await this.#reporting(-1, async () => {
       const manifest = await this.#writer.read();
       const { cache } = this.#shared;
       const startOffset = this.logStartOffset;
@@ -133,6 +156,13 @@ export class RemoteLog {
       }
       return undefined;
     });
+    if (!found) this.#rejectGap();
+    return found;
+  }
+
+  #rejectGap(): void {
+    const { gap } = this;
+    if (gap !== undefined) throw this.#error(KafkaError.CORRUPT_MESSAGE, gap);
   }
 
   async #search(
@@ -163,7 +193,7 @@ export class RemoteLog {
     if (this.#loads.size >= OFFSETS_MAX) return sleep(RETRY_MS);
     const load = this.#reporting(offset, async () => {
       const manifest = await this.#writer.read();
-      if (offset >= this.logStartOffset) await this.#segments.load(manifest, offset);
+      if (offset >= this.logStartOffset && offset < manifest.endOffset) await this.#segments.load(manifest, offset);
     })
       .catch((error: unknown) =>
         (error as StorageError).code === KafkaError.CORRUPT_MESSAGE ? undefined : sleep(RETRY_MS),

@@ -1,5 +1,6 @@
 import { InvariantError } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
+import { ownershipProblem } from "./bucket-owner";
 import { ByteQuota, Slots } from "./limits";
 import { DamagedObject, Fenced } from "./partition-objects";
 import { ReadCache } from "./read-cache";
@@ -37,6 +38,8 @@ export interface SharedTiering {
   readonly copyQuota: ByteQuota;
   readonly fetchQuota: ByteQuota;
   readonly counters: TieringCounters;
+  /** Rejects unless the bucket belongs to this cluster. */
+  requireOwnBucket(): Promise<void>;
   /** Logs a failure, unless one of its kind was logged just before, and returns its message. */
   report(failure: unknown, facts: { doing: string; partition?: string }): string;
 }
@@ -53,18 +56,23 @@ export function createSharedTiering(context: RoleContext, options: TieringOption
   const counters = tieringCounters(telemetry.metrics);
   const current = (key: string) => () => config.number(key);
   const loggedMs = new Map<string, number>();
+  const store = new Store(() => openStore(context, counters.onRequest), sizes.requestTimeoutMs);
   return {
     context,
     sizes,
     signal,
     counters,
-    store: new Store(() => openStore(context, counters.onRequest), sizes.requestTimeoutMs),
+    store,
     cache: new ReadCache(current("moldau.remote.storage.cache.bytes")),
     uploads: new Slots(current("remote.log.manager.copier.thread.pool.size")),
     downloads: new Slots(current("remote.log.reader.threads")),
     chores: new Slots(() => CHORES_AT_ONCE),
     copyQuota: new ByteQuota(clock, current("remote.log.manager.copy.max.bytes.per.second")),
     fetchQuota: new ByteQuota(clock, current("remote.log.manager.fetch.max.bytes.per.second")),
+    async requireOwnBucket() {
+      const problem = await ownershipProblem(store, { image: context.observer.image, signal });
+      if (problem) throw problem;
+    },
     report(failure, { doing, partition }) {
       if (failure instanceof InvariantError) context.fatal(failure);
       const message = `cannot ${doing}: ${failure instanceof Error ? failure.message : String(failure)}`;

@@ -118,7 +118,7 @@ it("applies DeleteRecords and retention to the bucket, and leaves no object of a
   await cluster.produce(1, topicId, 53, 65);
   await cluster.untilLocalStart(1, topicId, 58);
   cluster.apply([record("RemoveTopicRecord", { topicId })]);
-  await eventually(async () => expect(await cluster.keys("")).toEqual([]));
+  await eventually(async () => expect(await cluster.keys("")).toEqual(["cluster/owner"]));
 });
 
 it("deletes the remote segments of a topic that is no longer tiered", async () => {

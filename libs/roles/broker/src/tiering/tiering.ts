@@ -1,19 +1,14 @@
 import { InvariantError, timerMs, type Uuid } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
-import {
-  LeaderRecoveryState,
-  type PartitionImage,
-  SHARE_GROUP_STATE_TOPIC,
-  TRANSACTION_STATE_TOPIC,
-} from "@moldau/metadata";
+import { bucketClaimOf, type PartitionImage, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
 import { bucketPartitionOf, remoteSizeOf, segmentCountOf, uploadLagOf } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { Partitions } from "../partitions/partitions";
 import { BucketSweep } from "./bucket-sweep";
-import { restartAtRemoteEnd } from "./catch-up";
+import { catchUpOf, restartAtRemoteEnd } from "./catch-up";
 import { DiskGrowth } from "./disk-growth";
-import { LeaderTask, type TaskMode } from "./leader-task";
+import { LeaderTask, type TaskMode, type TaskOptions } from "./leader-task";
 import { within } from "./limits";
 import { PartitionObjects } from "./partition-objects";
 import { RemoteSegments } from "./remote-segments";
@@ -100,9 +95,11 @@ export class Tiering {
     if (mode === undefined || this.#abort.signal.aborted) return true;
     // No other broker can have led the partition in between.
     const continuesToLead = hosted.replica.isLeader && hosted.replica.leaderEpoch >= leaderEpoch - 1;
-    const mustCatchUp = !continuesToLead && mode !== "disabled" && mayLackRecords(hosted, image);
-    this.#begin(hosted, { mode, leaderEpoch, onCaughtUp: mustCatchUp ? assignAgain : undefined });
-    return !mustCatchUp;
+    const usesBucket = mode !== "disabled" && bucketClaimOf(this.#context.observer.image) !== undefined;
+    const need = usesBucket && !continuesToLead ? catchUpOf(hosted, image) : "none";
+    const catchUp = need === "none" ? undefined : { isOptional: need === "optional", onDone: assignAgain };
+    this.#begin(hosted, { mode, leaderEpoch, catchUp });
+    return !catchUp;
   }
 
   /** The topic's settings have changed. Returns whether the partition has to be assigned again. */
@@ -179,8 +176,8 @@ export class Tiering {
     return this.#isEnabled && isState && topic !== TRANSACTION_STATE_TOPIC ? "copy" : undefined;
   }
 
-  #begin(hosted: HostedPartition, options: { mode: TaskMode; leaderEpoch: number; onCaughtUp?: () => void }): void {
-    const task = new LeaderTask(this.#shared, { hosted, onCaughtUp: undefined, ...options });
+  #begin(hosted: HostedPartition, options: Omit<TaskOptions, "hosted">): void {
+    const task = new LeaderTask(this.#shared, { hosted, ...options });
     this.#tasks.set(hosted, task);
     hosted.remote = task.mode === "tiered" ? task.remote : undefined;
     this.#startTimer();
@@ -233,12 +230,6 @@ export class Tiering {
     this.growth.sampleIfDue(this.#partitions.all(), this.#context.clock.monotonicMs());
     if (this.#isEnabled) this.#sweep.runIfDue();
   }
-}
-
-/** After a clean election the leader has all committed records, so it does not wait for a store that may be down. */
-function mayLackRecords({ log }: HostedPartition, { leaderRecoveryState, leaderEpoch, isr }: PartitionImage): boolean {
-  if (leaderRecoveryState === LeaderRecoveryState.RECOVERING) return true;
-  return log.logEndOffset === 0 && leaderEpoch > 0 && isr.length === 1;
 }
 
 function onlyStorageErrors(error: unknown): void {

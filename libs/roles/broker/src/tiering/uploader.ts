@@ -34,6 +34,7 @@ export class Uploader {
     const isOutdated =
       manifest.mode === "copy" &&
       isPruned(hosted) &&
+      !hosted.settings.tier.isCopyDisabled &&
       log.logStartOffset > manifest.logStartOffset &&
       log.lastStableOffset >= manifest.endOffset;
     const upload: Upload | undefined = isOutdated ? { kind: "recopy" } : nextUpload(manifest, log, circumstances);
