@@ -418,7 +418,7 @@ describe("fetch", () => {
     const send = startGateway({
       read: async (brokerId, request) => {
         asked.push([brokerId, request.maxWaitMs]);
-        if (request.maxWaitMs === 0) return results(request);
+        if (request.maxWaitMs <= 0) return results(request);
         if (brokerId === 1) return new Promise(() => undefined);
         await arrival;
         return results(request, [Buffer.from("late")]);
@@ -433,9 +433,9 @@ describe("fetch", () => {
       [1, "late"],
     ]);
     expect(asked.sort()).toEqual([
-      [1, 0],
+      [1, -1],
       [1, 10],
-      [2, 0],
+      [2, -1],
       [2, 10],
     ]);
   });

@@ -353,7 +353,17 @@ it("answers kafka-configs that no user has SCRAM credentials, so that it goes on
 
 it("finds the throttle time in every response that has one in Kafka", () => {
   /** Responses without a throttle time in any version. */
-  const without = [ApiKey.SaslHandshake, ApiKey.SaslAuthenticate, ApiKey.WriteTxnMarkers, ApiKey.DescribeQuorum];
+  const without = [
+    ApiKey.SaslHandshake,
+    ApiKey.SaslAuthenticate,
+    ApiKey.WriteTxnMarkers,
+    ApiKey.DescribeQuorum,
+    ApiKey.InitializeShareGroupState,
+    ApiKey.ReadShareGroupState,
+    ApiKey.WriteShareGroupState,
+    ApiKey.DeleteShareGroupState,
+    ApiKey.ReadShareGroupStateSummary,
+  ];
   for (const [apiKey, { min, max }] of servedApis) {
     const api = apis.get(apiKey)!;
     let told = 0;
