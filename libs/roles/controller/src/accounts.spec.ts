@@ -129,6 +129,7 @@ it("begins with the users and features that the directory was formatted with", a
   await until("the administrator", () => first.image.scramCredentials.has("admin"));
   expect([...first.image.features]).toEqual([
     ["metadata.version", 25],
+    ["share.version", 2],
     [SECURITY_FEATURE, 1],
     [TIERING_FEATURE, 1],
   ]);

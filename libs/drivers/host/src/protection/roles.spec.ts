@@ -173,7 +173,9 @@ it.each(roles)("a %s may call just the methods of its role", async (role) => {
   const served = outcomes.filter(({ outcome }) => outcome === "served").map(nameOf);
   for (const each of outcomes) {
     if (each.outcome !== "served")
-      expect(each.outcome).toContain(`refused: ${nameOf(each)}: the method is restricted to`);
+      expect(each.outcome).toMatch(
+        new RegExp(`refused: ${nameOf(each)}: (the method is restricted to|only a gateway)`),
+      );
   }
   expect([...called].sort()).toEqual([...served].sort());
   expect(served).toMatchSnapshot();
