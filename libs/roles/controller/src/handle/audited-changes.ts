@@ -18,6 +18,7 @@ import {
   type ElectLeadersResponse,
   type IncrementalAlterConfigsResponse,
   type UnregisterBrokerRequest,
+  type UnregisterControllerRequest,
   type UpdateFeaturesRequest,
 } from "@moldau/protocol";
 import { AclOperation, AclPermission, AclPatternType, AclResourceType, wordOfCode } from "@moldau/security";
@@ -125,6 +126,10 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
   [ApiKey.AddRaftVoter, voter],
   [ApiKey.RemoveRaftVoter, voter],
   [ApiKey.UnregisterBroker, (_response: never, { brokerId }: UnregisterBrokerRequest) => [`node ${brokerId}`]],
+  [
+    ApiKey.UnregisterController,
+    (_response: never, { controllerId }: UnregisterControllerRequest) => [`node ${controllerId}`],
+  ],
 ]);
 
 interface Change {

@@ -1,4 +1,4 @@
-import { apis } from "@moldau/protocol";
+import { ApiKey, apis, type Reader } from "@moldau/protocol";
 import { describers } from "./call-audit";
 import { servedApis } from "./served-apis";
 
@@ -6,22 +6,25 @@ import { servedApis } from "./served-apis";
 
 const names = (text: string) => text.trim().split(/\s+/);
 const byGateway = names(`
-  AlterReplicaLogDirs DeleteGroups DeleteRecords DescribeDelegationToken IncrementalAlterConfigs LeaveGroup OffsetCommit
-  OffsetDelete WriteTxnMarkers`);
+  AlterReplicaLogDirs AlterShareGroupOffsets DeleteGroups DeleteRecords DeleteShareGroupOffsets DeleteShareGroupState
+  DescribeDelegationToken IncrementalAlterConfigs InitializeShareGroupState LeaveGroup OffsetCommit OffsetDelete
+  WriteShareGroupState WriteTxnMarkers`);
 /** The controller's own spec shows that it audits all that it serves. */
 const byController = names(`
   AddRaftVoter AlterClientQuotas AlterConfigs AlterPartitionReassignments AlterUserScramCredentials CreateAcls
   CreateDelegationToken CreatePartitions CreateTopics DeleteAcls DeleteTopics ElectLeaders ExpireDelegationToken
-  RemoveRaftVoter RenewDelegationToken UnregisterBroker UpdateFeatures`);
+  RemoveRaftVoter RenewDelegationToken UnregisterBroker UnregisterController UpdateFeatures`);
 const asAuthentication = names("SaslHandshake SaslAuthenticate");
 const routine = names(`
   AddOffsetsToTxn AddPartitionsToTxn ConsumerGroupHeartbeat EndTxn GetTelemetrySubscriptions Heartbeat InitProducerId
-  JoinGroup Produce PushTelemetry SyncGroup TxnOffsetCommit`);
+  JoinGroup Produce PushTelemetry ShareAcknowledge ShareFetch ShareGroupHeartbeat StreamsGroupHeartbeat
+  StreamsGroupTopologyDescriptionUpdate SyncGroup TxnOffsetCommit`);
 const readOnly = names(`
   ApiVersions ConsumerGroupDescribe DescribeAcls DescribeClientQuotas DescribeCluster DescribeConfigs DescribeGroups
   DescribeLogDirs DescribeProducers DescribeQuorum DescribeTopicPartitions DescribeTransactions
   DescribeUserScramCredentials Fetch FindCoordinator ListConfigResources ListGroups ListOffsets
-  ListPartitionReassignments ListTransactions Metadata OffsetFetch OffsetForLeaderEpoch`);
+  ListPartitionReassignments ListTransactions Metadata OffsetFetch OffsetForLeaderEpoch DescribeShareGroupOffsets
+  ReadShareGroupState ReadShareGroupStateSummary ShareGroupDescribe StreamsGroupDescribe`);
 
 const namesOf = (keys: Iterable<number>) => [...keys].map((key) => apis.get(key)!.name).sort();
 
@@ -30,4 +33,20 @@ it("every API is audited, routine work of producers and consumers, or read-only"
   expect(namesOf(servedApis.keys())).toEqual(
     [...byGateway, ...byController, ...asAuthentication, ...routine, ...readOnly].sort(),
   );
+});
+
+it("names the partitions whose share offsets were changed", () => {
+  const returning =
+    (message: object) =>
+    <T>(_read: (reader: Reader, version: number) => T) =>
+      message as T;
+  const partitions = [
+    { partitionIndex: 0, errorCode: 0 },
+    { partitionIndex: 1, errorCode: 3 },
+  ];
+  const exchange = {
+    request: returning({ groupId: "g" }),
+    response: returning({ responses: [{ topicName: "jobs", partitions }] }),
+  };
+  expect(describers.get(ApiKey.AlterShareGroupOffsets)!(exchange)).toEqual(["group g jobs-0"]);
 });

@@ -7,12 +7,20 @@ import {
   apis,
   chunksOf,
   readAlterReplicaLogDirsResponse,
+  readAlterShareGroupOffsetsRequest,
+  readAlterShareGroupOffsetsResponse,
   readDeleteGroupsResponse,
   readDeleteRecordsResponse,
+  readDeleteShareGroupOffsetsRequest,
+  readDeleteShareGroupOffsetsResponse,
+  readDeleteShareGroupStateRequest,
+  readDeleteShareGroupStateResponse,
   readDescribeDelegationTokenResponse,
   Reader,
   readIncrementalAlterConfigsRequest,
   readIncrementalAlterConfigsResponse,
+  readInitializeShareGroupStateRequest,
+  readInitializeShareGroupStateResponse,
   readLeaveGroupRequest,
   readLeaveGroupResponse,
   readOffsetCommitRequest,
@@ -20,6 +28,8 @@ import {
   readOffsetDeleteRequest,
   readOffsetDeleteResponse,
   readResponseHeader,
+  readWriteShareGroupStateRequest,
+  readWriteShareGroupStateResponse,
   readWriteTxnMarkersResponse,
 } from "@moldau/protocol";
 import { CountedLog } from "../counted-log";
@@ -37,6 +47,22 @@ const succeeded = <T extends { errorCode: number }>(results: readonly T[]): T[] 
 
 function partitionsOf(topic: string, partitions: readonly { partitionIndex: number; errorCode: number }[]): string[] {
   return succeeded(partitions).map(({ partitionIndex }) => `${topic}-${partitionIndex}`);
+}
+
+/** Nodes change share state without a gateway, so a request for it that arrives here is an administrator's. */
+function shareStateChange(
+  readRequest: (reader: Reader, version: number) => { groupId: string },
+  readResponse: (
+    reader: Reader,
+    version: number,
+  ) => { results: readonly { topicId: string; partitions: readonly { partition: number; errorCode: number }[] }[] },
+): Describe {
+  return ({ request, response }) => {
+    const { groupId } = request(readRequest);
+    return response(readResponse).results.flatMap(({ topicId, partitions }) =>
+      succeeded(partitions).map(({ partition }) => `group ${groupId} ${topicId}-${partition}`),
+    );
+  };
 }
 
 export const describers: ReadonlyMap<number, Describe> = new Map<number, Describe>([
@@ -115,6 +141,29 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
         .map((partition) => `group ${groupId} ${partition}`);
     },
   ],
+  [
+    ApiKey.AlterShareGroupOffsets,
+    ({ request, response }) => {
+      const { groupId } = request(readAlterShareGroupOffsetsRequest);
+      return response(readAlterShareGroupOffsetsResponse)
+        .responses.flatMap(({ topicName, partitions }) => partitionsOf(topicName, partitions))
+        .map((partition) => `group ${groupId} ${partition}`);
+    },
+  ],
+  [
+    ApiKey.DeleteShareGroupOffsets,
+    ({ request, response }) => {
+      const { groupId } = request(readDeleteShareGroupOffsetsRequest);
+      const { responses } = response(readDeleteShareGroupOffsetsResponse);
+      return succeeded(responses).map(({ topicName }) => `group ${groupId} ${topicName}`);
+    },
+  ],
+  [
+    ApiKey.InitializeShareGroupState,
+    shareStateChange(readInitializeShareGroupStateRequest, readInitializeShareGroupStateResponse),
+  ],
+  [ApiKey.WriteShareGroupState, shareStateChange(readWriteShareGroupStateRequest, readWriteShareGroupStateResponse)],
+  [ApiKey.DeleteShareGroupState, shareStateChange(readDeleteShareGroupStateRequest, readDeleteShareGroupStateResponse)],
 ]);
 
 export class CallAudit {
