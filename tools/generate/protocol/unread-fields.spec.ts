@@ -6,6 +6,10 @@ import { unreadFields } from "./unread-fields";
 const replication = "brokers replicate by a protocol of their own";
 const generic = "read by voterApi, through a type parameter";
 const iterated = "read by assignmentOf, which takes any iterable";
+const shareState = "read through the shape that all requests for share state have";
+const acknowledgements = "read through the shape that ShareFetch and ShareAcknowledge share";
+const subtopology = "read through the type of the stored topology";
+const noPlugin = "the request is rejected, as in Kafka without a plugin";
 
 /** Requests that are refused whatever they say: there are no ACLs, and no listener uses SASL. */
 const refused: ReadonlySet<number> = new Set([
@@ -21,13 +25,38 @@ const ignored: Readonly<Record<string, string>> = {
   "AddRaftVoterRequest.clusterId": generic,
   "ConsumerGroupHeartbeatRequestTopicPartitions.partitions": iterated,
   "ConsumerGroupHeartbeatRequestTopicPartitions.topicId": iterated,
+  "DeleteShareGroupStateRequest.groupId": shareState,
+  "DeleteShareGroupStateRequest.topics": shareState,
   "FetchRequest.clusterId": replication,
   "FetchRequestFetchPartition.highWatermark": replication,
   "FetchRequestFetchPartition.replicaDirectoryId": replication,
   "FetchRequestReplicaState.replicaEpoch": replication,
+  "InitializeShareGroupStateRequest.groupId": shareState,
+  "InitializeShareGroupStateRequest.topics": shareState,
   "ListOffsetsRequestListOffsetsPartition.maxNumOffsets": "version 0 gets one offset at most",
   "OffsetForLeaderEpochRequest.replicaId": "consumers and followers get the same answer",
+  "ReadShareGroupStateRequest.groupId": shareState,
+  "ReadShareGroupStateRequest.topics": shareState,
+  "ReadShareGroupStateSummaryRequest.groupId": shareState,
+  "ReadShareGroupStateSummaryRequest.topics": shareState,
   "RemoveRaftVoterRequest.clusterId": generic,
+  "ShareAcknowledgeRequestAcknowledgementBatch.acknowledgeTypes": acknowledgements,
+  "ShareAcknowledgeRequestAcknowledgementBatch.firstOffset": acknowledgements,
+  "ShareAcknowledgeRequestAcknowledgementBatch.lastOffset": acknowledgements,
+  "ShareFetchRequestAcknowledgementBatch.acknowledgeTypes": acknowledgements,
+  "ShareFetchRequestAcknowledgementBatch.firstOffset": acknowledgements,
+  "ShareFetchRequestAcknowledgementBatch.lastOffset": acknowledgements,
+  "StreamsGroupHeartbeatRequestSubtopology.copartitionGroups": subtopology,
+  "StreamsGroupHeartbeatRequestSubtopology.repartitionSinkTopics": subtopology,
+  "StreamsGroupHeartbeatRequestSubtopology.repartitionSourceTopics": subtopology,
+  "StreamsGroupHeartbeatRequestSubtopology.sourceTopics": subtopology,
+  "StreamsGroupHeartbeatRequestSubtopology.stateChangelogTopics": subtopology,
+  "StreamsGroupHeartbeatRequestSubtopology.subtopologyId": subtopology,
+  "StreamsGroupTopologyDescriptionUpdateRequest.memberId": noPlugin,
+  "StreamsGroupTopologyDescriptionUpdateRequest.topologyDescription": noPlugin,
+  "StreamsGroupTopologyDescriptionUpdateRequest.topologyEpoch": noPlugin,
+  "WriteShareGroupStateRequest.groupId": shareState,
+  "WriteShareGroupStateRequest.topics": shareState,
 };
 
 it("every field of a served request is read, or listed here with its reason", () => {
