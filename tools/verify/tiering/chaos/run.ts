@@ -236,14 +236,17 @@ withMinio(async (minio) => {
     const workload = new Workload(cluster.bootstrap);
     await workload.start();
     await injectFaults(cluster, bucket, admin, workload);
+    const localStarts = () =>
+      admin.offsetsFor(
+        [0, 1, 2].map((partition) => ({ topic: EVENTS.topic, partition, timestamp: "earliest-local" as const })),
+      );
+    // On a slow machine, the faults end before every partition has uploaded and deleted a segment.
+    const hasRemoteRecords = async () => (await localStarts()).every(({ offset }) => offset > 0);
+    await eventually(async () => assert(await hasRemoteRecords(), "no record is only in the bucket"), {
+      timeoutMs: 60_000,
+    });
     await workload.stop();
-    const local = await admin.offsetsFor(
-      [0, 1, 2].map((partition) => ({ topic: EVENTS.topic, partition, timestamp: "earliest-local" as const })),
-    );
-    assert(
-      local.every(({ offset }) => offset > 0),
-      "no record is only in the bucket",
-    );
+    const local = await localStarts();
     const former = await contentsOf(cluster);
     checkAcknowledged(workload, former);
     say(
