@@ -1,5 +1,12 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { createAdmin, createConsumer, createProducer, createTransactionalProducer, KafkaError } from "@moldau/client";
+import {
+  createAdmin,
+  createConsumer,
+  createProducer,
+  createShareConsumer,
+  createTransactionalProducer,
+  KafkaError,
+} from "@moldau/client";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { Kafka, logLevel } from "kafkajs";
 
@@ -128,6 +135,25 @@ it.each(["classic", "consumer"] as const)("expires a member with the %s protocol
   await cluster.expireMember("g");
   while (events.length < 3) await consumer.poll(10);
   expect(events).toEqual(["assigned", "lost", "assigned"]);
+});
+
+it("waits for a share group's acknowledgements, expires its member, and deletes it", async () => {
+  await cluster.createTopics({ a: { records: ["1"] } });
+  await using admin = createAdmin(cluster.client);
+  await using consumer = createShareConsumer({ ...cluster.client, groupId: "s", offsetReset: "earliest" });
+  await consumer.subscribe(["a"]);
+  const [job] = await consumer.poll(20_000);
+  await expect(cluster.waitForGroup("s", { timeoutMs: 300 })).rejects.toThrow("after 300 ms");
+  consumer.acknowledge(job!, "accept");
+  await consumer.commit();
+  await cluster.waitForGroup("s");
+  const [before] = await admin.describeShareGroups(["s"]);
+  expect(await cluster.expireMember("s")).toBe(before!.members[0]!.memberId);
+  const [after] = await admin.describeShareGroups(["s"]);
+  expect(after!.groupEpoch).toBeGreaterThan(before!.groupEpoch);
+  await consumer.close();
+  await cluster.reset();
+  expect(await admin.listGroups()).toEqual([]);
 });
 
 it("names the remedy for a call that cannot work", async () => {
