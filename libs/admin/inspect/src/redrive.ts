@@ -166,7 +166,7 @@ class Redrive {
     return offset < (progress.get(partition) ?? 0);
   }
 
-  /** A producer would create a missing topic, with settings that nobody has chosen. */
+  /** A producer would create a missing topic, with the cluster's default settings. */
   private async target(name: string, letter: IncomingRecord): Promise<TopicDescription> {
     try {
       if (!this.targets.has(name)) this.targets.set(name, (await this.admin.describeTopics([name]))[0]!);

@@ -39,7 +39,7 @@ export async function setOffsetReset(cluster: Cluster, groupId: string, value: "
   });
 }
 
-/** A warning if the group is about to skip records because nobody has chosen where it starts. */
+/** A warning if the group is about to skip records because its start position is not configured. */
 export async function skippedRecordsWarning(
   cluster: Cluster,
   groupId: string,
