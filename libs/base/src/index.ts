@@ -22,3 +22,4 @@ export * from "./steps";
 export * from "./timer-ms";
 export * from "./topic-name";
 export { formatProperties, parseProperties, type PropertiesEntry } from "./properties";
+export { isServiceTopic } from "./service-topics";

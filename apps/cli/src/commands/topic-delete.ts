@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { isServiceTopic, KafkaError } from "@moldau/base";
 import type { Command } from "commander";
 import { examples, hasCode, type Session } from "@moldau/admin-kit";
 import { addPatternOptions, chooseNames, type PatternOptions } from "../by-pattern";
@@ -7,9 +7,6 @@ import { unknownTopic } from "../nearest";
 interface Options extends PatternOptions {
   ifExists?: boolean;
 }
-
-/** The registry, the SQL server and Connect keep their state in these topics. They can be deleted only by name. */
-const SERVICE_TOPICS = /^(_schemas$|_moldau-)/;
 
 export function topicDelete(parent: Command, session: Session): void {
   addPatternOptions(parent.command("delete"))
@@ -29,7 +26,7 @@ export function topicDelete(parent: Command, session: Session): void {
 async function run(session: Session, args: readonly string[], options: Options): Promise<void> {
   const topics = await chooseNames(session, { noun: "topic", args, options }, async () => {
     const all = await session.withAdmin((admin) => admin.listTopics());
-    return all.filter(({ name, internal }) => !internal && !SERVICE_TOPICS.test(name)).map(({ name }) => name);
+    return all.filter(({ name, internal }) => !internal && !isServiceTopic(name)).map(({ name }) => name);
   });
   if (topics === undefined) return;
   const results: { name: string; deleted: boolean }[] = [];

@@ -1,10 +1,9 @@
+import { isServiceTopic } from "@moldau/base";
 import { type Admin, KafkaClientError, KafkaError } from "@moldau/client";
 import type { ClusterFacts } from "../control";
 import { membersOf } from "./groups";
 import { resetServices } from "./reset-services";
 
-/** The services keep their state in these topics. */
-const SERVICE_TOPICS = /^(_schemas$|_moldau-)/;
 /** The services elect their leaders in groups of other protocol types. */
 const CLIENT_PROTOCOLS = ["", "consumer", "share", "streams"];
 
@@ -13,7 +12,7 @@ export async function deleteEverything(admin: Admin, facts: ClusterFacts): Promi
   const [topics, groups] = await Promise.all([admin.listTopics(), admin.listGroups()]);
   const ofClients = groups.filter(({ protocolType }) => CLIENT_PROTOCOLS.includes(protocolType));
   await Promise.all(ofClients.map((group) => deleteGroup(admin, group)));
-  const names = topics.filter(({ name, internal }) => !internal && !SERVICE_TOPICS.test(name)).map(({ name }) => name);
+  const names = topics.filter(({ name, internal }) => !internal && !isServiceTopic(name)).map(({ name }) => name);
   for (const { error } of await admin.deleteTopics(names)) {
     if (error !== null && error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION) throw new Error(error.message);
   }
