@@ -119,22 +119,26 @@ async function isServed(topic: Topic): Promise<boolean> {
 }
 
 const waitMs = 50;
-const readyTimeoutMs = 120_000;
+const createTimeoutMs = 120_000;
+/** Each replica flushes its first files, and all brokers share one disk. */
+const replicaTimeoutMs = 10;
 
 /** Creates a topic and waits until all of its partitions are served. */
 export async function makeTopic(bootstrap: string, plan: TopicPlan): Promise<Topic> {
   let code = await createTopic(bootstrap, plan);
   // Behind a gateway, Metadata lists coordinators too: a cluster can look complete before its brokers are.
-  for (const deadline = performance.now() + readyTimeoutMs; performance.now() < deadline;) {
+  for (const deadline = performance.now() + createTimeoutMs; performance.now() < deadline;) {
     if (code !== KafkaError.INVALID_REPLICATION_FACTOR) break;
     await new Promise((resolve) => setTimeout(resolve, waitMs));
     code = await createTopic(bootstrap, plan);
   }
   if (code !== KafkaError.NONE) throw new Error(`topic ${plan.name} was not created: error ${code}`);
+  const readyTimeoutMs = createTimeoutMs + replicaTimeoutMs * plan.partitions * plan.replicationFactor;
   for (const deadline = performance.now() + readyTimeoutMs; performance.now() < deadline;) {
     const topic = await findTopic(bootstrap, plan.name, plan.partitions);
     if (topic !== undefined && (await isServed(topic))) return topic;
-    await new Promise((resolve) => setTimeout(resolve, waitMs));
+    // Asking about thousands of partitions costs the brokers time that they need to create them.
+    await new Promise((resolve) => setTimeout(resolve, Math.max(waitMs, plan.partitions / 5)));
   }
   throw new Error(`topic ${plan.name} was not served after ${readyTimeoutMs / 1000} s`);
 }
