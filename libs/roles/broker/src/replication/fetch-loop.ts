@@ -304,7 +304,9 @@ export class FetchLoop {
         return;
       }
       const leaderStart = await ask(EARLIEST_LOCAL);
-      if (leaderStart === undefined || leaderStart <= log.logEndOffset) return;
+      if (leaderStart === undefined || leaderStart < log.logEndOffset) return;
+      // The leader of a tiered partition also rejects a log that ends at its local log start offset.
+      if (leaderStart === log.logEndOffset && !hosted.settings.tier.isTiered) return;
       await this.#options.tiering.restartFollower(hosted, leaderStart);
       telemetry.log[hosted.settings.tier.isTiered ? "info" : "warn"](
         { partition: hosted.name, at: hosted.log.logStartOffset },

@@ -214,6 +214,7 @@ function checkOffset(one: PartitionRead): StepResult {
   setBounds(one);
   if (request.replicaId < 0 && hosted.isRemote(fetchOffset)) return undefined;
   if (fetchOffset < replica.logStartOffset) return refuse(one, KafkaError.OFFSET_OUT_OF_RANGE);
+  if (mustRestartFromBucket(one)) return refuse(one, KafkaError.OFFSET_OUT_OF_RANGE);
   if (asked.lastFetchedEpoch >= 0) {
     const { lastFetchedEpoch } = asked;
     const diverging = divergence({ lastFetchedEpoch, fetchOffset }, log.endOffsetForEpoch(lastFetchedEpoch));
@@ -227,6 +228,19 @@ function checkOffset(one: PartitionRead): StepResult {
   }
   const outOfRange = replica.checkOffset(fetchOffset);
   return outOfRange === KafkaError.NONE ? undefined : refuse(one, outOfRange);
+}
+
+/**
+ * The leader epochs below the local log start offset are not cached, so a log that ends exactly there cannot be checked for
+ * divergence. Its producers' state may then be wrong. The log of an in-sync replica is committed up to that offset.
+ */
+function mustRestartFromBucket({
+  request: { replicaId },
+  asked,
+  hosted: { replica, settings },
+}: PartitionRead): boolean {
+  const endsAtLocalStart = asked.fetchOffset === replica.logStartOffset && asked.logStartOffset < asked.fetchOffset;
+  return endsAtLocalStart && replicaId >= 0 && settings.tier.isTiered && !replica.isr.has(replicaId);
 }
 
 function setBounds({ request, result, hosted }: PartitionRead): void {

@@ -26,6 +26,11 @@ async function history(configs: Record<string, string> = {}): Promise<Uuid> {
   return topicId;
 }
 
+async function appendUnreplicated(nodeId: number, topicId: Uuid, count: number): Promise<void> {
+  const records = [{ value: Buffer.from("lost"), timestamp: FIRST_MS }];
+  for (let i = 0; i < count; i++) await appendTo(cluster, nodeId, topicId, buildBatch({ records }), { acks: 1 });
+}
+
 async function deleteRecords(topicId: Uuid, offset: number) {
   const request = { timeoutMs: 5_000, partitions: [{ topicId, partition: 0, offset }] };
   return (await cluster.broker(1).deleteRecords(request, noContext)).partitions[0]!;
@@ -166,6 +171,26 @@ it.each(["false", "true"])(
   },
 );
 
+it("takes the producers from the bucket if a diverged replica ends exactly at the leader's local start", async () => {
+  await Promise.all([cluster.startBroker(1), cluster.startBroker(2)]);
+  const topicId = cluster.createTopic("t", 1, [2, 1], tiered);
+  await cluster.stopBroker(1);
+  await appendUnreplicated(2, topicId, 10);
+  await cluster.stopBroker(2);
+  cluster.elect(topicId, 0, 1, [1]);
+  await cluster.startBroker(1);
+  await eventually(async () => expect(await cluster.offset(1, topicId, -1)).toBe(0));
+  const first = () => transactionalBatch("v0", { producerId: 7, baseSequence: 0, transactional: false });
+  await appendTo(cluster, 1, topicId, first());
+  await cluster.produce(1, topicId, 1, 12);
+  await cluster.untilLocalStart(1, topicId, 10);
+  await cluster.startBroker(2);
+  await eventually(() => expect(cluster.image.partition(topicId, 0)!.isr).toContain(2));
+  cluster.elect(topicId, 0, 2);
+  await eventually(async () => expect(await cluster.offset(2, topicId, -1)).toBe(12));
+  expect(await appendTo(cluster, 2, topicId, first())).toBe(0);
+});
+
 it("continues from the bucket after an unclean election, and ends the transactions that are open there", async () => {
   await cluster.startBroker(1);
   const topicId = cluster.createTopic("t", 1, [1, 2], { ...tiered, "moldau.remote.upload.interval.ms": "0" });
@@ -197,15 +222,7 @@ it("keeps the bucket's records if an unclean leader has others at the same offse
   await Promise.all([cluster.startBroker(1), cluster.startBroker(2)]);
   const topicId = cluster.createTopic("t", 1, [2, 1], tiered);
   await cluster.stopBroker(1);
-  for (let i = 0; i < 14; i++) {
-    await appendTo(
-      cluster,
-      2,
-      topicId,
-      buildBatch({ records: [{ value: Buffer.from("lost"), timestamp: FIRST_MS }] }),
-      { acks: 1 },
-    );
-  }
+  await appendUnreplicated(2, topicId, 14);
   await cluster.stopBroker(2);
   cluster.elect(topicId, 0, 1, [1]);
   await cluster.startBroker(1);
