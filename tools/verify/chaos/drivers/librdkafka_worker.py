@@ -3,6 +3,7 @@
 Its task, history and messages are those of ../workers; see ../clients.ts.
 """
 
+import contextlib
 import json
 import os
 import random
@@ -34,6 +35,22 @@ def note_error(error):
     if progress.get("error") != str(error):
         progress["error"] = str(error)
         print(f"{task['process']} at {now_ms()}: {error}", file=sys.stderr, flush=True)
+
+
+@contextlib.contextmanager
+def exit_if_hung(call, timeout_s):
+    """Exits if a call outlasts its own timeout by far; the run then starts the client again, as a supervisor would."""
+
+    def give_up():
+        note_error(f"{call} has ignored its timeout of {timeout_s} s")
+        os._exit(1)
+
+    timer = threading.Timer(timeout_s + 15, give_up)
+    timer.start()
+    try:
+        yield
+    finally:
+        timer.cancel()
 
 
 def listen():
@@ -179,9 +196,14 @@ class Transactions:
         self.instances = 0
         self.values = 0
         self.number = 0
+        self.client = None
         self.begin_anew()
 
     def begin_anew(self):
+        if self.client is not None:
+            # Without their delivery reports, the sends of the failed transaction would count as not acknowledged.
+            with contextlib.suppress(KafkaException):
+                self.client.flush(15)
         self.name = f"{task['process']}#{self.instances}"
         self.instances += 1
         self.sequence = 0
@@ -388,9 +410,11 @@ def transformer():
             ]
             for commit in commits:
                 record({**commit, "outcome": {"kind": "unknown"}})
-            transactions.client.send_offsets_to_transaction(
-                [TopicPartition(topic, at, offset) for (topic, at), offset in ends.items()], metadata, 30
-            )
+            # librdkafka waits for ever for a coordinator that has left the metadata (confluentinc/librdkafka#5511).
+            with exit_if_hung("send_offsets_to_transaction", 30):
+                transactions.client.send_offsets_to_transaction(
+                    [TopicPartition(topic, at, offset) for (topic, at), offset in ends.items()], metadata, 30
+                )
             for commit in commits:
                 record({**commit, "outcome": {"kind": "acked", "endMs": now_ms()}})
                 progress["committed"] += 1
