@@ -91,7 +91,7 @@ export function nextProposal(leader: LeaderState, view: LeaderView): ReadonlySet
     inSync.unanswered = false;
     return inSync.proposed;
   }
-  const proposed = wantedIsr(leader, view);
+  const proposed = wantedIsr(leader, view) ?? (leader.isRecoveryUnreported ? inSync.isr : undefined);
   if (!proposed) return undefined;
   const { isr } = inSync;
   leader.inSync = { kind: "pending", isr, proposed, maximal: new Set([...isr, ...proposed]), unanswered: false };

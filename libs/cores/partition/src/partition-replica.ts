@@ -225,7 +225,7 @@ export class PartitionReplica {
     const first = this.#partitionEpoch < 0;
     if (!first && assignment.leaderEpoch < state.leaderEpoch) return { kind: "unchanged" };
     if (!first && assignment.partitionEpoch <= this.#partitionEpoch) return { kind: "unchanged" };
-    const { leaderEpoch, leaderId } = assignment;
+    const { leaderEpoch, leaderId, isRecovering: isRecoveryUnreported = false } = assignment;
     // A coordinator's verification may be outdated if another replica has led meanwhile.
     if (leaderEpoch !== state.leaderEpoch) this.#producerState.clearVerifications();
     if (leaderEpoch !== state.leaderEpoch || leaderId !== this.nodeId) this.#endStreams("leader-epoch-changed", nowMs);
@@ -243,6 +243,7 @@ export class PartitionReplica {
 
     if (state.role === "leader" && state.leaderEpoch === leaderEpoch) {
       trackFollowers(state.followers, { replicas: assignment.replicas, ownId: this.nodeId, isr }, nowMs);
+      state.isRecoveryUnreported = isRecoveryUnreported;
       this.#settleIsr(isr, nowMs);
       return { kind: "isr-changed" };
     }
@@ -250,7 +251,8 @@ export class PartitionReplica {
     const followers = new Map<NodeId, FollowerProgress>();
     trackFollowers(followers, { replicas: assignment.replicas, ownId: this.nodeId, isr }, nowMs);
     const epochStartOffset = this.#log.assignedEnd;
-    this.#state = { role: "leader", leaderEpoch, epochStartOffset, followers, inSync: { kind: "settled", isr } };
+    const inSync = { kind: "settled", isr } as const;
+    this.#state = { role: "leader", leaderEpoch, epochStartOffset, followers, inSync, isRecoveryUnreported };
     this.#effects.current.wakeReaders = true;
     this.#advanceHighWatermark(nowMs);
     return { kind: "became-leader", leaderEpoch, epochStartOffset };
@@ -413,6 +415,7 @@ export class PartitionReplica {
     if (answer.kind === "accepted") {
       if (answer.leaderEpoch !== state.leaderEpoch || answer.partitionEpoch <= this.#partitionEpoch) return;
       this.#partitionEpoch = answer.partitionEpoch;
+      state.isRecoveryUnreported = false;
       this.#settleIsr(new Set(answer.isr), nowMs);
     } else if (state.inSync.kind === "pending" && this.#partitionEpoch === proposal.partitionEpoch) {
       if (answer.kind === "unknown") state.inSync.unanswered = true;

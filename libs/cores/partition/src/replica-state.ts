@@ -26,6 +26,8 @@ export type ReplicaState =
       epochStartOffset: number;
       followers: Map<NodeId, FollowerProgress>;
       inSync: InSync;
+      /** The controller has the partition as recovering. Any accepted proposal ends that state (KIP-704). */
+      isRecoveryUnreported: boolean;
     }
   | {
       role: "follower";
@@ -82,6 +84,8 @@ export interface Assignment {
   partitionEpoch: number;
   replicas: readonly NodeId[];
   isr: readonly NodeId[];
+  /** The leader has to report its recovery, also if its ISR stays as it is. */
+  isRecovering?: boolean;
 }
 
 /** The result of an assignment. */

@@ -3,6 +3,7 @@ import type { NodeRegistration, RoleContext } from "@moldau/host";
 import {
   ConfigResourceType,
   isActive,
+  LeaderRecoveryState,
   type MetadataDelta,
   type MetadataImage,
   type PartitionImage,
@@ -313,7 +314,7 @@ export class MetadataApplier {
   #assign(hosted: HostedPartition): void {
     if (!this.#isRegistered) return;
     hosted.step(() => {
-      const { context, fetchers, directories, moves, tiering } = this.#options;
+      const { context, fetchers, directories, isrChanges, moves, tiering } = this.#options;
       const image: PartitionImage | undefined = context.observer.image.partition(hosted.topicId, hosted.partition);
       if (!image || hosted.isRemoved) return;
       if (this.#isOffline(hosted)) return fetchers.unfollow(hosted);
@@ -327,8 +328,12 @@ export class MetadataApplier {
         return hosted.settle();
       }
       const nowMs = context.clock.nowMs();
-      const transition = hosted.replica.assign({ leaderId, leaderEpoch, partitionEpoch, replicas, isr }, nowMs);
+      // Only tiered storage acts on this state: the leader would wait for the store again after each restart.
+      const isRecovering = image.leaderRecoveryState === LeaderRecoveryState.RECOVERING && tiering.leads(hosted);
+      const assignment = { leaderId, leaderEpoch, partitionEpoch, replicas, isr, isRecovering };
+      const transition = hosted.replica.assign(assignment, nowMs);
       hosted.settle();
+      if (isRecovering) isrChanges.note(hosted);
       const { log } = context.telemetry;
       switch (transition.kind) {
         case "became-leader": {

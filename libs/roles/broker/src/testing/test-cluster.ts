@@ -334,11 +334,14 @@ export class TestCluster {
       partitions: !this.acceptsIsrChanges
         ? []
         : request.partitions.map((change) => {
-            const { topicId, partition } = change;
+            const { topicId, partition, leaderRecoveryState } = change;
             const before = this.image.partition(topicId, partition)!;
             const fits = before.leaderEpoch === change.leaderEpoch && before.partitionEpoch === change.partitionEpoch;
             const isr = change.newIsr.map(({ brokerId }) => brokerId);
-            if (fits) this.apply([record("PartitionChangeRecord", { topicId, partitionId: partition, isr })]);
+            if (fits)
+              this.apply([
+                record("PartitionChangeRecord", { topicId, partitionId: partition, isr, leaderRecoveryState }),
+              ]);
             const now = this.image.partition(topicId, partition)!;
             return {
               topicId,

@@ -251,6 +251,21 @@ it("copies a compacted log again after compaction, and downloads it to an empty 
   await cluster.produce(2, topicId, 23, 24);
 });
 
+it("reports its recovery without a follower, and then leads after a restart while the store is down", async () => {
+  const topicId = await history();
+  await cluster.stopBroker(1);
+  cluster.electUncleanly(topicId, 2);
+  cluster.apply([record("PartitionChangeRecord", { topicId, partitionId: 0, replicas: [2, 1] })]);
+  await cluster.startBroker(2);
+  await eventually(() =>
+    expect(cluster.image.partition(topicId, 0)).toMatchObject({ leaderRecoveryState: 0, isr: [2] }),
+  );
+  await cluster.stopBroker(2);
+  cluster.intercept = down;
+  await cluster.startBroker(2);
+  await eventually(async () => expect(await cluster.offset(2, topicId, -1)).toBe(50));
+});
+
 it("rejects a store without conditional writes and wrong credentials at startup, but not a store that is down", async () => {
   const { openStore } = cluster.tiering;
   cluster.intercept = () => Promise.reject(new ObjectStoreError("denied", "the secret key is wrong"));

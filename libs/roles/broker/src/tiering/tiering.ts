@@ -102,6 +102,11 @@ export class Tiering {
     return !catchUp;
   }
 
+  /** Whether this broker leads the partition, and the partition uses the bucket. */
+  leads(hosted: HostedPartition): boolean {
+    return this.#tasks.has(hosted);
+  }
+
   /** The topic's settings have changed. Returns whether the partition has to be assigned again. */
   noteSettings(hosted: HostedPartition): boolean {
     const task = this.#tasks.get(hosted);
