@@ -46,7 +46,7 @@ export const tieringTopicRows: readonly ConfigDefinition[] = [
     "boolean",
     "remote.log.delete.on.disable",
     false,
-    "Allows remote.storage.enable to be set to false, which deletes the remote segments.",
+    "Allows remote.storage.enable to be set to false, which deletes the remote segments. With remote.log.copy.disable, it deletes the copy of a compacted topic.",
   ),
   define(
     "long",
@@ -93,7 +93,7 @@ export const tieringBrokerRows: readonly ConfigDefinition[] = [
     "long",
     "moldau.remote.storage.sweep.interval.ms",
     6 * 3_600_000,
-    "How often brokers list the bucket to delete objects that no manifest references.",
+    "How often brokers list the bucket to delete objects that no manifest references, and to find lost ones.",
     { min: 1 },
   ),
   define(

@@ -266,6 +266,22 @@ it("reports its recovery without a follower, and then leads after a restart whil
   await eventually(async () => expect(await cluster.offset(2, topicId, -1)).toBe(50));
 });
 
+it("deletes the copy of a compacted topic on request, and keeps the local log", async () => {
+  await cluster.startBroker(1);
+  const topicId = cluster.createTopic("t", 1, [1], {
+    "cleanup.policy": "compact",
+    "moldau.remote.upload.interval.ms": "0",
+  });
+  await cluster.produce(1, topicId, 0, 2);
+  await eventually(async () => expect((await cluster.manifest(topicId))?.endOffset).toBe(2));
+  cluster.configure("t", "remote.log.copy.disable", "true");
+  cluster.configure("t", "remote.log.delete.on.disable", "true");
+  await eventually(async () => expect(await cluster.keys("segments/")).toEqual([]));
+  await cluster.produce(1, topicId, 2, 3);
+  expect(await cluster.manifest(topicId)).toMatchObject({ mode: "disabled", segments: [] });
+  expect(await consume(1, topicId)).toEqual(values(0, 3));
+});
+
 it("rejects a store without conditional writes and wrong credentials at startup, but not a store that is down", async () => {
   const { openStore } = cluster.tiering;
   cluster.intercept = () => Promise.reject(new ObjectStoreError("denied", "the secret key is wrong"));

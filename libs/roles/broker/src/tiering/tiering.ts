@@ -177,6 +177,7 @@ export class Tiering {
   /** A restore starts `__transaction_state` empty, so it needs no copy. */
   #modeOf({ settings, topic }: HostedPartition): TaskMode | undefined {
     if (settings.tier.isTiered) return "tiered";
+    if (settings.tier.isCopyDisabled && settings.tier.deletesOnDisable) return undefined;
     const isState = settings.compacted || topic === SHARE_GROUP_STATE_TOPIC;
     return this.#isEnabled && isState && topic !== TRANSACTION_STATE_TOPIC ? "copy" : undefined;
   }
