@@ -1,6 +1,7 @@
 export * from "./documents";
 export * from "./keys";
 export * from "./local-log";
+export * from "./losses";
 export * from "./manifest";
 export * from "./retention";
 export * from "./segment-index";

@@ -1,7 +1,11 @@
+import type { ObjectEntry } from "@moldau/object-store";
 import {
+  bucketPartitionOf,
   isOrphan,
   localStartAfterRetention,
   logStartAfterRetention,
+  type Loss,
+  lossOf,
   type Manifest,
   type RemoteSegment,
   withLogStart,
@@ -58,30 +62,48 @@ export class Expiry {
   async deleteDropped(): Promise<void> {
     const { objects } = this.#led;
     for (const { manifest, startOffset } of this.#dropped.splice(0)) {
-      await objects.delete(await this.#keysOf(manifest, startOffset));
+      await objects.delete((await this.#contentsOf(manifest, startOffset)).keys);
     }
   }
 
-  /** Deletes what failed uploads, earlier leaders and interrupted deletions have left. No upload may be running. */
-  async sweep(): Promise<void> {
+  /**
+   * Deletes what failed uploads, earlier leaders and interrupted deletions have left, and returns what the bucket has
+   * lost. No upload may be running.
+   */
+  async sweep(): Promise<Loss | undefined> {
     const { objects, writer, shared } = this.#led;
     const manifest = await writer.claim();
-    await shared.chores.run(async () => {
-      const holder = {
-        claimNumber: manifest.claim.number,
-        referenced: new Set(await this.#keysOf(manifest, Infinity)),
-      };
-      await objects.delete((await objects.list()).map(({ key }) => key).filter((key) => isOrphan(key, holder)));
+    return shared.chores.run(async () => {
+      const { segments, keys } = await this.#contentsOf(manifest, Infinity);
+      const holder = { claimNumber: manifest.claim.number, referenced: new Set(keys) };
+      const listed = await objects.list();
+      await objects.delete(listed.map(({ key }) => key).filter((key) => isOrphan(key, holder)));
+      const loss = this.#lossOf(segments, listed);
+      // A later leader may have deleted the segments.
+      const isLeader = async () => (await objects.manifestIfAny())?.manifest.claim.number === holder.claimNumber;
+      return loss && (await isLeader()) ? loss : undefined;
     });
   }
 
-  /** The keys of the segments and pages that end at or below `endOffset`. */
-  async #keysOf(manifest: Manifest, endOffset: number): Promise<string[]> {
+  /** False if the segment's objects are back, or the manifest no longer needs them. */
+  async isStillLost({ segment }: Loss): Promise<boolean> {
+    const { objects, writer } = this.#led;
+    if (segment.endOffset <= (await writer.claim()).logStartOffset) return false;
+    return this.#lossOf([segment], await objects.list({ name: segment.name })) !== undefined;
+  }
+
+  #lossOf(segments: readonly RemoteSegment[], listed: readonly ObjectEntry[]): Loss | undefined {
+    const sizes = new Map(listed.map(({ key, sizeBytes }) => [key, sizeBytes]));
+    return lossOf(segments, { partition: bucketPartitionOf(this.#led.hosted), sizes });
+  }
+
+  /** The segments that end at or below `endOffset`, and the keys of those segments and of their pages. */
+  async #contentsOf(manifest: Manifest, endOffset: number): Promise<{ segments: RemoteSegment[]; keys: string[] }> {
     const { objects } = this.#led;
     const keysOf = ({ name }: RemoteSegment) => [objects.keyOf(name, "log"), objects.keyOf(name, "index")];
-    const keys: string[] = [];
-    for await (const segment of objects.segmentsOf(manifest, endOffset)) keys.push(...keysOf(segment));
+    const segments: RemoteSegment[] = [];
+    for await (const segment of objects.segmentsOf(manifest, endOffset)) segments.push(segment);
     const pages = manifest.pages.filter((page) => page.endOffset <= endOffset);
-    return [...keys, ...pages.map(({ name }) => objects.keyOf(name, "page"))];
+    return { segments, keys: [...segments.flatMap(keysOf), ...pages.map(({ name }) => objects.keyOf(name, "page"))] };
   }
 }

@@ -1,6 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import { bucketClaimOf } from "@moldau/metadata";
-import { bucketPartitionOf, type Claimant, emptied, type Manifest, relationTo } from "@moldau/tiering";
+import { bucketPartitionOf, type Claimant, emptied, type Loss, type Manifest, relationTo } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { continueFromBucket } from "./catch-up";
 import { Expiry } from "./expiry";
@@ -53,6 +53,8 @@ export class LeaderTask {
   #sweepDueMs = 0;
   #failures = 0;
   #problem: string | undefined;
+  /** What the last sweep has found missing. */
+  #lost: { loss: Loss; message: string | undefined } | undefined;
 
   constructor(shared: SharedTiering, { hosted, mode, leaderEpoch, catchUp }: TaskOptions) {
     this.hosted = hosted;
@@ -80,9 +82,9 @@ export class LeaderTask {
   get isStopped(): boolean {
     return this.#state === "stopped";
   }
-  /** Why the last round, or a recent read, failed. */
+  /** Why the last round or a recent read failed, or which segments are lost. */
   get problem(): string | undefined {
-    return this.#problem ?? this.remote.problem;
+    return this.#problem ?? this.#lost?.message ?? this.remote.problem;
   }
 
   /** Begins a round, unless one is running or it is too early. */
@@ -141,7 +143,7 @@ export class LeaderTask {
       const uploaded = await attempt("upload to remote storage", () => this.#uploader.uploadNext({ mayRoll }));
       hasUploaded = uploaded !== undefined;
       if (uploaded === "roll") mayRoll = false;
-      await attempt("delete objects in remote storage", () => this.#deleteObjects());
+      await attempt("check and delete objects in remote storage", () => this.#deleteObjects());
       this.#problem = problem;
       if (hasUploaded) problem = undefined;
     }
@@ -207,11 +209,23 @@ export class LeaderTask {
 
   async #deleteObjects(): Promise<void> {
     await this.#expiry.deleteDropped();
+    if (this.#lost && !(await this.#expiry.isStillLost(this.#lost.loss))) this.#sweepDueMs = 0;
     if (this.#nowMs() < this.#sweepDueMs) return;
     this.#sweepDueMs = Infinity;
     this.#sweepAfter("moldau.remote.storage.sweep.interval.ms");
-    await this.#expiry.sweep();
+    const loss = await this.#expiry.sweep();
+    if (loss) await this.#handleLoss(loss);
+    else this.#lost = undefined;
     if (this.mode === "disabled") void this.stop();
+  }
+
+  /** Only a copy can be repaired, because the leader still has all of its records. */
+  async #handleLoss(loss: Loss): Promise<void> {
+    const { hosted, objects } = this.#led;
+    this.#lost = { loss, message: this.#report(await objects.damaged(loss), "find all segments in remote storage") };
+    if (this.mode !== "copy" || hosted.settings.tier.isCopyDisabled) return;
+    await this.#uploader.recopy();
+    this.#lost = undefined;
   }
 
   #sweepAfter(intervalKey: string): void {

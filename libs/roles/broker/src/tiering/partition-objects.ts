@@ -60,8 +60,14 @@ export class PartitionObjects {
     // A manifest is written before all other objects, so it was either created just now, or lost.
     const created = await this.manifestIfAny();
     if (created) return created;
-    const location = await this.store.call(this.signal, (objects) => Promise.resolve(objects.location));
-    throw new DamagedObject(location, manifestKey(this.#partition), "is missing, although the partition has segments");
+    throw await this.damaged({
+      key: manifestKey(this.#partition),
+      defect: "is missing, although the partition has segments",
+    });
+  }
+
+  damaged({ key, defect }: { key: string; defect: string }): Promise<DamagedObject> {
+    return this.store.call(this.signal, ({ location }) => Promise.resolve(new DamagedObject(location, key, defect)));
   }
 
   manifestIfAny(): Promise<VersionedManifest | undefined> {
@@ -127,9 +133,9 @@ export class PartitionObjects {
     });
   }
 
-  /** All objects except the manifest, including the temporary files of a directory. */
-  list({ limit = Infinity } = {}): Promise<ObjectEntry[]> {
-    return listObjects(this.store, { prefix: objectsPrefix(this.#partition), signal: this.signal, limit });
+  /** All objects except the manifest, or those of one name, including the temporary files of a directory. */
+  list({ limit = Infinity, name = "" } = {}): Promise<ObjectEntry[]> {
+    return listObjects(this.store, { prefix: objectsPrefix(this.#partition) + name, signal: this.signal, limit });
   }
 
   delete(keys: readonly string[]): Promise<void> {

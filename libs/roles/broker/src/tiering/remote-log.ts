@@ -93,9 +93,10 @@ export class RemoteLog {
     );
   }
 
-  /** Why a recent read failed. */
+  /** Why a recent read failed, unless its records have been deleted since. */
   get problem(): string | undefined {
-    return this.#failureWithin(PROBLEM_KEPT_MS)?.message;
+    const failure = this.#failureWithin(PROBLEM_KEPT_MS);
+    return failure && (failure.offset < 0 || failure.offset >= this.logStartOffset) ? failure.message : undefined;
   }
 
   /** @throws StorageError if the store fails */

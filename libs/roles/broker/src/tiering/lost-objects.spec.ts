@@ -1,0 +1,103 @@
+// Objects that disappear from the bucket are noticed without a reader, and each remedy in the manual works.
+import type { Uuid } from "@moldau/base";
+import { eventually, noContext } from "../testing/test-cluster";
+import { tiered, TieredCluster, values } from "../testing/tiered-cluster";
+import { consumeCommitted } from "../testing/transactional";
+
+const compacted = { "cleanup.policy": "compact", "moldau.remote.upload.interval.ms": "0" };
+
+let cluster: TieredCluster;
+beforeEach(async () => {
+  cluster = new TieredCluster({ "moldau.remote.storage.sweep.interval.ms": "20" });
+  await cluster.startBroker(1);
+});
+afterEach(() => cluster.stop());
+
+const consume = async (nodeId: number, topicId: Uuid, from = 0) =>
+  (await consumeCommitted(cluster, nodeId, topicId, { from })).values;
+const problemOf = async (topicId: Uuid, nodeId = 1) => (await cluster.described(nodeId, topicId)).remoteError;
+const logs = async () => (await cluster.keys("segments/")).filter((key) => key.endsWith(".log"));
+
+describe("a tiered partition", () => {
+  /** Four remote segments of five records. */
+  async function history(): Promise<Uuid> {
+    const topicId = cluster.createTopic("t", 1, [1], tiered);
+    await cluster.produce(1, topicId, 0, 23);
+    await cluster.untilLocalStart(1, topicId, 20);
+    return topicId;
+  }
+
+  it("reports a lost segment with its offsets, until the object is back", async () => {
+    const topicId = await history();
+    const key = (await logs())[1]!;
+    const bytes = (await cluster.bucket.get(key))!;
+    await cluster.bucket.put(key, bytes.subarray(0, 10));
+    const problem = `${key} in /bucket has 10 bytes instead of ${bytes.length} (offsets 5 to 9)`;
+    await eventually(async () => expect(await problemOf(topicId)).toContain(problem));
+    await cluster.bucket.put(key, bytes);
+    await eventually(async () => expect(await problemOf(topicId)).toBeUndefined());
+  });
+
+  it("continues its uploads, and is healthy once DeleteRecords has passed the lost segments", async () => {
+    const topicId = await history();
+    const keys = await logs();
+    await cluster.stopBroker(1);
+    await cluster.bucket.deleteMany([keys[0]!, keys[2]!.replace(".log", ".index")]);
+    await cluster.startBroker(1);
+    const problem = "is missing (the first of 2 lost segments within offsets 0 to 14)";
+    await eventually(async () => expect(await problemOf(topicId)).toContain(problem));
+    await expect(consume(1, topicId)).rejects.toThrow("CORRUPT_MESSAGE");
+    await cluster.produce(1, topicId, 23, 28);
+    await cluster.untilLocalStart(1, topicId, 25);
+    const partitions = [{ topicId, partition: 0, offset: 15 }];
+    await cluster.broker(1).deleteRecords({ timeoutMs: 5_000, partitions }, noContext);
+    await eventually(async () => expect(await problemOf(topicId)).toBeUndefined());
+    expect(await consume(1, topicId, 15)).toEqual(values(15, 28));
+  });
+
+  it("begins with its local log after its manifest and segments were deleted", async () => {
+    const topicId = await history();
+    await cluster.stopBroker(1);
+    await cluster.bucket.deleteMany([...(await cluster.keys("manifests/")), ...(await cluster.keys("segments/"))]);
+    await cluster.startBroker(1);
+    await cluster.produce(1, topicId, 23, 28);
+    await cluster.untilLocalStart(1, topicId, 25);
+    expect(await cluster.offset(1, topicId, -2)).toBe(20);
+  });
+});
+
+describe("the copy of a compacted partition", () => {
+  async function copied(): Promise<Uuid> {
+    const topicId = cluster.createTopic("t", 1, [1], compacted);
+    await cluster.produce(1, topicId, 0, 3);
+    await eventually(async () => expect((await cluster.manifest(topicId))?.endOffset).toBe(3));
+    return topicId;
+  }
+
+  it("is uploaded again if it has lost a segment", async () => {
+    const topicId = await copied();
+    const lost = await logs();
+    await cluster.bucket.deleteMany(lost);
+    await eventually(async () =>
+      expect(lost.join()).not.toContain((await cluster.manifest(topicId))!.segments[0]!.name),
+    );
+    await cluster.stopBroker(1);
+    cluster.electUncleanly(topicId, 2);
+    await cluster.startBroker(2);
+    await eventually(async () => expect(await consume(2, topicId)).toEqual(values(0, 3)));
+  });
+
+  it("keeps an empty leader waiting if it is damaged, until the operator deletes it", async () => {
+    const topicId = await copied();
+    await cluster.stopBroker(1);
+    await cluster.bucket.deleteMany(await logs());
+    cluster.electUncleanly(topicId, 2);
+    await cluster.startBroker(2);
+    await eventually(async () => expect(await problemOf(topicId, 2)).toContain("is missing"));
+    expect(await cluster.offset(2, topicId, -1)).toBe("NOT_LEADER_OR_FOLLOWER");
+    await cluster.stopBroker(2);
+    await cluster.bucket.deleteMany([...(await cluster.keys("manifests/")), ...(await cluster.keys("segments/"))]);
+    await cluster.startBroker(2);
+    await eventually(async () => expect(await cluster.offset(2, topicId, -1)).toBe(0));
+  });
+});
