@@ -12,7 +12,8 @@ moldau up --restore performs a restore. See moldau bucket preview --help.
 `;
 
 const descriptions = {
-  preview: "Prints what a restore would bring back at this moment, and checks the encryption key.",
+  preview:
+    "Prints what a restore would bring back at this moment, and checks the encryption key. Exits with status 1 if objects are lost.",
   report: "Prints the report of the last restore: where each partition ends, and which group offsets were cut.",
 };
 
@@ -41,4 +42,5 @@ export async function bucketCommand([name, ...args]: readonly string[]): Promise
     throw new UsageError("the bucket has no finished restore; moldau bucket preview shows what one would bring back");
   }
   process.stdout.write(given.output === "json" ? `${JSON.stringify(report, undefined, 2)}\n` : reportText(report));
+  if (name === "preview" && report.partitions.some(({ problem }) => problem !== undefined)) process.exitCode = 1;
 }

@@ -43,6 +43,8 @@ type Correct = (log: AsyncIterable<readonly LoggedRecord[]>) => Promise<Correcti
 const PARTITIONS_AT_ONCE = 32;
 /** A coordinator's partition is read whole, and its latest records are kept in memory. */
 const SHARDS_AT_ONCE = 4;
+/** During a preview, a leader may delete the objects of a manifest that has just been read. */
+const PREVIEW_ATTEMPTS = 3;
 
 /** Fences the former leaders, and then cuts the positions of groups to the ends of their partitions. */
 export async function closePartitions(image: MetadataImage, options: ClosingOptions): Promise<ClosedPartitions> {
@@ -77,15 +79,19 @@ export async function closePartitions(image: MetadataImage, options: ClosingOpti
     ],
   ]);
 
-  async function close(place: PartitionPlace): Promise<void> {
+  async function close(place: PartitionPlace, attempt = 1): Promise<void> {
     const { topic, partition } = place;
     let stored: StoredPartition | undefined;
     let closed: ClosedPartition;
     try {
       stored = await open(place, options);
       const index = await stored?.lastIndex();
+      const problem = await stored?.loss();
+      // The leader of a copy has to download all of it, whereas a tiered partition serves its other segments.
+      if (problem !== undefined && stored?.manifest.mode === "copy") throw new DamagedPartition(problem);
       const correct = corrections.get(topic.name);
-      closed = describe(place, stored?.manifest, index);
+      const { report, found } = describe(place, stored?.manifest, index);
+      closed = { report: problem === undefined ? report : { ...report, problem }, found };
       if (stored && index && correct) positions.push(await appendCorrections(stored, { index, correct }, options));
     } catch (error) {
       if (!(error instanceof DamagedPartition)) throw error;
@@ -95,6 +101,8 @@ export async function closePartitions(image: MetadataImage, options: ClosingOpti
         found: { ...found, hasRecords: true },
       };
     }
+    const mayBeOutdated = options.generation === undefined && closed.report.problem !== undefined;
+    if (mayBeOutdated && attempt < PREVIEW_ATTEMPTS) return close(place, attempt + 1);
     byTopic.get(topic.id)![partition] = closed;
   }
 

@@ -10,7 +10,7 @@ export interface PartitionReport {
   readonly partition: number;
   /** tiered: the records stay in the bucket. copy: the leader downloads them. none: the partition begins empty. */
   readonly source: "tiered" | "copy" | "none" | "damaged";
-  /** For a damaged partition: which object is missing or corrupt. */
+  /** Which object is missing or corrupt. A damaged partition is unavailable, and a tiered one lacks only those records. */
   readonly problem?: string;
   readonly startOffset: number;
   /** The offset after the last restored record. */

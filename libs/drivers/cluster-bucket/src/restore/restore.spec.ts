@@ -2,7 +2,7 @@ import { bucketClaimOf, isRestoring, record } from "@moldau/metadata";
 import { type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { groupRecords } from "@moldau/protocol";
 import { type BatchDraft, buildBatch } from "@moldau/record-batch";
-import { bucketPartitionOf, fencingOf, manifestKey } from "@moldau/tiering";
+import { bucketPartitionOf, emptied, encodeManifest, fencingOf, manifestKey, objectKey } from "@moldau/tiering";
 import type { BucketSettings } from "../settings";
 import { uploadState } from "../state/upload-state";
 import {
@@ -192,3 +192,46 @@ it.each(["corrupt", "missing"])(
     expect(cutOffsets).toEqual([]);
   },
 );
+
+describe("a segment that the bucket has lost", () => {
+  async function logKeyOf(store: ObjectStore, topicId: string): Promise<string> {
+    const { manifest } = await partitionIn(store, topicId);
+    return objectKey(bucketPartitionOf({ topicId, partition: 0 }), manifest.segments[0]!.name, "log");
+  }
+
+  it.each([
+    ["tiered", "tiered", "lacks records"],
+    ["copy", "damaged", "cannot be restored"],
+  ] as const)(
+    "is reported for a partition in the mode %s, by a preview and a restore",
+    async (mode, source, effect) => {
+      const store = await formerBucket();
+      const batches = [buildBatch({ records: [{ value: Buffer.from("tea") }] })];
+      await uploadPartition(store, { topicId: ORDERS, mode, batches });
+      const key = await logKeyOf(store, ORDERS);
+      await store.delete(key);
+      for (const report of [
+        await previewRestore(optionsOf(store)),
+        await restore(newCluster("new"), optionsOf(store)),
+      ]) {
+        expect(report.partitions[1]).toMatchObject({ topic: "orders", source, endOffset: 1 });
+        expect(report.notes).toContain(`orders-0 ${effect}, because /bucket/${key} is missing (offsets 0 to 0).`);
+      }
+    },
+  );
+
+  it("is not reported if a running leader has deleted it during the preview", async () => {
+    const store = await formerBucket();
+    const key = await logKeyOf(store, ORDERS);
+    const manifestAt = manifestKey(bucketPartitionOf({ topicId: ORDERS, partition: 0 }));
+    const expired = encodeManifest(emptied((await partitionIn(store, ORDERS)).manifest, 3));
+    const getVersioned: ObjectStore["getVersioned"] = async (wanted) => {
+      const found = await store.getVersioned(wanted);
+      if (wanted === manifestAt) await store.put(manifestAt, expired).then(() => store.delete(key));
+      return found;
+    };
+    const { partitions } = await previewRestore(optionsOf({ ...store, getVersioned }));
+    expect(partitions[1]).toMatchObject({ source: "tiered", startOffset: 3 });
+    expect(partitions.flatMap(({ problem }) => problem ?? [])).toEqual([]);
+  });
+});

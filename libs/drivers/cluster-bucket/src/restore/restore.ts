@@ -101,8 +101,9 @@ async function planRestore(
   });
   const topics = [...image.topicsById.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   const partitions = topics.flatMap(({ id }) => byTopic.get(id)!.map(({ report }) => report));
-  for (const { topic, partition, problem } of partitions) {
-    if (problem !== undefined) notes.push(`${topic}-${partition} cannot be restored, because ${problem}.`);
+  for (const { topic, partition, source, problem } of partitions) {
+    const effect = source === "damaged" ? "cannot be restored" : "lacks records";
+    if (problem !== undefined) notes.push(`${topic}-${partition} ${effect}, because ${problem}.`);
   }
   const unknown = await unknownFolders(store, topics, { signal });
   if (unknown.length > 0) {

@@ -12,6 +12,7 @@ import {
   decodePage,
   encodeIndex,
   encodeManifest,
+  lossOf,
   type Manifest,
   manifestKey,
   MANIFESTS_PREFIX,
@@ -94,10 +95,35 @@ export class StoredPartition {
     return last && this.document(last.name, "index", decodeIndex);
   }
 
+  /** Names the first object that is missing or has a wrong size, and the lost offsets. It downloads no records. */
+  async loss(): Promise<string | undefined> {
+    const { store, signal } = this.place;
+    const partition = keysOf(this.place);
+    let segments: RemoteSegment[];
+    try {
+      segments = await this.segments();
+    } catch (error) {
+      if (error instanceof DamagedPartition) return error.message;
+      throw error;
+    }
+    if (segments.length === 0) return undefined;
+    const sizes = new Map<string, number>();
+    for await (const { key, sizeBytes } of store.list(objectsPrefix(partition), { signal })) sizes.set(key, sizeBytes);
+    const loss = lossOf(segments, { partition, sizes });
+    return loss && `${nameOf(store, loss.key)} ${loss.defect}`;
+  }
+
   /** The whole log, in verified pieces of whole batches. */
   async *chunks(): AsyncGenerator<Uint8Array> {
-    for (const { name } of this.manifest.pages) yield* this.chunksOf(await this.segmentsOfPage(name));
-    yield* this.chunksOf(this.manifest.segments);
+    const { store, signal } = this.place;
+    for (const { name } of await this.segments()) {
+      const key = objectKey(keysOf(this.place), name, "log");
+      for (const chunk of (await this.document(name, "index", decodeIndex)).chunks) {
+        const bytes = await store.get(key, { range: { offset: chunk.position, length: chunk.sizeBytes }, signal });
+        if (bytes && crc32c(bytes) === chunk.crc32c) yield bytes;
+        else throw new DamagedPartition(`${nameOf(store, key)} ${bytes ? "is corrupt" : "is missing"}`);
+      }
+    }
   }
 
   /** `before` is the index of the last segment so far. */
@@ -128,18 +154,12 @@ export class StoredPartition {
     [this.manifest, this.version] = [manifest, version];
   }
 
-  private async *chunksOf(segments: readonly RemoteSegment[]): AsyncGenerator<Uint8Array> {
-    const { store, signal } = this.place;
-    for (const { name, endOffset } of segments) {
-      // A page still lists segments that retention has deleted.
-      if (endOffset <= this.manifest.logStartOffset) continue;
-      const key = objectKey(keysOf(this.place), name, "log");
-      for (const chunk of (await this.document(name, "index", decodeIndex)).chunks) {
-        const bytes = await store.get(key, { range: { offset: chunk.position, length: chunk.sizeBytes }, signal });
-        if (bytes && crc32c(bytes) === chunk.crc32c) yield bytes;
-        else throw new DamagedPartition(`${nameOf(store, key)} ${bytes ? "is corrupt" : "is missing"}`);
-      }
-    }
+  private async segments(): Promise<RemoteSegment[]> {
+    const { pages, segments, logStartOffset } = this.manifest;
+    const paged: RemoteSegment[] = [];
+    for (const { name } of pages) paged.push(...(await this.segmentsOfPage(name)));
+    // A page still lists segments that retention has deleted.
+    return [...paged, ...segments].filter(({ endOffset }) => endOffset > logStartOffset);
   }
 
   private async segmentsOfPage(name: string): Promise<readonly RemoteSegment[]> {
