@@ -1,7 +1,7 @@
 // Tiered storage as clients see it, with a directory as the store.
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { type Admin, createAdmin, createConsumer, createProducer, createShareConsumer } from "@moldau/client";
@@ -83,6 +83,25 @@ it.each([
   [{ "remote.storage.enable": "false" }, "invalid to disable remote storage without deleting"],
 ])("rejects %j", async (changes, message) => {
   await expect(admin.alterConfigs({ type: "topic", name: at.topic }, changes)).rejects.toThrow(message);
+});
+
+it("gives a consumer the records before a missing object, and then an error", async () => {
+  const files = readdirSync(bucket, { recursive: true }).map(String);
+  const lost = files.filter((name) => name.endsWith(".log")).sort()[1]!;
+  rmSync(join(bucket, lost));
+  // The restart empties the leader's cache.
+  await cluster.restart();
+  await using consumer = createConsumer({ bootstrap: cluster.bootstrap });
+  await consumer.assign([{ ...at, offset: "earliest" }]);
+  const lostOffset = parseInt(basename(lost));
+  const read: number[] = [];
+  const readAll = async () => {
+    for (;;) read.push(...(await consumer.poll(250)).map(({ offset }) => offset));
+  };
+  await expect(readAll()).rejects.toThrow(
+    `fetch history-0 at ${lostOffset}: the stored records are missing or corrupt`,
+  );
+  expect(read).toEqual(offsets.slice(0, lostOffset));
 });
 
 it("leaves no file of a deleted topic", async () => {

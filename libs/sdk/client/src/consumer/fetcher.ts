@@ -287,10 +287,15 @@ export class Fetcher {
     this.pauseAfter(partition, errorCode);
     // It is asked at once (KIP-951).
     if (hasNewLeader) partition.notBeforeMs = 0;
-    const error = refused(`fetch ${partitionName(partition)} at ${partition.fetchOffset}`, errorCode);
+    const isDamage = errorCode === KafkaError.CORRUPT_MESSAGE;
+    const detail = isDamage ? "the stored records are missing or corrupt; the broker's log names the file" : undefined;
+    const error = refused(`fetch ${partitionName(partition)} at ${partition.fetchOffset}`, errorCode, detail);
     if (errorCode === KafkaError.OFFSET_OUT_OF_RANGE && !wasNear) {
       // Buffered records are returned first; then the next fetch fails again.
       if (partition.buffered.length === 0) this.events.onOutOfRange(partition);
+    } else if (isDamage && !wasNear) {
+      // The code is retriable for producers only. Java's consumer throws it too.
+      if (partition.buffered.length === 0) this.events.onError(error, [partition]);
     } else if (error.retriable || wasNear) {
       this.retry([partition], error);
     } else {
