@@ -17,7 +17,7 @@ import { withTopic } from "../nearest";
 import { startProgress } from "../terminal/progress";
 import { jsonFormat, writeRecords, yamlFormat } from "../records/record-writer";
 import { jsonDecoder, type SchemaFlags } from "../schemas/json-records";
-import { parseStart, startOffset, type Start } from "../records/start-offset";
+import { notBeforeLogStart, parseStart, startOffset, type Start } from "../records/start-offset";
 
 interface Options extends SchemaFlags {
   group?: string;
@@ -140,6 +140,10 @@ async function run(session: Session, topic: string, options: Options): Promise<v
         gone: terminal.output.gone,
         nowMs: () => terminal.nowMs(),
         onProgress: (records) => progress.update(records),
+        onStall(at) {
+          const what = `the records of ${partitionName(at)} from offset ${at.position} do not arrive`;
+          void terminal.notes.write(`warning: ${what}; still waiting, see moldau cluster health\n`);
+        },
       });
       // Records that the closed output did not take are not committed, and will be delivered again.
       commit = options.group !== undefined && ended !== "reader-gone";
@@ -208,17 +212,16 @@ async function plan(
     throw new CliError(`topic ${topic} has no partition ${unknown}; it has 0 to ${all.length - 1}`);
   }
   const partitions = (options.partitions ?? all).map((partition) => ({ topic, partition }));
-  const [earliest, latest, atTime] = await Promise.all([
-    admin.listOffsets(partitions, "earliest"),
+  const [latest, atTime] = await Promise.all([
     // While a transaction is open, read_committed consumers get no further than the last stable offset.
     admin.listOffsets(partitions, "latest", { isolation }),
     start.kind === "time" ? admin.listOffsets(partitions, start.timestampMs) : undefined,
   ]);
-  const starts = partitions.map((at) => {
+  const wanted = partitions.map((at) => {
     const name = partitionName(at);
-    const bounds = { earliest: earliest.get(name) ?? 0, latest: latest.get(name) ?? 0, atTime: atTime?.get(name) };
-    return { ...at, offset: startOffset(start, bounds) };
+    return { ...at, offset: startOffset(start, { latest: latest.get(name) ?? 0, atTime: atTime?.get(name) }) };
   });
+  const starts = start.kind === "end" ? wanted : await notBeforeLogStart(admin, wanted);
   const total = starts.reduce((sum, at) => sum + ((latest.get(partitionName(at)) ?? 0) - at.offset), 0);
   return { kind: "assigned", starts, ends: latest, total };
 }

@@ -96,3 +96,19 @@ it("waits for the group's assignment before it ends for lack of records", async 
   expect(await start()).toEqual({ records: 0, ended: "end" });
   expect(polls).toBeGreaterThan(3);
 });
+
+it("reports once that existing records do not arrive, and keeps waiting", async () => {
+  const at = { topic: "t", partition: 0, position: 3, highWatermark: 9 };
+  let nowMs = 0;
+  const stalls: unknown[] = [];
+  const interruption = new AbortController();
+  async function poll(): Promise<IncomingRecord[]> {
+    if ((nowMs += 1000) === 60_000) interruption.abort();
+    return [];
+  }
+  const consumer = { poll, commit: async () => undefined, assignment: () => [at] } as unknown as ConsumeRun["consumer"];
+  const onStall = ({ position }: { position: number }) => void stalls.push({ position, nowMs });
+  const { start } = loop(clusterOf(), { consumer, nowMs: () => nowMs, interrupted: interruption.signal, onStall });
+  expect(await start()).toEqual({ records: 0, ended: "interrupted" });
+  expect(stalls).toEqual([{ position: 3, nowMs: 10_000 }]);
+});

@@ -24,10 +24,14 @@ export interface ConsumeRun {
   gone: AbortSignal;
   nowMs(): number;
   onProgress?(records: number): void;
+  /** Called once for each long wait for records that exist, with the first partition that has some. */
+  onStall?(at: { topic: string; partition: number; position: number }): void;
 }
 
 /** Short enough to react to an interruption, long enough to cost nothing. */
 const pollMs = 250;
+/** A broker whose object store is down responds to fetches of history without records, and without an error. */
+const stallMs = 10_000;
 
 /** Errors after which a later commit succeeds: during a rebalance, at worst some records are delivered twice. */
 const passingCommitErrors = [
@@ -44,6 +48,7 @@ export async function consumeLoop(run: ConsumeRun): Promise<{ records: number; e
   let records = 0;
   let committedMs = run.nowMs();
   let uncommitted = false;
+  let stallAtMs = committedMs + stallMs;
   for (;;) {
     if (records >= count) return { records, ended: "count" };
     if (run.gone.aborted) return { records, ended: "reader-gone" };
@@ -59,12 +64,23 @@ export async function consumeLoop(run: ConsumeRun): Promise<{ records: number; e
       run.onProgress?.(records);
     }
     if (records < count && reachedEnd(run, polled.length)) return { records, ended: "end" };
-    if (run.commitIntervalMs !== undefined && uncommitted && run.nowMs() - committedMs >= run.commitIntervalMs) {
+    const nowMs = run.nowMs();
+    if (polled.length > 0) stallAtMs = nowMs + stallMs;
+    else if (nowMs >= stallAtMs) {
+      const behind = consumer.assignment().find((at) => at.position >= 0 && at.position < endOf(at, end));
+      if (behind) run.onStall?.(behind);
+      stallAtMs = behind ? Infinity : nowMs + stallMs;
+    }
+    if (run.commitIntervalMs !== undefined && uncommitted && nowMs - committedMs >= run.commitIntervalMs) {
       await commitUnlessMoving(consumer);
       committedMs = run.nowMs();
       uncommitted = false;
     }
   }
+}
+
+function endOf(at: { topic: string; partition: number; highWatermark: number }, end: ConsumeRun["end"]): number {
+  return end.kind === "offsets" ? (end.ends.get(partitionName(at)) ?? 0) : at.highWatermark;
 }
 
 function isBefore(record: IncomingRecord, ends: ReadonlyMap<string, number>): boolean {
@@ -77,7 +93,7 @@ function reachedEnd(run: ConsumeRun, polled: number): boolean {
     case "never":
       return false;
     case "offsets":
-      return consumer.assignment().every((at) => at.position >= (end.ends.get(partitionName(at)) ?? 0));
+      return consumer.assignment().every((at) => at.position >= endOf(at, end));
     case "caught-up": {
       if (polled > 0 || !(run.joined?.() ?? true)) return false;
       return consumer

@@ -321,6 +321,7 @@ export class FakeCluster {
         }
         this.quotas.set(key, { entity, quotas });
       },
+      offsetsFor: () => Promise.reject(new Error("the fake cluster knows no special offsets")),
       listOffsets: async (partitions, timestamp) =>
         new Map(
           partitions.map(({ topic, partition }) => {
