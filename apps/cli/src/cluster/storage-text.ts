@@ -7,7 +7,7 @@ export const STORAGE_COLUMNS = ["LOCAL", "REMOTE", "UPLOAD LAG"] as const;
 export function storageCells(figures: StorageFigures): [local: string, remote: string, lag: string] {
   const { localBytes, remoteBytes, uploadLagBytes, uploadLagMs } = figures;
   const lag = uploadLagBytes === 0 ? "none" : `${bytes(uploadLagBytes)} (${durationText(uploadLagMs)})`;
-  return [bytes(localBytes), bytes(remoteBytes), lag];
+  return [bytes(localBytes), remoteBytes < 0 ? "unknown" : bytes(remoteBytes), lag];
 }
 
 export function storageLine(figures: StorageFigures): string {

@@ -21,12 +21,17 @@ it("adds up the leaders' figures, and takes the longest wait", () => {
   expect(storageProblemsOf(brokers)).toEqual([]);
 });
 
+it("does not count an unknown remote size as 0", () => {
+  const brokers = [broker(1, 0, { bytes: -1, error: "the store is down" }, {})];
+  expect(totalStorageOf(partitionStorageOf(brokers)).remoteBytes).toBe(-1);
+});
+
 it("names the cause of a problem, and the time until the disk is full", () => {
   const error = "503 SlowDown";
   expect(
-    storageProblemsOf([broker(1, 1e6, {}, { error }, { error }), broker(2, 0, { uploadLagMs: 1_200_000 })]),
+    storageProblemsOf([broker(1, 1e6, {}, { error }, { error }), broker(2, 3, { uploadLagMs: 1_200_000 })]),
   ).toEqual([
     "broker 1 cannot use the bucket for orders-1 and 1 more: 503 SlowDown; at the current rate of writes, its disk has room for 10 h",
-    "broker 2 is 20 min behind with its uploads; its tiered partitions are not growing",
+    "broker 2 is 20 min behind with its uploads; at the current rate of writes, its disk has room for more than a year",
   ]);
 });

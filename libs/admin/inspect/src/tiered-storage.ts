@@ -5,6 +5,7 @@ import { partitionName } from "./offsets";
 export interface StorageFigures {
   /** On the leaders' disks. */
   localBytes: number;
+  /** -1 if a leader has not been able to read its manifest. */
   remoteBytes: number;
   /** The size of the closed segments that are not uploaded yet, and how long the oldest has waited. */
   uploadLagBytes: number;
@@ -21,6 +22,7 @@ export interface PartitionStorage extends StorageFigures {
 
 /** Uploads that are this late have fallen behind, even if no request fails. */
 const LATE_MS = 15 * 60_000;
+const YEAR_MS = 365 * 86_400_000;
 
 /** Sorted by name. Empty for a cluster without tiered storage, and for Apache Kafka. */
 export function partitionStorageOf(brokers: readonly BrokerLogDirs[]): PartitionStorage[] {
@@ -29,7 +31,7 @@ export function partitionStorageOf(brokers: readonly BrokerLogDirs[]): Partition
       replicas.flatMap(({ topic, partition, bytes: localBytes, remote }) => {
         if (remote === undefined) return [];
         const { bytes, ...uploads } = remote;
-        return { topic, partition, leader, localBytes, remoteBytes: Math.max(0, bytes), ...uploads };
+        return { topic, partition, leader, localBytes, remoteBytes: bytes, ...uploads };
       }),
     ),
   );
@@ -40,7 +42,7 @@ export function totalStorageOf(parts: readonly StorageFigures[]): StorageFigures
   const total = { localBytes: 0, remoteBytes: 0, uploadLagBytes: 0, uploadLagMs: 0 };
   for (const each of parts) {
     total.localBytes += each.localBytes;
-    total.remoteBytes += each.remoteBytes;
+    total.remoteBytes = Math.min(total.remoteBytes, each.remoteBytes) < 0 ? -1 : total.remoteBytes + each.remoteBytes;
     total.uploadLagBytes += each.uploadLagBytes;
     total.uploadLagMs = Math.max(total.uploadLagMs, each.uploadLagMs);
   }
@@ -67,8 +69,8 @@ function roomText({ dirs }: BrokerLogDirs): string {
   const roomsMs = dirs.flatMap(({ usableBytes, tieredGrowthBytesPerSecond: growth }) =>
     growth ? (1000 * usableBytes) / growth : [],
   );
-  if (roomsMs.length === 0) return "its tiered partitions are not growing";
-  return `at the current rate of writes, its disk has room for ${durationText(Math.min(...roomsMs))}`;
+  const roomMs = Math.min(...roomsMs);
+  return `at the current rate of writes, its disk has room for ${roomMs > YEAR_MS ? "more than a year" : durationText(roomMs)}`;
 }
 
 /** Rounded to the largest unit of which there are at least two. */
