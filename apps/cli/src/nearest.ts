@@ -28,6 +28,17 @@ export async function unknownGroup(admin: Admin, id: string): Promise<CliError> 
   );
 }
 
+/** The keys for tiered storage in Redpanda and Confluent Platform, which do not resemble Kafka's. */
+const KAFKA_KEYS = new Map([
+  ["redpanda.remote.write", "remote.storage.enable"],
+  ["redpanda.remote.read", "remote.storage.enable"],
+  ["retention.local.target.ms", "local.retention.ms"],
+  ["retention.local.target.bytes", "local.retention.bytes"],
+  ["confluent.tier.enable", "remote.storage.enable"],
+  ["confluent.tier.local.hotset.ms", "local.retention.ms"],
+  ["confluent.tier.local.hotset.bytes", "local.retention.bytes"],
+]);
+
 /** Adds the most similar known key to an error about a topic's configuration keys. */
 export async function withConfigKeys<T>(keys: readonly string[], run: () => Promise<T>): Promise<T> {
   try {
@@ -37,7 +48,7 @@ export async function withConfigKeys<T>(keys: readonly string[], run: () => Prom
     const { nearestName, topicConfigDefinitions } = await import("@moldau/config");
     const unknown = keys.find((key) => !topicConfigDefinitions.has(key));
     if (unknown === undefined) throw error;
-    const near = nearestName(unknown, topicConfigDefinitions.keys());
+    const near = KAFKA_KEYS.get(unknown) ?? nearestName(unknown, topicConfigDefinitions.keys());
     throw new CliError(
       `${unknown} is not a topic configuration key${near ? `; did you mean ${near}?` : "; moldau topic describe TOPIC --all-configs lists them"}`,
     );

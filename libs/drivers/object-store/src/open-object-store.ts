@@ -12,9 +12,8 @@ import { openS3Store } from "./s3/s3-store";
  */
 export async function openObjectStore(location: string, options: S3Options = {}): Promise<ObjectStore> {
   if (/^s3:\/\//i.test(location)) return openS3Store(location, options);
-  const path = /^file:\/\//i.test(location) ? pathOf(location) : location;
-  // One letter before the colon is a drive of Windows.
-  if (!path || /^\w{2,}:\//.test(path) || options.endpoint !== undefined) {
+  const path = directoryOf(location);
+  if (path === undefined || options.endpoint !== undefined) {
     throw new ObjectStoreError(
       "settings",
       "a location is a directory, or s3://BUCKET/FOLDER; the URL of an S3 store is given separately, as its endpoint",
@@ -22,6 +21,13 @@ export async function openObjectStore(location: string, options: S3Options = {})
   }
   const store = directoryStore(path);
   return options.onRequest ? countedStore(store, options.onRequest) : store;
+}
+
+/** The path of a directory or of a `file:` URL; undefined for any other location. */
+export function directoryOf(location: string): string | undefined {
+  const path = /^file:\/\//i.test(location) ? pathOf(location) : location;
+  // One letter before the colon is a drive of Windows.
+  return !path || /^\w{2,}:\//.test(path) ? undefined : path;
 }
 
 function pathOf(url: string): string | undefined {

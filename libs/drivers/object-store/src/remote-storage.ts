@@ -1,6 +1,7 @@
 import type { Config } from "@moldau/config";
 import type { ObjectStore } from "./object-store";
-import { openObjectStore } from "./open-object-store";
+import { ObjectStoreError } from "./object-store-error";
+import { directoryOf, openObjectStore } from "./open-object-store";
 import type { RequestListener } from "./requests";
 import type { Addressing, S3Options } from "./s3/s3-options";
 import { threadedStore } from "./thread/threaded-store";
@@ -31,12 +32,21 @@ export async function openRemoteStorage(
     env: { ...process.env },
     checksum: "crc32c",
     optionNames: {
+      keys: "moldau.remote.storage.access.key.id",
       endpoint: "moldau.remote.storage.endpoint",
       region: "moldau.remote.storage.region",
       addressing: "moldau.remote.storage.addressing",
     },
   };
+  const isS3 = /^s3:\/\//i.test(url);
+  if (!isS3 && (directoryOf(url) === undefined || options.endpoint !== undefined)) {
+    throw new ObjectStoreError(
+      "settings",
+      "moldau.remote.storage.url must be s3://BUCKET/PREFIX, or file:///FOLDER with an absolute path; " +
+        "moldau.remote.storage.endpoint is the address of an S3 store, and applies only to s3://",
+    );
+  }
   // A directory needs no thread of its own, because Node's thread pool does its I/O.
-  if (inThread && /^s3:/i.test(url)) return threadedStore({ location: url, options }, onRequest);
+  if (inThread && isS3) return threadedStore({ location: url, options }, onRequest);
   return openObjectStore(url, { onRequest, ...options });
 }

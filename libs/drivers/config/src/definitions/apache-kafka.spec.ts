@@ -101,3 +101,12 @@ it("keys without a definition may change in a running cluster as in Apache Kafka
   expect(refused.length).toBeGreaterThan(10);
   for (const { key, mode } of refused) expect([key, modeOfUndefined(key)]).toEqual([key, mode]);
 });
+
+it.each([
+  ["rsm.config.storage.s3.endpoint.url", "set moldau.remote.storage.endpoint"],
+  ["rsm.config.storage.aws.secret.access.key", "set moldau.remote.storage.secret.access.key"],
+  ["rsm.config.encryption.enabled", "records are uploaded unencrypted"],
+  ["rsm.config.chunk.size", "has no such setting"],
+])("explains %s, a key of a plugin for tiered storage", (key, reason) => {
+  expect(judgementOf(key, "true")).toEqual({ kind: "idle", reason: expect.stringContaining(reason) });
+});

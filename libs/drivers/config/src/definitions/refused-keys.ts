@@ -22,6 +22,19 @@ const tiers = "tiered storage is built in, and has no such setting; see moldau.r
 const zooKeeper = "ZooKeeper is not supported; set process.roles and controller.quorum.voters";
 const removed = "Apache Kafka 4 has no such key";
 
+/** The keys of Aiven's plugin for tiered storage, after `rsm.config.`, and the keys that replace them. */
+const pluginKeys = {
+  "storage.s3.bucket.name": "url=s3://BUCKET/PREFIX, with an unused prefix",
+  "key.prefix": "url=s3://BUCKET/PREFIX, with an unused prefix",
+  "storage.root": "url=file:///FOLDER",
+  "storage.s3.region": "region",
+  "storage.s3.endpoint.url": "endpoint",
+  "storage.s3.path.style.access.enabled": "addressing",
+  "storage.aws.access.key.id": "access.key.id",
+  "storage.aws.secret.access.key": "secret.access.key",
+  "fetch.chunk.cache.size": "cache.bytes",
+};
+
 /**
  * Keys for features that do not exist here, the first match counts. A value that asks for such a feature is refused: a cluster must
  * not run unprotected while its owner believes otherwise. Values that only tune it, or switch it off, change nothing, so files that
@@ -37,6 +50,14 @@ const rules: readonly Rule[] = [
   { keys: /^(create\.topic|alter\.config)\.policy\.class\.name$/, asks: any, reason: plugins },
   { keys: /^client\.quota\.callback\.class$/, asks: any, reason: plugins },
   { keys: /^kafka\.metrics\./, reason: metrics },
+  ...Object.entries(pluginKeys).map(([key, own]) => ({
+    keys: new RegExp(`^rsm\\.config\\.${key.replaceAll(".", "\\.")}$`),
+    reason: `${plugins}; set moldau.remote.storage.${own}`,
+  })),
+  {
+    keys: /^rsm\.config\.encryption\./,
+    reason: "records are uploaded unencrypted; turn on the store's own encryption",
+  },
   { keys: /^(remote\.(log|fetch|list|partition)|rlmm|rsm)\./, reason: tiers },
   { keys: /^group\.share\.enable$/, reason: "the feature share.version enables share groups" },
   { keys: /^group\.share\..*\.class\.name$/, reason: plugins },

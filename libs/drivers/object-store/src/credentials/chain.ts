@@ -21,7 +21,10 @@ const NAMED_SOURCES = new Map<string, Source>([
 const CHAIN: readonly Source[] = [fromVariables, fromSelectedProfile, fromWebIdentity, fromContainer, fromInstance];
 
 /** Returns a function that finds credentials. After its first success it uses the same source, so the identity stays the same. */
-export function credentialChain(options: { onlyProfile: boolean }): (lookup: Lookup) => Promise<Credentials> {
+export function credentialChain(options: {
+  onlyProfile: boolean;
+  keysName?: string | undefined;
+}): (lookup: Lookup) => Promise<Credentials> {
   let sources = options.onlyProfile ? [fromGivenKeys, fromSelectedProfile] : CHAIN;
   return async (lookup) => {
     for (const source of sources) {
@@ -31,11 +34,12 @@ export function credentialChain(options: { onlyProfile: boolean }): (lookup: Loo
       return credentials;
     }
     const { profileName } = lookup.config;
+    const given = options.keysName === undefined ? "" : `${options.keysName}, `;
     throw new ObjectStoreError(
       "credentials",
       options.onlyProfile
         ? `no credentials for S3: the credentials file has no aws_access_key_id and aws_secret_access_key under [${profileName}]`
-        : `no credentials for S3 in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, the profile ${profileName}, a web identity, a container role or an instance role`,
+        : `no credentials for S3 in ${given}AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, the profile ${profileName}, a web identity, a container role or an instance role`,
     );
   };
 }

@@ -45,7 +45,7 @@ export interface S3Options {
   optionNames?: Partial<OptionNames>;
 }
 
-export type OptionNames = Record<"endpoint" | "region" | "addressing", string>;
+export type OptionNames = Record<"endpoint" | "region" | "addressing", string> & { keys?: string };
 
 export const DEFAULT_OPTION_NAMES: OptionNames = {
   endpoint: "AWS_ENDPOINT_URL",

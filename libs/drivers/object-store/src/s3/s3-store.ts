@@ -40,7 +40,7 @@ export async function openS3Store(location: string, options: S3Options): Promise
     timeoutMs: positive("attemptTimeoutMs", options.attemptTimeoutMs ?? ATTEMPT_TIMEOUT_MS),
     trust: async () => (caBundle ? trustIncluding(caBundle) : undefined),
   });
-  const find = credentialChain({ onlyProfile: options.credentials !== undefined });
+  const find = credentialChain({ onlyProfile: options.credentials !== undefined, keysName: names.keys });
   // Each lookup reads the files again, because other programs rotate the keys in them.
   const credentials = new RenewedCredentials(async (signal) => {
     const search = { config: await AwsConfig.load(env, options.credentials), http, region: endpoint.region, signal };
