@@ -5,7 +5,15 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { withoutSettings } from "@moldau/config";
 import type { KnownNode, ProcessReport, ReportPart } from "@moldau/console-api";
-import { type FromChild, type FromParent, heapOptions, mergeMetrics, type NodePlan, type RoleName } from "@moldau/host";
+import {
+  type FromChild,
+  type FromParent,
+  heapOptions,
+  mergeMetrics,
+  type NodePlan,
+  type RoleName,
+  UsageError,
+} from "@moldau/host";
 import type { FinishedSpan, SpanQuery } from "@moldau/telemetry";
 
 export interface SupervisorOptions {
@@ -134,7 +142,7 @@ export class Supervisor {
     const how = signal ? `was terminated by ${signal}` : `exited with status ${code}`;
     const log = this.logFile(child);
     if (code === 2) {
-      this.refuse(new Error(reason || `${child.name} ${how}; see ${log}`));
+      this.refuse(new UsageError(reason || `${child.name} ${how}; see ${log}`));
       return;
     }
     if (this.options.restart === "never") {
