@@ -36,6 +36,10 @@ export class MinioServer {
     }
   }
 
+  get pid(): number {
+    return this.program!.child.pid!;
+  }
+
   /** The keys that lead the S3 sink to the bucket. */
   get sinkConfig(): Record<string, string> {
     return {

@@ -12,15 +12,15 @@ import { hasMinio, MinioServer } from "../../support/minio/minio-server";
 export const isBrief = process.argv.includes("--brief");
 export const TIERED = { "remote.storage.enable": "true" };
 
-/** A prefix of MinIO's bucket. */
+/** A prefix of MinIO's bucket, or the URL of a directory. */
 export class Bucket {
   readonly url: string;
 
   constructor(
     readonly minio: MinioServer,
-    prefix: string,
+    place: string | URL,
   ) {
-    this.url = `s3://${minio.bucket}/${prefix}`;
+    this.url = place instanceof URL ? place.href : `s3://${minio.bucket}/${place}`;
   }
 
   /** The arguments with which `moldau` uses this bucket. */

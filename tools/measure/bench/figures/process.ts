@@ -9,6 +9,11 @@ export function cpuSeconds(pid: number): number {
   return secondsIn(readFileSync(`/proc/${pid}/stat`, "utf8"));
 }
 
+/** The part of `cpuSeconds` that the first thread has taken. In Node, that is the event loop. */
+export function mainThreadSeconds(pid: number): number {
+  return secondsIn(readFileSync(`/proc/${pid}/task/${pid}/stat`, "utf8"));
+}
+
 /** Node starts V8's threads first: one for timers, and four that compile and help to collect garbage. They have no names of their own. */
 const V8_THREADS = 5;
 

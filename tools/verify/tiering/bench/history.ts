@@ -9,87 +9,93 @@ import { finished } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { createAdmin, createConsumer } from "@moldau/client";
 import { AwsClient } from "aws4fetch";
-import { Program } from "../../../support/cluster";
+import { type LocalCluster, Program } from "../../../support/cluster";
 import type { MinioServer } from "../../../support/minio/minio-server";
 import { Bucket, isBrief, TIERED } from "../tiered-cluster";
-import { median, MIB, printGoal, ratios, ROUNDS, spread, timed } from "./figures";
+import { describeCpu, meterCpu } from "./cpu";
+import { inTurns, median, MIB, printGoal, ratesOf, ratios, spread, timed } from "./figures";
 import { fill, RECORD_BYTES, untilTiered } from "./load";
 
 /** Four times the default cache, so that each pass downloads everything again. */
 const BYTES = (isBrief ? 32 : 1024) * MIB;
 const SEGMENT_BYTES = BYTES / 16;
 const ADDED_MS = 30;
-const IDLE_MS = isBrief ? 300 : 4000;
+/** Long enough for several hundred latencies. */
+const PROBED_MS = isBrief ? 300 : 2500;
+
+/** The ways to read the records. Each returns the number of bytes that it has read. */
+type Readers = Record<"remote" | "bare" | "local", () => Promise<number>>;
 
 function startHelper(...args: string[]): Program {
   return new Program(fork(join(__dirname, "helper.ts"), args, { stdio: ["ignore", "pipe", "pipe", "ipc"] }));
 }
 
-/** Returns MB/s. One GET for each segment, in order; the bytes are discarded. */
-async function download(bucket: Bucket, endpoint: string): Promise<number> {
+/** One GET for each segment, in order; the bytes are discarded. */
+async function download(bucket: Bucket, endpoint: string, keys: readonly string[]): Promise<number> {
   const { accessKeyId, secretAccessKey } = bucket.minio;
   const signer = new AwsClient({ accessKeyId, secretAccessKey, service: "s3", region: "us-east-1" });
-  const keys = (await bucket.keys("segments/")).filter((key) => key.endsWith(".log")).sort();
   let bytes = 0;
-  const seconds = await timed(async () => {
-    for (const key of keys) {
-      const { url, headers } = await signer.sign(`${endpoint}/${bucket.url.slice("s3://".length)}/${key}`);
-      const [response] = (await once(get(url, { headers: Object.fromEntries(headers) }), "response")) as [
-        IncomingMessage,
-      ];
-      if (response.statusCode !== 200) throw new Error(`GET ${key}: status ${response.statusCode}`);
-      await finished(response.on("data", (chunk: Buffer) => (bytes += chunk.length)));
-    }
-  });
-  return bytes / 1e6 / seconds;
-}
-
-/** Returns MB/s. */
-async function consume(bootstrap: readonly string[], records: number): Promise<number> {
-  await using consumer = createConsumer({ bootstrap });
-  const seconds = await timed(async () => {
-    await consumer.assign([{ topic: "history", partition: 0, offset: 0 }]);
-    for (let count = 0; count < records;) count += (await consumer.poll(1000)).length;
-  });
-  return (records * RECORD_BYTES) / 1e6 / seconds;
-}
-
-async function compareReads(what: string, read: () => Promise<number>, bare: () => Promise<number>): Promise<void> {
-  if (!isBrief) await read();
-  const [reads, downloads]: [number[], number[]] = [[], []];
-  for (let round = 0; round < ROUNDS; round++) {
-    downloads.push(await bare());
-    reads.push(await read());
+  for (const key of keys) {
+    const { url, headers } = await signer.sign(`${endpoint}/${bucket.url.slice("s3://".length)}/${key}`);
+    const request = get(url, { headers: Object.fromEntries(headers) });
+    const [response] = (await once(request, "response")) as [IncomingMessage];
+    if (response.statusCode !== 200) throw new Error(`GET ${key}: status ${response.statusCode}`);
+    await finished(response.on("data", (chunk: Buffer) => (bytes += chunk.length)));
   }
-  const ratio = ratios(reads, downloads);
+  return bytes;
+}
+
+async function consume({ bootstrap }: LocalCluster, topic: string, records: number): Promise<number> {
+  await using consumer = createConsumer({ bootstrap });
+  await consumer.assign([{ topic, partition: 0, offset: 0 }]);
+  for (let count = 0; count < records;) count += (await consumer.poll(1000)).length;
+  return records * RECORD_BYTES;
+}
+
+async function compareReads(what: string, cluster: LocalCluster, minio: MinioServer, readers: Readers): Promise<void> {
+  const measured = (read: () => Promise<number>) => async () => {
+    const cpuFor = meterCpu(cluster, minio);
+    let bytes = 0;
+    const seconds = await timed(async () => (bytes = await read()));
+    return { rate: bytes / 1e6 / seconds, cpu: cpuFor(bytes) };
+  };
+  const { bare, remote, local } = await inTurns({
+    bare: measured(readers.bare),
+    remote: measured(readers.remote),
+    local: measured(readers.local),
+  });
+  const ratio = ratios(ratesOf(remote), ratesOf(bare));
   printGoal(
     `history is read at 0.8 of a bare download${what}: ${spread(ratio, 2)}`,
     median(ratio) >= 0.8,
-    `MB/s: ${spread(reads)} by a consumer, ${spread(downloads)} by GET`,
+    `bare download: ${spread(ratesOf(bare))} MB/s; ${describeCpu(bare)}`,
+    `consumer of history: ${spread(ratesOf(remote))} MB/s; ${describeCpu(remote)}`,
+    `consumer of a local log: ${spread(ratesOf(local))} MB/s; ${describeCpu(local)}`,
   );
 }
 
-async function compareLatencies(
-  bootstrap: readonly string[],
-  read: () => Promise<number>,
-  bare: () => Promise<number>,
-): Promise<void> {
+async function compareLatencies({ bootstrap }: LocalCluster, readers: Readers): Promise<void> {
   const probe = startHelper("probe", bootstrap.join());
   const takeP99 = async () => (probe.child.send("p99"), ((await once(probe.child, "message")) as [number])[0]);
-  const during = async (work: () => Promise<unknown>) => (await takeP99(), await work(), takeP99());
+  const beside = (work: () => Promise<unknown>) => async () => {
+    await takeP99();
+    for (const endMs = performance.now() + PROBED_MS; performance.now() < endMs;) await work();
+    return takeP99();
+  };
   try {
     await probe.printed(/warm/);
-    const [idle, reading, downloading]: [number[], number[], number[]] = [[], [], []];
-    for (let round = 0; round < ROUNDS; round++) {
-      idle.push(await during(() => delay(IDLE_MS)));
-      reading.push(await during(read));
-      downloading.push(await during(bare));
-    }
-    const ratio = ratios(reading, idle);
+    const { idle, remote, bare, local } = await inTurns({
+      idle: beside(() => delay(PROBED_MS + 1)),
+      remote: beside(readers.remote),
+      bare: beside(readers.bare),
+      local: beside(readers.local),
+    });
+    const ratio = ratios(remote, idle);
     printGoal(
       `a producer's p99 at most doubles while history is read: ${spread(ratio, 2)}`,
       median(ratio) <= 2,
-      `ms: ${spread(idle, 1)} idle, ${spread(reading, 1)} beside the consumer, ${spread(downloading, 1)} beside a bare download`,
+      `ms: ${spread(idle, 1)} idle, ${spread(remote, 1)} beside the consumer of history`,
+      `ms: ${spread(bare, 1)} beside a bare download, ${spread(local, 1)} beside the consumer of a local log`,
     );
   } finally {
     await probe.stop();
@@ -109,18 +115,24 @@ export async function measureHistory(minio: MinioServer): Promise<void> {
       name: "history",
       configs: { ...TIERED, "segment.bytes": `${SEGMENT_BYTES}`, "local.retention.bytes": "1" },
     });
-    await fill(cluster.bootstrap, "history", BYTES);
+    await admin.createTopic({ name: "local", configs: { "segment.bytes": `${SEGMENT_BYTES}` } });
+    for (const topic of ["local", "history"]) await fill(cluster.bootstrap, topic, BYTES);
     await untilTiered(admin, "history", SEGMENT_BYTES);
-    const [local] = await admin.offsetsFor([{ topic: "history", partition: 0, timestamp: "earliest-local" }]);
+    const [localStart] = await admin.offsetsFor([{ topic: "history", partition: 0, timestamp: "earliest-local" }]);
     await admin.close();
-    const read = () => consume(cluster.bootstrap, local!.offset);
-    await compareReads("", read, () => download(bucket, minio.url));
-    await compareLatencies(cluster.bootstrap, read, () => download(bucket, minio.url));
+    const keys = (await bucket.keys("segments/")).filter((key) => key.endsWith(".log")).sort();
+    const readersVia = (endpoint: string): Readers => ({
+      remote: () => consume(cluster, "history", localStart!.offset),
+      bare: () => download(bucket, endpoint, keys),
+      local: () => consume(cluster, "local", localStart!.offset),
+    });
+    await compareReads("", cluster, minio, readersVia(minio.url));
+    await compareLatencies(cluster, readersVia(minio.url));
 
     await cluster.stop();
     const endpoint = `http://127.0.0.1:${(await proxy.printed(/port (\d+)/))[1]}`;
     cluster = await bucket.startCluster({ data, config, env: { AWS_ENDPOINT_URL: endpoint } });
-    await compareReads(`, with ${ADDED_MS} ms added to each request`, read, () => download(bucket, endpoint));
+    await compareReads(`, with ${ADDED_MS} ms added to each request`, cluster, minio, readersVia(endpoint));
   } finally {
     await Promise.all([cluster.stop(), proxy.stop()]);
     rmSync(data, { recursive: true, force: true });

@@ -3,7 +3,7 @@ import { createAdmin } from "@moldau/client";
 import { until } from "../../../support/cluster";
 import type { MinioServer } from "../../../support/minio/minio-server";
 import { Bucket, isBrief, TIERED } from "../tiered-cluster";
-import { median, MIB, printGoal, ratios, ROUNDS, spread, timed } from "./figures";
+import { inTurns, median, MIB, printGoal, ratios, spread, timed } from "./figures";
 import { fill, replicaOf, untilTiered } from "./load";
 
 const SEGMENT_BYTES = (isBrief ? 1 : 16) * MIB;
@@ -39,12 +39,7 @@ export async function measureJoin(minio: MinioServer): Promise<void> {
       await fill(cluster.bootstrap, name, bytes + LOCAL_BYTES);
       await untilTiered(admin, name, LOCAL_BYTES + SEGMENT_BYTES);
     }
-    await joinMs("short");
-    const [short, long]: [number[], number[]] = [[], []];
-    for (let round = 0; round < 2 * ROUNDS - 1; round++) {
-      short.push(await joinMs("short"));
-      long.push(await joinMs("long"));
-    }
+    const { short, long } = await inTurns({ short: () => joinMs("short"), long: () => joinMs("long") });
     const ratio = ratios(long, short);
     const local = await Promise.all(
       ["short", "long"].map(async (name) => Math.round((await replicaOf(admin, name))!.bytes / MIB)),

@@ -4,13 +4,14 @@ import { until } from "../../../support/cluster";
 
 /** Large records keep the client cheap, so that the broker and the store determine the result. */
 export const RECORD_BYTES = 64 * 1024;
+export const BATCH_BYTES = 1_000_000;
 const value = randomBytes(RECORD_BYTES);
 const RECORDS_PER_SEND = 15;
 const SENDS_IN_FLIGHT = 4;
 
 /** Writes to partition 0 as fast as it can. */
 export async function fill(bootstrap: readonly string[], topic: string, bytes: number): Promise<void> {
-  await using producer = createProducer({ bootstrap, batchBytesMax: 1_000_000, lingerMs: 0, timeoutMs: 120_000 });
+  await using producer = createProducer({ bootstrap, batchBytesMax: BATCH_BYTES, lingerMs: 0, timeoutMs: 120_000 });
   const records = Array.from({ length: RECORDS_PER_SEND }, () => ({ topic, partition: 0, value }));
   let left = bytes;
   const send = async (): Promise<void> => {

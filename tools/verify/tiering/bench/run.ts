@@ -4,9 +4,15 @@ import { withMinio } from "../tiered-cluster";
 import { measureHistory } from "./history";
 import { measureJoin } from "./join";
 import { measureOpen } from "./open";
-import { measureProduce } from "./produce";
+import { measureProduce, measureProduceToDirectory } from "./produce";
 
-const parts = { produce: measureProduce, history: measureHistory, join: measureJoin, open: measureOpen };
+const parts = {
+  produce: measureProduce,
+  directory: measureProduceToDirectory,
+  history: measureHistory,
+  join: measureJoin,
+  open: measureOpen,
+};
 const only = new RegExp(`^(${/--only=(\S+)/.exec(process.argv.join(" "))?.[1]?.replaceAll(",", "|") ?? ".*"})$`);
 
 withMinio(async (minio) => {
