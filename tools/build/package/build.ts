@@ -157,7 +157,7 @@ async function main(): Promise<void> {
         ...Object.fromEntries(programs.map((name) => [name, `apps/${name}/src/main.ts`])),
         "zstd-binary": "libs/drivers/compression/src/zstd-binary.mjs",
         "schema-validator": "libs/drivers/schema-validation/src/thread/main.ts",
-        "object-store-thread": "libs/drivers/object-store/src/thread/main.ts",
+        "object-store-thread": "libs/roles/broker/src/tiering/store-thread.ts",
         "connect-thread": "libs/services/connect-tasks/src/thread/main.ts",
       },
       ".cjs",

@@ -116,7 +116,7 @@ export function ensureBuilt() {
   const toLate = Object.fromEntries(late.map((name) => [`@moldau/${name}`, `../../../${lateBundleOf(name)}`]));
   const threadsOf = (app) => [
     ["libs/drivers/schema-validation/src/thread/main.ts", `apps/${app}/dist/schema-validator.cjs`],
-    ["libs/drivers/object-store/src/thread/main.ts", `apps/${app}/dist/object-store-thread.cjs`],
+    ["libs/roles/broker/src/tiering/store-thread.ts", `apps/${app}/dist/object-store-thread.cjs`],
   ];
   // The testkit's child processes need the files beside the standalone program.
   const testkit = ["libs/testing/testkit/src/index.ts", "apps/standalone/dist/testkit.cjs"];

@@ -74,4 +74,5 @@ it("cuts a segment into chunks of whole batches, however its bytes arrive, and s
     );
   }
   expect(indexer().add(Buffer.concat(batches).fill(9, chunkBytes - 1, chunkBytes))).toBe(1);
+  expect(indexer().add(Buffer.concat(batches).subarray(0, -1))).toBe(4);
 });

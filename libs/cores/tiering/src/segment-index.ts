@@ -51,16 +51,17 @@ export class SegmentIndexer {
     this.#producers.import(options.producers, options.nowMs);
   }
 
-  /** Adds the next whole batches. Returns the base offset of a batch with a wrong CRC, which ends the upload. */
+  /** Adds the next whole batches. Returns the offset of a batch with a wrong CRC or length, which ends the upload. */
   add(bytes: Uint8Array): number | undefined {
     let chunk = this.#chunks.at(-1);
-    let summedUpTo = 0;
+    let [summedUpTo, checkedUpTo] = [0, 0];
     const sumUpTo = (end: number) => {
       if (chunk && end > summedUpTo) chunk.crc32c = crc32c(bytes, summedUpTo, end, chunk.crc32c);
       summedUpTo = end;
     };
     for (const { header, position } of batchesOf(bytes)) {
       if (!checkCrc(bytes, position, header)) return header.baseOffset;
+      checkedUpTo = position + header.sizeBytes;
       if (!chunk || chunk.sizeBytes + header.sizeBytes > this.#options.chunkBytes) {
         sumUpTo(position);
         chunk = this.#beginChunk();
@@ -74,25 +75,19 @@ export class SegmentIndexer {
       const marker = isControl(header.attributes) ? readControlMarker(bytes, position, header) : undefined;
       this.#producers.apply(header, marker, this.#options.nowMs);
     }
+    if (checkedUpTo < bytes.length) return chunk?.endOffset ?? this.#options.baseOffset;
     sumUpTo(bytes.length);
     this.#producers.onHighWatermark(Infinity);
     return undefined;
   }
 
-  /** `isExpired`: the leader has forgotten this producer, so later indexes need not carry it. */
-  finish(end: {
-    endOffset: number;
-    aborted: readonly AbortedTransaction[];
-    isExpired?: (producerId: number) => boolean;
-  }): IndexedSegment {
+  finish(end: { endOffset: number; aborted: readonly AbortedTransaction[] }): IndexedSegment {
     const { name, baseOffset, nowMs } = this.#options;
-    const { endOffset, aborted, isExpired = () => false } = end;
+    const { endOffset, aborted } = end;
     const chunks = this.#chunks;
     // Compaction may have removed the last batches.
     if (chunks.length > 0) chunks.at(-1)!.endOffset = endOffset;
-    const producers = this.#producers
-      .export()
-      .filter(({ producerId, currentTxnFirstOffset }) => currentTxnFirstOffset >= 0 || !isExpired(producerId));
+    const producers = this.#producers.export();
     const [sizeBytes, maxTimestamp] = [sizeOf(chunks), maxTimestampOf(chunks)];
     return {
       segment: { name, baseOffset, endOffset, sizeBytes, maxTimestamp, uploadedMs: nowMs },
@@ -109,6 +104,14 @@ export class SegmentIndexer {
     this.#chunks.push(chunk);
     return chunk;
   }
+}
+
+/** Drops the producers that the leader has forgotten, so that later indexes need not carry them. */
+export function withoutExpired(index: SegmentIndex, isExpired: (producerId: number) => boolean): SegmentIndex {
+  const producers = index.producers.filter(
+    ({ producerId, currentTxnFirstOffset }) => currentTxnFirstOffset >= 0 || !isExpired(producerId),
+  );
+  return { ...index, producers };
 }
 
 /** The aborted transactions with records in [from, to), which lies within the segment. */

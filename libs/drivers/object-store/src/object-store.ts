@@ -14,6 +14,14 @@ export interface ReadOptions extends CallOptions {
   range?: ByteRange;
 }
 
+export interface GetOptions extends ReadOptions {
+  /**
+   * Memory that the store may use for the result, if that fits. The caller gives it away, and gets it back only as the
+   * `buffer` of the result.
+   */
+  into?: ArrayBuffer;
+}
+
 export interface ObjectEntry {
   key: string;
   sizeBytes: number;
@@ -34,7 +42,7 @@ export interface ObjectStore {
   /** For messages. It contains no credentials. */
   readonly location: string;
   /** Returns undefined if the object does not exist. */
-  get(key: string, options?: ReadOptions): Promise<Buffer | undefined>;
+  get(key: string, options?: GetOptions): Promise<Buffer | undefined>;
   /** Streams one version of an object in bounded memory. Fails as "missing", or as "changed" if it cannot finish that version. */
   read(key: string, options?: ReadOptions): AsyncIterable<Buffer>;
   /** Creates or replaces an object, which is durable when the call resolves. */

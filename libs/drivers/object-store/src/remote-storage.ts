@@ -4,12 +4,12 @@ import { ObjectStoreError } from "./object-store-error";
 import { directoryOf, openObjectStore } from "./open-object-store";
 import type { RequestListener } from "./requests";
 import type { Addressing, S3Options } from "./s3/s3-options";
-import { threadedStore } from "./thread/threaded-store";
+import { type ThreadedStore, threadedStore } from "./thread/threaded-store";
 
 export interface RemoteStorageOptions {
   onRequest?: RequestListener;
-  /** Sends the requests to S3 from a worker thread. Only the broker's and the standalone program include that thread. */
-  inThread?: boolean;
+  /** The file of a program that calls `serveStore`. With it, the result is a `ThreadedStore`. */
+  threadProgram?: string;
 }
 
 /**
@@ -18,8 +18,8 @@ export interface RemoteStorageOptions {
  */
 export async function openRemoteStorage(
   config: Pick<Config, "string">,
-  { onRequest, inThread = false }: RemoteStorageOptions = {},
-): Promise<ObjectStore> {
+  { onRequest, threadProgram: program }: RemoteStorageOptions = {},
+): Promise<ObjectStore | ThreadedStore> {
   const url = config.string("moldau.remote.storage.url");
   const id = config.string("moldau.remote.storage.access.key.id");
   const secret = config.string("moldau.remote.storage.secret.access.key");
@@ -46,7 +46,9 @@ export async function openRemoteStorage(
         "moldau.remote.storage.endpoint is the address of an S3 store, and applies only to s3://",
     );
   }
-  // A directory needs no thread of its own, because Node's thread pool does its I/O.
-  if (inThread && isS3) return threadedStore({ location: url, options }, onRequest);
-  return openObjectStore(url, { onRequest, ...options });
+  if (program === undefined) return openObjectStore(url, { onRequest, ...options });
+  const threaded = threadedStore({ program, location: url, options }, onRequest);
+  if (isS3) return threaded.open().then(() => threaded);
+  // Node's thread pool does a directory's I/O, so only inspections need the thread, and the first of them starts it.
+  return { ...threaded, ...(await openObjectStore(url, { onRequest, ...options })), close: () => threaded.close() };
 }

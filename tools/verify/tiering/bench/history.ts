@@ -2,13 +2,14 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { get, type IncomingMessage } from "node:http";
+import { Agent, get, type IncomingMessage } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { finished } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { createAdmin, createConsumer } from "@moldau/client";
 import { AwsClient } from "aws4fetch";
+import { free, intoOneBuffer } from "../../../../libs/drivers/object-store/src/http/response-memory";
 import { type LocalCluster, Program } from "../../../support/cluster";
 import type { MinioServer } from "../../../support/minio/minio-server";
 import { Bucket, isBrief, TIERED } from "../tiered-cluster";
@@ -30,6 +31,9 @@ function startHelper(...args: string[]): Program {
   return new Program(fork(join(__dirname, "helper.ts"), args, { stdio: ["ignore", "pipe", "pipe", "ipc"] }));
 }
 
+/** It has the optimizations of the broker's client. Otherwise, this process's garbage collector would set the rate. */
+const agent = new Agent({ keepAlive: true, ...{ onread: intoOneBuffer() } });
+
 /** One GET for each segment, in order; the bytes are discarded. */
 async function download(bucket: Bucket, endpoint: string, keys: readonly string[]): Promise<number> {
   const { accessKeyId, secretAccessKey } = bucket.minio;
@@ -37,10 +41,10 @@ async function download(bucket: Bucket, endpoint: string, keys: readonly string[
   let bytes = 0;
   for (const key of keys) {
     const { url, headers } = await signer.sign(`${endpoint}/${bucket.url.slice("s3://".length)}/${key}`);
-    const request = get(url, { headers: Object.fromEntries(headers) });
+    const request = get(url, { agent, headers: Object.fromEntries(headers) });
     const [response] = (await once(request, "response")) as [IncomingMessage];
     if (response.statusCode !== 200) throw new Error(`GET ${key}: status ${response.statusCode}`);
-    await finished(response.on("data", (chunk: Buffer) => (bytes += chunk.length)));
+    await finished(response.on("data", (chunk: Buffer) => ((bytes += chunk.length), free(chunk))));
   }
   return bytes;
 }

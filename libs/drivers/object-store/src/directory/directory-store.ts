@@ -4,7 +4,14 @@ import { setTimeout as delay } from "node:timers/promises";
 import { DirectoryInUseError, type Disk, errnoOf, type HeldLock, nodeDisk, Semaphore } from "@moldau/disk";
 import { boundsOf, unlessAborted } from "../bodies";
 import { checkKey, checkPrefix, isPortable, isStorable } from "../keys";
-import { type CallOptions, GET_BYTES_MAX, type ObjectEntry, type ObjectStore, type ReadOptions } from "../object-store";
+import {
+  type CallOptions,
+  GET_BYTES_MAX,
+  type GetOptions,
+  type ObjectEntry,
+  type ObjectStore,
+  type ReadOptions,
+} from "../object-store";
 import { isFailure, ObjectStoreError } from "../object-store-error";
 import { DirectoryWriter, ifPresent, isTemporary } from "./directory-writer";
 
@@ -58,7 +65,8 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
     }
   }
 
-  async function* read(key: string, options: ReadOptions = {}): AsyncGenerator<Buffer> {
+  /** The chunks are consecutive views of `memory`, if that is given. */
+  async function* read(key: string, options: ReadOptions = {}, memory?: Buffer): AsyncGenerator<Buffer> {
     const { start, end } = boundsOf(options.range);
     const missing = () => new ObjectStoreError("missing", `${location} has no object ${key}`);
     let descriptor: number | undefined;
@@ -69,7 +77,8 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
       if (descriptor === undefined) throw missing();
       for (let position = start; position < end; position += CHUNK_BYTES) {
         options.signal?.throwIfAborted();
-        const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, end - position));
+        const length = Math.min(CHUNK_BYTES, end - position);
+        const chunk = memory?.subarray(position - start, position - start + length) ?? Buffer.allocUnsafe(length);
         const count = await ifPresent(disk.read(descriptor, chunk, position));
         if (count === undefined) throw missing();
         if (count > 0) yield chunk.subarray(0, count);
@@ -82,11 +91,13 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
     }
   }
 
-  async function get(key: string, options: ReadOptions): Promise<Buffer | undefined> {
+  async function get(key: string, options: GetOptions): Promise<Buffer | undefined> {
+    const { into, range } = options;
+    const memory = into && (range?.length ?? Infinity) <= into.byteLength ? Buffer.from(into) : undefined;
     const chunks: Buffer[] = [];
     let sizeBytes = 0;
     try {
-      for await (const chunk of read(key, options)) {
+      for await (const chunk of read(key, options, memory)) {
         chunks.push(chunk);
         sizeBytes += chunk.length;
         if (sizeBytes > GET_BYTES_MAX)
@@ -96,7 +107,7 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
       if (isFailure(error, "missing")) return undefined;
       throw error;
     }
-    return Buffer.concat(chunks);
+    return memory?.subarray(0, sizeBytes) ?? Buffer.concat(chunks);
   }
 
   async function getVersioned(key: string, options: CallOptions) {

@@ -5,6 +5,7 @@ import type { LookupFunction } from "node:net";
 import type { SecureContext } from "node:tls";
 import { timerMs } from "@moldau/base";
 import { type Environment, hostOf, portOf, proxyOf } from "./proxies";
+import { intoOneBuffer, ResponseBody } from "./response-memory";
 import { proxyRequestOptions, TunnelAgent } from "./tunnel-agent";
 
 export interface HttpRequest {
@@ -15,6 +16,8 @@ export interface HttpRequest {
   signal?: AbortSignal;
   /** The limit for the body of a successful response. */
   responseBytesMax?: number;
+  /** Memory for the body of a successful response, which is used if the body fits. */
+  into?: ArrayBuffer;
   /** Replaces the client's limit for the whole exchange. */
   timeoutMs?: number;
   /** Bypasses proxies. */
@@ -87,7 +90,7 @@ export class HttpClient {
   }
 
   private exchange(outgoing: http.ClientRequest, request: HttpRequest, target: string): Promise<HttpResponse> {
-    const { signal, timeoutMs = this.settings.timeoutMs, responseBytesMax = RESPONSE_BYTES_MAX } = request;
+    const { signal, into, timeoutMs = this.settings.timeoutMs, responseBytesMax = RESPONSE_BYTES_MAX } = request;
     return new Promise((resolve, reject) => {
       const finish = (): void => {
         clearTimeout(deadline);
@@ -107,17 +110,15 @@ export class HttpClient {
       outgoing.on("response", (incoming) => {
         const status = incoming.statusCode!;
         const bytesMax = status < 300 ? responseBytesMax : RESPONSE_BYTES_MAX;
-        const chunks: Buffer[] = [];
-        let sizeBytes = 0;
+        const body = new ResponseBody(status < 300 ? into : undefined);
         incoming.on("error", () => fail(new Error("the response was cut off")));
         incoming.on("data", (chunk: Buffer) => {
-          sizeBytes += chunk.length;
-          if (sizeBytes <= bytesMax) return void chunks.push(chunk);
+          if (body.sizeBytes + chunk.length <= bytesMax) return body.add(chunk);
           fail(Object.assign(new Error(`the response has more than ${bytesMax} bytes`), { code: "ERR_TOO_LARGE" }));
         });
         incoming.on("end", () => {
           finish();
-          resolve({ status, headers: incoming.headers, body: Buffer.concat(chunks) });
+          resolve({ status, headers: incoming.headers, body: body.bytes() });
           // A server that rejects a request early may never read the rest of its body.
           if (!outgoing.writableFinished) outgoing.destroy();
         });
@@ -131,7 +132,7 @@ export class HttpClient {
     const name = tunnel?.href ?? String(isSecure);
     let agent = this.agents.get(name);
     if (!agent) {
-      const options = { keepAlive: true, timeout: IDLE_MS, secureContext };
+      const options = { keepAlive: true, timeout: IDLE_MS, secureContext, onread: intoOneBuffer() };
       agent = tunnel
         ? new TunnelAgent(tunnel, this.settings.stallMs, options)
         : new (isSecure ? https : http).Agent(options);

@@ -1,5 +1,5 @@
 import { boundsOf } from "../bodies";
-import { GET_BYTES_MAX, type ReadOptions } from "../object-store";
+import { GET_BYTES_MAX, type GetOptions, type ReadOptions } from "../object-store";
 import type { S3Client } from "./s3-client";
 
 export interface Download {
@@ -13,7 +13,7 @@ export interface Download {
 export async function download(
   client: S3Client,
   key: string,
-  { range, signal }: ReadOptions,
+  { range, into, signal }: GetOptions,
 ): Promise<Download | undefined> {
   const { start, end } = boundsOf(range);
   const { failure, status, headers, body } = await client.send({
@@ -21,6 +21,7 @@ export async function download(
     key,
     headers: range && { range: `bytes=${start}-${end === Infinity ? "" : end - 1}` },
     responseBytesMax: GET_BYTES_MAX,
+    into,
     expected: ["NoSuchKey", 416],
     signal,
   });

@@ -22,7 +22,10 @@ import {
 } from "./s3-errors";
 import type { Checksum, OptionNames, S3Options } from "./s3-options";
 
-export interface S3Request extends Pick<HttpRequest, "method" | "headers" | "body" | "signal" | "responseBytesMax"> {
+export interface S3Request extends Pick<
+  HttpRequest,
+  "method" | "headers" | "body" | "signal" | "responseBytesMax" | "into"
+> {
   /** The complete key. Absent for a request to the bucket itself. */
   key?: string;
   query?: Record<string, string>;

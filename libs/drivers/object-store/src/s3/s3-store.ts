@@ -15,7 +15,7 @@ import { listObjects } from "./listing";
 import { S3Client } from "./s3-client";
 import { parseLocation, resolveEndpoint } from "./s3-endpoint";
 import { DEFAULT_OPTION_NAMES, type S3Options } from "./s3-options";
-import { upload } from "./uploads";
+import { PartMemory, upload } from "./uploads";
 
 const ATTEMPTS_MAX = 5;
 const STALL_MS = 30_000;
@@ -29,6 +29,7 @@ export async function openS3Store(location: string, options: S3Options): Promise
   const config = await AwsConfig.load(env, options.credentials);
   const endpoint = resolveEndpoint(bucket, options, config, names);
   const partBytes = positive("partBytes", options.partBytes ?? PART_BYTES);
+  const memory = new PartMemory(partBytes);
   const attemptsMax = positive(
     "AWS_MAX_ATTEMPTS",
     options.attemptsMax ?? config.setting("max_attempts") ?? ATTEMPTS_MAX,
@@ -84,7 +85,7 @@ export async function openS3Store(location: string, options: S3Options): Promise
     async *read(key, call) {
       yield* downloadInParts(client, fullKey(key), { partBytes, ...call });
     },
-    put: async (key, body, call) => upload(client, fullKey(key), body, { partBytes, ...call }),
+    put: async (key, body, call) => upload(client, fullKey(key), body, { memory, ...call }),
     async swap(key, body, { expected, signal }) {
       const { failure, headers, wasRetried } = await client.send({
         method: "PUT",

@@ -15,28 +15,52 @@ const ABORT_TIMEOUT_MS = 3000;
 /** Identifies the upload that created an object. */
 const UPLOAD_HEADER = "x-amz-meta-moldau-upload";
 
+/**
+ * Reuses the memory of uploaded parts, because a new part costs page faults and a full garbage collection. The
+ * references are weak, so that a store that no longer uploads does not keep the memory.
+ */
+export class PartMemory {
+  private readonly spares: WeakRef<ArrayBufferLike>[] = [];
+
+  constructor(readonly partBytes: number) {}
+
+  take(sizeBytes: number): Buffer {
+    while (sizeBytes === this.partBytes && this.spares.length > 0) {
+      const spare = this.spares.pop()!.deref();
+      if (spare) return Buffer.from(spare);
+    }
+    return Buffer.allocUnsafeSlow(sizeBytes);
+  }
+
+  /** Only for a part that the store has confirmed. After a failure, a socket may still be sending it. */
+  give({ buffer }: Buffer): void {
+    if (buffer.byteLength === this.partBytes) this.spares.push(new WeakRef(buffer));
+  }
+}
+
 /** Uses a single request for a stream of up to one part, and for a buffer of up to two. */
 export async function upload(
   client: S3Client,
   key: string,
   body: Body,
-  options: CallOptions & { partBytes: number },
+  options: CallOptions & { memory: PartMemory },
 ): Promise<void> {
-  const { partBytes } = options;
+  const { memory } = options;
   const put = async (bytes: Uint8Array) =>
     void (await client.send({ method: "PUT", key, body: bytes, signal: options.signal }));
-  if (!(Symbol.asyncIterator in body) && body.length <= 2 * partBytes) return put(body);
+  if (!(Symbol.asyncIterator in body) && body.length <= 2 * memory.partBytes) return put(body);
 
   const failure = new AbortController();
   const signal = options.signal ? AbortSignal.any([options.signal, failure.signal]) : failure.signal;
   const inFlight = new Set<Promise<void>>();
   let multipart: MultipartUpload | undefined;
   try {
-    for await (const { bytes, isLast } of partsOf(chunksOf(body, signal), partBytes)) {
-      if (isLast && !multipart) return await put(bytes);
+    for await (const { bytes, isLast } of partsOf(chunksOf(body, signal), memory)) {
+      if (isLast && !multipart) return await put(bytes).then(() => memory.give(bytes));
       multipart ??= await MultipartUpload.create(client, key, signal);
       const part: Promise<void> = multipart
         .add(bytes, signal)
+        .then(() => memory.give(bytes))
         .catch((error: unknown) => failure.abort(error))
         .finally(() => inFlight.delete(part));
       inFlight.add(part);
@@ -56,14 +80,14 @@ export async function upload(
 /** Copies chunks into parts. The last part is empty only if the body is. */
 async function* partsOf(
   chunks: AsyncIterable<Uint8Array>,
-  firstPartBytes: number,
+  memory: PartMemory,
 ): AsyncGenerator<{ bytes: Buffer; isLast: boolean }> {
-  let [part, filled, count] = [Buffer.allocUnsafe(firstPartBytes), 0, 0];
+  let [part, filled, count] = [memory.take(memory.partBytes), 0, 0];
   for await (const chunk of chunks) {
     for (let from = 0; from < chunk.length;) {
       if (filled === part.length) {
         yield { bytes: part, isLast: false };
-        [part, filled] = [Buffer.allocUnsafe(firstPartBytes * 2 ** Math.floor(++count / PARTS_PER_SIZE)), 0];
+        [part, filled] = [memory.take(memory.partBytes * 2 ** Math.floor(++count / PARTS_PER_SIZE)), 0];
       }
       const piece = chunk.subarray(from, from + part.length - filled);
       part.set(piece, filled);

@@ -75,6 +75,20 @@ export const CONTRACT: Record<string, (subject: ContractSubject) => Promise<void
     await assert.rejects(keysOf(store, "../"), { kind: "settings" });
   },
 
+  async "reads into the caller's memory if the range fits"({ store }) {
+    await store.put("digits", text("0123456789"));
+    const fitting = await store.get("digits", { range: { offset: 7, length: 4 }, into: new ArrayBuffer(5) });
+    assert.deepEqual([fitting?.toString(), fitting?.buffer.byteLength], ["789", 5]);
+    const larger = await store.get("digits", { range: { offset: 1, length: 6 }, into: fitting!.buffer as ArrayBuffer });
+    assert.equal(larger?.toString(), "123456");
+    const many = randomBytes(1_500_000);
+    await store.put("many", many);
+    for (const memoryBytes of [2_000_000, 1_000_000]) {
+      const range = { offset: 0, length: many.length };
+      assert.ok((await store.get("many", { range, into: new ArrayBuffer(memoryBytes) }))?.equals(many));
+    }
+  },
+
   async "reads ranges"({ store }) {
     await store.put("digits", text("0123456789"));
     await store.put("empty", text(""));

@@ -1,3 +1,4 @@
+import { types } from "node:util";
 import type { MessagePort, Worker } from "node:worker_threads";
 import { type FailureKind, ObjectStoreError } from "../object-store-error";
 
@@ -7,10 +8,10 @@ type Message =
   | { type: "result"; id: number; value: unknown }
   | { type: "failure"; id: number; kind: FailureKind; message: string };
 
-/** Handles a call from the other thread. It gives away the memory of the bytes that it returns. */
+/** Handles a call from the other thread. It gives away the memory behind returned bytes, or a result's `memory`. */
 export type Handler = (method: string, args: unknown[], signal: AbortSignal) => unknown;
 
-/** Calls in both directions between two threads. */
+/** Calls in both directions between two threads. An argument that is an `ArrayBuffer` moves to the other thread. */
 export class Channel {
   readonly #port: MessagePort | Worker;
   readonly #handler: Handler;
@@ -41,7 +42,7 @@ export class Channel {
     try {
       return (await new Promise((resolve, reject) => {
         this.#waiting.set(id, { resolve, reject });
-        this.#send({ type: "call", id, method, args });
+        this.#send({ type: "call", id, method, args }, args);
       })) as T;
     } finally {
       this.#waiting.delete(id);
@@ -73,9 +74,8 @@ export class Channel {
     this.#running.set(id, controller);
     try {
       const value = await this.#handler(method, args, controller.signal);
-      if (!ArrayBuffer.isView(value)) return this.#send({ type: "result", id, value });
-      const bytes = value.byteLength === value.buffer.byteLength ? value : copyOf(value as Uint8Array);
-      this.#port.postMessage({ type: "result", id, value: bytes }, [bytes.buffer as ArrayBuffer]);
+      const memory = ArrayBuffer.isView(value) ? value.buffer : (value as { memory?: unknown } | undefined)?.memory;
+      this.#send({ type: "result", id, value }, [memory]);
     } catch (error) {
       const kind = error instanceof ObjectStoreError ? error.kind : "rejected";
       this.#send({ type: "failure", id, kind, message: error instanceof Error ? error.message : String(error) });
@@ -84,8 +84,8 @@ export class Channel {
     }
   }
 
-  #send(message: Message): void {
-    this.#port.postMessage(message);
+  #send(message: Message, parts: unknown[] = []): void {
+    this.#port.postMessage(message, parts.filter(types.isArrayBuffer));
   }
 }
 

@@ -1,33 +1,51 @@
-import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import type { Body, CallOptions, ObjectEntry, ObjectStore, ReadOptions } from "../object-store";
+import { FileRange, type Piece } from "@moldau/base";
+import type { CallOptions, ObjectEntry, ObjectStore, ReadOptions } from "../object-store";
 import type { RequestListener, StoreRequest } from "../requests";
 import type { S3Options } from "../s3/s3-options";
 import { asBuffer, Channel, copyOf } from "./channel";
 
 export interface ThreadSettings {
+  /** The file of a program that calls `serveStore`. */
+  program: string;
   location: string;
   /** Without functions, which cannot be sent to a thread. */
   options: S3Options;
 }
 
+export interface ThreadedStore extends ObjectStore {
+  /**
+   * Like `put`, but the thread passes the body through the inspector that its program creates from `inspection`, and
+   * returns the inspector's result. The thread itself reads ranges of files, which must be in the page cache.
+   */
+  putInspected<Result>(
+    key: string,
+    body: AsyncIterable<Piece>,
+    options: CallOptions & { inspection: unknown },
+  ): Promise<Result>;
+  /** Starts the thread before the first call. @throws ObjectStoreError if a setting is invalid */
+  open(): Promise<void>;
+}
+
 /**
- * An S3 store whose HTTP, TLS, signatures and checksums run in a worker thread. If the thread ends, the running calls
- * fail as "unavailable", and the next call starts another one.
+ * A store whose HTTP, TLS, signatures and checksums run in a worker thread. If the thread ends, the running calls fail
+ * as "unavailable", and the next call starts another one.
  */
-export async function threadedStore(settings: ThreadSettings, onRequest?: RequestListener): Promise<ObjectStore> {
-  /** The bodies of the running uploads, from which the thread requests chunks. */
-  const bodies = new Map<number, () => Promise<Uint8Array | undefined>>();
+export function threadedStore(settings: ThreadSettings, onRequest?: RequestListener): ThreadedStore {
+  /** The bodies of the running uploads, from which the thread requests pieces. */
+  const bodies = new Map<number, (memory: ArrayBuffer) => Promise<unknown>>();
   let thread: { worker: Worker; channel: Channel } | undefined;
   let lastId = 0;
 
   function channel(): Channel {
     if (thread && !thread.channel.hasEnded) return thread.channel;
     const worker = startWorker(settings);
-    const started = new Channel(worker, (method, [argument]) => {
+    const started = new Channel(worker, (method, [argument, memory]) => {
       if (method === "request") return onRequest?.(argument as StoreRequest);
       // Without this error, the thread would complete a cancelled upload with a part of its body.
-      return bodies.get(argument as number)?.() ?? Promise.reject(new Error("the upload was cancelled"));
+      return (
+        bodies.get(argument as number)?.(memory as ArrayBuffer) ?? Promise.reject(new Error("the upload was cancelled"))
+      );
     });
     worker.on("error", (error: Error) => started.end(`the thread for ${settings.location} failed: ${error.message}`));
     worker.on("exit", () => started.end(`the thread for ${settings.location} has ended`));
@@ -37,17 +55,20 @@ export async function threadedStore(settings: ThreadSettings, onRequest?: Reques
     return started;
   }
 
-  async function put(key: string, body: Body, { signal }: CallOptions = {}): Promise<void> {
-    if (!(Symbol.asyncIterator in body)) return channel().call("put", [key, copyOf(body)], signal);
+  async function putStream<Result>(
+    key: string,
+    body: AsyncIterable<Piece>,
+    { inspection, signal }: CallOptions & { inspection?: unknown } = {},
+  ): Promise<Result> {
     const id = ++lastId;
     const chunks = body[Symbol.asyncIterator]();
     let bodyFailure: unknown;
-    bodies.set(id, async () => {
+    bodies.set(id, async (memory) => {
       const next = await chunks.next().catch((error: unknown) => Promise.reject((bodyFailure = error)));
-      return next.done ? undefined : copyOf(next.value);
+      return next.done ? undefined : packed(next.value, memory);
     });
     try {
-      await channel().call("put", [key, id], signal);
+      return await channel().call("putStream", [key, id, inspection], signal);
     } catch (error) {
       throw bodyFailure ?? error;
     } finally {
@@ -68,18 +89,24 @@ export async function threadedStore(settings: ThreadSettings, onRequest?: Reques
   }
 
   const close = () => void thread?.worker.terminate();
-  await channel()
-    .call("open", [])
-    .catch((error: unknown) => {
-      close();
-      throw error;
-    });
   return {
     location: settings.location,
-    put,
     close,
-    async get(key, { range, signal } = {}) {
-      const bytes = await channel().call<Uint8Array | undefined>("get", [key, range], signal);
+    async open() {
+      try {
+        await channel().call("open", []);
+      } catch (error) {
+        close();
+        throw error;
+      }
+    },
+    putInspected: putStream,
+    put: (key, body, options) =>
+      Symbol.asyncIterator in body
+        ? putStream(key, body, options)
+        : channel().call("put", [key, copyOf(body)], options?.signal),
+    async get(key, { range, into, signal } = {}) {
+      const bytes = await channel().call<Uint8Array | undefined>("get", [key, range, into], signal);
       return bytes && asBuffer(bytes);
     },
     async getVersioned(key, { signal } = {}) {
@@ -98,12 +125,19 @@ export async function threadedStore(settings: ThreadSettings, onRequest?: Reques
   };
 }
 
-/** The thread's program is a bundle beside the broker's. Tests, which run from the sources, compile it as it loads. */
+/** Copies bytes into the memory that the thread has sent. For a range, it only makes the memory large enough. */
+function packed(piece: Piece, offered: ArrayBuffer): { piece: Piece; memory: ArrayBuffer } {
+  const memory =
+    piece.length <= offered.byteLength ? offered : new ArrayBuffer(2 ** Math.ceil(Math.log2(piece.length)));
+  if (piece instanceof FileRange) return { piece, memory };
+  const copy = new Uint8Array(memory, 0, piece.length);
+  copy.set(piece);
+  return { piece: copy, memory };
+}
+
+/** Tests run from the sources, and compile the program as it loads. */
 function startWorker(workerData: ThreadSettings): Worker {
-  return __filename.endsWith(".ts")
-    ? new Worker(join(__dirname, "main.ts"), {
-        workerData,
-        execArgv: ["--conditions=@moldau/source", "--require=tsx/cjs"],
-      })
-    : new Worker(join(__dirname, "object-store-thread.cjs"), { workerData, execArgv: [] });
+  const { program } = workerData;
+  const execArgv = program.endsWith(".ts") ? ["--conditions=@moldau/source", "--require=tsx/cjs"] : [];
+  return new Worker(program, { workerData, execArgv });
 }

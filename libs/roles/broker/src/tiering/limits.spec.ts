@@ -1,3 +1,4 @@
+import { ChunkMemory } from "./chunk-memory";
 import { ByteQuota, Slots } from "./limits";
 import { type Cacheable, ReadCache } from "./read-cache";
 
@@ -42,4 +43,18 @@ it("the cache stays within its limit, drops the least recently used value, and l
   cache.get(item("d"));
   expect(cache.hasRoomToPrefetch).toBe(true);
   expect([0, 1, 60_000].map((nowMs) => cache.prefetchBytesOf({}, nowMs))).toEqual([25, 12.5, 25]);
+});
+
+it("the memory of a chunk is reused only after the cache and all readers have released it", async () => {
+  const memory = new ChunkMemory(10);
+  const download = () => memory.fill(8, async (into) => new Uint8Array(into!, 0, 8));
+  const first = await download();
+  const [oneReader, otherReader] = [first.borrow(), first.borrow()];
+  first.release();
+  oneReader();
+  oneReader();
+  expect((await download()).bytes.buffer).not.toBe(first.bytes.buffer);
+  otherReader();
+  expect([first.isReleased, (await download()).bytes.buffer === first.bytes.buffer]).toEqual([true, true]);
+  expect([5, 6, 10, 11].map((sizeBytes) => memory.occupiedBy(sizeBytes))).toEqual([5, 10, 10, 11]);
 });

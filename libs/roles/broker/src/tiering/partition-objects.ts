@@ -97,10 +97,10 @@ export class PartitionObjects {
     return this.#document(name, "index", decodeIndex);
   }
 
-  chunk(name: string, { position, sizeBytes, crc32c: checksum }: Chunk): Promise<Uint8Array> {
+  chunk(name: string, { position, sizeBytes, crc32c: checksum }: Chunk, into?: ArrayBuffer): Promise<Uint8Array> {
     const key = this.keyOf(name, "log");
     return this.store.call(this.signal, async (objects, { signal }) => {
-      const bytes = await objects.get(key, { range: { offset: position, length: sizeBytes }, signal });
+      const bytes = await objects.get(key, { range: { offset: position, length: sizeBytes }, into, signal });
       if (!bytes) throw new DamagedObject(objects.location, key, "is missing");
       if (bytes.length === sizeBytes && crc32c(bytes) === checksum) return bytes;
       const defect = `is corrupt: the checksum of the ${sizeBytes} bytes at position ${position} does not match`;

@@ -3,6 +3,7 @@ const READER_IDLE_MS = 10_000;
 interface Entry {
   readonly value: unknown;
   readonly sizeBytes: number;
+  readonly onEvicted: () => void;
   /** It was prefetched, and no reader has used it yet. */
   isUnread: boolean;
 }
@@ -12,6 +13,7 @@ export interface Cacheable<T> {
   readonly key: string;
   download(): Promise<T>;
   sizeOf(value: T): number;
+  onEvicted?(value: T): void;
 }
 
 /**
@@ -78,7 +80,7 @@ export class ReadCache {
     const download = item
       .download()
       .then((value) => {
-        this.#add(key, { value, sizeBytes: item.sizeOf(value), isUnread });
+        this.#add(key, { value, sizeBytes: item.sizeOf(value), onEvicted: () => item.onEvicted?.(value), isUnread });
         this.#evictExcept(key);
         return value;
       })
@@ -92,6 +94,7 @@ export class ReadCache {
     for (const [key, entry] of this.#entries) {
       if (this.#sizeBytes <= limitBytes || key === newest) return;
       this.#drop(key, entry);
+      entry.onEvicted();
     }
   }
 

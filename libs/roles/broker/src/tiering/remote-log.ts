@@ -123,16 +123,17 @@ export class RemoteLog {
       this.#segments.prefetch(manifest, { from: fetchOffset, to: this.#hosted.log.logStartOffset });
     }
     if (!found) return { read: emptyRead(fetchOffset), skipped: [], loading };
-    const range = selectBatches(found.bytes, found.bytes.length, wanted);
+    const { bytes } = found.chunk;
+    const range = selectBatches(bytes, bytes.length, wanted);
     if (range.kind === "none") return { read: emptyRead(fetchOffset, true), skipped: [] };
     // The topic was compacted before it was tiered.
     if (range.kind === "passed") return { continuesAt: found.endOffset };
     assert(range.kind === "batches", `${this.#hosted.name}: the verified chunk at offset ${fetchOffset} is malformed`);
     const { start, end, baseOffset, nextOffset } = range;
     this.#noteReadEnd(nextOffset);
-    const batches = { chunks: [found.bytes.subarray(start, end)], sizeBytes: end - start, baseOffset, nextOffset };
+    const batches = { chunks: [bytes.subarray(start, end)], sizeBytes: end - start, baseOffset, nextOffset };
     return {
-      read: { ...emptyRead(fetchOffset, true), ...batches },
+      read: { ...emptyRead(fetchOffset, true), ...batches, release: found.chunk.borrow() },
       skipped: isCommitted ? abortedIn(found.index, { from: fetchOffset, to: nextOffset }) : [],
     };
   }
@@ -174,7 +175,7 @@ export class RemoteLog {
     const { cache } = this.#shared;
     const { maxRecordBytes, maxBatchInsideBytes: maxBytes } = this.#hosted.settings.log;
     for (const chunk of (await cache.load(this.#segments.index(segment))).chunks.filter(mayMatch)) {
-      const batches = await cache.load(this.#segments.chunk(segment, chunk));
+      const batches = await this.#segments.copyChunk(segment, chunk);
       for (const { header, position } of batchesOf(batches)) {
         if (header.maxTimestamp < wanted.timestamp || lastOffset(header) < wanted.startOffset) continue;
         const bytes = batches.subarray(position, position + header.sizeBytes);

@@ -1,6 +1,7 @@
 import { assert } from "@moldau/base";
 import type { Cell } from "@moldau/telemetry";
 import { type Chunk, extentAt, type Manifest, type RemoteSegment, type SegmentIndex } from "@moldau/tiering";
+import { CachedChunk } from "./chunk-memory";
 import type { PartitionObjects } from "./partition-objects";
 import type { Cacheable } from "./read-cache";
 import type { SharedTiering } from "./shared";
@@ -44,19 +45,27 @@ export class RemoteSegments {
     };
   }
 
-  chunk({ name }: RemoteSegment, chunk: Chunk): Cacheable<Uint8Array> {
-    const { downloads, fetchQuota, signal } = this.#shared;
+  chunk({ name }: RemoteSegment, chunk: Chunk): Cacheable<CachedChunk> {
+    const { chunkMemory, downloads, fetchQuota, signal } = this.#shared;
     return {
       key: `${this.#objects.keyOf(name, "log")}@${chunk.position}`,
       download: () =>
         downloads.run(async () => {
           await fetchQuota.spend(chunk.sizeBytes, signal);
-          const bytes = await this.#objects.chunk(name, chunk);
-          this.#fetchedBytes().value += bytes.length;
-          return bytes;
+          const loaded = await chunkMemory.fill(chunk.sizeBytes, (into) => this.#objects.chunk(name, chunk, into));
+          this.#fetchedBytes().value += chunk.sizeBytes;
+          return loaded;
         }),
-      sizeOf: (bytes) => bytes.length + ENTRY_BYTES,
+      sizeOf: () => chunkMemory.occupiedBy(chunk.sizeBytes) + ENTRY_BYTES,
+      onEvicted: (loaded) => loaded.release(),
     };
+  }
+
+  /** The bytes of a chunk, in memory that the caller may keep. */
+  async copyChunk(segment: RemoteSegment, chunk: Chunk): Promise<Uint8Array> {
+    const item = this.chunk(segment, chunk);
+    const loaded = await this.#shared.cache.load(item);
+    return loaded.isReleased ? (await item.download()).bytes : new Uint8Array(loaded.bytes);
   }
 
   /** The segments of the page that contains `offset`, or the manifest's own. */
@@ -81,15 +90,15 @@ export class RemoteSegments {
   }
 
   /** The chunk with `offset`, if all that is needed is in memory. A segment without batches has an empty one. */
-  cached(manifest: Manifest, offset: number): { index: ReadIndex; endOffset: number; bytes: Uint8Array } | undefined {
+  cached(manifest: Manifest, offset: number): { index: ReadIndex; endOffset: number; chunk: CachedChunk } | undefined {
     const { cache } = this.#shared;
     const page = extentAt(manifest.pages, offset);
     const segment = extentAt((page ? cache.get(this.page(page)) : manifest.segments) ?? [], offset);
     const index = segment && cache.get(this.index(segment));
     if (!index) return undefined;
     const chunk = extentAt(index.chunks, offset);
-    const bytes = chunk ? cache.get(this.chunk(segment, chunk)) : new Uint8Array(0);
-    return bytes && { index, endOffset: (chunk ?? segment).endOffset, bytes };
+    const loaded = chunk ? cache.get(this.chunk(segment, chunk)) : new CachedChunk(new Uint8Array(0));
+    return loaded && { index, endOffset: (chunk ?? segment).endOffset, chunk: loaded };
   }
 
   /** Begins the downloads for the chunks in [from, to), as far as they delay no other reader. */
@@ -109,7 +118,11 @@ export class RemoteSegments {
       if (!segment) return;
       const chunk = extentAt(cache.get(this.index(segment))?.chunks ?? [], offset);
       if (chunk) cache.prefetch(this.chunk(segment, chunk));
-      else this.#prefetchBeginning(segment).catch(() => undefined);
+      else {
+        this.#prefetchBeginning(segment).catch(() => undefined);
+        // The chunks of later segments would be evicted before the reader arrives.
+        count += Math.floor(segment.sizeBytes / sizes.chunkBytes);
+      }
       offset = (chunk ?? segment).endOffset;
     }
   }

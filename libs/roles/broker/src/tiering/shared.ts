@@ -1,6 +1,7 @@
 import { InvariantError } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
 import { ownershipProblem } from "./bucket-owner";
+import { ChunkMemory } from "./chunk-memory";
 import { ByteQuota, Slots } from "./limits";
 import { DamagedObject, Fenced } from "./partition-objects";
 import { ReadCache } from "./read-cache";
@@ -31,6 +32,7 @@ export interface SharedTiering {
   /** Aborted when the broker stops. */
   readonly signal: AbortSignal;
   readonly cache: ReadCache;
+  readonly chunkMemory: ChunkMemory;
   readonly uploads: Slots;
   readonly downloads: Slots;
   /** For claims and sweeps, of which thousands may be due at once. */
@@ -64,6 +66,7 @@ export function createSharedTiering(context: RoleContext, options: TieringOption
     counters,
     store,
     cache: new ReadCache(current("moldau.remote.storage.cache.bytes")),
+    chunkMemory: new ChunkMemory(sizes.chunkBytes),
     uploads: new Slots(current("remote.log.manager.copier.thread.pool.size")),
     downloads: new Slots(current("remote.log.reader.threads")),
     chores: new Slots(() => CHORES_AT_ONCE),

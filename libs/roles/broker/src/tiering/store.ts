@@ -1,4 +1,5 @@
 /** The broker's connection to the object store: opened on first use, checked before the first write, with deadlines. */
+import { join } from "node:path";
 import { offAbort, onAbort, timerMs } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
 import type { CallOptions, ObjectStore, ObjectStoreError, RequestListener } from "@moldau/object-store";
@@ -16,7 +17,9 @@ export const openConfiguredStore: StoreOpener = async ({ config }, onRequest) =>
     throw new Error("this broker has no remote storage; set remote.log.storage.system.enable=true and restart it");
   }
   const { openRemoteStorage, enforcesConditions } = await import("@moldau/object-store");
-  const objects = await openRemoteStorage(config, { onRequest, inThread: true });
+  // The thread's program is a bundle beside the broker's, except in tests that run from the sources.
+  const threadProgram = join(__dirname, __filename.endsWith(".ts") ? "store-thread.ts" : "object-store-thread.cjs");
+  const objects = await openRemoteStorage(config, { onRequest, threadProgram });
   return { objects, enforcesConditions: (options) => enforcesConditions(objects, options) };
 };
 

@@ -61,6 +61,28 @@ it("downloads each object once for ten readers", async () => {
   expect(gets).toHaveLength(30);
 });
 
+it("keeps the bytes of a response while the memory of evicted chunks is reused", async () => {
+  cluster = new TieredCluster({ "moldau.remote.storage.cache.bytes": `${16 * 1024 * 1024}` });
+  cluster.tiering = { ...cluster.tiering, sizes: { ...cluster.tiering.sizes!, chunkBytes: 1024 * 1024 } };
+  await cluster.startBroker(1);
+  const topicId = cluster.createTopic("t", 1, [1], { ...tiered, "internal.segment.bytes": "3000000" });
+  for (let offset = 0; offset <= 25; offset++) {
+    await appendTo(cluster, 1, topicId, buildBatch({ records: [{ value: Buffer.alloc(530_000, offset) }] }));
+  }
+  await cluster.untilLocalStart(1, topicId, 25);
+  const responses = [];
+  for (let fetchOffset = 0; fetchOffset < 25; fetchOffset++) {
+    const releases: (() => void)[] = [];
+    const call = { ...noContext, lend: (release: () => void) => void releases.push(release) };
+    const request = readOf(topicId, { fetchOffset, maxWaitMs: 5_000 });
+    responses.push((await cluster.broker(1).read(request, call)).partitions[0]!.records[0]!);
+    // Only the first response is still being sent.
+    if (fetchOffset > 0) for (const release of releases) release();
+  }
+  expect([responses[0]!.at(1_000), responses.at(-1)!.at(1_000)]).toEqual([0, 24]);
+  expect(new Set(responses.map(({ buffer }) => buffer)).size).toBeLessThan(25);
+});
+
 it("keeps what is not uploaded while the store is down, serves new records, and reports why", async () => {
   const topicId = await history();
   const other = cluster.createTopic("local", 1, [1]);

@@ -1,16 +1,15 @@
-import { KafkaError } from "@moldau/base";
+import type { Piece } from "@moldau/base";
+import type { Inspector, ObjectStore, ThreadedStore } from "@moldau/object-store";
 import type { ProducerSnapshotEntry } from "@moldau/partition";
-import { StorageError } from "@moldau/segment-store";
-import { encodeIndex, type IndexedSegment, objectName, SegmentIndexer } from "@moldau/tiering";
+import { encodeIndex, type IndexedSegment, objectName, withoutExpired } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
+import { type InspectedSegment, inspectSegment, type SegmentInspection } from "./inspect-segment";
 import type { PartitionObjects } from "./partition-objects";
 import type { SharedTiering } from "./shared";
 import type { Deadline } from "./store";
 
-/** The event loop checks and indexes this much at a time. */
-const READ_BYTES = 1024 * 1024;
-/** This much of a segment's end is read back. */
-const VERIFIED_BYTES = 4096;
+/** The store's thread requests this much at a time. Reads of this size never run on the event loop. */
+const READ_BYTES = 4 * 1024 * 1024;
 
 export interface SegmentUpload {
   readonly hosted: HostedPartition;
@@ -27,62 +26,84 @@ export async function uploadSegment(shared: SharedTiering, upload: SegmentUpload
   const { hosted, objects, claimNumber, from, to, producers } = upload;
   const { clock, random } = shared.context;
   const name = objectName({ baseOffset: from, claimNumber, random: random.next() });
-  const { chunkBytes } = shared.sizes;
-  const indexer = new SegmentIndexer({ name, baseOffset: from, producers, chunkBytes, nowMs: clock.nowMs() });
+  const nowMs = clock.nowMs();
   // A power failure must not leave the log shorter than the bucket.
   await hosted.log.flushUpTo(to);
   // This is read first, because compaction removes an entry only together with its records.
   const aborted = await hosted.log.abortedTransactions({ from, to });
-  let end: Uint8Array = new Uint8Array(0);
+  const inspection: SegmentInspection = {
+    name,
+    path: hosted.log.path,
+    baseOffset: from,
+    endOffset: to,
+    chunkBytes: shared.sizes.chunkBytes,
+    producers,
+    aborted,
+    nowMs,
+  };
 
-  async function* body(deadline: Deadline): AsyncGenerator<Uint8Array> {
+  async function* body(deadline: Deadline, acceptsFileRanges: boolean): AsyncGenerator<Piece> {
     deadline.suspend();
-    for await (const bytes of batchesIn(hosted, { from, to })) {
-      const corruptOffset = indexer.add(bytes);
-      if (corruptOffset !== undefined) throw corrupt(hosted, `the batch at offset ${corruptOffset} has a wrong CRC`);
-      end = Buffer.from(bytes.subarray(-VERIFIED_BYTES));
-      await shared.copyQuota.spend(bytes.length, deadline.signal);
+    for await (const piece of batchesIn(hosted, { from, to, acceptsFileRanges })) {
+      await shared.copyQuota.spend(piece.length, deadline.signal);
       deadline.restart();
-      yield bytes;
+      yield piece;
       deadline.suspend();
     }
     deadline.restart();
   }
 
   const key = objects.keyOf(name, "log");
-  await objects.store.call(objects.signal, (store, deadline) =>
-    store.put(key, body(deadline), { signal: deadline.signal }),
-  );
-  const isExpired = (producerId: number) => !hosted.replica.producers.has(producerId);
-  const indexed = indexer.finish({ endOffset: to, aborted, isExpired });
+  const { lastBytes, ...indexed } = await objects.store.call(objects.signal, async (store, deadline) => {
+    const { signal } = deadline;
+    if (hasThread(store))
+      return store.putInspected<InspectedSegment>(key, body(deadline, true), { inspection, signal });
+    const inspector = inspectSegment(inspection);
+    await store.put(key, inspected(body(deadline, false), inspector), { signal });
+    return inspector.finish();
+  });
   const { sizeBytes } = indexed.segment;
-  if (sizeBytes > 0) await objects.verifyEnd(key, { position: sizeBytes - end.length, bytes: end });
-  await objects.putDocument(name, "index", encodeIndex(indexed.index));
-  return indexed;
+  if (sizeBytes > 0) await objects.verifyEnd(key, { position: sizeBytes - lastBytes.length, bytes: lastBytes });
+  const index = withoutExpired(indexed.index, (producerId) => !hosted.replica.producers.has(producerId));
+  await objects.putDocument(name, "index", encodeIndex(index));
+  return { ...indexed, index };
 }
 
-/** Each part is valid until the next one is requested. */
+/** Only the stores of tests and of the simulation have none. */
+function hasThread(store: ObjectStore): store is ThreadedStore {
+  return "putInspected" in store;
+}
+
+async function* inspected(body: AsyncIterable<Piece>, inspector: Inspector<unknown>): AsyncGenerator<Uint8Array> {
+  for await (const bytes of body as AsyncIterable<Uint8Array>) {
+    inspector.add(bytes);
+    yield bytes;
+  }
+}
+
+/** Each piece is valid until the next one is requested. */
 async function* batchesIn(
   hosted: HostedPartition,
-  { from, to }: { from: number; to: number },
-): AsyncGenerator<Uint8Array> {
+  { from, to, acceptsFileRanges }: { from: number; to: number; acceptsFileRanges: boolean },
+): AsyncGenerator<Piece> {
   for (let fetchOffset = from; fetchOffset < to;) {
     const { log } = hosted;
     const { replacements } = log;
-    const read = await log.read({ fetchOffset, upToOffset: to, maxBytes: READ_BYTES, atLeastOne: true });
+    const read = await log.read({
+      fetchOffset,
+      upToOffset: to,
+      maxBytes: READ_BYTES,
+      atLeastOne: true,
+      acceptsFileRanges,
+    });
     try {
       if (read.sizeBytes === 0 && log.replacements !== replacements) continue;
       // Only compaction leaves offsets without batches.
       if (read.sizeBytes === 0) return;
-      yield* read.chunks;
+      yield* read.inFile ? [read.inFile] : read.chunks;
       fetchOffset = read.nextOffset;
     } finally {
       read.release();
     }
   }
-}
-
-function corrupt({ log }: HostedPartition, defect: string): StorageError {
-  const remedy = "move the leadership to another replica, so that its copy is uploaded";
-  return new StorageError(KafkaError.CORRUPT_MESSAGE, log.path, `${log.path}: ${defect}; ${remedy}`);
 }

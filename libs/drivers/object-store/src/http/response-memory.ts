@@ -1,0 +1,53 @@
+// Node allocates each byte of a response twice: when it reads the socket, and in the HTTP parser. V8 counts those
+// buffers as growth of the heap, so a fast download would spend half of its time on garbage collection.
+import type { OnReadOpts, Socket } from "node:net";
+import { MessageChannel, type MessagePort } from "node:worker_threads";
+
+const READ_BYTES = 512 * 1024;
+
+/** The `onread` option for an agent. Its connections can share the memory, because the parser copies what it keeps. */
+export function intoOneBuffer(): OnReadOpts {
+  const buffer = Buffer.allocUnsafeSlow(READ_BYTES);
+  return {
+    buffer,
+    callback(this: Socket, length) {
+      this.emit("data", buffer.subarray(0, length));
+      return true;
+    },
+  };
+}
+
+/** Collects a body in the caller's memory, and only what does not fit there in new buffers. */
+export class ResponseBody {
+  sizeBytes = 0;
+  private readonly memory: Buffer | undefined;
+  private readonly rest: Buffer[] = [];
+  private filledBytes = 0;
+
+  constructor(into: ArrayBuffer | undefined) {
+    this.memory = into && Buffer.from(into);
+  }
+
+  /** The chunk must not be used afterwards. */
+  add(chunk: Buffer): void {
+    this.sizeBytes += chunk.length;
+    if (!this.memory || this.sizeBytes > this.memory.length) return void this.rest.push(chunk);
+    this.filledBytes += chunk.copy(this.memory, this.filledBytes);
+    free(chunk);
+  }
+
+  bytes(): Buffer {
+    const first = this.memory?.subarray(0, this.filledBytes);
+    if (!first) return Buffer.concat(this.rest);
+    return this.rest.length === 0 ? first : Buffer.concat([first, ...this.rest]);
+  }
+}
+
+let closedPort: MessagePort | undefined;
+
+/** Frees a chunk at once, by transferring its memory to a closed port. Node 20 has no `ArrayBuffer.transfer`. */
+export function free(chunk: Buffer): void {
+  if (chunk.length !== chunk.buffer.byteLength) return;
+  if (!closedPort) (closedPort = new MessageChannel().port1).close();
+  closedPort.postMessage(undefined, [chunk.buffer as ArrayBuffer]);
+}
