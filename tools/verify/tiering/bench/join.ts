@@ -4,12 +4,13 @@ import { until } from "../../../support/cluster";
 import type { MinioServer } from "../../../support/minio/minio-server";
 import { Bucket, isBrief, TIERED } from "../tiered-cluster";
 import { inTurns, median, MIB, printGoal, ratios, spread, timed } from "./figures";
-import { fill, replicaOf, untilTiered } from "./load";
+import { fill, RECORD_BYTES, RECORD_BYTES_PER_BATCH, replicaOf, untilTiered } from "./load";
 
-const SEGMENT_BYTES = (isBrief ? 1 : 16) * MIB;
-const HISTORY_BYTES = 4 * SEGMENT_BYTES;
-/** Local retention deletes whole segments, so both topics keep between four and five. */
-const LOCAL_BYTES = 4 * SEGMENT_BYTES;
+/** A segment holds a whole number of batches, so that both topics keep local logs of the same size. */
+const RECORD_BYTES_PER_SEGMENT = (isBrief ? 1 : 16) * RECORD_BYTES_PER_BATCH;
+const SEGMENT_BYTES = RECORD_BYTES_PER_SEGMENT + RECORD_BYTES;
+const HISTORY_BYTES = 4 * RECORD_BYTES_PER_SEGMENT;
+const LOCAL_BYTES = 4 * RECORD_BYTES_PER_SEGMENT;
 /** What "the same time" allows for noise. */
 const RATIO_MAX = 1.25;
 
@@ -37,7 +38,7 @@ export async function measureJoin(minio: MinioServer): Promise<void> {
     ] as const) {
       await admin.createTopic({ name, assignments: [[1]], configs });
       await fill(cluster.bootstrap, name, bytes + LOCAL_BYTES);
-      await untilTiered(admin, name, LOCAL_BYTES + SEGMENT_BYTES);
+      await untilTiered(admin, name, LOCAL_BYTES + RECORD_BYTES);
     }
     const { short, long } = await inTurns({ short: () => joinMs("short"), long: () => joinMs("long") });
     const ratio = ratios(long, short);
@@ -47,7 +48,7 @@ export async function measureJoin(minio: MinioServer): Promise<void> {
     printGoal(
       `a broker joins a topic with ten times the history in the same time: ${spread(ratio, 2)}`,
       median(ratio) <= RATIO_MAX,
-      `ms: ${spread(short)} with ${HISTORY_BYTES / MIB} MiB of history, ${spread(long)} with ${(10 * HISTORY_BYTES) / MIB} MiB; local MiB: ${local.join(" and ")}`,
+      `ms: ${spread(short)} with ${Math.round(HISTORY_BYTES / MIB)} MiB of history, ${spread(long)} with ${Math.round((10 * HISTORY_BYTES) / MIB)} MiB; local MiB: ${local.join(" and ")}`,
     );
   } finally {
     await admin.close();

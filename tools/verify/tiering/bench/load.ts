@@ -7,6 +7,7 @@ export const RECORD_BYTES = 64 * 1024;
 export const BATCH_BYTES = 1_000_000;
 const value = randomBytes(RECORD_BYTES);
 const RECORDS_PER_SEND = 15;
+export const RECORD_BYTES_PER_BATCH = RECORDS_PER_SEND * RECORD_BYTES;
 const SENDS_IN_FLIGHT = 4;
 
 /** Writes to partition 0 as fast as it can. */
