@@ -209,6 +209,11 @@ export class TestCluster {
     return withSerialization(this.#peers).broker(nodeId);
   }
 
+  /** Its responses are not copied, as for a gateway in the same process. */
+  brokerInProcess(nodeId: NodeId): Broker {
+    return this.#peers.broker(nodeId);
+  }
+
   createTopic(
     name: string,
     partitions: number,

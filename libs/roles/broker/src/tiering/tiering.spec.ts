@@ -75,7 +75,7 @@ it("keeps the bytes of a response while the memory of evicted chunks is reused",
     const releases: (() => void)[] = [];
     const call = { ...noContext, lend: (release: () => void) => void releases.push(release) };
     const request = readOf(topicId, { fetchOffset, maxWaitMs: 5_000 });
-    responses.push((await cluster.broker(1).read(request, call)).partitions[0]!.records[0]!);
+    responses.push((await cluster.brokerInProcess(1).read(request, call)).partitions[0]!.records[0]!);
     // Only the first response is still being sent.
     if (fetchOffset > 0) for (const release of releases) release();
   }
