@@ -183,11 +183,13 @@ describe("reports in one line, with status 2,", () => {
     const port = String((squatter.address() as AddressInfo).port);
     try {
       expect(await refusal(new Up("--admin-port", port))).toContain(`admin port 127.0.0.1:${port} is in use`);
-      if (Number(port) < 55_000) expect(await refusal(new Up("--port", port))).toContain(`127.0.0.1:${port} is in use`);
+      for (const mode of Number(port) < 55_000 ? [[], ["--split"]] : []) {
+        expect(await refusal(new Up("--port", port, ...mode))).toContain(`127.0.0.1:${port} is in use`);
+      }
     } finally {
       squatter.close();
     }
-  });
+  }, 60_000);
 
   it("a data directory that another cluster is using", async () => {
     const first = new Up();
