@@ -18,6 +18,15 @@ it("deletes the topics whose whole name matches, without a question in a script"
   expect(await deleting(["-r", "test-.*"])).toMatchObject({ status: 0, deleted: ["test-1", "test-2"], err: "" });
 });
 
+it("deletes the groups whose whole id matches", async () => {
+  const cluster = new FakeCluster();
+  const empty = { type: "classic", state: "Empty", protocolType: "consumer", protocol: "", coordinator: 101 } as const;
+  for (const groupId of ["my-test-1", "test-1", "test-2"])
+    cluster.groups.set(groupId, { groupId, members: [], rebalances: [], ...empty });
+  expect(await run(["group", "delete", "--regex", "test-.*"], fakeTerminal(cluster))).toBe(0);
+  expect([...cluster.groups.keys()]).toEqual(["my-test-1"]);
+});
+
 it("leaves the topics of the cluster and its services", async () => {
   expect((await deleting(["-r", ".*"])).deleted).toEqual(["my-test-1", "test-1", "test-2"]);
 });

@@ -1,10 +1,11 @@
-import { trace } from "@opentelemetry/api";
+import { type Span, trace } from "@opentelemetry/api";
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
 import {
   createAdmin,
   createConsumer,
   createProducer,
   createTransactionalProducer,
+  createWorker,
   inTraceOf,
   KafkaError,
   text,
@@ -107,6 +108,26 @@ it("a trace continues through poll and transaction", async () => {
   await using bills = await reader("bills");
   const [bill] = await bills.poll(20_000);
   expect(String(bill!.headers[0]!.value)).toContain(spans[0]!.spanContext().traceId);
+});
+
+it("a worker's handler runs in the producer's trace", async () => {
+  const exporter = new InMemorySpanExporter();
+  new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
+  const { bootstrap } = cluster;
+  await using producer = createProducer({ bootstrap });
+  await producer.send({ topic: "jobs", value: "resize" });
+  const worker = createWorker({ bootstrap, groupId: "jobs", topics: ["jobs"], offsetReset: "earliest" });
+  const inHandler = await new Promise<Span | undefined>((resolve, reject) => {
+    worker.run(() => resolve(trace.getActiveSpan())).catch(reject);
+  });
+  await worker.close();
+  trace.disable();
+
+  const [sent, processed] = ["send jobs", "process jobs"].map((name) =>
+    exporter.getFinishedSpans().find((span) => span.name === name),
+  );
+  expect(inHandler!.spanContext()).toEqual(processed!.spanContext());
+  expect(processed!.parentSpanContext!.spanId).toBe(sent!.spanContext().spanId);
 });
 
 it("from the sources, fake timers cause an error instead of a hang; the package test covers the built package", async () => {

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { splitAddress } from "@moldau/base";
 import {
   createAdmin,
   createConsumer,
@@ -7,8 +8,10 @@ import {
   createTransactionalProducer,
   KafkaError,
 } from "@moldau/client";
+import { ApiKey, type FindCoordinatorResponse, type StreamsGroupHeartbeatResponse } from "@moldau/protocol";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { Kafka, logLevel } from "kafkajs";
+import { RawConnection } from "./testing/raw-connection";
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -26,12 +29,16 @@ afterAll(() => cluster.stop());
 const valuesOf = async (topic: string, count: number) =>
   (await cluster.waitForRecords(topic, count)).map(({ value }) => String(value));
 
+/** The error of a wait that times out. The timeout is doubled until the cluster has had time to respond. */
+async function timeoutOf(wait: (timeoutMs: number) => Promise<unknown>, timeoutMs = 200): Promise<string> {
+  const message = await wait(timeoutMs).then(() => "no timeout", String);
+  return message.includes("did not respond") ? timeoutOf(wait, 2 * timeoutMs) : message;
+}
+
 it("creates topics with records, and reset removes them with their groups", async () => {
   await cluster.createTopics({ a: { records: ["1", { key: "k", value: "2" }] }, b: { partitions: 3 } });
   expect(await valuesOf("a", 2)).toEqual(["1", "2"]);
-  await expect(cluster.waitForRecords("a", 3, { timeoutMs: 300 })).rejects.toThrow(
-    /topic a has 2 of 3|did not respond/,
-  );
+  expect(await timeoutOf((timeoutMs) => cluster.waitForRecords("a", 3, { timeoutMs }))).toContain("topic a has 2 of 3");
   await using admin = createAdmin(cluster.client);
   await admin.commitOffsets("g", [{ topic: "a", partition: 0, offset: 1 }]);
   await cluster.failRequests({ api: "Metadata", error: "INVALID_REQUEST", count: Infinity });
@@ -52,7 +59,7 @@ it("waits for a group's last committed record, and ignores markers and aborted r
   expect(await valuesOf("a", 1)).toEqual(["kept"]);
   await using admin = createAdmin(cluster.client);
   await admin.commitOffsets("g", [{ topic: "a", partition: 0, offset: 0 }]);
-  await expect(cluster.waitForGroup("g", { timeoutMs: 300 })).rejects.toThrow(/offset 0 of a-0|did not respond/);
+  expect(await timeoutOf((timeoutMs) => cluster.waitForGroup("g", { timeoutMs }))).toContain("offset 0 of a-0");
   await admin.commitOffsets("g", [{ topic: "a", partition: 0, offset: 1 }]);
   await cluster.waitForGroup("g");
 });
@@ -152,6 +159,43 @@ it("waits for a share group's acknowledgements, expires its member, and deletes 
   const [after] = await admin.describeShareGroups(["s"]);
   expect(after!.groupEpoch).toBeGreaterThan(before!.groupEpoch);
   await consumer.close();
+  await cluster.reset();
+  expect(await admin.listGroups()).toEqual([]);
+});
+
+/** Joins a streams group that reads one topic. The member sends no further heartbeat. */
+async function joinStreamsGroup(groupId: string, topic: string): Promise<void> {
+  const send = async <Response>(port: number, ...request: Parameters<RawConnection["send"]>) => {
+    const connection = new RawConnection(bootstrap.host, port);
+    return connection.send<Response>(...request).finally(() => connection.socket.destroy());
+  };
+  const bootstrap = splitAddress(cluster.bootstrap[0]!);
+  const { port } = await send<FindCoordinatorResponse>(bootstrap.port, ApiKey.FindCoordinator, 3, { key: groupId });
+  const { errorCode } = await send<StreamsGroupHeartbeatResponse>(port, ApiKey.StreamsGroupHeartbeat, 0, {
+    groupId,
+    memberId: "member",
+    processId: "process",
+    rebalanceTimeoutMs: 30_000,
+    topology: { subtopologies: [{ subtopologyId: "0", sourceTopics: [topic] }] },
+    activeTasks: [],
+    standbyTasks: [],
+    warmupTasks: [],
+  });
+  expect(errorCode).toBe(KafkaError.NONE);
+}
+
+it("waits for a streams group's offsets, expires its member, and deletes it with a member", async () => {
+  await cluster.createTopics({ a: { records: ["1"] } });
+  await using admin = createAdmin(cluster.client);
+  // The first request for a group waits until its coordinator is loaded.
+  await admin.committedOffsets("streams");
+  await joinStreamsGroup("streams", "a");
+  expect(await cluster.expireMember("streams")).toBe("member");
+  expect(await admin.describeStreamsGroups(["streams"])).toMatchObject([{ members: [] }]);
+  await expect(cluster.waitForGroup("streams", { topics: ["a"], timeoutMs: 300 })).rejects.toThrow("after 300 ms");
+  await admin.commitOffsets("streams", [{ topic: "a", partition: 0, offset: 1 }]);
+  await cluster.waitForGroup("streams");
+  await joinStreamsGroup("streams", "a");
   await cluster.reset();
   expect(await admin.listGroups()).toEqual([]);
 });

@@ -1,5 +1,8 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync } from "node:fs";
+import { connect } from "node:net";
+import { splitAddress } from "@moldau/base";
 import { createAdmin, createProducer, KafkaError } from "@moldau/client";
 import { connectCluster, globalSetup, startCluster } from "@moldau/testkit";
 
@@ -69,4 +72,20 @@ it("serves from a child process while the test blocks, and resets its services",
 
 it("reports why a child process cannot start", async () => {
   await expect(startCluster({ mode: "child", config: { "num.partitions": "many" } })).rejects.toThrow("num.partitions");
+});
+
+it("ends a child process and deletes its data when the process of the tests is killed", async () => {
+  const program = `
+    const { startCluster } = require("@moldau/testkit");
+    startCluster({ mode: "child" }).then(({ bootstrap, dataDir }) => process.send({ bootstrap, dataDir }));
+    setInterval(() => undefined, 1_000);`;
+  const args = ["--import", "tsx", "--conditions=@moldau/source", "-e", program];
+  const parent = spawn(process.execPath, args, { cwd: __dirname, stdio: ["ignore", "ignore", "inherit", "ipc"] });
+  const [{ bootstrap, dataDir }] = (await once(parent, "message")) as [{ bootstrap: string[]; dataDir: string }];
+  const client = connect(splitAddress(bootstrap[0]!)).on("error", () => undefined);
+  await once(client, "connect");
+  expect(existsSync(dataDir)).toBe(true);
+  parent.kill("SIGKILL");
+  await new Promise((resolve) => client.resume().on("close", resolve));
+  expect(existsSync(dataDir)).toBe(false);
 });

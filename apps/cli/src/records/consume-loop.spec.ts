@@ -61,6 +61,17 @@ it("reads exactly --count records, so that the next member continues behind them
   expect(second.out().toString()).toBe("d\n");
 });
 
+it.each([
+  [["-D", "\\t"], 0, "a\tb\t"],
+  [["-D", "%s"], 0, "a%sb%s"],
+  [["-D", ";", "-f", "%s"], 2, ""],
+  [["-D", ";", "--json"], 2, ""],
+])("with %j, exits with %d and prints %j", async (flags, status, out) => {
+  const terminal = fakeTerminal(clusterOf("a", "b"));
+  expect(await run(["consume", "t", "-e", ...flags], terminal)).toBe(status);
+  expect(terminal.out().toString()).toBe(out);
+});
+
 it("ends at the end offsets of the start, even while records are written", async () => {
   const cluster = clusterOf("a", "b", "c");
   const terminal = fakeTerminal(cluster, { onWrite: () => cluster.append({ topic: "t", value: "more" }) });

@@ -35,18 +35,25 @@ it("every API is audited, routine work of producers and consumers, or read-only"
   );
 });
 
-it("names the partitions whose share offsets were changed", () => {
-  const returning =
-    (message: object) =>
-    <T>(_read: (reader: Reader, version: number) => T) =>
-      message as T;
-  const partitions = [
-    { partitionIndex: 0, errorCode: 0 },
-    { partitionIndex: 1, errorCode: 3 },
-  ];
-  const exchange = {
-    request: returning({ groupId: "g" }),
-    response: returning({ responses: [{ topicName: "jobs", partitions }] }),
-  };
-  expect(describers.get(ApiKey.AlterShareGroupOffsets)!(exchange)).toEqual(["group g jobs-0"]);
+const returning =
+  (message: object) =>
+  <T>(_read: (reader: Reader, version: number) => T) =>
+    message as T;
+/** The first of two items succeeds, and the second fails. */
+const outcomes = (key: string, values: unknown[]) => values.map((value, i) => ({ [key]: value, errorCode: 3 * i }));
+const stateResults = { results: [{ topicId: "id", partitions: outcomes("partition", [0, 1]) }] };
+
+it.each([
+  [
+    "AlterShareGroupOffsets",
+    { responses: [{ topicName: "jobs", partitions: outcomes("partitionIndex", [0, 1]) }] },
+    "jobs-0",
+  ],
+  ["DeleteShareGroupOffsets", { responses: outcomes("topicName", ["jobs", "other"]) }, "jobs"],
+  ["InitializeShareGroupState", stateResults, "id-0"],
+  ["WriteShareGroupState", stateResults, "id-0"],
+  ["DeleteShareGroupState", stateResults, "id-0"],
+] as const)("names what %s has changed", (api, response, changed) => {
+  const exchange = { request: returning({ groupId: "g" }), response: returning(response) };
+  expect(describers.get(ApiKey[api])!(exchange)).toEqual([`group g ${changed}`]);
 });
