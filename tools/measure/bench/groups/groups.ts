@@ -22,7 +22,7 @@ const { values: options } = parseArgs({
     only: { type: "string" },
     "cpu-prof": { type: "string" },
     keep: { type: "boolean", default: false },
-    port: { type: "string", default: "39092" },
+    port: { type: "string", default: "19092" },
     help: { type: "boolean", short: "h" },
   },
 });

@@ -15,7 +15,7 @@ import { install, manifest, ownClient } from "./install";
 const { values: options } = parseArgs({
   options: {
     rounds: { type: "string", default: "5" },
-    port: { type: "string", default: "39092" },
+    port: { type: "string", default: "19092" },
     bootstrap: { type: "string" },
     only: { type: "string", default: "" },
     "install-only": { type: "boolean" },
@@ -30,7 +30,7 @@ time, small and large records, both ways, and the latency of single records. Ins
   --only TEXT         only the loads with this in their title, e.g. "10 KB" or produce
   --install-only      install the clients, and measure nothing
   --bootstrap H:P     measure against this cluster instead of one process of Moldau
-  --port N            bootstrap port of that process (default 39092)`);
+  --port N            bootstrap port of that process (default 19092)`);
   process.exit(0);
 }
 

@@ -45,7 +45,7 @@ const usage = `Measures replication with three brokers, a replication factor of 
                      the most for three brokers of Moldau; Apache Kafka gets five times as long (default 20)
   --fetch            turns replication streams off, so that followers fetch
   --smoke            every part briefly, to test the benchmark itself
-  --port N           first port; those up to 800 above, and 10,000 above these, are used as well (default 39092)`;
+  --port N           first port; those up to 800 above, and 10,000 above these, are used as well (default 19092)`;
 
 const { values } = parseArgs({
   options: {
@@ -56,7 +56,7 @@ const { values } = parseArgs({
     "warm-up-seconds": { type: "string", default: "20" },
     fetch: { type: "boolean", default: false },
     smoke: { type: "boolean", default: false },
-    port: { type: "string", default: "39092" },
+    port: { type: "string", default: "19092" },
     help: { type: "boolean", short: "h" },
   },
 });

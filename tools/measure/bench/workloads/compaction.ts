@@ -33,7 +33,7 @@ const { values: options } = parseArgs({
     rate: { type: "string", default: "200" },
     seconds: { type: "string", default: "20" },
     rounds: { type: "string", default: "1" },
-    port: { type: "string", default: "39092" },
+    port: { type: "string", default: "19092" },
     help: { type: "boolean", short: "h" },
   },
 });

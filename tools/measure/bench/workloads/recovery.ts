@@ -38,7 +38,7 @@ const { values: options } = parseArgs({
     rate: { type: "string", default: "200" },
     rounds: { type: "string", default: "3" },
     only: { type: "string", default: "" },
-    port: { type: "string", default: "39092" },
+    port: { type: "string", default: "19092" },
     help: { type: "boolean", short: "h" },
   },
 });
@@ -52,7 +52,7 @@ if (options.help) {
   --rate N             produce requests per second, and as many fetches (default 200)
   --rounds N           rounds of each measurement (default 3)
   --only start|serve   only one of the two measurements
-  --port N             bootstrap port; the ports 600 and 10,000 above are used as well (default 39092)
+  --port N             bootstrap port; the ports 600 and 10,000 above are used as well (default 19092)
 
 Examples:
   npm run bench -- recovery

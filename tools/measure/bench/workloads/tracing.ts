@@ -24,7 +24,7 @@ const { values: options } = parseArgs({
     seconds: { type: "string", default: "0.25" },
     ratios: { type: "string", default: "0.01,1" },
     "batch-bytes": { type: "string", default: "1000" },
-    port: { type: "string", default: "39092" },
+    port: { type: "string", default: "19092" },
     help: { type: "boolean", short: "h" },
   },
 });
@@ -35,7 +35,7 @@ if (options.help) {
   --seconds N       length of a turn (default 0.25)
   --ratios LIST     sampling ratios to measure (default 0.01,1)
   --batch-bytes N   size of a request's records; small ones make tracing look most expensive (default 1000)
-  --port N          bootstrap port; the ports 600 and 10,000 above are used as well (default 39092)`);
+  --port N          bootstrap port; the ports 600 and 10,000 above are used as well (default 19092)`);
   process.exit(0);
 }
 
