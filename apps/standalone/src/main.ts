@@ -6,6 +6,7 @@ import { readQuorumFile, seedQuorum } from "@moldau/roles-controller";
 import { allRoles } from "./all-roles";
 import { certCommand } from "./cert/cert-command";
 import { bucketCommand } from "./offline/bucket-command";
+import { tolerateClosedOutput } from "./offline/closed-output";
 import { logCommand } from "./offline/log-command";
 import { serverProcesses } from "./server/server-processes";
 import { downCommand } from "./up/background/down-command";
@@ -15,6 +16,7 @@ import { upCommand } from "./up/up-command";
 
 runMain("moldau", () => {
   const [command, ...args] = process.argv.slice(2);
+  tolerateClosedOutput(command ?? "");
   switch (command) {
     case "up":
       return upCommand(args);
