@@ -1,5 +1,5 @@
-/** Most shards load in less. Clients that are refused try again after 100 ms to a second. */
-const LOAD_WAIT_MS = 500;
+/** Most shards load in less, also on a busy machine. Clients that are rejected try again after 100 ms to a second. */
+const LOAD_WAIT_MS = 1_500;
 
 /**
  * Holds back the calls that come while a shard loads, but only in the first moments of that: so they take little memory, and a request
