@@ -31,7 +31,7 @@ import {
 } from "./distant-brokers";
 import { compared, type Run, Trials } from "./trials";
 
-const usage = `Measures replication with three brokers, a replication factor of 3 and acks=all. Takes about six minutes.
+const usage = `Measures replication with three brokers, a replication factor of 3 and acks=all. Takes about 12 minutes.
 
   --parts LIST       default: throughput,latency,single,idle
                        throughput  produce to Apache Kafka, and CPU time to one broker without replicas
