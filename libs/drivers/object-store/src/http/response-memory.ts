@@ -1,5 +1,5 @@
 // Node allocates each byte of a response twice: when it reads the socket, and in the HTTP parser. V8 counts those
-// buffers as growth of the heap, so a fast download would spend half of its time on garbage collection.
+// buffers as growth of the heap, and their garbage collection and page faults double the cost of a download.
 import type { OnReadOpts, Socket } from "node:net";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 
