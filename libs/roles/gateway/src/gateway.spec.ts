@@ -49,6 +49,18 @@ describe("metadata", () => {
     expect(await of(0, [])).toEqual(["__consumer_offsets", "t"]);
   });
 
+  it.each([
+    { fenced: [1], listed: [2], controllerId: 2 },
+    { fenced: [1, 2], listed: [1, 2], controllerId: -1 },
+  ])("lists the brokers $listed if $fenced are fenced", async ({ fenced, listed, controllerId }) => {
+    const send = startGateway({}, undefined, noMemory, image({ fenced }));
+    const answer = await send(ApiKey.Metadata, 9, (writer) => writeMetadataRequest(writer, { topics: [] }, 9));
+    expect(read(answer, true, readMetadataResponse, 9)).toMatchObject({
+      brokers: listed.map((nodeId) => ({ nodeId })),
+      controllerId,
+    });
+  });
+
   it("finds topics by id, whatever the name field contains", async () => {
     const unknown = "AAAAAAAAAAAAAAAAAAAAZw";
     for (const name of [null, ""]) {

@@ -71,7 +71,7 @@ it.each([
     ],
   ],
 ])("DescribeCluster lists fenced brokers if asked (%s)", async (includeFencedBrokers, expected) => {
-  const answer = await gatewayOf(image({ fenced: 2 }))(ApiKey.DescribeCluster, 2, (writer) =>
+  const answer = await gatewayOf(image({ fenced: [2] }))(ApiKey.DescribeCluster, 2, (writer) =>
     writeDescribeClusterRequest(writer, { includeFencedBrokers }, 2),
   );
   const { brokers } = read(answer, true, readDescribeClusterResponse, 2);

@@ -125,7 +125,8 @@ def producer():
             if isinstance(error, KafkaException) and error.args[0].fatal():
                 raise  # restart with a new producer id
         sequence += 1
-    client.flush(55)
+    # Without a timeout, so that the run reports a producer that is stuck after the faults.
+    client.flush()
 
 
 def record_polls(messages, reading, positions, invoke_ms, **more):

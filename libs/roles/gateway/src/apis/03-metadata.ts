@@ -13,7 +13,7 @@ import { type ResponseFrame, encodeResponse, type Call, decode } from "../reques
 import { mayUse, mayUseCluster, TOPIC, TOPIC_DENIED } from "../requests/authorization";
 import type { Gateway } from "../gateway";
 import { respondInSlices } from "../slices";
-import type { AdvertisedEndpoints } from "../advertise";
+import type { AdvertisedEndpoint, AdvertisedEndpoints } from "../advertise";
 import { createTopicOnce, ensureShardTopic } from "../internal-topics";
 import { offlineReplicas } from "../offline-replicas";
 import { clusterOperations, noOperations, topicOperations } from "../authorized-operations";
@@ -50,7 +50,7 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
     request.includeTopicAuthorizedOperations ? topicOperations(call, gateway, name) : noOperations;
   const mayDescribe = (name: string) => mayUse(call, gateway, DESCRIBE, name);
   const describe = (topic: TopicImage) => describeTopic(image, endpoints, topic, operationsOn(topic.name));
-  const brokers = endpoints.all().map(({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack }));
+  const brokers = listedBrokers(endpoints).map(({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack }));
   const controllerId = controllerNodeId(gateway);
   const items: readonly (WantedTopic | TopicImage)[] = all ? await describable(call, gateway) : wanted;
   const ofCluster =
@@ -93,6 +93,14 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
       clusterAuthorizedOperations: ofCluster,
     }),
   });
+}
+
+/**
+ * The live brokers, or the fenced ones if none is live. After an empty list, librdkafka can lose all its addresses and
+ * never connect again (confluentinc/librdkafka#5301).
+ */
+function listedBrokers(endpoints: AdvertisedEndpoints): readonly AdvertisedEndpoint[] {
+  return endpoints.all().length > 0 ? endpoints.all() : endpoints.fenced();
 }
 
 /** All topics that the client may describe; the others are not mentioned. */

@@ -29,7 +29,7 @@ const offsetsId = "AAAAAAAAAAAAAAAAAAAAAg";
 export function image({
   leaderOf0 = 1,
   listeners = ["RPC"],
-  fenced = -1,
+  fenced = [] as readonly number[],
   epochsLater = 0,
   shareGroups = false,
 } = {}): MetadataImage {
@@ -40,7 +40,7 @@ export function image({
       brokerEpoch: 5,
       endPoints: listeners.map((name, i) => ({ name, host: `${name}-${brokerId}`, port: 1 + i, securityProtocol: 0 })),
       rack: null,
-      fenced: brokerId === fenced,
+      fenced: fenced.includes(brokerId),
       inControlledShutdown: false,
       logDirs: [],
     }),
