@@ -33,9 +33,10 @@ import { compared, type Run, Trials } from "./trials";
 
 const usage = `Measures replication with three brokers, a replication factor of 3 and acks=all. Takes about 12 minutes.
 
-  --parts LIST       default: throughput,latency,single,idle
+  --parts LIST       default: throughput,latency,fetching,single,idle
                        throughput  produce to Apache Kafka, and CPU time to one broker without replicas
                        latency     acknowledgements at half load with a delay between the brokers, to Apache Kafka
+                       fetching    produce, to followers that fetch
                        idle        CPU time for each batch beside many idle partitions, to none
                        single      one process, to the latest release
   --rounds N         default 5
@@ -49,7 +50,7 @@ const usage = `Measures replication with three brokers, a replication factor of 
 
 const { values } = parseArgs({
   options: {
-    parts: { type: "string", default: "throughput,latency,single,idle" },
+    parts: { type: "string", default: "throughput,latency,fetching,single,idle" },
     rounds: { type: "string" },
     "round-trip-ms": { type: "string", default: "2" },
     partitions: { type: "string" },
@@ -70,7 +71,8 @@ const trials = new Trials({
   say,
 });
 const warmUpMs = values.smoke ? 0 : 1_000 * Number(values["warm-up-seconds"]);
-const overrides: Record<string, string> = values.fetch ? { "moldau.replication.stream.enable": "false" } : {};
+const withoutStreams = { "moldau.replication.stream.enable": "false" };
+const overrides: Record<string, string> = values.fetch ? withoutStreams : {};
 const dir = mkdtempSync(join(tmpdir(), "moldau-bench-"));
 const notes: string[] = [];
 
@@ -79,8 +81,8 @@ function placeOf(name: string, slot: number): Place {
   return { isEncrypted: false, dir: join(dir, name), port, adminPort: port + 500 };
 }
 
-function threeBrokers(name: string, slot: number): Moldau {
-  const options = Object.entries(overrides).flatMap(([key, value]) => ["-o", `${key}=${value}`]);
+function threeBrokers(name: string, slot: number, config = overrides): Moldau {
+  const options = Object.entries(config).flatMap(([key, value]) => ["-o", `${key}=${value}`]);
   return new Moldau(name, name, 3, [...kinds.self.args, ...options], placeOf(name, slot));
 }
 
@@ -146,6 +148,16 @@ async function latency(): Promise<string[][]> {
   ];
 }
 
+async function fetching(): Promise<string[][]> {
+  const reference = threeBrokers("fetching-3", 7, withoutStreams);
+  const [ours, theirs] = await trials.inTurn([await warm(three), await warm(reference)], produce(base));
+  await reference.stop();
+  return [
+    compared("Produce, MB/s, to followers that fetch", "mbPerSecond", { ours, theirs }),
+    compared("Produce, CPU-s/GB, to followers that fetch", "cpuSecondsPerGb", { ours, theirs }),
+  ];
+}
+
 async function single(): Promise<string[][]> {
   const release = releases.at(-1)!;
   say(`building ${release}`);
@@ -180,6 +192,7 @@ async function idle(): Promise<string[][]> {
 const parts: Record<string, { measure: () => Promise<string[][]>; whyNot?: () => string | undefined }> = {
   throughput: { measure: throughput, whyNot: whyNoApacheKafka },
   latency: { measure: latency, whyNot: whyNoApacheKafka },
+  fetching: { measure: fetching },
   idle: { measure: idle },
   single: { measure: single, whyNot: () => (hasCommit(releases.at(-1)!) ? undefined : "this clone lacks the release") },
 };
