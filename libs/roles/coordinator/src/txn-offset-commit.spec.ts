@@ -170,9 +170,9 @@ describe("TxnOffsetCommit", () => {
 });
 
 describe("while a shard loads", () => {
-  it("members neither lose their membership nor wait", async () => {
+  it("members keep their membership if the load outlasts the wait of their requests", async () => {
     const cluster = new FakeCluster(1);
-    cluster.partitions[0]!.claimFaults = Array.from({ length: 5 }, () => KafkaError.NOT_ENOUGH_REPLICAS);
+    cluster.partitions[0]!.claimFaults = Array.from({ length: 100 }, () => KafkaError.NOT_ENOUGH_REPLICAS);
     const at = await cluster.startCoordinator(1);
     cluster.assignAll(1, 1);
     const member = { groupId: "g", memberId: "m", generationId: 1 };
