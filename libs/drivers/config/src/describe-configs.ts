@@ -137,13 +137,15 @@ export function describeBrokerDefaults(dynamicDefault: Values): ConfigEntry[] {
   return [...known, ...others.map((each) => ({ ...each, synonyms: each.synonyms.slice(0, 1) }))];
 }
 
-/** Every key of a group: its own value, or else the broker's, which Kafka calls the default. */
+/** Every key of a group: its own value, or else the broker's, or else the default. */
 export function describeGroup(overrides: Values, broker: BrokerLayers): ConfigEntry[] {
   return [...groupConfigDefinitions.values()].map((definition) => {
     const { name, synonyms } = definition;
-    const value = brokerSynonyms(synonyms, broker)[0]?.value ?? definition.default;
-    const otherwise = { name: synonyms[0]?.key ?? name, value, source: ConfigSource.default };
-    return entry(definition, [...own(name, overrides, ConfigSource.group), otherwise]);
+    const inherited = brokerSynonyms(synonyms, broker);
+    if (inherited.length === 0) {
+      inherited.push({ name: synonyms[0]?.key ?? name, value: definition.default, source: ConfigSource.default });
+    }
+    return entry(definition, [...own(name, overrides, ConfigSource.group), ...inherited]);
   });
 }
 

@@ -143,7 +143,7 @@ describe("DescribeConfigs", () => {
       static: values(["group.consumer.heartbeat.interval.ms", "6000"]),
     });
     expect(row(rows, "consumer.session.timeout.ms")).toMatchObject({ value: "50000", source: 8 });
-    expect(row(rows, "consumer.heartbeat.interval.ms")).toMatchObject({ value: "6000", source: 5 });
+    expect(row(rows, "consumer.heartbeat.interval.ms")).toMatchObject({ value: "6000", source: 4 });
   });
 
   it("returns values that can be set again", () => {
