@@ -28,6 +28,7 @@ const SHARE = 2;
 const shareVersion = 6;
 /** `group:topicId:partition`; the group id may contain colons. */
 const shareKey = /.:[\w-]{22}:\d+$/s;
+const isValidKey = (keyType: number, key: string) => keyType !== SHARE || shareKey.test(key);
 /** By key type: the topic whose partitions are the shards, and what the client must be allowed to describe. */
 const kinds = new Map([
   [0, { shardTopic: GROUP_METADATA_TOPIC, resource: GROUP }],
@@ -54,7 +55,9 @@ export async function findCoordinator(call: Call, gateway: Gateway): Promise<Res
       : resource === undefined || gateway.access.allows(call.requester, AclOperation.DESCRIBE, resource, key);
   const isMissing = shardTopic !== undefined && !gateway.image.topicsByName.has(shardTopic);
   const keys = call.version < batchVersion ? [request.key] : request.coordinatorKeys;
-  if (isMissing && keys.some(mayFind)) await ensureShardTopic(gateway, shardTopic);
+  if (isMissing && keys.some((key) => mayFind(key) && isValidKey(request.keyType, key))) {
+    await ensureShardTopic(gateway, shardTopic);
+  }
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
   const isReset = shardTopic !== undefined && gateway.coordinatorResets.takes(call.client, request.keyType);
@@ -100,7 +103,7 @@ function find({ image, endpointOf, shardTopic, keyType }: Where, key: string): F
       `unsupported coordinator key type ${keyType} in this version of the request`,
     );
   }
-  if (keyType === SHARE && !shareKey.test(key)) return notFound(key, KafkaError.INVALID_REQUEST);
+  if (!isValidKey(keyType, key)) return notFound(key, KafkaError.INVALID_REQUEST);
   const route = routeToOwner(image, shardTopic, key);
   if (route.error !== undefined) return notFound(key, route.error);
   const endpoint = endpointOf(route.ownerId);
