@@ -61,12 +61,16 @@ export class JavaMembers {
     { leadSeconds, seconds }: { leadSeconds: number; seconds: number },
   ): Promise<Sample> {
     await this.fill(2 * this.fastest * (leadSeconds + seconds));
-    await this.totals(mode);
+    const started = await this.totals(mode);
     await delay(leadSeconds * 1000);
     const before = await this.totals(mode);
     await delay(seconds * 1000);
     const after = await this.totals("pause");
-    if (after.accepted > this.produced - 1_000) throw new Error(`${this.system.name}: the backlog has run out`);
+    if (after.accepted > this.produced - 1_000) {
+      // The backlog ran out, so the members were idle for a part of the time.
+      this.fastest = (after.accepted - started.accepted) / (leadSeconds + seconds);
+      return this.measure(mode, { leadSeconds, seconds });
+    }
     const jobs = after.accepted - before.accepted;
     const tookSeconds = (after.atNs - before.atNs) / 1e9;
     const cpu = after.cpu - before.cpu;
