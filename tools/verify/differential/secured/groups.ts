@@ -27,13 +27,16 @@ export const groupRights = checks("rights: groups", async (stage): Promise<reado
     subscribedTopicNames: topics,
     topicPartitions: [],
   };
-  // Its member stays away afterwards, and is described.
-  await stage.until(
-    ApiKey.ConsumerGroupHeartbeat,
-    0,
-    { groupId: "g-new", memberId: "m", memberEpoch: 0, ...subscription },
-    ({ assignment }) => assignment?.topicPartitions.length === 2,
-  );
+  // The member of g-new stays away afterwards, and is described. The first group waits until the coordinator knows both
+  // topics, because a topic that appears later raises the group epoch.
+  for (const groupId of ["g-first", "g-new"]) {
+    await stage.until(
+      ApiKey.ConsumerGroupHeartbeat,
+      0,
+      { groupId, memberId: "m", memberEpoch: 0, ...subscription },
+      ({ assignment }) => assignment?.topicPartitions.length === 2,
+    );
+  }
   const fetch = (version: number, groupIds: string[], of: object[] | null) =>
     version < 8
       ? groupIds.length > 1

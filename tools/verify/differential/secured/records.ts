@@ -48,7 +48,7 @@ export const recordRights = checks("rights: records", async (stage): Promise<rea
   return [
     produce("two topics", ["w-a", "w-b"]),
     produce("unknown topic", ["w-nowhere"]),
-    produce("without an answer", ["w-a"], { from: 9, to: 9, waitMs: 300 }, { acks: 0 }),
+    produce("without an answer", ["w-a"], { from: 9, to: 9, waitMs: 2_000 }, { acks: 0 }),
     {
       ...produce("in a transaction", []),
       needs: ["Write TransactionalId r-tx", "Write Topic w-a"],
