@@ -37,12 +37,19 @@ def note_error(error):
         print(f"{task['process']} at {now_ms()}: {error}", file=sys.stderr, flush=True)
 
 
+def collect_delivery_reports(producer):
+    """Without their delivery reports, the sends of a failed transaction would count as not acknowledged."""
+    with contextlib.suppress(KafkaException):
+        producer.flush(15)
+
+
 @contextlib.contextmanager
-def exit_if_hung(call, timeout_s):
+def exit_if_hung(producer, call, timeout_s):
     """Exits if a call outlasts its own timeout by far; the run then starts the client again, as a supervisor would."""
 
     def give_up():
         note_error(f"{call} has ignored its timeout of {timeout_s} s")
+        collect_delivery_reports(producer)
         os._exit(1)
 
     timer = threading.Timer(timeout_s + 15, give_up)
@@ -202,9 +209,7 @@ class Transactions:
 
     def begin_anew(self):
         if self.client is not None:
-            # Without their delivery reports, the sends of the failed transaction would count as not acknowledged.
-            with contextlib.suppress(KafkaException):
-                self.client.flush(15)
+            collect_delivery_reports(self.client)
         self.name = f"{task['process']}#{self.instances}"
         self.instances += 1
         self.sequence = 0
@@ -412,7 +417,7 @@ def transformer():
             for commit in commits:
                 record({**commit, "outcome": {"kind": "unknown"}})
             # librdkafka waits for ever for a coordinator that has left the metadata (confluentinc/librdkafka#5511).
-            with exit_if_hung("send_offsets_to_transaction", 30):
+            with exit_if_hung(transactions.client, "send_offsets_to_transaction", 30):
                 transactions.client.send_offsets_to_transaction(
                     [TopicPartition(topic, at, offset) for (topic, at), offset in ends.items()], metadata, 30
                 )
