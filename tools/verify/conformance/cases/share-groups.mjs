@@ -111,7 +111,7 @@ class Queue {
     const { client, cluster, name } = this;
     const command = () => client.shareMember([cluster.bootstrap, name, name]);
     const task = runTask({ command }, { op: "share member", timeoutMs: 900_000 }, (event) => this.#note(event));
-    task.finished.catch(() => undefined);
+    task.finished.catch((error) => this.#members.has(task) && this.#problems.push(error.message));
     this.#members.add(task);
     return { crash: () => this.#members.delete(task) && task.crash() };
   }
@@ -146,7 +146,12 @@ class Queue {
   untilProgress(after = "the start") {
     const from = this.jobs.length;
     const isAccepted = () => this.jobs.slice(from).some((job) => this.accepted.has(job));
-    return until(isAccepted, () => `a job to be accepted after ${after} ${this.#problems.slice(-2)}`, PATIENCE_MS);
+    return until(isAccepted, () => `a job to be accepted after ${after} (${this.#state()})`, PATIENCE_MS);
+  }
+
+  #state() {
+    const counts = `${this.jobs.length} sent, ${this.deliveries.size} delivered, ${this.accepted.size} accepted`;
+    return [counts, ...this.#problems.slice(-2)].join("; ");
   }
 
   /** Waits for a lag of 0, stops the members, and checks what must hold under any fault. Returns the dead letters. */
@@ -190,7 +195,7 @@ class Queue {
 
   async #poll(what, isDone) {
     for (const deadline = Date.now() + PATIENCE_MS; !(await isDone()); await delay(200)) {
-      assert(Date.now() < deadline, `timed out waiting for ${what} ${this.#problems.slice(-2)}`);
+      assert(Date.now() < deadline, `timed out waiting for ${what} (${this.#state()})`);
     }
   }
 

@@ -64,6 +64,7 @@ public class ShareDriver {
     }
     consumer.commitSync(Duration.ofSeconds(20)).forEach((at, error) -> {
       if (error.isEmpty()) emit(Map.of("event", "accepted", "jobs", accepted.getOrDefault(at.partition(), List.of())));
+      else emit(Map.of("event", "problem", "error", error.get().toString()));
     });
   }
 }
