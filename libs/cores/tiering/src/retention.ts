@@ -58,7 +58,7 @@ function endOfExpired(candidates: readonly Candidate[], totalBytes: number, limi
   for (const candidate of candidates) {
     remainingBytes -= candidate.sizeBytes;
     const isTooOld = retentionMs >= 0 && candidate.ageMs > retentionMs;
-    const isSurplus = retentionBytes >= 0 && candidate.sizeBytes > 0 && remainingBytes >= retentionBytes;
+    const isSurplus = retentionBytes >= 0 && remainingBytes >= retentionBytes;
     if (!isTooOld && !isSurplus) break;
     endOffset = candidate.endOffset;
   }

@@ -46,9 +46,8 @@ function nextOfCopy(manifest: Manifest, log: LocalLog, circumstances: Circumstan
   if (log.lastStableOffset < Math.max(manifest.endOffset, log.cleanOffset)) return undefined;
   const isDue = isIntervalOver(manifest, circumstances);
   if (log.cleanOffset > manifest.cleanOffset) {
-    if (isDue || circumstances.settings.uploadIntervalMs === Infinity) return { kind: "recopy" };
-    // Compaction may have removed tombstones of records that are in the copy.
-    if (log.cleanOffset > manifest.endOffset) return undefined;
+    // A further segment would restart the interval, and may lack the tombstones of records that are in the copy.
+    return isDue || circumstances.settings.uploadIntervalMs === Infinity ? { kind: "recopy" } : undefined;
   }
   const range = nextRange(manifest, log);
   const isClosed = log.segments.some(({ baseOffset }) => baseOffset === range?.to);
@@ -70,19 +69,43 @@ function isIntervalOver({ uploadedMs }: Manifest, { settings, nowMs }: Circumsta
   return Math.abs(nowMs - uploadedMs) >= settings.uploadIntervalMs;
 }
 
-/** The closed segments that wait for their upload, and for how long the oldest has been closed. */
+/** The closed segments that wait for their upload, and for how long the oldest has been due. */
 export interface UploadLag {
   readonly segments: number;
   readonly bytes: number;
   readonly ms: number;
 }
 
+type SegmentFile = Omit<LocalSegment, "maxTimestamp">;
+type UploadDelay = Pick<TierSettings, "copyLagMs" | "copyLagBytes">;
+
+/** How long the settings let a closed segment wait. */
+export function uploadDelayOf(
+  manifest: Manifest | undefined,
+  cleanOffset: number,
+  settings: TierSettings,
+): UploadDelay {
+  if (settings.isTiered) return settings;
+  const awaitsRecopy =
+    manifest !== undefined && cleanOffset > manifest.cleanOffset && settings.uploadIntervalMs < Infinity;
+  return { copyLagMs: awaitsRecopy ? settings.uploadIntervalMs : 0, copyLagBytes: Infinity };
+}
+
 export function uploadLagOf(
   uploadedEndOffset: number,
-  segments: readonly Omit<LocalSegment, "maxTimestamp">[],
-  nowMs: number,
+  segments: readonly SegmentFile[],
+  { delay, nowMs }: { delay: UploadDelay; nowMs: number },
 ): UploadLag {
-  const waiting = segments.slice(0, -1).filter(({ endOffset }) => endOffset > uploadedEndOffset);
-  const ms = waiting.length === 0 ? 0 : Math.max(0, Math.round(nowMs - waiting[0]!.modifiedMs));
+  const pending = segments.filter(({ endOffset }) => endOffset > uploadedEndOffset);
+  const waiting = pending.slice(0, -1);
+  const ms = waiting.length === 0 ? 0 : Math.max(0, Math.round(nowMs - dueMsOf(pending, delay)));
   return { segments: waiting.length, bytes: sizeOf(waiting), ms };
+}
+
+/** The latest time at which the upload of the first segment becomes due. */
+function dueMsOf(segments: readonly SegmentFile[], { copyLagMs, copyLagBytes }: UploadDelay): number {
+  const first = segments[0]!;
+  let followingBytes = -first.sizeBytes;
+  const reaching = segments.find(({ sizeBytes }) => (followingBytes += sizeBytes) >= copyLagBytes);
+  return Math.min(first.modifiedMs + copyLagMs, reaching?.modifiedMs ?? Infinity);
 }

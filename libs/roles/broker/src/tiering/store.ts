@@ -53,7 +53,9 @@ export class Store {
 
   /** Runs a call that fails if it makes no progress for the timeout, or when `signal` is aborted. */
   async call<T>(signal: AbortSignal, work: (objects: ObjectStore, deadline: Deadline) => Promise<T>): Promise<T> {
-    const { objects } = await (this.#opening ??= this.#open());
+    // A broker that has stopped must not open the store again.
+    signal.throwIfAborted();
+    const { objects } = await this.#opened();
     signal.throwIfAborted();
     const controller = new AbortController();
     const abort = () => controller.abort(signal.reason);
@@ -86,6 +88,13 @@ export class Store {
   async close(): Promise<void> {
     const opened = await this.#opening?.catch(() => undefined);
     opened?.objects.close();
+  }
+
+  #opened(): Promise<OpenedStore> {
+    return (this.#opening ??= this.#open().catch((error: unknown) => {
+      if (isUnavailable(error)) this.#opening = undefined;
+      throw error;
+    }));
   }
 
   #check(signal: AbortSignal): Promise<void> {

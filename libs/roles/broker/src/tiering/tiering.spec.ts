@@ -304,6 +304,24 @@ it("deletes the copy of a compacted topic on request, and keeps the local log", 
   expect(await consume(1, topicId)).toEqual(values(0, 3));
 });
 
+it("does not count the delay of remote.copy.lag.ms as upload lag", async () => {
+  await cluster.startBroker(1);
+  const delayed = { ...tiered, "local.retention.bytes": "-2", "remote.copy.lag.ms": "3600000" };
+  const topicId = cluster.createTopic("t", 1, [1], delayed);
+  await cluster.produce(1, topicId, 0, 23);
+  await eventually(async () => expect(await cluster.manifest(topicId)).toBeDefined());
+  expect((await cluster.described(1, topicId)).uploadLagMs).toBe(0);
+  cluster.intercept = down;
+  cluster.configure("t", "remote.copy.lag.bytes", "500");
+  await eventually(async () => expect((await cluster.described(1, topicId)).uploadLagMs).toBeGreaterThan(0));
+});
+
+it("opens the store again if its thread failed to start", async () => {
+  const openStore = jest.fn(cluster.tiering.openStore!).mockImplementationOnce(down);
+  cluster.tiering = { ...cluster.tiering, openStore };
+  expect(await consume(1, await history())).toEqual(values(0, 53));
+});
+
 it("rejects a store without conditional writes and wrong credentials at startup, but not a store that is down", async () => {
   const { openStore } = cluster.tiering;
   cluster.intercept = () => Promise.reject(new ObjectStoreError("denied", "the secret key is wrong"));

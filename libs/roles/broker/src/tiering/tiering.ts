@@ -2,7 +2,7 @@ import { InvariantError, timerMs, type Uuid } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
 import { bucketClaimOf, type PartitionImage, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
-import { bucketPartitionOf, remoteSizeOf, segmentCountOf, uploadLagOf } from "@moldau/tiering";
+import { bucketPartitionOf, remoteSizeOf, segmentCountOf, uploadDelayOf, uploadLagOf } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { Partitions } from "../partitions/partitions";
 import { BucketSweep } from "./bucket-sweep";
@@ -165,11 +165,12 @@ export class Tiering {
     const { topic, log, settings } = hosted;
     const isUploading = task.mode !== "disabled" && !settings.tier.isCopyDisabled;
     const uploadedEndOffset = isUploading ? (manifest?.endOffset ?? log.logStartOffset) : Infinity;
+    const delay = uploadDelayOf(manifest, log.cleanOffset ?? 0, settings.tier);
     return {
       topic,
       sizeBytes: manifest ? remoteSizeOf(manifest) : log.logEndOffset === 0 ? 0 : -1,
       segmentCount: manifest ? segmentCountOf(manifest) : 0,
-      lag: uploadLagOf(uploadedEndOffset, log.files(), this.#context.clock.nowMs()),
+      lag: uploadLagOf(uploadedEndOffset, log.files(), { delay, nowMs: this.#context.clock.nowMs() }),
       problem: task.problem,
     };
   }
