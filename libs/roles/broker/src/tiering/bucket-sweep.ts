@@ -11,7 +11,7 @@ import {
   topicKeyOf,
 } from "@moldau/tiering";
 import { ownershipProblem } from "./bucket-owner";
-import { deleteObjects, Fenced, listObjects, PartitionObjects } from "./partition-objects";
+import { DamagedObject, deleteObjects, Fenced, listObjects, PartitionObjects } from "./partition-objects";
 import type { SharedTiering } from "./shared";
 
 /** The scratch objects of the startup check. */
@@ -86,8 +86,9 @@ export class BucketSweep {
     }
     const failures: unknown[] = [];
     for (const each of unknown.values()) await this.#purge(each, image).catch((error: unknown) => failures.push(error));
+    // A damaged manifest fails until an operator acts, and the list of manifests is enough to find it again.
+    if (isFull && failures.every((failure) => failure instanceof DamagedObject)) this.#fullDueMs = nextMs;
     if (failures.length > 0) throw failures[0];
-    if (isFull) this.#fullDueMs = nextMs;
   }
 
   /** Deletes a partition that `image` does not have. */

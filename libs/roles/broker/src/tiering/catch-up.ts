@@ -12,7 +12,7 @@ import { StorageError } from "@moldau/segment-store";
 import { type Manifest, openTransactionsOf, relationTo, type SegmentIndex } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { LedPartition } from "./led-partition";
-import type { PartitionObjects } from "./partition-objects";
+import { DamagedObject, type PartitionObjects } from "./partition-objects";
 import type { RemoteSegments } from "./remote-segments";
 
 /**
@@ -53,12 +53,19 @@ export async function continueFromBucket(led: LedPartition, manifest: Manifest):
   // Compaction may have removed all batches of an epoch, so the epochs of a copy prove no divergence.
   const isReplaced = mode === "copy" ? relation === "behind" : relation !== "continues";
   if (!isReplaced && hosted.log.logEndOffset > endOffset) return;
-  const last = endOffset > logStartOffset ? await segments.segmentAt(manifest, endOffset - 1) : undefined;
-  const index = last && (await objects.index(last.name));
+  let index: SegmentIndex | undefined;
+  try {
+    if (endOffset > logStartOffset)
+      index = await objects.index((await segments.segmentAt(manifest, endOffset - 1)).name);
+  } catch (error) {
+    // A complete log needs the index only for the outcomes of its open transactions.
+    if (!(error instanceof DamagedObject) || isReplaced || hasOpenTransaction(hosted.replica)) throw error;
+    shared.report(error, { doing: "read the state of producers", partition: hosted.name });
+  }
   if (isReplaced) {
     const facts = { partition: hosted.name, logEndOffset: hosted.log.logEndOffset, remoteEndOffset: endOffset };
     shared.context.telemetry.log.info(facts, "the log continues from the end of its records in remote storage");
-    if (mode === "copy" && last) await downloadCopy(led, manifest);
+    if (mode === "copy" && index) await downloadCopy(led, manifest);
     else await inStep(led, () => hosted.restartAt(endOffset, index?.producers ?? []));
   }
   if (index) await endTransactions(led, index);

@@ -72,7 +72,7 @@ export class Expiry {
    */
   async sweep(): Promise<Loss | undefined> {
     const { objects, writer, shared } = this.#led;
-    const manifest = await writer.claim();
+    const manifest = await writer.confirmClaim();
     return shared.chores.run(async () => {
       const { segments, keys } = await this.#contentsOf(manifest, Infinity);
       const holder = { claimNumber: manifest.claim.number, referenced: new Set(keys) };

@@ -7,7 +7,7 @@ import { Expiry } from "./expiry";
 import type { LedPartition } from "./led-partition";
 import { within } from "./limits";
 import { ManifestWriter } from "./manifest-writer";
-import { PartitionObjects } from "./partition-objects";
+import { DamagedObject, PartitionObjects } from "./partition-objects";
 import { RemoteLog } from "./remote-log";
 import { RemoteSegments } from "./remote-segments";
 import type { SharedTiering } from "./shared";
@@ -53,8 +53,8 @@ export class LeaderTask {
   #sweepDueMs = 0;
   #failures = 0;
   #problem: string | undefined;
-  /** What the last sweep has found missing. */
-  #lost: { loss: Loss; message: string | undefined } | undefined;
+  /** What the last sweep has found missing. Without `loss`, it is the manifest or a page. */
+  #lost: { loss?: Loss; message: string | undefined } | undefined;
 
   constructor(shared: SharedTiering, { hosted, mode, leaderEpoch, catchUp }: TaskOptions) {
     this.hosted = hosted;
@@ -209,11 +209,16 @@ export class LeaderTask {
 
   async #deleteObjects(): Promise<void> {
     await this.#expiry.deleteDropped();
-    if (this.#lost && !(await this.#expiry.isStillLost(this.#lost.loss))) this.#sweepDueMs = 0;
+    if (this.#lost?.loss && !(await this.#expiry.isStillLost(this.#lost.loss))) this.#sweepDueMs = 0;
     if (this.#nowMs() < this.#sweepDueMs) return;
     this.#sweepDueMs = Infinity;
     this.#sweepAfter("moldau.remote.storage.sweep.interval.ms");
-    const loss = await this.#expiry.sweep();
+    const loss = await this.#expiry.sweep().catch((error: unknown) => {
+      // The rounds until the next sweep may succeed.
+      if (error instanceof DamagedObject)
+        this.#lost = { message: this.#report(error, "find all segments in remote storage") };
+      throw error;
+    });
     if (loss) await this.#handleLoss(loss);
     else this.#lost = undefined;
     if (this.mode === "disabled") void this.stop();

@@ -1,5 +1,6 @@
 // Objects that disappear from the bucket are noticed without a reader, and each remedy in the manual works.
 import type { Uuid } from "@moldau/base";
+import { record } from "@moldau/metadata";
 import { eventually, noContext } from "../testing/test-cluster";
 import { tiered, TieredCluster, values } from "../testing/tiered-cluster";
 import { consumeCommitted } from "../testing/transactional";
@@ -17,6 +18,32 @@ const consume = async (nodeId: number, topicId: Uuid, from = 0) =>
   (await consumeCommitted(cluster, nodeId, topicId, { from })).values;
 const problemOf = async (topicId: Uuid, nodeId = 1) => (await cluster.described(nodeId, topicId)).remoteError;
 const logs = async () => (await cluster.keys("segments/")).filter((key) => key.endsWith(".log"));
+
+async function replaceCluster(config: Record<string, string>): Promise<void> {
+  await cluster.stop();
+  cluster = new TieredCluster(config);
+  await cluster.startBroker(1);
+}
+
+async function untilManifestReads(count: number): Promise<void> {
+  let reads = 0;
+  cluster.intercept = (method) => void (method === "getVersioned" && reads++);
+  await eventually(() => expect(reads).toBeGreaterThanOrEqual(count));
+}
+
+it.each([
+  ["tiered", { "remote.storage.enable": "true", "moldau.remote.upload.interval.ms": "0" }],
+  ["compacted", compacted],
+])("lets the only replica of a %s topic lead after a crash, although its last index is lost", async (_, configs) => {
+  const topicId = cluster.createTopic("t", 1, [1], configs);
+  await cluster.produce(1, topicId, 0, 3);
+  await eventually(async () => expect((await cluster.manifest(topicId))?.endOffset).toBe(3));
+  await cluster.stopBroker(1);
+  await cluster.bucket.deleteMany((await cluster.keys("segments/")).filter((key) => key.endsWith(".index")));
+  cluster.electUncleanly(topicId, 1);
+  await cluster.startBroker(1);
+  await eventually(async () => expect(await consume(1, topicId)).toEqual(values(0, 3)));
+});
 
 describe("a tiered partition", () => {
   /** Four remote segments of five records. */
@@ -53,6 +80,69 @@ describe("a tiered partition", () => {
     await cluster.broker(1).deleteRecords({ timeoutMs: 5_000, partitions }, noContext);
     await eventually(async () => expect(await problemOf(topicId)).toBeUndefined());
     expect(await consume(1, topicId, 15)).toEqual(values(15, 28));
+  });
+
+  it.each([[["manifests/"]], [["manifests/", "segments/"]]])("reports the loss of %j while idle", async (prefixes) => {
+    const topicId = await history();
+    const objects = await cluster.objects();
+    for (const prefix of prefixes) await cluster.bucket.deleteMany(await cluster.keys(prefix));
+    await eventually(async () => expect(await problemOf(topicId)).toContain(".json in /bucket is missing"));
+    expect(await cluster.offset(1, topicId, -2)).toBe(0);
+    for (const [key, bytes] of objects) await cluster.bucket.put(key, bytes);
+    await eventually(async () => expect(await problemOf(topicId)).toBeUndefined());
+  });
+
+  it("keeps its later segments if an earlier version of the manifest is put back", async () => {
+    const topicId = await history();
+    const key = (await cluster.keys("manifests/"))[0]!;
+    const earlier = (await cluster.bucket.get(key))!;
+    await cluster.produce(1, topicId, 23, 33);
+    await cluster.untilLocalStart(1, topicId, 30);
+    const [latest, segments] = [(await cluster.bucket.get(key))!, await logs()];
+    await cluster.bucket.put(key, earlier);
+    await cluster.produce(1, topicId, 33, 38);
+    await untilManifestReads(3);
+    expect(await logs()).toEqual(expect.arrayContaining(segments));
+    await eventually(async () => expect(await problemOf(topicId)).toContain("is outdated"));
+    await cluster.bucket.put(key, latest);
+    await cluster.untilLocalStart(1, topicId, 35);
+    expect(await consume(1, topicId)).toEqual(values(0, 38));
+  });
+
+  it("reports a lost page also between two sweeps", async () => {
+    // As with the default settings, a failed round is repeated sooner than its sweep.
+    await replaceCluster({ "remote.log.manager.task.interval.ms": "60000" });
+    const topicId = cluster.createTopic("t", 1, [1], tiered);
+    await cluster.produce(1, topicId, 0, 23);
+    // A change of the settings begins a round.
+    cluster.configure("t", "retention.ms", "-1");
+    await cluster.untilLocalStart(1, topicId, 20);
+    await cluster.stopBroker(1);
+    await cluster.bucket.deleteMany((await cluster.keys("segments/")).filter((key) => key.endsWith(".page")));
+    await cluster.startBroker(1);
+    await eventually(async () => expect(await problemOf(topicId)).toContain(".page in /bucket is missing"));
+    await cluster.produce(1, topicId, 23, 28);
+    cluster.configure("t", "retention.bytes", "-1");
+    await cluster.untilLocalStart(1, topicId, 25);
+    expect(await problemOf(topicId)).toContain(".page in /bucket is missing");
+  });
+
+  it("does not list all segments at each attempt to purge a corrupt manifest", async () => {
+    await replaceCluster({});
+    const topicId = await history();
+    await cluster.stopBroker(1);
+    await cluster.bucket.put((await cluster.keys("manifests/"))[0]!, Buffer.from("corrupt"));
+    cluster.apply([record("RemoveTopicRecord", { topicId })]);
+    const list = jest.fn(cluster.bucket.list.bind(cluster.bucket));
+    const { openStore, sizes } = cluster.tiering;
+    cluster.tiering = {
+      sizes,
+      openStore: (...args) =>
+        openStore!(...args).then((opened) => ({ ...opened, objects: { ...opened.objects, list } })),
+    };
+    await cluster.startBroker(1);
+    await untilManifestReads(3);
+    expect(list.mock.calls.filter(([prefix]) => prefix === "segments/")).toHaveLength(1);
   });
 
   it("begins with its local log after its manifest and segments were deleted", async () => {

@@ -19,6 +19,7 @@ export class ManifestWriter {
   #reading: Promise<Manifest> | undefined;
   /** The version of `#manifest` while this leader has the claim. */
   #version: string | undefined;
+  #hasWritten = false;
 
   constructor(shared: SharedTiering, objects: PartitionObjects, claimant: () => Claimant) {
     this.#shared = shared;
@@ -39,6 +40,16 @@ export class ManifestWriter {
   /** @throws Fenced, or a failure of the store */
   claim(): Promise<Manifest> {
     return this.#writes.run(() => this.#claim());
+  }
+
+  /** Like `claim`, but reads the manifest even if this leader has the claim, so that an idle leader notices its loss. */
+  confirmClaim(): Promise<Manifest> {
+    return this.#writes.run(async () => {
+      // The new claim reports a failure.
+      const found = await this.#shared.chores.run(() => this.#objects.manifestIfAny()).catch(() => undefined);
+      if (found?.version !== this.#version) this.#version = undefined;
+      return this.#claim();
+    });
   }
 
   /** Writes the manifest that `change` makes of the current one, and returns both. */
@@ -62,7 +73,10 @@ export class ManifestWriter {
     await store.checked(signal);
     return chores.run(async () => {
       const found = await this.#find();
-      return this.#write(this.#claimedFrom(found?.manifest), found?.version ?? null);
+      const next = this.#claimedFrom(found?.manifest);
+      const defect = this.#hasWritten ? regressionOf(found?.manifest, { written: this.#manifest! }) : undefined;
+      if (defect !== undefined) throw await this.#objects.damagedManifest(defect);
+      return this.#write(next, found?.version ?? null);
     });
   }
 
@@ -85,6 +99,16 @@ export class ManifestWriter {
     const written = await this.#objects.swapManifest(manifest, expected);
     if (!written) throw new Fenced("another writer has changed the manifest");
     this.#version = written.version;
+    this.#hasWritten = true;
     return (this.#manifest = manifest);
   }
+}
+
+/** A leader that continued from an earlier manifest would hide the later segments, and then delete them as orphans. */
+function regressionOf(found: Manifest | undefined, { written }: { written: Manifest }): string | undefined {
+  const { logStartOffset, endOffset, revision } = written;
+  if (!found)
+    return endOffset > logStartOffset ? `is missing (offsets ${logStartOffset} to ${endOffset - 1})` : undefined;
+  if (found.revision >= revision) return undefined;
+  return `is outdated: it has revision ${found.revision}, but this broker has written revision ${revision}`;
 }

@@ -60,10 +60,11 @@ export class PartitionObjects {
     // A manifest is written before all other objects, so it was either created just now, or lost.
     const created = await this.manifestIfAny();
     if (created) return created;
-    throw await this.damaged({
-      key: manifestKey(this.#partition),
-      defect: "is missing, although the partition has segments",
-    });
+    throw await this.damagedManifest("is missing, although the partition has segments");
+  }
+
+  damagedManifest(defect: string): Promise<DamagedObject> {
+    return this.damaged({ key: manifestKey(this.#partition), defect });
   }
 
   damaged({ key, defect }: { key: string; defect: string }): Promise<DamagedObject> {
