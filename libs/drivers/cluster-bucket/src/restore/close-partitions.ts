@@ -166,6 +166,7 @@ function describe(
     },
     found: {
       isTiered: source === "tiered",
+      isCopied: source === "copy",
       hasRecords: log !== undefined && log.endOffset > 0,
       leaderEpoch: manifest?.claim.leaderEpoch ?? -1,
       ownerEpoch: producers.find(({ producerId }) => producerId === CLAIM_ENTRY_ID)?.coordinatorEpoch ?? -1,

@@ -128,6 +128,22 @@ it("fences the former controller, and the former leaders of partitions with and 
   }
 });
 
+it.each([
+  [undefined, "compact"],
+  ["delete", "compact"],
+  ["compact,delete", "compact,delete"],
+])("keeps a copied topic compacted if its uploaded cleanup.policy is %s", async (value, expected) => {
+  const store = emptyBucket();
+  const key = { resourceType: 2, resourceName: "orders", name: "cleanup.policy" };
+  const former = value === undefined ? image : formerImage(10, record("ConfigRecord", { ...key, value }));
+  await uploadState(store, { image: former, claim: CLAIM, encryptionKey: undefined, nowMs: 1000 });
+  await uploadPartition(store, { topicId: ORDERS, mode: "copy", batches: [commit(0, "any", 0)] });
+  const cluster = newCluster("new");
+  const { notes } = await restore(cluster, optionsOf(store));
+  expect(cluster.image().configs(2, "orders").get("cleanup.policy")).toBe(expected);
+  expect(notes.some((note) => note.includes("cleanup.policy"))).toBe(value !== expected);
+});
+
 it("changes nothing in a preview, or with a wrong key", async () => {
   const store = await formerBucket(SETTINGS.encryptionKey);
   const forbidden = () => Promise.reject(new Error("a write"));

@@ -20,6 +20,7 @@ const EPOCH_MARGIN = 1000;
 const PRODUCER_ID_MARGIN = 1_000_000_000;
 
 const TIERING = "remote.storage.enable";
+const POLICY = "cleanup.policy";
 /** The quorum determines its own version. */
 const KRAFT_VERSION = "kraft.version";
 /** These belong to reassignments, which a restore does not resume. */
@@ -28,6 +29,7 @@ const THROTTLED_REPLICAS = /^(leader|follower)\.replication\.throttled\.replicas
 /** What the bucket has of a partition. */
 export interface FoundPartition {
   readonly isTiered: boolean;
+  readonly isCopied: boolean;
   readonly hasRecords: boolean;
   /** The highest values that its objects contain; -1 for none. */
   readonly leaderEpoch: number;
@@ -102,13 +104,20 @@ export function restoredMetadata(
         records.push(each);
     }
   }
-  for (const { id, name: resourceName, partitions } of former.topicsById.values()) {
-    const isEnabled = /true/i.test(former.configs(ConfigResourceType.TOPIC, resourceName).get(TIERING) ?? "");
-    if (isEnabled || !partitions.some(({ partition }) => foundOf(id, partition).isTiered)) continue;
-    // The setting was a broker's default, or is later than the uploaded state. Without it, the leader would discard the history.
-    records.push(
-      record("ConfigRecord", { resourceType: ConfigResourceType.TOPIC, resourceName, name: TIERING, value: "true" }),
-    );
+  // A setting may have been a broker's default, or be later than the uploaded state. Without it, the leader would discard the records.
+  for (const { id, name: resourceName, partitions, internal } of former.topicsById.values()) {
+    const configs = former.configs(ConfigResourceType.TOPIC, resourceName);
+    const found = partitions.map(({ partition }) => foundOf(id, partition));
+    const resource = { resourceType: ConfigResourceType.TOPIC, resourceName };
+    if (/true/i.test(configs.get(TIERING) ?? "")) continue;
+    if (found.some(({ isTiered }) => isTiered)) {
+      records.push(record("ConfigRecord", { ...resource, name: TIERING, value: "true" }));
+    } else if (!internal && found.some(({ isCopied }) => isCopied)) {
+      const policy = configs.get(POLICY) ?? former.configs(ConfigResourceType.BROKER, "").get(`log.${POLICY}`);
+      if (policy?.includes("compact")) continue;
+      records.push(record("ConfigRecord", { ...resource, name: POLICY, value: "compact" }));
+      notes.add(`The topic ${resourceName} gets ${POLICY}=compact, because the bucket has it as a compacted topic.`);
+    }
   }
   nextProducerId += PRODUCER_ID_MARGIN;
   records.push(record("ProducerIdsRecord", { brokerId: -1, brokerEpoch: -1, nextProducerId }));
