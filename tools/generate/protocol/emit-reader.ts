@@ -1,4 +1,5 @@
 import {
+  allowsMax,
   LENGTH_PREFIXED,
   canBeNull,
   condition,
@@ -78,7 +79,7 @@ export class ReadEmitter extends StructEmitter {
       return `read${structName(message, field.type.struct)}(reader, version)`;
     }
     if (!LENGTH_PREFIXED.has(field.type as string)) {
-      return field.type === "int64" && field.default === "max" ? "reader.int64OrMax()" : `reader.${field.type}()`;
+      return allowsMax(field) ? "reader.int64OrMax()" : `reader.${field.type}()`;
     }
     const base = field.type === "string" ? "String" : "Bytes";
     if (nullable === "false") return this.lengthPrefixedRead(base);

@@ -149,3 +149,8 @@ export const upper = (text: string): string => text.charAt(0).toUpperCase() + te
 export function differsName(name: string): string {
   return `differs${name}`;
 }
+
+/** Whether the field may hold Java's Long.MAX_VALUE, which is otherwise out of range. */
+export function allowsMax(field: Field): boolean {
+  return field.type === "int64" && (field.orMax || field.default === "max");
+}

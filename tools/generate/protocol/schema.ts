@@ -36,6 +36,8 @@ export interface Field {
   tag?: { number: number; versions: VersionRange };
   /** If true, the value is dropped silently in versions without the field; otherwise a value other than the default is rejected. */
   ignorable: boolean;
+  /** Clients send the largest 64-bit integer for "unknown". */
+  orMax: boolean;
 }
 
 export interface Struct {
@@ -120,11 +122,13 @@ function parseField(text: string): Field {
     isArray: array !== undefined,
     versions: parseVersions(versions!),
     ignorable: false,
+    orMax: false,
   };
   for (const [key, value] of options(rest === undefined ? [] : rest.split(" "))) {
     if (key === "nullable") field.nullable = parseVersions(value);
     else if (key === "default") field.default = value;
     else if (key === "ignorable") field.ignorable = true;
+    else if (key === "orMax") field.orMax = true;
     else if (key === "tag") {
       const [number, tagVersions] = value.split("@");
       field.tag = { number: Number(number), versions: parseVersions(tagVersions ?? "") };

@@ -87,6 +87,8 @@ export const streamsGroupScenarios = [
       await beat("reports an unknown task", { memberEpoch, ...noTasks, activeTasks: tasks(2) });
       const offsets = [{ subtopologyId: "0", partition: 1, offset: 7 }];
       await beat("reports offsets", { memberEpoch, taskOffsets: offsets, taskEndOffsets: offsets });
+      const unknown = [{ subtopologyId: "0", partition: 1, offset: Number.MAX_SAFE_INTEGER }];
+      await beat("reports an unknown end offset", { memberEpoch, taskOffsets: offsets, taskEndOffsets: unknown });
       await beat("topology in a later heartbeat", { memberEpoch, topology: full.topology });
       await beat("epoch too high", { memberEpoch: 99 });
       await beat("unknown member", { memberId: "stranger", memberEpoch });

@@ -613,7 +613,7 @@ function writeStreamsGroupHeartbeatRequestKeyValue(writer: Writer, message: Draf
 function readStreamsGroupHeartbeatRequestTaskOffset(reader: Reader, _version: number): StreamsGroupHeartbeatRequestTaskOffset {
   const subtopologyId: string = reader.compactString();
   const partition: number = reader.int32();
-  const offset: number = reader.int64();
+  const offset: number = reader.int64OrMax();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
   const message: StreamsGroupHeartbeatRequestTaskOffset = {
@@ -631,7 +631,7 @@ function writeStreamsGroupHeartbeatRequestTaskOffset(writer: Writer, message: Dr
   const partition = message.partition;
   writer.int32(partition ?? 0);
   const offset = message.offset;
-  writer.int64(offset ?? 0);
+  writer.int64OrMax(offset ?? 0);
   writer.unknownTags(message.unknownTags);
 }
 

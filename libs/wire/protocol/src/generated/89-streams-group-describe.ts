@@ -648,7 +648,7 @@ function writeStreamsGroupDescribeResponseKeyValue(writer: Writer, message: Draf
 function readStreamsGroupDescribeResponseTaskOffset(reader: Reader, _version: number): StreamsGroupDescribeResponseTaskOffset {
   const subtopologyId: string = reader.compactString();
   const partition: number = reader.int32();
-  const offset: number = reader.int64();
+  const offset: number = reader.int64OrMax();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
   const message: StreamsGroupDescribeResponseTaskOffset = {
@@ -666,7 +666,7 @@ function writeStreamsGroupDescribeResponseTaskOffset(writer: Writer, message: Dr
   const partition = message.partition;
   writer.int32(partition ?? 0);
   const offset = message.offset;
-  writer.int64(offset ?? 0);
+  writer.int64OrMax(offset ?? 0);
   writer.unknownTags(message.unknownTags);
 }
 
