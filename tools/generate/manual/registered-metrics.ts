@@ -74,7 +74,12 @@ export function registeredMetrics(fileName: string, text: string): Metric[] {
         const helper = declaration.parent;
         const holder = helper.parent;
         const name = ts.isBinaryExpression(holder) ? holder.left : (holder as ts.VariableDeclaration).name;
-        const uses = calls.filter(({ expression }) => expression.getText() === (helper.name ?? name)?.getText());
+        const callee = helper.name ?? name;
+        // Helpers in different scopes may have the same name.
+        const isCallee = (node: ts.Node) =>
+          node.getText() === callee?.getText() &&
+          checker.getSymbolAtLocation(node) === checker.getSymbolAtLocation(callee);
+        const uses = calls.filter(({ expression }) => isCallee(expression));
         if (uses.length === 0) throw unsupported(declaration);
         return uses.flatMap((call) => expand(bindings, (outer) => use(withArguments(helper, call, outer))));
       }
