@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { check, fromLines, type HistoryEvent, merge, toLine } from "@moldau/history";
 import type { ClientFleet } from "../client-fleet";
 import { judgeMetadata, type MetadataChange, type MetadataEnd } from "./metadata-verdict";
+import { settleOffsets } from "./settle-offsets";
 import type { Run } from "../cluster/prepare";
 import { countEvents, processRow, settleCommits, table, type VerdictRow, verdictRows } from "./verdict";
 
@@ -36,7 +37,7 @@ export async function judge(
 ): Promise<number> {
   const files = readdirSync(fleet.historyDirectory).sort();
   const histories = files.map((name) => fromLines(readFileSync(join(fleet.historyDirectory, name), "utf8"), name));
-  const recorded = settleCommits(merge(histories));
+  const recorded = settleOffsets(settleCommits(merge(histories)));
   const events: HistoryEvent[] = outcome.amend?.(recorded) ?? recorded;
   const lastMs = events.length === 0 ? 0 : Number.MAX_SAFE_INTEGER;
   events.push({ type: "final-reads", completed: outcome.completed, detail: outcome.detail, atMs: lastMs });
