@@ -62,6 +62,8 @@ export interface Manifest {
   readonly uploadedMs: number;
   /** In the mode `copy`: how far the log was compacted when it was last copied whole. */
   readonly cleanOffset: number;
+  /** The `retention.ms` in effect at the last leader's claim. A restore needs it if it came from a broker's configuration file. */
+  readonly retentionMs?: number;
   readonly epochs: readonly EpochStart[];
   /** The older segments, oldest first. */
   readonly pages: readonly PageReference[];
@@ -75,6 +77,8 @@ export interface Claimant extends Omit<Claim, "number"> {
   readonly mode: ManifestMode;
   /** Where the manifest begins if it is new, or had another mode. */
   readonly logStartOffset: number;
+  /** Only leaders know it. */
+  readonly retentionMs?: number;
   readonly nowMs: number;
 }
 
@@ -96,8 +100,10 @@ export function claimed(found: Manifest | undefined, claimant: Claimant): Manife
   const { topic, partition, mode, generation, leaderEpoch, metadataOffset, logStartOffset, nowMs } = claimant;
   const claim = { generation, leaderEpoch, metadataOffset, number: (found?.claim.number ?? 0) + 1 };
   const revision = (found?.revision ?? 0) + 1;
-  if (found?.mode === mode) return { ...found, claim, revision };
-  return { topic, partition, mode, claim, revision, uploadedMs: nowMs, cleanOffset: 0, ...nothingAt(logStartOffset) };
+  const { retentionMs } = claimant;
+  const changed = { claim, revision, ...(retentionMs !== undefined && { retentionMs }) };
+  if (found?.mode === mode) return { ...found, ...changed };
+  return { topic, partition, mode, ...changed, uploadedMs: nowMs, cleanOffset: 0, ...nothingAt(logStartOffset) };
 }
 
 /** The manifest without segments, to be continued at `offset`. */

@@ -167,6 +167,7 @@ function describe(
     found: {
       isTiered: source === "tiered",
       isCopied: source === "copy",
+      retentionMs: log?.retentionMs ?? 0,
       hasRecords: log !== undefined && log.endOffset > 0,
       leaderEpoch: manifest?.claim.leaderEpoch ?? -1,
       ownerEpoch: producers.find(({ producerId }) => producerId === CLAIM_ENTRY_ID)?.coordinatorEpoch ?? -1,

@@ -144,6 +144,26 @@ it.each([
   expect(notes.some((note) => note.includes("cleanup.policy"))).toBe(value !== expected);
 });
 
+it.each([
+  [-1, undefined, "-1"],
+  [2_592_000_000, undefined, "2592000000"],
+  [604_800_000, undefined, undefined],
+  [-1, "1000", "1000"],
+])(
+  "keeps the history of a topic with a retention of %i, if its own setting is %s",
+  async (retentionMs, value, expected) => {
+    const store = emptyBucket();
+    const key = { resourceType: 2, resourceName: "orders", name: "retention.ms" };
+    const former = value === undefined ? image : formerImage(10, record("ConfigRecord", { ...key, value }));
+    await uploadState(store, { image: former, claim: CLAIM, encryptionKey: undefined, nowMs: 1000 });
+    await uploadPartition(store, { topicId: ORDERS, mode: "tiered", batches: [commit(0, "any", 0)], retentionMs });
+    const cluster = newCluster("new");
+    const { notes } = await restore(cluster, optionsOf(store));
+    expect(cluster.image().configs(2, "orders").get("retention.ms")).toBe(expected);
+    expect(notes.some((note) => note.includes("retention.ms"))).toBe(value !== expected);
+  },
+);
+
 it("changes nothing in a preview, or with a wrong key", async () => {
   const store = await formerBucket(SETTINGS.encryptionKey);
   const forbidden = () => Promise.reject(new Error("a write"));

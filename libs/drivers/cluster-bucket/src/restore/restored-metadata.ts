@@ -21,6 +21,8 @@ const PRODUCER_ID_MARGIN = 1_000_000_000;
 
 const TIERING = "remote.storage.enable";
 const POLICY = "cleanup.policy";
+const RETENTION = "retention.ms";
+const DEFAULT_RETENTION_MS = 7 * 24 * 3_600_000;
 /** The quorum determines its own version. */
 const KRAFT_VERSION = "kraft.version";
 /** These belong to reassignments, which a restore does not resume. */
@@ -30,6 +32,8 @@ const THROTTLED_REPLICAS = /^(leader|follower)\.replication\.throttled\.replicas
 export interface FoundPartition {
   readonly isTiered: boolean;
   readonly isCopied: boolean;
+  /** The retention that its leader applied; -1 for no limit, and 0 if it is unknown. */
+  readonly retentionMs: number;
   readonly hasRecords: boolean;
   /** The highest values that its objects contain; -1 for none. */
   readonly leaderEpoch: number;
@@ -109,6 +113,15 @@ export function restoredMetadata(
     const configs = former.configs(ConfigResourceType.TOPIC, resourceName);
     const found = partitions.map(({ partition }) => foundOf(id, partition));
     const resource = { resourceType: ConfigResourceType.TOPIC, resourceName };
+    const hasRetention =
+      configs.has(RETENTION) || former.configs(ConfigResourceType.BROKER, "").has(`log.${RETENTION}`);
+    const retentionMs = internal || hasRetention ? undefined : retentionAboveDefault(found);
+    if (retentionMs !== undefined) {
+      records.push(record("ConfigRecord", { ...resource, name: RETENTION, value: String(retentionMs) }));
+      notes.add(
+        `Topics that inherited ${RETENTION}=${retentionMs} from their brokers now have it as their own setting.`,
+      );
+    }
     if (/true/i.test(configs.get(TIERING) ?? "")) continue;
     if (found.some(({ isTiered }) => isTiered)) {
       records.push(record("ConfigRecord", { ...resource, name: TIERING, value: "true" }));
@@ -122,6 +135,12 @@ export function restoredMetadata(
   nextProducerId += PRODUCER_ID_MARGIN;
   records.push(record("ProducerIdsRecord", { brokerId: -1, brokerEpoch: -1, nextProducerId }));
   return { records, brokers: keepsPlacement ? formerBrokers : [...brokers], notes: [...notes] };
+}
+
+function retentionAboveDefault(found: readonly FoundPartition[]): number | undefined {
+  if (found.some(({ retentionMs }) => retentionMs < 0)) return -1;
+  const longestMs = found.reduce((max, { retentionMs }) => Math.max(max, retentionMs), 0);
+  return longestMs > DEFAULT_RETENTION_MS ? longestMs : undefined;
 }
 
 /** Only the first replica is in sync, so that no follower can be elected before it has copied the leader's log. */

@@ -71,16 +71,22 @@ export function formerImage(offset = 10, ...more: MetadataRecord[]): MetadataIma
 /** Uploads batches as the only segment of partition 0. */
 export async function uploadPartition(
   store: ObjectStore,
-  content: { topicId: string; mode: "tiered" | "copy"; batches: Uint8Array[]; aborted?: AbortedTransaction[] },
+  content: {
+    topicId: string;
+    mode: "tiered" | "copy";
+    batches: Uint8Array[];
+    aborted?: AbortedTransaction[];
+    retentionMs?: number;
+  },
 ): Promise<void> {
-  const { topicId, mode, aborted = [] } = content;
+  const { topicId, mode, aborted = [], retentionMs = 604_800_000 } = content;
   const keys = bucketPartitionOf({ topicId, partition: 0 });
   const name = objectName({ baseOffset: 0, claimNumber: 1, random: 0 });
   const bytes = Buffer.concat(content.batches);
   const indexer = new SegmentIndexer({ name, baseOffset: 0, producers: [], chunkBytes: 200, nowMs: 0 });
   indexer.add(bytes);
   const indexed = indexer.finish({ endOffset: lastOffset([...batchesOf(bytes)].at(-1)!.header) + 1, aborted });
-  const claimant = { generation: 0, leaderEpoch: 6, metadataOffset: 99, logStartOffset: 0, nowMs: 0 };
+  const claimant = { generation: 0, leaderEpoch: 6, metadataOffset: 99, logStartOffset: 0, retentionMs, nowMs: 0 };
   await store.put(objectKey(keys, name, "log"), bytes);
   await store.put(objectKey(keys, name, "index"), encodeIndex(indexed.index));
   await store.put(

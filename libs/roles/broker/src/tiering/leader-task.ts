@@ -250,11 +250,11 @@ export class LeaderTask {
 
   #claimant(): Claimant {
     const { observer, clock } = this.#led.shared.context;
-    const { topic, partition, log } = this.hosted;
+    const { topic, partition, log, settings } = this.hosted;
     const { mode, leaderEpoch } = this;
     const generation = bucketClaimOf(observer.image)?.generation ?? 0;
     const facts = { metadataOffset: observer.image.offset, logStartOffset: log.logStartOffset, nowMs: clock.nowMs() };
-    return { topic, partition, mode, generation, leaderEpoch, ...facts };
+    return { topic, partition, mode, generation, leaderEpoch, retentionMs: settings.tier.total.retentionMs, ...facts };
   }
 
   #nowMs(): number {

@@ -45,6 +45,13 @@ it.each([
   await eventually(async () => expect(await consume(1, topicId)).toEqual(values(0, 3)));
 });
 
+it("keeps an inherited retention in the manifest, in case the broker's configuration file is lost", async () => {
+  await replaceCluster({ "log.retention.hours": "720" });
+  const topicId = cluster.createTopic("t", 1, [1], { "remote.storage.enable": "true" });
+  await cluster.produce(1, topicId, 0, 1);
+  await eventually(async () => expect((await cluster.manifest(topicId))?.retentionMs).toBe(720 * 3_600_000));
+});
+
 describe("a tiered partition", () => {
   /** Four remote segments of five records. */
   async function history(): Promise<Uuid> {
