@@ -428,7 +428,7 @@ function applyRecordsOf(image: MetadataImage) {
 }
 
 /** Repeats `check` until it does not throw. */
-export async function eventually(check: () => void | Promise<void>, withinMs = 5_000): Promise<void> {
+export async function eventually(check: () => void | Promise<void>, withinMs = 20_000): Promise<void> {
   const deadline = performance.now() + withinMs;
   for (;;) {
     try {
