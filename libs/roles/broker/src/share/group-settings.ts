@@ -1,21 +1,18 @@
 import { KafkaError } from "@moldau/base";
 import type { ShareGroupConfig } from "@moldau/config";
-import { SHARE_FEATURE, type MetadataImage } from "@moldau/metadata";
 import type { ShareSettings } from "@moldau/share-partition";
 import type { BrokerCore } from "../broker-core";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { listOffset } from "../requests/list-offsets";
 
-/** The level of `share.version` that has dead letters (KIP-1191). */
-const DEAD_LETTERS_LEVEL = 2;
-
-export function settingsOf(config: ShareGroupConfig, image: MetadataImage): ShareSettings {
+export function settingsOf(config: ShareGroupConfig): ShareSettings {
   return {
     lockDurationMs: config.recordLockDurationMs,
     deliveryCountLimit: config.deliveryCountLimit,
     maxRecordLocks: config.partitionMaxRecordLocks,
     allowsRenewal: config.renewAcknowledgeEnable,
-    hasDeadLetters: config.deadLetters !== undefined && (image.features.get(SHARE_FEATURE) ?? 0) >= DEAD_LETTERS_LEVEL,
+    // Kafka needs `share.version` 2. Every release with share groups reads this state, so a lower level must not drop records.
+    hasDeadLetters: config.deadLetters !== undefined,
     retryBackoffMs: config.retryBackoff?.initialMs ?? 0,
     retryBackoffFactor: config.retryBackoff?.factor ?? 1,
     retryBackoffMaxMs: config.retryBackoff?.maxMs ?? 0,

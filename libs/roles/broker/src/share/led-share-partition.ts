@@ -34,6 +34,7 @@ const wasReset: Rejection = { error: KafkaError.NOT_LEADER_OR_FOLLOWER, message:
  */
 export class LedSharePartition implements RecordSource {
   readonly key: SharePartitionId;
+  servedFetch = -1;
   readonly #leaderEpoch: number;
   readonly #queue: FetchPart[] = [];
   readonly #pages: PageCache;
@@ -79,6 +80,9 @@ export class LedSharePartition implements RecordSource {
   }
   get isBusy(): boolean {
     return this.#loading !== undefined || this.#isReading || this.#awaitsLease;
+  }
+  get isAtRest(): boolean {
+    return !this.isBusy && (this.#state?.isDurable ?? true);
   }
 
   /** Whether this broker still leads the partition in the same epoch. If not, the share-partition is closed. */
@@ -160,7 +164,7 @@ export class LedSharePartition implements RecordSource {
       this.#followConfig();
       const startOffset = isNew ? await initialOffset(host.core, this.hosted, this.#config) : stored.startOffset;
       if (startOffset === undefined || !this.checkLeader()) continue;
-      const settings = settingsOf(this.#config, host.context.observer.image);
+      const settings = settingsOf(this.#config);
       const records = new SharePartition({ startOffset, batches: stored.stateBatches! }, settings, nowOf(host));
       if (isNew) records.requestWrite();
       this.#setState(records, stored.stateEpoch!);
@@ -204,7 +208,7 @@ export class LedSharePartition implements RecordSource {
     this.#config = config;
     this.#pages.clear();
     this.#logWait?.end();
-    this.records?.configure(settingsOf(config, this.host.context.observer.image));
+    this.records?.configure(settingsOf(config));
   }
 
   #followLogStart(records: SharePartition): void {
@@ -279,6 +283,7 @@ export class LedSharePartition implements RecordSource {
       if (offset >= readable) return this.#awaitLog();
       const page = this.#pages.at(offset);
       if (page === undefined) return void this.#read(offset, offset >= records.endOffset);
+      if (!fetch.accepts(part)) return;
       const acquisition = records.acquire(fetch.wanted(part, readable), page, nowOf(this.host));
       this.hosted.cells.bytesOut.value += fetch.add(part, acquisition);
     }

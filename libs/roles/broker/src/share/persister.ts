@@ -13,6 +13,8 @@ import {
 import type { StateBatch } from "@moldau/share-partition";
 
 const DEADLINE_MS = 6_000;
+/** A client's group id can exceed it, because each byte that is not valid UTF-8 becomes a character of three bytes. */
+const STRING_BYTES_MAX = 32_767;
 
 export interface StateRead {
   readonly partition: number;
@@ -71,6 +73,7 @@ interface Entry<Part, Result> {
 }
 
 const unavailable: Outcome = { errorCode: KafkaError.COORDINATOR_NOT_AVAILABLE };
+const idTooLong: Outcome = { errorCode: KafkaError.INVALID_GROUP_ID, errorMessage: "The group id is too long." };
 
 /** Combines the entries of one event-loop iteration into one request for each group and coordinator. Never rejects. */
 class CombinedCalls<Part, Result extends Outcome> {
@@ -82,6 +85,7 @@ class CombinedCalls<Part, Result extends Outcome> {
   ) {}
 
   call(key: SharePartitionId, part: () => Part | undefined): Promise<Result | Outcome> {
+    if (Buffer.byteLength(key.groupId) > STRING_BYTES_MAX) return Promise.resolve(idTooLong);
     return new Promise((resolve) => {
       if (this.#entries.push({ key, part, resolve }) === 1) setImmediate(() => this.#flush());
     });

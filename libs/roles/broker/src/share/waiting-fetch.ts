@@ -10,11 +10,17 @@ import type { ShareHost } from "./share-host";
 /** How long a fetch that is due waits for loads and reads in progress: with records, and without any. */
 const GRACE_MS = 20;
 const EMPTY_GRACE_MS = 1_000;
+/** How long a fetch waits for the partition whose turn it is, before it takes the records of others. */
+const HEAD_START_MS = 250;
 
 /** A share-partition, as a fetch sees it. */
 export interface RecordSource {
   /** A read or a write is in progress, after which records may follow at once. */
   readonly isBusy: boolean;
+  /** No read or write is in progress. A partition whose coordinator is unavailable is therefore never at rest. */
+  readonly isAtRest: boolean;
+  /** The number of the fetch that got its records last. */
+  servedFetch: number;
   enqueue(part: FetchPart): void;
   dequeue(part: FetchPart): void;
   serve(): void;
@@ -45,6 +51,13 @@ export class WaitingFetch {
   #isOverdue: boolean;
   #timer: WheelTimer | undefined;
   #graceMs = Infinity;
+  #number = 0;
+  /**
+   * The only part that may take records, until its lease and its page have arrived. Otherwise the partition that was served last, which
+   * still has both, would fill every fetch of a slow member.
+   */
+  #favored: FetchPart | undefined;
+  #headStart: WheelTimer | undefined;
   /** Set while the fetch waits. */
   #resolve: (() => void) | undefined;
 
@@ -67,15 +80,21 @@ export class WaitingFetch {
     this.#parts.push({ fetch: this, source, result, fromOffset: 0 });
   }
 
-  /** Resolves when the results are complete. `rotation` chooses the first partition, so that all get their turn. */
-  run(rotation: number): Promise<void> | undefined {
+  /** Resolves when the results are complete. The partition that has waited longest comes first. `number` counts the broker's fetches. */
+  run(number: number): Promise<void> | undefined {
     const parts = this.#parts;
     if (parts.length === 0 || this.call.signal?.aborted === true) return undefined;
+    this.#number = number;
+    parts.sort((a, b) => a.source.servedFetch - b.source.servedFetch);
     for (let i = 0; i < parts.length && !this.#isFull; i++) {
-      const part = parts[(rotation + i) % parts.length]!;
+      const part = parts[i]!;
+      const mayBeFavored = i < parts.length - 1 && part.source.isAtRest;
       part.source.enqueue(part);
       part.source.serve();
+      if (mayBeFavored && this.#records === 0 && part.source.isBusy) this.#favored ??= part;
     }
+    if (this.#favored !== undefined)
+      this.#headStart = this.host.core.timers.after(HEAD_START_MS, () => this.#endHeadStart());
     return new Promise((resolve) => {
       this.#resolve = resolve;
       this.check();
@@ -86,6 +105,20 @@ export class WaitingFetch {
         this.check();
       });
     });
+  }
+
+  /** False while another partition has a head start. The fetch calls `serve` when that has ended. */
+  accepts(part: FetchPart): boolean {
+    return this.#favored === undefined || this.#favored === part;
+  }
+
+  #endHeadStart(): void {
+    if (this.#favored === undefined) return;
+    this.#favored = undefined;
+    for (const { source } of this.#parts) if (this.#resolve !== undefined) source.serve();
+    this.#headStart?.cancel();
+    this.#headStart = undefined;
+    this.check();
   }
 
   /** What the fetch can still take from a partition. */
@@ -109,6 +142,7 @@ export class WaitingFetch {
     if (acquisition.isComplete) part.fromOffset = Infinity;
     else if (last !== undefined) part.fromOffset = last.batch.lastOffset + 1;
     if (last === undefined) return 0;
+    part.source.servedFetch = this.#number;
     const { buffers, core } = this.host;
     const bytes = copyBatches(acquisition.parts, buffers);
     core.responseMemory.lend(this.call, { sizeBytes: bytes.length, release: () => buffers.give(bytes) });
@@ -133,8 +167,13 @@ export class WaitingFetch {
   check(): void {
     if (this.#resolve === undefined) return;
     if (this.#isFull) return this.end();
+    if (this.#headStart !== undefined) {
+      // The caller may be a partition's `serve`, which must not be entered again.
+      if (this.#favored !== undefined && !mayGetMore(this.#favored)) queueMicrotask(() => this.#endHeadStart());
+      return;
+    }
     if (!this.#isOverdue && this.#bytes < Math.min(this.request.minBytes, this.#maxBytes)) return;
-    if (!this.#parts.some(({ source, fromOffset }) => source.isBusy && fromOffset !== Infinity)) return this.end();
+    if (!this.#parts.some(mayGetMore)) return this.end();
     const graceMs = this.#records > 0 ? GRACE_MS : EMPTY_GRACE_MS;
     if (graceMs >= this.#graceMs) return;
     this.#graceMs = graceMs;
@@ -147,8 +186,13 @@ export class WaitingFetch {
     if (resolve === undefined) return;
     this.#resolve = undefined;
     this.#timer?.cancel();
+    this.#headStart?.cancel();
     offAbort(this.call.signal, this.end);
     for (const part of this.#parts) part.source.dequeue(part);
     resolve();
   };
+}
+
+function mayGetMore({ source, fromOffset }: FetchPart): boolean {
+  return source.isBusy && fromOffset !== Infinity;
 }

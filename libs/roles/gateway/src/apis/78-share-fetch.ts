@@ -149,8 +149,10 @@ async function acquire(
   const isUrgent = ({ result, isAcknowledged }: ShareItem) =>
     isAcknowledged || result.errorCode !== 0 || result.acquired.length > 0;
   const mayWait = request.minBytes > 0 && items.some(({ fetched }) => fetched !== undefined);
+  // A session that was reopened on another connection outlives this one.
+  const isWanted = () => !call.signal.aborted && !session.hasEnded && !shareSessions.isDraining(session);
   do await askBroker(call, gateway, target, { maxWaitMs: Math.min(WAIT_SLICE_MS, leftMs()), ...limits });
-  while (mayWait && leftMs() > 0 && !items.some(isUrgent) && !session.hasEnded && !shareSessions.isDraining(session));
+  while (mayWait && leftMs() > 0 && !items.some(isUrgent) && isWanted());
 }
 
 /** A response omits the session's partitions that have nothing new. Source: CachedSharePartition.maybeUpdateResponseData. */
