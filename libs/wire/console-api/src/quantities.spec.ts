@@ -24,6 +24,7 @@ it.each([
   ["1,5 h", "ms"],
   ["1 GiB", "ms"],
   ["1m", "bytes"],
+  ["1M", "ms"],
   ["0.1 KiB", "bytes"],
   ["90 min", "hours"],
 ] as const)("rejects %j as %s instead of guessing or rounding", (text, unit) => {

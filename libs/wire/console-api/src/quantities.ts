@@ -49,6 +49,9 @@ export function parseQuantity(typed: string, { unit, unlimited }: Measure): { va
   const examples = unit === "bytes" ? "500 MB or 1 GiB" : "90 s, 12 h or 3 d";
   const unknown = { problem: `"${typed}" is neither a number of ${unit} nor a value like ${examples}` };
   if (text === "" || terms.map(([term]) => term).join("") !== text) return unknown;
+  if (unit !== "bytes" && /\d ?M(?![a-zA-Z])/.test(typed)) {
+    return { problem: `M in "${typed}" can mean minutes or months; write min, or a number of days such as 30 d` };
+  }
   // Billionths keep decimal fractions exact.
   let billionths = 0n;
   for (const [, whole, fraction = "", name] of terms) {

@@ -101,6 +101,8 @@ class Parser {
       else break;
     }
     const of = first.isQuoted ? undefined : first.text;
+    // JSONPath's name for the root.
+    if (of === "$") return { of: "value", steps };
     if (of === "key" || of === "value") return { of, steps };
     if ((of === "header" || of === "headers") && steps.length > 0) return { of: "header", name: steps.join(".") };
     if ((of === "partition" || of === "offset" || of === "timestamp") && steps.length === 0) return { of };
