@@ -200,6 +200,14 @@ it("waits for a streams group's offsets, expires its member, and deletes it with
   expect(await admin.listGroups()).toEqual([]);
 });
 
+it("deletes the settings of groups in reset", async () => {
+  await using admin = createAdmin(cluster.client);
+  const [group, key] = [{ type: "group", name: "jobs" } as const, "share.delivery.count.limit"];
+  await admin.alterConfigs(group, { [key]: "2" });
+  await cluster.reset();
+  expect((await admin.describeConfigs(group)).find(({ name }) => name === key)?.value).toBe("5");
+});
+
 it("names the remedy for a call that cannot work", async () => {
   await expect(cluster.killNode(1)).rejects.toThrow('pass mode: "split"');
   await expect(cluster.killNode(9)).rejects.toThrow("has no node 9; its nodes are 201 (controller), 1 (broker");
