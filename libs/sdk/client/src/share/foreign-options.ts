@@ -12,6 +12,7 @@ const groupKeys: Readonly<Record<string, string>> = {
   maxStalledCount: "share.delivery.count.limit",
   maxReceiveCount: "share.delivery.count.limit",
   backoff: "moldau.share.retry.backoff.ms",
+  settings: "moldau.share.retry.backoff.ms",
   delay: "moldau.share.delivery.delay.ms",
   orderBy: "moldau.share.order.by.key",
   lockDuration: "share.record.lock.duration.ms",

@@ -26,6 +26,7 @@ it.each([
   [{ backoff: { type: "exponential", delay: 1_000 } }, "moldau.share.retry.backoff.ms"],
   [{ visibilityTimeout: 30 }, "share.record.lock.duration.ms"],
   [{ sessionTimeout: 30_000 }, "share.session.timeout.ms"],
+  [{ concurency: 5 }, "did you mean concurrency?"],
   [{ limiter: { max: 1, duration: 1_000 } }, "limiter has no effect"],
   [{ "moldau.share.order.by.key": true }, "set it with moldau config set group"],
 ])("a worker warns that %j has no effect", (options, message) => {

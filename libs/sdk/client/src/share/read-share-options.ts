@@ -1,10 +1,11 @@
 // Reads the options of share consumers and workers, which may come from plain JavaScript.
-import { fieldsOf, KafkaError } from "@moldau/base";
+import { fieldsOf, KafkaError, nearestName } from "@moldau/base";
 import type { ShareConsumerOptions, ShareMemberOptions, WorkerOptions } from "../api";
 import { KafkaClientError } from "../client-error";
 import { readSubscription } from "../consumer/read-arguments";
 import { callback, flag, readOption, readOptions, type Rule, word } from "../options";
 import { wholeNumberOf } from "../read-offsets";
+import { warnOnce } from "../warn-once";
 import { reportForeignOptions } from "./foreign-options";
 
 function count(min: number): Rule {
@@ -66,6 +67,10 @@ function readMemberOptions<O extends ShareMemberOptions>(options: O, rules: Read
   if (!read.groupId) throw invalid('groupId: name the share group, e.g. groupId: "mailers"');
   if (read.offsetReset !== undefined) readOption("offsetReset", read.offsetReset, offsetResets);
   reportForeignOptions({ given: options, read }, read.groupId);
+  for (const name of Object.keys(options).filter((each) => !(each in rules))) {
+    const meant = nearestName(name, Object.keys(rules));
+    if (meant !== undefined) warnOnce(`the option ${name} has no effect; did you mean ${meant}?`);
+  }
   const own = Object.entries(fieldsOf(options as Record<string, unknown>, Object.keys(rules)))
     .filter(([, given]) => given !== undefined)
     .map(([name, given]) => [name, readOption(name, given, rules[name])] as const);
