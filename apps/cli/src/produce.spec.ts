@@ -25,6 +25,12 @@ it("passes options to the producer, and exits with 1 after a failed record", asy
   ]);
 });
 
+it("points out a header that is written with a colon", async () => {
+  const terminal = fakeTerminal(clusterWithTopic(), { stdin: "x\n", watched: true });
+  expect(await run(["produce", "t", "-H", "a:b", "-H", "urn:c=d"], terminal)).toBe(0);
+  expect(terminal.err().match(/write -H .*/g)).toEqual(["write -H a=b"]);
+});
+
 it("an interruption drops an incomplete line, waits for pending records, and exits with 130", async () => {
   const cluster = clusterWithTopic();
   async function* typed(): AsyncGenerator<Uint8Array> {

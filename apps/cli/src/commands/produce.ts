@@ -90,6 +90,10 @@ async function run(session: Session, topic: string, options: Options): Promise<v
   const keyDelimiter = options.keyDelimiter === undefined ? undefined : nonEmpty("-K", options.keyDelimiter);
   const key = options.key === undefined ? undefined : Buffer.from(options.key);
   const headers = (options.header ?? []).map(parseHeader);
+  // This is rpk's syntax, but a header's name may also contain a colon.
+  for (const { name } of headers.filter((header) => header.value === null && header.name.includes(":"))) {
+    await session.note(`-H ${name} is a header without a value; for a value, write -H ${name.replace(":", "=")}`);
+  }
   const acks: ProducerOptions["acks"] = options.acks === "0" ? 0 : options.acks === "1" ? 1 : -1;
   const { transactionalId } = options;
   if (transactionalId === undefined && options.batch !== undefined) {

@@ -112,9 +112,10 @@ async function deadLettersOf(admin: Admin, groupId: string): Promise<DeadLetterS
     return { deadLetters: { topic, records }, deadLetterProblem: await disabledProblem(admin, topic) };
   } catch (error) {
     const { code, message } = error as Error & { code?: number };
+    const prefixNote = topic?.startsWith("dlq.") ? "" : "; by default, its name must also begin with dlq.";
     return uncounted(
       code === KafkaError.UNKNOWN_TOPIC_OR_PARTITION
-        ? `the dead-letter topic ${topic} does not exist; create it with ${ENABLE_KEY}=true`
+        ? `the dead-letter topic ${topic} does not exist; create it with ${ENABLE_KEY}=true${prefixNote}`
         : `the failed jobs cannot be counted: ${message}`,
     );
   }

@@ -34,6 +34,12 @@ it("trusts the CA bundle, and still checks the host name", async () => {
   await expect(get({ AWS_CA_BUNDLE: __filename })).rejects.toThrow("contains no PEM certificate");
 });
 
+it("explains an https:// endpoint of a store without TLS", async () => {
+  const s3 = await startMockS3();
+  const store = await s3.open({ endpoint: `https://127.0.0.1:${s3.port}`, env: MADE_UP_KEYS });
+  await expect(store.get("a")).rejects.toThrow("the server does not use TLS");
+});
+
 it.each(["http", "https"])("tunnels TLS through an %s proxy, and reuses the tunnel", async (scheme) => {
   const s3 = await secureS3();
   const proxy = await startMockServer(() => ({ status: 405 }), scheme === "https" ? identity : undefined);

@@ -54,7 +54,10 @@ export class TransportError extends Error {
 
   constructor(target: string, cause: NodeJS.ErrnoException) {
     const { code = "", message } = cause;
-    super(`the request to ${target} failed (${message.trim() || code})`, { cause });
+    const reason = /wrong version number|packet length too long/.test(message)
+      ? "the server does not use TLS; write http:// in its address"
+      : message.trim() || code;
+    super(`the request to ${target} failed (${reason})`, { cause });
     this.isUntrusted = /CERT|^UNABLE_TO_/.test(code);
     this.isRetriable = !this.isUntrusted && !["ERR_PROXY_REJECTED", "ERR_TOO_LARGE", "EPROTO"].includes(code);
   }
