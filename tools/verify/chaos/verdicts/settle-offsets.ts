@@ -1,4 +1,4 @@
-import type { HistoryEvent } from "@moldau/history";
+import type { HistoryEvent, SendEvent } from "@moldau/history";
 
 /** No consumer reaches it, so a record that was never read counts as a violation. */
 const NEVER_READ = Number.MAX_SAFE_INTEGER;
@@ -8,7 +8,7 @@ const NEVER_READ = Number.MAX_SAFE_INTEGER;
  * the record is sent again. Such a send gets the offset at which a consumer has read it.
  */
 export function settleOffsets(events: readonly HistoryEvent[]): HistoryEvent[] {
-  const readAt = ({ partition, value }: { partition: string; value: string }) =>
+  const readAt = ({ partition, value }: SendEvent) =>
     events
       .flatMap((event) => (event.type === "poll" && event.partition === partition ? event.records : []))
       .find((record) => record[1] === value)?.[0];
