@@ -187,7 +187,7 @@ function seriesOf<T>(
 }
 
 function seriesMax(labels: readonly string[]): number {
-  if (labels.includes("consumergroup")) return GROUP_SERIES_MAX;
+  if (labels.includes("group") || labels.includes("consumergroup")) return GROUP_SERIES_MAX;
   return labels.some((label) => CHOSEN_BY_CLIENTS.has(label)) ? CHOSEN_SERIES_MAX : Infinity;
 }
 

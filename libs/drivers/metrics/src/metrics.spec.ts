@@ -76,6 +76,12 @@ it("limits the series whose labels clients choose, and adds up the others", asyn
   expect(lines).toContain('errors_total{request="(other)"} 20000');
 });
 
+it.each(["group", "consumergroup"])("limits the series of a counter with the label %s", (label) => {
+  const jobs = createMetrics().counter("jobs_total", "Jobs", [label]);
+  for (let i = 0; i < 100_005; i++) jobs.cell(String(i)).value++;
+  expect(jobs.cell("(other)").value).toBe(5);
+});
+
 it("histograms count into cumulative buckets", async () => {
   const metrics = createMetrics();
   const times = metrics.histogram("time_ms", "Time", ["request"], [1, 10]).of("Fetch");
