@@ -69,6 +69,6 @@ function metricsIn(text: string): string[] {
   const labels = [...text.matchAll(/^(\w+)\{(.*)\} /gm)].flatMap(([, name, pairs]) =>
     [...pairs!.matchAll(/(\w+)="(?:[^"\\]|\\.)*"/g)].map(([, label]) => `${name}{${label}}`),
   );
-  // Whether the garbage collector has run before the scrape is a matter of chance.
-  return [...kinds, ...labels.filter((label) => !label.startsWith("nodejs_gc_"))];
+  // Whether the garbage collector has run before the scrape, or a file operation is in progress, is a matter of chance.
+  return [...kinds, ...labels.filter((label) => !/^nodejs_(gc_|active_requests)/.test(label))];
 }
