@@ -94,6 +94,22 @@ it("repeats a read that a signal interrupted", async () => {
   await expect(nodeDisk.syncDirectory(join(directory, "missing"))).rejects.toThrow("ENOENT");
 });
 
+it.each(["orders-0", "new/orders-0"])("reports a full disk when it cannot create the directory %s", async (name) => {
+  const onFullDisk = (path: string, { recursive }: { recursive: boolean }, done: (error: Error | null) => void) => {
+    const code = recursive || !existsSync(join(path, "..")) ? "ENOENT" : "ENOSPC";
+    done(existsSync(path) ? null : Object.assign(new Error(code), { code }));
+  };
+  const mkdir = jest.spyOn(fs, "mkdir").mockImplementation(onFullDisk as never);
+  try {
+    await jest.isolateModulesAsync(async () => {
+      const { nodeDisk: disk } = await import("./node-disk");
+      await expect(disk.makeDirectory(join(directory, name))).rejects.toMatchObject({ code: "ENOSPC" });
+    });
+  } finally {
+    mkdir.mockRestore();
+  }
+});
+
 it("lists a partition that was replaced by a link to another disk", async () => {
   mkdirSync(join(directory, "elsewhere"));
   symlinkSync(join(directory, "elsewhere"), join(directory, "orders-0"));

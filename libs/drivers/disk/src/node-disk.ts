@@ -1,9 +1,9 @@
 import * as fs from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { lockDirectory } from "./lock/directory-lock";
 import type { Disk } from "./disk";
 import { spaceOf } from "./disk-space";
-import { errnoOf } from "./errno";
+import { errnoOf, isMissing } from "./errno";
 import { FILE_SYSTEM_RULES } from "./file-system-rules";
 import { InlineReadPolicy } from "./scheduling/inline-read-policy";
 import { fileThreads } from "./scheduling/file-threads";
@@ -210,8 +210,7 @@ export const nodeDisk: Disk = {
   },
 
   readFile: (path) => call<Buffer>((done) => fs.readFile(path, done)),
-  makeDirectory: (path, options) =>
-    nameChange((done) => fs.mkdir(path, { recursive: true, mode: options?.mode }, (error) => done(error))),
+  makeDirectory: (path, options) => makeDirectory(path, options?.mode),
   rename: (from, to) => nameChange((done) => fs.rename(from, to, done)),
   link: (existing, path) => nameChange((done) => fs.link(existing, path, done)),
   unlink: (path) => nameChange((done) => fs.unlink(path, done)),
@@ -243,4 +242,17 @@ function behind(parts: readonly Uint8Array[], count: number): readonly Uint8Arra
     skip -= parts[i]!.length;
   }
   return [];
+}
+
+/** Node's recursive `mkdir` reports a full or failed disk as ENOENT, so a plain call follows to get the real error. */
+async function makeDirectory(path: string, mode: number | undefined): Promise<void> {
+  const make = (recursive: boolean) =>
+    nameChange((done) => fs.mkdir(path, { recursive, mode }, (error) => done(error)));
+  try {
+    await make(true);
+  } catch (error) {
+    if (!isMissing(error) || dirname(path) === path) throw error;
+    await makeDirectory(dirname(path), mode);
+    await make(false).catch((cause: Error) => (errnoOf(cause) === "EEXIST" ? make(true) : Promise.reject(cause)));
+  }
 }

@@ -22,11 +22,13 @@ export async function inject(env: FaultEnvironment, fault: Fault): Promise<Heal>
   const whom = nodes.map(({ name }) => name).join(", ");
   env.say(`fault: ${describe(fault)}${whom === "" ? "" : ` -> ${whom}`}`);
   if (!isOfDisks(fault.class)) return begin(env, fault, nodes);
-  for (const node of nodes) node.mayEnd(Infinity);
+  // A broker has to survive a full disk. A controller exits, so that another voter takes over.
+  const mayEnd = nodes.filter(({ role }) => fault.class !== "disk-full" || role !== "broker");
+  for (const node of mayEnd) node.mayEnd(Infinity);
   const heal = await begin(env, fault, nodes);
   return async () => {
     await heal();
-    for (const node of nodes) node.mayEnd(afterDiskFaultMs);
+    for (const node of mayEnd) node.mayEnd(afterDiskFaultMs);
   };
 }
 
