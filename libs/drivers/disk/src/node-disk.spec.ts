@@ -9,6 +9,12 @@ let directory: string;
 beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "moldau-disk-"))));
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
+/** A namespace import copies the functions of `fs`, so only a module that is loaded later calls the spies. */
+function diskWithSpies(): typeof nodeDisk {
+  jest.resetModules();
+  return jest.requireActual<{ nodeDisk: typeof nodeDisk }>("./node-disk").nodeDisk;
+}
+
 it("writes the same synchronously as through the thread pool, or returns false", async () => {
   const parts = Array.from({ length: 40 }, (_, i) => Buffer.alloc(1 + ((i * 631) % 3000), `${i};`));
   const sizeBytes = Buffer.concat(parts).length;
@@ -73,17 +79,20 @@ it("repeats a read that a signal interrupted", async () => {
   writeFileSync(path, "some bytes");
   const descriptor = await nodeDisk.open(path);
   const interrupted = Object.assign(new Error("EINTR: interrupted system call, read"), { code: "EINTR" });
-  const read = jest.spyOn(fs, "read").mockImplementationOnce(((...args: unknown[]) => {
+  const [read, readNow] = [jest.spyOn(fs, "read"), jest.spyOn(fs, "readSync")];
+  const disk = diskWithSpies();
+  read.mockImplementationOnce(((...args: unknown[]) => {
     (args.at(-1) as (error: Error) => void)(interrupted);
   }) as never);
-  const readNow = jest.spyOn(fs, "readSync").mockImplementationOnce(() => {
+  readNow.mockImplementationOnce(() => {
     throw interrupted;
   });
   const into = Buffer.alloc(10);
-  expect(await nodeDisk.read(descriptor, into, 0)).toBe(10);
+  expect(await disk.read(descriptor, into, 0)).toBe(10);
+  expect(read).toHaveBeenCalledTimes(2);
   into.fill(0);
   // May be refused if the disk is slow.
-  if (nodeDisk.readNow(descriptor, into, 0) !== undefined) expect(into.toString()).toBe("some bytes");
+  if (disk.readNow(descriptor, into, 0) !== undefined) expect(into.toString()).toBe("some bytes");
   read.mockRestore();
   readNow.mockRestore();
   await nodeDisk.close(descriptor);
@@ -101,10 +110,8 @@ it.each(["orders-0", "new/orders-0"])("reports a full disk when it cannot create
   };
   const mkdir = jest.spyOn(fs, "mkdir").mockImplementation(onFullDisk as never);
   try {
-    await jest.isolateModulesAsync(async () => {
-      const { nodeDisk: disk } = await import("./node-disk");
-      await expect(disk.makeDirectory(join(directory, name))).rejects.toMatchObject({ code: "ENOSPC" });
-    });
+    const disk = diskWithSpies();
+    await expect(disk.makeDirectory(join(directory, name))).rejects.toMatchObject({ code: "ENOSPC" });
   } finally {
     mkdir.mockRestore();
   }
