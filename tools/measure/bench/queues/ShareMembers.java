@@ -27,6 +27,8 @@ public class ShareMembers {
         "group.id", args[1],
         "max.poll.records", args[3],
         "share.acquire.mode", "record_limit",
+        // With the default of 50 MB and a backlog of small batches, each fetch costs Kafka many times as much.
+        "fetch.max.bytes", 8_192 + 512 * Integer.parseInt(args[3]),
         "enable.metrics.push", "false");
     for (int i = 0; i < Integer.parseInt(args[2]); i++) {
       Thread member = new Thread(() -> consume(settings, args[1]));
