@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Server } from "node:net";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { Kafka, logLevel } from "kafkajs";
@@ -79,6 +79,15 @@ async function offsets(bootstrap: string[], topic: string): Promise<number> {
   } finally {
     await admin.disconnect();
   }
+}
+
+/** Separate roles listen about 10,000 above `--port`, which must be below the ports that the system gives to clients. */
+function listenOnLowPort(port = 6_400): Promise<Server> {
+  return new Promise((resolve, reject) => {
+    const server = createServer().listen(port, "127.0.0.1");
+    server.once("listening", () => resolve(server));
+    server.once("error", (error) => (port < 6_500 ? resolve(listenOnLowPort(port + 1)) : reject(error)));
+  });
 }
 
 it("prints when it is ready, serves, stops with status 0 on SIGTERM, and keeps its data", async () => {
@@ -178,12 +187,11 @@ describe("reports in one line, with status 2,", () => {
   });
 
   it("a port that is taken, for clients and for the admin", async () => {
-    const squatter = createServer().listen(0, "127.0.0.1");
-    await new Promise((resolve) => squatter.once("listening", resolve));
+    const squatter = await listenOnLowPort();
     const port = String((squatter.address() as AddressInfo).port);
     try {
       expect(await refusal(new Up("--admin-port", port))).toContain(`admin port 127.0.0.1:${port} is in use`);
-      for (const mode of Number(port) < 55_000 ? [[], ["--split"]] : []) {
+      for (const mode of [[], ["--split"]]) {
         expect(await refusal(new Up("--port", port, ...mode))).toContain(`127.0.0.1:${port} is in use`);
       }
     } finally {
