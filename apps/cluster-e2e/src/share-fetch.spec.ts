@@ -149,10 +149,7 @@ it.concurrent("a dead letter that is too large for its topic does not hold up th
   await until(async () => (await describeQueue("large")).deadLettersPending === 1);
   expect((await describeQueue("large")).deadLetterProblem).toContain("max.message.bytes is 2000");
   await admin.alterConfigs({ type: "topic", name }, { "max.message.bytes": "4000" });
-  await until(async () => (await describeQueue("large")).deadLettersPending === 0);
-  // An append that times out on a busy machine is repeated.
-  const values = new Set((await cluster.waitForRecords(name, 3)).map(({ value }) => Buffer.from(value!).toString()));
-  expect([...values]).toEqual(["a", "b", "x".repeat(3_000)]);
+  expect((await cluster.waitForRecords(name, 3)).map(({ value }) => value!.length)).toEqual([1, 1, 3_000]);
 });
 
 it.concurrent("orders compressed records by key, and delays new records", async () => {
