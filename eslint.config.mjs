@@ -1,11 +1,11 @@
 import nx from "@nx/eslint-plugin";
 import { existsSync } from "node:fs";
 import tseslint from "typescript-eslint";
-import { nameOf, rooms } from "./tools/build/workspace/rooms.mjs";
+import { nameOf, rooms } from "./tools/build/workspace/packages.mjs";
 import { spreadLast } from "./tools/build/workspace/spread-last.mjs";
 import { timerLength } from "./tools/build/workspace/timer-length.mjs";
 
-// Further rules are in .oxlintrc.json. The allowed imports come from one table, tools/build/workspace/rooms.json.
+// Further rules are in .oxlintrc.json. The allowed imports come from one table, tools/build/workspace/packages.json.
 const pure = rooms.filter(([, room]) => room.pure).map(([path]) => path);
 const forBrowsers = rooms.filter(([, room]) => room.browser).map(([path]) => path);
 

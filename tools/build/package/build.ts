@@ -126,7 +126,7 @@ function describe(packageName: string, types?: string): void {
 
 /** Folders of this repository's packages for Node, by name. */
 function workspaceFolders(): Map<string, string> {
-  const rooms = JSON.parse(readFileSync(join(root, "tools/build/workspace/rooms.json"), "utf8")) as Record<
+  const rooms = JSON.parse(readFileSync(join(root, "tools/build/workspace/packages.json"), "utf8")) as Record<
     string,
     { browser?: boolean }
   >;
@@ -158,7 +158,7 @@ async function main(): Promise<void> {
         "zstd-binary": "libs/drivers/compression/src/zstd-binary.mjs",
         "schema-validator": "libs/drivers/schema-validation/src/thread/main.ts",
         "object-store-thread": "libs/roles/broker/src/tiering/store-thread.ts",
-        "connect-thread": "libs/services/connect-tasks/src/thread/main.ts",
+        "connect-thread": "libs/connect/connect-tasks/src/thread/main.ts",
       },
       ".cjs",
     ),

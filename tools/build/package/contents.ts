@@ -25,10 +25,10 @@ export const programs = [
  */
 export const libraries = {
   client: "libs/sdk/client/src/index.ts",
-  connect: "libs/sdk/connect/src/index.ts",
+  connect: "libs/connect/connect/src/index.ts",
   serdes: "libs/sdk/serdes/src/index.ts",
-  sql: "libs/services/sql-server/src/user-api.ts",
-  streams: "libs/sdk/streams/src/index.ts",
+  sql: "libs/sql/sql-server/src/user-api.ts",
+  streams: "libs/streams/streams/src/index.ts",
   testkit: "libs/testing/testkit/src/index.ts",
 };
 

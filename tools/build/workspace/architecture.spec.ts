@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 const root = join(__dirname, "../../..");
 const rooms = Object.keys(
-  JSON.parse(readFileSync(join(root, "tools/build/workspace/rooms.json"), "utf8")) as object,
+  JSON.parse(readFileSync(join(root, "tools/build/workspace/packages.json"), "utf8")) as object,
 ).filter((path) => !path.startsWith("$"));
 const architecture = readFileSync(join(root, "ARCHITECTURE.md"), "utf8");
 /** Paths in backticks that should exist in this repository. */
@@ -18,7 +18,7 @@ it("ARCHITECTURE.md names only existing paths", () => {
   expect(named.filter((path) => !existsSync(join(root, path)))).toEqual([]);
 });
 
-it("rooms.json lists every folder with a package.json", () => {
+it("packages.json lists every folder with a package.json", () => {
   const folders = ["libs", ...readdirSync(join(root, "libs")).map((name) => `libs/${name}`), "apps"].flatMap((parent) =>
     readdirSync(join(root, parent))
       .map((name) => `${parent}/${name}`)

@@ -10,7 +10,7 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { bundleConnectThread } from "./bundle-connect-thread.cjs";
 import { longSpecs } from "./long-specs.mjs";
-import { rooms } from "./rooms.mjs";
+import { rooms } from "./packages.mjs";
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 const installStamp = join(root, "node_modules/.moldau-installed");

@@ -2,16 +2,16 @@
 // compiles each file as it loads would cost every task a second, and could not serve the connectors' `import()`.
 const { mkdirSync, renameSync, writeFileSync } = require("node:fs");
 const { dirname, join } = require("node:path");
-const rooms = require("./rooms.json");
+const rooms = require("./packages.json");
 
 const root = join(__dirname, "../../..");
-const bundle = join(root, "libs/services/connect-worker/dist/connect-thread.cjs");
+const bundle = join(root, "libs/connect/connect-worker/dist/connect-thread.cjs");
 
 /** Returns the bundle's path. Other processes may be running it, so it is replaced in one step. */
 exports.bundleConnectThread = () => {
   const { outputFiles } = require("esbuild").buildSync({
     absWorkingDir: root,
-    entryPoints: ["libs/services/connect-tasks/src/thread/main.ts"],
+    entryPoints: ["libs/connect/connect-tasks/src/thread/main.ts"],
     write: false,
     bundle: true,
     platform: "node",

@@ -8,7 +8,7 @@ const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 ensureInstalled();
 const bin = (name) => join(root, "node_modules/.bin", name);
 const steps = [
-  ["derived files in step with rooms.json", process.execPath, ["tools/build/workspace/sync.mjs", "--check"]],
+  ["derived files in step with packages.json", process.execPath, ["tools/build/workspace/sync.mjs", "--check"]],
   [
     "the manual in step with the source",
     process.execPath,

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { referencesOf } from "./references.mjs";
-import { projectNameOf, rooms } from "./rooms.mjs";
+import { projectNameOf, rooms } from "./packages.mjs";
 
 const here = "tools/build/workspace";
 const roomAt = new Map(rooms);

@@ -2,7 +2,7 @@
 // manual that they check, and sources or test data that they reach by a relative path.
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
-import { nameOf, rooms } from "./rooms.mjs";
+import { nameOf, rooms } from "./packages.mjs";
 
 const isSpec = (file) => /\.spec\.(ts|mjs)$/.test(file);
 const packages = new Map(rooms.map(([path, room]) => [nameOf(path), { path, imports: room.imports }]));

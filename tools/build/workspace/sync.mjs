@@ -1,10 +1,10 @@
-// Derives each room's package.json dependencies, nx tags, exports and tsconfig references from rooms.json.
+// Derives each room's package.json dependencies, nx tags, exports and tsconfig references from packages.json.
 //   node tools/build/workspace/sync.mjs          writes
 //   node tools/build/workspace/sync.mjs --check  exits 1 and names the rooms that differ
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { nameOf, projectNameOf, rooms } from "./rooms.mjs";
+import { nameOf, projectNameOf, rooms } from "./packages.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 const check = process.argv.includes("--check");
@@ -29,11 +29,11 @@ for (const [path, room] of rooms) {
   const old = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
   const dependencies = {};
   for (const name of room.imports) {
-    if (!pathOf.has(name)) throw new Error(`rooms.json: ${path} imports ${name}, which is no room`);
+    if (!pathOf.has(name)) throw new Error(`packages.json: ${path} imports ${name}, which is no room`);
     dependencies[`@moldau/${name}`] = "*";
   }
   for (const name of room.npm ?? []) {
-    if (!versions[name]) throw new Error(`rooms.json: ${path} uses ${name}, which the root package.json does not pin`);
+    if (!versions[name]) throw new Error(`packages.json: ${path} uses ${name}, which the root package.json does not pin`);
     dependencies[name] = versions[name];
   }
   put(
@@ -87,6 +87,6 @@ put(
   }),
 );
 if (check && stale.length > 0) {
-  console.error(`out of step with tools/build/workspace/rooms.json: ${stale.join(", ")}\nrun: npm run sync`);
+  console.error(`out of step with tools/build/workspace/packages.json: ${stale.join(", ")}\nrun: npm run sync`);
   process.exit(1);
 }

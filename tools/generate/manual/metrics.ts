@@ -15,7 +15,7 @@ const sections: readonly { title: string; folder: string; prefix?: string }[] = 
   { title: "Schema registry", folder: "libs/services/schema-registry/" },
   { title: "REST proxy", folder: "libs/services/rest-proxy/" },
   { title: "SQL server", folder: "libs/services/sql-", prefix: "moldau_sql_" },
-  { title: "Connect worker", folder: "libs/services/connect-worker/" },
+  { title: "Connect worker", folder: "libs/connect/connect-worker/" },
 ];
 
 /** The metrics that `createServiceMetrics` adds to every HTTP service. */

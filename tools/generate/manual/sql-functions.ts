@@ -1,5 +1,5 @@
 // The reference of SQL functions, from their registry.
-import { type FunctionDefinition, FunctionRegistry } from "../../../libs/cores/sql/src/functions";
+import { type FunctionDefinition, FunctionRegistry } from "../../../libs/sql/sql/src/functions";
 import { code, generatedFrom, table } from "./markdown";
 
 const sections = new Map([
@@ -36,5 +36,5 @@ export function sqlFunctionsPage(): string {
     `## ${title}`,
     table(["Function", "Signatures", "Description"], functions.filter((each) => each.category === category).map(row)),
   ]);
-  return `${[generatedFrom("libs/cores/sql/src/functions"), "# SQL functions", introduction, ...parts].join("\n\n")}\n`;
+  return `${[generatedFrom("libs/sql/sql/src/functions"), "# SQL functions", introduction, ...parts].join("\n\n")}\n`;
 }

@@ -1,5 +1,5 @@
-import { randomSql } from "../../../libs/cores/sql/src/testing/random-sql";
-import { formatStatement, parseStatement, splitScript, SqlError } from "../../../libs/cores/sql/src/syntax";
+import { randomSql } from "../../../libs/sql/sql/src/testing/random-sql";
+import { formatStatement, parseStatement, splitScript, SqlError } from "../../../libs/sql/sql/src/syntax";
 import type { Target } from "./target";
 
 /** The SQL parser. It also has to accept the formatted text of every statement that it accepts. */

@@ -1,0 +1,24 @@
+// The rooms of the house, by path, and how their packages are called.
+import { readFileSync } from "node:fs";
+
+/** @type {[path: string, room: { layer: string, pure?: boolean, imports: string[], npm?: string[] }][]} */
+export const rooms = Object.entries(JSON.parse(readFileSync(new URL("packages.json", import.meta.url), "utf8"))).filter(
+  ([path]) => !path.startsWith("$"),
+);
+
+/** `raft` for libs/cores/raft, `roles-broker` for libs/roles/broker, `admin-kit` for libs/admin/kit, `app-cli` for apps/cli. */
+export function nameOf(path) {
+  const [top, ...rest] = path.split("/");
+  if (top === "apps") return `app-${rest.join("-")}`;
+  return rest[0] === "roles" || rest[0] === "connectors" || rest[1] === "kit" ? rest.join("-") : rest.at(-1);
+}
+
+/** The name in nx: `broker` for apps/broker, `roles-broker` for libs/roles/broker, `tools-chaos` for tools/verify/chaos. */
+export function projectNameOf(path) {
+  const [top, ...rest] = path.split("/");
+  // A suite and its support code can have the same name.
+  if (top === "tools" && rest[0] === "support") return rest.join("-");
+  // apps/sql and apps/connect have the names of libraries.
+  const isTaken = rooms.some(([other]) => other.startsWith("libs/") && nameOf(other) === rest[0]);
+  return top === "libs" || isTaken ? nameOf(path) : top === "apps" ? rest[0] : `tools-${rest[1]}`;
+}
