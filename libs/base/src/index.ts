@@ -1,5 +1,6 @@
 export * from "./address";
 export * from "./assert";
+export * from "./backoff";
 export * from "./buffer-pool";
 export * from "./fake-timers";
 export * from "./fields";

@@ -1,4 +1,4 @@
-import { type Clock, type NodeId, stepsOfATurn, timerMs } from "@moldau/base";
+import { backoffMs, type Clock, type NodeId, stepsOfATurn, timerMs } from "@moldau/base";
 import type { MetadataUpdate } from "@moldau/contracts";
 import { diffImages, emptyImage, type MetadataDelta, type MetadataImage } from "@moldau/metadata";
 import type { ControllerAddress, Peers } from "@moldau/rpc";
@@ -98,13 +98,13 @@ class Observer implements RunningMetadataObserver {
 
   private async run(): Promise<void> {
     const { log, retryMs = 50 } = this.options;
-    let pauseMs = retryMs;
+    let retries = 0;
     let startOver = false;
     while (!this.stopping.signal.aborted) {
       try {
         const heard = await this.watch(startOver);
         startOver = false;
-        if (heard) pauseMs = retryMs;
+        if (heard) retries = 0;
         log.debug({ offset: this.image.offset }, "metadata stream ended");
       } catch (error) {
         if (this.stopping.signal.aborted) return;
@@ -114,8 +114,7 @@ class Observer implements RunningMetadataObserver {
         log[level]({ err: error, offset: this.image.offset }, "metadata stream failed; reconnecting");
       }
       if (this.stopping.signal.aborted) return;
-      await this.pause(pauseMs);
-      pauseMs = Math.min(pauseMs * 2, retryMs * 20);
+      await this.pause(backoffMs({ firstMs: retryMs, maxMs: 20 * retryMs }, retries++, Math.random()));
     }
   }
 

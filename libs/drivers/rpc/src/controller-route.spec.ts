@@ -56,6 +56,10 @@ class Quorum {
 const heartbeat = NodeHeartbeatRequest.decode(new Uint8Array());
 const call = KafkaCall.decode(new Uint8Array());
 
+// Pauses have no jitter here.
+beforeEach(() => jest.spyOn(Math, "random").mockReturnValue(0));
+afterEach(() => jest.restoreAllMocks());
+
 it("keeps asking the controller that answered", async () => {
   const quorum = new Quorum();
   quorum.active = 202;

@@ -1,4 +1,4 @@
-import { KafkaError, NO_NODE, type NodeId } from "@moldau/base";
+import { backoffMs, KafkaError, NO_NODE, type NodeId } from "@moldau/base";
 import { ControllerDefinition } from "@moldau/contracts";
 import { implementationOf, serviceOf, type Implementation, type Method } from "./method";
 import { PeerUnavailable, type CallContext, type Service } from "./service";
@@ -17,8 +17,7 @@ export interface ControllerRouteOptions {
   timeoutMs?: number;
 }
 
-const PAUSE_MIN_MS = 50;
-const PAUSE_MAX_MS = 500;
+const BACKOFF = { firstMs: 50, maxMs: 500 };
 /** No pause is made if less time would be left after it: the attempt would only time out, and might take effect unanswered. */
 const ATTEMPT_MIN_MS = 50;
 /** An error names this many of the latest reasons. */
@@ -53,7 +52,7 @@ export function followController(options: ControllerRouteOptions): Service<typeo
     const start = options.monotonicMs();
     const timeoutMs = context.deadlineMs > 0 ? context.deadlineMs : (options.timeoutMs ?? 10_000);
     let target = active !== NO_NODE ? active : (options.preferred ?? votersNow()[0]!);
-    let pauseMs = PAUSE_MIN_MS;
+    let pauses = 0;
     let failedInARow = 0;
     let reasons: string[] = [];
     for (;;) {
@@ -85,13 +84,13 @@ export function followController(options: ControllerRouteOptions): Service<typeo
       // The first hint is followed at once. Without one, all voters are tried before each pause.
       const pause = hinted ? failedInARow > voters.length : failedInARow % voters.length === 0;
       const spentMs = options.monotonicMs() - start;
+      const pauseMs = pause ? backoffMs(BACKOFF, pauses++, Math.random()) : 0;
       if (spentMs + (pause ? pauseMs + ATTEMPT_MIN_MS : 0) >= timeoutMs) {
         if (failure !== undefined) throw failure;
         return refusal;
       }
       if (pause) {
         await options.sleep(pauseMs);
-        pauseMs = Math.min(PAUSE_MAX_MS, pauseMs * 2);
         if (context.signal?.aborted) {
           if (failure !== undefined) throw failure;
           return refusal;

@@ -5,6 +5,10 @@ import { ReconnectBackoff } from "./reconnect-backoff";
 
 const refuse = () => Promise.reject(new Error("refused"));
 
+// Pauses have no jitter here.
+beforeEach(() => jest.spyOn(Math, "random").mockReturnValue(0));
+afterEach(() => jest.restoreAllMocks());
+
 it("after a failure one caller at a time connects, and all learn the outcome", async () => {
   const backoff = new ReconnectBackoff(new AbortController().signal);
   let attempts = 0;

@@ -1,10 +1,10 @@
+import { backoffMs } from "@moldau/base";
 import type { KafkaClientError } from "./client-error";
-import { backoffMs, pause } from "./retry";
+import { retryPauseMs, pause } from "./retry";
 import { isAuthenticationError } from "./security/authentication-error";
 
 /** The backoff after an authentication failure, which doubles from the first value up to the second. */
-const AUTHENTICATION_BACKOFF_MS = 1_000;
-const AUTHENTICATION_BACKOFF_MS_MAX = 300_000;
+const AUTHENTICATION_BACKOFF = { firstMs: 1_000, maxMs: 300_000 };
 
 /**
  * Limits how often a client reconnects to an address that fails. After a failure, one connection attempt runs at a
@@ -65,8 +65,8 @@ export class ReconnectBackoff {
       (authenticationError === undefined || state?.authenticationError !== undefined ? (state?.failures ?? 0) : 0) + 1;
     const pauseMs =
       authenticationError === undefined
-        ? backoffMs(failures - 1)
-        : Math.min(AUTHENTICATION_BACKOFF_MS_MAX, AUTHENTICATION_BACKOFF_MS * 2 ** (failures - 1));
+        ? retryPauseMs(failures - 1)
+        : backoffMs(AUTHENTICATION_BACKOFF, failures - 1, Math.random());
     this.failing.set(address, {
       failures,
       notBeforeMs: performance.now() + pauseMs,

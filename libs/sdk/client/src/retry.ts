@@ -1,14 +1,12 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { KafkaError, timerMs } from "@moldau/base";
+import { backoffMs, KafkaError, timerMs } from "@moldau/base";
 import { isClientError, KafkaClientError } from "./client-error";
 
-const BACKOFF_MS = 50;
-const BACKOFF_MS_MAX = 1000;
+const BACKOFF = { firstMs: 50, maxMs: 1000 };
 
-/** Delay before attempt `attempt + 1`: doubles from 50 ms to 1 s, with 20% jitter (KIP-580). */
-export function backoffMs(attempt: number): number {
-  const full = Math.min(BACKOFF_MS_MAX, BACKOFF_MS * 2 ** Math.min(attempt, 10));
-  return full * (0.8 + 0.4 * Math.random());
+/** Delay before attempt `attempt + 1`. */
+export function retryPauseMs(attempt: number): number {
+  return backoffMs(BACKOFF, attempt, Math.random());
 }
 
 /** Errors of a leader, a coordinator or an address that has moved. */
@@ -22,7 +20,7 @@ const ofMoves: readonly number[] = [
 
 /** The delay after this error. A move is known within milliseconds, so those delays begin at a quarter. */
 export function backoffAfter(errorCode: number, attempt: number): number {
-  return backoffMs(ofMoves.includes(errorCode) ? attempt - 2 : attempt);
+  return retryPauseMs(ofMoves.includes(errorCode) ? attempt - 2 : attempt);
 }
 
 export interface RetryOptions {
@@ -46,7 +44,7 @@ export async function withRetries<T>(options: RetryOptions, attempt: (number: nu
       return await attempt(number);
     } catch (error) {
       if (!isClientError(error) || options.signal?.aborted || !again(error, number)) throw error;
-      const pauseMs = options.pauseMs?.(error, number) ?? backoffMs(number);
+      const pauseMs = options.pauseMs?.(error, number) ?? retryPauseMs(number);
       if (performance.now() + pauseMs >= options.deadlineMs) throw error;
       options.onRetry?.(error, number, pauseMs);
       await pause(pauseMs, options.signal);

@@ -1,7 +1,7 @@
+import { backoffMs } from "@moldau/base";
 import type { ClientEvent } from "@moldau/client";
 import { errorKindOf, type RetriableError } from "@moldau/connect";
 import type { TaskError } from "../api";
-import { backoffMs } from "../backoff";
 import { type Report, type TaskPlace, zeroCounters } from "../messages";
 import type { Connector, ConnectorPlugin } from "./connector";
 import { DeadLetterQueue, type Letter } from "./dead-letters";
@@ -60,7 +60,8 @@ export class Task<P extends ConnectorPlugin = ConnectorPlugin> {
     if (limitMs >= 0 && performance.now() - outage.sinceMs >= limitMs) throw error;
     const maxMs = common["errors.retry.delay.max.ms"];
     const requestedMs = Math.min((error as RetriableError).retryAfterMs ?? 0, 10 * maxMs);
-    const pauseMs = Math.max(backoffMs(++outage.failures, { firstMs: FIRST_RETRY_MS, maxMs }), requestedMs);
+    const ownMs = backoffMs({ firstMs: FIRST_RETRY_MS, maxMs }, outage.failures++, Math.random());
+    const pauseMs = Math.max(ownMs, requestedMs);
     scope.log.warn(`${this.countRetry(error)} The next attempt is in ${pauseMs} ms.`);
     return pauseMs;
   }

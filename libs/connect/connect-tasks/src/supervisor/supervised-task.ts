@@ -4,9 +4,8 @@
 //   waiting  → starting    the pause is over, or `restart` is called
 //   running  → starting    `restart` has stopped the thread
 //   any      → stopped     `stop`
-import { timerMs } from "@moldau/base";
+import { backoffMs, timerMs } from "@moldau/base";
 import type { ResolvedConfig, RunningTask, RuntimeOptions, TaskError, TaskOptions, TaskStatistics } from "../api";
-import { backoffMs } from "../backoff";
 import type { RuntimeConfig } from "../keys/runtime-keys";
 import { type Failure, type JobEvent, REPORT_MS, type Report } from "../messages";
 import { type Redact, redactor } from "../secrets";
@@ -101,7 +100,7 @@ export class SupervisedTask implements RunningTask {
       this.run = undefined;
       if (run.isEnding || performance.now() - startMs > pauses.maxMs) failures = 0;
       if (failure !== undefined && run.isEnding) this.log("warn", run.redact(failure.message));
-      else if (failure !== undefined) await this.pauseAfter(failure, run, backoffMs(++failures, pauses));
+      else if (failure !== undefined) await this.pauseAfter(failure, run, backoffMs(pauses, failures++, Math.random()));
       if (!this.isStopping) this.totals.restarts++;
     }
   }

@@ -1,4 +1,4 @@
-import { timerMs } from "@moldau/base";
+import { backoffMs, timerMs } from "@moldau/base";
 
 const RETRY_MS_MIN = 250;
 const RETRY_MS_MAX = 60_000;
@@ -43,7 +43,7 @@ export class Reconciler {
         this.failures = 0;
       } catch (error) {
         if (!this.isClosed) this.onError(error as Error);
-        nextMs = Math.min(RETRY_MS_MIN * 2 ** this.failures++, this.retryMsMax);
+        nextMs = backoffMs({ firstMs: RETRY_MS_MIN, maxMs: this.retryMsMax }, this.failures++, Math.random());
       }
     }
     this.isRunning = false;

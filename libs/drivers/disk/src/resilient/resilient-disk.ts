@@ -1,12 +1,12 @@
 import { join, resolve, sep } from "node:path";
-import { timerMs } from "@moldau/base";
+import { backoffMs, timerMs } from "@moldau/base";
 import type { DirectoryEntry, Disk, DiskSpace, FileFacts, HeldLock } from "../disk";
 import { errnoOf, isOutOfSpace } from "../errno";
 import { FILE_SYSTEM_RULES, type FileSystemRules } from "../file-system-rules";
 import { DescriptorQueue } from "./descriptor-queue";
 import { DiskReserve, type DiskReserveOptions } from "./disk-reserve";
 
-const RETRY_MS_MAX = 200;
+const BACKOFF = { firstMs: 1, maxMs: 200 };
 /** How long a rename or a deletion waits for this process to close the file, and for other programs, such as virus scanners. */
 const OWN_FILE_WAIT_MS = 60_000;
 const OTHER_FILE_WAIT_MS = 5_000;
@@ -195,14 +195,14 @@ export class ResilientDisk implements Disk {
       if (reserve === undefined) throw error;
       return reserve.whileBlocked(async () => {
         await reserve.deleteFile();
-        for (let waitMs = 1; ; waitMs = Math.min(2 * waitMs, RETRY_MS_MAX)) {
+        for (let retries = 0; ; retries++) {
           try {
             return await call();
           } catch (again) {
             if (!isOutOfSpace(again) || !this.#waitsForSpace) throw again;
             this.#options.onNoSpace?.(path, again);
           }
-          await sleep(waitMs);
+          await sleep(backoffMs(BACKOFF, retries, Math.random()));
         }
       });
     });
@@ -210,7 +210,7 @@ export class ResilientDisk implements Disk {
 
   async #whenClosed(paths: readonly string[], call: () => Promise<void>): Promise<void> {
     const waitedMs = { own: 0, other: 0 };
-    for (let waitMs = 1; ; waitMs = Math.min(2 * waitMs, RETRY_MS_MAX)) {
+    for (let retries = 0; ; retries++) {
       try {
         return await this.#withSpace(paths[0]!, call);
       } catch (error) {
@@ -219,6 +219,7 @@ export class ResilientDisk implements Disk {
       }
       const own = [...this.#open.values()].filter((file) => paths.some((path) => isWithin(file.path, path)));
       for (const { path } of own) this.#cache?.forget(path);
+      const waitMs = backoffMs(BACKOFF, retries, Math.random());
       waitedMs[own.length > 0 ? "own" : "other"] += waitMs;
       await sleep(waitMs);
     }

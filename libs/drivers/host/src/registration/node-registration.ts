@@ -1,4 +1,4 @@
-import { formatAddress, KafkaError, kafkaErrorName, timerMs, type Uuid } from "@moldau/base";
+import { backoffMs, formatAddress, KafkaError, kafkaErrorName, timerMs, type Uuid } from "@moldau/base";
 import { type Config, protocolsOf, splitList } from "@moldau/config";
 import type { Endpoint } from "@moldau/contracts";
 import { clusterFeatures, BROKERS_ONLY_MARKER, SHARE_FEATURE } from "@moldau/metadata";
@@ -52,8 +52,7 @@ export interface NodeRegistration {
 /** The listener for the other roles. */
 const RPC = "RPC";
 const CALL_TIMEOUT_MS = 5_000;
-const RETRY_MS_MIN = 25;
-const RETRY_MS_MAX = 1_000;
+const BACKOFF = { firstMs: 25, maxMs: 1_000 };
 /** How often a fenced node sends heartbeats: its start waits for being unfenced. */
 const FENCED_HEARTBEAT_MS = 50;
 
@@ -221,7 +220,7 @@ class Registration implements NodeRegistration {
         this.#context.telemetry.log[failures === 5 ? "warn" : "debug"]({ failures }, `no controller: ${message}`);
       }
       if (this.#stopped) return;
-      if (failures > 0) await this.#sleep(Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** Math.min(failures - 1, 6)));
+      if (failures > 0) await this.#sleep(backoffMs(BACKOFF, failures - 1, Math.random()));
       else if (this.#isFenced || this.#wantShutDown) await this.#sleep(FENCED_HEARTBEAT_MS);
       else await this.#sleep(this.#intervalMs);
     }

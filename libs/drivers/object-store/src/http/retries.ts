@@ -1,10 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { timerMs } from "@moldau/base";
+import { backoffMs, timerMs } from "@moldau/base";
 import type { HttpResponse } from "./http-client";
 
-const FIRST_PAUSE_MS = 150;
-const PAUSE_FACTOR = 3;
-const PAUSE_MS_MAX = 20_000;
+const BACKOFF = { firstMs: 125, maxMs: 20_000, factor: 3 };
 
 /** 501 is the one server error that is permanent. */
 export function isTransientStatus(status: number): boolean {
@@ -16,7 +14,7 @@ export function isTransientStatus(status: number): boolean {
  * and respects a Retry-After header in seconds. Rejects with the signal's reason.
  */
 export async function backOff(attempt: number, signal?: AbortSignal, response?: HttpResponse): Promise<void> {
-  const ownMs = Math.min(PAUSE_MS_MAX, FIRST_PAUSE_MS * PAUSE_FACTOR ** (attempt - 1)) * (0.5 + Math.random() / 2);
-  const requestedMs = Math.min(PAUSE_MS_MAX, Number(response?.headers["retry-after"]) * 1000 || 0);
+  const ownMs = backoffMs(BACKOFF, attempt - 1, Math.random());
+  const requestedMs = Math.min(BACKOFF.maxMs, Number(response?.headers["retry-after"]) * 1000 || 0);
   await delay(timerMs(Math.max(ownMs, requestedMs)), undefined, { signal }).catch(() => signal?.throwIfAborted());
 }

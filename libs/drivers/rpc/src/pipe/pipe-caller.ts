@@ -1,4 +1,4 @@
-import { InFlightMap, offAbort, onAbort, timerMs } from "@moldau/base";
+import { backoffMs, InFlightMap, offAbort, onAbort, timerMs } from "@moldau/base";
 import { codecs, FrameKind, type Frame, type Outgoing } from "@moldau/contracts";
 import type { ReceivedParcel } from "@moldau/net";
 import { REFUSED } from "../access/call-guard";
@@ -78,8 +78,7 @@ type State =
   | { at: "open"; transport: PipeTransport; silent: boolean }
   | { at: "closed" };
 
-const PAUSE_MIN_MS = 20;
-const PAUSE_MAX_MS = 1000;
+const BACKOFF = { firstMs: 20, maxMs: 1000 };
 
 /**
  * The calling end of a pipe. Opens its stream with the first call, and again with the first call after it broke. Transitions:
@@ -98,7 +97,7 @@ export class PipeCaller {
   private peerWindowBytes = 0;
   private peerFrameBytesMax = FRAME_BYTES_MAX;
   private takenBytes = 0;
-  private pauseMs = 0;
+  private retries = 0;
   /** Ticks since something arrived, and since something was sent. */
   private heardTicks = 0;
   private sentTicks = 0;
@@ -239,9 +238,9 @@ export class PipeCaller {
     this.tell("gone");
     if (state.at === "connecting") {
       clearTimeout(state.timer);
-      this.pauseMs = Math.min(PAUSE_MAX_MS, Math.max(PAUSE_MIN_MS, this.pauseMs * 2));
+      const pauseMs = backoffMs(BACKOFF, this.retries++, Math.random());
       // Calls during the pause wait for its end, so that a caller that retries at once does not loop.
-      this.state = { at: "pausing", timer: setTimeout(() => this.pauseOver(), timerMs(this.pauseMs)) };
+      this.state = { at: "pausing", timer: setTimeout(() => this.pauseOver(), timerMs(pauseMs)) };
     } else {
       this.state = { at: "down" };
     }
@@ -310,7 +309,7 @@ export class PipeCaller {
     if (this.state.at === "connecting") {
       clearTimeout(this.state.timer);
       this.state = { at: "open", transport: this.state.transport, silent: false };
-      this.pauseMs = 0;
+      this.retries = 0;
       this.tell("connected");
     }
     for (const flow of this.flows.values()) this.drain(flow);

@@ -1,4 +1,4 @@
-import { KafkaError, kafkaErrorName, Lent, type NodeId, timerMs } from "@moldau/base";
+import { backoffMs, KafkaError, kafkaErrorName, Lent, type NodeId, timerMs } from "@moldau/base";
 import type { ReadPartition, ReadReply, ReadResult } from "@moldau/contracts";
 import type { NodeRegistration, RoleContext } from "@moldau/host";
 import { truncationOffset } from "@moldau/partition";
@@ -10,7 +10,7 @@ import { type FetchOptions, type FetchSettings, type Following, RETRY_MS } from 
 import type { ReplicationThrottles } from "./replication-throttles";
 
 /** A new leader hears of its role within milliseconds of its followers, and producers wait for them: the first delays are shorter. */
-const FIRST_RETRY_MS = 5;
+const BACKOFF = { firstMs: 5, maxMs: RETRY_MS };
 /** The timestamp with which ListOffsets returns the local log start offset. */
 const EARLIEST_LOCAL = -4;
 
@@ -253,7 +253,7 @@ export class FetchLoop {
           "the leader rejected a fetch",
         );
         following.notBeforeMs =
-          this.#context.clock.monotonicMs() + Math.min(RETRY_MS, FIRST_RETRY_MS * 2 ** following.refusals++);
+          this.#context.clock.monotonicMs() + backoffMs(BACKOFF, following.refusals++, Math.random());
         return undefined;
     }
   }

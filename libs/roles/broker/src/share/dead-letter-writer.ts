@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { backoffMs, KafkaError } from "@moldau/base";
 import type { ShareGroupConfig } from "@moldau/config";
 import type { SharePartitionId } from "@moldau/metadata";
 import { buildBatch, estimateRecordBytes, type RecordDraft } from "@moldau/record-batch";
@@ -11,8 +11,7 @@ import type { ShareHost } from "./share-host";
 
 const RECORDS_MAX = 500;
 const BATCH_BYTES = 256 * 1024;
-const RETRY_MS_MIN = 100;
-const RETRY_MS_MAX = 2_000;
+const BACKOFF = { firstMs: 100, maxMs: 2_000 };
 const HEADER_PREFIX = "__dlq.errors.";
 
 /** Errors that concern the records of a batch. The topic may accept other letters. */
@@ -64,7 +63,7 @@ export class DeadLetterWriter {
     // A letter that the topic rejects must not hold up the others, so the search continues after it and then wraps around.
     let fromOffset = 0;
     let lettersMax = RECORDS_MAX;
-    let retryMs = 0;
+    let retries = 0;
     while (!state.isClosed) {
       const letters = state.records.deadLetters(lettersMax, fromOffset);
       if (letters.length === 0) {
@@ -77,7 +76,7 @@ export class DeadLetterWriter {
         for (const { offset } of await this.#write(letters)) state.records.onDeadLetterWritten(offset);
         if (fromOffset === 0) this.#problem = "";
         lettersMax = Math.min(RECORDS_MAX, 2 * lettersMax);
-        retryMs = 0;
+        retries = 0;
         source.serve();
       } catch (error) {
         host.metrics.failedDeadLetterRequests.cell(groupId).value++;
@@ -89,8 +88,7 @@ export class DeadLetterWriter {
         }
         this.#problem = (error as Error).message;
         host.log.warn({ groupId, partition: source.hosted.name, offset }, `dead letters are waiting: ${this.#problem}`);
-        retryMs = Math.min(RETRY_MS_MAX, Math.max(RETRY_MS_MIN, 2 * retryMs));
-        await sleep(host, retryMs);
+        await sleep(host, backoffMs(BACKOFF, retries++, Math.random()));
       }
     }
     this.#problem = "";

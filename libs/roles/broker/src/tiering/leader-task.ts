@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { backoffMs, KafkaError } from "@moldau/base";
 import { bucketClaimOf } from "@moldau/metadata";
 import { bucketPartitionOf, type Claimant, emptied, type Loss, type Manifest, relationTo } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
@@ -13,8 +13,7 @@ import { RemoteSegments } from "./remote-segments";
 import type { SharedTiering } from "./shared";
 import { Uploader } from "./uploader";
 
-const FIRST_RETRY_MS = 100;
-const RETRY_MS_MAX = 10_000;
+const BACKOFF = { firstMs: 100, maxMs: 10_000 };
 /** A record reaches the bucket at most this fraction of the upload interval late. */
 const CHECKS_PER_INTERVAL = 10;
 /** A leader whose catch-up is optional waits this long for the manifest. */
@@ -239,7 +238,7 @@ export class LeaderTask {
 
   #pauseMs(): number {
     const roundMs = this.#led.shared.context.config.number("remote.log.manager.task.interval.ms");
-    const retryMs = this.#failures === 0 ? Infinity : Math.min(RETRY_MS_MAX, FIRST_RETRY_MS * 2 ** this.#failures);
+    const retryMs = this.#failures === 0 ? Infinity : backoffMs(BACKOFF, this.#failures, Math.random());
     return Math.min(roundMs, retryMs, this.hosted.settings.tier.uploadIntervalMs / CHECKS_PER_INTERVAL);
   }
 

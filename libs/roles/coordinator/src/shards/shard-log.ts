@@ -1,4 +1,4 @@
-import { KafkaError, type KafkaErrorCode, kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
+import { backoffMs, KafkaError, type KafkaErrorCode, kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
 import type { MetadataImage } from "@moldau/metadata";
 import { type CallContext, type Peers, PeerUnavailable } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
@@ -56,8 +56,7 @@ export type ReadOutcome =
   | { readonly is: "records"; readonly bytes: Uint8Array; readonly highWatermark: number }
   | { readonly is: "failed"; readonly why: string; readonly logStartOffset?: number };
 
-const RETRY_MS_MIN = 20;
-const RETRY_MS_MAX = 250;
+const BACKOFF = { firstMs: 20, maxMs: 250 };
 const CALL_TIMEOUT_MS = 10_000;
 
 /** Errors after which certainly nothing was written, so that the append can be retried. */
@@ -206,7 +205,7 @@ export class ShardLog {
 
   /** Pause between attempts; ends early when the metadata change. */
   pause(attempt: number): Promise<void> {
-    return this.context.watch.sleep(Math.min(RETRY_MS_MIN * 2 ** Math.min(attempt, 10), RETRY_MS_MAX), this.signal);
+    return this.context.watch.sleep(backoffMs(BACKOFF, attempt, Math.random()), this.signal);
   }
 
   private async tryAppend(records: Uint8Array, traceparent: string): Promise<AppendOutcome> {

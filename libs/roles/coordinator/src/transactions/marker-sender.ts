@@ -1,4 +1,4 @@
-import { KafkaError, kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
+import { backoffMs, KafkaError, kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
 import type { TransactionMarker, WriteMarkersReply, WriteMarkersRequest } from "@moldau/contracts";
 import { GROUP_METADATA_TOPIC, type MetadataImage } from "@moldau/metadata";
 import type { Peers } from "@moldau/rpc";
@@ -57,8 +57,7 @@ const MARKERS_PER_REQUEST = 1_000;
 /** The maximum number of markers queued in one event-loop iteration. */
 const ROUTED_PER_TURN = 5_000;
 const WRITE_TIMEOUT_MS = 5_000;
-const RETRY_MS_MIN = 5;
-const RETRY_MS_MAX = 250;
+const BACKOFF = { firstMs: 5, maxMs: 250 };
 /** After this many attempts a warning is logged. */
 const ATTEMPTS_BEFORE_WARNING = 20;
 
@@ -176,7 +175,7 @@ export class MarkerSender {
       { transactionalId, producerId, commit, topic, partition, attempt },
       `a transaction marker is not written yet: ${why}`,
     );
-    const pauseMs = Math.min(RETRY_MS_MIN * 2 ** Math.min(attempt, 10), RETRY_MS_MAX);
+    const pauseMs = backoffMs(BACKOFF, attempt, Math.random());
     void watch.sleep(pauseMs, this.signal).then(() => this.route(marker));
   }
 

@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { KafkaError, type NodeId } from "@moldau/base";
+import { backoffMs, KafkaError, type NodeId } from "@moldau/base";
 import type { ProducerIds } from "@moldau/host";
 import type { MetadataDelta, MetadataImage } from "@moldau/metadata";
 import type { Peers } from "@moldau/rpc";
@@ -119,7 +119,7 @@ export class TransactionCoordinator {
       const answer = await this.shards.askPartition(shard.partition, "markersWritten", ask);
       if (!("refused" in answer)) return;
       // The shard is being loaded again. Afterwards it accepts the report; its repeated event is ignored meanwhile.
-      await this.watch.sleep(Math.min(20 * 2 ** attempt, 1_000), signal);
+      await this.watch.sleep(backoffMs({ firstMs: 20, maxMs: 1_000 }, attempt, Math.random()), signal);
     }
   }
 }

@@ -1,6 +1,6 @@
 import type { X509Certificate } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import { timerMs } from "@moldau/base";
+import { backoffMs, timerMs } from "@moldau/base";
 import { type ListenerSecurity, listenerSecurity, type ProposedConfig } from "@moldau/config";
 import { isForControllers, parseListeners, type RoleContext } from "@moldau/host";
 import type { TlsPort } from "@moldau/net";
@@ -25,8 +25,7 @@ const changing: readonly string[] = [
 
 const DAY_MS = 86_400_000;
 /** Stored settings that cannot be used are tried again, because a missing file may return. */
-const RETRY_MS = 250;
-const RETRY_MS_MAX = 30_000;
+const BACKOFF = { firstMs: 250, maxMs: 30_000 };
 
 /** @throws TlsError */
 export function tlsSettingsOfListener(listener: string, security: ListenerSecurity): TlsSettings {
@@ -122,7 +121,7 @@ export class ListenerCertificates implements TlsPort {
     this.applied++;
   }
 
-  private async apply(pauseMs = RETRY_MS): Promise<void> {
+  private async apply(retries = 0): Promise<void> {
     const { owner, listener } = this;
     clearTimeout(this.retry);
     try {
@@ -135,8 +134,8 @@ export class ListenerCertificates implements TlsPort {
       this.problem = message;
       // Each attempt may decrypt a key store, so the pauses grow.
       clearTimeout(this.retry);
-      const nextMs = Math.min(2 * pauseMs, RETRY_MS_MAX);
-      if (!this.isClosed) this.retry = setTimeout(() => void this.apply(nextMs), timerMs(pauseMs)).unref();
+      const pauseMs = backoffMs(BACKOFF, retries, Math.random());
+      if (!this.isClosed) this.retry = setTimeout(() => void this.apply(retries + 1), timerMs(pauseMs)).unref();
     }
   }
 

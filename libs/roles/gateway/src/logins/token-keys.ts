@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { type Clock, timerMs } from "@moldau/base";
+import { backoffMs, type Clock, timerMs } from "@moldau/base";
 import { ConfigError } from "@moldau/config";
 import { checkSignature, readKeySet, type SignedToken, type VerificationKey } from "@moldau/sasl";
 import type { RateLimitedLog } from "@moldau/telemetry";
@@ -88,7 +88,7 @@ export class TokenKeys {
       this.failures = 0;
       this.hasKeys();
     } catch (error) {
-      nextMs = Math.min(retryMsMax, retryMs * 2 ** this.failures++);
+      nextMs = backoffMs({ firstMs: retryMs, maxMs: retryMsMax }, this.failures++, Math.random());
       const { message, cause } = error as Error & { cause?: Error };
       const reason = cause === undefined ? message : `${message}: ${cause.message}`;
       log.warn({ url: url.href, reason }, "the keys that sign tokens cannot be fetched");

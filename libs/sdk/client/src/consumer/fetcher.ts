@@ -9,7 +9,7 @@ import { check, isClientError, KafkaClientError, refused } from "../client-error
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
 import { groupBy } from "../group-by";
 import { LeaderRefresh } from "../leader-refresh";
-import { backoffAfter, backoffMs } from "../retry";
+import { backoffAfter, retryPauseMs } from "../retry";
 import { partitionName } from "../topic-partition";
 import { type AssignedPartition, dropFetched, UNREAD } from "./assigned-partition";
 import { bytesShare, type Demand, PARTITION_BYTES_MAX, RoundRobin } from "./fair-share";
@@ -130,7 +130,7 @@ export class Fetcher {
       const room = list.filter(({ bufferedBytes }) => bufferedBytes < share);
       if (room.length > 0) void this.fetch(nodeId, room, { share, some: room.length < list.length });
     }
-    if (leaderless.size > 0) this.refresh.ofLeaderless(leaderless, backoffMs(1));
+    if (leaderless.size > 0) this.refresh.ofLeaderless(leaderless, retryPauseMs(1));
     if (laterMs < Infinity) this.timer = setTimeout(() => this.pump(), timerMs(laterMs - nowMs + 1));
   }
 

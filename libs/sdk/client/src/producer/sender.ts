@@ -9,7 +9,7 @@ import { check, isClientError, KafkaClientError, refused } from "../client-error
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
 import { groupBy } from "../group-by";
 import { LeaderRefresh } from "../leader-refresh";
-import { backoffAfter, backoffMs } from "../retry";
+import { backoffAfter, retryPauseMs } from "../retry";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import {
   type Accumulator,
@@ -146,7 +146,7 @@ export class Sender {
     });
     byLeader.delete(-1);
     if (leaderless.size === 0) this.leaderlessRounds = 0;
-    else if (this.refresh.ofLeaderless(leaderless, backoffMs(this.leaderlessRounds))) this.leaderlessRounds++;
+    else if (this.refresh.ofLeaderless(leaderless, retryPauseMs(this.leaderlessRounds))) this.leaderlessRounds++;
     for (const [nodeId, list] of byLeader) this.dispatch(nodeId, list);
   }
 
@@ -282,7 +282,7 @@ export class Sender {
     const again = (lost || (isClientError(error) && error.retriable)) && nowMs < batch.deadlineMs;
     if (!again || transaction?.over !== undefined) return this.fail(queue, error);
     if (code === KafkaError.CONCURRENT_TRANSACTIONS) {
-      queue.notBeforeMs = nowMs + Math.min(CONCURRENT_MS, backoffMs(batch.attempts++));
+      queue.notBeforeMs = nowMs + Math.min(CONCURRENT_MS, retryPauseMs(batch.attempts++));
       return;
     }
     const pauseMs = hasNewLeader ? 0 : backoffAfter(code, batch.attempts);

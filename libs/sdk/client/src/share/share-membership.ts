@@ -4,7 +4,7 @@ import { KafkaError, type Uuid } from "@moldau/base";
 import { isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
 import { Waker } from "../consumer/waker";
-import { backoffMs, timedOut, within } from "../retry";
+import { retryPauseMs, timedOut, within } from "../retry";
 import { shareCalls } from "./share-calls";
 import type { ShareIdentity } from "./share-channel";
 
@@ -79,7 +79,7 @@ export class ShareMembership {
         failures = 0;
         pauseMs = this.nextPauseMs();
       } catch (error) {
-        pauseMs = backoffMs(++failures);
+        pauseMs = retryPauseMs(++failures);
         if (!this.hasLeft && isClientError(error)) this.events.onError(error, failures, pauseMs);
       }
     }

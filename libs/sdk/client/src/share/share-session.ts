@@ -10,7 +10,7 @@ import type { ShareAcknowledgeResponse, ShareFetchResponse, ShareFetchResponsePa
 import { KafkaClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
 import { Waker } from "../consumer/waker";
-import { backoffAfter, backoffMs, pause } from "../retry";
+import { backoffAfter, retryPauseMs, pause } from "../retry";
 import { partitionName } from "../topic-partition";
 import {
   type AcknowledgedRange,
@@ -289,7 +289,7 @@ export class ShareSession implements LeaseOwner {
   }
 
   private async repeat(): Promise<void> {
-    await pause(backoffMs(this.repeatCount++), this.cluster.signal);
+    await pause(retryPauseMs(this.repeatCount++), this.cluster.signal);
     await this.acknowledge(this.repeats.splice(0));
   }
 

@@ -1,7 +1,7 @@
 // Pull queries on a table that a persistent query materializes: each partition is read from the state store of the
 // server that has its active task.
 import { setTimeout as delay } from "node:timers/promises";
-import { timerMs } from "@moldau/base";
+import { backoffMs, timerMs } from "@moldau/base";
 import type { Row } from "@moldau/rows";
 import { HttpError } from "@moldau/services-kit";
 import type { Access, Materialization, Source } from "@moldau/sql";
@@ -14,8 +14,7 @@ import type { RowScan, RowVisitor } from "./row-scan";
 
 /** How long a query waits for partitions that are moving or being restored. */
 const UNAVAILABLE_MS_MAX = 15_000;
-const RETRY_MS_MIN = 10;
-const RETRY_MS_MAX = 250;
+const BACKOFF = { firstMs: 10, maxMs: 250 };
 
 type Entry = KeyValueEntry<Row, unknown> & Partial<WindowEntry<Row, unknown>>;
 
@@ -46,7 +45,7 @@ export async function readStores(
       isPartlyRead = false;
     }
   };
-  for (let waitedMs = 0, waitMs = RETRY_MS_MIN; ; waitedMs += waitMs, waitMs = Math.min(2 * waitMs, RETRY_MS_MAX)) {
+  for (let waitedMs = 0, retries = 0; ; retries++) {
     try {
       return await attempt();
     } catch (error) {
@@ -55,6 +54,8 @@ export async function readStores(
         throw new HttpError(503, `Table ${scan.source.name} is unavailable; try again. Cause: ${error.message}`);
       }
     }
+    const waitMs = backoffMs(BACKOFF, retries, Math.random());
+    waitedMs += waitMs;
     await delay(timerMs(waitMs), undefined, { signal: run.signal });
   }
 }

@@ -2,7 +2,7 @@
 //
 // stopped → running, when nothing objects to it; running → stopped, when it is replaced, suspended or terminated;
 // running → waiting, when it fails; waiting → stopped, after the backoff or when it is replaced.
-import { timerMs } from "@moldau/base";
+import { backoffMs, timerMs } from "@moldau/base";
 import type { FunctionRegistry, LogEntry } from "@moldau/sql";
 import { failureHandler, type Ports, topologyOf } from "@moldau/sql-engine";
 import type { RunningTopology, StreamsRuntime } from "@moldau/streams";
@@ -55,7 +55,7 @@ export class HostedQuery {
   private objection: string | undefined;
   private isTerminated = false;
   private errors: QueryError[] = [];
-  private backoffMs = 0;
+  private retries = 0;
   private waiting: NodeJS.Timeout | undefined;
   private hasFailed = false;
   private restarts = 0;
@@ -74,7 +74,7 @@ export class HostedQuery {
     if (query === this.query && objection === this.objection) return;
     if (query.sequence !== this.query.sequence) {
       this.errors = [];
-      this.backoffMs = 0;
+      this.retries = 0;
       this.endWait();
     }
     if (objection !== undefined && objection !== this.objection) this.report(objection, "USER");
@@ -152,13 +152,14 @@ export class HostedQuery {
     if (this.isTerminated) return;
     this.hasFailed = true;
     this.report(message, "UNKNOWN");
-    this.backoffMs = Math.min(retryMaxMs, Math.max(retryInitialMs, hasRunLong ? 0 : 2 * this.backoffMs));
+    if (hasRunLong) this.retries = 0;
+    const pauseMs = backoffMs({ firstMs: retryInitialMs, maxMs: retryMaxMs }, this.retries++, Math.random());
     this.endWait();
     this.waiting = setTimeout(() => {
       this.restarts++;
       this.endWait();
       this.converge();
-    }, timerMs(this.backoffMs));
+    }, timerMs(pauseMs));
   }
 
   private endWait(): void {

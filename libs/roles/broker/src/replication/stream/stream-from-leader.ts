@@ -1,4 +1,4 @@
-import type { NodeId } from "@moldau/base";
+import { backoffMs, type NodeId } from "@moldau/base";
 import { codecs, type JoinedPartition, type LeaderPush, type PushedPartition } from "@moldau/contracts";
 import { type StreamSender, writeAtEndOfTurn } from "@moldau/rpc";
 import { hasSpaceFor } from "../../directories/disk-space";
@@ -106,10 +106,8 @@ export class StreamFromLeader {
 
   #onClose(reason: string): void {
     const { clock, telemetry } = this.#options.context;
-    const delayMs = Math.min(
-      REOPEN_DELAY_MAX_MS,
-      Math.max(RETRY_MS, this.#options.settings.rejoinMs) * 2 ** this.#failures++,
-    );
+    const firstMs = Math.max(RETRY_MS, this.#options.settings.rejoinMs);
+    const delayMs = backoffMs({ firstMs, maxMs: REOPEN_DELAY_MAX_MS }, this.#failures++, Math.random());
     this.#connection = { at: "closed", notBeforeMs: clock.monotonicMs() + delayMs };
     if (this.#isStopped) return;
     telemetry.log.info({ leader: this.#leaderId, reason }, "no replication stream: fetching from the leader instead");
