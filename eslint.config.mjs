@@ -41,6 +41,12 @@ const hotPath = [
 const gone = hotPath.filter((path) => !existsSync(new URL(path, import.meta.url)));
 if (gone.length > 0) throw new Error(`eslint.config.mjs names files that do not exist: ${gone.join(", ")}`);
 
+const depConstraints = rooms.map(([path, room]) => ({
+  sourceTag: `room:${nameOf(path)}`,
+  onlyDependOnLibsWithTags: [nameOf(path), ...room.imports].map((name) => `room:${name}`),
+}));
+const moduleBoundaries = (allow) => ["error", { allowCircularSelfDependency: true, allow, depConstraints }];
+
 export default tseslint.config(
   {
     ignores: ["**/dist/**", "**/node_modules/**", "**/generated/**", ".nx/**", "data/**", "tools/*/*/.work/**"],
@@ -54,19 +60,14 @@ export default tseslint.config(
       eqeqeq: "error",
       "@typescript-eslint/no-explicit-any": "error",
       "@typescript-eslint/no-unused-vars": ["error", { argsIgnorePattern: "^_", varsIgnorePattern: "^_" }],
-      "@nx/enforce-module-boundaries": [
-        "error",
-        {
-          enforceBuildableLibDependency: false,
-          allowCircularSelfDependency: true,
-          // The codecs' tests run the generator that wrote them.
-          allow: ["^(\\.\\./)+tools/generate/protocol/"],
-          depConstraints: rooms.map(([path, room]) => ({
-            sourceTag: `room:${nameOf(path)}`,
-            onlyDependOnLibsWithTags: [nameOf(path), ...room.imports].map((name) => `room:${name}`),
-          })),
-        },
-      ],
+      "@nx/enforce-module-boundaries": moduleBoundaries([]),
+    },
+  },
+  {
+    files: ["**/*.spec.ts", "**/src/**/testing/**/*.ts", "apps/*-e2e/**/*.ts"],
+    // The codecs' tests run the generator that wrote them.
+    rules: {
+      "@nx/enforce-module-boundaries": moduleBoundaries(["@moldau/e2e-support", "^(\\.\\./)+tools/generate/protocol/"]),
     },
   },
   {

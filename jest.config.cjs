@@ -17,6 +17,7 @@ module.exports = {
   moduleFileExtensions: ["ts", "js", "mjs", "json", "node"],
   testEnvironment: "<rootDir>/tools/build/workspace/jest-environment.cjs",
   testEnvironmentOptions: { customExportConditions: ["@moldau/source", "node", "node-addons"] },
+  setupFiles: ["<rootDir>/tools/build/workspace/jest-setup.cjs"],
   reporters: ["default", "<rootDir>/tools/build/workspace/jest-summary-reporter.cjs"],
   // For `npm run coverage`. Code that runs only in child processes, such as the programs of `apps`, counts as not covered.
   collectCoverageFrom: ["{libs,apps}/**/src/**/*.ts", "!**/{generated,testing,console-ui}/**", "!**/*.d.ts"],
@@ -25,5 +26,6 @@ module.exports = {
   maxWorkers: 3,
   // Files leave garbage that cannot be collected, and a large heap slows the tests after them.
   workerIdleMemoryLimit: "400MB",
-  testTimeout: 30_000,
+  // Ends only what hangs: a busy machine may be many times slower than an idle one.
+  testTimeout: 60_000,
 };

@@ -1,7 +1,6 @@
 import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import {
   type Acl,
@@ -13,6 +12,7 @@ import {
 } from "@moldau/client";
 import { previewOf } from "@moldau/cluster-bucket";
 import { loadConfig } from "@moldau/config";
+import { until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 const root = mkdtempSync(join(tmpdir(), "moldau-bucket-"));
@@ -52,12 +52,8 @@ async function start(brokers: number, more: Record<string, string> = {}, dataDir
   return cluster;
 }
 
-async function until(isDone: () => Promise<boolean>): Promise<void> {
-  while (!(await isDone())) await delay(25);
-}
-
-function untilFailing(cluster: TestCluster): Promise<void> {
-  return until(async () => /^moldau_broker_remote_storage_failing_partitions\S* [1-9]/m.test(await cluster.metrics()));
+async function untilFailing(cluster: TestCluster): Promise<void> {
+  await until(async () => /^moldau_broker_remote_storage_failing_partitions\S* [1-9]/m.test(await cluster.metrics()));
 }
 
 async function read({ bootstrap }: TestCluster, topic: string, count: number): Promise<string[]> {

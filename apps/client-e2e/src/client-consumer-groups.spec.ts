@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { type Admin, type Consumer, createAdmin, createConsumer, createProducer, type Producer } from "@moldau/client";
+import { until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // Our client as a member of KIP-848 groups, against a whole cluster.
@@ -98,13 +99,6 @@ class Member {
       }
       if (records.length > 0 && !this.isOver) await this.consumer.commit();
     }
-  }
-}
-
-async function until(what: string, condition: () => boolean, seconds = 90): Promise<void> {
-  for (const deadline = performance.now() + seconds * 1000; !condition();) {
-    if (performance.now() > deadline) throw new Error(`timed out waiting until ${what}`);
-    await delay(20);
   }
 }
 

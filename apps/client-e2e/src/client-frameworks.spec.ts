@@ -1,4 +1,3 @@
-import { setTimeout as delay } from "node:timers/promises";
 import {
   consumerProtocol,
   createAdmin,
@@ -10,6 +9,7 @@ import {
   KafkaError,
   type PartitionAssignor,
 } from "@moldau/client";
+import { until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // The parts of the client that frameworks build on.
@@ -23,10 +23,6 @@ beforeAll(async () => {
   await admin.createTopic({ name: "jobs", partitions: 3 });
 });
 afterAll(() => cluster.stop());
-
-async function until(condition: () => unknown): Promise<void> {
-  while (!(await condition())) await delay(5);
-}
 
 test("a custom assignor receives each member's user data, and sends its own", async () => {
   const greetings: string[] = [];

@@ -14,6 +14,7 @@ import {
   text,
   type WorkerOptions,
 } from "@moldau/client";
+import { until } from "@moldau/e2e-support";
 import { readQueue, redrive } from "@moldau/inspect";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -53,10 +54,6 @@ async function receive(consumer: ShareConsumer, count: number): Promise<ShareRec
   const records: ShareRecord[] = [];
   while (records.length < count) records.push(...(await consumer.poll(1_000, count - records.length)));
   return records;
-}
-
-async function until(isTrue: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await isTrue())) await delay(20);
 }
 
 const lagOf = async (name: string) => (await readQueue(admin, name, Date.now()))?.lag;

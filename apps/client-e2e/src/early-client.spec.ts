@@ -1,19 +1,12 @@
 import dns from "node:dns";
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
+import { freePort } from "@moldau/e2e-support";
 import { startCluster } from "@moldau/testkit";
 
 /** ApiVersions 0 with correlation id 7. */
 const request = Buffer.from([0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 7, 255, 255]);
-
-async function freePort(): Promise<number> {
-  const holder = createServer().listen(0, "127.0.0.1");
-  await once(holder, "listening");
-  const { port } = holder.address() as AddressInfo;
-  await new Promise((resolve) => holder.close(resolve));
-  return port;
-}
 
 async function connected(port: number): Promise<Socket> {
   for (;;) {

@@ -7,6 +7,7 @@ import {
   type TransactionalProducer,
 } from "@moldau/client";
 import { KafkaError } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // Transactions with the project's own client against all roles in this process: as in Kafka 4 (v2, KIP-890), and as before (v1).
@@ -60,14 +61,6 @@ async function read(topic: string, isolation: "read_committed" | "read_uncommitt
     values.push(...(await consumer.poll(100)).map(({ value }) => Buffer.from(value!).toString()));
   }
   return values.sort();
-}
-
-async function until(what: string, condition: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error(`timed out waiting until ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
 }
 
 const stateOf = async (id: string): Promise<string> => (await admin.describeTransactions([id]))[0]!.state;

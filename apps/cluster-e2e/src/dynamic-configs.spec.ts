@@ -1,5 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import { type Admin, createAdmin, createProducer } from "@moldau/client";
+import { until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // Dynamic configuration takes effect without a restart, and every node answers for its own configuration and loggers. The gateway is
@@ -31,11 +32,6 @@ const valueOf = async (resource: Parameters<Admin["describeConfigs"]>[0], key: s
   return [entry?.value, entry?.source];
 };
 
-/** Waits until the condition holds; a busy machine may take a while. */
-async function eventually(holds: () => Promise<boolean>): Promise<void> {
-  while (!(await holds())) await new Promise((resolve) => setTimeout(resolve, 50));
-}
-
 it("a changed cluster-wide default applies to existing topics until it is removed", async () => {
   await admin.createTopic({ name: "orders", replicationFactor: 2 });
   const producer = createProducer({ bootstrap: cluster.bootstrap });
@@ -47,7 +43,7 @@ it("a changed cluster-wide default applies to existing topics until it is remove
 
   await admin.alterConfigs(allBrokers, { "log.retention.ms": "1" });
   expect(await valueOf({ type: "topic", name: "orders" }, "retention.ms")).toEqual(["1", ofAllBrokers]);
-  await eventually(async () => (await start()) === 1);
+  await until(async () => (await start()) === 1);
 
   await admin.alterConfigs(allBrokers, { "log.retention.ms": null });
   await admin.alterConfigs(allBrokers, { "message.max.bytes": "100" });

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { until } from "@moldau/e2e-support";
 import { Kafka, logLevel, Partitioners } from "kafkajs";
 import { createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { loadConfig } from "@moldau/config";
@@ -42,18 +43,12 @@ async function start(plans: readonly NodePlan[]) {
   const host = await startHost({ nodes, telemetry, onFatal: (error) => console.error(error) });
   hosts.add(host);
   await until(
-    () => host.notReady().length === 0,
     () => host.notReady().join("; "),
+    () => host.notReady().length === 0,
   );
   const connections = async () =>
     Number(/^kafka_server_socket_server_metrics_connection_count\S* (\d+)/m.exec(await telemetry.metrics.render())![1]);
   return { host, connections };
-}
-
-async function until(condition: () => boolean | Promise<boolean>, what: () => string): Promise<void> {
-  for (const fromMs = Date.now(); !(await condition()); await delay(10)) {
-    if (Date.now() - fromMs > 20_000) throw new Error(`waited too long for: ${what()}`);
-  }
 }
 
 async function plan(counts: Pick<ClusterShape, "brokers" | "gateways">): Promise<readonly NodePlan[]> {
@@ -163,26 +158,26 @@ it("a gateway that joins takes clients over, and gives them back when it stops, 
   ].map((each) => each().catch((error: unknown) => errors.push(error)));
 
   await until(
-    () => seen.size > 100,
     () => "the first records",
+    () => seen.size > 100,
   );
   const joined = await start([second]);
   await until(
-    async () => (await joined.connections()) > 1,
     () => "clients at the second gateway",
+    async () => (await joined.connections()) > 1,
   );
   const atJoin = seen.size;
   await until(
-    () => seen.size > atJoin + 200,
     () => "records through both",
+    () => seen.size > atJoin + 200,
   );
 
   hosts.delete(joined.host);
   await joined.host.stop();
   const atStop = seen.size;
   await until(
-    () => seen.size > atStop + 200,
     () => "records through the first alone",
+    () => seen.size > atStop + 200,
   );
   running = false;
   await Promise.all(work);

@@ -1,3 +1,4 @@
+import { until } from "@moldau/e2e-support";
 import { Kafka, type KafkaMessage, logLevel } from "kafkajs";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -121,11 +122,3 @@ it("fences a producer when another one takes its transactional id, and aborts it
   expect(await read("fenced", 1)).toEqual(["of its successor"]);
   await Promise.all([old.disconnect().catch(() => undefined), successor.disconnect()]);
 });
-
-async function until(condition: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 10_000;
-  while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error("the condition was not met within 10 s");
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-}

@@ -1,3 +1,4 @@
+import { until } from "@moldau/e2e-support";
 import { type Consumer, Kafka, logLevel } from "kafkajs";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -50,14 +51,6 @@ async function collect(consumer: Consumer, topic: string, seen: string[]): Promi
   await consumer.run({ eachMessage: async ({ message }) => void seen.push(message.value!.toString()) });
 }
 
-async function until(condition: () => boolean, what: string): Promise<void> {
-  const deadline = Date.now() + 20_000;
-  while (!condition()) {
-    if (Date.now() > deadline) throw new Error(`timed out waiting for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-}
-
 it("creates, describes and deletes topics", async () => {
   await withAdmin(async (admin) => {
     await admin.createTopics({ topics: [{ topic: "made", numPartitions: 4 }], waitForLeaders: true });
@@ -79,10 +72,10 @@ it("delivers every record to the group, across a rebalance", async () => {
   try {
     await collect(first, topic, seen[0]!);
     await produce(topic, values(0));
-    await until(() => seen[0]!.length === 200, "the first member to read alone");
+    await until("the first member to read alone", () => seen[0]!.length === 200);
     await collect(second, topic, seen[1]!);
     await produce(topic, values(200));
-    await until(() => new Set(seen.flat()).size === 400, "both members to have read everything");
+    await until("both members to have read everything", () => new Set(seen.flat()).size === 400);
     await withAdmin(async (admin) => {
       const { groups } = await admin.describeGroups(["g"]);
       expect(groups[0]!.state).toBe("Stable");
@@ -100,7 +93,7 @@ it("resumes from committed offsets after a restart of the cluster", async () => 
   const before: string[] = [];
   const early = kafka.consumer({ groupId: "r", heartbeatInterval: 100, maxWaitTimeInMs: 50 });
   await collect(early, topic, before);
-  await until(() => before.length === 3, "the first three records");
+  await until("the first three records", () => before.length === 3);
   await early.disconnect();
 
   await cluster.restart();
@@ -109,7 +102,7 @@ it("resumes from committed offsets after a restart of the cluster", async () => 
   const after: string[] = [];
   const late = kafka.consumer({ groupId: "r", heartbeatInterval: 100, maxWaitTimeInMs: 50 });
   await collect(late, topic, after);
-  await until(() => after.length >= 2, "the records after the restart");
+  await until("the records after the restart", () => after.length >= 2);
   await late.disconnect();
   expect(after.sort()).toEqual(["d", "e"]);
 });

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError, splitAddress } from "@moldau/base";
 import { type Admin, createAdmin, createProducer, createTransactionalProducer } from "@moldau/client";
+import { until } from "@moldau/e2e-support";
 import { batchesOf, crc32c, Layout, readRecords } from "@moldau/record-batch";
 import { startCluster, type TestCluster, type TopicToCreate } from "@moldau/testkit";
 import { ACCEPT, RawShareMember, REJECT, RELEASE, RENEW } from "./testing/raw-share-member";
@@ -31,12 +32,6 @@ async function queue(name: string, records: TopicToCreate["records"], settings: 
 
 async function describeQueue(name: string) {
   return (await admin.describeShareGroupOffsets(name))[0]!;
-}
-
-async function until(condition: () => Promise<boolean>): Promise<void> {
-  for (const deadlineMs = Date.now() + 15_000; !(await condition()); await delay(20)) {
-    if (Date.now() > deadlineMs) throw new Error(`still false: ${String(condition)}`);
-  }
 }
 
 it.concurrent("gives each record to one member, and releases the records of a closed connection", async () => {

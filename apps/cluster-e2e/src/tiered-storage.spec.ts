@@ -2,9 +2,9 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { type Admin, createAdmin, createConsumer, createProducer, createShareConsumer } from "@moldau/client";
+import { until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 const RECORDS = 60;
@@ -15,10 +15,6 @@ const offsets = Array.from({ length: RECORDS }, (_, offset) => offset);
 const bucket = mkdtempSync(join(tmpdir(), "moldau-bucket-"));
 let cluster: TestCluster;
 let admin: Admin;
-
-async function until(isTrue: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await isTrue())) await delay(10);
-}
 
 async function offsetFor(timestamp: Parameters<Admin["offsetsFor"]>[0][number]["timestamp"]): Promise<number> {
   return (await admin.offsetsFor([{ ...at, timestamp }]))[0]!.offset;

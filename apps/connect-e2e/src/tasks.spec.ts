@@ -7,7 +7,8 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import type { Properties } from "@moldau/connect";
 import type { TaskRuntime } from "@moldau/connect-tasks";
-import { eventually, Fixture, headersOf, range } from "./tasks-support/fixture";
+import { eventually } from "@moldau/e2e-support";
+import { Fixture, headersOf, range } from "./tasks-support/fixture";
 
 jest.setTimeout(90_000);
 const fixture = new Fixture();

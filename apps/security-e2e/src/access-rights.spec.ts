@@ -1,6 +1,5 @@
-import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
 import { type Acl, type Admin, createAdmin, createConsumer } from "@moldau/client";
+import { freePort } from "@moldau/e2e-support";
 import { Kafka, logLevel } from "kafkajs";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -9,14 +8,6 @@ import { startCluster, type TestCluster } from "@moldau/testkit";
 let cluster: TestCluster;
 let admin: Admin;
 let port: number;
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port: free } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return free;
-}
 
 beforeAll(async () => {
   port = await freePort();

@@ -1,11 +1,10 @@
 import { generateKeyPairSync, sign } from "node:crypto";
-import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { createAdmin } from "@moldau/client";
+import { freePort } from "@moldau/e2e-support";
 import { Kafka, logLevel, type SASLOptions } from "kafkajs";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -19,14 +18,6 @@ let cluster: TestCluster;
 let port: number;
 /** A listener whose sessions are short. */
 let shortPort: number;
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port: free } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return free;
-}
 
 beforeAll(async () => {
   writeFileSync(keysFile, JSON.stringify({ keys: [{ ...publicKey.export({ format: "jwk" }), kid: "1" }] }));

@@ -1,7 +1,6 @@
-import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { createAdmin, type TlsOptions } from "@moldau/client";
+import { freePort } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // Certificates with the subject of their CA and without key identifiers. OpenSSL takes them for self-signed; Java accepts them.
@@ -11,10 +10,7 @@ let cluster: TestCluster;
 let address: string;
 
 beforeAll(async () => {
-  const holder = createServer().listen(0, "127.0.0.1");
-  await once(holder, "listening");
-  address = `127.0.0.1:${(holder.address() as AddressInfo).port}`;
-  await new Promise((resolve) => holder.close(resolve));
+  address = `127.0.0.1:${await freePort()}`;
   cluster = await startCluster({
     config: {
       listeners: `PLAINTEXT://127.0.0.1:0,SSL://${address}`,

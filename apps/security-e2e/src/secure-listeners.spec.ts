@@ -1,7 +1,6 @@
-import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import { createAdmin } from "@moldau/client";
+import { freePort } from "@moldau/e2e-support";
 import { createAuthority, issueCertificate } from "@moldau/tls";
 import { Kafka, logLevel, type SASLOptions } from "kafkajs";
 import { startCluster, type TestCluster } from "@moldau/testkit";
@@ -15,14 +14,6 @@ let server: { readonly key: string; readonly certificate: string };
 let clientTls: ConnectionOptions;
 const ports = { PLAINTEXT: 0, SSL: 0, SASL_PLAINTEXT: 0, SASL_SSL: 0 };
 type Protocol = keyof typeof ports;
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
 
 beforeAll(async () => {
   const authority = await createAuthority("spec");
@@ -103,8 +94,8 @@ it("SASL_SSL, without a certificate", async () => {
 });
 
 it("gateways apart have a port for each node with the same security", async () => {
-  // Below the range from which the system takes the ports of connections: those above it stand for the nodes.
-  const port = 22_500 + Math.floor(Math.random() * 5_000);
+  // Node n is at this port plus n.
+  const port = await freePort([1, 2, 3, 4]);
   const apart = await startCluster({
     advertise: "ports",
     brokers: 2,

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "node:tls";
+import { freePorts } from "@moldau/e2e-support";
 import { Kafka, type KafkaConfig, logLevel } from "kafkajs";
 import { issueInto, nodeRequest, serverRequest } from "./cert/issue";
 
@@ -23,14 +23,6 @@ afterEach(async () => {
   await Promise.all(ends);
   rmSync(directory, { recursive: true, force: true });
 });
-
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.once("listening", resolve))));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
-}
 
 /** Starts a node with this file; resolves when it can serve. */
 async function start(name: string, text: string): Promise<void> {

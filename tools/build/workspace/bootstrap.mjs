@@ -182,10 +182,13 @@ async function main([command, ...args]) {
       ensureBuilt();
       return;
     case "run": {
-      // Runs a tool of the repository that needs the packages and bundles: bootstrap.mjs run tools/x.mjs …
+      // Runs a tool of the repository that needs the packages and bundles: bootstrap.mjs run tools/x.ts …
       ensureBuilt();
-      const child = spawn(process.execPath, args, { cwd: root, stdio: "inherit" });
-      for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => child.kill(signal));
+      const child = spawn(process.execPath, ["--conditions=@moldau/source", "--import", "tsx", ...args], {
+        cwd: root,
+        stdio: "inherit",
+      });
+      for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill("SIGTERM"));
       child.on("exit", (code, signal) => process.exit(signal ? 1 : (code ?? 1)));
       return;
     }

@@ -21,6 +21,12 @@ module.exports = class extends TestEnvironment {
     runInContext(`const { ${constantGlobals} } = globalThis;`, this.getVmContext());
   }
 
+  /** Tells the waits of e2e-support when the running test or hook times out. */
+  handleTestEvent({ name, hook, test }, { testTimeout }) {
+    if (name !== "hook_start" && name !== "test_fn_start") return;
+    this.global.testDeadlineMs = performance.now() + ((hook ?? test).timeout ?? testTimeout);
+  }
+
   async teardown() {
     // jest-circus leaves a storage enabled for each file. Before Node 24, every later promise of the worker gets a field for each.
     for (const storage of usedStorages) storage.disable();

@@ -3,7 +3,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { freePorts } from "../cluster/free-ports.mjs";
+import { freePorts } from "@moldau/e2e-support";
 import { fetchJars } from "./maven.mjs";
 
 const here = dirname(fileURLToPath(import.meta.url));

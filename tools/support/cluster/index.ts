@@ -1,5 +1,4 @@
+export { eventually, freePort, freePorts, until } from "@moldau/e2e-support";
 export * from "./checks";
-export { freePort, freePorts } from "./free-ports.mjs";
 export { type LocalCluster, type LocalClusterOptions, startLocalCluster } from "./local-cluster";
 export { bundleOf, launcher, Program } from "./program";
-export { eventually, until } from "./waiting";

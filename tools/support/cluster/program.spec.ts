@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import { eventually, freePorts, Program, startLocalCluster, until } from "./index";
+import { Program, startLocalCluster } from "./index";
 
 const script = (source: string) => Program.node(["-e", source]);
 
@@ -27,11 +27,4 @@ test("a missing or silent program is reported", async () => {
   const silent = script("setInterval(() => {}, 1000)");
   await expect(silent.printed(/x/, 10)).rejects.toThrow("within 0.01 s");
   await silent.stop();
-});
-
-test("free ports differ, and waits end with their cause", async () => {
-  expect(new Set([...(await freePorts(20)), ...(await freePorts(20))]).size).toBe(40);
-  const patience = { timeoutMs: 5, intervalMs: 1 };
-  await expect(until("it rains", () => false, patience)).rejects.toThrow("waiting until it rains");
-  await expect(eventually(() => Promise.reject(new Error("dry")), patience)).rejects.toThrow("dry");
 });

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn, type SpawnOptions } from "node:child_process";
 import { EventEmitter, once } from "node:events";
 import { join } from "node:path";
-import { TIMEOUT_MS } from "./waiting";
+import { defaultTimeoutMs } from "@moldau/e2e-support";
 
 /** The `moldau` command of this checkout. */
 export const launcher = join(__dirname, "../../../apps/cli/bin/moldau.cjs");
@@ -53,7 +53,7 @@ export class Program {
   }
 
   /** Waits until the output matches. @throws with the output, if the process ends first or takes too long */
-  async printed(pattern: RegExp, timeoutMs = TIMEOUT_MS): Promise<RegExpExecArray> {
+  async printed(pattern: RegExp, timeoutMs = defaultTimeoutMs()): Promise<RegExpExecArray> {
     const signal = AbortSignal.timeout(timeoutMs);
     for (;;) {
       const match = pattern.exec(this.output);

@@ -5,9 +5,8 @@ import { appendFileSync, chownSync, existsSync, mkdtempSync, readdirSync, rmSync
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
+import { freePort, until } from "@moldau/e2e-support";
 import { Client } from "pg";
-import { freePort } from "../cluster/free-ports.mjs";
-import { until } from "../cluster/waiting";
 
 /** The folder with the server's programs: on PATH, or where Debian installs them. Undefined if there is none. */
 export function findPostgres(): string | undefined {

@@ -1,5 +1,6 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { freePort } from "@moldau/e2e-support";
 import { run } from "../run";
 import { FakeCluster } from "../testing/fake-cluster";
 import { fakeTerminal } from "../testing/fake-terminal";
@@ -50,10 +51,7 @@ it.each([
 });
 
 it("a registry that does not answer is named, with what to do", async () => {
-  const closed = createServer().listen(0, "127.0.0.1");
-  await new Promise((resolve) => closed.once("listening", resolve));
-  const address = `127.0.0.1:${(closed.address() as AddressInfo).port}`;
-  await new Promise((resolve) => closed.close(resolve));
+  const address = `127.0.0.1:${await freePort()}`;
   const [code, said] = await moldau("list", "--registry", address);
   expect(code).toBe(1);
   expect(said).toMatch(new RegExp(`no registry responds at http://${address} .*moldau registry`));

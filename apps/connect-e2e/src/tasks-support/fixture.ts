@@ -1,10 +1,10 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { type Admin, createAdmin, createConsumer, createProducer, type IncomingRecord } from "@moldau/client";
 import type { Properties } from "@moldau/connect";
 import { createTaskRuntime, type RunningTask, type TaskRuntime, type TaskStatus } from "@moldau/connect-tasks";
+import { eventually } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 export interface ObservedTask {
@@ -13,16 +13,6 @@ export interface ObservedTask {
   readonly topics: string[];
   /** The first line of the first failure's trace. */
   failure(): Promise<string>;
-}
-
-export async function eventually(check: () => unknown): Promise<void> {
-  for (const deadlineMs = performance.now() + 25_000; ; await delay(25)) {
-    try {
-      return void (await check());
-    } catch (error) {
-      if (performance.now() > deadlineMs) throw error;
-    }
-  }
 }
 
 /** A cluster, and runtimes without a worker around them. */

@@ -2,17 +2,19 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort } from "@moldau/e2e-support";
 import { Kafka, logLevel } from "kafkajs";
 
 // Real processes of one machine from one file.
 
 const moldau = join(__dirname, "../../../cli/bin/moldau.cjs");
 const ids = [1, 1_001];
-/** With those 100 above; below the range of outgoing connections. */
-const port = 23_000 + (process.pid % 80);
+let port: number;
 let directory: string;
 let machine: ChildProcess | undefined;
 
+// The second process listens 100 above each port of the first.
+beforeAll(async () => (port = await freePort([100, 1_000, 1_100, 2_000, 2_100])));
 beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "moldau-machine-"))));
 afterEach(async () => {
   await stop();

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@moldau/e2e-support";
 import { Kafka, logLevel } from "kafkajs";
 import { issuedFolders } from "../cert/certificate-folder";
 import { issueInto, nodeRequest } from "../cert/issue";
@@ -47,13 +48,6 @@ function logs(except = ""): string {
     .join("");
 }
 
-async function until(condition: () => boolean, what: string): Promise<void> {
-  for (const deadline = Date.now() + 30_000; !condition();) {
-    if (Date.now() > deadline) throw new Error(`waited for: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-}
-
 it("serves clients while all certificates are replaced, with their authority, and a process starts again", async () => {
   const authority = join(directory, "certs");
   const request = nodeRequest({ clusterId: undefined, roles, nodeId: undefined }, []);
@@ -75,14 +69,14 @@ it("serves clients while all certificates are replaced, with their authority, an
     expect((await rotate(authority)).round).toBe(round);
     // The broker that starts again may find the changed certificate there already.
     const told = () => logs("broker-1.log").match(/new connections to other roles use the new certificate/g);
-    await until(() => (told()?.length ?? 0) >= round * 4, `the other four processes to take up round ${round}`);
+    await until(`the other four processes to take up round ${round}`, () => (told()?.length ?? 0) >= round * 4);
     // Its connections are new, so they use what it has now.
     const pid = join(directory, "data/run/broker-1.pid");
     const before = readFileSync(pid, "utf8");
     process.kill(Number(before), "SIGKILL");
-    await until(() => /^\d/.test(readOrEmpty(pid)) && readOrEmpty(pid) !== before, "the broker to start again");
+    await until("the broker to start again", () => /^\d/.test(readOrEmpty(pid)) && readOrEmpty(pid) !== before);
     const atRestart = sent;
-    await until(() => sent > atRestart + 5, "records after the restart");
+    await until("records after the restart", () => sent > atRestart + 5);
   }
   going = false;
   await producing;
@@ -93,7 +87,7 @@ it("serves clients while all certificates are replaced, with their authority, an
   await consumer.subscribe({ topic: "orders", fromBeginning: true });
   const seen = new Set<string>();
   await consumer.run({ eachMessage: async ({ message }) => void seen.add(String(message.value)) });
-  await until(() => seen.size >= sent, "all records");
+  await until("all records", () => seen.size >= sent);
   await consumer.disconnect();
   expect(logs()).not.toMatch(/refused/);
 }, 120_000);

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { appendFileSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
+import { until } from "@moldau/e2e-support";
 import { Kafka, logLevel, Partitioners } from "kafkajs";
 
 // `moldau up` on a real file system of 32 MiB: a tmpfs in a mount namespace of its own. Skipped where a user cannot create one.
@@ -19,10 +19,6 @@ afterAll(() => {
   for (const child of started) child.kill("SIGKILL");
   rmSync(mountPoint, { recursive: true, force: true });
 });
-
-async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) await delay(50);
-}
 
 /** Starts a cluster in the mount namespace of that process. */
 async function up(pid: number) {

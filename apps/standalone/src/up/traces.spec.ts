@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { until } from "@moldau/e2e-support";
 import { Kafka, logLevel } from "kafkajs";
 import { type ExportedSpan as Span, readExportedSpans } from "./testing/read-exported-spans";
 
@@ -18,17 +19,6 @@ let dir: string;
 let cluster: ChildProcess;
 let bootstrap: string[];
 let admin: string;
-
-async function until<T>(what: string, find: () => T | undefined): Promise<T> {
-  const deadline = Date.now() + 30_000;
-  for (;;) {
-    const found = find();
-    if (found !== undefined) return found;
-    if (Date.now() > deadline)
-      throw new Error(`${what}: not within 30 s; ${JSON.stringify(spans.slice(-30), null, 1)}`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-}
 
 beforeAll(async () => {
   collector = createServer((request, response) => {

@@ -1,9 +1,6 @@
-import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import {
   type Admin,
   createAdmin,
@@ -12,6 +9,7 @@ import {
   type IncomingRecord,
   type Producer,
 } from "@moldau/client";
+import { eventually as repeat, freePort } from "@moldau/e2e-support";
 import {
   KafkaStreams,
   type KafkaStreamsOptions,
@@ -40,23 +38,7 @@ export function wordCount(app: string): Topology {
 
 /** Waits until `read` returns a value that equals `expected`. */
 export async function eventually<T>(read: () => T | Promise<T>, expected: T): Promise<void> {
-  const deadlineMs = performance.now() + 40_000;
-  for (;;) {
-    try {
-      return expect(await read()).toEqual(expected);
-    } catch (error) {
-      if (performance.now() > deadlineMs) throw error;
-      await delay(20);
-    }
-  }
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
+  await repeat(async () => expect(await read()).toEqual(expected));
 }
 
 /** A cluster, and applications that are closed after each test. */

@@ -1,50 +1,51 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client, serve, until } from "./testing/serve";
+import { until } from "@moldau/e2e-support";
+import { Client, serve } from "./testing/serve";
 
 describe("connection limits", () => {
   it("apply to all connections and to each address; a closed one makes room", async () => {
     const { port, refused, server } = await serve({ limits: { maxConnections: 5, maxConnectionsPerIp: 2 } });
     const kept = [new Client(port), new Client(port)];
-    await until(() => server.connections.size === 2, "two connections");
+    await until("two connections", () => server.connections.size === 2);
     const third = new Client(port);
-    await until(() => third.closed, "the refusal");
+    await until("the refusal", () => third.closed);
     expect(refused).toEqual([expect.stringContaining("max.connections.per.ip")]);
     kept[0]!.socket.destroy();
-    await until(() => server.connections.size === 1, "a free place");
+    await until("a free place", () => server.connections.size === 1);
     const fourth = new Client(port);
     fourth.send("hello");
-    await until(() => fourth.frames.length === 1, "an answer");
+    await until("an answer", () => fourth.frames.length === 1);
   });
 
   it("may change while the server runs, and have exceptions by address", async () => {
     const { port, refused, server } = await serve({ limits: { maxConnectionsPerIp: 1 } });
     const turnedAway = async (expected: number) => {
       const client = new Client(port);
-      await until(() => client.closed, "the refusal");
+      await until("the refusal", () => client.closed);
       expect(refused).toHaveLength(expected);
     };
     new Client(port);
-    await until(() => server.connections.size === 1, "a connection");
+    await until("a connection", () => server.connections.size === 1);
     await turnedAway(1);
     const limits = { maxConnections: 100, maxConnectionsPerIp: 1, maxConnectionsOf: new Map([["127.0.0.1", 2]]) };
     server.limit(limits);
     new Client(port);
-    await until(() => server.connections.size === 2, "another connection");
+    await until("another connection", () => server.connections.size === 2);
     await turnedAway(2);
   });
 
   it("that are lowered close the connections silent for longest", async () => {
     const { port, closed, server } = await serve();
     const [silent, busy] = [new Client(port), new Client(port)];
-    await until(() => server.connections.size === 2, "both connections");
+    await until("both connections", () => server.connections.size === 2);
     await sleep(20);
     busy.send("still here");
-    await until(() => busy.frames.length === 1, "an answer");
+    await until("an answer", () => busy.frames.length === 1);
     server.limit({ maxConnections: 1, maxConnectionsPerIp: 10, maxConnectionsOf: new Map() });
-    await until(() => silent.closed, "the close");
+    await until("the close", () => silent.closed);
     expect(closed.map(([, reason]) => reason)).toEqual([expect.stringContaining("idle the longest (max.connections)")]);
     busy.send("and still");
-    await until(() => busy.frames.length === 2, "an answer");
+    await until("an answer", () => busy.frames.length === 2);
   });
 
   it("are not the only way to refuse: the owner may close a connection as it opens", async () => {
@@ -55,7 +56,7 @@ describe("connection limits", () => {
       },
     });
     const client = new Client(port);
-    await until(() => client.closed, "the close");
+    await until("the close", () => client.closed);
     expect(closed.map(([, reason]) => reason)).toEqual(["refused by the owner"]);
     expect(server.connections.size).toBe(0);
   });
@@ -67,16 +68,16 @@ describe("connection limits", () => {
       blocked: (_port, connections) => blocked.push(connections),
     });
     const [first, second, third] = [new Client(port), new Client(port), new Client(port)];
-    await until(() => blocked.length > 0, "the wait");
+    await until("the wait", () => blocked.length > 0);
     for (const each of [first, second, third]) each.send("x");
-    await until(() => first.frames.length === 1, "the first answer");
+    await until("the first answer", () => first.frames.length === 1);
     await sleep(50);
     expect([second.frames.length, third.frames.length, server.connections.size]).toEqual([0, 0, 1]);
     first.socket.destroy();
-    await until(() => second.frames.length === 1, "the second answer");
+    await until("the second answer", () => second.frames.length === 1);
     expect(third.frames).toHaveLength(0);
     server.limit({ maxConnections: 2, maxConnectionsPerIp: 10, maxConnectionsOf: new Map() });
-    await until(() => third.frames.length === 1, "the third answer");
+    await until("the third answer", () => third.frames.length === 1);
     expect([refused, second.closed]).toEqual([[], false]);
     expect(blocked).toEqual([1, 1]);
   });
@@ -88,11 +89,11 @@ describe("connection limits", () => {
     });
     const internal = await server.listen({ host: "127.0.0.1", port: 0, label: "INTERNAL" });
     const outside = new Client(port);
-    await until(() => server.connections.size === 1, "a connection");
+    await until("a connection", () => server.connections.size === 1);
     const [inside, more] = [new Client(internal), new Client(internal)];
     for (const each of [inside, more]) each.send("x");
-    await until(() => inside.frames.length === 1, "an answer");
-    await until(() => outside.closed, "the close");
+    await until("an answer", () => inside.frames.length === 1);
+    await until("the close", () => outside.closed);
     await sleep(20);
     expect([more.frames.length, server.connections.size]).toEqual([0, 1]);
   });
@@ -106,7 +107,7 @@ describe("connection limits", () => {
     const idle = new Client(port);
     const busy = new Client(port);
     busy.send("long poll");
-    await until(() => idle.closed, "the idle one's close");
+    await until("the idle one's close", () => idle.closed);
     expect(closed.map(([, reason]) => reason)).toEqual(["idle for 120 ms (connections.max.idle.ms)"]);
     await sleep(150);
     expect(busy.closed).toBe(false);
@@ -120,7 +121,7 @@ describe("connection limits", () => {
       open: (connection) => void Object.assign(connection, { isNeeded: () => ++checks < 5 }),
     });
     const client = new Client(port);
-    await until(() => client.closed, "the close");
+    await until("the close", () => client.closed);
     expect([checks, closed[0]![1]]).toEqual([5, "idle for 100 ms (connections.max.idle.ms)"]);
   });
 
@@ -128,7 +129,7 @@ describe("connection limits", () => {
     const { port, closed } = await serve({ limits: { maxStallMs: 100 }, sweepMs: 10 });
     const client = new Client(port);
     client.socket.write(Buffer.from([0, 0, 1, 0, 1, 2, 3]));
-    await until(() => client.closed, "the close");
+    await until("the close", () => client.closed);
     expect(closed[0]![1]).toContain("stalled in the middle of a request");
   });
 
@@ -148,10 +149,10 @@ describe("connection limits", () => {
     const reading = setInterval(() => {
       for (let i = 0; i < 20; i++) bytes += (slow.socket.read() as Buffer | null)?.length ?? 0;
     }, 5);
-    await until(() => closed.length === 1, "the stuck one's close");
+    await until("the stuck one's close", () => closed.length === 1);
     expect(closed[0]![1]).toContain("not reading its responses");
     expect(closed[0]![0].remotePort).toBe(stuck.socket.localPort);
-    await until(() => bytes === answer.length + 4, "the slow one's answer");
+    await until("the slow one's answer", () => bytes === answer.length + 4);
     clearInterval(reading);
   });
 });
@@ -166,9 +167,9 @@ it("muting delays the next requests, not the answer", async () => {
   const client = new Client(port);
   const start = performance.now();
   client.send("throttled", "next");
-  await until(() => client.frames.length === 1, "the first answer");
+  await until("the first answer", () => client.frames.length === 1);
   const answeredMs = performance.now() - start;
-  await until(() => client.frames.length === 2, "the second answer");
+  await until("the second answer", () => client.frames.length === 2);
   expect(performance.now() - start).toBeGreaterThan(990);
   expect(answeredMs).toBeLessThan(performance.now() - start - 500);
 });
@@ -176,13 +177,13 @@ it("muting delays the next requests, not the answer", async () => {
 it("a shorter mute does not end a longer one", async () => {
   const { port, server } = await serve();
   const client = new Client(port);
-  await until(() => server.connections.size === 1, "the connection");
+  await until("the connection", () => server.connections.size === 1);
   const [connection] = [...server.connections];
   const start = performance.now();
   connection!.mute(900);
   connection!.mute(5);
   client.send("a");
-  await until(() => client.frames.length === 1, "the answer");
+  await until("the answer", () => client.frames.length === 1);
   expect(performance.now() - start).toBeGreaterThan(890);
 });
 
@@ -206,7 +207,7 @@ describe("new connections", () => {
     for (const client of three) client.send("first", big);
     await sleep(20);
     expect([server.connections.size, opened]).toEqual([0, []]);
-    for (const client of three) await until(() => client.frames.length === 2, "both answers");
+    for (const client of three) await until("both answers", () => client.frames.length === 2);
     expect(performance.now() - start).toBeGreaterThan(290);
     expect(admitted).toEqual(["127.0.0.1 PLAINTEXT", "127.0.0.1 PLAINTEXT", "127.0.0.1 PLAINTEXT"]);
     for (const { frames } of three) expect([text(frames[0]!), frames[1]!.equals(big)]).toEqual(["first", true]);
@@ -222,8 +223,8 @@ describe("new connections", () => {
     tooFast.send("never read");
     const other = new Client(port);
     other.send("hello");
-    await until(() => other.frames.length === 1, "the answer");
-    await until(() => tooFast.closed, "the end");
+    await until("the answer", () => other.frames.length === 1);
+    await until("the end", () => tooFast.closed);
     expect(performance.now() - start).toBeGreaterThan(190);
     expect([tooFast.frames.length, server.connections.size]).toEqual([0, 1]);
     expect(refused).toEqual([expect.stringContaining("connection_creation_rate")]);
@@ -233,14 +234,14 @@ describe("new connections", () => {
     const { port, server } = await serve({ admit: () => ({ kind: "accept", afterMs: 100 }) });
     const gone = new Client(port);
     gone.raw.on("connect", () => gone.raw.resetAndDestroy());
-    await until(() => gone.closed, "the end");
+    await until("the end", () => gone.closed);
     const second = new Client(port);
-    await until(() => server.connections.size === 1, "the second one");
+    await until("the second one", () => server.connections.size === 1);
     second.send("a");
-    await until(() => second.frames.length === 1, "its answer");
+    await until("its answer", () => second.frames.length === 1);
     const third = new Client(port);
     await sleep(30);
     await server.close(0);
-    await until(() => third.closed, "the end of the third one");
+    await until("the end of the third one", () => third.closed);
   });
 });

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client, serve, until } from "./testing/serve";
+import { until } from "@moldau/e2e-support";
+import { Client, serve } from "./testing/serve";
 
 describe("memory", () => {
   const large = (text: string) => Buffer.alloc(50_000, text);
@@ -16,7 +17,7 @@ describe("memory", () => {
     const client = new Client(port);
     for (let i = 0; i < 4; i++) {
       client.send(large(String(i)));
-      await until(() => client.frames.length === i + 1, "an answer");
+      await until("an answer", () => client.frames.length === i + 1);
     }
     const [first, kept, third, last] = frames.map(({ buffer }) => buffer);
     expect(kept).toBe(first);
@@ -42,18 +43,18 @@ describe("memory", () => {
     });
     const client = new Client(port);
     client.send("small", "large");
-    await until(() => client.frames.length === 2, "the answers");
+    await until("the answers", () => client.frames.length === 2);
     expect(client.frames[0]!.toString()).toBe("s");
     expect(client.frames[1]!.equals(Buffer.alloc(20_000_000, "x"))).toBe(true);
-    await until(() => given.length === 2, "the lent memory");
+    await until("the lent memory", () => given.length === 2);
 
     const deaf = new Client(port, false);
     deaf.send("unread");
-    await until(() => asked === 3, "the request of a client that does not read");
+    await until("the request of a client that does not read", () => asked === 3);
     await sleep(50);
     expect(given).toEqual(["small", "large"]);
     deaf.socket.destroy();
-    await until(() => given.length === 3, "the memory lent for a closed connection");
+    await until("the memory lent for a closed connection", () => given.length === 3);
   });
 
   it("lent for an answer of a closed connection is given back at once", async () => {
@@ -73,15 +74,15 @@ describe("memory", () => {
     });
     const client = new Client(port);
     client.send("asks twice");
-    await until(() => client.frames.length === 1, "the answer");
+    await until("the answer", () => client.frames.length === 1);
     client.send("first", "second");
     await sleep(50);
     expect(given).toEqual([]);
     client.socket.destroy();
-    await until(() => closed.length === 1, "the end of the connection");
+    await until("the end of the connection", () => closed.length === 1);
     expect(given).toEqual(["second"]);
     goOn();
-    await until(() => given.length === 3, "the lent memory");
+    await until("the lent memory", () => given.length === 3);
     expect(given.sort()).toEqual(["behind the answer", "first", "second"]);
   });
 });

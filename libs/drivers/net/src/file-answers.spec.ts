@@ -1,9 +1,10 @@
 import { writeSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Piece } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import { KernelPipes, PipeRange } from "./parcels/kernel-pipes";
 import { bytesOf, CONTENT, onLinux, range, truncateFile } from "./testing/answer-file";
-import { Client, serve, until } from "./testing/serve";
+import { Client, serve } from "./testing/serve";
 
 describe("answers with pieces of files", () => {
   onLinux("are sent in the order of the requests, mixed with others, and their lent memory is given back", async () => {
@@ -26,12 +27,12 @@ describe("answers with pieces of files", () => {
     });
     const client = new Client(port);
     for (let round = 0; round < 5; round++) client.send(...answers.map((_, i) => Buffer.from([i])));
-    await until(() => client.frames.length === 5 * answers.length, "all answers");
+    await until("all answers", () => client.frames.length === 5 * answers.length);
     expect(told).toBe(true);
     for (const [i, frame] of client.frames.entries()) {
       expect([i, frame.equals(bytesOf(answers[i % answers.length]!))]).toEqual([i, true]);
     }
-    await until(() => given === 5 * answers.length, "the lent memory");
+    await until("the lent memory", () => given === 5 * answers.length);
     const [connection] = server.connections;
     expect(connection!.bytesOut).toBe(client.frames.reduce((sum, { length }) => sum + 4 + length, 0));
   });
@@ -41,7 +42,7 @@ describe("answers with pieces of files", () => {
     const { port } = await serve({ limits: { sendBufferBytes: 65_536 }, handle: () => Promise.resolve(answer) });
     const client = new Client(port);
     client.send("go");
-    await until(() => client.frames.length === 1, "the answer");
+    await until("the answer", () => client.frames.length === 1);
     expect(client.frames[0]!.equals(bytesOf(answer))).toBe(true);
   });
 
@@ -53,7 +54,7 @@ describe("answers with pieces of files", () => {
     const { port } = await serve({ handle: () => Promise.resolve([new PipeRange(pipe, passedOn.length), tail]) });
     const client = new Client(port);
     client.send("go");
-    await until(() => client.frames.length === 1, "the answer");
+    await until("the answer", () => client.frames.length === 1);
     expect(client.frames[0]!.equals(Buffer.concat([passedOn, tail]))).toBe(true);
     pipes.give(pipe);
     pipes.shrink();
@@ -73,15 +74,15 @@ describe("answers with pieces of files", () => {
     const client = new Client(port);
     client.socket.pause();
     client.send("one");
-    await until(() => taken === 1, "the request");
+    await until("the request", () => taken === 1);
     await sleep(20);
     client.send("two");
     await sleep(50);
     expect([taken, given]).toEqual([1, 0]);
     client.socket.resume();
-    await until(() => client.frames.length === 2, "both answers");
+    await until("both answers", () => client.frames.length === 2);
     for (const frame of client.frames) expect(frame.equals(bytesOf(answer))).toBe(true);
-    await until(() => given === 2, "the lent memory");
+    await until("the lent memory", () => given === 2);
   });
 
   onLinux("give their lent memory back once if the client disconnects in the middle", async () => {
@@ -94,9 +95,9 @@ describe("answers with pieces of files", () => {
     });
     const client = new Client(port);
     client.send("go");
-    await until(() => client.socket.bytesRead > 100_000, "the beginning");
+    await until("the beginning", () => client.socket.bytesRead > 100_000);
     client.socket.destroy();
-    await until(() => closed.length === 1, "the end");
+    await until("the end", () => closed.length === 1);
     await sleep(20);
     expect(given).toBe(1);
   });
@@ -106,12 +107,12 @@ describe("answers with pieces of files", () => {
     const client = new Client(port);
     client.socket.pause();
     client.send("go");
-    await until(() => [...server.connections].some(({ bytesOut }) => bytesOut > 0), "the answer");
+    await until("the answer", () => [...server.connections].some(({ bytesOut }) => bytesOut > 0));
     const ended = server.close(10_000);
     await sleep(20);
     client.socket.resume();
     await ended;
-    await until(() => client.closed, "the end");
+    await until("the end", () => client.closed);
     expect(client.frames[0]!.equals(CONTENT)).toBe(true);
   });
 
@@ -120,7 +121,7 @@ describe("answers with pieces of files", () => {
     truncateFile(1_000_000);
     const client = new Client(port);
     client.send("go");
-    await until(() => closed.length === 1, "the end");
+    await until("the end", () => closed.length === 1);
     expect(closed[0]![1]).toMatch(/^a file ended \d+ bytes before the end of the range to be sent$/);
     expect(client.frames).toEqual([]);
   });
@@ -137,7 +138,7 @@ describe("answers with pieces of files", () => {
     const client = new Client(port, false);
     client.socket.pause();
     client.send("go");
-    await until(() => closed.length === 1, "the end");
+    await until("the end", () => closed.length === 1);
     expect(closed[0]![1]).toMatch(/not reading its responses: \d+ bytes have been waiting/);
     expect(given).toBe(1);
   });

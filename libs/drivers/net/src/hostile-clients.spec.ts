@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "@moldau/e2e-support";
 import { framed } from "./frame-reader";
-import { Client, deferred, serve, until } from "./testing/serve";
+import { Client, deferred, serve } from "./testing/serve";
 
 describe("hostile clients", () => {
   it.each([
@@ -12,7 +13,7 @@ describe("hostile clients", () => {
     const { port, closed } = await serve({ limits: { maxFrameBytes: 1_000_000 } });
     const client = new Client(port);
     client.socket.write(bytes);
-    await until(() => client.closed && closed.length === 1, "the close");
+    await until("the close", () => client.closed && closed.length === 1);
     expect(closed[0]![1]).toContain(reason);
   });
 
@@ -24,10 +25,10 @@ describe("hostile clients", () => {
     const { port, closed } = await serve({ handle }, { maxLoginBytes: 100 });
     const [good, bad] = [new Client(port), new Client(port)];
     good.send("in");
-    await until(() => good.frames.length === 1, "the login");
+    await until("the login", () => good.frames.length === 1);
     good.send(Buffer.alloc(5_000));
     bad.send(Buffer.alloc(101));
-    await until(() => good.frames.length === 2 && bad.closed, "the close");
+    await until("the close", () => good.frames.length === 2 && bad.closed);
     expect(closed.map(([, reason]) => reason)).toEqual([
       "frame of 101 bytes; at most 100 are allowed (sasl.server.max.receive.size)",
     ]);
@@ -46,7 +47,7 @@ describe("hostile clients", () => {
     const client = new Client(port);
     const body = Buffer.alloc(100_000);
     for (let i = 0; i < 400; i++) client.send(body); // 40 MB
-    await until(() => taken >= 5, "as many as fit");
+    await until("as many as fit", () => taken >= 5);
     await sleep(300);
     expect(taken).toBe(5);
     const [connection] = [...server.connections];
@@ -66,7 +67,7 @@ describe("hostile clients", () => {
     });
     const client = new Client(port);
     for (let i = 0; i < 100; i++) client.send(Buffer.alloc(300_000));
-    await until(() => taken >= 4, "as many as fit");
+    await until("as many as fit", () => taken >= 4);
     await sleep(300);
     expect(taken).toBe(4);
   });
@@ -89,7 +90,7 @@ describe("hostile clients", () => {
     expect(server.connections.size).toBe(1);
     let bytes = 0;
     client.socket.on("data", (chunk) => (bytes += chunk.length));
-    await until(() => bytes === 200 * (answer.length + 4), "all answers");
+    await until("all answers", () => bytes === 200 * (answer.length + 4));
     expect(taken).toBe(200);
   });
 
@@ -111,7 +112,7 @@ describe("hostile clients", () => {
     await sleep(50);
     for (const client of all) client.socket.write(rest);
     for (const client of all) client.send(body);
-    await until(() => all.every((client) => client.frames.length === 2), "every answer");
+    await until("every answer", () => all.every((client) => client.frames.length === 2));
     // The budget, one request beside it, and a read or two of each.
     expect(most).toBeLessThanOrEqual(2_000_000 + 600_000 + 2 * 10 * 64 * 1024);
     expect([closed, server.queuedBytes]).toEqual([[], 0]);
@@ -122,10 +123,10 @@ describe("hostile clients", () => {
     const announcing = Buffer.alloc(12);
     announcing.writeInt32BE(1_000_000);
     for (let i = 0; i < 50; i++) new Client(port).socket.write(announcing);
-    await until(() => server.connections.size === 50 && server.queuedBytes === 50 * 8, "the lengths");
+    await until("the lengths", () => server.connections.size === 50 && server.queuedBytes === 50 * 8);
     const honest = new Client(port);
     honest.send("small", Buffer.alloc(900_000));
-    await until(() => honest.frames.length === 2, "both answers");
+    await until("both answers", () => honest.frames.length === 2);
     expect(server.connections.size).toBe(51);
   });
 
@@ -136,13 +137,13 @@ describe("hostile clients", () => {
     const almost = Buffer.concat(framed([Buffer.alloc(1_000_000)])).subarray(0, 999_000);
     const stalling = Array.from({ length: 6 }, () => new Client(port));
     for (const client of stalling) client.socket.write(almost);
-    await until(() => server.queuedBytes > 3_500_000, "a full budget");
+    await until("a full budget", () => server.queuedBytes > 3_500_000);
     const [small, large] = [new Client(port), new Client(port)];
     large.send(Buffer.alloc(800_000));
     small.send("small");
-    await until(() => small.frames.length === 1, "the small answer");
+    await until("the small answer", () => small.frames.length === 1);
     expect(large.frames).toHaveLength(0);
-    await until(() => large.frames.length === 1, "the large answer");
+    await until("the large answer", () => large.frames.length === 1);
     expect(closed.length).toBeGreaterThan(0);
     expect(closed[0]![1]).toMatch(
       /queued\.max\.request\.bytes.*bytes of the client's request are missing, and 0 arrived/,
@@ -158,11 +159,11 @@ describe("hostile clients", () => {
     });
     const deaf = new Client(port, false);
     deaf.send("all");
-    await until(() => server.queuedBytes > 5_000_000, "an answer that waits");
+    await until("an answer that waits", () => server.queuedBytes > 5_000_000);
     const other = new Client(port);
     other.send("hello");
-    await until(() => other.frames.length === 1, "an answer");
-    await until(() => closed.length === 1, "the close");
+    await until("an answer", () => other.frames.length === 1);
+    await until("the close", () => closed.length === 1);
     expect(closed[0]![1]).toMatch(
       /queued\.max\.request\.bytes.*bytes of responses are waiting for the client, which read \d+ in/,
     );
@@ -173,7 +174,7 @@ describe("hostile clients", () => {
     const { port, server } = await serve({ limits: { maxFrameBytes: 9_000_000, maxQueuedBytes: 100_000 } });
     const clients = [new Client(port), new Client(port)];
     for (const client of clients) client.send(Buffer.alloc(5_000_000, 1), "next");
-    await until(() => clients.every(({ frames }) => frames.length === 2), "the answers");
+    await until("the answers", () => clients.every(({ frames }) => frames.length === 2));
     expect(server.queuedBytes).toBe(0);
   });
 
@@ -185,18 +186,18 @@ describe("hostile clients", () => {
     });
     const client = new Client(port);
     client.send("join", Buffer.alloc(3_000_000));
-    await until(() => taken === 1 && server.queuedBytes > 4, "the first one");
+    await until("the first one", () => taken === 1 && server.queuedBytes > 4);
     await sleep(100);
     expect(server.queuedBytes).toBeLessThanOrEqual(2 * 64 * 1024);
     first.resolve([Buffer.from("joined")]);
-    await until(() => client.frames.length === 2, "both answers");
+    await until("both answers", () => client.frames.length === 2);
   });
 
   it("many requests in one read wait as raw bytes", async () => {
     const { port, server } = await serve({ handle: () => new Promise(() => undefined) });
     const client = new Client(port);
     client.socket.write(Buffer.alloc(60_000)); // 15,000 empty requests
-    await until(() => server.queuedBytes > 0, "the first one");
+    await until("the first one", () => server.queuedBytes > 0);
     await sleep(50);
     expect(server.queuedBytes).toBeLessThanOrEqual(64 * 1024);
     expect([...server.connections][0]!.inFlight).toBe(1);

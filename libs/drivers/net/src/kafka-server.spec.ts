@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "@moldau/e2e-support";
 import { createKafkaServer } from "./kafka-server";
 import { framed } from "./frame-reader";
-import { Client, deferred, serve, until } from "./testing/serve";
+import { Client, deferred, serve } from "./testing/serve";
 
 describe("requests and answers", () => {
   it("are handled one after the other, each when the one before it is answered", async () => {
@@ -16,19 +17,19 @@ describe("requests and answers", () => {
     const client = new Client(port);
     client.send("join", "join again", "leave");
     for (const [i, text] of ["join", "join again", "leave"].entries()) {
-      await until(() => waiting.length === i + 1, text);
+      await until(text, () => waiting.length === i + 1);
       await sleep(20);
       expect(waiting.map((each) => each.text)).toHaveLength(i + 1);
       waiting[i]!.answer.resolve([Buffer.from(text)]);
     }
-    await until(() => client.frames.length === 3, "the answers");
+    await until("the answers", () => client.frames.length === 3);
     expect(client.texts).toEqual(["join", "join again", "leave"]);
   });
 
   it("an answer does not wait for the rest of the next request", async () => {
     const client = new Client((await serve()).port);
     client.socket.write(Buffer.concat([...framed([Buffer.from("first")]), Uint8Array.of(0, 0, 0, 9, 1)]));
-    await until(() => client.frames.length === 1, "the answer");
+    await until("the answer", () => client.frames.length === 1);
     expect(client.texts).toEqual(["first"]);
   });
 
@@ -45,14 +46,14 @@ describe("requests and answers", () => {
     const client = new Client(port);
     client.send("a1", "a2", "b1", "b2", "x1", "x2", "a3");
     for (const together of [["a1", "a2"], ["b1", "b2"], ["x1"], ["x2"], ["a3"]]) {
-      await until(() => waiting.size >= together.length, together.join());
+      await until(together.join(), () => waiting.size >= together.length);
       await sleep(10);
       expect([...waiting.keys()]).toEqual(together);
       const answers = [...waiting];
       waiting.clear();
       for (const [text, answer] of answers.reverse()) answer.resolve([Buffer.from(text)]);
     }
-    await until(() => client.frames.length === 7, "the answers");
+    await until("the answers", () => client.frames.length === 7);
     expect(client.texts).toEqual(["a1", "a2", "b1", "b2", "x1", "x2", "a3"]);
   });
 
@@ -68,7 +69,7 @@ describe("requests and answers", () => {
     const lengths = [20_000, 10, 200_000, 20_001, 20_002];
     const frames = lengths.flatMap((length) => framed([Buffer.alloc(length)]));
     new Client(port).socket.end(Buffer.concat([...frames, Buffer.alloc(last === "garbage" ? 4 : 0, 0xff)]));
-    await until(() => closed.length === 1, "the end");
+    await until("the end", () => closed.length === 1);
     expect(seen).toEqual(lengths.map((length) => [length, false]));
   });
 
@@ -83,7 +84,7 @@ describe("requests and answers", () => {
     });
     const client = new Client(port);
     client.send("too fast", "held", "not held");
-    await until(() => held.length === 3, "all requests");
+    await until("all requests", () => held.length === 3);
     expect([held[0], held[2]]).toEqual([0, 0]);
     expect(held[1]).toBeGreaterThan(20);
   });
@@ -100,7 +101,7 @@ describe("requests and answers", () => {
     });
     const client = new Client(port);
     client.send("a", "b", "c", "d");
-    await until(() => waiting.size === 4, "four requests at once");
+    await until("four requests at once", () => waiting.size === 4);
     expect([...waiting.keys()]).toEqual(["a", "b", "c", "d"]);
     waiting.get("d")!.resolve([Buffer.from("D")]);
     waiting.get("b")!.resolve(null); // acks=0: nothing
@@ -108,7 +109,7 @@ describe("requests and answers", () => {
     await sleep(20);
     expect(client.texts).toEqual([]);
     waiting.get("a")!.resolve([Buffer.from("A")]);
-    await until(() => client.frames.length === 3, "the answers");
+    await until("the answers", () => client.frames.length === 3);
     expect(client.texts).toEqual(["A", "C1C2", "D"]);
   });
 
@@ -120,7 +121,7 @@ describe("requests and answers", () => {
     const bodies = sizes.map((size, index) => Buffer.alloc(size, index + 1));
     const client = new Client(port);
     client.send(...bodies, ...bodies);
-    await until(() => client.frames.length === 2 * sizes.length, "all of them back");
+    await until("all of them back", () => client.frames.length === 2 * sizes.length);
     [...bodies, ...bodies].forEach((body, index) => expect(body.equals(client.frames[index]!)).toBe(true));
     const [connection] = [...server.connections];
     expect(connection).toMatchObject({
@@ -142,7 +143,7 @@ describe("requests and answers", () => {
     });
     const [flooding, other] = [new Client(port), new Client(port)];
     other.send("hello");
-    await until(() => other.frames.length === 1, "the connection");
+    await until("the connection", () => other.frames.length === 1);
     let turnsMost = 0;
     let before = 0;
     const look = (): void => {
@@ -152,7 +153,7 @@ describe("requests and answers", () => {
     };
     look();
     flooding.socket.write(Buffer.alloc(4 * 12_000));
-    await until(() => flooding.frames.length === 12_000, "all answers");
+    await until("all answers", () => flooding.frames.length === 12_000);
     expect(turnsMost).toBeLessThanOrEqual(2 * 64);
   });
 
@@ -164,7 +165,7 @@ describe("requests and answers", () => {
       client.socket.write(Buffer.of(byte));
       await sleep(1);
     }
-    await until(() => client.frames.length === 1, "the answer");
+    await until("the answer", () => client.frames.length === 1);
     expect(client.texts).toEqual(["hello"]);
   });
 
@@ -177,7 +178,7 @@ describe("requests and answers", () => {
     });
     const client = new Client(port);
     client.send("ok", "bad", "never answered");
-    await until(() => client.closed, "the close");
+    await until("the close", () => client.closed);
     expect(closed.map(([, reason]) => reason)).toEqual(["version 99 of Produce is not served"]);
     expect(client.texts).not.toContain("never answered");
     expect([server.connections.size, server.queuedBytes]).toEqual([0, 0]);
@@ -193,9 +194,9 @@ describe("requests and answers", () => {
     });
     const client = new Client(port);
     client.send("long poll");
-    await until(() => signals.length === 1, "the request");
+    await until("the request", () => signals.length === 1);
     client.socket.destroy();
-    await until(() => closed.length === 1, "the close");
+    await until("the close", () => closed.length === 1);
     expect(signals[0]!.aborted).toBe(true);
     expect(server.queuedBytes).toBe(0);
   });
@@ -210,16 +211,16 @@ describe("ports", () => {
     const [a, b] = [new Client(port), new Client(other)];
     a.send("a");
     b.send("b");
-    await until(() => a.frames.length + b.frames.length === 2, "both answers");
+    await until("both answers", () => a.frames.length + b.frames.length === 2);
     expect([...server.connections].map((connection) => connection.label).sort()).toEqual(["PLAINTEXT", "node 7"]);
     const third = new Client(other);
-    await until(() => blocked === 1, "a connection that waits");
+    await until("a connection that waits", () => blocked === 1);
     await server.unlisten(other);
-    await until(() => third.closed, "the end of the waiting connection");
-    await until(() => b.closed, "the end of the closed port's connections");
+    await until("the end of the waiting connection", () => third.closed);
+    await until("the end of the closed port's connections", () => b.closed);
     expect(a.closed).toBe(false);
     const late = new Client(other);
-    await until(() => late.closed, "the refused connection");
+    await until("the refused connection", () => late.closed);
     expect(await server.listen({ host: "127.0.0.1", port: other })).toBe(other);
   });
 
@@ -244,15 +245,15 @@ it("closing lets requests in flight finish, cuts off the rest and accepts no con
   });
   const [finishing, endless, idle] = [new Client(port), new Client(port), new Client(port)];
   finishing.send("one");
-  await until(() => answers.length === 1, "the first");
+  await until("the first", () => answers.length === 1);
   endless.send("two");
-  await until(() => answers.length === 2, "the second");
+  await until("the second", () => answers.length === 2);
   const closing = server.close(200);
   finishing.send("too late");
-  await until(() => idle.closed, "the idle one's end");
+  await until("the idle one's end", () => idle.closed);
   answers[0]!.resolve([Buffer.from("finished")]);
   await closing;
-  await until(() => finishing.closed && endless.closed, "all closed");
+  await until("all closed", () => finishing.closed && endless.closed);
   expect(finishing.texts).toEqual(["finished"]);
   expect(answers).toHaveLength(2);
   expect(server.connections.size).toBe(0);
@@ -270,12 +271,12 @@ describe("a connection that leaves", () => {
     });
     const client = new Client(port);
     const talking = setInterval(() => client.send("more"), 1);
-    await until(() => client.frames.length > 10, "some answers");
+    await until("some answers", () => client.frames.length > 10);
     for (const connection of server.connections) connection.leave("another server has its work");
-    await until(() => client.closed, "the end");
+    await until("the end", () => client.closed);
     clearInterval(talking);
     expect(client.frames).toHaveLength(handled);
-    await until(() => endedBy.length > 0, "the server's side has closed");
+    await until("the server's side has closed", () => endedBy.length > 0);
     expect(endedBy).toEqual(["moved"]);
   });
 
@@ -287,11 +288,11 @@ describe("a connection that leaves", () => {
     const { server, port } = await serve({ handle }, { maxLoginBytes: 100 });
     const client = new Client(port);
     client.send("name");
-    await until(() => client.frames.length === 1, "the challenge");
+    await until("the challenge", () => client.frames.length === 1);
     for (const connection of server.connections) connection.leave("another server has its work");
     await sleep(30);
     client.send("proof");
-    await until(() => client.closed, "the end");
+    await until("the end", () => client.closed);
     expect(client.texts).toEqual(["name", "proof"]);
   });
 
@@ -309,17 +310,17 @@ describe("a connection that leaves", () => {
     });
     const client = new Client(port);
     client.send("1", "2");
-    await until(() => answers.length === 2, "two at once");
+    await until("two at once", () => answers.length === 2);
     for (const connection of server.connections) connection.leave("another server has its work");
     answers[0]!.resolve([Buffer.from("one")]);
-    await until(() => client.frames.length === 1, "the first answer");
+    await until("the first answer", () => client.frames.length === 1);
     client.send("3");
-    await until(() => answers.length === 3, "a third");
+    await until("a third", () => answers.length === 3);
     now.ms = 3_000;
     await sleep(30);
     client.send("4");
     for (const answer of answers) answer.resolve([Buffer.from("late")]);
-    await until(() => client.closed, "the end");
+    await until("the end", () => client.closed);
     expect(client.texts).toEqual(["one", "late", "late"]);
   });
 
@@ -337,15 +338,15 @@ describe("a connection that leaves", () => {
     const [patient, gone] = [new Client(port), new Client(port)];
     patient.send("join");
     gone.send("join");
-    await until(() => answers.length === 2, "both requests");
+    await until("both requests", () => answers.length === 2);
     now.ms = 1;
     for (const connection of server.connections) connection.leave("another server has its work");
     now.ms = 5_000;
     await sleep(30);
     gone.socket.destroy();
-    await until(() => server.connections.size === 1, "the end of the client that is gone");
+    await until("the end of the client that is gone", () => server.connections.size === 1);
     for (const answer of answers) answer.resolve([Buffer.from("joined")]);
-    await until(() => patient.closed, "the end of the other");
+    await until("the end of the other", () => patient.closed);
     expect(patient.texts).toEqual(["joined"]);
   });
 
@@ -357,15 +358,15 @@ describe("a connection that leaves", () => {
       sweepMs: 5,
     });
     const many = Array.from({ length: 20 }, () => new Client(port));
-    await until(() => server.connections.size === 20, "the connections");
+    await until("the connections", () => server.connections.size === 20);
     now.ms = 79_000;
     await sleep(30);
     expect(server.connections.size).toBe(20);
     now.ms = 100_000;
-    await until(() => server.connections.size < 15, "the first half");
+    await until("the first half", () => server.connections.size < 15);
     expect(server.connections.size).toBeGreaterThan(5);
     now.ms = 121_000;
-    await until(() => many.every(({ closed }) => closed), "the others");
+    await until("the others", () => many.every(({ closed }) => closed));
     expect(new Set(endedBy)).toEqual(new Set(["max_age"]));
   });
 });

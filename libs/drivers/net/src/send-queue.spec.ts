@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "@moldau/e2e-support";
 import type Koffi from "koffi";
 import { BufferPool, FileRange, type Piece } from "@moldau/base";
 import type { ClientConnection } from "./client-connection";
@@ -8,7 +9,7 @@ import { SendQueue } from "./send-queue";
 import { descriptorOf } from "./socket-handle";
 import type { SendFile } from "./system-calls";
 import { bytesOf, CONTENT, onLinux, range } from "./testing/answer-file";
-import { Client, serve, until } from "./testing/serve";
+import { Client, serve } from "./testing/serve";
 
 onLinux("the kernel buffers no more of answers than socket.send.buffer.bytes allows", async () => {
   const heldWith = async (sendBufferBytes: number): Promise<number> => {
@@ -19,7 +20,7 @@ onLinux("the kernel buffers no more of answers than socket.send.buffer.bytes all
     const client = new Client(port, false);
     client.send("fetch");
     const connection = () => [...server.connections][0] as ClientConnection<undefined>;
-    await until(() => server.connections.size === 1 && connection().bytesOut > 0, "the answer");
+    await until("the answer", () => server.connections.size === 1 && connection().bytesOut > 0);
     await sleep(50);
     return connection().bytesOut - connection().unsentBytes;
   };
@@ -29,7 +30,7 @@ onLinux("the kernel buffers no more of answers than socket.send.buffer.bytes all
 onLinux("the kernel sends to a client on loopback with Reno", async () => {
   const { port, server } = await serve();
   new Client(port).send("hello");
-  await until(() => server.connections.size === 1, "the connection");
+  await until("the connection", () => server.connections.size === 1);
   const { socket } = [...server.connections][0] as ClientConnection<undefined>;
   const libc = (createRequire(__filename)("koffi") as typeof Koffi).load(null);
   const getOption = libc.func("int getsockopt(int socket, int level, int name, void *value, void *length)");
@@ -69,7 +70,7 @@ describe("sendQueue", () => {
       sendQueue.advance();
     });
     socket.end();
-    await until(() => client.closed, "the end");
+    await until("the end", () => client.closed);
     server.close();
     return { bytes: Buffer.concat(arrived), reason };
   }

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { Client, serve, until } from "./testing/serve";
+import { until } from "@moldau/e2e-support";
+import { Client, serve } from "./testing/serve";
 
 /** A port whose owner looks at the first bytes of a connection before it passes it on. */
 async function sharedPort() {
@@ -24,14 +25,14 @@ it("serves connections that another server accepted, with the bytes that it has 
   const client = new Client(source.port);
   const large = "x".repeat(3_000_000);
   client.send("one", "two", large);
-  await until(() => client.frames.length === 3, "the answers");
+  await until("the answers", () => client.frames.length === 3);
   expect(client.texts).toEqual(["one", "two", large]);
   client.send("three");
-  await until(() => client.frames.length === 4, "the last answer");
+  await until("the last answer", () => client.frames.length === 4);
 
   const other = new Client(source.port);
   other.socket.write("GET / HTTP/1.1\r\n\r\n");
-  await until(() => other.closed, "the end of what is not Kafka's protocol");
+  await until("the end of what is not Kafka's protocol", () => other.closed);
   expect(endedBy).toEqual(["not_kafka"]);
   await server.close(100);
   expect(client.closed || (await once(client.socket, "close"))).toBeTruthy();

@@ -1,5 +1,6 @@
+import { until } from "@moldau/e2e-support";
 import { framed } from "./frame-reader";
-import { Client, serve, until } from "./testing/serve";
+import { Client, serve } from "./testing/serve";
 
 const clients = 30;
 const requestsOfEach = 60;
@@ -17,7 +18,7 @@ async function busyServer(answered: () => void) {
     },
   });
   const busy = Array.from({ length: clients }, () => new Client(port));
-  await until(() => server.connections.size === clients, "the connections");
+  await until("the connections", () => server.connections.size === clients);
   return { port, server, busy };
 }
 
@@ -36,7 +37,7 @@ it("many connections with many requests each do not block the event loop", async
   };
   setImmediate(look);
   for (const { socket } of busy) socket.write(requests);
-  await until(() => answered === clients * requestsOfEach, "all answers");
+  await until("all answers", () => answered === clients * requestsOfEach);
   // Requests of ten milliseconds, and then one of each connection. Twice, because sockets and immediates count separately.
   expect(most).toBeLessThanOrEqual(2 * (10 + clients));
 });
@@ -53,6 +54,6 @@ it("new connections do not wait for the requests of busy ones, although Node acc
     else setImmediate(look);
   };
   look();
-  await until(() => before !== undefined && answered === clients * requestsOfEach, "all answers");
+  await until("all answers", () => before !== undefined && answered === clients * requestsOfEach);
   expect(before).toBeLessThan((clients * requestsOfEach) / 4);
 });

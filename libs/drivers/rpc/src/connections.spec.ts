@@ -9,12 +9,13 @@ import {
 import { once } from "node:events";
 import { connect, type LookupFunction } from "node:net";
 import { Worker } from "node:worker_threads";
+import { until } from "@moldau/e2e-support";
 import { createPeers, type OwnedPeers, type PeersOptions } from "./peers";
 import { createServiceRegistry, type LocalServices } from "./registry";
 import { startRpcServer, type RpcServerOptions } from "./server";
 import type { CallContext, RpcAddress } from "./service";
 import { type Relay, type RelayOptions, startRelay } from "./testing/relay";
-import { broker, context, controller, until } from "./testing/services";
+import { broker, context, controller } from "./testing/services";
 
 const closing: (() => unknown)[] = [];
 afterEach(async () => {
@@ -115,9 +116,9 @@ it("an attempt at a machine that accepts no connections times out, and a later o
   const [door] = (await once(machine, "message")) as [number];
   const sleeping = new Int32Array(new SharedArrayBuffer(8));
   machine.postMessage(sleeping);
-  await until(() => sleeping[0] === 1, "the machine to stand still");
+  await until("the machine to stand still", () => sleeping[0] === 1);
   const queued = [1, 2, 3].map(() => connect(door, host).on("error", () => undefined));
-  await until(() => queued.filter(({ connecting }) => !connecting).length >= 2, "a full queue");
+  await until("a full queue", () => queued.filter(({ connecting }) => !connecting).length >= 2);
   closing.push(() => queued.forEach((socket) => socket.destroy()));
 
   const peers = peersAt({ host, port: door }, { connectTimeoutMs: 300 });
@@ -171,7 +172,7 @@ it("over a slow link, arriving bytes are a sign of life: long answers, requests 
     const states: string[] = [];
     peers.onPeer(({ state }) => states.push(state));
     const long = peers.broker(1).append(none, patient);
-    await until(() => states.length > 0, "the connection");
+    await until("the connection", () => states.length > 0);
     // The first answer of another service arrives behind the data.
     const behind = peers.coordinator(1).handle(KafkaCall.decode(new Uint8Array()), patient);
     await expect(behind).rejects.toThrow("does not implement");

@@ -12,11 +12,12 @@ import {
 import { spawn } from "node:child_process";
 import { connect as http2Connect, type Settings } from "node:http2";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
+import { freePort, until } from "@moldau/e2e-support";
 import { createPeers, type OwnedPeers, type PeersOptions } from "./peers";
 import { createServiceRegistry, type LocalServices } from "./registry";
 import { startRpcServer, type RpcServer } from "./server";
 import { PeerUnavailable, RemoteError, type CallContext, type Service } from "./service";
-import { broker, context, controller, deferred, until } from "./testing/services";
+import { broker, context, controller, deferred } from "./testing/services";
 import { withSerialization } from "./with-serialization";
 
 const open: { stop(graceMs: number): Promise<void> }[] = [];
@@ -61,14 +62,6 @@ function offsetReply(baseOffset: number): AppendReply {
   return { partitions: [{ ...result, baseOffset }] };
 }
 
-async function refusedPort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
-
 it("frees the memory of a reply once gRPC has copied it, never before", async () => {
   const services = createServiceRegistry();
   const empty = ReadReply.decode(Uint8Array.of(0x0a, 0)).partitions[0]!;
@@ -91,7 +84,7 @@ it("frees the memory of a reply once gRPC has copied it, never before", async ()
     const records = Buffer.concat(partitions[0]!.records);
     expect(records.equals(Buffer.alloc(300_000, ids[i]))).toBe(true);
   });
-  await until(() => given === ids.length, "the lent memory");
+  await until("the lent memory", () => given === ids.length);
 });
 
 it("reuses the memory of a large reply only after the caller has freed it", async () => {
@@ -264,7 +257,7 @@ describe("a node in another process", () => {
   });
 
   it("that cannot be reached rejects with PeerUnavailable, certain that nothing was sent", async () => {
-    const peers = peersTo({ 1: await refusedPort() });
+    const peers = peersTo({ 1: await freePort() });
     for (let i = 0; i < 3; i++) {
       await expect(peers.broker(1).append(append(new Uint8Array()), context())).rejects.toMatchObject({
         name: "PeerUnavailable",
@@ -314,7 +307,7 @@ describe("a node in another process", () => {
     const stub = peersTo({ 1: first.port }).broker(1);
     const underWay = stub.append(append(new Uint8Array()), context());
     const failure = underWay.catch((error: unknown) => error);
-    await until(() => arrived === 1, "the call to arrive");
+    await until("the call to arrive", () => arrived === 1);
     await first.stop(0);
     expect(await failure).toMatchObject({ name: "PeerUnavailable", mayHaveBeenSent: true });
 
@@ -373,13 +366,13 @@ it("is noticed by both ends when the network is interrupted", async () => {
     .broker(1)
     .append(append(new Uint8Array()), context({ deadlineMs: 0 }))
     .catch((error: unknown) => error);
-  await until(() => seen !== undefined, "the call to arrive");
+  await until("the call to arrive", () => seen !== undefined);
   const { signal } = seen!;
   await new Promise((resolve) => setTimeout(resolve, 2000)); // only pings are exchanged
   expect(signal!.aborted).toBe(false);
   for (const end of ends) end.removeAllListeners("data").on("data", () => undefined);
   expect(await failure).toMatchObject({ name: "PeerUnavailable", mayHaveBeenSent: true });
-  await until(() => signal!.aborted, "the server to notice");
+  await until("the server to notice", () => signal!.aborted);
   for (const end of ends) end.destroy();
   wire.close();
 });
@@ -405,10 +398,10 @@ describe("giving up", () => {
     });
     const abort = new AbortController();
     const call = stub.append(append(new Uint8Array()), context({ signal: abort.signal }));
-    await until(() => signals.length === 2, "the second call");
+    await until("the second call", () => signals.length === 2);
     abort.abort(new Error("changed my mind"));
     await expect(call).rejects.toThrow("changed my mind");
-    await until(() => signals.every((signal) => signal.aborted), "both signals");
+    await until("both signals", () => signals.every((signal) => signal.aborted));
   });
 });
 
@@ -446,7 +439,7 @@ describe("server streams", () => {
       if (seen.length === 5) break;
     }
     expect(seen).toEqual([0, 1, 2, 3, 4]);
-    await until(() => signal!.aborted, "the implementation to hear of it");
+    await until("the implementation to hear of it", () => signal!.aborted);
   });
 
   it("go to another voter if one cannot be reached, and end with PeerUnavailable when their voter stops", async () => {
@@ -462,8 +455,8 @@ describe("server streams", () => {
     );
     const server = await serve(services);
     const controllers = [
-      { id: 201, host: "127.0.0.1", port: await refusedPort() },
-      { id: 202, host: "127.0.0.1", port: await refusedPort() },
+      { id: 201, host: "127.0.0.1", port: await freePort() },
+      { id: 202, host: "127.0.0.1", port: await freePort() },
       { id: 203, host: "127.0.0.1", port: server.port },
     ];
     const peers = peersTo({}, { controllers, nodeId: 0 });
@@ -489,7 +482,7 @@ describe("the state of peers", () => {
     await other.broker(1).append(append(new Uint8Array()), context());
     one.close();
     other.close();
-    await until(() => heard.length === 2, "both events");
+    await until("both events", () => heard.length === 2);
     expect(heard).toEqual(["77 connected", "77 gone"]);
   });
 
@@ -497,12 +490,12 @@ describe("the state of peers", () => {
     const services = createServiceRegistry();
     services.offer(BrokerDefinition, broker({ append: () => Promise.resolve(offsetReply(1)) }));
     const server = await serve(services);
-    const peers = peersTo({ 1: server.port, 2: await refusedPort() });
+    const peers = peersTo({ 1: server.port, 2: await freePort() });
     const heard: string[] = [];
     peers.onPeer(({ nodeId, state }) => heard.push(`${nodeId} ${state}`));
     await peers.broker(1).append(append(new Uint8Array()), context());
     await server.stop(0);
-    await until(() => heard.length === 2, "the end");
+    await until("the end", () => heard.length === 2);
     await expect(peers.broker(2).append(append(new Uint8Array()), context())).rejects.toThrow(PeerUnavailable);
     expect(heard).toEqual(["1 connected", "1 gone", "2 gone"]);
   });
@@ -519,7 +512,7 @@ describe("the state of peers", () => {
     const heard: string[] = [];
     peers.onPeer(({ nodeId, state }) => heard.push(`${nodeId} ${state}`));
     const waiting = peers.broker(1).append(append(new Uint8Array()), context());
-    await until(() => arrived === 1, "the call to arrive");
+    await until("the call to arrive", () => arrived === 1);
     peers.failCalls(2);
     peers.failCalls(1);
     await expect(waiting).rejects.toMatchObject({
@@ -536,8 +529,8 @@ describe("the state of peers", () => {
     const peers = peersTo({}, { localNode: (nodeId) => (nodeId === 9 ? createServiceRegistry() : undefined) });
     const host = "127.0.0.1";
     expect(await peers.probe(1, { host, port }, 5000)).toBe("alive");
-    expect(await peers.probe(1, { host, port: await refusedPort() }, 5000)).toBe("dead");
-    expect(await peers.probe(9, { host, port: await refusedPort() }, 5000)).toBe("alive");
+    expect(await peers.probe(1, { host, port: await freePort() }, 5000)).toBe("dead");
+    expect(await peers.probe(9, { host, port: await freePort() }, 5000)).toBe("alive");
     await expect(peers.probe(1, { host: "no.such.host.invalid", port }, 5000)).rejects.toThrow(PeerUnavailable);
   });
 
@@ -561,7 +554,7 @@ describe("the server", () => {
     const session = http2Connect(`http://127.0.0.1:${port}`);
     const settings = await new Promise<Settings>((resolve) => session.once("remoteSettings", resolve));
     expect(settings.initialWindowSize).toBe(16 * 1024 * 1024);
-    await until(() => (session.state.remoteWindowSize ?? 0) >= 16 * 1024 * 1024, "the connection's window");
+    await until("the connection's window", () => (session.state.remoteWindowSize ?? 0) >= 16 * 1024 * 1024);
     session.destroy();
   });
 
@@ -588,7 +581,7 @@ describe("the server", () => {
     const server = await serve(services);
     const stub = peersTo({ 1: server.port }).broker(1);
     const underWay = stub.append(append(new Uint8Array()), context());
-    await until(() => arrived === 1, "the call to arrive");
+    await until("the call to arrive", () => arrived === 1);
     const stopped = server.stop(5000);
     await new Promise((resolve) => setTimeout(resolve, 50));
     const late = stub.append(append(new Uint8Array()), context()).catch((error: unknown) => error);

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type ConnectionOptions, type SecureContext, TLSSocket } from "node:tls";
+import { until } from "@moldau/e2e-support";
 import {
   type CertificateAndKey,
   type CertificateRequest,
@@ -35,13 +36,6 @@ async function load(values: Record<string, string>, options: CredentialsOptions 
 const issue = (subject: string, more: Partial<CertificateRequest> = {}) =>
   issueCertificate(authority, { subject, dnsNames: ["localhost"], ...more });
 const textOf = ({ key, certificate }: CertificateAndKey) => key + certificate;
-
-async function until(condition: () => boolean, what: string): Promise<void> {
-  for (let waited = 0; !condition(); waited += 5) {
-    if (waited > 20_000) throw new Error(`waited too long for: ${what}`);
-    await sleep(5);
-  }
-}
 
 /** Connects to a server with this context. Returns the protocol and cipher, or rejects with what the client saw. */
 async function shake(
@@ -159,18 +153,18 @@ describe("a changed file", () => {
     );
     const before = credentials.context;
     put(textOf(await issue("CN=server,O=2")));
-    await until(() => changes.length === 1, "the new certificate");
+    await until("the new certificate", () => changes.length === 1);
     expect([changes, credentials.context === before]).toEqual([["CN=server,O=2"], false]);
 
     const [one, other] = [await issue("CN=server,O=3"), await issue("CN=server,O=4")];
     put(one.key + other.certificate);
-    await until(() => problems.length === 1, "the problem");
+    await until("the problem", () => problems.length === 1);
     expect(problems[0]).toContain("the key does not match the certificate (CN=server,O=4)");
     expect(credentials.certificate!.subject).toBe("CN=server,O=2");
     writeFileSync(join(folder, "swapped", "other"), "");
     await sleep(500);
     put(textOf(one));
-    await until(() => changes.length === 2, "the repaired certificate");
+    await until("the repaired certificate", () => changes.length === 2);
     expect([credentials.certificate!.subject, problems.length]).toEqual(["CN=server,O=3", 1]);
   });
 
@@ -183,7 +177,7 @@ describe("a changed file", () => {
     writeFileSync(location, text.slice(0, 300));
     await sleep(500);
     writeFileSync(location, text);
-    await until(() => credentials.certificate!.subject === "CN=new", "the new certificate");
+    await until("the new certificate", () => credentials.certificate!.subject === "CN=new");
     expect(problems).toEqual([]);
   });
 
@@ -237,6 +231,6 @@ it("takes a folder with tls.key and tls.crt as a key store, and follows its chan
   put(await issue("first"));
   const credentials = await load({ "ssl.keystore.location": secret });
   put(await issue("second"));
-  await until(() => credentials.certificate?.subject === "CN=second", "the second certificate");
+  await until("the second certificate", () => credentials.certificate?.subject === "CN=second");
   expect(await shake(credentials.context)).toContain("TLSv1.3");
 });

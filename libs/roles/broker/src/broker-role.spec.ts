@@ -2,9 +2,10 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { KafkaError, kafkaErrorName } from "@moldau/base";
 import { compress, decompress } from "@moldau/compression";
+import { eventually } from "@moldau/e2e-support";
 import { batchesOf, buildBatch, compressionCodec, readRecords, type BatchDraft } from "@moldau/record-batch";
 import { record } from "@moldau/metadata";
-import { appendOf, eventually, noContext, readOf, TestCluster } from "./testing/test-cluster";
+import { appendOf, noContext, readOf, TestCluster } from "./testing/test-cluster";
 
 const text = new TextEncoder();
 const plain = new TextDecoder();
@@ -570,7 +571,7 @@ describe("three brokers", () => {
     writeFileSync(directories[1]!, "no directory");
     await append(1, topic, batch(["b"]), { partition: lost, acks: 1 });
     // Open files still work when their directory is gone: the next checkpoint notices it.
-    await eventually(() => expect(cluster.offlineLogDirs.get(3)).toHaveLength(1), 20_000);
+    await eventually(() => expect(cluster.offlineLogDirs.get(3)).toHaveLength(1));
     // As the controller does. The change must not restart the failed replica.
     cluster.elect(topic, lost, 1, [1]);
     expect(await append(1, topic, batch(["c"]), { partition: lost })).toBe(2);

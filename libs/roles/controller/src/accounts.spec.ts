@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
 import { nodeDisk } from "@moldau/disk";
+import { until } from "@moldau/e2e-support";
 import { packEntry, record, SECURITY_FEATURE, TIERING_FEATURE, writeMetadataRecord } from "@moldau/metadata";
 import {
   type AlterUserScramCredentialsResponse,
@@ -16,7 +17,7 @@ import {
 } from "@moldau/protocol";
 import { buildBatch } from "@moldau/record-batch";
 import { seedQuorum } from "./quorum";
-import { ask, type ControllerNode, Follower, RoleCluster, until } from "./testing/role-cluster";
+import { ask, type ControllerNode, Follower, RoleCluster } from "./testing/role-cluster";
 
 let directory: string;
 let cluster: RoleCluster;

@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import { tmpdir } from "node:os";
 import { join as path } from "node:path";
 import { KafkaError, ZERO_UUID } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import type {
   AlterClientQuotasResponse,
   CreatePartitionsResponse,
@@ -15,7 +16,7 @@ import type {
 } from "@moldau/protocol";
 import { ApiKey } from "@moldau/protocol";
 import { noContext } from "@moldau/rpc";
-import { ask, beat, Follower, join, kafkaCall, RoleCluster, until } from "./testing/role-cluster";
+import { ask, beat, Follower, join, kafkaCall, RoleCluster } from "./testing/role-cluster";
 
 let directory: string;
 let clusters: RoleCluster[];

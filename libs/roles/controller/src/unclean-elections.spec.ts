@@ -1,8 +1,9 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join as path } from "node:path";
+import { until } from "@moldau/e2e-support";
 import { ApiKey } from "@moldau/protocol";
-import { ask, beat, Follower, join, RoleCluster, until } from "./testing/role-cluster";
+import { ask, beat, Follower, join, RoleCluster } from "./testing/role-cluster";
 
 it("counts an election as unclean only if its leader may lack records", async () => {
   const directory = await mkdtemp(path(tmpdir(), "moldau-controller-"));

@@ -1,5 +1,6 @@
 // What each API of the coordinator asks for, and what it answers without the right.
 import { KafkaError } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import {
   ApiKey,
@@ -10,7 +11,7 @@ import {
   type OffsetFetchResponse,
 } from "@moldau/protocol";
 import { apiPermissions, listedPermissions, RecordedAccess } from "@moldau/security";
-import { FakeCluster, type FakeCoordinator, ORDERS_ID, partitionRecord, until } from "./testing/fake-cluster";
+import { FakeCluster, type FakeCoordinator, ORDERS_ID, partitionRecord } from "./testing/fake-cluster";
 
 const PAYMENTS_ID = "cGF5bWVudHNBQUFBQUFBQQ";
 const denials: readonly number[] = [29, 30, 31, 53];

@@ -1,7 +1,8 @@
 import { KafkaError } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import type { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, Draft } from "@moldau/protocol";
-import { FakeCluster, type FakeCoordinator, ORDERS_ID, until } from "./testing/fake-cluster";
+import { FakeCluster, type FakeCoordinator, ORDERS_ID } from "./testing/fake-cluster";
 import { apis } from "./testing/group-client";
 
 const PAYMENTS_ID = "cGF5bWVudHNBQUFBQUFBQQ";

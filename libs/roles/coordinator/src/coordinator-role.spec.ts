@@ -1,8 +1,9 @@
 import { KafkaError } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { type Reader, Writer } from "@moldau/protocol";
 import { buildBatch } from "@moldau/record-batch";
-import { FakeCluster, ORDERS_ID, until } from "./testing/fake-cluster";
+import { FakeCluster, ORDERS_ID } from "./testing/fake-cluster";
 import { apis, commit, fetched, joinAlone } from "./testing/group-client";
 
 const { NONE, NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS } = KafkaError;

@@ -1,5 +1,6 @@
 // Share groups on one coordinator, with their state on another.
 import { KafkaError } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import {
   type AlterShareGroupOffsetsResponse,
@@ -14,7 +15,7 @@ import {
   type WriteShareGroupStateResponse,
 } from "@moldau/protocol";
 import { recordsOf } from "@moldau/record-batch";
-import { FakeCluster, type FakeCoordinator, ORDERS_ID, partitionRecord, until } from "./testing/fake-cluster";
+import { FakeCluster, type FakeCoordinator, ORDERS_ID, partitionRecord } from "./testing/fake-cluster";
 
 const groupId = "jobs";
 let cluster: FakeCluster;

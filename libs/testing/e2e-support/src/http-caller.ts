@@ -4,7 +4,6 @@ import https from "node:https";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { pipeline } from "node:stream";
 import { text } from "node:stream/consumers";
-import { setTimeout as delay } from "node:timers/promises";
 
 export interface Answer<T> {
   status: number;
@@ -56,15 +55,4 @@ export async function roundRobin(urls: readonly string[]): Promise<{ url: string
     url: urls[0]!.replace(/\d+$/, `${(server.address() as AddressInfo).port}`),
     close: () => void server.close(),
   };
-}
-
-/** Repeats expectations until they hold. */
-export async function eventually(check: () => unknown): Promise<void> {
-  for (const deadlineMs = Date.now() + 25_000; ; await delay(50)) {
-    try {
-      return void (await check());
-    } catch (error) {
-      if (Date.now() > deadlineMs) throw error;
-    }
-  }
 }

@@ -1,1 +1,3 @@
 export * from "./http-caller";
+export { freePort, freePorts } from "./ports";
+export { defaultTimeoutMs, eventually, until } from "./waiting";

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually } from "../../../support/cluster/waiting";
+import { eventually } from "@moldau/e2e-support";
 import { median } from "../figures/statistics";
 import { topOfProfile } from "../profile-summary";
 import { endChildrenOnExit } from "../systems/children";

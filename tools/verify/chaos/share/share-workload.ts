@@ -1,8 +1,8 @@
 // `npm run chaos -- --share`: a share group works through the run's topics. The run creates it, and waits for its end.
 import { type Admin, createAdmin, type IncomingRecord } from "@moldau/client";
+import { eventually } from "@moldau/e2e-support";
 import type { HistoryEvent } from "@moldau/history";
 import { deadLetterOrigin } from "@moldau/inspect";
-import { eventually } from "../../../support/cluster/waiting";
 import { partitionName, type TopicPlan } from "../clients";
 import type { Run } from "../cluster/prepare";
 import { withLeaderEpochs } from "./leader-epochs";

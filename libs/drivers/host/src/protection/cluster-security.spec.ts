@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadConfig } from "@moldau/config";
+import { until } from "@moldau/e2e-support";
 import { identityUri, type RoleName } from "@moldau/rpc";
 import { type CertificateAndKey, createAuthority, issueCertificate } from "@moldau/tls";
 import { type ClusterSecurity, openClusterSecurity } from "./cluster-security";
@@ -50,13 +51,6 @@ async function writeCertificate(nodeId: number, roles: RoleName[] = ["broker"]):
   writeFileSync(join(folder, "ca.crt"), authority.certificate);
   writeFileSync(join(folder, "tls.crt"), certificate);
   return { "moldau.cluster.certificates": folder };
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  for (const deadline = Date.now() + 10_000; !condition();) {
-    if (Date.now() > deadline) throw new Error(`waited for it: ${logged.join("\n")}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
 }
 
 it("a node from before stays open with a warning at every start, until it has had a certificate", async () => {

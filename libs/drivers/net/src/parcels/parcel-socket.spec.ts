@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
 import { BufferPool, FileRange, type Piece } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import fc from "fast-check";
 import { workAtEndOfTurn } from "../end-of-turn";
 import { SendQueue } from "../send-queue";
@@ -35,10 +36,6 @@ const hash = (bytes: Piece | undefined) =>
     .update(bytes as Uint8Array)
     .digest("hex");
 const parcelOf = (piece: Piece) => ({ length: piece.length, isPassedOn: true, pieces: [piece] });
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await delay(2);
-}
 
 async function connection(): Promise<[Socket, Socket]> {
   const server = createServer().listen(0, "127.0.0.1");

@@ -1,5 +1,4 @@
 import { connect, type Socket } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
 import type { Connection, EndedBy } from "../connection";
 import { framed, FrameReader } from "../frame-reader";
@@ -89,13 +88,6 @@ export class Client {
 
   get texts(): string[] {
     return this.frames.map((frame) => frame.toString());
-  }
-}
-
-export async function until(condition: () => boolean, what: string): Promise<void> {
-  for (let waited = 0; !condition(); waited += 2) {
-    if (waited > 10_000) throw new Error(`waited too long for: ${what}`);
-    await sleep(2);
   }
 }
 

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
+import { until } from "@moldau/e2e-support";
 import { systemCalls } from "../system-calls";
 import { identity, tlsPort } from "../testing/certificates";
-import { Client, serve, until } from "../testing/serve";
+import { Client, serve } from "../testing/serve";
 
 const onLinux = systemCalls() !== undefined && existsSync("/proc/self/io") ? it : it.skip;
 const readCalls = () => Number(/syscr: (\d+)/.exec(readFileSync("/proc/self/io", "utf8"))![1]);
@@ -11,10 +12,10 @@ onLinux("a connection with TLS takes a large request in a few reads", async () =
   const { port } = await serve({ handle }, { tls: tlsPort(identity("localhost")) });
   const client = new Client(port, true, { rejectUnauthorized: false });
   client.send("first");
-  await until(() => client.frames.length === 1, "the first answer");
+  await until("the first answer", () => client.frames.length === 1);
   const before = readCalls();
   const blocks = 160;
   client.send(Buffer.alloc(blocks * 64 * 1024));
-  await until(() => client.frames.length === 2, "the second answer");
+  await until("the second answer", () => client.frames.length === 2);
   expect((readCalls() - before) / blocks).toBeLessThan(4);
 });

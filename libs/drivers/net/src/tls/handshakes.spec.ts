@@ -1,8 +1,9 @@
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from "node:tls";
+import { until } from "@moldau/e2e-support";
 import { contextOf, identity, tlsPort } from "../testing/certificates";
-import { Client, serve, until } from "../testing/serve";
+import { Client, serve } from "../testing/serve";
 import { HandshakePace } from "./handshake-pace";
 
 const server = identity("localhost");
@@ -16,7 +17,7 @@ const as = (who?: typeof alice, more: ConnectionOptions = {}): ConnectionOptions
 
 async function answer(client: Client): Promise<string> {
   client.send("a");
-  await until(() => client.frames.length > 0 || client.closed, "an answer, or the end");
+  await until("an answer, or the end", () => client.frames.length > 0 || client.closed);
   return client.texts[0] ?? "closed";
 }
 
@@ -47,7 +48,7 @@ describe("client certificates", () => {
     let session: Buffer | undefined;
     first.socket.on("session", (ticket: Buffer) => (session = ticket));
     await answer(first);
-    await until(() => session !== undefined, "a ticket");
+    await until("a ticket", () => session !== undefined);
     const second = new Client(port, true, as(alice, { session }));
     expect(await answer(second)).toBe("a");
     expect((second.socket as TLSSocket).isSessionReused()).toBe(true);
@@ -63,15 +64,15 @@ describe("a client that speaks something else", () => {
     expect(refused.pop()).toContain("a plaintext client on a TLS port: set its security.protocol to SSL");
     const http = new Client(port, true, undefined);
     http.socket.write("GET / HTTP/1.1\r\n\r\n");
-    await until(() => http.closed, "the end");
+    await until("the end", () => http.closed);
     expect(refused.pop()).toContain("an HTTP client");
     const old = new Client(port, true, as(undefined, { ciphers: "AES128-SHA256", maxVersion: "TLSv1.2" }));
-    await until(() => old.closed, "the end");
+    await until("the end", () => old.closed);
     expect(refused.pop()).toContain("no cipher suite that matches");
 
     const plaintext = await kafka.listen({ host: "127.0.0.1", port: 0, tls: undefined });
     const encrypted = new Client(plaintext, true, as());
-    await until(() => encrypted.closed && closed.length > 0, "the end");
+    await until("the end", () => encrypted.closed && closed.length > 0);
     expect(closed.pop()![1]).toContain("a TLS client on a plaintext port: set its security.protocol to PLAINTEXT");
   });
 
@@ -79,9 +80,9 @@ describe("a client that speaks something else", () => {
     const { port, refused } = await serve({}, { tls: tlsPort(server) });
     for (const options of [{}, { ca: server.cert, servername: "other.example" }]) {
       const socket = connectTls({ port, host: "127.0.0.1", ...options }).on("error", () => undefined);
-      await until(() => socket.closed, "the end");
+      await until("the end", () => socket.closed);
     }
-    await until(() => refused.length > 0, "the reason");
+    await until("the reason", () => refused.length > 0);
     expect(refused[0]).toMatch(/does not trust this listener's certificate|disconnected/);
   });
 });
@@ -94,7 +95,7 @@ describe("the deadline", () => {
     const silent = new Client(port, true, undefined);
     const half = new Client(port, true, undefined);
     half.socket.write(Buffer.from("1603010200010001fc0303", "hex"));
-    await until(() => silent.closed && half.closed, "the end");
+    await until("the end", () => silent.closed && half.closed);
     expect(refused).toEqual(Array(2).fill("no TLS handshake within 100 ms (moldau.login.timeout.ms)"));
     expect(kafka.connections.size).toBe(0);
   });
@@ -110,7 +111,7 @@ describe("the deadline", () => {
     const good = new Client(port, true, as());
     const late = new Client(port, true, as());
     expect(await answer(good)).toBe("a");
-    await until(() => late.closed, "the end of the one without a login");
+    await until("the end of the one without a login", () => late.closed);
     expect([endedBy, good.closed]).toEqual([["login_timeout"], false]);
   });
 });
@@ -147,7 +148,7 @@ describe("handshakes", () => {
       const socket = connect({ port, host: "127.0.0.1" }).on("error", () => undefined);
       await new Promise((resolve) => socket.once("connect", resolve));
       socket.destroy();
-      await until(() => refused.length === i + 1, "the end");
+      await until("the end", () => refused.length === i + 1);
     }
     expect(await answer(new Client(port, true, as()))).toBe("a");
     expect(kafka.connections.size).toBe(1);
@@ -165,6 +166,6 @@ it("a port's keys may change: new connections get the new ones, old ones go on",
   await answer(renewed);
   expect([subject(old), subject(renewed)]).toEqual(["localhost", "renewed"]);
   old.send("b");
-  await until(() => old.frames.length === 2, "an answer on the old connection");
+  await until("an answer on the old connection", () => old.frames.length === 2);
   await sleep(0);
 });

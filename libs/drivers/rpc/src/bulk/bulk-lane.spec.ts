@@ -19,6 +19,7 @@ import {
   newReadResult,
   ReadRequest,
 } from "@moldau/contracts";
+import { until } from "@moldau/e2e-support";
 import { connectLocally } from "@moldau/net";
 import type { Dialer } from "../connections/dialer";
 import { asSerialized, pipePath } from "../method";
@@ -28,7 +29,7 @@ import { controlFrame, headOf } from "../pipe/pipe";
 import { createServiceRegistry } from "../registry";
 import { startRpcServer } from "../server";
 import type { CallContext } from "../service";
-import { broker, context, until } from "../testing/services";
+import { broker, context } from "../testing/services";
 import type { WireOptions } from "../wire-options";
 import { LaneOpener } from "./lane-opener";
 import { BULK_MARK, LOCAL_SOCKET_KEY, newTicket, TICKET_KEY, writePreface } from "./preface";
@@ -169,7 +170,7 @@ it("records of all sizes arrive unchanged and in order, many windows of them", a
   expect(new Set(results.map(({ records }) => hash(records[0]!)))).toEqual(new Set([hash(content)]));
   expect(network.laneBytes).toBeGreaterThan(19_000_000);
   if (process.platform === "linux") expect(seen.fromFile).toBe(went.length);
-  await until(() => seen.lent === 0, "the reads are given back");
+  await until("the reads are given back", () => seen.lent === 0);
   await expect(append(content, content, content)).rejects.toMatchObject({ name: "MessageTooLong" });
   expect(failures).toEqual([]);
 });
@@ -192,7 +193,7 @@ it("on a slow lane no request overtakes another, and a cancelled one still runs"
   network.holdLanes();
   await expect(peers.broker(1).append(appendOf(content), context({ deadlineMs: 1 }))).rejects.toMatchObject(lost);
   const second = append(content.subarray(0, 5_000));
-  await until(() => server.load().requestBytes > content.length + 5_000, "both frames arrive");
+  await until("both frames arrive", () => server.load().requestBytes > content.length + 5_000);
   expect(seen.appended).toEqual([]);
   network.releaseLanes();
   await second;
@@ -205,7 +206,7 @@ it("the parcels of a reply that comes too late are freed", async () => {
   network.holdLanes();
   const abort = new AbortController();
   const late = read({ signal: abort.signal, ...passingOn(new Lent()) });
-  await until(() => seen.reads === 1, "the read");
+  await until("the read", () => seen.reads === 1);
   abort.abort(new Error("gave up"));
   await expect(late).rejects.toThrow("gave up");
   network.releaseLanes();
@@ -234,7 +235,7 @@ it("a lane that falls silent fails only the replies on it, and the same pipe get
   expect(hashOfRecords(await read())).toBe(hash(content));
   await openLane();
   expect(hashOfRecords(await read())).toBe(hash(content));
-  await until(() => seen.lent === 0, "the reads are given back");
+  await until("the reads are given back", () => seen.lent === 0);
 });
 
 it.each<[string, (socket: Socket) => void]>([
@@ -281,7 +282,7 @@ describe("on one machine", () => {
     await once(stranger.resume(), "close");
     expect(stranger.bytesRead).toBe(0);
     await once(stream.end(), "end");
-    await until(() => !socketsNow().includes(name), "the socket is closed");
+    await until("the socket is closed", () => !socketsNow().includes(name));
     expect(await connectLocally(name)).toBeUndefined();
   });
 
@@ -290,7 +291,7 @@ describe("on one machine", () => {
     const opener = new LaneOpener(dialer as unknown as Dialer, {}, () => undefined);
     opener.offered(newTicket(), "of-another-machine");
     opener.wanted();
-    await until(() => dialer.dial.mock.calls.length > 0, "the port is dialled");
+    await until("the port is dialled", () => dialer.dial.mock.calls.length > 0);
     expect(dialer.dial).toHaveBeenCalledTimes(1);
   });
 });
@@ -300,7 +301,7 @@ it("a server that stops sends the parcels of its last replies first", async () =
   await openLane();
   network.holdLanes();
   const last = read();
-  await until(() => seen.reads === 1, "the read");
+  await until("the read", () => seen.reads === 1);
   void server.stop(5_000);
   setTimeout(network.releaseLanes, 20);
   expect(hashOfRecords(await last)).toBe(hash(content));
@@ -339,7 +340,7 @@ describe("a caller that is not this code", () => {
   it("gets neither parcels nor bundles if it is of a release that does not know them", async () => {
     const { frames, call } = await openPipe();
     for (const method of ["append", "append", "append", "read"]) call(method);
-    await until(() => frames.length === 5, "the replies");
+    await until("the replies", () => frames.length === 5);
     expect(frames.slice(1)).toMatchObject(Array(4).fill({ kind: FrameKind.FRAME_KIND_REPLY, parcels: [] }));
     expect(hashOfRecords(codecs.ReadReply.decode(frames[4]!.payload).partitions[0]!)).toBe(hash(content));
   });
@@ -375,7 +376,7 @@ describe("a caller that is not this code", () => {
     for (const length of [9_000, 10_000, 11_000]) socket.write(parcelOf(length));
     call("unknown", { bulkLane: 1, parcels: [{ index: 0, length: 9_000 }] });
     call("append", { bulkLane: 1, parcels: [{ index: 3, length: 10_000 }] });
-    await until(() => frames.length === 3, "the errors");
+    await until("the errors", () => frames.length === 3);
     expect(frames[2]!.error).toMatch("a parcel for partition 3");
     call("read", { bulkLane: 1, parcels: [{ index: 0, length: 12_000 }] });
     await once(stream, "end");

@@ -1,8 +1,8 @@
+import { until } from "@moldau/e2e-support";
 import { createPeers } from "../peers";
 import { createServiceRegistry } from "../registry";
 import { startRpcServer } from "../server";
 import { startRelay } from "../testing/relay";
-import { until } from "../testing/services";
 import type { StreamReceiver } from "./stream";
 
 const host = "127.0.0.1";
@@ -42,7 +42,7 @@ async function open({ isLocal = false, isOffered = true, silenceMs = 60_000 }) {
   });
   closing.push(() => server.stop(0), relay.close, peers.close);
   const leader = peers.openStream!(1, recorder(atFollower));
-  await until(() => atFollower.length > 0, "the first event");
+  await until("the first event", () => atFollower.length > 0);
   return { atLeader, atFollower, leader, relay };
 }
 
@@ -52,9 +52,9 @@ describe.each([true, false])("in one process: %s", (isLocal) => {
     const memory = Buffer.from("a");
     leader.send([memory]);
     leader.send([memory.fill("b")]);
-    await until(() => atLeader.length === 2, "both messages");
+    await until("both messages", () => atLeader.length === 2);
     leader.close("done");
-    await until(() => atLeader.length === 3, "the close");
+    await until("the close", () => atLeader.length === 3);
     expect(atLeader).toEqual(["a", "b", expect.stringMatching(/^closed/)]);
     expect(atFollower).toEqual(["hello 7", "closed: done"]);
   });
@@ -68,6 +68,6 @@ describe.each([true, false])("in one process: %s", (isLocal) => {
 it("both ends close a silent connection", async () => {
   const { atLeader, atFollower, relay } = await open({ silenceMs: 250 });
   relay.cut();
-  await until(() => atLeader.length === 1 && atFollower.length === 2, "both ends to close");
+  await until("both ends to close", () => atLeader.length === 1 && atFollower.length === 2);
   expect([atLeader[0], atFollower[1]]).toEqual(Array(2).fill("closed: nothing arrived for 250 ms"));
 });

@@ -63,11 +63,3 @@ export function deferred<T>(): { promise: Promise<T>; resolve(value: T): void; r
   });
   return { promise, resolve, reject };
 }
-
-export async function until(condition: () => boolean, what: string, ms = 10_000): Promise<void> {
-  const start = performance.now();
-  while (!condition()) {
-    if (performance.now() - start > ms) throw new Error(`waited ${ms} ms for: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
-}

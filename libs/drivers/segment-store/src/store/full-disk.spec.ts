@@ -1,6 +1,6 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
 import { type MemoryDisk, writeFile } from "@moldau/disk";
+import { until } from "@moldau/e2e-support";
 import { appendOne, createLog, newDisk, openStore, readAll, smallSegments, TOPIC_ID } from "../testing/harness";
 
 /** The reserve is 100 kB, of which 25 kB are in the reserve file. */
@@ -19,10 +19,6 @@ async function smallDisk() {
 async function fill(disk: MemoryDisk, leftBytes = 0): Promise<void> {
   await disk.unlink("/filler").catch(() => undefined);
   await writeFile(disk, "/filler", new Uint8Array((await disk.space("/")).usableBytes - leftBytes), true);
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await delay(1);
 }
 
 describe("a disk that fills up", () => {

@@ -2,10 +2,11 @@ import { existsSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { KafkaError, type Uuid } from "@moldau/base";
 import { compress, compressionNames, decompress } from "@moldau/compression";
+import { eventually } from "@moldau/e2e-support";
 import { batchesOf, buildBatch, compressionCodec, readRecords } from "@moldau/record-batch";
 import { CleaningAborted } from "@moldau/segment-store";
 import { dirtiestOf } from "./log-cleaner";
-import { appendOf, eventually as tried, noContext, readOf, TestCluster } from "../testing/test-cluster";
+import { appendOf, noContext, readOf, TestCluster } from "../testing/test-cluster";
 import { appendTo, consumeCommitted, endTransaction } from "../testing/transactional";
 
 const eager = { "log.cleaner.backoff.ms": "40" };
@@ -13,7 +14,6 @@ const compacted = { "cleanup.policy": "compact", "segment.bytes": "1000", "min.c
 
 /** A round syncs a dozen times, which takes seconds on a busy disk. */
 jest.setTimeout(180_000);
-const eventually = (check: () => void | Promise<void>) => tried(check, 60_000);
 
 let cluster: TestCluster;
 beforeEach(() => {

@@ -1,9 +1,10 @@
 import { readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
+import { eventually } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { batchesOf, buildBatch } from "@moldau/record-batch";
-import { appendOf, eventually, noContext, readOf, TestCluster } from "../testing/test-cluster";
+import { appendOf, noContext, readOf, TestCluster } from "../testing/test-cluster";
 
 const RATE = "replica.alter.log.dirs.io.max.bytes.per.second";
 

@@ -1,6 +1,7 @@
 import { KafkaError } from "@moldau/base";
+import { eventually } from "@moldau/e2e-support";
 import { buildBatch } from "@moldau/record-batch";
-import { appendOf, eventually, noContext, readOf, TestCluster } from "../testing/test-cluster";
+import { appendOf, noContext, readOf, TestCluster } from "../testing/test-cluster";
 
 const MB = 1024 * 1024;
 const batch = () =>

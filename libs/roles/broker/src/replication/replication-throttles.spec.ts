@@ -1,6 +1,7 @@
+import { eventually } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { buildBatch } from "@moldau/record-batch";
-import { appendOf, eventually, noContext, TestCluster } from "../testing/test-cluster";
+import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
 
 const TOPIC = 2;
 const BROKER = 4;

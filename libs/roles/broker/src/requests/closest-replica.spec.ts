@@ -1,7 +1,8 @@
 import { KafkaError, kafkaErrorName } from "@moldau/base";
+import { eventually } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { buildBatch } from "@moldau/record-batch";
-import { appendOf, eventually, noContext, readOf, TestCluster } from "../testing/test-cluster";
+import { appendOf, noContext, readOf, TestCluster } from "../testing/test-cluster";
 
 const SELECTOR = { "replica.selector.class": "org.apache.kafka.common.replica.RackAwareReplicaSelector" };
 const racks = (nodeId: number) => ({ "broker.rack": nodeId === 1 ? "a" : "b" });

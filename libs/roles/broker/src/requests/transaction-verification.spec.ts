@@ -1,7 +1,8 @@
 import { KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
 import type { VerifyTransactionRequest } from "@moldau/contracts";
+import { eventually } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
-import { appendOf, eventually, noContext, TestCluster } from "../testing/test-cluster";
+import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
 import { appendTo, consumeCommitted, endTransaction, transactionalBatch } from "../testing/transactional";
 import { errorForProducer } from "./transaction-verification";
 

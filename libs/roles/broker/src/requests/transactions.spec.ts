@@ -1,7 +1,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
-import { noContext, readOf, TestCluster, eventually } from "../testing/test-cluster";
+import { eventually } from "@moldau/e2e-support";
+import { noContext, readOf, TestCluster } from "../testing/test-cluster";
 import { appendTo, consumeCommitted, endTransaction, transactionalBatch } from "../testing/transactional";
 
 const unverified = { "transaction.partition.verification.enable": "false" };

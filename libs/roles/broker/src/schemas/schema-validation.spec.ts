@@ -1,7 +1,8 @@
 // What is hard to time with real clients: schemas and dead letters on another broker that comes and goes.
 import { KafkaError, kafkaErrorName } from "@moldau/base";
+import { eventually } from "@moldau/e2e-support";
 import { buildBatch } from "@moldau/record-batch";
-import { appendOf, eventually, noContext, readOf, TestCluster } from "../testing/test-cluster";
+import { appendOf, noContext, readOf, TestCluster } from "../testing/test-cluster";
 
 jest.setTimeout(120_000);
 
@@ -79,7 +80,7 @@ it("a batch is written only after its dead letters, and repeating it does not re
   await cluster.stopBroker(1);
   await cluster.startBroker(1, directories);
   cluster.elect(topics.orders, 0, 1);
-  await eventually(async () => expect(await send([99], 9, 2)).toBe(end + 2), 60_000);
+  await eventually(async () => expect(await send([99], 9, 2)).toBe(end + 2));
   expect(await endOf(2, topics.letters)).toBe(2);
 });
 

@@ -1,7 +1,6 @@
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError, type NodeId, randomUuid, type Uuid, ZERO_UUID } from "@moldau/base";
 import { loadConfig } from "@moldau/config";
 import {
@@ -14,6 +13,7 @@ import {
   type ReadRequest,
 } from "@moldau/contracts";
 import type { Disk, DiskSpace } from "@moldau/disk";
+import { eventually } from "@moldau/e2e-support";
 import { followDynamicConfig, openAccess, type RoleContext, type RunningRole, systemEnvironment } from "@moldau/host";
 import { applyRecords, emptyImage, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
 import type { MetadataListener, MetadataObserver } from "@moldau/metadata-observer";
@@ -425,20 +425,6 @@ function applyRecordsOf(image: MetadataImage) {
     scramCredentialsChanged: false,
     delegationTokensChanged: false,
   };
-}
-
-/** Repeats `check` until it does not throw. */
-export async function eventually(check: () => void | Promise<void>, withinMs = 20_000): Promise<void> {
-  const deadline = performance.now() + withinMs;
-  for (;;) {
-    try {
-      await check();
-      return;
-    } catch (error) {
-      if (performance.now() > deadline) throw error;
-      await delay(5);
-    }
-  }
 }
 
 export function appendOf(

@@ -1,10 +1,11 @@
 import { kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
 import { MemoryDisk } from "@moldau/disk";
+import { eventually } from "@moldau/e2e-support";
 import { bucketClaimRecords, record } from "@moldau/metadata";
 import { directoryStore, enforcesConditions, type ObjectStore } from "@moldau/object-store";
 import { buildBatch } from "@moldau/record-batch";
 import { bucketPartitionOf, decodeManifest, type Manifest, manifestKey } from "@moldau/tiering";
-import { eventually, noContext, TestCluster } from "./test-cluster";
+import { noContext, TestCluster } from "./test-cluster";
 import { appendTo } from "./transactional";
 
 /** The first record's timestamp. Each record is one millisecond later than the previous one. */

@@ -1,7 +1,8 @@
 // Objects that disappear from the bucket are noticed without a reader, and each remedy in the manual works.
 import type { Uuid } from "@moldau/base";
+import { eventually } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
-import { eventually, noContext } from "../testing/test-cluster";
+import { noContext } from "../testing/test-cluster";
 import { tiered, TieredCluster, values } from "../testing/tiered-cluster";
 import { consumeCommitted } from "../testing/transactional";
 

@@ -1,9 +1,10 @@
 import { KafkaError, type Uuid } from "@moldau/base";
+import { eventually } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { ObjectStoreError } from "@moldau/object-store";
 import { buildBatch } from "@moldau/record-batch";
 import { bucketPartitionOf, encodeManifest, manifestKey } from "@moldau/tiering";
-import { eventually, noContext, readOf } from "../testing/test-cluster";
+import { noContext, readOf } from "../testing/test-cluster";
 import { FIRST_MS, tiered, TieredCluster, values } from "../testing/tiered-cluster";
 import { appendTo, consumeCommitted, endTransaction, transactionalBatch } from "../testing/transactional";
 

@@ -1,7 +1,8 @@
 // A broker that restarts with another bucket than it had, or with none, must neither lose nor hide records.
 import type { Uuid } from "@moldau/base";
+import { eventually } from "@moldau/e2e-support";
 import { ObjectStoreError } from "@moldau/object-store";
-import { eventually, noContext } from "../testing/test-cluster";
+import { noContext } from "../testing/test-cluster";
 import { FIRST_MS, tiered, TieredCluster, values } from "../testing/tiered-cluster";
 import { consumeCommitted } from "../testing/transactional";
 

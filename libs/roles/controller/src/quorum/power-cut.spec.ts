@@ -4,8 +4,9 @@
  */
 import { SeededRandom } from "@moldau/base";
 import { MemoryDisk } from "@moldau/disk";
+import { until } from "@moldau/e2e-support";
 import { QuorumStorageError } from "./files";
-import { bytes, FakeCluster, text, until } from "./testing/fake-cluster";
+import { bytes, FakeCluster, text } from "./testing/fake-cluster";
 
 const ids = [1, 2, 3];
 let disks: Map<number, MemoryDisk>;

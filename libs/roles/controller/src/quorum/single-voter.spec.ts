@@ -1,8 +1,9 @@
 import { mkdtemp, readdir, rm, stat, truncate, writeFile, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@moldau/e2e-support";
 import { NotLeaderError } from "./quorum";
-import { bytes, FakeCluster, text, until, type FakeNode } from "./testing/fake-cluster";
+import { bytes, FakeCluster, text, type FakeNode } from "./testing/fake-cluster";
 
 let directory: string;
 let running: FakeNode[] = [];

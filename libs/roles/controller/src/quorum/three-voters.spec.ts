@@ -1,8 +1,9 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@moldau/e2e-support";
 import { NotLeaderError, SupersededError } from "./quorum";
-import { bytes, FakeCluster, text, until, type FakeNode } from "./testing/fake-cluster";
+import { bytes, FakeCluster, text, type FakeNode } from "./testing/fake-cluster";
 
 let directory: string;
 let cluster: FakeCluster;

@@ -2,8 +2,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaError, ZERO_UUID } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import type { Quorum } from "./quorum";
-import { bytes, FakeCluster, type FakeNode, text, until } from "./testing/fake-cluster";
+import { bytes, FakeCluster, type FakeNode, text } from "./testing/fake-cluster";
 import { VoterChanges } from "./voter-changes";
 
 let directory: string;

@@ -1,4 +1,5 @@
 import { randomUuid } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import { createTestTelemetry, type OwnedTelemetry } from "@moldau/telemetry";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import {
@@ -223,18 +224,4 @@ export function beat(node: Pick<ControllerNode, "service">, nodeId: number, node
     { nodeId, nodeEpoch, metadataOffset: nodeEpoch, wantFence: false, wantShutDown: false, offlineLogDirs: [] },
     noContext,
   );
-}
-
-/** Waits for a condition, up to ten seconds. */
-export async function until<T>(
-  what: string,
-  condition: () => T | undefined | false | Promise<T | undefined | false>,
-): Promise<T> {
-  const deadline = performance.now() + 10_000;
-  for (;;) {
-    const value = await condition();
-    if (value !== undefined && value !== false) return value;
-    if (performance.now() > deadline) throw new Error(`timeout while waiting for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
 }

@@ -1,4 +1,4 @@
-import { until } from "../testing/fake-cluster";
+import { until } from "@moldau/e2e-support";
 import { Matcher } from "./matcher";
 import { TopicExpressions } from "./topic-expressions";
 

@@ -1,4 +1,5 @@
-import { FakeCluster, ORDERS_ID, until } from "../testing/fake-cluster";
+import { until } from "@moldau/e2e-support";
+import { FakeCluster, ORDERS_ID } from "../testing/fake-cluster";
 import { commit } from "../testing/group-client";
 
 describe("the lag of groups", () => {

@@ -9,6 +9,7 @@ import type {
   WriteMarkersReply,
   WriteMarkersRequest,
 } from "@moldau/contracts";
+import { until } from "@moldau/e2e-support";
 import {
   type Access,
   followDynamicConfig,
@@ -303,14 +304,6 @@ export class FakeCoordinator {
   async ready(): Promise<void> {
     await until(() => this.role.notReady().length === 0);
   }
-}
-
-export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  for (let i = 0; i < 1000; i++) {
-    if (await condition()) return;
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-  throw new Error("the condition was not met within 5 s");
 }
 
 export type { Draft };

@@ -1,5 +1,6 @@
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { once } from "node:events";
+import { freePorts } from "@moldau/e2e-support";
 import { type Listener, ListenError, parseListeners } from "@moldau/host";
 import { createKafkaServer, type KafkaServer } from "@moldau/net";
 import { createTestTelemetry } from "@moldau/telemetry";
@@ -20,17 +21,6 @@ afterEach(async () => {
   for (const socket of sockets.splice(0)) socket.destroy();
   await server.close(0);
 });
-
-async function freePorts(count: number): Promise<number[]> {
-  const holders = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
-  const ports: number[] = [];
-  for (const each of holders) {
-    if (!each.listening) await once(each, "listening");
-    ports.push((each.address() as AddressInfo).port);
-  }
-  await Promise.all(holders.map((each) => new Promise((resolve) => each.close(resolve))));
-  return ports;
-}
 
 const at = (text: string): Listener[] => parseListeners("listeners", text.split(","));
 

@@ -2,6 +2,7 @@ import { generateKeyPairSync, type KeyPairKeyObjectResult, sign } from "node:cry
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { until } from "@moldau/e2e-support";
 import { readToken, type SignedToken } from "@moldau/sasl";
 import { keyUrl, TokenKeys } from "./token-keys";
 
@@ -39,10 +40,6 @@ function open(loginWaitMs = 2_000, refreshMs = 3_600_000): TokenKeys {
     clock: { nowMs: () => clock.ms, monotonicMs: () => clock.ms },
     log: { warn: (fields) => void warnings.push(fields) },
   }));
-}
-
-async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, 5));
 }
 
 beforeEach(async () => {

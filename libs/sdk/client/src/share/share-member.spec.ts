@@ -1,5 +1,6 @@
 // Workers and share consumers against a scripted node. The tests move the clock instead of blocking the event loop.
 import { KafkaError } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import {
   readFindCoordinatorRequest,
   readMetadataRequest,
@@ -100,10 +101,6 @@ async function startQueue(count: number, script: Script = {}) {
   ]);
   const onWarning = (message: string) => void warnings.push(message);
   return { options: { bootstrap: [`${host}:${node.port}`], groupId: "g", onWarning }, accepted, warnings };
-}
-
-async function until(isTrue: () => boolean): Promise<void> {
-  while (!isTrue()) await new Promise((resolve) => setTimeout(resolve, 5));
 }
 
 it.each([0.4, 0.6])("keeps the locks of jobs that each block the event loop for %d of the lock", async (share) => {

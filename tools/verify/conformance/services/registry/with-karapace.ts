@@ -11,7 +11,7 @@ export async function withKarapace(stage: Stage): Promise<Result[]> {
     return skipped("Karapace", "give the command that starts it with --suite karapace-server=COMMAND");
   const cluster = await stage.cluster();
   // The lowest URL leads.
-  const [low, middle, high] = (await Promise.all([1, 2, 3].map(freePort))).sort();
+  const [low, middle, high] = (await Promise.all([1, 2, 3].map(() => freePort()))).sort();
   const hasLeader = (node: Service) =>
     until("there is a leader", () =>
       ok(node, "GET /master_available").then(

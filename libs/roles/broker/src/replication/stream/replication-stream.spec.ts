@@ -1,7 +1,8 @@
 import { KafkaError, type NodeId, type Uuid } from "@moldau/base";
+import { eventually } from "@moldau/e2e-support";
 import { buildBatch, Layout } from "@moldau/record-batch";
 import { PartitionLog } from "@moldau/segment-store";
-import { appendOf, eventually, noContext, readOf, TestCluster } from "../../testing/test-cluster";
+import { appendOf, noContext, readOf, TestCluster } from "../../testing/test-cluster";
 
 const batch = (sizeBytes = 10) =>
   buildBatch({ records: [{ key: null, value: Buffer.alloc(sizeBytes, 7), timestamp: Date.now() }] });
