@@ -64,7 +64,7 @@ async function read(topic: string, isolation: "read_committed" | "read_uncommitt
 }
 
 const stateOf = async (id: string): Promise<string> => (await admin.describeTransactions([id]))[0]!.state;
-const complete = (id: string): Promise<void> =>
+const complete = (id: string): Promise<unknown> =>
   until(`the markers of ${id} are written`, async () => (await stateOf(id)).startsWith("Complete"));
 
 describe.each([
