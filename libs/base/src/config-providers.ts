@@ -1,4 +1,5 @@
 // Kafka's config providers, for servers and clients. KIPs: 297, 421, 632, 887, 993. Source: AbstractConfig, ConfigTransformer.
+import { JavaPattern } from "./java-regex/java-pattern";
 import { parseProperties } from "./properties";
 
 /** What the providers read. */
@@ -27,8 +28,8 @@ const PROVIDERS = "config.providers";
 
 const providerClasses: Readonly<Record<string, (sources: ProviderSources, parameter: Parameter) => Provide>> = {
   EnvVarConfigProvider: (sources, parameter) => (_path, key) => {
-    const allowed = new RegExp(`^(?:${parameter("allowlist.pattern") ?? ".*"})$`);
-    if (!allowed.test(key)) throw new Error("allowlist.pattern does not allow the variable");
+    const allowed = new JavaPattern(parameter("allowlist.pattern") ?? ".*");
+    if (!allowed.matches(key)) throw new Error("allowlist.pattern does not allow the variable");
     return sources.env[key] ?? fail("the variable is not set");
   },
   FileConfigProvider: (sources, parameter) => (path, key) => {

@@ -13,6 +13,8 @@ export * from "./ids";
 export * from "./in-flight";
 export * from "./java-hash";
 export * from "./java-options";
+export * from "./java-regex/java-pattern";
+export { PatternError } from "./java-regex/parse-pattern";
 export * from "./kafka-error";
 export * from "./md5";
 export * from "./murmur2";

@@ -1,3 +1,4 @@
+import { JavaPattern } from "@moldau/base";
 import { ToolError } from "./tool-error";
 
 /** Names of internal topics, hard-coded as in Kafka's tools. Source: org.apache.kafka.common.internals.Topic. */
@@ -22,10 +23,10 @@ export function topicNames(
   const expression = pattern === undefined ? undefined : topicPattern(pattern);
   return topics
     .map(({ name }) => name)
-    .filter((name) => (expression?.test(name) ?? true) && !(excludeInternal && isInternalTopic(name)));
+    .filter((name) => (expression?.matches(name) ?? true) && !(excludeInternal && isInternalTopic(name)));
 }
 
-export function topicPattern(text: string): RegExp {
+export function topicPattern(text: string): JavaPattern {
   const expression = text
     .trim()
     .replaceAll(",", "|")
@@ -33,7 +34,7 @@ export function topicPattern(text: string): RegExp {
     .replace(/^["']+/, "")
     .replace(/["']+$/, "");
   try {
-    return new RegExp(`^(?:${expression})$`);
+    return new JavaPattern(expression);
   } catch {
     throw new ToolError(`${text} is an invalid regex.`);
   }

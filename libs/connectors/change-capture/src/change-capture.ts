@@ -9,7 +9,7 @@ import {
 } from "@moldau/connect";
 import { columnMappers } from "./column-mappers";
 import type { ChangeCaptureConfig } from "./config";
-import { Filters, type NameFilter, snapshotOverrides } from "./filters";
+import { anyOf, includedNames, keyColumnFilters, type NameFilter, snapshotOverrides } from "./filters";
 import { adjustFieldName, adjustSchemaName, topicName } from "./names";
 import { eventTime } from "./source-info";
 import { qualifiedName, type Table, type TableId } from "./table";
@@ -41,7 +41,7 @@ const heartbeatValueSchema = Schemas.struct(
 export class ChangeCapture {
   /** @throws ConfigError, so `validate` calls it too */
   static async create(options: ChangeCaptureOptions): Promise<ChangeCapture> {
-    return new ChangeCapture(options, await Filters.load());
+    return new ChangeCapture(options);
   }
 
   readonly sourcePartition: Position;
@@ -56,22 +56,19 @@ export class ChangeCapture {
   private time = eventTime(0);
   private heartbeatDueMs = 0;
 
-  private constructor(
-    private readonly options: ChangeCaptureOptions,
-    filters: Filters,
-  ) {
+  private constructor(private readonly options: ChangeCaptureOptions) {
     const { config, properties, namespaceKind } = options;
     const snapshotKey = "snapshot.include.collection.list";
     this.config = config;
     this.sourcePartition = { server: config["topic.prefix"] };
     this.includes = {
-      namespace: filters.included(config, namespaceKind),
-      table: filters.included(config, "table"),
-      column: filters.included(config, "column"),
-      snapshot: config[snapshotKey]?.length ? filters.anyOf(snapshotKey, config[snapshotKey]) : () => true,
+      namespace: includedNames(config, namespaceKind),
+      table: includedNames(config, "table"),
+      column: includedNames(config, "column"),
+      snapshot: config[snapshotKey]?.length ? anyOf(snapshotKey, config[snapshotKey]) : () => true,
     };
-    this.keyColumns = filters.keyColumns(config["message.key.columns"]);
-    this.mapColumn = columnMappers(config, properties, filters);
+    this.keyColumns = keyColumnFilters(config["message.key.columns"]);
+    this.mapColumn = columnMappers(config, properties);
     this.overrides = snapshotOverrides(config["snapshot.select.statement.overrides"], properties);
   }
 

@@ -2,7 +2,7 @@
 import { createHash, getHashes } from "node:crypto";
 import { ConfigError, type Properties, type Schema, type Value } from "@moldau/connect";
 import type { ChangeCaptureConfig } from "./config";
-import type { Filters, NameFilter } from "./filters";
+import { anyOf, type NameFilter } from "./filters";
 import type { Column } from "./table";
 
 export interface MappedColumn {
@@ -19,15 +19,14 @@ const MASK_LENGTH_MAX = 1 << 20;
 export function columnMappers(
   config: ChangeCaptureConfig,
   properties: Properties,
-  filters: Filters,
 ): (table: string, column: Column) => MappedColumn {
   const rules: { matches: NameFilter; mapper: Mapper }[] = Object.keys(properties)
     .filter((key) => /^column\.(mask|truncate)\./.test(key))
     // Masks come before truncation, so that a column that matches both reveals nothing.
     .sort()
-    .map((key) => ({ matches: filters.anyOf(key, [properties[key]!]), mapper: mapperOf(key) }));
-  const byColumn = filters.anyOf("column.propagate.source.type", config["column.propagate.source.type"]);
-  const byType = filters.anyOf("datatype.propagate.source.type", config["datatype.propagate.source.type"]);
+    .map((key) => ({ matches: anyOf(key, [properties[key]!]), mapper: mapperOf(key) }));
+  const byColumn = anyOf("column.propagate.source.type", config["column.propagate.source.type"]);
+  const byType = anyOf("datatype.propagate.source.type", config["datatype.propagate.source.type"]);
 
   return (table, column) => {
     const name = `${table}.${column.name}`;

@@ -1,66 +1,53 @@
+import { JavaPattern } from "@moldau/base";
 import { ConfigError, type Properties } from "@moldau/connect";
 
 export type NameFilter = (name: string) => boolean;
 
-interface Engine {
-  readonly CASE_INSENSITIVE: number;
-  compile(source: string, flags: number): { matches(name: string): boolean };
-}
-
 type Lists = Readonly<Record<string, unknown>>;
 
-/** Debezium's lists of regular expressions. They match whole names and ignore case. RE2 matches in linear time. */
-export class Filters {
-  static async load(): Promise<Filters> {
-    return new Filters((await import("re2js")).RE2JS);
-  }
-
-  private constructor(private readonly engine: Engine) {}
-
-  /** @throws ConfigError, reported for `key` */
-  anyOf(key: string, patterns: readonly string[] = []): NameFilter {
-    // A backslash keeps a comma inside an expression.
-    const sources = patterns.join(",").split(/(?<!\\),/);
-    const expressions = sources
-      .map((source) => source.trim().replaceAll("\\,", ","))
-      .filter((source) => source !== "")
-      .map((source) => {
-        try {
-          return this.engine.compile(source, this.engine.CASE_INSENSITIVE);
-        } catch (cause) {
-          const message = `${source} in ${key} is not a regular expression of RE2: ${(cause as Error).message}.`;
-          throw new ConfigError(message, { key, cause });
-        }
-      });
-    return (name) => expressions.some((expression) => expression.matches(name));
-  }
-
-  /** Combines `SUBJECT.include.list` and `SUBJECT.exclude.list`. @throws ConfigError */
-  included(config: Lists, subject: string): NameFilter {
-    const [includeKey, excludeKey] = [`${subject}.include.list`, `${subject}.exclude.list`];
-    const include = config[includeKey] as string[] | undefined;
-    const exclude = config[excludeKey] as string[] | undefined;
-    if (include?.length && exclude?.length) {
-      throw new ConfigError(`Set either ${includeKey} or ${excludeKey}, not both.`, { key: excludeKey });
-    }
-    if (include?.length) return this.anyOf(includeKey, include);
-    const isExcluded = this.anyOf(excludeKey, exclude);
-    return (name) => !isExcluded(name);
-  }
-
-  /** Parses `message.key.columns`. For a qualified table name, the result lists the filters of the key's columns. */
-  keyColumns(text = ""): (table: string) => NameFilter[] {
-    const key = "message.key.columns";
-    const entries = text.split(";").filter((entry) => entry.trim() !== "");
-    const rules = entries.map((entry) => {
-      const [, table, columns] = /^\s*([^:]+):([^:]+)$/.exec(entry) ?? [];
-      if (table === undefined || columns === undefined) {
-        throw new ConfigError(`The entry ${entry} of ${key} must have the form TABLE:COLUMN,COLUMN.`, { key });
+/** Debezium's lists of regular expressions match whole names and ignore case. @throws ConfigError, reported for `key` */
+export function anyOf(key: string, patterns: readonly string[] = []): NameFilter {
+  // A backslash keeps a comma inside an expression.
+  const sources = patterns.join(",").split(/(?<!\\),/);
+  const expressions = sources
+    .map((source) => source.trim().replaceAll("\\,", ","))
+    .filter((source) => source !== "")
+    .map((source) => {
+      try {
+        return new JavaPattern(`(?iu)${source}`);
+      } catch (cause) {
+        const message = `${source} in ${key} is not a regular expression: ${(cause as Error).message}.`;
+        throw new ConfigError(message, { key, cause });
       }
-      return { matches: this.anyOf(key, [table]), columns: columns.split(",").map((each) => this.anyOf(key, [each])) };
     });
-    return (table) => rules.flatMap(({ matches, columns }) => (matches(table) ? columns : []));
+  return (name) => expressions.some((expression) => expression.matches(name));
+}
+
+/** Combines `SUBJECT.include.list` and `SUBJECT.exclude.list`. @throws ConfigError */
+export function includedNames(config: Lists, subject: string): NameFilter {
+  const [includeKey, excludeKey] = [`${subject}.include.list`, `${subject}.exclude.list`];
+  const include = config[includeKey] as string[] | undefined;
+  const exclude = config[excludeKey] as string[] | undefined;
+  if (include?.length && exclude?.length) {
+    throw new ConfigError(`Set either ${includeKey} or ${excludeKey}, not both.`, { key: excludeKey });
   }
+  if (include?.length) return anyOf(includeKey, include);
+  const isExcluded = anyOf(excludeKey, exclude);
+  return (name) => !isExcluded(name);
+}
+
+/** Parses `message.key.columns`. For a qualified table name, the result lists the filters of the key's columns. */
+export function keyColumnFilters(text = ""): (table: string) => NameFilter[] {
+  const key = "message.key.columns";
+  const entries = text.split(";").filter((entry) => entry.trim() !== "");
+  const rules = entries.map((entry) => {
+    const [, table, columns] = /^\s*([^:]+):([^:]+)$/.exec(entry) ?? [];
+    if (table === undefined || columns === undefined) {
+      throw new ConfigError(`The entry ${entry} of ${key} must have the form TABLE:COLUMN,COLUMN.`, { key });
+    }
+    return { matches: anyOf(key, [table]), columns: columns.split(",").map((each) => anyOf(key, [each])) };
+  });
+  return (table) => rules.flatMap(({ matches, columns }) => (matches(table) ? columns : []));
 }
 
 /** The statements of `snapshot.select.statement.overrides`, by qualified table name. @throws ConfigError */

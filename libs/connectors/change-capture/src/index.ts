@@ -1,6 +1,6 @@
 export * from "./change-capture";
 export * from "./config";
-export { Filters } from "./filters";
+export { includedNames } from "./filters";
 export * from "./semantic-types";
 export * from "./source-info";
 export * from "./table";

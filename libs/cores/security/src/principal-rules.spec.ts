@@ -90,5 +90,5 @@ it.each([
 });
 
 it("a rule that backtracks without end rejects the client and does not fall through to the next rule", () => {
-  expect(() => principalOf("a".repeat(60), readPrincipalRules("RULE:(a+)+b/x/,DEFAULT"))).toThrow("takes too long");
+  expect(() => principalOf("a".repeat(60), readPrincipalRules("RULE:(a+)+\\1b/x/,DEFAULT"))).toThrow("takes too long");
 });

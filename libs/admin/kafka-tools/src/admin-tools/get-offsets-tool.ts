@@ -99,7 +99,7 @@ function filterOf(options: Options): (at: TopicPartitionName) => boolean {
   }
   const topic = topicPattern(options.value("topic") ?? ".*");
   const ids = partitionIds(options.value("partitions"));
-  return (at) => topic.test(at.topic) && (ids.size === 0 || ids.has(at.partition));
+  return (at) => topic.matches(at.topic) && (ids.size === 0 || ids.has(at.partition));
 }
 
 function partitionIds(text: string | undefined): Set<number> {
@@ -116,8 +116,8 @@ function ruleOf(rule: string): (at: TopicPartitionName) => boolean {
   if (match === null) throw new ToolError(`Invalid rule specification: ${rule}`);
   const [, topic, only, from, to] = match;
   const pattern = topicPattern(topic || ".*");
-  if (only) return (at) => pattern.test(at.topic) && at.partition === Number(only);
+  if (only) return (at) => pattern.matches(at.topic) && at.partition === Number(only);
   const lower = Number(from || 0);
   const upper = to ? Number(to) : Infinity;
-  return (at) => pattern.test(at.topic) && at.partition >= lower && at.partition < upper;
+  return (at) => pattern.matches(at.topic) && at.partition >= lower && at.partition < upper;
 }

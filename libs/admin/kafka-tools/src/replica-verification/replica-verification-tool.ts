@@ -85,7 +85,7 @@ async function run(tool: ToolRun): Promise<void> {
 async function partitionsToVerify({ options }: ToolRun, admin: Admin): Promise<Partition[]> {
   const pattern = topicPattern(options.required("topics-include"));
   const replicas = (await admin.describeTopics())
-    .filter(({ name }) => pattern.test(name))
+    .filter(({ name }) => pattern.matches(name))
     .flatMap(({ name, partitions }) =>
       partitions.map((at) => ({ topic: name, partition: at.partition, replicas: at.replicas })),
     );

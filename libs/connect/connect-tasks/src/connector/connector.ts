@@ -1,10 +1,11 @@
 // Builds what a connector's configuration describes. Validation and tasks share this code, so that they cannot disagree.
+import { JavaPattern } from "@moldau/base";
 import { type Admin, createAdmin } from "@moldau/client";
 import { ConfigError } from "@moldau/connect";
 import type { ApplyTransform, ConfigDefinition, ConfigOf, Context, Properties } from "@moldau/connect";
 import type { SinkConnector, SourceConnector } from "@moldau/connect";
 import { type CommonConfig, commonDefinition, connectorKeys, sinkKeys, sourceKeys } from "../keys/common-keys";
-import { parseSection, wholePattern } from "../keys/sections";
+import { parseSection } from "../keys/sections";
 import { readTopicGroups, type TopicGroup } from "../source/topic-groups";
 import type { Scope } from "../thread/scope";
 import { type Clients, resolveClients } from "./clients";
@@ -97,7 +98,7 @@ function checkDeadLetters(common: CommonConfig, findings: Findings): void {
 }
 
 export function readsTopic({ topics, "topics.regex": pattern }: CommonConfig, topic: string): boolean {
-  return pattern === "" ? topics.includes(topic) : wholePattern(pattern).test(topic);
+  return pattern === "" ? topics.includes(topic) : new JavaPattern(pattern).matches(topic);
 }
 
 /** The first two messages are Kafka's. */

@@ -1,8 +1,8 @@
 // The keys that the worker reads from every connector. Source: ConnectorConfig, SourceConnectorConfig and SinkConnectorConfig.
-import { topicNameProblem } from "@moldau/base";
+import { checkPattern, topicNameProblem } from "@moldau/base";
 import type { ConfigDefinition, ConfigOf } from "@moldau/connect";
 import type { ConnectorKind, KeyInfo } from "../api";
-import { checkPattern, keysOf } from "./sections";
+import { keysOf } from "./sections";
 
 const [COMMON, ERRORS, EXACTLY_ONCE] = ["Common", "Error Handling", "Exactly Once Support"];
 

@@ -31,16 +31,3 @@ export function parseSection<D extends ConfigDefinition>(
   const values = Object.fromEntries(definitions.map(([name]) => [name, config[full(name)]]));
   return { config: values as ConfigOf<D>, errors, warnings };
 }
-
-export function checkPattern(pattern: string): string | undefined {
-  try {
-    return void new RegExp(pattern);
-  } catch (error) {
-    return `${(error as Error).message}.`;
-  }
-}
-
-/** Java's patterns match a whole name. */
-export function wholePattern(pattern: string): RegExp {
-  return new RegExp(`^(?:${pattern})$`);
-}

@@ -1,7 +1,7 @@
 // The settings of the topics that a source creates (KIP-158).
+import { checkPattern, JavaPattern } from "@moldau/base";
 import { type ConfigDefinition, type Properties, withPrefix } from "@moldau/connect";
 import type { Findings } from "../connector/findings";
-import { checkPattern, wholePattern } from "../keys/sections";
 
 export interface TopicGroup {
   matches(topic: string): boolean;
@@ -47,7 +47,8 @@ export function readTopicGroups(names: readonly string[], properties: Properties
   });
   const defaults = groups.at(-1)!.config;
   return groups.map(({ name, config, configs }) => {
-    const isIn = (list: readonly string[] = [], topic: string) => list.some((each) => wholePattern(each).test(topic));
+    const isIn = (list: readonly string[] = [], topic: string) =>
+      list.some((each) => new JavaPattern(each).matches(topic));
     return {
       matches: (topic) => name === "default" || (isIn(config?.include, topic) && !isIn(config?.exclude, topic)),
       partitions: config?.partitions ?? defaults?.partitions ?? -1,

@@ -1,4 +1,4 @@
-import { ChangeCapture, Filters, type TableId } from "@moldau/connectors-change-capture";
+import { ChangeCapture, includedNames, type TableId } from "@moldau/connectors-change-capture";
 import type { TableDefinition } from "../columns/definition";
 import type { Origin } from "../columns/representations";
 import type { ConnectorContext, Flavor } from "../config";
@@ -31,7 +31,7 @@ export async function createSelection(
     sourceSchema: source.schema,
     namespaceKind: "database",
   });
-  const includesDatabase = (await Filters.load()).included(config, "database");
+  const includesDatabase = includedNames(config, "database");
   const { sourcePartition } = capture;
   return {
     capture,

@@ -3,7 +3,7 @@ import {
   ChangeCapture,
   EVENT_VERSION,
   type EventTime,
-  Filters,
+  includedNames,
   type SnapshotMarker,
   sourceSchema,
   type TableId,
@@ -74,6 +74,6 @@ export async function createCapture({
       sourceSchema: postgresSourceSchema,
       namespaceKind: "schema",
     }),
-    capturesMessage: (await Filters.load()).included(config, "message.prefix"),
+    capturesMessage: includedNames(config, "message.prefix"),
   };
 }

@@ -1,6 +1,7 @@
+import { checkPattern } from "@moldau/base";
 import { cachedBySchema, ConfigError, defineTransform, Schemas, type StructSchema } from "@moldau/connect";
 import { requireStruct, requireStructSchema, structOf, withFields } from "../key-or-value";
-import { cachedByTopic, checkPattern, topicRenamer } from "../patterns";
+import { cachedByTopic, topicRenamer } from "../patterns";
 import { DEBEZIUM_PACKAGE, envelopeOf } from "./envelope";
 
 export const byLogicalTableRouter = defineTransform({

@@ -1,3 +1,4 @@
+import { checkPattern } from "@moldau/base";
 import {
   type ConfigOf,
   DataError,
@@ -10,7 +11,7 @@ import {
   type StructSchema,
 } from "@moldau/connect";
 import { type Datum, requireField, requireStruct, structOf, withFields } from "../key-or-value";
-import { checkPattern, topicRenamer } from "../patterns";
+import { topicRenamer } from "../patterns";
 import { DEBEZIUM_PACKAGE, envelopeOf } from "./envelope";
 import { expandJson } from "./expand-json";
 

@@ -1,7 +1,8 @@
 // Transforms that choose a record's topic or drop it, and the predicates that select records (KIP-585).
+import { checkPattern } from "@moldau/base";
 import { DataError, definePredicate, defineTransform } from "@moldau/connect";
 import { KAFKA_PACKAGE } from "../key-or-value";
-import { checkPattern, topicMatcher, topicRenamer } from "../patterns";
+import { topicMatcher, topicRenamer } from "../patterns";
 import { checkDatePattern, dateFormatter } from "./timestamp-converter";
 
 export const regexRouter = defineTransform({

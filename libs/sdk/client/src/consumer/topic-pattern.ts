@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { JavaPattern, KafkaError } from "@moldau/base";
 import { KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
 
@@ -8,7 +8,7 @@ const AGE_MS_PER_TOPIC = 5;
 
 /** The topics whose whole names match a regular expression, for groups in which the members find them. Internal ones never do. */
 export class TopicPattern {
-  private readonly expression: RegExp;
+  private readonly expression: JavaPattern;
   private askedMs = 0;
   private ageMs = 0;
 
@@ -18,9 +18,12 @@ export class TopicPattern {
     pattern: string,
   ) {
     try {
-      this.expression = new RegExp(`^(?:${pattern})$`, "u");
+      this.expression = new JavaPattern(pattern);
     } catch (error) {
-      throw new KafkaClientError(`subscribe: ${(error as Error).message}`, KafkaError.INVALID_REGULAR_EXPRESSION);
+      throw new KafkaClientError(
+        `subscribe: Invalid regular expression ${pattern}: ${(error as Error).message}`,
+        KafkaError.INVALID_REGULAR_EXPRESSION,
+      );
     }
   }
 
@@ -29,7 +32,9 @@ export class TopicPattern {
     this.askedMs = performance.now();
     this.ageMs = Math.max(AGE_MS_MIN, AGE_MS_PER_TOPIC * topics.length);
     return topics
-      .filter(({ name, isInternal, errorCode }) => errorCode === 0 && !isInternal && this.expression.test(name ?? ""))
+      .filter(
+        ({ name, isInternal, errorCode }) => errorCode === 0 && !isInternal && this.expression.matches(name ?? ""),
+      )
       .map(({ name }) => name!)
       .sort();
   }

@@ -1,4 +1,4 @@
-// The syntax of java.util.regex.Pattern.
+// The syntax of java.util.regex.Pattern, and RE2's `(?P<name>…)` and `[[:alpha:]]`, which connectors have always accepted.
 import {
   type CharacterSet,
   type Flags,
@@ -23,7 +23,9 @@ export type Node =
   | { kind: "anchor"; anchor: Anchor; flags: Flags };
 
 export interface Pattern {
+  readonly source: string;
   readonly root: Node;
+  readonly hasReferences: boolean;
   readonly groupCount: number;
   readonly groupNames: ReadonlyMap<string, number>;
 }
@@ -39,10 +41,11 @@ export function parsePattern(source: string): Pattern {
     quoted === undefined ? escape : Array.from(quoted, (each) => `\\x{${each.codePointAt(0)!.toString(16)}}`).join(""),
   );
   try {
-    return new Parser(unquoted, true).parse();
+    return new Parser(unquoted, true).parse(source);
   } catch (error) {
     // Earlier releases accepted `[^[]`, which for Java is an unclosed class.
-    if (error instanceof PatternError && error.message === UNCLOSED_CLASS) return new Parser(unquoted, false).parse();
+    if (error instanceof PatternError && error.message === UNCLOSED_CLASS)
+      return new Parser(unquoted, false).parse(source);
     throw error;
   }
 }
@@ -61,10 +64,11 @@ class Parser {
     private readonly nestsClasses: boolean,
   ) {}
 
-  parse(): Pattern {
+  parse(source: string): Pattern {
     const root = this.choice();
     if (this.rest !== "") throw new PatternError("a ) has no (");
-    return { root, groupCount: this.groupCount, groupNames: this.groupNames };
+    const hasReferences = /\\[1-9k]/.test(source);
+    return { source, root, hasReferences, groupCount: this.groupCount, groupNames: this.groupNames };
   }
 
   /** Consumes what `pattern` matches at the current position. */
@@ -158,7 +162,7 @@ class Parser {
     if (this.take(/^\?>/)) return (node) => ({ kind: "atomic", node });
     const look = this.take(/^\?(<?)([=!])/);
     if (look) return (node) => ({ kind: "look", node, isBehind: look[1] === "<", isNegative: look[2] === "!" });
-    const name = this.take(/^\?<([\p{L}_][\p{L}\w]*)>/u)?.[1];
+    const name = this.take(/^\?P?<([\p{L}_][\p{L}\w]*)>/u)?.[1];
     if (name === undefined && this.rest.startsWith("?")) {
       throw new PatternError(`the group (${this.rest.slice(0, 3)}… is not supported`);
     }
@@ -224,13 +228,20 @@ class Parser {
     // A ] that comes first is an ordinary character.
     for (let isFirst = true; isFirst || !this.token(/^\]/); isFirst = false) {
       if (this.token(/^&&/)) operands.push([]);
-      else operands.at(-1)!.push(this.nestsClasses && this.take(/^\[/) ? this.characterClass() : this.classItem());
+      else operands.at(-1)!.push(this.classItem());
     }
     const unions = operands.filter((sets) => sets.length > 0);
     return (character) => unions.every((sets) => sets.some((set) => set(character))) !== isNegated;
   }
 
   private classItem(): CharacterSet {
+    const [whole = "", negation, name] = /^\[:(\^?)([a-z]+):\]/.exec(this.rest) ?? [];
+    const posix = name && property(name === "ascii" ? "ASCII" : name, this.flags);
+    if (posix) {
+      this.rest = this.rest.slice(whole.length);
+      return negation ? not(posix) : posix;
+    }
+    if (this.nestsClasses && this.take(/^\[/)) return this.characterClass();
     const first = this.classCharacter();
     if (typeof first !== "string") return first;
     if (!this.token(/^-(?![[\]])/)) return single(first, this.flags);

@@ -3,7 +3,7 @@
 import { type Flags, folded, lineTerminators, predefined } from "./character-sets";
 import { type Anchor, type Node, type Pattern, PatternError } from "./parse-pattern";
 
-/** Bounds the time that one client's name can take. Usual rules need a few hundred steps. */
+/** Bounds the time that one name can take. Usual patterns need a few hundred steps. */
 const STEPS_MAX = 1_000_000;
 
 /** Matches the rest of the pattern from a position on. */
@@ -29,8 +29,8 @@ export class Matcher {
     return this.matchAt(0, (end) => end === this.text.length);
   }
 
-  /** Replaces each match, also an empty one at the end. `replace` gets the text of a group by its number. */
-  replaceAll(replace: (group: (index: number) => string) => string): string {
+  /** Replaces the first match or all of them, also an empty one at the end. `replace` gets the text of a group by its number. */
+  replace(all: boolean, replace: (group: (index: number) => string) => string): string {
     let result = "";
     for (let start = 0; start <= this.text.length;) {
       let end = start;
@@ -39,6 +39,7 @@ export class Matcher {
         result +=
           this.text.slice(this.previousEnd, start).join("") + replace((index) => this.captured(index)?.join("") ?? "");
         this.previousEnd = end;
+        if (!all) break;
       }
       start = Math.max(end, start + 1);
     }
@@ -60,7 +61,7 @@ export class Matcher {
   }
 
   private match(node: Node, at: number, next: Next): boolean {
-    if (++this.steps > STEPS_MAX) throw new PatternError("matching it takes too long");
+    if (++this.steps > STEPS_MAX) throw new PatternError(`matching ${this.pattern.source} takes too long`);
     switch (node.kind) {
       case "set":
         return at < this.text.length && node.set(this.text[at]!) && next(at + 1);
@@ -113,11 +114,18 @@ export class Matcher {
     return false;
   }
 
-  /** An iteration that consumes nothing is the last one. */
-  private repeat(node: Repeat, count: number, at: number, next: Next): boolean {
+  /**
+   * An iteration that consumes nothing is the last one. As Java does, an unbounded loop tries each position only once, unless a
+   * back reference makes the result depend on the way there. `(a+)+b` would otherwise take exponential time.
+   */
+  private repeat(node: Repeat, count: number, at: number, next: Next, tried = new Set<number>()): boolean {
+    if (count >= node.min && node.max === Infinity && !this.pattern.hasReferences) {
+      if (tried.has(at)) return false;
+      tried.add(at);
+    }
     const again = () =>
       count < node.max &&
-      this.match(node.node, at, (end) => (end === at ? next(end) : this.repeat(node, count + 1, end, next)));
+      this.match(node.node, at, (end) => (end === at ? next(end) : this.repeat(node, count + 1, end, next, tried)));
     if (count < node.min) return again();
     return node.mode === "lazy" ? next(at) || again() : again() || next(at);
   }

@@ -71,7 +71,7 @@ const named: Readonly<Record<string, RegExp>> = {
   alphabetic: /\p{Alphabetic}/u,
   assigned: /\P{Cn}/u,
   control: /\p{Cc}/u,
-  hexdigit: posix["xdigit"]![1],
+  hexdigit: /[\p{Nd}\p{Hex_Digit}]/u,
   ideographic: /\p{Ideographic}/u,
   letter: /\p{L}/u,
   lowercase: /\p{Lowercase}/u,
