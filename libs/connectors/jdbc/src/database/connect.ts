@@ -1,5 +1,5 @@
-import { readFile } from "node:fs/promises";
 import { ConfigError, type ConfigOf, type Context, errorKindOf } from "@moldau/connect";
+import { databaseTls } from "@moldau/connectors-kit";
 import { zoneOf } from "@moldau/rows";
 import type { Database } from "./database";
 import { parseJdbcUrl } from "./jdbc-url";
@@ -58,21 +58,11 @@ export async function connect({ config, access, signal, log }: ConnectionContext
   for (const name of url.unusedParameters) log.warn(`The parameter ${name} of connection.url has no effect in Moldau.`);
   const user = config["connection.user"] || url.user;
   if (!user) throw new ConfigError("Set connection.user.", { key: "connection.user" });
-  const read = async (path: string | undefined): Promise<string | undefined> =>
-    path &&
-    readFile(await access.path(path), "utf8").catch((error: NodeJS.ErrnoException) => {
-      throw new ConfigError(`${path} cannot be read (${error.code}).`, { key: "connection.url" });
-    });
-  const pem = {
-    ca: await read(url.tlsFiles.ca),
-    cert: await read(url.tlsFiles.cert),
-    key: await read(url.tlsFiles.key),
-  };
   const login: Login = {
     ...url,
     user,
     password: config["connection.password"] ?? url.password ?? "",
-    pem,
+    tls: await databaseTls(access, url.tlsMode, url.tlsFiles),
     access,
     signal,
   };

@@ -17,7 +17,11 @@ it.each([
   ["jdbc:mysql://db/shop?sslMode=VERIFY_IDENTITY", { tlsMode: "verify-full" }],
   [
     "jdbc:mariadb://db/shop?useSsl=true&serverSslCert=ca.pem",
-    { dialect: "mysql", tlsMode: "verify-full", tlsFiles: { ca: "ca.pem" } },
+    { dialect: "mysql", tlsMode: "verify-full", tlsFiles: { trustStore: { path: "ca.pem" } } },
+  ],
+  [
+    "jdbc:mysql://db/shop?clientCertificateKeyStoreUrl=file:own.jks&clientCertificateKeyStorePassword=p",
+    { tlsFiles: { keyStore: { path: "own.jks", password: "p" } }, unusedParameters: [] },
   ],
 ])("parses %s", (url, expected) => {
   expect(parseJdbcUrl(url)).toMatchObject(expected);
@@ -27,7 +31,7 @@ it.each([
   ["jdbc:oracle:thin:a/secret@db", "must start with"],
   ["jdbc:postgresql://a:1,b:2/shop?password=secret", "one host"],
   ["jdbc:mysql://db?password=secret", "must name a database"],
-  ["jdbc:mysql://db/shop?trustCertificateKeyStorePassword=secret", "not supported"],
+  ["jdbc:mysql://db/shop?sslfactoryarg=secret", "not supported"],
   ["jdbc:postgresql://db/shop?options=-c%20search_path=other&password=secret", "would change the data"],
   ["jdbc:mysql://db/shop?serverTimezone=Asia/Shanghai", "Set db.timezone"],
 ])("rejects %s without repeating the password", (url, message) => {

@@ -1,7 +1,7 @@
 // JDBC URLs, with the parameters of pgJDBC, Connector/J and MariaDB Connector/J.
+import { fileURLToPath } from "node:url";
 import { ConfigError } from "@moldau/connect";
-
-export type TlsMode = "disable" | "prefer" | "require" | "verify-ca" | "verify-full";
+import { type TlsFiles, type TlsMode, tlsModeNamed } from "@moldau/connectors-kit";
 
 export interface JdbcUrl {
   readonly dialect: "postgresql" | "mysql";
@@ -13,24 +13,9 @@ export interface JdbcUrl {
   readonly currentSchema: string | undefined;
   readonly allowPublicKeyRetrieval: boolean;
   readonly tlsMode: TlsMode;
-  readonly tlsFiles: Readonly<Record<"ca" | "cert" | "key", string | undefined>>;
+  readonly tlsFiles: TlsFiles;
   readonly unusedParameters: readonly string[];
 }
-
-const TLS_MODES = new Map<string, TlsMode>([
-  ["disable", "disable"],
-  ["disabled", "disable"],
-  ["allow", "prefer"],
-  ["prefer", "prefer"],
-  ["preferred", "prefer"],
-  ["require", "require"],
-  ["required", "require"],
-  ["trust", "require"],
-  ["verify-ca", "verify-ca"],
-  ["verify_ca", "verify-ca"],
-  ["verify-full", "verify-full"],
-  ["verify_identity", "verify-full"],
-]);
 
 /** No message repeats the URL, which may contain a password. @throws ConfigError */
 export function parseJdbcUrl(text: string): JdbcUrl {
@@ -63,15 +48,13 @@ export function parseJdbcUrl(text: string): JdbcUrl {
     currentSchema: dialect === "postgresql" ? take("currentschema") : undefined,
     allowPublicKeyRetrieval: take("allowpublickeyretrieval") === "true",
     tlsMode,
-    tlsFiles: { ca: take("sslrootcert") ?? take("serversslcert"), cert: take("sslcert"), key: take("sslkey") },
+    tlsFiles: tlsFilesOf(take),
   } as const;
 
   const unusedParameters = [...parameters.values()].map(({ name }) => name);
   const ofTls = unusedParameters.find((name) => /ssl|keystore|truststore/i.test(name));
   if (ofTls)
-    throw invalid(
-      `has ${ofTls}, which is not supported. Use sslmode, and PEM files in sslrootcert, sslcert and sslkey.`,
-    );
+    throw invalid(`has ${ofTls}, which is not supported. Use sslmode, sslrootcert, sslcert, sslkey and sslpassword.`);
   for (const [key, { name, value }] of parameters) {
     if (/^(options|sessionvariables|initsql)$/.test(key)) {
       throw invalid(
@@ -95,9 +78,31 @@ function tlsModeOf(scheme: string, take: (name: string) => string | undefined): 
     "requiressl",
     "verifyservercertificate",
   ].map((name) => take(name)?.toLowerCase());
-  if (mode !== undefined) return TLS_MODES.get(mode);
+  if (mode !== undefined) return tlsModeNamed(mode);
   if (ssl === "true" || ssl === "" || (scheme === "mariadb" && useSsl === "true")) return "verify-full";
   if (useSsl === "false") return "disable";
   if (verify === "true") return "verify-ca";
   return requireSsl === "true" ? "require" : "prefer";
+}
+
+function tlsFilesOf(take: (name: string) => string | undefined): TlsFiles {
+  const first = (...names: string[]) => names.map(take).find((value) => value !== undefined);
+  const file = (place: string | undefined, password?: string) => {
+    const path = place?.startsWith("file:/") ? fileURLToPath(place) : place?.replace(/^file:/, "");
+    return { key: "connection.url", path, password };
+  };
+  // A store's content tells its type.
+  first("trustcertificatekeystoretype", "clientcertificatekeystoretype", "truststoretype", "keystoretype");
+  return {
+    trustStore: file(
+      first("sslrootcert", "serversslcert", "trustcertificatekeystoreurl", "truststore"),
+      first("trustcertificatekeystorepassword", "truststorepassword"),
+    ),
+    keyStore: file(
+      first("clientcertificatekeystoreurl", "keystore"),
+      first("clientcertificatekeystorepassword", "keystorepassword"),
+    ),
+    certificate: file(take("sslcert")),
+    privateKey: file(take("sslkey"), take("sslpassword")),
+  };
 }

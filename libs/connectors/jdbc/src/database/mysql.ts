@@ -3,7 +3,7 @@ import { ConfigError, DataError, errorKindOf, RetriableError } from "@moldau/con
 import { checkedSocket } from "@moldau/connectors-kit";
 import mysql from "mysql2";
 import type { Cell, Column, ColumnType, Database, Rows, TableName } from "./database";
-import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login, verifiesCertificate } from "./login";
+import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login } from "./login";
 import { columnOfField, typeNameOf, typeOfName } from "./mysql-types";
 
 /**
@@ -21,11 +21,6 @@ const OUTAGES = new Set([3, 1021, 1030, 1040, 1053, 1114, 1180, 1203, 1205, 1213
 
 export async function connectMysql(login: Login, usesTls = login.tlsMode !== "disable"): Promise<Database> {
   const { host, port, database, user, password, tlsMode, allowPublicKeyRetrieval } = login;
-  const ssl = {
-    ...login.pem,
-    rejectUnauthorized: verifiesCertificate(login),
-    verifyIdentity: tlsMode === "verify-full",
-  };
   const client = mysql.createConnection({
     stream: checkedSocket(login.access, login).connect().setNoDelay().setKeepAlive(true, KEEP_ALIVE_MS),
     host,
@@ -34,7 +29,7 @@ export async function connectMysql(login: Login, usesTls = login.tlsMode !== "di
     user,
     password,
     allowPublicKeyRetrieval,
-    ...(usesTls && { ssl }),
+    ...(usesTls && { ssl: login.tls }),
     flags: ["-LOCAL_FILES"],
     connectTimeout: CONNECT_TIMEOUT_MS,
     maxPreparedStatements: 8,

@@ -10,7 +10,7 @@ import {
   type Rows,
   type TableName,
 } from "./database";
-import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login, verifiesCertificate } from "./login";
+import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login } from "./login";
 
 const NAME_BYTES_MAX = 63;
 
@@ -48,11 +48,7 @@ export async function connectPostgresql(login: Login, usesTls = login.tlsMode !=
     user,
     // With a string that is empty, the driver would read the worker's PGPASSWORD and .pgpass.
     password: () => password,
-    ssl: usesTls && {
-      ...login.pem,
-      rejectUnauthorized: verifiesCertificate(login),
-      ...(tlsMode !== "verify-full" && { checkServerIdentity: () => undefined }),
-    },
+    ssl: usesTls && login.tls,
     application_name: "moldau-connect",
     connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
     keepAlive: true,
