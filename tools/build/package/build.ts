@@ -3,7 +3,7 @@ import { build, type BuildOptions, type Metafile, type Plugin } from "esbuild";
 import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import consoleBundles from "../workspace/console-bundles.json";
-import { folders as lateFolders } from "../workspace/late-bundles.json";
+import { folders as lateFolders, threads } from "../workspace/late-bundles.json";
 import {
   type Bundled,
   bundled,
@@ -156,9 +156,7 @@ async function main(): Promise<void> {
       {
         ...Object.fromEntries(programs.map((name) => [name, `apps/${name}/src/main.ts`])),
         "zstd-binary": "libs/drivers/compression/src/zstd-binary.mjs",
-        "schema-validator": "libs/drivers/schema-validation/src/thread/main.ts",
-        "object-store-thread": "libs/roles/broker/src/tiering/store-thread.ts",
-        "connect-thread": "libs/connect/connect-tasks/src/thread/main.ts",
+        ...Object.fromEntries(Object.entries(threads).map(([name, { source }]) => [name, source])),
       },
       ".cjs",
     ),

@@ -8,7 +8,6 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { bundleConnectThread } from "./bundle-connect-thread.cjs";
 import { longSpecs } from "./long-specs.mjs";
 import { rooms } from "./packages.mjs";
 
@@ -110,21 +109,20 @@ export function ensureBuilt() {
     absWorkingDir: root,
     outdir: "libs/services/console/dist/console",
   });
-  const { folders } = read("late-bundles.json");
+  const { folders, threads } = read("late-bundles.json");
   const late = Object.keys(folders);
   const lateBundleOf = (name) => `${folders[name]}/dist/${name}.cjs`;
   const toLate = Object.fromEntries(late.map((name) => [`@moldau/${name}`, `../../../${lateBundleOf(name)}`]));
-  const threadsOf = (app) => [
-    ["libs/drivers/schema-validation/src/thread/main.ts", `apps/${app}/dist/schema-validator.cjs`],
-    ["libs/roles/broker/src/tiering/store-thread.ts", `apps/${app}/dist/object-store-thread.cjs`],
-  ];
+  const threadBundles = Object.entries(threads).flatMap(([name, { source, startedBy }]) =>
+    startedBy.map((folder) => [source, `${folder}/dist/${name}.cjs`]),
+  );
   // The testkit's child processes need the files beside the standalone program.
   const testkit = ["libs/testing/testkit/src/index.ts", "apps/standalone/dist/testkit.cjs"];
   // Bundles of one build share the parsing of their sources.
   const builds = [
     [late.map((name) => [`${folders[name]}/src/index.ts`, lateBundleOf(name)])],
     [[...programs.map((app) => [`apps/${app}/src/main.ts`, relative(root, bundleOf(app))]), testkit], toLate],
-    [["standalone", "broker"].flatMap(threadsOf)],
+    [threadBundles],
   ];
   for (const [bundles, alias] of builds) {
     buildSync({
@@ -143,7 +141,6 @@ export function ensureBuilt() {
       logLevel: "warning",
     });
   }
-  bundleConnectThread();
   mkdirSync(dirname(stamp), { recursive: true });
   writeFileSync(stamp, "");
 }

@@ -1,4 +1,5 @@
 import type { Config } from "@moldau/config";
+import type { ThreadProgram } from "@moldau/threads";
 import type { ObjectStore } from "./object-store";
 import { ObjectStoreError } from "./object-store-error";
 import { directoryOf, openObjectStore } from "./open-object-store";
@@ -8,8 +9,8 @@ import { type ThreadedStore, threadedStore } from "./thread/threaded-store";
 
 export interface RemoteStorageOptions {
   onRequest?: RequestListener;
-  /** The file of a program that calls `serveStore`. With it, the result is a `ThreadedStore`. */
-  threadProgram?: string;
+  /** A program that calls `serveStore`. With it, the result is a `ThreadedStore`. */
+  threadProgram?: ThreadProgram;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { join } from "node:path";
-import { Worker } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
 import { KafkaError, timerMs } from "@moldau/base";
+import { startThread } from "@moldau/threads";
 import type { BatchToCheck, Findings, Job, Reply } from "./messages";
 
 const HEAP_MB_MAX = 1024;
@@ -78,13 +79,7 @@ export class ValidatorThread {
   }
 }
 
-/** The thread's program is a bundle beside the broker's. Tests, which run from the sources, compile it as it loads. */
 function startWorker(): Worker {
-  const resourceLimits = { maxOldGenerationSizeMb: HEAP_MB_MAX };
-  return __filename.endsWith(".ts")
-    ? new Worker(join(__dirname, "thread/main.ts"), {
-        resourceLimits,
-        execArgv: ["--conditions=@moldau/source", "--require=tsx/cjs"],
-      })
-    : new Worker(join(__dirname, "schema-validator.cjs"), { resourceLimits, execArgv: [] });
+  const program = { bundle: "schema-validator", source: join(__dirname, "thread/main.ts") };
+  return startThread(program, { resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX } });
 }

@@ -1,6 +1,6 @@
-import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { Worker } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
+import { startThread } from "@moldau/threads";
 import type { FromThread, Job, JobEvent, JobName, Outcome, Request, ResultOf, ThreadData, ToThread } from "../messages";
 import { applyHeapLimit } from "./heap-limit";
 
@@ -16,8 +16,6 @@ export interface ThreadOptions {
 
 /** Smaller than V8's default, which would double the memory of a busy task. */
 const YOUNG_GENERATION_MB = 24;
-
-let program: string | undefined;
 
 /** A thread that runs plug-in code, as the main thread sees it. */
 export class Thread {
@@ -89,12 +87,6 @@ export function outOfMemory(limitMb: number): string {
 
 function startWorker(workerData: ThreadData, limitMb: number): Worker {
   const resourceLimits = { maxOldGenerationSizeMb: limitMb, maxYoungGenerationSizeMb: YOUNG_GENERATION_MB };
-  return new Worker((program ??= findProgram()), { workerData, resourceLimits, execArgv: [] });
-}
-
-/** The thread's program is a bundle beside the worker's. A test that runs from the sources builds it first. */
-function findProgram(): string {
-  if (!__filename.endsWith(".ts")) return join(__dirname, "connect-thread.cjs");
-  const build = join(__dirname, "../../../../../tools/build/workspace/bundle-connect-thread.cjs");
-  return execFileSync(process.execPath, [build], { encoding: "utf8" });
+  const program = { bundle: "connect-thread", source: join(__dirname, "../thread/main.ts") };
+  return startThread(program, { workerData, resourceLimits });
 }

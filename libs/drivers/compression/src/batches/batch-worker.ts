@@ -1,5 +1,6 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
-import { Worker } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
+import { startThread } from "@moldau/threads";
 import { CompressionError } from "../compression-error";
 import { workerSource } from "./worker-source";
 import type { Work, WorkReply } from "./worker-main";
@@ -52,7 +53,7 @@ class BatchWorker {
 
   #start(): Worker {
     // Programs are bundled into one file each, so there is no file from which a worker could start.
-    const worker = new Worker(workerSource, { eval: true, execArgv: [], workerData: { file: __filename } });
+    const worker = startThread({ code: workerSource }, { workerData: { file: __filename } });
     let failure: Error | undefined;
     worker.on("message", (reply: WorkReply) => {
       const job = this.#current!;

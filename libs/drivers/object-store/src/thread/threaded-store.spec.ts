@@ -19,7 +19,7 @@ let other: ObjectStore;
 beforeAll(async () => {
   mock = await startMockS3();
   const options = { endpoint: mock.url, env: MADE_UP_KEYS, partBytes };
-  const program = join(__dirname, "../testing/summing-thread.ts");
+  const program = { bundle: "summing-thread", source: join(__dirname, "../testing/summing-thread.ts") };
   store = threadedStore({ program, location: "s3://bucket/a&b", options }, (request) => requests.push(request));
   other = await mock.open({ partBytes });
 });

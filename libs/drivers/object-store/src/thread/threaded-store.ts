@@ -1,13 +1,14 @@
-import { Worker } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
 import { FileRange, type Piece } from "@moldau/base";
+import { startThread, type ThreadProgram } from "@moldau/threads";
 import type { CallOptions, ObjectEntry, ObjectStore, ReadOptions } from "../object-store";
 import type { RequestListener, StoreRequest } from "../requests";
 import type { S3Options } from "../s3/s3-options";
 import { asBuffer, Channel, copyOf } from "./channel";
 
 export interface ThreadSettings {
-  /** The file of a program that calls `serveStore`. */
-  program: string;
+  /** A program that calls `serveStore`. */
+  program: ThreadProgram;
   location: string;
   /** Without functions, which cannot be sent to a thread. */
   options: S3Options;
@@ -39,7 +40,7 @@ export function threadedStore(settings: ThreadSettings, onRequest?: RequestListe
 
   function channel(): Channel {
     if (thread && !thread.channel.hasEnded) return thread.channel;
-    const worker = startWorker(settings);
+    const worker = startThread(settings.program, { workerData: settings });
     const started = new Channel(worker, (method, [argument, memory]) => {
       if (method === "request") return onRequest?.(argument as StoreRequest);
       // Without this error, the thread would complete a cancelled upload with a part of its body.
@@ -133,11 +134,4 @@ function packed(piece: Piece, offered: ArrayBuffer): { piece: Piece; memory: Arr
   const copy = new Uint8Array(memory, 0, piece.length);
   copy.set(piece);
   return { piece: copy, memory };
-}
-
-/** Tests run from the sources, and compile the program as it loads. */
-function startWorker(workerData: ThreadSettings): Worker {
-  const { program } = workerData;
-  const execArgv = program.endsWith(".ts") ? ["--conditions=@moldau/source", "--require=tsx/cjs"] : [];
-  return new Worker(program, { workerData, execArgv });
 }

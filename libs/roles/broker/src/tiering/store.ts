@@ -17,8 +17,7 @@ export const openConfiguredStore: StoreOpener = async ({ config }, onRequest) =>
     throw new Error("this broker has no remote storage; set remote.log.storage.system.enable=true and restart it");
   }
   const { openRemoteStorage, enforcesConditions } = await import("@moldau/object-store");
-  // The thread's program is a bundle beside the broker's, except in tests that run from the sources.
-  const threadProgram = join(__dirname, __filename.endsWith(".ts") ? "store-thread.ts" : "object-store-thread.cjs");
+  const threadProgram = { bundle: "object-store-thread", source: join(__dirname, "store-thread.ts") };
   const objects = await openRemoteStorage(config, { onRequest, threadProgram });
   return { objects, enforcesConditions: (options) => enforcesConditions(objects, options) };
 };

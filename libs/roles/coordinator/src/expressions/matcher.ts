@@ -1,5 +1,6 @@
 import { createRequire } from "node:module";
-import { Worker } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
+import { startThread } from "@moldau/threads";
 import { type MatcherAnswer, type MatcherLimits, matcherProgram, type MatcherRequest } from "./matcher-program";
 
 export type Matched = { readonly names: readonly string[] } | { readonly refused: string };
@@ -67,13 +68,10 @@ export class Matcher {
   private start(): Worker {
     const re2js = createRequire(__filename).resolve("re2js");
     const limits = { ...defaultLimits, ...this.limits };
-    const worker = new Worker(matcherProgram, {
-      eval: true,
-      workerData: { re2js, limits },
-      // The thread does not need options of this process, such as a TypeScript loader, and they cost time.
-      execArgv: [],
-      resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
-    });
+    const worker = startThread(
+      { code: matcherProgram },
+      { workerData: { re2js, limits }, resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX } },
+    );
     worker.on("message", (answer: MatcherAnswer) => {
       if ("source" in answer) return this.listener?.onChange(answer);
       const { id, ...matched } = answer;

@@ -1,0 +1,29 @@
+// Bundles a thread's program, once for each process, and runs it.
+const { mkdirSync, renameSync, statSync, writeFileSync } = require("node:fs");
+const { dirname, join } = require("node:path");
+const { threadId } = require("node:worker_threads");
+const { dependencies, devDependencies } = require("../../../package.json");
+
+const [name, source] = process.argv.slice(-2);
+const bundle = join(__dirname, "dist", `${name}.cjs`);
+const builtMs = statSync(bundle, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+
+if (builtMs < Date.now() - 1000 * process.uptime()) {
+  // esbuild would otherwise leave a thread and a process behind.
+  process.env.ESBUILD_WORKER_THREADS = "0";
+  const { outputFiles } = require("esbuild").buildSync({
+    entryPoints: [source],
+    write: false,
+    bundle: true,
+    platform: "node",
+    target: "node20",
+    conditions: ["@moldau/source"],
+    external: [...Object.keys({ ...dependencies, ...devDependencies }), "*/zstd-binary.mjs"],
+  });
+  // Other threads may be loading the bundle, so it is replaced in one step.
+  const draft = `${bundle}.${process.pid}.${threadId}`;
+  mkdirSync(dirname(bundle), { recursive: true });
+  writeFileSync(draft, outputFiles[0].contents);
+  renameSync(draft, bundle);
+}
+require(bundle);
