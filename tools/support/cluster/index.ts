@@ -1,4 +1,3 @@
 export { eventually, freePort, freePorts, until } from "@moldau/e2e-support";
-export * from "./checks";
 export { type LocalCluster, type LocalClusterOptions, startLocalCluster } from "./local-cluster";
 export { bundleOf, launcher, Program } from "./program";

@@ -8,8 +8,9 @@ import {
   startLocalCluster,
 } from "../../support/cluster";
 import { hasMinio, MinioServer } from "../../support/minio/minio-server";
+import { describeUnless } from "../../support/suites";
 
-export const isBrief = process.argv.includes("--brief");
+export { isBrief } from "../../support/suites";
 export const TIERED = { "remote.storage.enable": "true" };
 
 /** A prefix of MinIO's bucket, or the URL of a directory. */
@@ -68,7 +69,17 @@ export class Bucket {
   }
 }
 
-/** Runs a suite with a new MinIO, and ends the process. */
+/** Declares tests that share a new MinIO. */
+export function describeWithMinio(name: string, declare: (minio: () => MinioServer) => void): void {
+  describeUnless(!hasMinio() && "minio is not on PATH")(name, () => {
+    let minio: MinioServer;
+    beforeAll(async () => (minio = await MinioServer.start()));
+    afterAll(() => minio.stop());
+    declare(() => minio);
+  });
+}
+
+/** Runs a program with a new MinIO, and ends the process. */
 export function withMinio(suite: (minio: MinioServer) => Promise<void>): void {
   if (!hasMinio()) return console.log("SKIPPED: minio is not on PATH.");
   MinioServer.start()

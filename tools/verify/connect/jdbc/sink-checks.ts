@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { SeededRandom } from "@moldau/base";
 import { ConfigError, Decimal, type Schema, Schemas, testSink, type Value } from "@moldau/connect";
 import { debeziumSink, jdbcSink } from "@moldau/connectors-jdbc";
-import type { Checks } from "../../../support/cluster";
+import type { Checks } from "../../../support/suites";
 import { keySchema, recordOf, rowsOf, type Subject } from "./subject";
 
 const upserts = {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Decimal, type StoredOffset, type Struct, type StructSchema, testSource } from "@moldau/connect";
 import { jdbcSource } from "@moldau/connectors-jdbc";
-import type { Checks } from "../../../support/cluster";
+import type { Checks } from "../../../support/suites";
 import type { Subject } from "./subject";
 
 const open = (db: Subject, config: Record<string, string | number>, offsets?: StoredOffset[]) =>

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type LocalCluster, startLocalCluster, until } from "../../../support/cluster";
 import { compareEvents } from "../../../support/connect/compare-events";
 import type { ConnectApi } from "../../../support/connect/connect-api";
-import { debeziumVersion, prepareJavaWorker, startJavaWorker } from "../../../support/connect/java-worker";
+import { debeziumVersion, startJavaWorker } from "../../../support/connect/java-worker";
 import { startMoldauWorker } from "../../../support/connect/moldau-worker";
 import type { PostgresServer } from "../../../support/connect/postgres-server";
 import { type Check, followTopic, prepare, routeTo, type TopicEvent } from "./setup";
@@ -137,8 +137,6 @@ async function handOver({ server, cluster, apis }: Bench): Promise<void> {
 }
 
 async function compare(server: PostgresServer): Promise<string> {
-  const missing = prepareJavaWorker({ debezium: true });
-  if (missing) return `SKIPPED: ${missing}`;
   const cluster = await startLocalCluster();
   const start = (group: string) => ({
     bootstrap: cluster.bootstrap.join(),

@@ -1,6 +1,6 @@
 // The clusters on which the suites run SQL servers.
 import { join } from "node:path";
-import { prepareReference, ReferenceCluster } from "../../../support/apache-kafka/reference.mjs";
+import { ReferenceCluster } from "../../../support/apache-kafka/reference.mjs";
 import { startLocalCluster } from "../../../support/cluster";
 
 export const clusterKinds = ["one-process", "split", "apache-kafka"] as const;
@@ -18,14 +18,12 @@ const config = {
   "transaction.state.log.num.partitions": 2,
 };
 
-/** Resolves with the reason instead, if Apache Kafka is not available. */
-export async function startCluster(kind: ClusterKind, folder: string): Promise<Cluster | string> {
+/** For Apache Kafka, `prepareReference` must have succeeded. */
+export async function startCluster(kind: ClusterKind, folder: string): Promise<Cluster> {
   if (kind !== "apache-kafka") {
     const args = ["--no-sql", "--no-rest", "--no-registry", ...(kind === "split" ? ["--split"] : [])];
     return startLocalCluster({ args, config });
   }
-  const missing = prepareReference(console.log);
-  if (missing !== undefined) return missing;
   const unreplicated = {
     "offsets.topic.replication.factor": 1,
     "transaction.state.log.replication.factor": 1,

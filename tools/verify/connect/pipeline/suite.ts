@@ -1,10 +1,10 @@
 // A table goes from PostgreSQL through a topic into MySQL, S3 and OpenSearch while processes are killed. See README.md.
-import "../../../build/workspace/no-cloud-credentials.cjs";
 import assert from "node:assert/strict";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { type Admin, createAdmin } from "@moldau/client";
-import { runChecks, until } from "../../../support/cluster";
+import { until } from "../../../support/cluster";
+import { checkEach, describeUnless } from "../../../support/suites";
 import { accountsTable, assertSameRows, LAST_ID, liveChanges, sourceRows, updateWhere } from "./accounts";
 import { connectorsOf, PARTITIONS, SINKS, SOURCE, TOPIC } from "./connectors";
 import { partitions, readBucket, readMysql, readSearch, readTopic } from "./copies";
@@ -84,7 +84,7 @@ async function untilCommitted(admin: Admin, sink: string, ends: readonly number[
   report(`${sink} has caught up`);
 }
 
-async function run(servers: Servers, admin: Admin, plan: Plan): Promise<void> {
+async function run(servers: Servers, admin: Admin, plan: Plan) {
   await servers.postgres.query(accountsTable(plan.rows));
   await admin.createTopic({ name: TOPIC, partitions: PARTITIONS });
   report(`the table has ${plan.rows} rows`);
@@ -97,16 +97,36 @@ async function run(servers: Servers, admin: Admin, plan: Plan): Promise<void> {
   report(`the topic has the events ${JSON.stringify(log.counts)}`);
   const source = await sourceRows(servers.postgres);
   await Promise.all(SINKS.map((sink) => untilCommitted(admin, sink, ends)));
+  return { source, log };
+}
 
-  await runChecks(
+const options = { brief: { type: "boolean" }, only: { type: "string" }, rows: { type: "string" } } as const;
+const { values } = parseArgs({ options });
+const plan = values.brief ? BRIEF : FULL;
+const rows = Number(values.rows ?? plan.rows);
+assert.ok(Number.isInteger(rows) && rows >= BRIEF.rows, `--rows takes a whole number of at least ${BRIEF.rows}.`);
+const missing = missingProgram();
+
+describeUnless(missing && `${missing} is not on PATH`)("after the kills", () => {
+  let servers: Servers;
+  let outcome: Awaited<ReturnType<typeof run>>;
+  beforeAll(async () => {
+    servers = new Servers();
+    await servers.start();
+    await using admin = createAdmin({ bootstrap: servers.cluster.bootstrap });
+    outcome = await run(servers, admin, { ...plan, rows });
+  }, 6 * patience.timeoutMs);
+  afterAll(() => servers.stop());
+
+  checkEach<typeof outcome>(
     {
-      "the topic has each event once, and they add up to the table": () => {
+      "the topic has each event once, and they add up to the table": ({ source, log }) => {
         assert.ok(Math.min(...Object.values(log.counts)) > 0, "Each kind of event must occur.");
         return Promise.resolve(assertSameRows({ source, copy: log.rows }));
       },
-      "MySQL equals the table": async () => assertSameRows({ source, copy: await readMysql(servers) }),
-      "OpenSearch equals the table": async () => assertSameRows({ source, copy: await readSearch(servers) }),
-      "S3 has each event once, and they add up to the table": async () => {
+      "MySQL equals the table": async ({ source }) => assertSameRows({ source, copy: await readMysql(servers) }),
+      "OpenSearch equals the table": async ({ source }) => assertSameRows({ source, copy: await readSearch(servers) }),
+      "S3 has each event once, and they add up to the table": async ({ source, log }) => {
         const { counts, rows } = await readBucket(servers);
         assert.deepEqual(counts, log.counts);
         return assertSameRows({ source, copy: rows });
@@ -115,34 +135,6 @@ async function run(servers: Servers, admin: Admin, plan: Plan): Promise<void> {
         for (const name of [SOURCE, ...SINKS]) await servers.worker.api.untilRunning(name);
       },
     },
-    undefined,
+    () => outcome,
   );
-}
-
-async function main(): Promise<void> {
-  const options = { brief: { type: "boolean" }, rows: { type: "string" } } as const;
-  const { values } = parseArgs({ options });
-  const plan = values.brief ? BRIEF : FULL;
-  const rows = Number(values.rows ?? plan.rows);
-  assert.ok(Number.isInteger(rows) && rows >= BRIEF.rows, `--rows takes a whole number of at least ${BRIEF.rows}.`);
-  const missing = missingProgram();
-  if (missing) return console.log(`SKIPPED: ${missing} is not on PATH`);
-  const servers = new Servers();
-  let admin: Admin | undefined;
-  try {
-    await servers.start();
-    admin = createAdmin({ bootstrap: servers.cluster.bootstrap });
-    await run(servers, admin, { ...plan, rows });
-  } catch (error) {
-    console.error(error);
-    process.exitCode = 1;
-  } finally {
-    await admin?.close();
-    await servers.stop();
-  }
-}
-
-// Child processes are stopped on exit, which a signal would skip.
-for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(1));
-
-void main().then(() => process.exit());
+});

@@ -7,18 +7,17 @@ import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { eventually, launcher, type LocalCluster, Program, startLocalCluster } from "../../../support/cluster";
 import { findPostgres, PostgresServer } from "../../../support/connect/postgres-server";
+import { describeUnless } from "../../../support/suites";
 import { type Command, missingLine, stepsOf } from "../../how-to/page";
 
 const PAGE = join(__dirname, "../../../../docs/connect/tutorial.md");
 /** These commands depend on work in the background, so a reader may have to repeat them too. */
 const REPEATABLE = /'(?:SELECT|DROP DATABASE) /;
 
-async function main(): Promise<void> {
-  const programs = findPostgres();
-  const PATH = [process.env.PATH, programs].join(delimiter);
-  if (programs === undefined || spawnSync("psql", ["--version"], { env: { PATH } }).error) {
-    return console.log("SKIPPED: PostgreSQL is not installed.");
-  }
+const programs = findPostgres();
+const PATH = [process.env.PATH, programs].join(delimiter);
+
+async function followPage(): Promise<void> {
   const [up, ...commands] = stepsOf(readFileSync(PAGE, "utf8")) as [Command, ...Command[]];
   assert.equal(up.line, "npx moldau up");
   const cwd = mkdtempSync(join(tmpdir(), "moldau-connect-tutorial-"));
@@ -64,7 +63,7 @@ async function addressesOf(cluster: LocalCluster, { host, port, user, password }
   };
 }
 
-main().catch((error: unknown) => {
-  console.error(error);
-  process.exitCode = 1;
+const isInstalled = programs !== undefined && !spawnSync("psql", ["--version"], { env: { PATH } }).error;
+describeUnless(!isInstalled && "PostgreSQL is not installed")("the tutorial", () => {
+  test("its commands print what the page shows", followPage);
 });

@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Acl, type ClientOptions, createAdmin, createProducer } from "@moldau/client";
 import { eventually, type LocalCluster } from "../../../support/cluster";
-import { Bucket, isBrief, TIERED, withMinio } from "../tiered-cluster";
+import { isBrief } from "../../../support/suites";
+import { Bucket, describeWithMinio, TIERED } from "../tiered-cluster";
 
 const config = { "moldau.log.remote.upload.interval.ms": 500, "offsets.topic.num.partitions": 1 };
 const SCHEMA = { type: "record", name: "Order", fields: [{ name: "restoredField", type: "string" }] };
@@ -73,8 +74,7 @@ async function check(bucket: Bucket, cluster: LocalCluster): Promise<void> {
   assert.match(await schemaCommand(bucket, cluster, "show", "orders-value"), /restoredField/);
 }
 
-withMinio(async (minio) => {
-  const bucket = new Bucket(minio, "secured");
+async function loseAndRestore(bucket: Bucket): Promise<void> {
   const data = mkdtempSync(join(tmpdir(), "moldau-tiering-secured-"));
   let cluster = await bucket.startCluster({ args: ["--secure"], config, data });
   try {
@@ -84,9 +84,13 @@ withMinio(async (minio) => {
     const shape = isBrief ? ["--controllers", "3"] : ["--controllers", "3", "--split", "--brokers", "2"];
     cluster = await bucket.startCluster({ args: ["--secure", "--restore", ...shape], config, data });
     await check(bucket, cluster);
-    console.log("ok      the user's password and ACLs, the record's offset and the schema are restored");
   } finally {
     await cluster.stop();
     rmSync(data, { recursive: true, force: true });
   }
+}
+
+describeWithMinio("a secured cluster", (minio) => {
+  test("a user's password and ACLs, a record's offset and a schema are restored", () =>
+    loseAndRestore(new Bucket(minio(), "secured")));
 });

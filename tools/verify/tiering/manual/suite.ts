@@ -6,8 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { eventually, launcher, type LocalCluster, Program, startLocalCluster } from "../../../support/cluster";
+import { includesLong } from "../../../support/suites";
 import { missingLine, stepsOf } from "../../how-to/page";
-import { Bucket, isBrief, withMinio } from "../tiered-cluster";
+import { Bucket, describeWithMinio } from "../tiered-cluster";
 
 const PAGE = join(__dirname, "../../../../docs/operations/tiered-storage.md");
 const DIRECTORY_URL = "file://$PWD/bucket";
@@ -55,10 +56,10 @@ async function followPage(url: string, variables: Record<string, string>): Promi
   }
 }
 
-withMinio(async (minio) => {
-  console.log("with a directory");
-  await followPage(DIRECTORY_URL, {});
-  if (isBrief) return;
-  console.log("with MinIO");
-  await followPage(new Bucket(minio, "prod").url, minio.env);
-});
+test("the page works with a directory", () => followPage(DIRECTORY_URL, {}));
+
+if (includesLong) {
+  describeWithMinio("with MinIO", (minio) => {
+    test("the page works", () => followPage(new Bucket(minio(), "prod").url, minio().env));
+  });
+}

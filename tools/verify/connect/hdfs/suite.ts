@@ -8,7 +8,7 @@ import { type SinkConnector, testSink } from "@moldau/connect";
 import { hdfsSink } from "@moldau/connectors-object-store";
 import { fetchJars } from "../../../support/apache-kafka/maven.mjs";
 import { Program } from "../../../support/cluster";
-import { runParts } from "../../../support/connect/run-parts";
+import { describeUnless, includesLong } from "../../../support/suites";
 import { checkFencing, checkFormats, checkKills, checkOutage, checkPartitions, type Store } from "../s3/checks";
 import { filesIn, hasReaders, NO_READERS } from "../s3/read-back";
 
@@ -28,45 +28,43 @@ async function checkNamesAndPermissions(store: Store): Promise<void> {
   console.log("  a file's name has its first and last offset, and a missing permission is reported");
 }
 
-async function main(): Promise<void> {
-  const hasJava = spawnSync("java", ["-version"]).status === 0;
-  const missing = !hasReaders ? NO_READERS : !hasJava ? "no Java" : fetchJars(join(__dirname, "pom.xml"), JARS);
-  if (missing) return console.log(`SKIPPED: ${missing}`);
-  const scratch = mkdtempSync(join(tmpdir(), "moldau-hdfs-"));
-  const options = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", `-Djava.io.tmpdir=${scratch}`];
-  // WebHDFS uses a version of JAXB that needs this from Java 17 on.
-  options.push("--add-opens=java.base/java.lang=ALL-UNNAMED");
-  const args = [...options, "-cp", join(JARS, "*"), join(__dirname, "MiniCluster.java"), join(scratch, "dfs")];
-  const cluster = new Program(spawn("java", args, { cwd: scratch, env: { ...process.env, LC_ALL: "C.UTF-8" } }));
+const hasJava = spawnSync("java", ["-version"]).status === 0;
+const missing = !hasReaders ? NO_READERS : !hasJava ? "no Java" : fetchJars(join(__dirname, "pom.xml"), JARS);
+
+describeUnless(missing)("HDFS", () => {
+  let scratch: string;
+  let cluster: Program;
+  let hdfs: Store;
   let commandCount = 0;
   const command = async (...words: string[]): Promise<void> => {
     cluster.child.stdin!.write(`${words.join("\t")}\n`);
     await cluster.printed(new RegExp(`^done ${++commandCount}\\.`, "m"));
   };
-  try {
+  beforeAll(async () => {
+    scratch = mkdtempSync(join(tmpdir(), "moldau-hdfs-"));
+    const options = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", `-Djava.io.tmpdir=${scratch}`];
+    // WebHDFS uses a version of JAXB that needs this from Java 17 on.
+    options.push("--add-opens=java.base/java.lang=ALL-UNNAMED");
+    const args = [...options, "-cp", join(JARS, "*"), join(__dirname, "MiniCluster.java"), join(scratch, "dfs")];
+    cluster = new Program(spawn("java", args, { cwd: scratch, env: { ...process.env, LC_ALL: "C.UTF-8" } }));
     const [, port] = await cluster.printed(/^ready (\d+)\./m);
-    const hdfs: Store = {
+    hdfs = {
       sink: hdfsSink as unknown as SinkConnector,
       config: { "hdfs.url": `webhdfs://127.0.0.1:${port}/data`, "hdfs.user": "connect" },
       fetch: (folder) => command("copy", `/data/${folder}`, join(scratch, folder)).then(() => join(scratch, folder)),
     };
-    await runParts({
-      brief: { formats: () => checkFormats(hdfs, { isBrief: true }), fencing: () => checkFencing(hdfs) },
-      full: {
-        partitions: () => checkPartitions(hdfs),
-        names: () => checkNamesAndPermissions(hdfs),
-        outage: () =>
-          checkOutage(hdfs, () => command("safe-mode", "ENTER").then(() => () => command("safe-mode", "LEAVE"))),
-        kills: () => checkKills(hdfs),
-      },
-    });
-  } finally {
+  });
+  afterAll(async () => {
     await cluster.stop("SIGKILL");
     rmSync(scratch, { recursive: true, force: true });
-  }
-}
+  });
 
-main().catch((error: unknown) => {
-  console.error(error);
-  process.exitCode = 1;
+  test("formats", () => checkFormats(hdfs, { isBrief: true }));
+  test("fencing", () => checkFencing(hdfs));
+  if (!includesLong) return;
+  test("partitions", () => checkPartitions(hdfs));
+  test("names", () => checkNamesAndPermissions(hdfs));
+  test("outage", () =>
+    checkOutage(hdfs, () => command("safe-mode", "ENTER").then(() => () => command("safe-mode", "LEAVE"))));
+  test("kills", () => checkKills(hdfs));
 });

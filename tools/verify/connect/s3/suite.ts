@@ -1,5 +1,4 @@
 // The S3 sink against MinIO, and the directory sink. `--only=PART,…` selects parts. See ../README.md.
-import "../../../build/workspace/no-cloud-credentials.cjs";
 import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
@@ -8,7 +7,7 @@ import { join } from "node:path";
 import { type SinkConnector, testSink } from "@moldau/connect";
 import { directorySink, s3Sink } from "@moldau/connectors-object-store";
 import { hasMinio, MinioServer } from "../../../support/minio/minio-server";
-import { runParts } from "../../../support/connect/run-parts";
+import { describeUnless, includesLong, isBrief } from "../../../support/suites";
 import { checkFencing, checkFormats, checkKills, checkOutage, checkPartitions, type Store } from "./checks";
 import { download, filesIn, hasReaders, NO_READERS } from "./read-back";
 
@@ -32,48 +31,43 @@ async function checkMultipart(store: Store): Promise<void> {
   console.log("  a file of 12 MiB is uploaded in parts");
 }
 
-async function main(): Promise<void> {
-  if (!hasMinio() || !hasReaders) return console.log(`SKIPPED: ${hasReaders ? "minio is not on PATH" : NO_READERS}`);
-  const scratch = realpathSync(mkdtempSync(join(tmpdir(), "moldau-s3-")));
-  const minio = await MinioServer.start();
-  const s3: Store = {
-    sink: s3Sink as unknown as SinkConnector,
-    config: minio.sinkConfig,
-    fetch(folder) {
-      const target = join(scratch, "copies", folder);
-      download(`${minio.bucket}/${folder}`, { target, env: minio.env });
-      return Promise.resolve(target);
-    },
-  };
-  const root = join(scratch, "directory");
-  const directory: Store = {
-    sink: directorySink as unknown as SinkConnector,
-    config: { directory: root },
-    fetch: (folder) => Promise.resolve(join(root, folder)),
-  };
-  try {
-    await runParts({
-      brief: {
-        formats: (options) => checkFormats(s3, options),
-        partitions: () => checkPartitions(s3),
-        fencing: () => checkFencing(s3),
+describeUnless(hasReaders ? !hasMinio() && "minio is not on PATH" : NO_READERS)("S3", () => {
+  let scratch: string;
+  let minio: MinioServer;
+  let s3: Store;
+  let directory: Store;
+  beforeAll(async () => {
+    scratch = realpathSync(mkdtempSync(join(tmpdir(), "moldau-s3-")));
+    minio = await MinioServer.start();
+    s3 = {
+      sink: s3Sink as unknown as SinkConnector,
+      config: minio.sinkConfig,
+      fetch(folder) {
+        const target = join(scratch, "copies", folder);
+        download(`${minio.bucket}/${folder}`, { target, env: minio.env });
+        return Promise.resolve(target);
       },
-      full: {
-        validation: () => checkValidation(s3),
-        multipart: () => checkMultipart(s3),
-        outage: () => checkOutage(s3, () => minio.kill().then(() => () => minio.restart())),
-        kills: () => checkKills(s3),
-        directory: () => checkPartitions(directory).then(() => checkFencing(directory)),
-        "directory-kills": () => checkKills(directory, { "connector.allowed.paths": scratch }),
-      },
-    });
-  } finally {
+    };
+    const root = join(scratch, "directory");
+    directory = {
+      sink: directorySink as unknown as SinkConnector,
+      config: { directory: root },
+      fetch: (folder) => Promise.resolve(join(root, folder)),
+    };
+  });
+  afterAll(async () => {
     await minio.stop();
     rmSync(scratch, { recursive: true, force: true });
-  }
-}
+  });
 
-main().catch((error: unknown) => {
-  console.error(error);
-  process.exitCode = 1;
+  test("formats", () => checkFormats(s3, { isBrief }));
+  test("partitions", () => checkPartitions(s3));
+  test("fencing", () => checkFencing(s3));
+  if (!includesLong) return;
+  test("validation", () => checkValidation(s3));
+  test("multipart", () => checkMultipart(s3));
+  test("outage", () => checkOutage(s3, () => minio.kill().then(() => () => minio.restart())));
+  test("kills", () => checkKills(s3));
+  test("directory", () => checkPartitions(directory).then(() => checkFencing(directory)));
+  test("directory-kills", () => checkKills(directory, { "connector.allowed.paths": scratch }));
 });

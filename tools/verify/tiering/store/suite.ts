@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { openObjectStore } from "@moldau/object-store";
 import { CONTRACT } from "../../../../libs/drivers/object-store/src/testing/contract";
-import { runChecks } from "../../../support/cluster";
 import type { MinioServer } from "../../../support/minio/minio-server";
-import { Bucket, withMinio } from "../tiered-cluster";
+import { checkEach } from "../../../support/suites";
+import { Bucket, describeWithMinio } from "../tiered-cluster";
 
 /** S3's smallest part. */
 const PART_BYTES = 5 * 1024 * 1024;
@@ -38,10 +38,10 @@ async function failsToStart(starting: ReturnType<Bucket["startCluster"]>, messag
   return error.trim().split("\n").at(-1)!;
 }
 
-withMinio((minio) =>
-  runChecks(
+describeWithMinio("the object store", (minio) => {
+  checkEach(
     {
-      "the contract holds with CRC-32C": () => keepsContract(minio),
+      "the contract holds with CRC-32C": () => keepsContract(minio()),
       "wrong credentials end the start": (bucket) =>
         failsToStart(
           bucket.startCluster({ env: { AWS_SECRET_ACCESS_KEY: "wrong" } }),
@@ -55,6 +55,6 @@ withMinio((minio) =>
       "an empty bucket cannot be restored": (bucket) =>
         failsToStart(bucket.startCluster({ args: ["--restore"] }), /contains no cluster to restore/),
     },
-    new Bucket(minio, "prod"),
-  ),
-);
+    () => new Bucket(minio(), "prod"),
+  );
+});

@@ -12,13 +12,13 @@ import {
   startJavaWorker,
 } from "../../../support/connect/java-worker";
 import { startMoldauWorker } from "../../../support/connect/moldau-worker";
+import { describeUnless, isBrief } from "../../../support/suites";
 import { INPUT, stepsFor } from "./calls";
 import { compare, isListed, type Response } from "./compare";
 import { migrate } from "./migration";
 
 /** Kafka's routes for loggers need Log4j. */
 const log4j = join(__dirname, "../../../support/apache-kafka/.work/connect-log4j");
-const isBrief = process.argv.includes("--brief");
 
 /** The responses by title, with `own` replaced, so that those of two workers can be compared. */
 async function record(api: ConnectApi, folder: string, own: string): Promise<Map<string, Response>> {
@@ -49,12 +49,10 @@ function report(kafka: Map<string, Response>, moldau: Map<string, Response>): vo
   console.log(
     `${kafka.size} requests beside Kafka Connect ${javaWorkerVersion}: ${different} differ, apart from ${listed} listed statuses`,
   );
-  if (different > 0) process.exitCode = 1;
+  expect(different).toBe(0);
 }
 
-async function main(): Promise<void> {
-  const missing = prepareJavaWorker() ?? fetchJars(join(__dirname, "log4j.xml"), log4j);
-  if (missing) return console.log(`SKIPPED: ${missing}`);
+async function compareWorkers(): Promise<void> {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "moldau-connect-rest-")));
   const cluster = await startLocalCluster({ config: { "group.initial.rebalance.delay.ms": 0 } });
   const bootstrap = cluster.bootstrap.join();
@@ -88,7 +86,6 @@ async function main(): Promise<void> {
   }
 }
 
-main().catch((error: unknown) => {
-  console.error(error);
-  process.exitCode = 1;
+describeUnless(prepareJavaWorker() ?? fetchJars(join(__dirname, "log4j.xml"), log4j))("beside Kafka's worker", () => {
+  test(isBrief ? "responses" : "responses and migration", compareWorkers);
 });

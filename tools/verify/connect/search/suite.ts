@@ -4,8 +4,8 @@ import { Decimal, errorKindOf, type HarnessOptions, Schemas, testSink } from "@m
 import { searchSink } from "@moldau/connectors-search";
 import { eventually } from "../../../support/cluster";
 import { findOpenSearch, OpenSearchServer } from "../../../support/connect/opensearch-server";
-import { runParts } from "../../../support/connect/run-parts";
 import { runUnderKills } from "../../../support/connect/sink-under-kills";
+import { describeUnless, includesLong } from "../../../support/suites";
 
 let server: OpenSearchServer;
 
@@ -168,20 +168,22 @@ async function checkKills(): Promise<void> {
   );
 }
 
-async function main(): Promise<void> {
-  if (!findOpenSearch()) return console.log("SKIPPED: opensearch is not on PATH");
-  server = await OpenSearchServer.start({
-    "http.max_content_length": "1mb",
-    "thread_pool.write.size": 1,
-    "thread_pool.write.queue_size": 4,
+describeUnless(!findOpenSearch() && "opensearch is not on PATH")("OpenSearch", () => {
+  beforeAll(async () => {
+    server = await OpenSearchServer.start({
+      "http.max_content_length": "1mb",
+      "thread_pool.write.size": 1,
+      "thread_pool.write.queue_size": 4,
+    });
   });
-  await runParts({
-    brief: { versions: checkVersions, upserts: checkUpserts, mappings: checkMappings, bad: checkBadDocuments },
-    full: { streams: checkDataStreams, outages: checkOutages, kills: checkKills },
-  }).finally(() => server.stop());
-}
+  afterAll(() => server.stop());
 
-main().catch((error: unknown) => {
-  console.error(error);
-  process.exitCode = 1;
+  test("versions", checkVersions);
+  test("upserts", checkUpserts);
+  test("mappings", checkMappings);
+  test("bad documents", checkBadDocuments);
+  if (!includesLong) return;
+  test("data streams", checkDataStreams);
+  test("outages", checkOutages);
+  test("kills", checkKills);
 });

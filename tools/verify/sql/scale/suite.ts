@@ -7,6 +7,7 @@ import { parseArgs } from "node:util";
 import { createAdmin, createProducer } from "@moldau/client";
 import { cpuSeconds, peakRssMb, rssMb } from "../../../measure/bench/figures/process";
 import { eventually, startLocalCluster, until } from "../../../support/cluster";
+import { describeUnless } from "../../../support/suites";
 import { readCommitted } from "../deployment/read-committed";
 import { ServerProcess } from "../deployment/server-process";
 
@@ -58,8 +59,7 @@ async function countReads(adminUrl: string): Promise<number> {
   return bytes("out") / bytes("in");
 }
 
-async function main(): Promise<void> {
-  if (process.platform !== "linux") return console.log("SKIPPED: memory is read from /proc");
+async function checkScale(): Promise<void> {
   const options = { brief: { type: "boolean" }, records: { type: "string", default: "5000" } } as const;
   const { brief, records } = parseArgs({ options }).values;
   const [queryCount, count] = brief ? [40, 1_000] : [200, Number(records)];
@@ -105,7 +105,6 @@ async function main(): Promise<void> {
   }
 }
 
-main().catch((error: Error) => {
-  console.error(error.message);
-  process.exitCode = 1;
+describeUnless(process.platform !== "linux" && "memory is read from /proc")("many persistent queries", () => {
+  test("share their reads, stay within the memory limit, and have exact results", checkScale);
 });

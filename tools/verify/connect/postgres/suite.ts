@@ -1,0 +1,29 @@
+// Tests the PostgreSQL connector against a real server. README.md lists the checks.
+import { prepareJavaWorker } from "../../../support/connect/java-worker";
+import { findPostgres, PostgresServer } from "../../../support/connect/postgres-server";
+import { checkEach, describeUnless, includesLong } from "../../../support/suites";
+import { debeziumChecks } from "./debezium-checks";
+import { killChecks } from "./kill-checks";
+import { snapshotChecks } from "./snapshot-checks";
+import { streamChecks } from "./stream-checks";
+import { validationChecks } from "./validation-checks";
+
+describeUnless(!findPostgres() && "the server is not installed")("PostgreSQL", () => {
+  let server: PostgresServer;
+  beforeAll(async () => {
+    server = await PostgresServer.start();
+    console.log(
+      `PostgreSQL ${(await server.query<{ server_version: string }>("SHOW server_version"))[0]!.server_version}`,
+    );
+  });
+  afterAll(() => server.stop());
+
+  checkEach({ ...snapshotChecks, ...streamChecks }, () => server);
+  if (includesLong) {
+    checkEach(killChecks, () => server);
+    describeUnless(prepareJavaWorker({ debezium: true }))("beside Debezium", () =>
+      checkEach(debeziumChecks, () => server),
+    );
+  }
+  checkEach(validationChecks, () => server);
+});
