@@ -100,7 +100,11 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
   });
   await expect(start(1)).rejects.toThrow(/contains cluster .* moldau up --restore/);
 
-  const restoring = { "moldau.remote.storage.restore": "true", "moldau.remote.storage.restore.brokers": "1" };
+  const restoring = {
+    "moldau.remote.storage.restore.force": "true",
+    "moldau.remote.storage.restore": "true",
+    "moldau.remote.storage.restore.brokers": "1",
+  };
   const dataDir = join(root, "data");
   const restored = await start(1, restoring, dataDir);
   await using admin = createAdmin({ bootstrap: restored.bootstrap });

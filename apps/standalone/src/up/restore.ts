@@ -1,28 +1,46 @@
 // `moldau up --restore`. The controller performs the restore; this file configures it and prints its report.
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { Config } from "@moldau/config";
 import { clusterIdIn } from "@moldau/host";
 import { writeStandard } from "@moldau/telemetry";
+import type { UpArguments } from "./up-options";
 
 const RESTORE_KEY = "moldau.remote.storage.restore";
 const BROKERS_KEY = "moldau.remote.storage.restore.brokers";
+const FORCE_KEY = "moldau.remote.storage.restore.force";
+const OVERLAY_KEY = "moldau.remote.storage.overlay.url";
 
 /** Completes the user's settings: the restored replicas go to the brokers that this cluster has. */
-export function restoreSettings(options: { restore: boolean; brokers: number }, said: Config): [string, string][] {
+export function restoreSettings(options: UpArguments, said: Config): Map<string, string> {
+  const settings = new Map<string, string>();
+  const overlay = join(options.dataDir, "bucket-overlay");
+  // A read-only restore stays read-only when it is restarted without the flag.
+  if (options.readOnly || existsSync(join(overlay, "cluster", "owner"))) {
+    settings.set(OVERLAY_KEY, said.string(OVERLAY_KEY) || pathToFileURL(overlay).href);
+  }
+  if (options.force) settings.set(FORCE_KEY, "true");
   const given = said.string(RESTORE_KEY);
-  if (!options.restore && given === "false") return [];
+  if (!options.restore && given === "false") return settings;
   const brokers = Array.from({ length: options.brokers }, (_, index) => index + 1);
-  return [
-    [RESTORE_KEY, given === "false" ? "true" : given],
-    [BROKERS_KEY, said.string(BROKERS_KEY) || brokers.join(",")],
-  ];
+  return settings
+    .set(RESTORE_KEY, given === "false" ? "true" : given)
+    .set(BROKERS_KEY, said.string(BROKERS_KEY) || brokers.join(","));
 }
 
 /** A restore can take minutes, and the admin port may open only afterwards. */
 export function announceRestore(controller: Config): void {
-  if (controller.string(RESTORE_KEY) === "false") return;
   const url = controller.string("moldau.remote.storage.url");
-  if (url !== "" && clusterIdIn(controller.string("metadata.log.dir")) === undefined)
-    writeStandard(2, `restoring from ${url}\n`);
+  const overlay = controller.string(OVERLAY_KEY);
+  if (url === "") return;
+  if (overlay !== "") writeStandard(2, `read-only: uploads go to ${overlay}, and not to ${url}\n`);
+  if (controller.string(RESTORE_KEY) === "false" || clusterIdIn(controller.string("metadata.log.dir")) !== undefined)
+    return;
+  writeStandard(2, `restoring from ${url}\n`);
+  if (overlay === "" && !controller.boolean(FORCE_KEY)) {
+    writeStandard(2, "checking that the former cluster has stopped, which takes about 25 seconds\n");
+  }
 }
 
 /** Prints the report if the running cluster was restored, and a warning if it was to be restored but existed before. */

@@ -22,6 +22,8 @@ export interface UpArguments extends ClusterShape {
   secure: boolean;
   /** Whether a new cluster begins with the contents of its bucket. */
   restore: boolean;
+  readOnly: boolean;
+  force: boolean;
 }
 
 const BROKERS_MAX = 99;
@@ -78,6 +80,12 @@ export function upDefinition(): Command {
       "create the cluster from the bucket of its tiered storage, and fence the former cluster",
       false,
     )
+    .option(
+      "--read-only",
+      "with --restore: change nothing in the bucket, so that the former cluster can keep running",
+      false,
+    )
+    .option("--force", "with --restore: take the bucket even if the former cluster is running", false)
     .option("--data <dir>", "data directory", "./data")
     .addOption(
       new Option("--port <p>", "bootstrap port; 0 lets the system choose")
@@ -192,7 +200,12 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     strict: boolean;
     secure: boolean;
     restore: boolean;
+    readOnly: boolean;
+    force: boolean;
   }>();
+  if ((given.readOnly || given.force) && !given.restore)
+    throw new UsageError(`${given.force ? "--force" : "--read-only"} needs --restore`);
+  if (given.readOnly && given.force) throw new UsageError("--read-only never takes the bucket; remove --force");
   const isAuto = given.brokers === "auto";
   const dataDir = resolve(inHomeDirectory(given.data));
   const brokers = given.brokers === "auto" ? automaticBrokerCount(dataDir) : given.brokers;
@@ -223,6 +236,8 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     strict: given.strict,
     secure: given.secure,
     restore: given.restore,
+    readOnly: given.readOnly,
+    force: given.force,
     overrides: new Map((given.option ?? []).map(splitOption)),
   };
 }

@@ -47,6 +47,26 @@ export function restoringRecord(isRunning: boolean): MetadataRecord {
   return valueRecord("restoring", isRunning ? "true" : null);
 }
 
+/** Marks the cluster of a read-only restore. Its claim exists only in its overlay. */
+export function readOnlyRestoreRecord(): MetadataRecord {
+  return valueRecord("read-only", "true");
+}
+
+/**
+ * Why a node must not use the bucket. Without its overlay, a rehearsal would take the partitions of the bucket's owner. With
+ * one, the owner would upload its records to the wrong place.
+ */
+export function overlayMismatch(
+  image: Pick<MetadataImage, "configs">,
+  { hasOverlay }: { hasOverlay: boolean },
+): string | undefined {
+  const values = image.configs(BUCKET_RESOURCE_TYPE, "");
+  if (!values.has("id") || values.has("read-only") === hasOverlay) return undefined;
+  return hasOverlay
+    ? "this cluster owns its bucket; use --read-only and moldau.remote.storage.overlay.url only for a restore on empty disks"
+    : "this cluster is a read-only restore; set moldau.remote.storage.overlay.url on all of its brokers and controllers";
+}
+
 function valueRecord(name: string, value: string | null): MetadataRecord {
   return record("ConfigRecord", { resourceType: BUCKET_RESOURCE_TYPE, resourceName: "", name, value });
 }

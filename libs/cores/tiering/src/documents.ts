@@ -1,6 +1,7 @@
 /** Manifests, pages and indexes are documents: one line of ASCII JSON, and a second line with its CRC-32C. */
 import { crc32c } from "@moldau/record-batch";
 import type { Manifest, RemoteSegment } from "./manifest";
+import type { ProgressReport } from "./progress";
 import type { SegmentIndex } from "./segment-index";
 
 /** A reader rejects documents of a later format. Fields may be added without raising it. */
@@ -21,6 +22,9 @@ export const decodePage = (bytes: Uint8Array): Decoded<Page> => decode("page", b
 
 export const encodeIndex = (index: SegmentIndex): Uint8Array => encode("index", index);
 export const decodeIndex = (bytes: Uint8Array): Decoded<SegmentIndex> => decode("index", bytes);
+
+export const encodeProgress = (report: ProgressReport): Uint8Array => encode("progress", report);
+export const decodeProgress = (bytes: Uint8Array): Decoded<ProgressReport> => decode("progress", bytes);
 
 /** Older entries of a manifest. A page never changes. */
 export interface Page {

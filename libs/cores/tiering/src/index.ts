@@ -3,6 +3,7 @@ export * from "./keys";
 export * from "./local-log";
 export * from "./losses";
 export * from "./manifest";
+export * from "./progress";
 export * from "./retention";
 export * from "./segment-index";
 export * from "./settings";

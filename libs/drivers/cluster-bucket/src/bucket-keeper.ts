@@ -13,15 +13,17 @@ import {
   isRestoring,
   type MetadataDelta,
   type MetadataRecord,
+  overlayMismatch,
 } from "@moldau/metadata";
 import { type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import type { Logger, Metrics } from "@moldau/telemetry";
 import { BucketError } from "./bucket-error";
 import { nameOf, readOwner } from "./owner";
+import { sendHeartbeats } from "./restore/liveness";
 import { reportKeyOf } from "./restore/report";
 import { restore } from "./restore/restore";
 import type { MetadataWriter } from "./restore/write-metadata";
-import { type BucketSettings, RESTORE_KEY } from "./settings";
+import { type BucketSettings, OVERLAY_KEY, RESTORE_KEY } from "./settings";
 import { StateUploads } from "./state/state-uploads";
 
 /** What the keeper needs from its controller. */
@@ -102,6 +104,8 @@ export class BucketKeeper {
     const claimId = randomUuid(random);
     while (!signal.aborted) {
       try {
+        const mismatch = overlayMismatch(controller.image(), settings);
+        if (mismatch !== undefined) throw new BucketError(mismatch);
         if (this.isBeginning()) await this.begin(claimId, signal);
         await controller.bootstrap();
         const claim = bucketClaimOf(controller.image()) ?? (await this.claim(claimId, signal));
@@ -109,6 +113,12 @@ export class BucketKeeper {
         const { encryptionKey, acceptsEmpty } = settings;
         const calls = { image: () => controller.image(), onStored: () => this.noteLocation(signal) };
         this.uploads = new StateUploads({ store, claim, encryptionKey, acceptsEmpty, clock, log, ...calls });
+        void sendHeartbeats(store, {
+          claim,
+          signal,
+          taskIntervalMs: settings.taskIntervalMs,
+          nowMs: () => clock.nowMs(),
+        });
         return;
       } catch (error) {
         if (signal.aborted) return;
@@ -165,7 +175,9 @@ export class BucketKeeper {
   }
 
   private async requireUnused(signal: AbortSignal): Promise<void> {
-    const { store } = this.options;
+    const { store, settings } = this.options;
+    if (settings.hasOverlay)
+      throw new BucketError(`${OVERLAY_KEY} applies only to a restore on empty disks; see ${RESTORE_KEY}`);
     const found = await readOwner(store, { signal });
     if (!found) return;
     throw new BucketError(

@@ -3,6 +3,8 @@ import type { Config } from "@moldau/config";
 
 export const RESTORE_KEY = "moldau.remote.storage.restore";
 export const BROKERS_KEY = "moldau.remote.storage.restore.brokers";
+export const FORCE_KEY = "moldau.remote.storage.restore.force";
+export const OVERLAY_KEY = "moldau.remote.storage.overlay.url";
 export const ACCEPT_EMPTY_KEY = "moldau.remote.storage.accept.empty";
 export const ENCRYPTION_KEY = "moldau.remote.storage.encryption.key";
 
@@ -16,9 +18,14 @@ export interface BucketSettings {
   /** The brokers of a restored cluster. Empty: the same as in the former cluster. */
   readonly brokers: readonly NodeId[];
   readonly hasAuthorizer: boolean;
+  /** Whether a restore skips the check for a running owner. */
+  readonly isForced: boolean;
+  /** Whether the store is a copy-on-write view of the bucket. */
+  readonly hasOverlay: boolean;
+  readonly taskIntervalMs: number;
 }
 
-export function bucketSettingsOf(config: Pick<Config, "string" | "boolean" | "list">): BucketSettings {
+export function bucketSettingsOf(config: Pick<Config, "string" | "boolean" | "list" | "number">): BucketSettings {
   const restore = config.string(RESTORE_KEY);
   return {
     encryptionKey: config.string(ENCRYPTION_KEY).trim() || undefined,
@@ -27,5 +34,8 @@ export function bucketSettingsOf(config: Pick<Config, "string" | "boolean" | "li
     skipsCredentials: restore === "without-credentials",
     brokers: config.list(BROKERS_KEY).map(Number),
     hasAuthorizer: config.string("authorizer.class.name") !== "",
+    isForced: config.boolean(FORCE_KEY),
+    hasOverlay: config.string(OVERLAY_KEY) !== "",
+    taskIntervalMs: config.number("remote.log.manager.task.interval.ms"),
   };
 }

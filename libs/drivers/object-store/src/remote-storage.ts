@@ -1,15 +1,19 @@
+import { resolve, sep } from "node:path";
 import type { Config } from "@moldau/config";
 import type { ThreadProgram } from "@moldau/threads";
 import type { ObjectStore } from "./object-store";
 import { ObjectStoreError } from "./object-store-error";
 import { directoryOf, openObjectStore } from "./open-object-store";
+import { overlayStore } from "./overlay-store";
 import type { RequestListener } from "./requests";
 import type { Addressing, S3Options } from "./s3/s3-options";
 import { type ThreadedStore, threadedStore } from "./thread/threaded-store";
 
+const OVERLAY_KEY = "moldau.remote.storage.overlay.url";
+
 export interface RemoteStorageOptions {
   onRequest?: RequestListener;
-  /** A program that calls `serveStore`. With it, the result is a `ThreadedStore`. */
+  /** A program that calls `serveStore`. With it, the result is a `ThreadedStore`, unless it has an overlay. */
   threadProgram?: ThreadProgram;
 }
 
@@ -47,9 +51,35 @@ export async function openRemoteStorage(
         "moldau.remote.storage.endpoint is the address of an S3 store, and applies only to s3://",
     );
   }
+  const overlayUrl = config.string(OVERLAY_KEY);
+  if (overlayUrl !== "") return openWithOverlay({ url, overlayUrl }, { onRequest, ...options });
   if (program === undefined) return openObjectStore(url, { onRequest, ...options });
   const threaded = threadedStore({ program, location: url, options }, onRequest);
   if (isS3) return threaded.open().then(() => threaded);
   // Node's thread pool does a directory's I/O, so only inspections need the thread, and the first of them starts it.
   return { ...threaded, ...(await openObjectStore(url, { onRequest, ...options })), close: () => threaded.close() };
+}
+
+async function openWithOverlay(
+  { url, overlayUrl }: { url: string; overlayUrl: string },
+  options: S3Options,
+): Promise<ObjectStore> {
+  const [bucket, overlay] = [prefixOf(url), prefixOf(overlayUrl)];
+  if (bucket.startsWith(overlay) || overlay.startsWith(bucket)) {
+    throw new ObjectStoreError(
+      "settings",
+      `${OVERLAY_KEY} overlaps moldau.remote.storage.url; choose a separate folder or prefix`,
+    );
+  }
+  return overlayStore({
+    base: await openObjectStore(url, options),
+    overlay: await openObjectStore(overlayUrl, directoryOf(overlayUrl) === undefined ? options : {}),
+  });
+}
+
+/** In lower case, because the file systems of macOS and Windows ignore the case. */
+function prefixOf(location: string): string {
+  const path = directoryOf(location);
+  const parts = path === undefined ? location.split("/") : resolve(path).split(sep);
+  return `${parts.filter((part) => part !== "").join("/")}/`.toLowerCase();
 }

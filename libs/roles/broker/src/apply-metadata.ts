@@ -23,7 +23,7 @@ import type { IsrChanges } from "./replication/isr-changes";
 import type { Partitions } from "./partitions/partitions";
 import type { ReplicaFetchers } from "./replication/replica-fetchers";
 import type { ReplicationThrottles } from "./replication/replication-throttles";
-import { SharedSettings, type TopicSettings } from "./partitions/topic-settings";
+import { SharedSettings, type TopicSettings, withUploadInterval } from "./partitions/topic-settings";
 import type { Tiering } from "./tiering/tiering";
 
 const { TOPIC, BROKER } = ConfigResourceType;
@@ -98,7 +98,7 @@ export class MetadataApplier {
     const { config, observer } = this.#options.context;
     const configured = observer.image.configs(TOPIC, topic);
     const defaults = config.topicDefaults();
-    return this.#settings.of(configured, defaults, {
+    return this.#settings.of(withUploadInterval(topic, { configured, defaults }), defaults, {
       replicaLagTimeMaxMs: config.number("replica.lag.time.max.ms"),
       producerIdExpirationMs: config.number("producer.id.expiration.ms"),
       maxDecompressedBatchBytes: config.number("moldau.max.decompressed.batch.bytes"),

@@ -34,6 +34,7 @@ export interface ClosingOptions extends CallOptions {
   readonly store: ObjectStore;
   /** The generation of the new cluster. Without one, the bucket is only read. */
   readonly generation: number | undefined;
+  readonly hasOverlay: boolean;
   readonly nowMs: number;
 }
 
@@ -121,10 +122,11 @@ export async function closePartitions(image: MetadataImage, options: ClosingOpti
 
 async function open(
   place: PartitionPlace,
-  { generation, nowMs }: ClosingOptions,
+  { generation, hasOverlay, nowMs }: ClosingOptions,
 ): Promise<StoredPartition | undefined> {
   // Every transactional id gets a new producer id, which fences the producers of the former cluster.
   const discards = place.topic.name === TRANSACTION_STATE_TOPIC;
+  if (generation !== undefined && hasOverlay) await StoredPartition.pinCopy(place);
   if (generation !== undefined) return StoredPartition.fence(place, { generation, discards, nowMs });
   return discards ? undefined : StoredPartition.read(place);
 }

@@ -27,7 +27,12 @@ export interface RestoreReport {
   readonly formerClusterId: string;
   readonly stateUploadedMs: number;
   /** Absent in a preview. */
-  readonly restored?: { readonly clusterId: string; readonly generation: number; readonly atMs: number };
+  readonly restored?: {
+    readonly clusterId: string;
+    readonly generation: number;
+    readonly atMs: number;
+    readonly isReadOnly?: boolean;
+  };
   /** The brokers that have replicas. */
   readonly brokers: readonly NodeId[];
   readonly topics: number;
@@ -72,6 +77,7 @@ export function reportText(report: RestoreReport): string {
     restored
       ? ["Restored", `${timeText(restored.atMs)}, as cluster ${restored.clusterId} (generation ${restored.generation})`]
       : ["Preview", "nothing was changed"],
+    ...(restored?.isReadOnly ? [["Read-only", "this cluster changes nothing in the bucket"]] : []),
     ["Former cluster", report.formerClusterId],
     ["Metadata uploaded", timeText(report.stateUploadedMs)],
     ["Brokers", report.brokers.join(", ") || "none"],

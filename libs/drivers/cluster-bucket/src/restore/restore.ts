@@ -1,18 +1,23 @@
 /**
  * Restores a cluster from its bucket. Each step can be interrupted and repeated:
- * 1. Read and decrypt the former cluster's state. Nothing has changed yet, so a wrong key does no harm.
+ * 1. Read and decrypt the former cluster's state. Nothing has changed yet, so a wrong key does no harm. Check
+ *    that the former cluster has stopped.
  * 2. Raise the generation of the bucket's owner. The former controllers can no longer upload their state.
  * 3. Raise the generation of each manifest. The former leaders can no longer change the partition.
  * 4. Cut the positions of groups to the ends, by appending records to the coordinators' partitions in the bucket.
  * 5. Write the metadata. The brokers then register, and continue from the bucket as every leader with an empty log does.
+ *
+ * A read-only restore takes the same steps, on a store that diverts all writes to an overlay.
  */
 import { type BucketClaim, bucketClaimOf, type MetadataRecord } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
-import { isSameClaim, swapOwner } from "../owner";
-import { type BucketSettings, ENCRYPTION_KEY } from "../settings";
+import { BucketError } from "../bucket-error";
+import { isSameClaim, type Owner, swapOwner } from "../owner";
+import { type BucketSettings, ENCRYPTION_KEY, OVERLAY_KEY } from "../settings";
 import { closePartitions } from "./close-partitions";
 import { type FormerCluster, readFormerCluster } from "./former-cluster";
-import { type RestoreReport, saveReport } from "./report";
+import { requireStopped } from "./liveness";
+import { readReport, type RestoreReport, saveReport } from "./report";
 import { restoredMetadata } from "./restored-metadata";
 import { superseded, unknownFolders } from "./stored-partition";
 import { type MetadataWriter, writeMetadata } from "./write-metadata";
@@ -35,6 +40,7 @@ export interface NewCluster extends MetadataWriter {
 export async function restore(cluster: NewCluster, options: RestoreOptions): Promise<RestoreReport> {
   const { store, signal } = options;
   const { clusterId } = cluster;
+  const isReadOnly = options.settings.hasOverlay;
   const { former, claim } = await takeOver(cluster, options);
   const { generation } = claim;
   const plan = await planRestore(former, { ...options, generation });
@@ -44,7 +50,7 @@ export async function restore(cluster: NewCluster, options: RestoreOptions): Pro
     ),
   );
   const report: RestoreReport = {
-    restored: { clusterId, generation, atMs: options.nowMs() },
+    restored: { clusterId, generation, atMs: options.nowMs(), isReadOnly },
     ...plan.report,
     notes: [
       ...plan.report.notes,
@@ -56,7 +62,7 @@ export async function restore(cluster: NewCluster, options: RestoreOptions): Pro
   const records = plan.records.filter(
     ({ name, value }) => name !== "UserScramCredentialRecord" || !replaced.has(value.name),
   );
-  await writeMetadata(cluster, { clusterId, claim, records: records.concat(cluster.initialUsers) });
+  await writeMetadata(cluster, { clusterId, claim, isReadOnly, records: records.concat(cluster.initialUsers) });
   return report;
 }
 
@@ -68,17 +74,30 @@ export async function previewRestore(options: RestoreOptions): Promise<RestoreRe
 
 async function takeOver(
   cluster: NewCluster,
-  { store, settings, signal }: RestoreOptions,
+  options: RestoreOptions,
 ): Promise<{ former: FormerCluster; claim: BucketClaim }> {
-  for (;;) {
+  const { store, settings, signal } = options;
+  for (let checked: Owner | undefined; ;) {
     const former = await readFormerCluster(store, settings, { signal });
     const { owner } = former.stored;
     const begun = bucketClaimOf(cluster.image());
     if (begun && !isSameClaim(owner, begun)) throw superseded(store);
     if (begun || owner.id === cluster.claimId) return { former, claim: { generation: owner.generation, id: owner.id } };
+    if (!checked || !isSameClaim(owner, checked)) await requireAvailable(owner, options);
+    checked = owner;
     const claim = { generation: owner.generation + 1, id: cluster.claimId };
     const next = { ...owner, ...claim, clusterId: cluster.clusterId };
     if (await swapOwner(store, { former: former.stored, next, signal })) return { former, claim };
+  }
+}
+
+async function requireAvailable(owner: Owner, { store, settings, signal }: RestoreOptions): Promise<void> {
+  const { generation, state } = owner;
+  // An owner without a state of its own is an interrupted restore, which has passed these checks.
+  if (state?.generation !== generation) return;
+  if (!settings.hasOverlay) return settings.isForced ? undefined : requireStopped(store, owner, { signal });
+  if ((await readReport(store, { generation, signal }))?.restored?.isReadOnly) {
+    throw new BucketError(`${OVERLAY_KEY} contains an earlier read-only restore; empty it, or choose another location`);
   }
 }
 
@@ -92,6 +111,7 @@ async function planRestore(
   const { byTopic, groups, cutOffsets } = await closePartitions(image, {
     store,
     generation,
+    hasOverlay: settings.hasOverlay,
     nowMs: options.nowMs(),
     signal,
   });

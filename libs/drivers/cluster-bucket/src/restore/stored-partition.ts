@@ -87,6 +87,37 @@ export class StoredPartition {
     }
   }
 
+  /**
+   * Writes the objects of a compacted partition to the store's overlay, because the bucket's owner deletes them after its next
+   * compaction. If that happens meanwhile, the new copy is taken.
+   */
+  static async pinCopy(place: PartitionPlace): Promise<void> {
+    const { store, signal } = place;
+    const keys = keysOf(place);
+    for (let failedVersion: string | undefined; ;) {
+      const stored = await StoredPartition.read(place);
+      if (stored?.manifest.mode !== "copy" || stored.version === failedVersion) return;
+      const { manifest, version } = stored;
+      try {
+        const objects = [
+          ...manifest.pages.map(({ name }) => objectKey(keys, name, "page")),
+          ...(await stored.segments()).flatMap(({ name }) => [
+            objectKey(keys, name, "log"),
+            objectKey(keys, name, "index"),
+          ]),
+        ];
+        for (const key of objects) await store.put(key, store.read(key, { signal }), { signal });
+        await store.swap(manifestKey(keys), encodeManifest(manifest), { expected: version, signal });
+        return;
+      } catch (error) {
+        const isLost =
+          error instanceof DamagedPartition || (error instanceof ObjectStoreError && error.kind === "missing");
+        if (!isLost) throw error;
+        failedVersion = version;
+      }
+    }
+  }
+
   /** The index of the last segment, which has the state of the producers at the end. */
   async lastIndex(): Promise<SegmentIndex | undefined> {
     const { segments, pages } = this.manifest;

@@ -3,6 +3,7 @@ import {
   bucketClaimRecords,
   type MetadataImage,
   type MetadataRecord,
+  readOnlyRestoreRecord,
   record,
   restoringRecord,
   writeMetadataRecord,
@@ -24,11 +25,12 @@ const ENTRY_BYTES = 1024 * 1024;
  */
 export async function writeMetadata(
   log: MetadataWriter,
-  content: { clusterId: string; claim: BucketClaim; records: readonly MetadataRecord[] },
+  content: { clusterId: string; claim: BucketClaim; isReadOnly?: boolean; records: readonly MetadataRecord[] },
 ): Promise<void> {
   const { clusterId, claim, records } = content;
   const earlier = log.image();
   let entry = [record("ClusterIdRecord", { clusterId }), restoringRecord(true), ...bucketClaimRecords(claim)];
+  if (content.isReadOnly) entry.push(readOnlyRestoreRecord());
   let sizeBytes = 0;
   for (const each of records) {
     if (isDuplicate(earlier, each)) continue;

@@ -28,6 +28,9 @@ export const SETTINGS: BucketSettings = {
   skipsCredentials: false,
   brokers: [],
   hasAuthorizer: true,
+  isForced: true,
+  hasOverlay: false,
+  taskIntervalMs: 30_000,
 };
 
 export function emptyBucket(): ObjectStore {

@@ -49,4 +49,19 @@ export const restoreRows: readonly ConfigDefinition[] = [
     "The node ids of a restored cluster's brokers. If empty, replicas stay on brokers with the former ids.",
     { check: nodeIds },
   ),
+  define(
+    "boolean",
+    "moldau.remote.storage.restore.force",
+    false,
+    "Whether a restore takes the bucket without checking that the former cluster has stopped.",
+    { importance: "low" },
+  ),
+  define(
+    "string",
+    "moldau.remote.storage.overlay.url",
+    "",
+    "Makes a restore read-only: the new cluster only reads moldau.remote.storage.url, and writes to this empty folder or " +
+      "S3 prefix instead. Set it on all brokers and controllers of that cluster.",
+    { importance: "low" },
+  ),
 ];

@@ -154,3 +154,21 @@ export class SharedSettings {
     return settings;
   }
 }
+
+const UPLOAD_INTERVAL = "moldau.remote.upload.interval.ms";
+const DEFINITION_TOPICS = /^_(schemas|dek_registry_keys|moldau-connect-configs|moldau-sql-.*-commands)$/;
+const DEFINITIONS_INTERVAL_MS = 1000;
+
+/**
+ * Schemas, keys, statements and connectors change rarely, and other records are useless without them. Their topics are
+ * therefore uploaded as promptly as the metadata, unless they have an interval of their own.
+ */
+export function withUploadInterval(
+  topic: string,
+  { configured, defaults }: Record<"configured" | "defaults", ReadonlyMap<string, string>>,
+): ReadonlyMap<string, string> {
+  if (!DEFINITION_TOPICS.test(topic) || configured.has(UPLOAD_INTERVAL)) return configured;
+  const defaultMs = Number(defaults.get(UPLOAD_INTERVAL));
+  if (defaultMs >= 0 && defaultMs <= DEFINITIONS_INTERVAL_MS) return configured;
+  return new Map(configured).set(UPLOAD_INTERVAL, String(DEFINITIONS_INTERVAL_MS));
+}

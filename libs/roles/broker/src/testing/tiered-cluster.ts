@@ -87,7 +87,8 @@ export class TieredCluster extends TestCluster {
   async keys(prefix: string): Promise<string[]> {
     const keys: string[] = [];
     for await (const { key } of this.bucket.list(prefix)) keys.push(key);
-    return keys.sort();
+    // Progress reports appear at any time.
+    return keys.filter((key) => !key.startsWith("cluster/progress/")).sort();
   }
 
   /** Replaces all objects of the bucket, and returns those that it had. */

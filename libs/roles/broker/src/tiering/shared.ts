@@ -1,5 +1,6 @@
 import { InvariantError } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
+import { overlayMismatch } from "@moldau/metadata";
 import { ownershipProblem } from "./bucket-owner";
 import { ChunkMemory } from "./chunk-memory";
 import { ByteQuota, Slots } from "./limits";
@@ -58,7 +59,9 @@ export function createSharedTiering(context: RoleContext, options: TieringOption
   const counters = tieringCounters(telemetry.metrics);
   const current = (key: string) => () => config.number(key);
   const loggedMs = new Map<string, number>();
-  const store = new Store(() => openStore(context, counters.onRequest), sizes.requestTimeoutMs);
+  const hasOverlay = config.string("moldau.remote.storage.overlay.url") !== "";
+  const objection = () => overlayMismatch(context.observer.image, { hasOverlay });
+  const store = new Store(() => openStore(context, counters.onRequest), sizes.requestTimeoutMs, objection);
   return {
     context,
     sizes,

@@ -42,10 +42,13 @@ export interface Deadline {
 export class Store {
   readonly #open: () => Promise<OpenedStore>;
   readonly #timeoutMs: number;
+  /** Why the store must not be used at the moment. */
+  readonly #objection: (() => string | undefined) | undefined;
   #opening: Promise<OpenedStore> | undefined;
   #checking: Promise<void> | undefined;
 
-  constructor(open: () => Promise<OpenedStore>, timeoutMs: number) {
+  constructor(open: () => Promise<OpenedStore>, timeoutMs: number, objection?: () => string | undefined) {
+    this.#objection = objection;
     this.#open = open;
     this.#timeoutMs = timeoutMs;
   }
@@ -54,6 +57,8 @@ export class Store {
   async call<T>(signal: AbortSignal, work: (objects: ObjectStore, deadline: Deadline) => Promise<T>): Promise<T> {
     // A broker that has stopped must not open the store again.
     signal.throwIfAborted();
+    const objection = this.#objection?.();
+    if (objection !== undefined) throw new Error(objection);
     const { objects } = await this.#opened();
     signal.throwIfAborted();
     const controller = new AbortController();

@@ -11,6 +11,7 @@ import { DiskGrowth } from "./disk-growth";
 import { LeaderTask, type TaskMode, type TaskOptions } from "./leader-task";
 import { within } from "./limits";
 import { PartitionObjects } from "./partition-objects";
+import { ProgressReports } from "./progress-reports";
 import { RemoteSegments } from "./remote-segments";
 import { createSharedTiering, type SharedTiering, type TieringOptions } from "./shared";
 import { isUnavailable, StoreTimeout } from "./store";
@@ -31,6 +32,7 @@ export class Tiering {
   readonly #abort = new AbortController();
   readonly #shared: SharedTiering;
   readonly #sweep: BucketSweep;
+  readonly #progress: ProgressReports;
   readonly #tasks = new Map<HostedPartition, LeaderTask>();
   readonly #stopGauges: () => void;
   #timer: NodeJS.Timeout | undefined;
@@ -41,6 +43,8 @@ export class Tiering {
     this.#isEnabled = context.config.boolean("remote.log.storage.system.enable");
     this.#shared = createSharedTiering(context, options, this.#abort.signal);
     this.#sweep = new BucketSweep(this.#shared, (partition) => this.#emptyIfDisabled(partition));
+    const uploadedEndOf = (hosted: HostedPartition) => this.#tasks.get(hosted)?.remote.manifest?.endOffset ?? 0;
+    this.#progress = new ProgressReports(this.#shared, partitions, uploadedEndOf);
     this.#stopGauges = tieringGauges(context.telemetry.metrics, {
       facts: () => [...this.#tasks.keys()].flatMap((hosted) => this.factsOf(hosted) ?? []),
       cacheBytes: () => this.#shared.cache.sizeBytes,
@@ -75,6 +79,7 @@ export class Tiering {
 
   async stop(): Promise<void> {
     clearInterval(this.#timer);
+    if (this.#isEnabled && this.#timer) await this.#progress.finish();
     this.#abort.abort(new Error("the broker is stopping"));
     this.#stopGauges();
     await Promise.all([...this.#tasks.keys()].map((hosted) => this.#end(hosted)));
@@ -236,6 +241,7 @@ export class Tiering {
     }
     this.growth.sampleIfDue(this.#partitions.all(), this.#context.clock.monotonicMs());
     if (this.#isEnabled) this.#sweep.runIfDue();
+    if (this.#isEnabled) this.#progress.runIfDue();
   }
 }
 

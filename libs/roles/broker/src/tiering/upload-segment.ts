@@ -69,7 +69,7 @@ export async function uploadSegment(shared: SharedTiering, upload: SegmentUpload
   return { ...indexed, index };
 }
 
-/** Only the stores of tests and of the simulation have none. */
+/** Only overlays and the stores of tests have none. */
 function hasThread(store: ObjectStore): store is ThreadedStore {
   return "putInspected" in store;
 }

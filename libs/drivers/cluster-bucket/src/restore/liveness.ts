@@ -1,0 +1,95 @@
+// Keeps a restore from taking the bucket of a running cluster. The restore watches for writes, so the clocks need not agree.
+import { offAbort, onAbort, timerMs } from "@moldau/base";
+import type { BucketClaim } from "@moldau/metadata";
+import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { MANIFESTS_PREFIX } from "@moldau/tiering";
+import { BucketError } from "../bucket-error";
+import { decodeDocument, encodeDocument } from "../documents";
+import { isSameClaim, type Owner, OWNER_KEY, readOwner } from "../owner";
+import { FORCE_KEY, OVERLAY_KEY } from "../settings";
+
+const HEARTBEAT_KEY = "cluster/heartbeat";
+const INTERVAL_MS_MIN = 2000;
+const INTERVAL_MS_MAX = 10_000;
+/** A restore looks twice in each interval, so the owner may miss one heartbeat. */
+const SILENT_LOOKS = 5;
+
+interface Heartbeat {
+  readonly atMs: number;
+  readonly intervalMs: number;
+}
+
+interface HeartbeatOptions {
+  readonly claim: BucketClaim;
+  readonly taskIntervalMs: number;
+  readonly signal: AbortSignal;
+  nowMs(this: void): number;
+}
+
+/** Runs until the signal is aborted, and never rejects. The uploads of the state report a failing store. */
+export async function sendHeartbeats(store: ObjectStore, options: HeartbeatOptions): Promise<void> {
+  const { claim, signal, nowMs } = options;
+  const intervalMs = withinLimits(options.taskIntervalMs);
+  async function send(call: CallOptions): Promise<void> {
+    const found = await readOwner(store, call);
+    if (!found || !isSameClaim(found.owner, claim)) return;
+    await store.put(HEARTBEAT_KEY, encodeDocument({ atMs: nowMs(), intervalMs } satisfies Heartbeat), call);
+  }
+  while (!signal.aborted) {
+    // A stalled request must not delay the next heartbeat.
+    const deadline = new AbortController();
+    send({ signal: deadline.signal }).catch(() => undefined);
+    await pause(intervalMs, signal);
+    deadline.abort();
+  }
+}
+
+/** Resolves when the bucket has not changed for 2.5 heartbeat intervals. @throws BucketError if its owner is running */
+export async function requireStopped(store: ObjectStore, owner: Owner, { signal }: CallOptions): Promise<void> {
+  const intervalMs = intervalOf(await store.get(HEARTBEAT_KEY, { signal }));
+  let before = await fingerprintOf(store, { signal });
+  // One change proves nothing, because the last request of a lost cluster can take effect late.
+  for (let silentLooks = 0, changes = 0; changes < 2;) {
+    await pause(intervalMs / 2, signal);
+    const now = await fingerprintOf(store, { signal });
+    if (now !== before) [before, silentLooks, changes] = [now, 0, changes + 1];
+    else if (++silentLooks === SILENT_LOOKS) return;
+  }
+  throw new BucketError(
+    `cluster ${owner.clusterId} is still writing to ${store.location}, so nothing was restored or changed. ` +
+      `To rehearse a restore, add --read-only (${OVERLAY_KEY}). To replace that cluster, stop it, or add --force (${FORCE_KEY}=true)`,
+  );
+}
+
+/** The manifests reveal brokers that run without a controller, and releases that send no heartbeats. */
+async function fingerprintOf(store: ObjectStore, options: CallOptions): Promise<string> {
+  let manifestBytes = 0;
+  for await (const { sizeBytes } of store.list(MANIFESTS_PREFIX, options)) manifestBytes += sizeBytes;
+  return [manifestBytes, await store.get(HEARTBEAT_KEY, options), await store.get(OWNER_KEY, options)].join("\n");
+}
+
+/** A missing or corrupt heartbeat only makes the restore wait longer. */
+function intervalOf(bytes: Buffer = Buffer.of()): number {
+  try {
+    return withinLimits(decodeDocument<Heartbeat>(HEARTBEAT_KEY, bytes, { intervalMs: "number" }).intervalMs);
+  } catch {
+    return INTERVAL_MS_MAX;
+  }
+}
+
+function withinLimits(intervalMs: number): number {
+  return Math.min(INTERVAL_MS_MAX, Math.max(INTERVAL_MS_MIN, intervalMs));
+}
+
+/** Ends early if the signal is aborted. It uses the global timer, which the simulation replaces. */
+function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      clearTimeout(timer);
+      if (signal) offAbort(signal, end);
+      resolve();
+    };
+    const timer = setTimeout(end, timerMs(ms));
+    if (signal) onAbort(signal, end);
+  });
+}
