@@ -36,6 +36,8 @@ export async function openRemoteStorage(
     keys: id === "" ? undefined : { source: "moldau.remote.storage.access.key.id", id, secret },
     env: { ...process.env },
     checksum: "crc32c",
+    objectHeaders: encryptionHeaders(config),
+    storageClass: config.string("moldau.remote.storage.class") || undefined,
     optionNames: {
       keys: "moldau.remote.storage.access.key.id",
       endpoint: "moldau.remote.storage.endpoint",
@@ -49,6 +51,12 @@ export async function openRemoteStorage(
       "settings",
       "moldau.remote.storage.url must be s3://BUCKET/PREFIX, or file:///FOLDER with an absolute path; " +
         "moldau.remote.storage.endpoint is the address of an S3 store, and applies only to s3://",
+    );
+  }
+  if (!isS3 && (options.objectHeaders || options.storageClass)) {
+    throw new ObjectStoreError(
+      "settings",
+      "moldau.remote.storage.sse and moldau.remote.storage.class apply only to s3://; remove them",
     );
   }
   const overlayUrl = config.string(OVERLAY_KEY);
@@ -82,4 +90,20 @@ function prefixOf(location: string): string {
   const path = directoryOf(location);
   const parts = path === undefined ? location.split("/") : resolve(path).split(sep);
   return `${parts.filter((part) => part !== "").join("/")}/`.toLowerCase();
+}
+
+function encryptionHeaders(config: Pick<Config, "string">): Record<string, string> | undefined {
+  const algorithm = config.string("moldau.remote.storage.sse");
+  const keyId = config.string("moldau.remote.storage.sse.kms.key.id");
+  if (keyId !== "" && !algorithm.startsWith("aws:kms")) {
+    throw new ObjectStoreError(
+      "settings",
+      "moldau.remote.storage.sse.kms.key.id needs moldau.remote.storage.sse=aws:kms",
+    );
+  }
+  if (algorithm === "") return undefined;
+  return {
+    "x-amz-server-side-encryption": algorithm,
+    ...(keyId && { "x-amz-server-side-encryption-aws-kms-key-id": keyId }),
+  };
 }

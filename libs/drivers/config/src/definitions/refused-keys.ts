@@ -56,7 +56,7 @@ const rules: readonly Rule[] = [
   })),
   {
     keys: /^rsm\.config\.encryption\./,
-    reason: "records are uploaded unencrypted; turn on the store's own encryption",
+    reason: "records are uploaded unencrypted; turn on the store's own encryption with moldau.remote.storage.sse",
   },
   { keys: /^(remote\.(log|fetch|list|partition)|rlmm|rsm)\./, reason: tiers },
   { keys: /^group\.share\.enable$/, reason: "the feature share.version enables share groups" },

@@ -85,6 +85,29 @@ export const tieringBrokerRows: readonly ConfigDefinition[] = [
     "An access key for the bucket. Default: AWS's chain of credential sources.",
   ),
   define("password", "moldau.remote.storage.secret.access.key", null, "The secret of that access key."),
+  define(
+    "string",
+    "moldau.remote.storage.sse",
+    "",
+    "Server-side encryption of new objects: AES256, aws:kms or aws:kms:dsse. Default: the bucket's.",
+    {
+      check: (value) =>
+        /^(|AES256|aws:kms(:dsse)?)$/.test(value) ? undefined : "it must be AES256, aws:kms or aws:kms:dsse",
+    },
+  ),
+  define("string", "moldau.remote.storage.sse.kms.key.id", "", "The key for aws:kms. Default: the store's."),
+  define(
+    "string",
+    "moldau.remote.storage.class",
+    "",
+    "The storage class of new segments, such as STANDARD_IA. Default: the bucket's.",
+    {
+      check: (value) =>
+        /^(GLACIER|DEEP_ARCHIVE)$/i.test(value)
+          ? "it must be a class that can be read at once, such as GLACIER_IR"
+          : undefined,
+    },
+  ),
   define("long", "moldau.remote.storage.cache.bytes", 256 * MIB, "A broker's memory for reads of remote segments.", {
     ...dynamic,
     min: 16 * MIB,

@@ -44,7 +44,10 @@ export interface S3Response extends HttpResponse {
   sentCrc?: string;
 }
 
-export interface S3ClientSettings extends Pick<S3Options, "objectHeaders" | "lookup" | "checksum" | "onRequest"> {
+export interface S3ClientSettings extends Pick<
+  S3Options,
+  "objectHeaders" | "storageClass" | "lookup" | "checksum" | "onRequest"
+> {
   location: string;
   endpoint: S3Endpoint;
   http: HttpClient;
@@ -140,8 +143,10 @@ export class S3Client {
   }
 
   private async headersOf(request: S3Request, checksum: Checksum): Promise<Record<string, string>> {
-    const { method, query, body } = request;
+    const { method, query, body, headers = {} } = request;
+    const storageClass = "if-match" in headers || "if-none-match" in headers ? undefined : this.settings.storageClass;
     return {
+      ...(createsObject(request) && storageClass && { "x-amz-storage-class": storageClass }),
       ...(createsObject(request) && this.settings.objectHeaders),
       ...(checksum === "crc32c" && query && "uploads" in query && { "x-amz-checksum-algorithm": "CRC32C" }),
       ...request.headers,

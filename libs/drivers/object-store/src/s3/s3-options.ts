@@ -25,6 +25,8 @@ export interface S3Options {
   role?: Role;
   /** Headers for each new object, such as `x-amz-server-side-encryption`. */
   objectHeaders?: Record<string, string>;
+  /** For the objects of `put`. Those of `swap` are small and replaced often, which other classes charge extra for. */
+  storageClass?: string;
   /** Resolves the host name of the store. Sources of credentials do not use it. */
   lookup?: LookupFunction;
   /** For the `AWS_…` and proxy variables, and the home directory. Default: empty. */

@@ -9,6 +9,7 @@ import { trustIncluding } from "../http/trust";
 import { checkKey, checkPrefix } from "../keys";
 import type { CallOptions, ObjectStore } from "../object-store";
 import { ObjectStoreError } from "../object-store-error";
+import { ConditionalWrites } from "./conditional-writes";
 import { deleteObject, deleteObjects } from "./deletions";
 import { download, downloadInParts } from "./downloads";
 import { listObjects } from "./listing";
@@ -58,10 +59,12 @@ export async function openS3Store(location: string, options: S3Options): Promise
     attemptsMax,
     names,
     objectHeaders,
+    storageClass: options.storageClass,
     lookup,
     checksum,
     onRequest,
   });
+  const conditional = new ConditionalWrites(client);
 
   function fullKey(key: string): string {
     checkKey(key);
@@ -87,14 +90,7 @@ export async function openS3Store(location: string, options: S3Options): Promise
     },
     put: async (key, body, call) => upload(client, fullKey(key), body, { memory, ...call }),
     async swap(key, body, { expected, signal }) {
-      const { failure, headers, wasRetried } = await client.send({
-        method: "PUT",
-        key: fullKey(key),
-        headers: expected === null ? { "if-none-match": "*" } : { "if-match": expected },
-        body,
-        expected: [412, "NoSuchKey"],
-        signal,
-      });
+      const { failure, headers, wasRetried } = await conditional.put(fullKey(key), body, { expected, signal });
       if (!failure) return versionOf(headers.etag);
       // The condition may have failed because of this call's own earlier attempt.
       const found = wasRetried ? await getVersioned(key, { signal }) : undefined;
