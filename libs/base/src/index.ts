@@ -2,6 +2,7 @@ export * from "./address";
 export * from "./assert";
 export * from "./backoff";
 export * from "./buffer-pool";
+export * from "./failure-domains";
 export * from "./fake-timers";
 export * from "./fields";
 export * from "./client-file";

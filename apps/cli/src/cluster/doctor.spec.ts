@@ -1,5 +1,6 @@
 import { diagnose, type DoctorFacts } from "./doctor";
 
+const onMachines = (machines: string) => [...machines].map((machine, i) => ({ nodeId: i + 1, rack: null, machine }));
 const well: DoctorFacts = {
   bootstrap: [{ address: "k:9092", problem: undefined }],
   nodes: [{ nodeId: 1, address: "k:9092", problem: undefined }],
@@ -15,6 +16,7 @@ const well: DoctorFacts = {
   ] as unknown as DoctorFacts["topics"],
   minInSync: new Map([["orders", 2]]),
   brokers: 3,
+  locations: onMachines("abc"),
   voters: ["a", "b", "c"].map((host, i) => ({ id: 201 + i, host })),
   processes: [{ address: "k:9644", clockAheadMs: 0, openFiles: 100, openFilesMax: 100_000 }],
 };
@@ -95,4 +97,15 @@ it.each<[string, Partial<DoctorFacts>, string[]]>([
   for (const { level, fix } of diagnose({ ...well, ...facts })) {
     if (level === "error" || level === "warning") expect(fix).toBeTruthy();
   }
+});
+
+it("finds replicas on one machine only if another machine could hold them", () => {
+  expect(found({ locations: onMachines("aaaa") })).toEqual([]);
+  expect(found({ locations: onMachines("aabb") })).toEqual([]);
+  expect(diagnose({ ...well, locations: onMachines("aabc") })).toContainEqual({
+    check: "placement",
+    level: "warning",
+    message: expect.stringContaining("orders-0 (brokers 1 and 2 share machine a)"),
+    fix: "moldau rebalance apply",
+  });
 });

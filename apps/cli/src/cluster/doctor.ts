@@ -1,3 +1,5 @@
+import { placementProblem } from "@moldau/admin-kit";
+import type { BrokerLocation } from "@moldau/base";
 import type { BrokerLogDirs, TopicDescription } from "@moldau/client";
 import { partitionStorageOf, storageProblemsOf, totalStorageOf } from "@moldau/inspect";
 import { bytes } from "../terminal/progress";
@@ -39,6 +41,8 @@ export interface DoctorFacts {
   /** `min.insync.replicas`, by topic. */
   minInSync: ReadonlyMap<string, number>;
   brokers: number;
+  /** The running brokers. */
+  locations: readonly BrokerLocation[];
   /** The voters of the metadata quorum with the machines that they are on; none if the cluster does not tell. */
   voters: readonly { id: number; host: string }[];
   processes: readonly ProcessFacts[];
@@ -54,6 +58,7 @@ const DISK_ERROR = 0.05;
 const OPEN_FILES_MIN = 10_000;
 const OPEN_FILES_USED = 0.8;
 const NAMED_MAX = 5;
+const NOT_AUTHORIZED = "this user is not authorized to describe the cluster";
 
 /** Finds common problems; passed checks are listed too. */
 export function diagnose(facts: DoctorFacts): Finding[] {
@@ -63,6 +68,7 @@ export function diagnose(facts: DoctorFacts): Finding[] {
     ...disks(facts),
     ...tieredStorage(facts),
     ...replication(facts),
+    ...placement(facts),
     ...quorum(facts),
     ...openFiles(facts.processes),
   ];
@@ -126,7 +132,7 @@ function clocks({ controllerAheadMs, processes }: DoctorFacts): Finding[] {
 function disks({ logDirs }: DoctorFacts): Finding[] {
   const check = "disks";
   if (logDirs === undefined) {
-    return [{ check, level: "skipped", message: "this user is not authorized to describe the cluster" }];
+    return [{ check, level: "skipped", message: NOT_AUTHORIZED }];
   }
   const findings: Finding[] = [];
   let unknown = 0;
@@ -214,6 +220,14 @@ function replication({ topics, minInSync, brokers }: DoctorFacts): Finding[] {
   return findings.length > 0
     ? findings
     : [{ check, level: "ok", message: `${partitions.length} partitions have all replicas in sync` }];
+}
+
+function placement({ topics, locations, logDirs }: DoctorFacts): Finding[] {
+  const check = "placement";
+  if (logDirs === undefined) return [{ check, level: "skipped", message: NOT_AUTHORIZED }];
+  const all = topics.flatMap(({ name, partitions }) => partitions.map((each) => ({ topic: name, ...each })));
+  const message = placementProblem(all, locations);
+  return message === undefined ? [] : [{ check, level: "warning", message, fix: "moldau rebalance apply" }];
 }
 
 /** Says nothing where all voters share one machine: there is no other. */

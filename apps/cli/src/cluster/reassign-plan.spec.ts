@@ -1,8 +1,9 @@
+import type { BrokerLocation } from "@moldau/base";
 import fc from "fast-check";
-import { type PlanBroker, type PlanPartition, planReassignment } from "./reassign-plan";
+import { type PlanPartition, planReassignment } from "./reassign-plan";
 
-const brokers = (...ids: number[]): PlanBroker[] => ids.map((nodeId) => ({ nodeId, rack: null }));
-const racked = (...racks: string[]): PlanBroker[] => racks.map((rack, index) => ({ nodeId: index + 1, rack }));
+const brokers = (...ids: number[]): BrokerLocation[] => ids.map((nodeId) => ({ nodeId, rack: null }));
+const racked = (...racks: string[]): BrokerLocation[] => racks.map((rack, index) => ({ nodeId: index + 1, rack }));
 const on = (...replicas: number[][]): PlanPartition[] =>
   replicas.map((each, partition) => ({ topic: "t", partition, replicas: each }));
 

@@ -1,8 +1,4 @@
-/** A broker that may hold replicas. */
-export interface PlanBroker {
-  nodeId: number;
-  rack: string | null;
-}
+import { type BrokerLocation, FailureDomains } from "@moldau/base";
 
 export interface PlanPartition {
   topic: string;
@@ -17,19 +13,19 @@ interface Slot {
 }
 
 /**
- * Distributes replicas evenly over `brokers`, and each partition over as many racks as possible, with as few copies as that
- * takes: replicas on suitable brokers stay, unlike with Kafka's tool, which assigns everything anew. Preferred leaders are
+ * Distributes replicas evenly over `brokers`, and each partition over as many racks and machines as possible, with as few copies as that
+ * takes: replicas on suitable brokers stay, unlike with Kafka's tool, which assigns everything again. Preferred leaders are
  * distributed as well. Deterministic. Needs at least `replicationFactor` brokers (by default each partition keeps its number of
  * replicas).
  */
 export function planReassignment(
   partitions: readonly PlanPartition[],
-  brokers: readonly PlanBroker[],
+  brokers: readonly BrokerLocation[],
   replicationFactor?: number,
 ): number[][] {
   const plan = new Plan(partitions, brokers, replicationFactor);
   plan.fill();
-  plan.spreadOverRacks();
+  plan.spreadOverDomains();
   plan.level();
   plan.spreadLeaders();
   return plan.slots.map(({ replicas }) => replicas);
@@ -38,34 +34,33 @@ export function planReassignment(
 class Plan {
   readonly slots: Slot[];
   private readonly load = new Map<number, number>();
-  private readonly rackOf: ReadonlyMap<number, string>;
+  private readonly domains: FailureDomains;
   private readonly ids: readonly number[];
 
   constructor(
     partitions: readonly PlanPartition[],
-    brokers: readonly PlanBroker[],
+    brokers: readonly BrokerLocation[],
     private readonly replicationFactor: number | undefined,
   ) {
     this.ids = brokers.map(({ nodeId }) => nodeId).sort((a, b) => a - b);
-    // Without rack information, each broker counts as a rack.
-    const racks = brokers.some(({ rack }) => rack !== null);
-    this.rackOf = new Map(brokers.map(({ nodeId, rack }) => [nodeId, racks ? (rack ?? "") : `broker ${nodeId}`]));
+    this.domains = new FailureDomains(brokers);
     for (const id of this.ids) this.load.set(id, 0);
     this.slots = partitions.map((partition) => ({ partition, replicas: this.kept(partition) }));
   }
 
-  /** Replicas that may stay: those on the given brokers; if there are too many, one per rack first. */
+  /** Replicas that may stay: those on the given brokers; if there are too many, those that share least with the others. */
   private kept(partition: PlanPartition): number[] {
     const wanted = this.replicationFactor ?? partition.replicas.length;
-    const allowed = partition.replicas.filter((id) => this.load.has(id));
-    const firsts = allowed.filter((id, index) => allowed.findIndex((other) => this.sameRack(id, other)) === index);
-    const kept = new Set([...new Set([...firsts, ...allowed])].slice(0, wanted));
-    const replicas = allowed.filter((id) => kept.has(id));
+    const replicas = partition.replicas.filter((id) => this.load.has(id));
+    while (replicas.length > wanted) {
+      const overlaps = replicas.map((id) => this.domains.overlap(id, replicas));
+      replicas.splice(overlaps.lastIndexOf(Math.max(...overlaps)), 1);
+    }
     for (const id of replicas) this.add(id, 1);
     return replicas;
   }
 
-  /** Adds missing replicas: in a new rack if possible, on the broker with the fewest. */
+  /** Adds missing replicas: in a new failure domain if possible, on the broker with the fewest. */
   fill(): void {
     for (const slot of this.slots) {
       const wanted = this.replicationFactor ?? slot.partition.replicas.length;
@@ -79,33 +74,21 @@ class Plan {
   }
 
   private best(taken: readonly number[], former: readonly number[]): number | undefined {
-    const rank = (id: number) => [
-      taken.some((other) => this.sameRack(id, other)) ? 1 : 0,
-      this.load.get(id)!,
-      former.includes(id) ? 0 : 1,
-    ];
+    const rank = (id: number) => [this.domains.overlap(id, taken), this.load.get(id)!, former.includes(id) ? 0 : 1];
     return this.ids.filter((id) => !taken.includes(id)).sort((a, b) => compare(rank(a), rank(b)) || a - b)[0];
   }
 
-  /** Moves replicas that share a rack to racks without a replica of the partition. */
-  spreadOverRacks(): void {
+  spreadOverDomains(): void {
     for (const slot of this.slots) {
-      for (;;) {
-        const doubled = slot.replicas.findLastIndex((id, index) =>
-          slot.replicas.some((other, at) => at < index && this.sameRack(id, other)),
-        );
-        const free = this.ids
-          .filter((id) => !slot.replicas.some((other) => this.sameRack(id, other)))
-          .sort((a, b) => this.load.get(a)! - this.load.get(b)! || a - b)[0];
-        if (doubled < 0 || free === undefined) break;
-        this.move(slot, slot.replicas[doubled]!, free);
+      for (let move; (move = this.domains.saferMove(slot.replicas, this.ids, (id) => this.load.get(id)!));) {
+        this.move(slot, move.from, move.to);
       }
     }
   }
 
   /**
-   * Moves replicas from brokers with many to brokers with few, as long as that improves the balance and no partition loses a
-   * rack.
+   * Moves replicas from brokers with many to brokers with few, as long as that improves the balance and no partition becomes
+   * less safe.
    */
   level(): void {
     for (let moved = true; moved;) {
@@ -114,7 +97,7 @@ class Plan {
       search: for (const from of byLoad) {
         for (const to of [...byLoad].reverse()) {
           if (this.load.get(from)! - this.load.get(to)! < 2) break;
-          const slot = this.slots.find(({ replicas }) => this.mayMove(replicas, from, to));
+          const slot = this.slots.find(({ replicas }) => this.domains.allowsMove(replicas, { from, to }));
           if (slot === undefined) continue;
           this.move(slot, from, to);
           moved = true;
@@ -122,13 +105,6 @@ class Plan {
         }
       }
     }
-  }
-
-  private mayMove(replicas: readonly number[], from: number, to: number): boolean {
-    if (!replicas.includes(from) || replicas.includes(to)) return false;
-    const others = replicas.filter((id) => id !== from);
-    const alone = (id: number) => !others.some((other) => this.sameRack(id, other));
-    return alone(to) || !alone(from);
   }
 
   /** The first replica is the preferred leader: balances them between brokers, and keeps the present leader where possible. */
@@ -159,10 +135,6 @@ class Plan {
 
   private add(id: number, count: number): void {
     this.load.set(id, this.load.get(id)! + count);
-  }
-
-  private sameRack(a: number, b: number): boolean {
-    return this.rackOf.get(a) === this.rackOf.get(b);
   }
 }
 

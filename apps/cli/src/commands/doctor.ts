@@ -1,7 +1,7 @@
 import { formatAddress, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
-import { CliError, collect, examples, hasCode, type Session } from "@moldau/admin-kit";
+import { brokerLocations, CliError, collect, examples, hasCode, type Session } from "@moldau/admin-kit";
 import { connectionFindings } from "../cluster/connection-findings";
 import { diagnose, type DoctorFacts, type Finding } from "../cluster/doctor";
 import { readProcessFacts } from "../cluster/process-facts";
@@ -10,7 +10,7 @@ export function doctor(program: Command, session: Session): void {
   program
     .command("doctor")
     .description(
-      "check for common problems: certificates, authentication, listeners, clocks, disks, replication, open files; exit status 1 on errors",
+      "check for common problems: certificates, authentication, listeners, clocks, disks, replication, placement, open files; exit status 1 on errors",
     )
     .option(
       "--admin <host:port>",
@@ -73,7 +73,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
   };
   const cluster = await admin.describeCluster();
   const { bootstrap: addresses } = await session.clientOptions();
-  const [bootstrap, nodes, quorum, logDirs, topics, processes] = await Promise.all([
+  const [bootstrap, nodes, quorum, logDirs, topics, locations, processes] = await Promise.all([
     Promise.all(addresses.map(async (address) => ({ address, problem: await knock(address) }))),
     Promise.all(
       cluster.nodes.map(async ({ nodeId, host, port }) => {
@@ -88,6 +88,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
       throw error;
     }),
     admin.describeTopics(),
+    brokerLocations(admin),
     Promise.all(adminPorts.map((address) => readProcessFacts(address, () => terminal.wallMs()))),
   ]);
   const nowMs = terminal.wallMs();
@@ -108,6 +109,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
     logDirs,
     topics,
     minInSync,
+    locations,
     brokers: logDirs?.filter(({ dirs }) => dirs.length > 0).length ?? cluster.nodes.length,
     voters: (quorum?.voters ?? []).flatMap(({ id, endpoints: [at] }) =>
       at === undefined ? [] : { id, host: at.host },

@@ -16,6 +16,7 @@ import {
   usageError,
   wholeNumber,
 } from "@moldau/admin-kit";
+import { warnOfPlacement } from "../cluster/warn-of-placement";
 import { bytes, startProgress } from "../terminal/progress";
 import { readClusterLoad } from "../rebalance/cluster-load";
 import { planRebalance, type PlannedMove, type RebalancePlan } from "../rebalance/rebalance-plan";
@@ -58,7 +59,9 @@ function planCommand(parent: Command, session: Session): void {
         ["moldau rebalance plan --remove 3", "before shutting down broker 3"],
       ]),
     )
-    .action(async (options: PlanOptions) => show(session, await session.withAdmin((admin) => planOf(admin, options))));
+    .action(async (options: PlanOptions) =>
+      show(session, await session.withAdmin((admin) => planOf(session, admin, options))),
+    );
 }
 
 function applyCommand(parent: Command, session: Session): void {
@@ -77,7 +80,7 @@ function applyCommand(parent: Command, session: Session): void {
     .action((options: ApplyOptions) => apply(session, options));
 }
 
-async function planOf(admin: Admin, options: PlanOptions): Promise<RebalancePlan> {
+async function planOf(session: Session, admin: Admin, options: PlanOptions): Promise<RebalancePlan> {
   const { partitions, brokers } = await readClusterLoad(admin);
   const live = brokers.map(({ nodeId }) => nodeId);
   const removed = options.remove === undefined ? [] : parseBrokers(options.remove);
@@ -95,10 +98,12 @@ async function planOf(admin: Admin, options: PlanOptions): Promise<RebalancePlan
         "add brokers, or reduce the replicas with moldau partition set-replication",
     );
   }
-  return planRebalance(
+  const plan = planRebalance(
     partitions,
     brokers.filter(({ nodeId }) => wanted.includes(nodeId)),
   );
+  await warnOfPlacement(session, plan.moves, brokers);
+  return plan;
 }
 
 async function show(session: Session, plan: RebalancePlan, said = plannedText(plan)): Promise<void> {
@@ -131,7 +136,7 @@ const plannedText = ({ moves, bytesToMove }: RebalancePlan): string =>
 
 async function apply(session: Session, options: ApplyOptions): Promise<void> {
   await session.withAdmin(async (admin) => {
-    const plan = await planOf(admin, options);
+    const plan = await planOf(session, admin, options);
     if (options.dryRun || plan.moves.length === 0) return show(session, plan);
     const { terminal } = session;
     const interrupted = terminal.interrupted();

@@ -2,6 +2,7 @@ import type { Admin, Reassignment } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";
 import type { Command } from "commander";
 import {
+  brokerLocations,
   CliError,
   describeError,
   examples,
@@ -14,6 +15,7 @@ import {
   usageError,
   wholeNumber,
 } from "@moldau/admin-kit";
+import { warnOfPlacement } from "../cluster/warn-of-placement";
 import { withTopic } from "../nearest";
 import { startProgress } from "../terminal/progress";
 import { planReassignment, type PlanPartition } from "../cluster/reassign-plan";
@@ -66,7 +68,7 @@ export async function reassignTopics(session: Session, topics: string[], options
     for (const name of topics) await withTopic(admin, name, () => admin.describeTopics([name]));
     if (options.status) return status(session, admin, await ongoing(admin, topics, options));
     if (options.cancel) return cancel(session, admin, await ongoing(admin, topics, options));
-    return reassign(session, admin, await planOf(admin, topics, options), options);
+    return reassign(session, admin, await planOf(session, admin, topics, options), options);
   });
 }
 
@@ -99,10 +101,10 @@ interface Move {
 }
 
 /** The changes to make, without partitions that stay as they are. */
-async function planOf(admin: Admin, topics: readonly string[], options: Options): Promise<Move[]> {
-  const [described, cluster, all, under] = await Promise.all([
+async function planOf(session: Session, admin: Admin, topics: readonly string[], options: Options): Promise<Move[]> {
+  const [described, running, all, under] = await Promise.all([
     admin.describeTopics(topics),
-    admin.describeCluster(),
+    brokerLocations(admin),
     admin.describeTopics(),
     admin.listReassignments(),
   ]);
@@ -129,16 +131,18 @@ async function planOf(admin: Admin, topics: readonly string[], options: Options)
       `--assign names replicas of ${plural(targets.length, "partition")}, topic ${topics[0]} has ${present.length}; select some with --partitions`,
     );
   }
-  return present.flatMap(({ topic, partition, replicas: from }, index) => {
+  const moves = present.flatMap(({ topic, partition, replicas: from }, index) => {
     const to = targets[index]!;
     return from.join() === to.join() ? [] : [{ topic, partition, from, to }];
   });
+  await warnOfPlacement(session, moves, running);
+  return moves;
 
   function spread(): number[][] {
-    // Metadata does not say which nodes store records, so only nodes that already hold replicas are used by default.
+    // A broker without replicas may have been drained on purpose.
     const holders = new Set(all.flatMap((topic) => topic.partitions.flatMap(({ replicas }) => replicas)));
     const ids = options.brokers === undefined ? [...holders] : parseBrokers(options.brokers);
-    const brokers = cluster.nodes.filter(({ nodeId }) => ids.includes(nodeId));
+    const brokers = running.filter(({ nodeId }) => ids.includes(nodeId));
     const absent = ids.filter((id) => !brokers.some(({ nodeId }) => nodeId === id));
     if (options.brokers !== undefined && absent.length > 0) {
       throw new CliError(`broker ${absent.join(", ")} is not alive; see moldau cluster info`);

@@ -1,17 +1,18 @@
+import { brokerLocations } from "@moldau/admin-kit";
+import type { BrokerLocation } from "@moldau/base";
 import type { Admin } from "@moldau/client";
-import type { PlanBroker } from "../cluster/reassign-plan";
 import type { SizedPartition } from "./rebalance-plan";
 
 export interface ClusterLoad {
   partitions: SizedPartition[];
   /** Live brokers with storage, including new ones without replicas. */
-  brokers: PlanBroker[];
+  brokers: BrokerLocation[];
 }
 
 /** Replicas and their sizes. A replica that is being moved counts at its destination. */
 export async function readClusterLoad(admin: Admin): Promise<ClusterLoad> {
-  const [cluster, topics, logDirs, under] = await Promise.all([
-    admin.describeCluster(),
+  const [brokers, topics, logDirs, under] = await Promise.all([
+    brokerLocations(admin),
     admin.describeTopics(),
     admin.describeLogDirs(),
     admin.listReassignments(),
@@ -38,6 +39,6 @@ export async function readClusterLoad(admin: Admin): Promise<ClusterLoad> {
         };
       }),
     ),
-    brokers: cluster.nodes.filter(({ nodeId }) => stores.has(nodeId)).map(({ nodeId, rack }) => ({ nodeId, rack })),
+    brokers: brokers.filter(({ nodeId }) => stores.has(nodeId)),
   };
 }

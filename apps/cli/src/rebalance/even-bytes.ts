@@ -1,4 +1,4 @@
-import type { PlanBroker } from "../cluster/reassign-plan";
+import { type BrokerLocation, FailureDomains } from "@moldau/base";
 
 /** A partition in a plan; its replicas are changed in place. */
 export interface ByteSlot {
@@ -11,9 +11,9 @@ const TOLERATED = 0.1;
 
 /**
  * Swaps replicas of different size between brokers that hold much and brokers that hold little, so that the numbers of replicas
- * stay the same. No partition loses a rack, or gets two replicas on one broker.
+ * stay the same. No partition loses a rack or a machine, or gets two replicas on one broker.
  */
-export function evenBytes(slots: readonly ByteSlot[], brokers: readonly PlanBroker[]): void {
+export function evenBytes(slots: readonly ByteSlot[], brokers: readonly BrokerLocation[]): void {
   new Bytes(slots, brokers).even();
 }
 
@@ -26,14 +26,13 @@ interface Swap {
 
 class Bytes {
   private readonly held = new Map<number, number>();
-  private readonly rackOf: ReadonlyMap<number, string>;
+  private readonly domains: FailureDomains;
 
   constructor(
     private readonly slots: readonly ByteSlot[],
-    brokers: readonly PlanBroker[],
+    brokers: readonly BrokerLocation[],
   ) {
-    const racks = brokers.some(({ rack }) => rack !== null);
-    this.rackOf = new Map(brokers.map(({ nodeId, rack }) => [nodeId, racks ? (rack ?? "") : `broker ${nodeId}`]));
+    this.domains = new FailureDomains(brokers);
     for (const { nodeId } of brokers) this.held.set(nodeId, 0);
     for (const { replicas, bytes } of slots) for (const id of replicas) this.held.set(id, this.held.get(id)! + bytes);
   }
@@ -63,9 +62,9 @@ class Bytes {
 
   /** The pair whose swap brings the two brokers closest together. */
   private bestSwap(from: number, to: number, gap: number): Swap | undefined {
-    const heavy = this.slots.filter(({ replicas }) => this.mayMove(replicas, from, to));
+    const heavy = this.slots.filter(({ replicas }) => this.domains.allowsMove(replicas, { from, to }));
     const light = this.slots
-      .filter(({ replicas }) => this.mayMove(replicas, to, from))
+      .filter(({ replicas }) => this.domains.allowsMove(replicas, { from: to, to: from }))
       .sort((a, b) => a.bytes - b.bytes);
     let best: Swap | undefined;
     for (const one of heavy) {
@@ -80,13 +79,6 @@ class Bytes {
       }
     }
     return best;
-  }
-
-  private mayMove(replicas: readonly number[], from: number, to: number): boolean {
-    if (!replicas.includes(from) || replicas.includes(to)) return false;
-    const others = replicas.filter((id) => id !== from);
-    const isAlone = (id: number) => !others.some((other) => this.rackOf.get(other) === this.rackOf.get(id));
-    return isAlone(to) || !isAlone(from);
   }
 
   private replace(slot: ByteSlot, from: number, to: number): void {

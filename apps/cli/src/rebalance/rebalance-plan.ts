@@ -1,4 +1,5 @@
-import { planReassignment, type PlanBroker, type PlanPartition } from "../cluster/reassign-plan";
+import type { BrokerLocation } from "@moldau/base";
+import { planReassignment, type PlanPartition } from "../cluster/reassign-plan";
 import { evenBytes } from "./even-bytes";
 
 /** A partition with its current replicas. */
@@ -33,12 +34,15 @@ export interface RebalancePlan {
 }
 
 /**
- * Balances replicas, preferred leaders and bytes between `brokers`, and spreads each partition over their racks: first equal
+ * Balances replicas, preferred leaders and bytes between `brokers`, and spreads each partition over their racks and machines: first equal
  * numbers of replicas and leaders with the fewest moves, then swaps of replicas with different sizes until no broker holds much
  * more than another. Replicas on other brokers (to be removed, or dead) are moved away. Deterministic. Needs at least as many
  * brokers as the largest replication factor.
  */
-export function planRebalance(partitions: readonly SizedPartition[], brokers: readonly PlanBroker[]): RebalancePlan {
+export function planRebalance(
+  partitions: readonly SizedPartition[],
+  brokers: readonly BrokerLocation[],
+): RebalancePlan {
   const placed = partitions.map((partition, index) => ({ ...partition, index }));
   const slots = planReassignment(placed, brokers).map((replicas, index) => ({ replicas, bytes: placed[index]!.bytes }));
   evenBytes(slots, brokers);

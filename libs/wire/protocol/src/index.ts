@@ -21,3 +21,4 @@ export * from "./rebalance-tag";
 export * from "./trace-tag";
 export type { KeyedRecordCodec, MetadataRecordCodec } from "./record-codecs";
 export * from "./writer";
+export * from "./data-loss-tag";

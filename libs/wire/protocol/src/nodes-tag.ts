@@ -13,6 +13,8 @@ export interface RegisteredNode {
   readonly host: string;
   readonly port: number;
   readonly rack: string | null;
+  /** The host of the node's listener for the other roles. */
+  readonly machine?: string | undefined;
 }
 
 /** Far above Kafka's own tags, which start at 0; see `rebalance-tag.ts`. */

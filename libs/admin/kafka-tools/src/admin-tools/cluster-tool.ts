@@ -39,12 +39,19 @@ export const clusterTool: KafkaTool = {
     },
     unregister: {
       summary: "unregister a broker",
-      options: [...shared, { flag: "id", short: "i", value: "id", type: "integer", help: "id of the broker" }],
+      options: [
+        ...shared,
+        { flag: "id", short: "i", value: "id", type: "integer", help: "id of the broker" },
+        { flag: "accept-data-loss", help: "also if the broker has the only complete replica of a partition" },
+      ],
       async run({ options, print, withAdmin }) {
         const id = options.integer("id");
         if (id === undefined) throw new ToolUsageError("argument --id/-i is required");
         try {
-          await withAdmin((admin) => admin.unregisterBroker(id), settings);
+          await withAdmin(
+            (admin) => admin.unregisterBroker(id, { acceptDataLoss: options.has("accept-data-loss") }),
+            settings,
+          );
           print(`Broker ${id} is no longer registered.`);
         } catch (error) {
           if (!hasCode(error, KafkaError.UNSUPPORTED_VERSION)) throw error;

@@ -1,3 +1,4 @@
+import { brokerLocations, placementProblem } from "@moldau/admin-kit";
 import { messageOf } from "../java-error";
 import type { ToolRun } from "../tool";
 import { TerseError, ToolError } from "../tool-error";
@@ -24,7 +25,8 @@ export async function execute(tool: ToolRun): Promise<void> {
           "change the throttle by resubmitting the current reassignment.",
       );
     }
-    const known = (await admin.describeCluster()).nodes.map(({ nodeId }) => nodeId);
+    const brokers = await brokerLocations(admin);
+    const known = brokers.map(({ nodeId }) => nodeId);
     const unknown = partitions.flatMap((target) => target.replicas).find((id) => !known.includes(id));
     if (unknown !== undefined) throw new ToolError(`Unknown broker id ${unknown}`);
     const names = new Set(partitions.map(nameOf));
@@ -38,6 +40,8 @@ export async function execute(tool: ToolRun): Promise<void> {
           missing.join(", "),
       );
     }
+    const problem = placementProblem(partitions, brokers);
+    if (problem !== undefined) tool.warn(`Warning: ${problem}`);
     print(`Current partition replica assignment\n\n${formatReassignment(current)}\n`);
     print("Save this to use as the --reassignment-json-file option during rollback");
     const replicasNow = new Map(current.map((at) => [nameOf(at), at.replicas]));

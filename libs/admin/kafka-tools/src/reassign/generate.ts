@@ -1,6 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
-import { hasCode } from "@moldau/admin-kit";
+import { brokerLocations, hasCode } from "@moldau/admin-kit";
 import { objectsAt, parseJsonFile, stringAt } from "../json-file";
 import type { ToolRun } from "../tool";
 import { ToolError } from "../tool-error";
@@ -72,9 +72,9 @@ export async function assignmentOf(admin: Admin, topics: readonly string[]): Pro
 }
 
 async function brokersOf(admin: Admin, ids: readonly number[], rackAware: boolean): Promise<PlacedBroker[]> {
-  const brokers = (await admin.describeCluster()).nodes
+  const brokers = (await brokerLocations(admin))
     .filter(({ nodeId }) => ids.includes(nodeId))
-    .map(({ nodeId, rack }) => ({ id: nodeId, rack: rackAware ? rack : null }));
+    .map(({ nodeId, rack, machine }) => ({ id: nodeId, rack: rackAware ? rack : null, machine }));
   const without = brokers.filter(({ rack }) => rack === null).length;
   if (rackAware && without !== 0 && without !== brokers.length) {
     throw new ToolError(

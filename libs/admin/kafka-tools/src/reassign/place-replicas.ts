@@ -1,9 +1,11 @@
 // Places partitions on brokers in stripes: leaders rotate, and replicas are in different racks if there are enough. Source: Kafka's
 // StripedReplicaPlacer (its javadoc).
+import { FailureDomains } from "@moldau/base";
 
 export interface PlacedBroker {
   id: number;
   rack: string | null;
+  machine?: string | undefined;
 }
 
 /**
@@ -20,7 +22,7 @@ export function placeReplicas(
   const names = [...new Set(sorted.map(({ rack }) => rack ?? ""))].sort();
   const racks = names.map((name) => sorted.filter(({ rack }) => (rack ?? "") === name).map(({ id }) => id));
   const first = Math.floor(start * brokers.length);
-  return Array.from({ length: partitions }, (_, partition) => {
+  const assignments = Array.from({ length: partitions }, (_, partition) => {
     const replicas: number[] = [];
     const firstRack = (first + partition) % racks.length;
     // After each round through the racks, continue with the next broker of each rack.
@@ -32,4 +34,7 @@ export function placeReplicas(
     }
     return replicas;
   });
+  const domains = new FailureDomains(sorted.map(({ id, ...location }) => ({ nodeId: id, ...location })));
+  domains.spread(assignments, racks.flat());
+  return assignments;
 }

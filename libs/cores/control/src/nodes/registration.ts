@@ -146,17 +146,40 @@ export function* unregisterNodeInSteps(
   image: MetadataImage,
   settings: Pick<ControlSettings, "topicDefaults">,
   nodeId: NodeId,
+  { acceptDataLoss = false } = {},
 ): Steps<Decision<ApiError>> {
   const node = image.brokers.get(nodeId);
   if (node === undefined) {
     const reply = apiError(KafkaError.BROKER_ID_NOT_REGISTERED, `Broker ID ${nodeId} is not currently registered`);
     return { records: [], reply };
   }
+  const only = acceptDataLoss ? [] : yield* onlyReplicasOn(image, nodeId);
+  if (only.length > 0) {
+    const message =
+      `Broker ${nodeId} has the only complete replica of ${only.length} partition(s), such as ${only.slice(0, 3).join(", ")}. ` +
+      `While the broker runs, move them with "moldau rebalance apply --remove ${nodeId}". ` +
+      `To give up their records, run "moldau kafka-cluster unregister" with --accept-data-loss.`;
+    return { records: [], reply: apiError(KafkaError.POLICY_VIOLATION, message) };
+  }
   const records = [
     ...(yield* partitionChangesAfterInSteps(image, settings, { kind: "unclean-shutdown", nodeId })),
     record("UnregisterBrokerRecord", { brokerId: nodeId, brokerEpoch: node.epoch }),
   ];
   return { records, reply: noError };
+}
+
+/** The partitions for which no other registered broker is known to have all committed records (KIP-966). */
+function* onlyReplicasOn(image: MetadataImage, nodeId: NodeId): Steps<string[]> {
+  const names: string[] = [];
+  for (const topic of image.topicsById.values()) {
+    for (const [index, { replicas, isr, elr }] of topic.partitions.entries()) {
+      if (!replicas.includes(nodeId)) continue;
+      yield;
+      const complete = [...isr, ...elr].filter((id) => image.brokers.has(id));
+      if (complete.every((id) => id === nodeId)) names.push(`${topic.name}-${index}`);
+    }
+  }
+  return names;
 }
 
 export function unregisterNode(...node: Parameters<typeof unregisterNodeInSteps>): Decision<ApiError> {

@@ -98,12 +98,24 @@ describe("the election from the ELR", () => {
     expect(partition().leaderRecoveryState).toBe(1);
   });
 
+  it("keeps the last complete replica registered, also while its broker is down", () => {
+    for (const nodeId of [3, 2, 1]) world.fence(nodeId);
+    const unregister = (nodeId: number) => world.decide(unregisterNode(world.image, world.settings, nodeId));
+    expect(unregister(1).errorCode).toBe(0);
+    expect(unregister(2)).toEqual({
+      errorCode: KafkaError.POLICY_VIOLATION,
+      errorMessage: expect.stringContaining("t-0"),
+    });
+    expect(unregister(3).errorCode).toBe(0);
+    expect(partition().elr).toEqual([2]);
+  });
+
   it("excludes unregistered nodes, including those that were only in the ELR", () => {
     world.fence(3);
     world.fence(2);
     expect(world.decide(unregisterNode(world.image, world.settings, 2)).errorCode).toBe(0);
     expect(world.partition("t")).toBe("1/1/");
-    expect(world.decide(unregisterNode(world.image, world.settings, 1)).errorCode).toBe(0);
+    expect(world.decide(unregisterNode(world.image, world.settings, 1, { acceptDataLoss: true })).errorCode).toBe(0);
     expect(world.partition("t")).toBe("-1//");
     expect(world.decide(unregisterNode(world.image, world.settings, 1)).errorCode).toBe(
       KafkaError.BROKER_ID_NOT_REGISTERED,

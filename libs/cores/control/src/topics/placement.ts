@@ -1,4 +1,4 @@
-import { KafkaError, type NodeId, type Random } from "@moldau/base";
+import { FailureDomains, KafkaError, type NodeId, type Random } from "@moldau/base";
 import { hasRole, isActive, type MetadataImage, type NodeRegistration } from "@moldau/metadata";
 import { type ApiError, apiError } from "../decision";
 
@@ -12,7 +12,7 @@ export interface PlacementRequest {
  * The other replicas go to the other racks first. After as many partitions as there are active brokers, everything is shuffled, so
  * that the same sets of replicas do not repeat. Inactive brokers are used only if there are too few active ones, and never for the
  * first replica. Source: Kafka's StripedReplicaPlacer (KIP-455, KIP-631). Without racks, machines that run several brokers count as
- * racks, which Kafka does not do.
+ * racks, and replicas within a rack go to different machines, which Kafka does not do.
  */
 export function placeReplicas(
   image: MetadataImage,
@@ -34,6 +34,16 @@ export function placeReplicas(
   }
   const assignments: NodeId[][] = [];
   for (let index = 0; index < request.partitions; index++) assignments.push(racks.place(replicationFactor));
+  const brokers = [...image.brokers.values()].filter((node) => hasRole(node, "broker"));
+  const locations = brokers.map(({ nodeId, rack, endpoints }) => ({
+    nodeId,
+    rack,
+    machine: endpoints.get("RPC")?.host,
+  }));
+  const active = brokers.filter(isActive).map(({ nodeId }) => nodeId);
+  // Ties go to the first candidate, which must differ from topic to topic.
+  const first = active.indexOf(assignments[0]?.[0] ?? -1);
+  new FailureDomains(locations).spread(assignments, [...active.slice(first), ...active.slice(0, first)]);
   return { assignments };
 }
 

@@ -61,7 +61,7 @@ export function describeCluster(call: Call, gateway: Gateway): ResponseFrame {
 function registeredNodes({ listener }: Call, { image }: Gateway): RegisteredNode[] {
   return [...image.brokers.values()].map(({ nodeId, roles, fenced, rack, endpoints }) => {
     const { host = "", port = -1 } = endpoints.get(listener) ?? endpoints.get("RPC") ?? {};
-    return { nodeId, roles, state: fenced ? "down" : "up", host, port, rack };
+    return { nodeId, roles, state: fenced ? "down" : "up", host, port, rack, machine: endpoints.get("RPC")?.host };
   });
 }
 

@@ -73,7 +73,7 @@ export const createAdmin: CreateAdmin = (options): Admin => {
     alterReplicaLogDirs: (moves) => alterReplicaLogDirs(cluster, moves),
     describeClientQuotas: (filter, options) => describeClientQuotas(cluster, filter, options),
     alterClientQuotas: (entity, changes, options) => alterClientQuotas(cluster, entity, changes, options),
-    unregisterBroker: (brokerId) => unregisterBroker(cluster, brokerId),
+    unregisterBroker: (brokerId, options) => unregisterBroker(cluster, brokerId, options),
     unregisterController: (controllerId) => unregisterController(cluster, controllerId),
     listGroups: (filter) => listGroups(cluster, filter),
     describeGroups: (ids) => describeGroups(cluster, ids),

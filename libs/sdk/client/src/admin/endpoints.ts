@@ -1,3 +1,4 @@
+import { dataLossAccepted } from "@moldau/protocol";
 import type { Admin, NodeApiVersions } from "../api";
 import { calls } from "../calls";
 import { check, isClientError } from "../client-error";
@@ -59,10 +60,17 @@ export function apiVersions(cluster: Cluster): Promise<NodeApiVersions[]> {
   });
 }
 
-/** The cluster refuses to unregister a running broker. Source: KIP-500's UnregisterBroker. */
-export async function unregisterBroker(cluster: Cluster, brokerId: number): Promise<void> {
+/** Source: KIP-500's UnregisterBroker. */
+export async function unregisterBroker(
+  cluster: Cluster,
+  brokerId: number,
+  { acceptDataLoss = false } = {},
+): Promise<void> {
   await cluster.retry(async () => {
-    const answer = await cluster.callAny(calls.unregisterBroker, { brokerId });
+    const answer = await cluster.callAny(calls.unregisterBroker, {
+      brokerId,
+      unknownTags: acceptDataLoss ? [dataLossAccepted] : [],
+    });
     check(`unregister broker ${brokerId}`, answer.errorCode, answer.errorMessage);
   });
 }

@@ -140,6 +140,8 @@ export interface ClusterNode {
   host: string;
   port: number;
   rack: string | null;
+  /** The host at which other nodes reach this one. Nodes with the same value fail together. Apache Kafka does not report it. */
+  machine?: string | undefined;
 }
 
 export interface Admin extends SecurityAdmin, ShareGroupAdmin {
@@ -263,8 +265,11 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
     changes: Readonly<Record<string, number | null>>,
     options?: { validateOnly?: boolean },
   ): Promise<void>;
-  /** Removes a permanently stopped broker from the cluster's metadata (KIP-500). */
-  unregisterBroker(brokerId: number): Promise<void>;
+  /**
+   * Removes a permanently stopped broker from the cluster's metadata (KIP-500). If the broker has the only complete replica of
+   * a partition, Moldau rejects the request with `POLICY_VIOLATION`, unless `acceptDataLoss` is set.
+   */
+  unregisterBroker(brokerId: number, options?: { acceptDataLoss?: boolean }): Promise<void>;
   /** Removes the registration of a controller that has left the quorum. Needs Kafka 4.4. */
   unregisterController(controllerId: number): Promise<void>;
   /**

@@ -1,0 +1,15 @@
+import { placementProblem, type Session } from "@moldau/admin-kit";
+import type { BrokerLocation } from "@moldau/base";
+
+/** Plans are as safe as their brokers allow, so this warns only if the user's choice of brokers leaves out safer ones. */
+export async function warnOfPlacement(
+  { terminal }: Session,
+  moves: readonly { topic: string; partition: number; to: readonly number[] }[],
+  running: readonly BrokerLocation[],
+): Promise<void> {
+  const problem = placementProblem(
+    moves.map(({ to, ...move }) => ({ replicas: to, ...move })),
+    running,
+  );
+  if (problem !== undefined) await terminal.notes.write(`warning: on the chosen brokers, ${problem}\n`);
+}
