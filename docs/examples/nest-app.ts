@@ -2,14 +2,21 @@
 import "reflect-metadata";
 import { Controller, Module } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
-import { EventPattern, type MicroserviceOptions, Payload } from "@nestjs/microservices";
+import { EventPattern, MessagePattern, type MicroserviceOptions, Payload, RpcException } from "@nestjs/microservices";
 import { MoldauTransport } from "./nest-transport";
 
 @Controller()
 class Shipping {
   @EventPattern("orders")
   ship(@Payload() order: { item: string; count: number }): void {
+    if (!(order.count > 0)) throw new RpcException("the order is empty");
     console.log(`shipping ${order.count} ${order.item}`);
+  }
+
+  @MessagePattern("postage")
+  postage(@Payload() parcel: { grams: number }): { cents: number } {
+    if (parcel.grams > 2000) throw new RpcException("the parcel is too heavy");
+    return { cents: 100 + parcel.grams };
   }
 }
 

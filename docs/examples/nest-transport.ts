@@ -1,39 +1,95 @@
-// A transport for NestJS's microservices: @EventPattern("orders") gets the records of the topic, one after the other for each key.
-import { type CustomTransportStrategy, Server } from "@nestjs/microservices";
-import { type Consumer, type ConsumerOptions, createConsumer, type EachOptions, json, typed } from "moldau/client";
-import { lastValueFrom } from "rxjs";
+// A transport for NestJS's microservices. A pattern is a topic, and records with the same key are handled in order. @MessagePattern
+// replies as Nest's ClientKafka expects. An event whose handler fails goes to the topic PATTERN.dead-letters.
+import { type CustomTransportStrategy, KafkaHeaders, KafkaParser, Server } from "@nestjs/microservices";
+import {
+  type Consumer,
+  type ConsumerOptions,
+  createConsumer,
+  createProducer,
+  deadLetters,
+  type EachOptions,
+  type IncomingRecord,
+  type Producer,
+} from "moldau/client";
+import { concatMap, defer, lastValueFrom, materialize, type Observable } from "rxjs";
 
 export type MoldauTransportOptions = ConsumerOptions & EachOptions & { groupId: string };
 
 export class MoldauTransport extends Server implements CustomTransportStrategy {
   private readonly consumer: Consumer;
+  private readonly producer: Producer;
+  private readonly parser = new KafkaParser();
   private running: Promise<void> | undefined;
 
   constructor(private readonly options: MoldauTransportOptions) {
     super();
     this.consumer = createConsumer(options);
+    this.producer = createProducer(options);
   }
 
   listen(callback: (error?: Error) => void): void {
-    const handle = typed({ value: json<unknown>() }, async ({ value, ...record }) => {
-      const result: unknown = await this.getHandlerByPattern(record.topic)?.(value, record);
-      // Nest's handlers may answer with an Observable: it has done its work when it is complete.
-      if (isObservable(result)) await lastValueFrom(result, { defaultValue: undefined });
-    });
+    const keep = deadLetters({ producer: this.producer });
+    const onFailure = (record: IncomingRecord, error: unknown) => {
+      this.logger.error(`${record.topic}-${record.partition} at offset ${record.offset} failed: ${textOf(error)}`);
+      return keep(record, textOf(error));
+    };
     this.consumer.subscribe([...this.messageHandlers.keys()]).then(() => {
-      this.running = this.consumer.each(handle, { orderBy: "key", ...this.options });
-      this.running.catch((error: unknown) => this.logger.error(error));
+      // If even a dead letter cannot be written, the unhandled rejection ends the process, and the record is delivered again.
+      this.running = this.consumer.each((record) => this.handle(record), {
+        orderBy: "key",
+        onFailure,
+        ...this.options,
+      });
       callback();
     }, callback);
   }
 
+  private async handle({ value, ...record }: IncomingRecord): Promise<void> {
+    const handler = this.getHandlerByPattern(record.topic)!;
+    const results: Observable<unknown> = defer(() =>
+      this.transformToObservable(handler(value && this.parser.decode(Buffer.from(value)), record)),
+    );
+    const [id, topic, partition] = [
+      KafkaHeaders.CORRELATION_ID,
+      KafkaHeaders.REPLY_TOPIC,
+      KafkaHeaders.REPLY_PARTITION,
+    ].map((wanted) => {
+      const bytes = record.headers.find(({ name }) => name === wanted)?.value;
+      return bytes ? Buffer.from(bytes).toString() : undefined;
+    });
+    if (handler.isEventHandler || !id || !topic)
+      return void (await lastValueFrom(results, { defaultValue: undefined }));
+    if (this.messageHandlers.has(topic)) throw new Error(`the reply topic ${topic} is an input of this service`);
+
+    const reply = (result: unknown, headers: Record<string, string> = {}) =>
+      this.producer.send({
+        topic,
+        partition: partition === undefined ? undefined : Number(partition),
+        value: result instanceof Uint8Array ? result : textOf(result),
+        headers: { [KafkaHeaders.CORRELATION_ID]: id, ...headers },
+      });
+    // The last result carries the header that ends the stream, so each result waits for the notification after it.
+    const held: unknown[] = [];
+    const replies = results.pipe(
+      materialize(),
+      concatMap(async (next) => {
+        if (next.kind !== "C" && held.length > 0) await reply(held.pop());
+        if (next.kind === "N") held.push(next.value);
+        else if (next.kind === "E") await reply(null, { [KafkaHeaders.NEST_ERR]: textOf(next.error) ?? "failed" });
+        else await reply(held.pop(), { [KafkaHeaders.NEST_IS_DISPOSED]: "1" });
+      }),
+    );
+    await lastValueFrom(replies);
+  }
+
   async close(): Promise<void> {
     await this.consumer.close();
-    await this.running?.catch(() => undefined);
+    await this.running;
+    await this.producer.close();
   }
 
   on(): void {
-    throw new Error("events of this transport: give onEvent among its options");
+    throw new Error("pass onEvent among the transport's options to receive its events");
   }
 
   unwrap<T>(): T {
@@ -41,6 +97,7 @@ export class MoldauTransport extends Server implements CustomTransportStrategy {
   }
 }
 
-function isObservable(result: unknown): result is Parameters<typeof lastValueFrom>[0] {
-  return typeof (result as { subscribe?: unknown } | undefined)?.subscribe === "function";
+function textOf(value: unknown): string | null {
+  if (value === null || value === undefined) return null;
+  return typeof value === "object" && !(value instanceof Error) ? JSON.stringify(value) : String(value);
 }

@@ -1,7 +1,7 @@
 // The programs of docs/examples, compiled and run as a reader would.
 import { Program } from "../../support/cluster";
 import { type Check, expectThat, tsc, withCluster } from "./checks";
-import { type Place, start } from "./command";
+import { type Place, run, start } from "./command";
 
 export const nestPackages = [
   "@nestjs/common@11",
@@ -81,9 +81,11 @@ export const nestExample: Check = {
     await compile(place, "http-service", "nest-app");
     await withCluster(place, async (KAFKA) => {
       await withService(place, KAFKA, async (url) => {
+        await order(url, "ada", 0);
         await order(url, "ada", 2);
         const app = new Running(place, "nest-app", { KAFKA });
         await app.printed(/^shipping 2 tea$/m);
+        await run(place, "node", ["nest-client.cjs", KAFKA]);
         await app.end(null);
       });
     });
