@@ -28,7 +28,7 @@ import { removeAddresses, writeAddresses } from "./background/addresses-file";
 import { detach, READY_LINE } from "./background/detach";
 import { HttpServices } from "./http/http-services";
 import { checkConnectFlags } from "./http/open-connect";
-import { planServices } from "./http/plan-services";
+import { exposureWarning, planServices } from "./http/plan-services";
 import { announceRestore, printRestoreReport, restoreSettings } from "./restore";
 import { scatteredLogs } from "./scattered-logs";
 import { ADMINISTRATOR, findSecureCluster } from "./secure/secure-cluster";
@@ -79,6 +79,8 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   for (const { config } of configs) refuseDataOfKafka(config);
   const gateway = configs.find(({ plan }) => plan.roles.includes("gateway"))!.config;
   const servicePlans = planServices(options.http, { gateway, isSecure: secure !== undefined });
+  const exposure = secure ? undefined : exposureWarning(servicePlans);
+  if (exposure) writeStandard(2, `warning: ${exposure}\n`);
   for (const warning of await checkConnectFlags(options.connect)) writeStandard(2, `warning: ${warning}\n`);
   const release = await claimDataDirectory(options.dataDir);
   announceRestore(configs[0]!.config);

@@ -8,7 +8,7 @@ import { planTopology } from "@moldau/host";
 import { createTestTelemetry, writeStandard } from "@moldau/telemetry";
 import { parseUpArguments } from "../up-options";
 import { HttpServices } from "./http-services";
-import { planServices } from "./plan-services";
+import { exposureWarning, planServices, type ServiceName } from "./plan-services";
 import { ServicePort } from "./service-port";
 
 jest.mock("@moldau/telemetry", () => ({
@@ -43,6 +43,16 @@ it.each([
   [`${open} authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer`, /ACLs/],
 ])("plans %s", (line, expected) => {
   expect(planned(line)).toMatch(expected);
+});
+
+it("warns if SQL or Connect accept connections from other machines", () => {
+  const warning = (host: string, ...names: ServiceName[]) =>
+    exposureWarning(names.map((name) => ({ name, host, port: 0, isNamed: false })));
+  expect(warning("0.0.0.0", "rest", "sql", "connect")).toMatch(
+    /SQL server and the Connect worker .* --no-sql --no-connect$/,
+  );
+  expect(warning("0.0.0.0", "rest", "registry")).toBeUndefined();
+  expect(warning("127.0.0.1", "sql")).toBeUndefined();
 });
 
 it("takes another port for a default one that is taken, but not for a named one", async () => {

@@ -76,6 +76,17 @@ export function planServices(
   return plans;
 }
 
+/** For services without authentication: SQL and Connect give a caller more than access to records. */
+export function exposureWarning(plans: readonly ServicePlan[]): string | undefined {
+  const exposed = plans.filter(({ name, host }) => services[name].isOptional && !isLocal(host));
+  if (exposed.length === 0) return undefined;
+  return (
+    `--http-host ${exposed[0]!.host} also exposes the ${exposed.map(({ name }) => services[name].title).join(" and the ")} ` +
+    "without authentication, so other machines can run their own work on this one; " +
+    `add --secure, or ${exposed.map(({ name }) => `--no-${name}`).join(" ")}`
+  );
+}
+
 function isLocal(host: string): boolean {
   return /^(?:127(?:\.\d+){3}|::1|localhost)$/.test(host);
 }
