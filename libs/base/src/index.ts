@@ -21,6 +21,7 @@ export * from "./md5";
 export * from "./murmur2";
 export * from "./nearest-name";
 export * from "./on-abort";
+export * from "./safe-integer";
 export * from "./seeded-random";
 export * from "./steps";
 export * from "./timer-ms";

@@ -79,7 +79,9 @@ export class ReadEmitter extends StructEmitter {
       return `read${structName(message, field.type.struct)}(reader, version)`;
     }
     if (!LENGTH_PREFIXED.has(field.type as string)) {
-      return allowsMax(field) ? "reader.int64OrMax()" : `reader.${field.type}()`;
+      if (field.exact) return "reader.exactInt64()";
+      const isClamped = allowsMax(field) || (field.type === "int64" && message.kind === "request");
+      return isClamped ? "reader.clampedInt64()" : `reader.${field.type}()`;
     }
     const base = field.type === "string" ? "String" : "Bytes";
     if (nullable === "false") return this.lengthPrefixedRead(base);

@@ -120,7 +120,7 @@ export class WriteEmitter extends StructEmitter {
       return;
     }
     if (!LENGTH_PREFIXED.has(field.type as string)) {
-      const method = allowsMax(field) ? "int64OrMax" : (field.type as string);
+      const method = field.exact ? "exactInt64" : allowsMax(field) ? "int64OrMax" : (field.type as string);
       out.add(`writer.${method}(${name} ?? ${defaultCode(message, field)});`);
       return;
     }

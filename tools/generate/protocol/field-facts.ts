@@ -53,6 +53,8 @@ export function elementType(message: Message, field: Field): string {
     case "bytes":
     case "records":
       return "Uint8Array";
+    case "int64":
+      return field.exact ? "number | bigint" : "number";
     case "hash64":
       return "bigint";
     default:

@@ -38,6 +38,8 @@ export interface Field {
   ignorable: boolean;
   /** Clients send the largest 64-bit integer for "unknown". */
   orMax: boolean;
+  /** Every 64-bit value is kept, as a `bigint` beyond 2^53. */
+  exact: boolean;
 }
 
 export interface Struct {
@@ -123,12 +125,14 @@ function parseField(text: string): Field {
     versions: parseVersions(versions!),
     ignorable: false,
     orMax: false,
+    exact: false,
   };
   for (const [key, value] of options(rest === undefined ? [] : rest.split(" "))) {
     if (key === "nullable") field.nullable = parseVersions(value);
     else if (key === "default") field.default = value;
     else if (key === "ignorable") field.ignorable = true;
     else if (key === "orMax") field.orMax = true;
+    else if (key === "exact") field.exact = true;
     else if (key === "tag") {
       const [number, tagVersions] = value.split("@");
       field.tag = { number: Number(number), versions: parseVersions(tagVersions ?? "") };

@@ -35,6 +35,7 @@ export class Normaliser {
 
   /** The answer as comparable data: bytes as hexadecimal text, lists sorted if their order does not matter. */
   plain(value: unknown, field = ""): unknown {
+    if (typeof value === "bigint") return String(value);
     if (value instanceof Uint8Array) {
       const hex = Buffer.from(value).toString("hex");
       return field in tokenFields && hex !== "" ? this.name(tokenFields[field]!, hex) : this.text(hex);

@@ -4,6 +4,14 @@ import { apis, ProtocolError, Writer, writeRequestHeader } from "@moldau/protoco
 export const clientId = "differential";
 const tooNew = /^\w+(?:\.\w+)*\.(\w+) is not supported in version \d+$/;
 
+/** Lets a scenario put a `bigint` into any 64-bit field. */
+class AnyLongWriter extends Writer {
+  override int64(value: number | bigint): void {
+    if (typeof value === "bigint") this.exactInt64(value);
+    else super.int64(value);
+  }
+}
+
 /** Removes all fields of this name from `value`, at any depth. */
 export function without(value: unknown, field: string): unknown {
   if (Array.isArray(value)) return value.map((each) => without(each, field));
@@ -29,7 +37,7 @@ export function requestBytes(
   let draft = body;
   for (;;) {
     try {
-      const writer = new Writer();
+      const writer = new AnyLongWriter();
       writeRequestHeader(writer, { apiKey: key, apiVersion: version, correlationId, clientId });
       api.writeRequest(writer, draft, version);
       return writer.toBytes();

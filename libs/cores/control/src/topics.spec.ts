@@ -88,6 +88,16 @@ describe("creating topics", () => {
     expect(new Set(partitions.map(({ leader }) => leader)).size).toBe(6);
   });
 
+  it("uses different machines within a rack", () => {
+    world = new World();
+    for (const id of [1, 2, 3, 4, 5, 6, 7, 8])
+      world.node(id, { rack: `${Math.ceil(id / 4)}`, host: `${Math.ceil(id / 2)}` });
+    world.create({ name: "a", numPartitions: 48, replicationFactor: 3 });
+    for (const { replicas } of world.image.topicsByName.get("a")!.partitions) {
+      expect([4, 2].map((size) => new Set(replicas.map((id) => Math.ceil(id / size))).size)).toEqual([2, 3]);
+    }
+  });
+
   it("places nothing on nodes without the broker role", () => {
     world.node(101, { roles: ["coordinator"] });
     world.create({ name: "a", numPartitions: 12, replicationFactor: 3 });

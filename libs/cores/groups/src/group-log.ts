@@ -3,6 +3,7 @@ import { copyBytes } from "./classic/classic-member";
 import { decodeConsumerRecord, encodeConsumerRecord } from "./consumer/consumer-log";
 import { isConsumerRecord } from "./consumer/consumer-record";
 import type { CommittedOffset, GroupRecord, TransactionMarkerRecord, TransactionRef } from "./group-record";
+import { largeOffsetTag, offsetFields, readLargeOffset } from "./offsets/large-offsets";
 import { decodeShareRecord, encodeShareRecord } from "./share/share-record";
 import { decodeStreamsRecord, encodeStreamsRecord } from "./streams/streams-log";
 import { isStreamsRecord } from "./streams/streams-record";
@@ -10,6 +11,7 @@ import { isStreamsRecord } from "./streams/streams-record";
 /** OffsetCommitValue: Kafka 4.0 writes version 3. Version 1 is the last with an expiry time. */
 const OFFSET_VALUE_VERSION = 3;
 const OFFSET_VALUE_VERSION_WITH_EXPIRY = 1;
+const OFFSET_VALUE_VERSION_WITH_TAGS = 4;
 /** GroupMetadataValue: Kafka 4.0 writes version 3, which has instance ids. */
 const GROUP_VALUE_VERSION = 3;
 
@@ -32,7 +34,9 @@ export function encodeGroupRecord(record: Exclude<GroupRecord, TransactionMarker
         ? { leaderEpoch: value.leaderEpoch }
         : { expireTimestamp: value.expireTimestampMs }),
     };
-    return groupRecords.write("OffsetCommit", key, draft, version);
+    if (value.largeOffset === undefined) return groupRecords.write("OffsetCommit", key, draft, version);
+    const unknownTags = [largeOffsetTag(value.largeOffset, value.expireTimestampMs)];
+    return groupRecords.write("OffsetCommit", key, { ...draft, unknownTags }, OFFSET_VALUE_VERSION_WITH_TAGS);
   }
   if (isStreamsRecord(record)) return encodeStreamsRecord(record);
   if (isConsumerRecord(record)) return encodeConsumerRecord(record);
@@ -113,10 +117,11 @@ type LegacyOffsetValue = NonNullable<GroupRecords["LegacyOffsetCommit"]["value"]
 
 function committed(value: OffsetValue | LegacyOffsetValue): CommittedOffset {
   return {
-    offset: value.offset,
     leaderEpoch: "leaderEpoch" in value ? value.leaderEpoch : -1,
     metadata: value.metadata,
     commitTimestampMs: value.commitTimestamp,
     expireTimestampMs: "expireTimestamp" in value ? value.expireTimestamp : -1,
+    ...offsetFields(value.offset),
+    ...("unknownTags" in value && readLargeOffset(value.unknownTags)),
   };
 }

@@ -39,6 +39,8 @@ export interface TransactionMarkerRecord extends TransactionRef {
 /** Value of an offset commit. Source: OffsetCommitValue.json. */
 export interface CommittedOffset {
   readonly offset: number;
+  /** What the client committed, if that lies beyond the safe integers. `offset` is then the nearest of them. */
+  readonly largeOffset?: bigint;
   /** Leader epoch of the last consumed record, -1 unknown (KIP-320). */
   readonly leaderEpoch: number;
   /** A string from the client, returned unchanged. */

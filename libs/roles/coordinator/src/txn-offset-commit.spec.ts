@@ -55,7 +55,7 @@ async function committed(at: FakeCoordinator, requireStable: boolean): Promise<[
   const groups = [{ groupId: "g", topics: [{ name: "orders", partitionIndexes: [0] }] }];
   const reply = await at.call(api, { groups, requireStable });
   const [found] = reply.groups[0]!.topics[0]!.partitions;
-  return [found!.committedOffset, found!.errorCode];
+  return [Number(found!.committedOffset), found!.errorCode];
 }
 
 describe("TxnOffsetCommit", () => {

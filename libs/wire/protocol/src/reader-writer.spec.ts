@@ -38,9 +38,9 @@ describe("numbers", () => {
   });
 
   it("reads the largest 64-bit integer as none for fields that define it so", () => {
-    expect(from("7fffffffffffffff").int64OrMax()).toBe(Number.MAX_SAFE_INTEGER);
+    expect(from("7fffffffffffffff").clampedInt64()).toBe(Number.MAX_SAFE_INTEGER);
     expect(hex((w) => w.int64OrMax(Number.MAX_SAFE_INTEGER))).toBe("7fffffffffffffff");
-    expect(from("0000000000000005").int64OrMax()).toBe(5);
+    expect(from("0000000000000005").clampedInt64()).toBe(5);
   });
 
   it("round-trips", () => {

@@ -1,4 +1,4 @@
-import { type Uuid, ZERO_UUID } from "@moldau/base";
+import { type Uuid, ZERO_UUID, nearestSafeInteger } from "@moldau/base";
 import { BudgetError, ProtocolError } from "./protocol-error";
 import { ARRAY_BYTES, LONG_STRING_BYTES, type ReadBudget, TAG_BYTES, UNLIMITED } from "./read-budget";
 
@@ -122,17 +122,20 @@ export class Reader {
     return value;
   }
 
-  /** For fields in which the largest 64-bit integer means "none": that value is returned as Number.MAX_SAFE_INTEGER. */
-  int64OrMax(): number {
-    const at = this.offset;
-    const high = this.int32();
-    const low = this.int32();
-    if (high === 0x7fff_ffff && low === -1) return Number.MAX_SAFE_INTEGER;
-    this.offset = at;
-    return this.int64();
+  /**
+   * Returns the nearest safe integer. No real offset, time or producer id lies beyond, so every comparison with one has the same
+   * result as in Java.
+   */
+  clampedInt64(): number {
+    return nearestSafeInteger(this.int32() * 0x1_0000_0000 + this.uint32());
   }
 
-  /** A 64-bit hash, the only field that uses all 64 bits. */
+  /** For a value that a client stores and reads back. It is a `bigint` only beyond the safe integers. */
+  exactInt64(): number | bigint {
+    const value = this.int32() * 0x1_0000_0000 + this.uint32();
+    return Number.isSafeInteger(value) ? value : this.buffer.readBigInt64BE(this.offset - 8);
+  }
+
   hash64(): bigint {
     return this.buffer.readBigInt64BE(this.take(8));
   }

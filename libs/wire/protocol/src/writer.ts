@@ -116,11 +116,16 @@ export class Writer {
     this.int32(value | 0);
   }
 
-  /** See Reader.int64OrMax. */
+  /** For fields in which the largest 64-bit integer means "none". Number.MAX_SAFE_INTEGER stands for it. */
   int64OrMax(value: number): void {
     if (value !== Number.MAX_SAFE_INTEGER) return this.int64(value);
     this.int32(0x7fff_ffff);
     this.int32(-1);
+  }
+
+  exactInt64(value: number | bigint): void {
+    if (typeof value === "bigint") this.hash64(value);
+    else this.int64(value);
   }
 
   hash64(value: bigint): void {

@@ -114,7 +114,7 @@ async function readOffset(connection: LoadConnection, group: string, partition: 
   });
   const answered = reply.topics[0]?.partitions[0];
   if (reply.errorCode !== KafkaError.NONE || answered?.errorCode !== KafkaError.NONE) return undefined;
-  return answered.committedOffset;
+  return Number(answered.committedOffset);
 }
 
 const connections = new Map<string, Promise<LoadConnection>>();

@@ -1,6 +1,7 @@
 import { clusterScenarios } from "./cluster";
 import { configScenarios } from "./configs";
 import { groupScenarios } from "./groups";
+import { longScenarios } from "./longs";
 import { recordScenarios } from "./records";
 import type { Scenario } from "./scenario";
 import { streamsGroupScenarios } from "./streams-groups";
@@ -19,4 +20,5 @@ export const allScenarios: readonly Scenario[] = [
   ...streamsGroupScenarios,
   ...shareGroupScenarios,
   ...shareSessionScenarios,
+  ...longScenarios,
 ];

@@ -6,6 +6,7 @@ import type { GroupState } from "../group-state";
 import type { Committer } from "../group-type";
 import { findGroup } from "../group-types";
 import type { Step } from "../step";
+import { offsetFields } from "./large-offsets";
 
 /**
  * OffsetCommit, versions 0–10: by a member of the current generation, or by any client while the group is empty (tools, and consumers
@@ -52,7 +53,7 @@ export function checkOffsetCommit(state: GroupState, groupId: string, committer:
 
 interface AskedOffset {
   readonly partitionIndex: number;
-  readonly committedOffset: number;
+  readonly committedOffset: number | bigint;
   readonly committedLeaderEpoch: number;
   /** Only in version 1 of OffsetCommit. */
   readonly commitTimestamp?: number;
@@ -81,11 +82,11 @@ export function decideOffsets(
         topic,
         partition: partitionIndex,
         value: {
-          offset: committedOffset,
           leaderEpoch: committedLeaderEpoch,
           metadata,
           commitTimestampMs: commitTimestamp === undefined || commitTimestamp === -1 ? step.nowMs : commitTimestamp,
           expireTimestampMs,
+          ...offsetFields(committedOffset),
         },
         ...(transaction === undefined ? {} : { transaction }),
       });

@@ -58,7 +58,7 @@ export function committedPartitions(
 function shown(partitionIndex: number, committed: CommittedOffset | undefined, errorCode: number): FetchedPartition {
   return {
     partitionIndex,
-    committedOffset: committed?.offset ?? -1,
+    committedOffset: committed?.largeOffset ?? committed?.offset ?? -1,
     committedLeaderEpoch: committed?.leaderEpoch ?? -1,
     metadata: committed?.metadata ?? "",
     errorCode,

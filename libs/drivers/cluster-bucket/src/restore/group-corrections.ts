@@ -47,7 +47,7 @@ export async function groupCorrections(
       else if (offset > end) {
         // Without the leader epoch, which would make the consumer detect a truncation.
         records.push(groupRecords.write("OffsetCommit", decoded.key, { offset: end, metadata, commitTimestamp }, 3));
-        cutOffsets.push({ ...decoded.key, from: offset, to: end });
+        cutOffsets.push({ ...decoded.key, from: Number(offset), to: end });
       }
     } else if (decoded.name === "GroupMetadata" && decoded.value.members.length > 0) {
       const { protocolType, generation } = decoded.value;

@@ -70,7 +70,7 @@ async function offsetsIn(store: ObjectStore): Promise<Record<string, number>> {
   for await (const records of committedRecords((await partitionIn(store, OFFSETS)).chunks())) {
     for (const { key, value } of records) {
       const decoded = groupRecords.read(key, value);
-      if (decoded?.name === "OffsetCommit") offsets[decoded.key.group] = decoded.value!.offset;
+      if (decoded?.name === "OffsetCommit") offsets[decoded.key.group] = Number(decoded.value!.offset);
     }
   }
   return offsets;

@@ -55,7 +55,9 @@ export async function fetched(at: FakeCoordinator, groupId: string): Promise<num
     groups: [{ groupId, topics: [{ name: "orders", partitionIndexes: [0] }] }],
   });
   const group = reply.groups[0]!;
-  return group.errorCode === KafkaError.NONE ? group.topics[0]!.partitions[0]!.committedOffset : -100 - group.errorCode;
+  return group.errorCode === KafkaError.NONE
+    ? Number(group.topics[0]!.partitions[0]!.committedOffset)
+    : -100 - group.errorCode;
 }
 
 /** One member joins and syncs like a consumer. */

@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { KafkaError, nearestSafeInteger } from "@moldau/base";
 import {
   type ConsumerGroupDescribeResponseAssignment,
   type DescribeGroupsResponseDescribedGroup,
@@ -220,7 +220,7 @@ export function fetchCommitted(
         check(`offset of group ${groupId} for ${partitionName(at)}`, errorCode);
         committed.push({
           ...at,
-          offset: committedOffset,
+          offset: nearestSafeInteger(committedOffset),
           leaderEpoch: committedLeaderEpoch,
           metadata: metadata ?? "",
         });

@@ -30,9 +30,9 @@ export async function readCommittedOffset(
     process: client.name,
     group: groupId,
     partition: nameOf(partition),
-    offset: found.committedOffset,
+    offset: Number(found.committedOffset),
     invokeMs,
     endMs: time.nowMs,
   });
-  return found.committedOffset;
+  return Number(found.committedOffset);
 }

@@ -207,7 +207,7 @@ export function writeFetchRequest(writer: Writer, message: Draft<FetchRequest>, 
 function readFetchRequestReplicaState(reader: Reader, version: number): FetchRequestReplicaState {
   const flexible = version >= 12;
   const replicaId: number = version >= 15 ? reader.int32() : -1;
-  const replicaEpoch: number = version >= 15 ? reader.int64() : -1;
+  const replicaEpoch: number = version >= 15 ? reader.clampedInt64() : -1;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -294,9 +294,9 @@ function readFetchRequestFetchPartition(reader: Reader, version: number): FetchR
   const flexible = version >= 12;
   const partition: number = reader.int32();
   const currentLeaderEpoch: number = version >= 9 ? reader.int32() : -1;
-  const fetchOffset: number = reader.int64();
+  const fetchOffset: number = reader.clampedInt64();
   const lastFetchedEpoch: number = version >= 12 ? reader.int32() : -1;
-  const logStartOffset: number = version >= 5 ? reader.int64() : -1;
+  const logStartOffset: number = version >= 5 ? reader.clampedInt64() : -1;
   const partitionMaxBytes: number = reader.int32();
   let replicaDirectoryId: Uuid = ZERO_UUID;
   let highWatermark: number = Number.MAX_SAFE_INTEGER;
@@ -314,7 +314,7 @@ function readFetchRequestFetchPartition(reader: Reader, version: number): FetchR
       }
       else if (tag === 1 && version >= 18) {
         const tagEnd = reader.beginTag();
-        highWatermark = reader.int64OrMax();
+        highWatermark = reader.clampedInt64();
         reader.endTag(tagEnd, "highWatermark");
       }
       else (unknownTags ??= []).push(reader.unknownTag(tag));

@@ -132,7 +132,7 @@ function readListOffsetsRequestListOffsetsPartition(reader: Reader, version: num
   const flexible = version >= 6;
   const partitionIndex: number = reader.int32();
   const currentLeaderEpoch: number = version >= 4 ? reader.int32() : -1;
-  const timestamp: number = reader.int64();
+  const timestamp: number = reader.clampedInt64();
   const maxNumOffsets: number = version <= 0 ? reader.int32() : 1;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {

@@ -23,7 +23,7 @@ export interface OffsetCommitRequestTopic {
 
 export interface OffsetCommitRequestPartition {
   partitionIndex: number;
-  committedOffset: number;
+  committedOffset: number | bigint;
   committedLeaderEpoch: number;
   commitTimestamp: number;
   committedMetadata: string | null;
@@ -38,7 +38,7 @@ export function readOffsetCommitRequest(reader: Reader, version: number): Offset
   const generationIdOrMemberEpoch: number = version >= 1 ? reader.int32() : -1;
   const memberId: string = version >= 1 ? (flexible ? reader.compactString() : reader.string()) : "";
   const groupInstanceId: string | null = version >= 7 ? (version >= 7 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : null;
-  const retentionTimeMs: number = version >= 2 && version <= 4 ? reader.int64() : -1;
+  const retentionTimeMs: number = version >= 2 && version <= 4 ? reader.clampedInt64() : -1;
   let topics: OffsetCommitRequestTopic[];
   const topicsLength = flexible ? reader.compactArrayLength(1, 168) : reader.arrayLength(1, 168);
   if (topicsLength < 0) throw reader.nullError("topics");
@@ -160,9 +160,9 @@ function writeOffsetCommitRequestTopic(writer: Writer, message: Draft<OffsetComm
 function readOffsetCommitRequestPartition(reader: Reader, version: number): OffsetCommitRequestPartition {
   const flexible = version >= 8;
   const partitionIndex: number = reader.int32();
-  const committedOffset: number = reader.int64();
+  const committedOffset: number | bigint = reader.exactInt64();
   const committedLeaderEpoch: number = version >= 6 ? reader.int32() : -1;
-  const commitTimestamp: number = version === 1 ? reader.int64() : -1;
+  const commitTimestamp: number = version === 1 ? reader.clampedInt64() : -1;
   const committedMetadata: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
@@ -184,7 +184,7 @@ function writeOffsetCommitRequestPartition(writer: Writer, message: Draft<Offset
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const committedOffset = message.committedOffset;
-  writer.int64(committedOffset ?? 0);
+  writer.exactInt64(committedOffset ?? 0);
   const committedLeaderEpoch = message.committedLeaderEpoch;
   if (version >= 6) {
     writer.int32(committedLeaderEpoch ?? -1);

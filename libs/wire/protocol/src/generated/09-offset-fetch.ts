@@ -326,7 +326,7 @@ export interface OffsetFetchResponseTopic {
 
 export interface OffsetFetchResponsePartition {
   partitionIndex: number;
-  committedOffset: number;
+  committedOffset: number | bigint;
   committedLeaderEpoch: number;
   metadata: string | null;
   errorCode: number;
@@ -349,7 +349,7 @@ export interface OffsetFetchResponseTopics {
 
 export interface OffsetFetchResponsePartitions {
   partitionIndex: number;
-  committedOffset: number;
+  committedOffset: number | bigint;
   committedLeaderEpoch: number;
   metadata: string | null;
   errorCode: number;
@@ -494,7 +494,7 @@ function writeOffsetFetchResponseTopic(writer: Writer, message: Draft<OffsetFetc
 function readOffsetFetchResponsePartition(reader: Reader, version: number): OffsetFetchResponsePartition {
   const flexible = version >= 6;
   const partitionIndex: number = version <= 7 ? reader.int32() : 0;
-  const committedOffset: number = version <= 7 ? reader.int64() : 0;
+  const committedOffset: number | bigint = version <= 7 ? reader.exactInt64() : 0;
   const committedLeaderEpoch: number = version >= 5 && version <= 7 ? reader.int32() : -1;
   const metadata: string | null = version <= 7 ? (version <= 7 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : "";
   const errorCode: number = version <= 7 ? reader.int16() : 0;
@@ -522,7 +522,7 @@ function writeOffsetFetchResponsePartition(writer: Writer, message: Draft<Offset
   if (!(version <= 7) && partitionIndex !== undefined && partitionIndex !== 0) throw notInVersion("OffsetFetchResponsePartition.partitionIndex", version);
   const committedOffset = message.committedOffset;
   if (version <= 7) {
-    writer.int64(committedOffset ?? 0);
+    writer.exactInt64(committedOffset ?? 0);
   }
   if (!(version <= 7) && committedOffset !== undefined && committedOffset !== 0) throw notInVersion("OffsetFetchResponsePartition.committedOffset", version);
   const committedLeaderEpoch = message.committedLeaderEpoch;
@@ -666,7 +666,7 @@ function writeOffsetFetchResponseTopics(writer: Writer, message: Draft<OffsetFet
 function readOffsetFetchResponsePartitions(reader: Reader, version: number): OffsetFetchResponsePartitions {
   const flexible = version >= 6;
   const partitionIndex: number = version >= 8 ? reader.int32() : 0;
-  const committedOffset: number = version >= 8 ? reader.int64() : 0;
+  const committedOffset: number | bigint = version >= 8 ? reader.exactInt64() : 0;
   const committedLeaderEpoch: number = version >= 8 ? reader.int32() : -1;
   const metadata: string | null = version >= 8 ? (version >= 8 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : "";
   const errorCode: number = version >= 8 ? reader.int16() : 0;
@@ -694,7 +694,7 @@ function writeOffsetFetchResponsePartitions(writer: Writer, message: Draft<Offse
   if (!(version >= 8) && partitionIndex !== undefined && partitionIndex !== 0) throw notInVersion("OffsetFetchResponsePartitions.partitionIndex", version);
   const committedOffset = message.committedOffset;
   if (version >= 8) {
-    writer.int64(committedOffset ?? 0);
+    writer.exactInt64(committedOffset ?? 0);
   }
   if (!(version >= 8) && committedOffset !== undefined && committedOffset !== 0) throw notInVersion("OffsetFetchResponsePartitions.committedOffset", version);
   const committedLeaderEpoch = message.committedLeaderEpoch;

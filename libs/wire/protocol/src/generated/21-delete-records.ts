@@ -114,7 +114,7 @@ function writeDeleteRecordsRequestDeleteRecordsTopic(writer: Writer, message: Dr
 function readDeleteRecordsRequestDeleteRecordsPartition(reader: Reader, version: number): DeleteRecordsRequestDeleteRecordsPartition {
   const flexible = version >= 2;
   const partitionIndex: number = reader.int32();
-  const offset: number = reader.int64();
+  const offset: number = reader.clampedInt64();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();

@@ -17,7 +17,7 @@ export function readInitProducerIdRequest(reader: Reader, version: number): Init
   const flexible = version >= 2;
   const transactionalId: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   const transactionTimeoutMs: number = reader.int32();
-  const producerId: number = version >= 3 ? reader.int64() : -1;
+  const producerId: number = version >= 3 ? reader.clampedInt64() : -1;
   const producerEpoch: number = version >= 3 ? reader.int16() : -1;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {

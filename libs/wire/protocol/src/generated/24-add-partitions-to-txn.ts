@@ -42,7 +42,7 @@ export function readAddPartitionsToTxnRequest(reader: Reader, version: number): 
     }
   }
   const v3AndBelowTransactionalId: string = version <= 3 ? (flexible ? reader.compactString() : reader.string()) : "";
-  const v3AndBelowProducerId: number = version <= 3 ? reader.int64() : 0;
+  const v3AndBelowProducerId: number = version <= 3 ? reader.clampedInt64() : 0;
   const v3AndBelowProducerEpoch: number = version <= 3 ? reader.int16() : 0;
   let v3AndBelowTopics: AddPartitionsToTxnRequestAddPartitionsToTxnTopic[] = [];
   if (version <= 3) {
@@ -123,7 +123,7 @@ export function writeAddPartitionsToTxnRequest(writer: Writer, message: Draft<Ad
 function readAddPartitionsToTxnRequestAddPartitionsToTxnTransaction(reader: Reader, version: number): AddPartitionsToTxnRequestAddPartitionsToTxnTransaction {
   const flexible = version >= 3;
   const transactionalId: string = version >= 4 ? (flexible ? reader.compactString() : reader.string()) : "";
-  const producerId: number = version >= 4 ? reader.int64() : 0;
+  const producerId: number = version >= 4 ? reader.clampedInt64() : 0;
   const producerEpoch: number = version >= 4 ? reader.int16() : 0;
   const verifyOnly: boolean = version >= 4 ? reader.bool() : false;
   let topics: AddPartitionsToTxnRequestAddPartitionsToTxnTopic[] = [];

@@ -16,7 +16,7 @@ export function readAddOffsetsToTxnRequest(reader: Reader, version: number): Add
   if (version < 0 || version > 4) throw versionError("AddOffsetsToTxnRequest", version);
   const flexible = version >= 3;
   const transactionalId: string = flexible ? reader.compactString() : reader.string();
-  const producerId: number = reader.int64();
+  const producerId: number = reader.clampedInt64();
   const producerEpoch: number = reader.int16();
   const groupId: string = flexible ? reader.compactString() : reader.string();
   let unknownTags: TaggedField[] | null = null;

@@ -16,7 +16,7 @@ export function readEndTxnRequest(reader: Reader, version: number): EndTxnReques
   if (version < 0 || version > 5) throw versionError("EndTxnRequest", version);
   const flexible = version >= 3;
   const transactionalId: string = flexible ? reader.compactString() : reader.string();
-  const producerId: number = reader.int64();
+  const producerId: number = reader.clampedInt64();
   const producerEpoch: number = reader.int16();
   const committed: boolean = reader.bool();
   let unknownTags: TaggedField[] | null = null;

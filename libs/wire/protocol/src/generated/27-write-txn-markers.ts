@@ -68,7 +68,7 @@ export function writeWriteTxnMarkersRequest(writer: Writer, message: Draft<Write
 
 function readWriteTxnMarkersRequestWritableTxnMarker(reader: Reader, version: number): WriteTxnMarkersRequestWritableTxnMarker {
   const flexible = version >= 1;
-  const producerId: number = reader.int64();
+  const producerId: number = reader.clampedInt64();
   const producerEpoch: number = reader.int16();
   const transactionResult: boolean = reader.bool();
   let topics: WriteTxnMarkersRequestWritableTxnMarkerTopic[];

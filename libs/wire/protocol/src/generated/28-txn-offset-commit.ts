@@ -25,7 +25,7 @@ export interface TxnOffsetCommitRequestTopic {
 
 export interface TxnOffsetCommitRequestPartition {
   partitionIndex: number;
-  committedOffset: number;
+  committedOffset: number | bigint;
   committedLeaderEpoch: number;
   committedMetadata: string | null;
   unknownTags?: TaggedField[];
@@ -37,7 +37,7 @@ export function readTxnOffsetCommitRequest(reader: Reader, version: number): Txn
   const flexible = version >= 3;
   const transactionalId: string = flexible ? reader.compactString() : reader.string();
   const groupId: string = flexible ? reader.compactString() : reader.string();
-  const producerId: number = reader.int64();
+  const producerId: number = reader.clampedInt64();
   const producerEpoch: number = reader.int16();
   const generationId: number = version >= 3 ? reader.int32() : -1;
   const memberId: string = version >= 3 ? (flexible ? reader.compactString() : reader.string()) : "";
@@ -170,7 +170,7 @@ function writeTxnOffsetCommitRequestTopic(writer: Writer, message: Draft<TxnOffs
 function readTxnOffsetCommitRequestPartition(reader: Reader, version: number): TxnOffsetCommitRequestPartition {
   const flexible = version >= 3;
   const partitionIndex: number = reader.int32();
-  const committedOffset: number = reader.int64();
+  const committedOffset: number | bigint = reader.exactInt64();
   const committedLeaderEpoch: number = version >= 2 ? reader.int32() : -1;
   const committedMetadata: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   let unknownTags: TaggedField[] | null = null;
@@ -192,7 +192,7 @@ function writeTxnOffsetCommitRequestPartition(writer: Writer, message: Draft<Txn
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const committedOffset = message.committedOffset;
-  writer.int64(committedOffset ?? 0);
+  writer.exactInt64(committedOffset ?? 0);
   const committedLeaderEpoch = message.committedLeaderEpoch;
   if (version >= 2) {
     writer.int32(committedLeaderEpoch ?? -1);

@@ -31,7 +31,7 @@ export function readCreateDelegationTokenRequest(reader: Reader, version: number
     for (let i = 0; i < renewersLength; i++) list.push(readCreateDelegationTokenRequestCreatableRenewers(reader, version));
     renewers = list;
   }
-  const maxLifetimeMs: number = reader.int64();
+  const maxLifetimeMs: number = reader.clampedInt64();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();

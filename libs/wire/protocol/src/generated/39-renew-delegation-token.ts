@@ -14,7 +14,7 @@ export function readRenewDelegationTokenRequest(reader: Reader, version: number)
   if (version < 0 || version > 2) throw versionError("RenewDelegationTokenRequest", version);
   const flexible = version >= 2;
   const hmac: Uint8Array = flexible ? reader.compactBytes() : reader.bytes();
-  const renewPeriodMs: number = reader.int64();
+  const renewPeriodMs: number = reader.clampedInt64();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();

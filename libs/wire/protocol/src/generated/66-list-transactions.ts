@@ -27,10 +27,10 @@ export function readListTransactionsRequest(reader: Reader, version: number): Li
   if (producerIdFiltersLength < 0) throw reader.nullError("producerIdFilters");
   {
     const list: number[] = [];
-    for (let i = 0; i < producerIdFiltersLength; i++) list.push(reader.int64());
+    for (let i = 0; i < producerIdFiltersLength; i++) list.push(reader.clampedInt64());
     producerIdFilters = list;
   }
-  const durationFilter: number = version >= 1 ? reader.int64() : -1;
+  const durationFilter: number = version >= 1 ? reader.clampedInt64() : -1;
   const transactionalIdPattern: string | null = version >= 2 ? (version >= 2 ? reader.compactNullableString() : reader.compactString()) : null;
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();

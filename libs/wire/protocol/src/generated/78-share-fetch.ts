@@ -209,8 +209,8 @@ function writeShareFetchRequestFetchPartition(writer: Writer, message: Draft<Sha
 }
 
 function readShareFetchRequestAcknowledgementBatch(reader: Reader, _version: number): ShareFetchRequestAcknowledgementBatch {
-  const firstOffset: number = reader.int64();
-  const lastOffset: number = reader.int64();
+  const firstOffset: number = reader.clampedInt64();
+  const lastOffset: number = reader.clampedInt64();
   let acknowledgeTypes: number[];
   const acknowledgeTypesLength = reader.compactArrayLength(1, 16);
   if (acknowledgeTypesLength < 0) throw reader.nullError("acknowledgeTypes");

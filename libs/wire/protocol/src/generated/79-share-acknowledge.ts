@@ -153,8 +153,8 @@ function writeShareAcknowledgeRequestAcknowledgePartition(writer: Writer, messag
 }
 
 function readShareAcknowledgeRequestAcknowledgementBatch(reader: Reader, _version: number): ShareAcknowledgeRequestAcknowledgementBatch {
-  const firstOffset: number = reader.int64();
-  const lastOffset: number = reader.int64();
+  const firstOffset: number = reader.clampedInt64();
+  const lastOffset: number = reader.clampedInt64();
   let acknowledgeTypes: number[];
   const acknowledgeTypesLength = reader.compactArrayLength(1, 16);
   if (acknowledgeTypesLength < 0) throw reader.nullError("acknowledgeTypes");

@@ -124,7 +124,7 @@ function writeInitializeShareGroupStateRequestInitializeStateData(writer: Writer
 function readInitializeShareGroupStateRequestPartitionData(reader: Reader, _version: number): InitializeShareGroupStateRequestPartitionData {
   const partition: number = reader.int32();
   const stateEpoch: number = reader.int32();
-  const startOffset: number = reader.int64();
+  const startOffset: number = reader.clampedInt64();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
   const message: InitializeShareGroupStateRequestPartitionData = {

@@ -110,7 +110,7 @@ function readWriteShareGroupStateRequestPartitionData(reader: Reader, version: n
   const partition: number = reader.int32();
   const stateEpoch: number = reader.int32();
   const leaderEpoch: number = reader.int32();
-  const startOffset: number = reader.int64();
+  const startOffset: number = reader.clampedInt64();
   const deliveryCompleteCount: number = version >= 1 ? reader.int32() : -1;
   let stateBatches: WriteShareGroupStateRequestStateBatch[];
   const stateBatchesLength = reader.compactArrayLength(20, 128);
@@ -159,8 +159,8 @@ function writeWriteShareGroupStateRequestPartitionData(writer: Writer, message: 
 }
 
 function readWriteShareGroupStateRequestStateBatch(reader: Reader, _version: number): WriteShareGroupStateRequestStateBatch {
-  const firstOffset: number = reader.int64();
-  const lastOffset: number = reader.int64();
+  const firstOffset: number = reader.clampedInt64();
+  const lastOffset: number = reader.clampedInt64();
   const deliveryState: number = reader.int8();
   const deliveryCount: number = reader.int16();
   let notBeforeMs: number = 0;
@@ -172,7 +172,7 @@ function readWriteShareGroupStateRequestStateBatch(reader: Reader, _version: num
     tag = reader.tag(tag);
     if (tag === 10000) {
       const tagEnd = reader.beginTag();
-      notBeforeMs = reader.int64();
+      notBeforeMs = reader.clampedInt64();
       reader.endTag(tagEnd, "notBeforeMs");
     }
     else (unknownTags ??= []).push(reader.unknownTag(tag));

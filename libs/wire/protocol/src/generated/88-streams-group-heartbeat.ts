@@ -613,7 +613,7 @@ function writeStreamsGroupHeartbeatRequestKeyValue(writer: Writer, message: Draf
 function readStreamsGroupHeartbeatRequestTaskOffset(reader: Reader, _version: number): StreamsGroupHeartbeatRequestTaskOffset {
   const subtopologyId: string = reader.compactString();
   const partition: number = reader.int32();
-  const offset: number = reader.int64OrMax();
+  const offset: number = reader.clampedInt64();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
   const message: StreamsGroupHeartbeatRequestTaskOffset = {

@@ -648,7 +648,7 @@ function writeStreamsGroupDescribeResponseKeyValue(writer: Writer, message: Draf
 function readStreamsGroupDescribeResponseTaskOffset(reader: Reader, _version: number): StreamsGroupDescribeResponseTaskOffset {
   const subtopologyId: string = reader.compactString();
   const partition: number = reader.int32();
-  const offset: number = reader.int64OrMax();
+  const offset: number = reader.clampedInt64();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
   const message: StreamsGroupDescribeResponseTaskOffset = {

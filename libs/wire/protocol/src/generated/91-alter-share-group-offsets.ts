@@ -95,7 +95,7 @@ function writeAlterShareGroupOffsetsRequestTopic(writer: Writer, message: Draft<
 
 function readAlterShareGroupOffsetsRequestPartition(reader: Reader, _version: number): AlterShareGroupOffsetsRequestPartition {
   const partitionIndex: number = reader.int32();
-  const startOffset: number = reader.int64();
+  const startOffset: number = reader.clampedInt64();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
   const message: AlterShareGroupOffsetsRequestPartition = {

@@ -95,7 +95,7 @@ export function writeOffsetCommitKey(writer: Writer, message: Draft<OffsetCommit
 }
 
 export interface OffsetCommitValue {
-  offset: number;
+  offset: number | bigint;
   leaderEpoch: number;
   metadata: string;
   commitTimestamp: number;
@@ -108,7 +108,7 @@ export function readOffsetCommitValue(reader: Reader, version: number): OffsetCo
   reader.what = "OffsetCommitValue";
   if (version < 0 || version > 4) throw versionError("OffsetCommitValue", version);
   const flexible = version >= 4;
-  const offset: number = reader.int64();
+  const offset: number | bigint = reader.exactInt64();
   const leaderEpoch: number = version >= 3 ? reader.int32() : -1;
   const metadata: string = flexible ? reader.compactString() : reader.string();
   const commitTimestamp: number = reader.int64();
@@ -145,7 +145,7 @@ export function writeOffsetCommitValue(writer: Writer, message: Draft<OffsetComm
   if (version < 0 || version > 4) throw versionError("OffsetCommitValue", version);
   const flexible = version >= 4;
   const offset = message.offset;
-  writer.int64(offset ?? 0);
+  writer.exactInt64(offset ?? 0);
   const leaderEpoch = message.leaderEpoch;
   if (version >= 3) {
     writer.int32(leaderEpoch ?? -1);
