@@ -114,6 +114,15 @@ class TypeWalk {
       if (!isSame) return [`${path} was ${checker.typeToString(before)}, is ${checker.typeToString(now)}`];
       return oldArguments.flatMap((argument, at) => this.compare(argument, newArguments[at]!, direction, path));
     }
+    // Each method of a type such as KStream<K, V> returns a new instance of it, so its members are compared only once.
+    if (isInstance(before) && isInstance(now) && before.symbol.name === now.symbol.name) {
+      const newTypes = [now.target, ...checker.getTypeArguments(now)];
+      const oldTypes = [
+        before.target,
+        ...checker.getTypeArguments(before).slice(0, before.target.typeParameters?.length ?? 0),
+      ];
+      return oldTypes.flatMap((type, at) => this.compare(type, newTypes[at]!, direction, path));
+    }
     const [oldMembers, newMembers] = [this.membersOf(before), this.membersOf(now)];
     const breaks = [...oldMembers].flatMap(([name, member]) => {
       this.checked++;
@@ -185,6 +194,12 @@ function partsOf(type: ts.Type): ts.Type[] {
 
 function isObject(type: ts.Type): boolean {
   return (type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection)) !== 0;
+}
+
+/** Whether the type is a generic class or interface with its arguments filled in. */
+function isInstance(type: ts.Type): type is ts.TypeReference {
+  const { objectFlags, target, symbol } = type as ts.TypeReference;
+  return (objectFlags & ts.ObjectFlags.Reference) !== 0 && target !== type && symbol !== undefined;
 }
 
 function isNullish(type: ts.Type): boolean {

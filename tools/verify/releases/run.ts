@@ -11,8 +11,9 @@ import { flagsOf } from "./flags";
 import { runReleasedSpecs } from "./released-specs";
 import { checkoutTree, entryOf, hasCommit, releases, releaseTree, type Tree } from "./releases";
 import { observeCluster } from "./running-cluster";
+import { compareSerializedValues } from "./serialized-values";
 
-const kinds = ["types", "flags", "keys", "routes", "metrics", "specs"] as const;
+const kinds = ["types", "flags", "keys", "routes", "metrics", "values", "specs"] as const;
 type Kind = (typeof kinds)[number];
 type Check = (release: Tree) => Comparison | Promise<Comparison>;
 
@@ -29,7 +30,7 @@ function checksOf(current: Tree, scratch: string): Record<Kind, Check> {
   const flags = onceForEachTree(flagsOf);
   const served = onceForEachTree(observeCluster);
   const modulesOf = (release: Tree) =>
-    ["client", "serdes", "testkit"].flatMap((name) => {
+    ["client", "serdes", "testkit", "streams", "connect"].flatMap((name) => {
       const released = entryOf(release, name);
       return released ? [{ name: `moldau/${name}`, released, current: entryOf(current, name)! }] : [];
     });
@@ -47,6 +48,8 @@ function checksOf(current: Tree, scratch: string): Record<Kind, Check> {
       }
       return compareNames(released, seen);
     },
+    values: (release) =>
+      compareSerializedValues({ released: entryOf(release, "serdes")!, current: entryOf(current, "serdes")! }, scratch),
     specs: (release) => runReleasedSpecs(release, current, scratch, options.brief),
   };
 }
@@ -67,6 +70,7 @@ async function main(scratch: string): Promise<number> {
     }
     const tree = releaseTree(release, scratch);
     for (const kind of options.only) {
+      if (kind === "values" && entryOf(tree, "serdes") === undefined) continue;
       const { checked, breaks } = await checks[kind](tree);
       const reasons = (explained as Explanation[]).filter((each) => each.release === release && each.kind === kind);
       const unexplained = breaks.filter((line) => !isExplained(line, reasons));

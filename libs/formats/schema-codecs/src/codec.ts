@@ -14,10 +14,24 @@ export interface SchemaSource {
   readonly references?: readonly { readonly name: string; readonly schema: string }[];
 }
 
+/**
+ * How a Protobuf record counts nested messages if the schema's text declares the entry message of a map. Confluent's
+ * serializers count that message, and release 43dd64d of Moldau did not.
+ */
+export type MessageIndexes = "with-map-entries" | "without-map-entries";
+
+/** What a reader knows about the message of a Protobuf record. */
+export interface MessageHints {
+  readonly messageIndexes?: MessageIndexes | undefined;
+  readonly reader?: Codec | undefined;
+}
+
 /** A schema that is ready for data. All methods here and in `Codec` throw `CodecError`. */
 export interface CompiledSchema {
   /** The codec of a Protobuf message, by its name or its path; the first by default. Other schemas have only one. */
   codec(message?: string | readonly number[]): Codec;
+  /** Protobuf: the codec for a record with this path and payload. */
+  codecOfRecord?(path: readonly number[], payload: Uint8Array, hints?: MessageHints): Codec;
   /** Whether records say which of its messages they hold. */
   readonly hasMessages: boolean;
 }

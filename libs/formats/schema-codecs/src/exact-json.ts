@@ -1,5 +1,7 @@
 // JSON that loses nothing. `JSON.parse` rounds numbers and drops duplicate keys; `JSON.stringify` turns NaN into null and a Set into {}.
+import { types } from "node:util";
 import { Mismatch, shortened } from "./codec-error";
+import { mayConvert } from "./conversions";
 import { ExactNumber, numberOf } from "./numbers";
 import { afterToJson, entriesOf, type Fields, put, under, unexpected } from "./objects";
 
@@ -74,7 +76,8 @@ function parseExactly(text: string): unknown {
       key = undefined;
     } else {
       key = value as string;
-      if (Object.hasOwn(parent, key)) throw new SyntaxError(`the key ${shortened(word, 40)} occurs twice in an object`);
+      if (Object.hasOwn(parent, key) && !mayConvert())
+        throw new SyntaxError(`the key ${shortened(word, 40)} occurs twice in an object`);
     }
     if (child) open.push(child);
   }
@@ -95,16 +98,18 @@ function print(given: unknown, margin: string, indent: string): string {
   if (Object.is(value, -0)) return "-0";
   if (value === null || typeof value === "boolean" || Number.isFinite(value)) return String(value);
   if (typeof value === "bigint" || value instanceof ExactNumber) return value.toString();
+  if (typeof value !== "object" && mayConvert()) return "null";
   const inner = margin + indent;
   const joined = (parts: string[]) => (parts.length === 0 ? "" : inner + parts.join(`,${inner}`) + margin);
   if (Array.isArray(value))
     return `[${joined(Array.from(value, (item, i) => under(i, () => print(item, inner, indent))))}]`;
-  const entries = entriesOf(value);
+  const entries = entriesOf(value) ?? (mayConvert() ? ownEntriesOf(value) : undefined);
   if (entries === undefined) throw unexpected("a JSON value", value);
   const members = [];
   for (const [key, member] of entries) {
     if (typeof key !== "string") throw unexpected("a string as a key", key);
     if (member === undefined || typeof member === "function") continue;
+    if (typeof member === "symbol" && mayConvert()) continue;
     try {
       members.push(`${JSON.stringify(key)}:${indent && " "}${print(member, inner, indent)}`);
     } catch (error) {
@@ -112,4 +117,10 @@ function print(given: unknown, margin: string, indent: string): string {
     }
   }
   return `{${joined(members)}}`;
+}
+
+/** What `JSON.stringify` prints of a typed array or an `Error`. It would print a `Set` as `{}`, which loses all of its content. */
+function ownEntriesOf(value: unknown): [string, unknown][] | undefined {
+  const entries = Object.entries(value as object);
+  return entries.length > 0 || types.isTypedArray(value) || types.isNativeError(value) ? entries : undefined;
 }

@@ -2,7 +2,7 @@
 //   byte 0, the id as int32 | byte 1, the GUID's 16 bytes;  for Protobuf then the path of the message.
 // These bytes stand before the payload, or in a header.
 import { bufferOf, ByteReader, ByteWriter, uuidText } from "./bytes";
-import type { Codec, CompiledSchema } from "./codec";
+import type { Codec, CompiledSchema, MessageHints } from "./codec";
 import { blaming, CodecError } from "./codec-error";
 import { DEPTH_MAX } from "./limits";
 
@@ -17,7 +17,7 @@ export interface RecordPart {
 export interface Frame {
   readonly schemaId: SchemaId;
   /** Where the payload begins depends on the schema's language. */
-  open(schema: CompiledSchema): { codec: Codec; payload: Uint8Array };
+  open(schema: CompiledSchema, hints?: MessageHints): { codec: Codec; payload: Uint8Array };
 }
 
 /** By the first byte. */
@@ -55,11 +55,12 @@ export function readFrame(bytes: Uint8Array, part: RecordPart): Frame {
   }
   return {
     schemaId: naming[0] === 0 ? { id: naming.readInt32BE(1) } : { guid: uuidText(naming.subarray(1, length)) },
-    open(schema) {
+    open(schema, hints) {
       const reader = new ByteReader(naming);
       reader.take(length);
-      const codec = schema.codec(schema.hasMessages ? blaming("data", () => readPath(reader)) : undefined);
-      return { codec, payload: header ? bytes : naming.subarray(reader.at) };
+      const path = schema.hasMessages ? blaming("data", () => readPath(reader)) : [];
+      const payload = header ? bytes : naming.subarray(reader.at);
+      return { codec: schema.codecOfRecord?.(path, payload, hints) ?? schema.codec(), payload };
     },
   };
 }

@@ -1,5 +1,6 @@
 // Numbers that a double cannot hold, and the rules for fitting a number into an integer or floating-point type.
 import { Mismatch, shortened } from "./codec-error";
+import { converted, mayConvert } from "./conversions";
 
 const decimalText = /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
 
@@ -50,7 +51,12 @@ export function numberOf(text: string): Numeric {
   const double = Number(text);
   if (/^-?\d{1,1000}$/.test(text)) return Number.isSafeInteger(double) ? double : BigInt(text);
   const isExact = Number.isFinite(double) && (String(double) === text || compareNumbers(double, text) === 0);
-  return isExact ? double : new ExactNumber(text);
+  return isExact || (mayConvert() && isPrintedDouble(text, double)) ? double : new ExactNumber(text);
+}
+
+/** Other languages print a double with up to 17 digits, as in 0.10000000000000001. */
+function isPrintedDouble(text: string, double: number): boolean {
+  return Number.isFinite(double) && double !== 0 && decimalOf(text).digits.length <= 17;
 }
 
 /** Undefined unless the string is a JSON number. */
@@ -79,6 +85,9 @@ export function isWhole(value: Numeric): boolean {
 
 export function isMultiple(value: Numeric, divisor: Numeric): boolean {
   if (Number.isSafeInteger(value) && Number.isSafeInteger(divisor)) return Number(value) % Number(divisor) === 0;
+  // The sum 0.1 + 0.2 is meant as a multiple of 0.01.
+  const quotient = Number(value) / Number(divisor);
+  if (mayConvert() && Math.abs(quotient - Math.round(quotient)) <= 1e-6) return true;
   const [x, y] = [decimalOf(value), decimalOf(divisor)];
   if (x.sign === 0) return true;
   if (x.exponent < y.exponent) return false;
@@ -113,7 +122,7 @@ export function asDouble(value: Numeric): number {
     if (compareNumbers(double.toPrecision(precision), value) === 0) return double;
     if (typeof value === "bigint" && BigInt(double) === value) return double;
   }
-  throw new Mismatch(`a double cannot hold ${shortened(String(value), 40)}; it would become ${double}`);
+  return converted(double, `a double cannot hold ${shortened(String(value), 40)}; it would become ${double}`);
 }
 
 /** A fraction is rounded to 24 bits, since few fractions have an exact float. Overflow, underflow and lost integer digits are rejected. */
@@ -124,7 +133,7 @@ export function asFloat(value: Numeric): number {
   const losesDigits =
     Math.abs(double) <= Number.MAX_SAFE_INTEGER && Math.abs(float - double) >= 1 && shortestFloat(float) !== double;
   if (float !== 0 && Number.isFinite(float) && !losesDigits) return float;
-  throw new Mismatch(`a float cannot hold ${shortened(String(value), 40)}; it would become ${float}`);
+  return converted(float, `a float cannot hold ${shortened(String(value), 40)}; it would become ${float}`);
 }
 
 /** 0.1 instead of 0.10000000149011612. */

@@ -1,6 +1,7 @@
 // How the codecs look at JavaScript values. Type tests also work across realms, such as Jest's sandbox.
 import { types } from "node:util";
 import { Mismatch, shortened } from "./codec-error";
+import { mayConvert } from "./conversions";
 import { isNumeric, numberIn } from "./numbers";
 
 export type Fields = Record<string, unknown>;
@@ -54,12 +55,12 @@ export function put(object: Fields, key: string, value: unknown): void {
   else Object.defineProperty(object, key, { value, enumerable: true, writable: true, configurable: true });
 }
 
-/** Applies `toJSON` as `JSON.stringify` does, except that an invalid `Date` does not become null. */
+/** Applies `toJSON` as `JSON.stringify` does, except that an invalid `Date` becomes null only as a conversion. */
 export function afterToJson(value: unknown): unknown {
   // Programs define `BigInt.prototype.toJSON`, because `JSON.stringify` rejects a bigint without it.
   if (typeof value === "bigint") return withoutRawJson((value as { toJSON?(): unknown }).toJSON?.() ?? value);
   if (typeof value !== "object" || value === null || isNumeric(value)) return value;
-  if (types.isDate(value)) return new Date(millisecondsOf(value)).toISOString();
+  if (types.isDate(value)) return mayConvert() ? value.toJSON() : new Date(millisecondsOf(value)).toISOString();
   if (types.isBoxedPrimitive(value)) return value.valueOf();
   return withoutRawJson("toJSON" in value && typeof value.toJSON === "function" ? value.toJSON() : value);
 }
@@ -78,7 +79,8 @@ export function millisecondsOf(date: Date): number {
 
 /** UTF-8 cannot encode half of a surrogate pair, and encoders replace it with U+FFFD. */
 export function wellFormed(text: string): string {
-  if (/\p{Surrogate}/u.test(text)) throw new Mismatch("the string has a lone surrogate, which UTF-8 cannot encode");
+  if (!mayConvert() && /\p{Surrogate}/u.test(text))
+    throw new Mismatch("the string has a lone surrogate, which UTF-8 cannot encode");
   return text;
 }
 

@@ -3,15 +3,15 @@ export {
   ExactNumber,
   type Form,
   type GeneratedMessage,
+  type MessageIndexes,
   namesSchema,
-  parseJson,
-  printJson,
   type SubjectStrategy,
   typeScriptOf,
 } from "@moldau/schema-codecs";
 export type * from "./api";
 export { compareSchemas, type SchemaComparison } from "./compare-schemas";
 export { generatedSchema } from "./generated";
+export { parseExactJson, parseJson, printJson } from "./json";
 export { type ReadOptions, readRecord, type ReadValue } from "./read-record";
 export { createRegistryClient, type RegistryClient } from "./registry-client";
 export { SchemaRegistryError } from "./registry-error";

@@ -4,9 +4,11 @@ import {
   type Codec,
   type CompiledSchema,
   type Form,
+  type MessageIndexes,
   readFrame,
   schemaHeaderName,
   subjectName,
+  withConversions,
 } from "@moldau/schema-codecs";
 import { compile, compiledById } from "./compiled";
 import type { RegistryClient } from "./registry-client";
@@ -54,7 +56,12 @@ async function schemasOf(registry: RegistryClient, subject: string): Promise<[id
 
 export async function preparedSerde<T>(
   registry: RegistryClient,
-  options: { readonly choice: SchemaChoice; readonly form: Form | undefined; readonly reader: Codec | undefined },
+  options: {
+    readonly choice: SchemaChoice;
+    readonly form: Form | undefined;
+    readonly messageIndexes: MessageIndexes | undefined;
+    readonly reader: Codec | undefined;
+  },
   context: PrepareContext,
 ): Promise<Serde<T>> {
   const { choice, form, reader } = options;
@@ -93,8 +100,8 @@ export async function preparedSerde<T>(
       if (bytes === null) return null as T;
       const { schemaId, open } = readFrame(bytes, { isKey, headers });
       const decode = (compiled: CompiledSchema) => {
-        const { codec, payload } = open(compiled);
-        return codec.decode(payload, form, reader) as T;
+        const { codec, payload } = open(compiled, options);
+        return withConversions(!choice.exact, () => codec.decode(payload, form, reader)) as T;
       };
       const id = schemaId.guid ?? schemaId.id;
       const known = schemas.get(id);

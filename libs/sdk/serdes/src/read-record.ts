@@ -1,4 +1,12 @@
-import { type Codec, type Form, readFrame, type RecordPart, subjectName } from "@moldau/schema-codecs";
+import {
+  type Codec,
+  type Form,
+  type MessageIndexes,
+  readFrame,
+  type RecordPart,
+  subjectName,
+  withConversions,
+} from "@moldau/schema-codecs";
 import { compiledById } from "./compiled";
 import type { RegistryClient } from "./registry-client";
 
@@ -10,6 +18,10 @@ export interface ReadOptions extends RecordPart {
   readonly subject?: string;
   /** The schema whose shape the value gets. */
   readonly reader?: Codec;
+  /** Keeps every digit of a JSON fraction, and rejects a value that the reader's type would change. Default: false. */
+  readonly exact?: boolean;
+  /** Protobuf: how the writer counted nested messages. It is needed only if an error asks for it. */
+  readonly messageIndexes?: MessageIndexes;
 }
 
 export interface ReadValue {
@@ -29,9 +41,9 @@ export async function readRecord(
   const { schemaId, open } = readFrame(bytes, options);
   const subject = options.subject ?? subjectName("topic", options, undefined);
   const { schema, compiled } = await compiledById(registry, schemaId, subject);
-  const { codec, payload } = open(compiled);
+  const { codec, payload } = open(compiled, options);
   return {
-    value: codec.decode(payload, options.form, options.reader),
+    value: withConversions(!options.exact, () => codec.decode(payload, options.form, options.reader)),
     schemaType: schema.schemaType ?? "AVRO",
     ...schemaId,
   };

@@ -1,6 +1,6 @@
 import { fieldsOf } from "@moldau/base";
 import type { Serde } from "@moldau/client";
-import { type Codec, type Form, schemaHeaderName } from "@moldau/schema-codecs";
+import { type Codec, type Form, type MessageIndexes, schemaHeaderName } from "@moldau/schema-codecs";
 import type { Schema } from "./api";
 import { compile } from "./compiled";
 import { type PrepareContext, preparedSerde } from "./prepared-serde";
@@ -16,6 +16,8 @@ export interface SerdeOptions extends SchemaChoice {
    * can be read.
    */
   readonly framing?: "prefix" | "header";
+  /** Protobuf: how the writer counted nested messages. It is needed only if an error asks for it. */
+  readonly messageIndexes?: MessageIndexes;
 }
 
 /**
@@ -24,8 +26,8 @@ export interface SerdeOptions extends SchemaChoice {
  * tombstone (`null`) stays `null`. The serializer also works for the topics and stores of `moldau/streams`.
  */
 export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions = {}): Serde<T> {
-  const { form, framing, ...choice } = fieldsOf(options);
-  const { schema, subject, message } = choice;
+  const { form, framing, messageIndexes, ...choice } = fieldsOf(options);
+  const { schema, subject, message, exact } = choice;
   let reader: Promise<Codec> | undefined;
   const readerOf = async (own: Schema) => {
     try {
@@ -43,7 +45,7 @@ export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions =
       }
       return preparedSerde(
         registry,
-        { choice, form, reader: schema && (await (reader ??= readerOf(schema))) },
+        { choice, form, messageIndexes, reader: schema && (await (reader ??= readerOf(schema))) },
         context,
       );
     },
@@ -64,7 +66,9 @@ export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions =
     async deserialize(bytes, context) {
       if (bytes === null) return null as T;
       const own = schema && (await (reader ??= readerOf(schema)));
-      return (await readRecord(registry, bytes, { form, subject, reader: own, ...fieldsOf(context) })).value as T;
+      return (
+        await readRecord(registry, bytes, { form, subject, exact, messageIndexes, reader: own, ...fieldsOf(context) })
+      ).value as T;
     },
   };
   return serde;

@@ -7,6 +7,7 @@ import {
   schemaHeaderName,
   subjectName,
   type SubjectStrategy,
+  withConversions,
   writeSchemaId,
 } from "@moldau/schema-codecs";
 import type { Schema, SchemaVersion } from "./api";
@@ -28,6 +29,8 @@ export interface SchemaChoice {
   /** False: `schema` must have been registered before (`auto.register.schemas`). */
   readonly register?: boolean;
   readonly normalize?: boolean;
+  /** Rejects a value that the usual conversion of its type would change, such as 16777217 as a float. Default: false. */
+  readonly exact?: boolean;
 }
 
 /** Writes values of one registered schema. Its methods throw `CodecError`. */
@@ -99,10 +102,11 @@ async function choose(registry: RegistryClient, choice: SchemaChoice, context: S
   return isRewritten ? compile(registry, registered, subject) : { ...own, schema: registered };
 }
 
-function writerOf({ schema, compiled }: Chosen, { message }: SchemaChoice, { isKey }: SerdeContext): Writer {
+function writerOf({ schema, compiled }: Chosen, { message, exact }: SchemaChoice, { isKey }: SerdeContext): Writer {
   const { id, guid, subject, version, schemaType = "AVRO" } = schema;
   refuseEncryption(schema);
   const codec = compiled.codec(message);
+  const encode = (value: unknown, form?: Form) => withConversions(!exact, () => codec.encode(value, form));
   const prefix = writeSchemaId({ id }, codec);
   const header = { name: schemaHeaderName(isKey), value: guid === undefined ? prefix : writeSchemaId({ guid }, codec) };
   return {
@@ -110,8 +114,8 @@ function writerOf({ schema, compiled }: Chosen, { message }: SchemaChoice, { isK
     subject,
     version,
     schemaType,
-    encode: (value, form) => Buffer.concat([prefix, codec.encode(value, form)]),
-    encodeWithHeader: (value, form) => ({ payload: codec.encode(value, form), header }),
+    encode: (value, form) => Buffer.concat([prefix, encode(value, form)]),
+    encodeWithHeader: (value, form) => ({ payload: encode(value, form), header }),
   };
 }
 

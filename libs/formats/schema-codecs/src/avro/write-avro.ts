@@ -4,6 +4,7 @@ import { printJson } from "@moldau/schema-language";
 import { ByteWriter } from "../bytes";
 import type { Form } from "../codec";
 import { Mismatch } from "../codec-error";
+import { mayConvert, withConversions } from "../conversions";
 import { parseJson } from "../exact-json";
 import { Budget, requireDepth } from "../limits";
 import { asDouble, asFloat, INT32, INT64, integerIn, isNumeric, nonFiniteIn } from "../numbers";
@@ -154,7 +155,9 @@ class AvroWriter {
       this.out.zigzag(branches.indexOf(branch));
       this.write(branch, content, depth);
     };
-    const fitting = branches.filter((branch) => this.mayHold(branch, value));
+    const find = () => branches.filter((branch) => this.mayHold(branch, value));
+    const exact = withConversions(false, find);
+    const fitting = exact.length === 0 && mayConvert() ? find() : exact;
     const named = this.notation === "default" ? undefined : namedBranch(union, value);
     if (named) {
       const [content] = Object.values(value as Fields);

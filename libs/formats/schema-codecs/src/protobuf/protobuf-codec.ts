@@ -1,10 +1,11 @@
 import { type DescFile, type DescMessage, fromBinary, fromJson, type Registry, toBinary } from "@bufbuild/protobuf";
 import { nestedTypes, reflect } from "@bufbuild/protobuf/reflect";
 import { fileDescriptorsOf } from "@moldau/protobuf";
-import type { Codec, CompiledSchema, Form, SchemaSource } from "../codec";
+import type { Codec, CompiledSchema, Form, MessageHints, SchemaSource } from "../codec";
 import { blaming, CodecError } from "../codec-error";
 import { checkMessage } from "./check-message";
 import { checkedJson } from "./checked-json";
+import { messageAt, messageOfRecord } from "./message-indexes";
 import { messageOf } from "./message-of";
 import { restoreTypeUrls } from "./type-urls";
 import { usableRegistry } from "./usable-registry";
@@ -24,7 +25,16 @@ export class ProtobufSchema implements CompiledSchema {
   }
 
   codec(which: string | readonly number[] = [0]): Codec {
-    const message = typeof which === "string" ? this.named(which) : this.at(which);
+    return this.codecOf(
+      typeof which === "string" ? this.named(which) : messageAt(this.file, which, "with-map-entries"),
+    );
+  }
+
+  codecOfRecord(path: readonly number[], payload: Uint8Array, hints: MessageHints = {}): Codec {
+    return this.codecOf(messageOfRecord(this.file, { path, payload }, hints));
+  }
+
+  private codecOf(message: DescMessage): Codec {
     if (!this.codecs.has(message)) this.codecs.set(message, new MessageCodec(message, this.registry));
     return this.codecs.get(message)!;
   }
@@ -35,17 +45,6 @@ export class ProtobufSchema implements CompiledSchema {
     if (found) return found;
     const names = all.map(({ typeName }) => typeName).join(", ");
     throw new CodecError("schema", `the schema has no message ${name}; it has ${names || "none"}`);
-  }
-
-  private at(path: readonly number[]): DescMessage {
-    let message: DescMessage | undefined;
-    for (const index of path) {
-      const proto = (message?.proto.nestedType ?? this.file.proto.messageType)[index];
-      message = (message?.nestedMessages ?? this.file.messages).find((each) => each.proto === proto);
-      if (message === undefined) break;
-    }
-    if (message) return message;
-    throw new CodecError("data", `the schema has no message at the path [${path.join(", ")}]`);
   }
 }
 

@@ -2,6 +2,7 @@
 import { types } from "node:util";
 import { type JsonValue, ScalarType } from "@bufbuild/protobuf";
 import { Mismatch } from "../codec-error";
+import { mayConvert } from "../conversions";
 import { asDouble, asFloat, INT32, INT64, integerIn, isNumeric, nonFiniteIn, numberIn } from "../numbers";
 import { afterToJson, entriesOf, type Fields, isFields, put, under, unexpected, wellFormed } from "../objects";
 
@@ -44,7 +45,8 @@ export function scalarOf(type: ScalarType, value: unknown): string | boolean | n
     const number = typeof given === "string" ? (nonFiniteIn(given) ?? numberIn(given)) : given;
     const range = integerRanges.get(type);
     if (!range && isNumeric(number)) return type === ScalarType.FLOAT ? asFloat(number) : asDouble(number);
-    const integer = range && integerIn(number, range);
+    const isRounded = Number.isInteger(number) && !Number.isSafeInteger(number);
+    const integer = range && integerIn(isRounded && mayConvert() ? BigInt(number as number) : number, range);
     if (integer !== undefined) return range === INT32 || range === UINT32 ? Number(integer) : BigInt(integer);
   }
   throw unexpected(ScalarType[type].toLowerCase(), value);

@@ -66,7 +66,7 @@ export class Schemas {
     const { serdes, registry } = await this.open();
     const options = { topic: record.topic, headers: record.headers, isKey: part === "key", form: "avro-json" } as const;
     try {
-      return serdes.printJson((await serdes.readRecord(registry, record[part]!, options)).value);
+      return serdes.printJson((await serdes.readRecord(registry, record[part]!, { exact: true, ...options })).value);
     } catch (error) {
       throw translated(serdes, error, Code.NOT_CONVERTIBLE);
     }
@@ -84,7 +84,7 @@ export class Schemas {
       ...rest,
     };
     const writer = await serdes
-      .writerFor(registry, choice, { topic, isKey: part === "key" })
+      .writerFor(registry, { exact: true, ...choice }, { topic, isKey: part === "key" })
       .catch((error: unknown) => {
         throw translated(
           serdes,
@@ -103,7 +103,7 @@ export class Schemas {
     }
     const encode: Encode = (json) => {
       try {
-        return writer.encode(serdes.parseJson(json), "avro-json");
+        return writer.encode(serdes.parseExactJson(json), "avro-json");
       } catch (error) {
         throw error instanceof SyntaxError ? new HttpError(400, error.message) : translated(serdes, error, 400);
       }
