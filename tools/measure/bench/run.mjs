@@ -16,6 +16,7 @@
 import { spawn } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { watchOtherWork } from "./figures/other-work.mjs";
 
 const [first = "", ...rest] = process.argv.slice(2);
 const others = {
@@ -41,8 +42,12 @@ const others = {
 };
 const [script, args] = first in others ? [others[first], rest] : ["main.ts", process.argv.slice(2)];
 const path = join(dirname(fileURLToPath(import.meta.url)), script);
+const otherWork = watchOtherWork();
 const child = spawn(process.execPath, ["--import", "tsx", "--conditions", "@moldau/source", path, ...args], {
   stdio: "inherit",
 });
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));
-child.on("exit", (code, signal) => process.exit(signal ? 1 : (code ?? 1)));
+child.on("exit", (code, signal) => {
+  if (code === 0 && !args.includes("--help")) console.log(otherWork());
+  process.exit(signal ? 1 : (code ?? 1));
+});

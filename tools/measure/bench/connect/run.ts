@@ -5,6 +5,7 @@ import { parseArgs } from "node:util";
 import { createAdmin } from "@moldau/client";
 import { startLocalCluster } from "../../../support/cluster";
 import { debeziumVersion, javaWorkerVersion, prepareJavaWorker } from "../../../support/connect/java-worker";
+import { notWarm } from "../figures/steady";
 import { median } from "../figures/statistics";
 import { oneOf, wholeNumber } from "../options";
 import { markdown } from "../report/table";
@@ -46,6 +47,8 @@ async function measure(side: Side, setup: Setup, { rows, rounds, warmUp }: Optio
     while (streams.length < warmUp + rounds) streams.push(await trial.measure(rows, () => setup.database.update(rows)));
     const figures = { start: trial.start, snapshots, streams, peakMb: trial.peakMb };
     printDetails(`${setup.database.title}, ${side}`, figures);
+    const problem = notWarm(side, snapshots.slice(warmUp)) ?? notWarm(side, streams.slice(warmUp));
+    if (problem && side !== "moldau") console.log(problem);
     return figures;
   } finally {
     await trial.close();

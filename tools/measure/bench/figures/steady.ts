@@ -1,3 +1,5 @@
+import { median } from "./statistics";
+
 /** A cost that falls by less than this stands still. */
 const TOLERANCE = 0.05;
 /** A system that spends more of a run's CPU time on compiling is not warm, even if a disturbance hides that its cost still falls. */
@@ -15,4 +17,11 @@ export function standsStill(costs: readonly number[]): boolean {
   const recent = Math.max(2, Math.ceil(costs.length / 3));
   if (costs.length <= recent) return false;
   return Math.min(...costs.slice(-recent)) >= (1 - TOLERANCE) * Math.min(...costs.slice(0, -recent));
+}
+
+/** A line that marks the comparison as invalid, if the compared JVM was still compiling in these rounds. */
+export function notWarm(system: string, rounds: readonly { compilerShare: number }[]): string | undefined {
+  const share = median(rounds.map(({ compilerShare }) => compilerShare));
+  if (share < COMPILING_SHARE_MAX) return undefined;
+  return `INVALID, NOT WARM: the compilers of ${system} took ${Math.round(100 * share)} % of its CPU time. Raise --warm-up.`;
 }

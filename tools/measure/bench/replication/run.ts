@@ -200,7 +200,8 @@ const parts: Record<string, { measure: () => Promise<string[][]>; whyNot?: () =>
 async function main(): Promise<void> {
   const rows = [["Measurement", "Moldau", "Reference", "Ratio", "Runs", "Goal"]];
   endChildrenOnExit(() => {
-    if (trials.notWarm.length > 0) notes.push(`NOT WARM (see --warm-up-seconds): ${trials.notWarm.join(", ")}.`);
+    if (trials.notWarm.length > 0)
+      notes.push(`INVALID, NOT WARM (see --warm-up-seconds): ${trials.notWarm.join(", ")}.`);
     if (rows.length > 1) console.log([...markdown(rows, 1), "", ...notes].join("\n"));
     rmSync(dir, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 });
   });

@@ -59,5 +59,7 @@ test("the baseline for three brokers is the ratio of three bare brokers to Kafka
 test("the method names a system that was not warm", () => {
   expect(manualTable(results).join()).toContain("The JVM is cold");
   const warmUps = [{ ...at, system: "kafka", costs: [9, 6, 4], isSteady: false }];
-  expect(manualTable({ ...results, warmUps })).toContain("NOT WARM: kafka was still improving at produce, base.");
+  expect(manualTable({ ...results, warmUps })).toContain(
+    "INVALID, NOT WARM: kafka was still improving at produce, base.",
+  );
 });

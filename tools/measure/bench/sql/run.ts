@@ -6,6 +6,7 @@ import { parseArgs } from "node:util";
 import { createAdmin } from "@moldau/client";
 import { eventually, startLocalCluster } from "../../../support/cluster";
 import { peakRssMb } from "../figures/process";
+import { notWarm } from "../figures/steady";
 import { median } from "../figures/statistics";
 import { oneOf, wholeNumber } from "../options";
 import { topOfProfile } from "../profile-summary";
@@ -55,6 +56,8 @@ async function measure(cluster: Cluster, engines: Engine[], query: Query, option
     console.log(`  ${engine.name}, records per CPU second (compilers' share), warm-up first: ${rates.join(", ")}`);
     console.log(`  ${engine.name}, peak RSS so far: ${whole(peakRssMb(pidOf(engine)))} MB`);
   }
+  const problem = rounds[1] && notWarm(engines[1]!.name, rounds[1].slice(options.warmUp));
+  if (problem) console.log(problem);
   return rounds.map((all) => all.slice(options.warmUp));
 }
 

@@ -6,6 +6,7 @@ import { parseArgs } from "node:util";
 import { createAdmin } from "@moldau/client";
 import { eventually, startLocalCluster } from "../../../support/cluster";
 import { peakRssMb } from "../figures/process";
+import { notWarm } from "../figures/steady";
 import { median } from "../figures/statistics";
 import { oneOf, wholeNumber } from "../options";
 import { topOfProfile } from "../profile-summary";
@@ -61,6 +62,8 @@ async function measure(cluster: Cluster, libraries: Library[], workload: Workloa
       await trial.verify();
       printDetails(`${workload.title}, ${trial.library.name}`, figures[i]!);
     }
+    const problem = figures[1] && notWarm(libraries[1]!.name, figures[1].rounds.slice(-options.rounds));
+    if (problem) console.log(problem);
     return figures;
   } finally {
     await Promise.all(trials.map((trial) => trial.close()));
