@@ -28,3 +28,4 @@ export * from "./timer-ms";
 export * from "./topic-name";
 export { formatProperties, parseProperties, type PropertiesEntry } from "./properties";
 export { isServiceTopic } from "./service-topics";
+export * from "./version";

@@ -9,7 +9,7 @@ import { nameOf, projectNameOf, rooms } from "./packages.mjs";
 const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 const check = process.argv.includes("--check");
 const pathOf = new Map(rooms.map(([path]) => [nameOf(path), path]));
-const { dependencies: native, devDependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const { version, dependencies: native, devDependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const versions = { ...devDependencies, ...native };
 const stale = [];
 
@@ -33,7 +33,8 @@ for (const [path, room] of rooms) {
     dependencies[`@moldau/${name}`] = "*";
   }
   for (const name of room.npm ?? []) {
-    if (!versions[name]) throw new Error(`packages.json: ${path} uses ${name}, which the root package.json does not pin`);
+    if (!versions[name])
+      throw new Error(`packages.json: ${path} uses ${name}, which the root package.json does not pin`);
     dependencies[name] = versions[name];
   }
   put(
@@ -86,6 +87,23 @@ put(
     dependencies: Object.fromEntries([...pathOf.keys()].sort().map((name) => [`@moldau/${name}`, "*"])),
   }),
 );
+// The root's version is that of the release. Workspace packages are never published, so theirs does not change.
+const versioned = [
+  "libs/base/src/version.ts",
+  "deploy/helm/moldau/Chart.yaml",
+  "deploy/image/Containerfile",
+  "docs/containers.md",
+  "docs/package.md",
+];
+for (const file of versioned.map((path) => join(root, path))) {
+  put(
+    file,
+    readFileSync(file, "utf8").replace(
+      /(?<=^version: |^appVersion: |ARG VERSION=|MOLDAU_VERSION = "|moldau-)\d+\.\d+\.\d+/gm,
+      version,
+    ),
+  );
+}
 if (check && stale.length > 0) {
   console.error(`out of step with tools/build/workspace/packages.json: ${stale.join(", ")}\nrun: npm run sync`);
   process.exit(1);

@@ -4,7 +4,7 @@
 // While the node throttles the client (throttle_time_ms), nothing is sent.
 import { connect, type OnReadOpts, type Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
-import { formatAddress, KafkaError, timerMs } from "@moldau/base";
+import { formatAddress, KafkaError, timerMs, MOLDAU_VERSION } from "@moldau/base";
 import { framed, FrameReader } from "@moldau/net";
 import {
   ANSWER_BUDGET,
@@ -36,7 +36,6 @@ const KEEP_ALIVE_MS = 30_000;
 const RESTED_MS = 10_000;
 const PROBE_MS = 3_000;
 const SOFTWARE_NAME = "moldau-client";
-const SOFTWARE_VERSION = "0.1.0";
 
 export interface ConnectionOptions {
   /** Called when the node has closed a connection that was in use. */
@@ -453,7 +452,7 @@ export class Connection {
 }
 
 function versionsRequest(version: number): { clientSoftwareName?: string; clientSoftwareVersion?: string } {
-  return version >= 3 ? { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: SOFTWARE_VERSION } : {};
+  return version >= 3 ? { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: MOLDAU_VERSION } : {};
 }
 
 const reasons: Readonly<Record<string, string>> = {

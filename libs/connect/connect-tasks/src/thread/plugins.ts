@@ -1,3 +1,4 @@
+import { MOLDAU_VERSION } from "@moldau/base";
 import * as connect from "@moldau/connect";
 import type { Predicate, SinkConnector, SourceConnector, Transform } from "@moldau/connect";
 import * as converters from "@moldau/connectors-converters";
@@ -17,7 +18,6 @@ import { keysOf } from "../keys/sections";
 export type Plugin = SourceConnector | SinkConnector | Transform | Predicate | converters.ConverterPlugin;
 
 const BUILT_IN = [postgres, mysql, jdbc, objectStore, search, http, file, datagen, converters, transforms];
-const BUILT_IN_VERSION = "0.1.0";
 const KINDS: readonly unknown[] = ["source", "sink", "transformation", "predicate"] satisfies Plugin["kind"][];
 
 /** A file or folder that cannot be loaded is a problem of the catalog, so that other connectors keep working. */
@@ -48,7 +48,7 @@ function isPlugin(value: unknown): value is Plugin {
 }
 
 export function describePlugin(plugin: Plugin): PluginInfo {
-  const { name, aliases = [], kind, version = BUILT_IN_VERSION, documentation = "", config } = plugin;
+  const { name, aliases = [], kind, version = MOLDAU_VERSION, documentation = "", config } = plugin;
   const convertsHeaders = plugin.kind === "converter" ? plugin.convertsHeaders : undefined;
   return { name, aliases, kind, version, documentation, convertsHeaders, keys: keysOf(config) };
 }

@@ -1,3 +1,4 @@
+import { MOLDAU_VERSION } from "@moldau/base";
 import { dataLossAccepted } from "@moldau/protocol";
 import type { Admin, NodeApiVersions } from "../api";
 import { calls } from "../calls";
@@ -42,7 +43,7 @@ export function apiVersions(cluster: Cluster): Promise<NodeApiVersions[]> {
         try {
           const answer = await cluster.call(node.nodeId, calls.apiVersions, {
             clientSoftwareName: "moldau-client",
-            clientSoftwareVersion: "0.1.0",
+            clientSoftwareVersion: MOLDAU_VERSION,
           });
           check(`versions of node ${node.nodeId}`, answer.errorCode);
           const apis = answer.apiKeys.map(({ apiKey, minVersion, maxVersion }) => ({

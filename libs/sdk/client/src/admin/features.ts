@@ -1,3 +1,4 @@
+import { MOLDAU_VERSION } from "@moldau/base";
 import type { Admin, FeatureLevels } from "../api";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
@@ -11,7 +12,7 @@ const UPGRADE_TYPE_SINCE_VERSION = 1;
 /** Every node reports features together with its API versions. Source: KIP-584. */
 export function describeFeatures(cluster: Cluster, nodeId?: number): Promise<FeatureLevels> {
   return cluster.retry(async () => {
-    const request = { clientSoftwareName: "moldau-client", clientSoftwareVersion: "0.1.0" };
+    const request = { clientSoftwareName: "moldau-client", clientSoftwareVersion: MOLDAU_VERSION };
     const answer =
       nodeId === undefined
         ? await cluster.callAny(calls.apiVersions, request)
