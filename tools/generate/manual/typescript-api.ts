@@ -10,7 +10,7 @@ const modules = [
   { name: "connect", guide: "[guide to custom connectors](../connect/custom-connectors.md)" },
   { name: "serdes", guide: "[serializers guide](../guides/serializers.md)" },
   { name: "sql", guide: "[guide to custom functions](../sql/custom-functions.md)" },
-  { name: "streams", guide: "[package overview](../package.md)" },
+  { name: "streams", guide: "[DSL guide](../streams/dsl.md)" },
   { name: "testkit", guide: "[testing guide](../guides/testing.md)" },
 ];
 
@@ -26,36 +26,35 @@ export const entryFiles: ReadonlyMap<string, string> = new Map(
   Object.entries(libraries).map(([name, source]) => [`moldau/${name}`, realpathSync(join(root, source))]),
 );
 
-export function typeScriptPage(): string {
+/** An index and a page for each module, by file name. */
+export function typeScriptPages(): Record<string, string> {
+  const note = generatedFrom("the exports of the package's modules");
   const program = programOfExports();
   const checker = program.getTypeChecker();
-  const sections = modules.map(({ name, guide }) => {
+  const pages = modules.map(({ name, guide }) => {
     const file = program.getSourceFile(entryFiles.get(`moldau/${name}`)!)!;
     const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(file)!).sort(byName);
     const entries = exported.map((alias) => {
       const symbol = alias.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(alias) : alias;
       return { name: alias.name, isValue: (symbol.flags & ts.SymbolFlags.Value) !== 0, text: declarationOf(symbol) };
     });
-    return [
-      `## moldau/${name}`,
+    const text = [
+      note,
+      `# moldau/${name}`,
       `The ${guide} has examples. Functions, classes and constants: ${entries
         .filter(({ isValue }) => isValue)
         .map((entry) => code(entry.name))
         .join(", ")}.`,
       ...[true, false]
         .flatMap((values) => entries.filter(({ isValue }) => isValue === values))
-        .map((entry) => `### ${entry.name}\n\n${codeBlock("ts", entry.text)}`),
+        .map((entry) => `## ${entry.name}\n\n${codeBlock("ts", entry.text)}`),
     ].join("\n\n");
+    return [`api-${name}.md`, `${text}\n`] as const;
   });
-  return `${generatedFrom("the exports of the client, serdes, streams and testkit libraries")}
-
-# TypeScript API reference
-
-This page lists every export of [moldau/client](#moldauclient), [moldau/serdes](#moldauserdes), [moldau/streams](#moldaustreams) and [moldau/testkit](#moldautestkit).
-In each module, the functions, classes and constants come first, followed by the types. The admin client is the interface [Admin](#admin).
-
-${sections.join("\n\n")}
-`;
+  const list = modules.map(({ name, guide }) => `- [moldau/${name}](api-${name}.md), with the ${guide}`).join("\n");
+  const intro =
+    "Each page lists every export of a module: first the functions, classes and constants, and then the types.";
+  return { "api.md": `${note}\n\n# TypeScript API reference\n\n${intro}\n\n${list}\n`, ...Object.fromEntries(pages) };
 }
 
 /** Follows `export … from` only. Following imports too would load the whole server, which takes seconds. */

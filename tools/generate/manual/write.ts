@@ -9,8 +9,9 @@ import { configurationPage, keysWithoutEffectPage } from "./configuration";
 import { withKeys } from "./connector-keys";
 import { root } from "./markdown";
 import { metricsPage } from "./metrics";
+import { performancePlot } from "./performance-plot";
 import { sqlFunctionsPage } from "./sql-functions";
-import { typeScriptPage } from "./typescript-api";
+import { typeScriptPages } from "./typescript-api";
 
 const folder = "docs/reference";
 
@@ -25,7 +26,8 @@ function withSection(page: string, name: string, section: string): string {
 
 async function main(check: boolean): Promise<void> {
   const pages = {
-    "api.md": typeScriptPage(),
+    ...typeScriptPages(),
+    "performance.svg": performancePlot(),
     "cli.md": await cliPage(),
     "compatibility.md": withSection("compatibility.md", "apis", apiTable()),
     "configuration.md": configurationPage(),
