@@ -1,6 +1,7 @@
 import nx from "@nx/eslint-plugin";
 import { existsSync } from "node:fs";
 import tseslint from "typescript-eslint";
+import { noTools } from "./tools/build/workspace/no-tools.mjs";
 import { nameOf, rooms } from "./tools/build/workspace/packages.mjs";
 import { spreadLast } from "./tools/build/workspace/spread-last.mjs";
 import { timerLength } from "./tools/build/workspace/timer-length.mjs";
@@ -67,13 +68,18 @@ export default tseslint.config(
     files: ["**/*.spec.ts", "**/src/**/testing/**/*.ts", "apps/*-e2e/**/*.ts"],
     // The codecs' tests run the generator that wrote them.
     rules: {
-      "@nx/enforce-module-boundaries": moduleBoundaries(["@moldau/e2e-support", "^(\\.\\./)+tools/generate/protocol/"]),
+      "@nx/enforce-module-boundaries": moduleBoundaries(["@moldau/e2e-support"]),
     },
   },
   {
     // Tools are not packages, and may import any source file.
     files: ["tools/**/*.ts"],
     rules: { "@nx/enforce-module-boundaries": "off" },
+  },
+  {
+    files: ["libs/**/*.{ts,tsx,mjs,cjs}"],
+    plugins: { layout: { rules: { "no-tools": noTools } } },
+    rules: { "layout/no-tools": "error" },
   },
   {
     // Scripts that run without a compiler.

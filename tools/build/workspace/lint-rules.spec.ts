@@ -15,10 +15,14 @@ function linesNamed(code: string): Record<string, number[]> {
   if (begin < 0) throw new Error(`${stdout}\n${stderr}`);
   const [{ messages }] = JSON.parse(stdout.slice(begin)) as [{ messages: { ruleId: string; line: number }[] }];
   const linesOf = (rule: string) => messages.filter(({ ruleId }) => ruleId === rule).map(({ line }) => line);
-  return { spread: linesOf("moldau/spread-last"), timers: linesOf("timers/timer-length") };
+  return {
+    spread: linesOf("moldau/spread-last"),
+    timers: linesOf("timers/timer-length"),
+    tools: linesOf("layout/no-tools"),
+  };
 }
 
-it("report keys added after a spread, and timers with delays that may be too long", () => {
+it("report keys added after a spread, timers that may be too long, and paths into tools", () => {
   const code = [
     `export const known = { a: 1, b: 2 };`,
     `export const gains = { ...known, c: 3 };`,
@@ -39,6 +43,7 @@ it("report keys added after a spread, and timers with delays that may be too lon
     `  [setTimeout(done), setTimeout(done, 5), setTimeout(done, PAUSE_MS), setInterval(done, Math.min(ms, 2 * PAUSE_MS))],`,
     `  [setTimeout(done, timerMs(ms)), sleep(timerMs(AGE_MS)), AbortSignal.timeout(PAUSE_MS)],`,
     `];`,
+    `export const script = "../../tools/build/run.mjs";`,
   ];
-  expect(linesNamed(code.join("\n"))).toEqual({ spread: [2, 3], timers: [12, 13, 14, 15, 16] });
+  expect(linesNamed(code.join("\n"))).toEqual({ spread: [2, 3], timers: [12, 13, 14, 15, 16], tools: [20] });
 }, 120_000);

@@ -4,6 +4,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { mayImport } from "./layers.mjs";
 import { nameOf, projectNameOf, rooms } from "./packages.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
@@ -11,6 +12,8 @@ const check = process.argv.includes("--check");
 const pathOf = new Map(rooms.map(([path]) => [nameOf(path), path]));
 const { version, dependencies: native, devDependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const versions = { ...devDependencies, ...native };
+const layerOf = new Map(rooms.map(([path, { layer }]) => [path, layer]));
+const placed = (path) => ({ path, layer: layerOf.get(path) });
 const stale = [];
 
 function put(file, text) {
@@ -30,6 +33,9 @@ for (const [path, room] of rooms) {
   const dependencies = {};
   for (const name of room.imports) {
     if (!pathOf.has(name)) throw new Error(`packages.json: ${path} imports ${name}, which is no room`);
+    if (!mayImport(placed(path), placed(pathOf.get(name)))) {
+      throw new Error(`packages.json: ${path} must not import ${name}; see the dependency rules in ARCHITECTURE.md`);
+    }
     dependencies[`@moldau/${name}`] = "*";
   }
   for (const name of room.npm ?? []) {

@@ -1,5 +1,10 @@
 // Compares messages of the schema with the JSON schemas of an Apache Kafka release, field by field.
-import { type Field, type Message, type VersionRange, parseVersions } from "./schema";
+import {
+  type Field,
+  type Message,
+  type VersionRange,
+  parseVersions,
+} from "../../../libs/wire/protocol/src/testing/schema";
 
 interface KafkaField {
   name: string;

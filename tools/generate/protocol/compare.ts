@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import ts from "typescript";
 import { compareMessage, type KafkaMessage } from "./compare-fields";
-import { parseVersions, readSchemas } from "./schema";
+import { parseVersions, readSchemas } from "../../../libs/wire/protocol/src/testing/schema";
 
 /** Kafka's messages that the schema leaves out, with the reason. */
 const leftOut: readonly [RegExp, string][] = [

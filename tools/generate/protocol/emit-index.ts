@@ -1,6 +1,6 @@
 /** Emits the files that cover all messages: the index, the table of APIs, the tables of record types and their shapes. */
 import { emitShapes } from "./emit-shapes";
-import type { Message, SchemaFile } from "./schema";
+import type { Message, SchemaFile } from "../../../libs/wire/protocol/src/testing/schema";
 
 /** The record families: schema file, and names of the generated tables. */
 const FAMILIES = [

@@ -16,7 +16,7 @@ import {
 } from "./field-facts";
 import { StructEmitter } from "./emit-struct";
 import { memoryBytes } from "./memory-size";
-import type { Field } from "./schema";
+import type { Field } from "../../../libs/wire/protocol/src/testing/schema";
 
 /** Emits the function that reads a structure, as straight-line code. */
 export class ReadEmitter extends StructEmitter {

@@ -1,5 +1,5 @@
 /** Emits the shapes of stored records, for programs that print them. */
-import type { Field, Message, SchemaFile, VersionRange } from "./schema";
+import type { Field, Message, SchemaFile, VersionRange } from "../../../libs/wire/protocol/src/testing/schema";
 
 /** The schema files with messages that are stored on disk; requests and responses need no shapes. */
 const SHOWN = [

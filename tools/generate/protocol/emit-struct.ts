@@ -1,5 +1,5 @@
 import { clip, defaultCode, flexibility, tsType } from "./field-facts";
-import type { Field, Message, Struct, VersionRange } from "./schema";
+import type { Field, Message, Struct, VersionRange } from "../../../libs/wire/protocol/src/testing/schema";
 import type { Lines } from "./source-lines";
 
 /** The common part for one structure (or the message itself), apart from its read and write functions. */

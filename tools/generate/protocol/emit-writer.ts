@@ -13,7 +13,7 @@ import {
   upper,
 } from "./field-facts";
 import { StructEmitter } from "./emit-struct";
-import type { Field, VersionRange } from "./schema";
+import type { Field, VersionRange } from "../../../libs/wire/protocol/src/testing/schema";
 
 /** Emits the function that writes a structure, as straight-line code, and the one that compares it with its defaults. */
 export class WriteEmitter extends StructEmitter {

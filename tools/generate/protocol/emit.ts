@@ -5,7 +5,7 @@
 import { ReadEmitter } from "./emit-reader";
 import { WriteEmitter } from "./emit-writer";
 import { clip, isStruct, structName } from "./field-facts";
-import type { Message, SchemaFile, Struct } from "./schema";
+import type { Message, SchemaFile, Struct } from "../../../libs/wire/protocol/src/testing/schema";
 import { Lines } from "./source-lines";
 
 /** The source of one generated file, before formatting. */

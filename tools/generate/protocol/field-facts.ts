@@ -1,5 +1,5 @@
 // Properties of fields and structures, as needed for the generated code.
-import type { Field, Message, Struct, VersionRange } from "./schema";
+import type { Field, Message, Struct, VersionRange } from "../../../libs/wire/protocol/src/testing/schema";
 
 export type StructField = Field & { type: { struct: string } };
 

@@ -6,7 +6,7 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { emitFile } from "./emit";
 import { emitIndex } from "./emit-index";
-import { readSchemas } from "./schema";
+import { readSchemas } from "../../../libs/wire/protocol/src/testing/schema";
 
 const PROTOCOL = join(__dirname, "../../../libs/wire/protocol");
 

@@ -1,7 +1,7 @@
 // Memory usage of decoded fields: sizes of V8 on 64-bit machines, rounded up. libs/wire/protocol/src/read-budget.spec.ts compares them
 // with the actual growth of the heap.
 import { clip, isStruct } from "./field-facts";
-import type { Field, Message } from "./schema";
+import type { Field, Message } from "../../../libs/wire/protocol/src/testing/schema";
 
 /** One slot of an array, which grows by half when it is full. */
 const PLACE = 16;

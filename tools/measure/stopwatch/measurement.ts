@@ -1,7 +1,7 @@
 // A complete measurement: starts and fills the cluster, and measures every request.
 import { join } from "node:path";
 import { apis, type ApiKeyName } from "@moldau/protocol";
-import { type Message, readSchemas } from "../../generate/protocol/schema";
+import { type Message, readSchemas } from "../../../libs/wire/protocol/src/testing/schema";
 import { sourcesOf } from "./responsible-function";
 import { type Finding, longestOf, measure } from "./measure";
 import type { StopwatchOptions } from "./options";

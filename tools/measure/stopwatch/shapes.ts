@@ -1,7 +1,7 @@
 // Generates large requests for any API from its schema, so that new fields and APIs need no change here.
 import { ZERO_UUID } from "@moldau/base";
 import { buildBatch } from "@moldau/record-batch";
-import { type Field, inVersion, isNullable, type Message } from "../../generate/protocol/schema";
+import { type Field, inVersion, isNullable, type Message } from "../../../libs/wire/protocol/src/testing/schema";
 
 /** Contents of the cluster. */
 export interface ClusterContents {

@@ -1,4 +1,10 @@
-import { type Field, inVersion, isNullable, isTagged, type Message } from "../../generate/protocol/schema";
+import {
+  type Field,
+  inVersion,
+  isNullable,
+  isTagged,
+  type Message,
+} from "../../../libs/wire/protocol/src/testing/schema";
 import type { Bytes } from "./bytes";
 import type { FrameRandom } from "./random";
 

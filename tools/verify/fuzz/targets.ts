@@ -18,7 +18,7 @@ import {
 } from "@moldau/protocol";
 import { CorruptBatchError, HEADER_BYTES, Layout, recordsOf, validateForAppend } from "@moldau/record-batch";
 import { codecOf } from "../../../libs/wire/protocol/src/testing/table";
-import { type Message, readSchemas } from "../../generate/protocol/schema";
+import { type Message, readSchemas } from "../../../libs/wire/protocol/src/testing/schema";
 import { Bytes } from "./bytes";
 import { KafkaMessages } from "./kafka-message";
 import { loginTargets } from "./login-targets";

@@ -1,6 +1,6 @@
 // Every message in every version reads back equal, and is written again as the same bytes.
 import fc from "fast-check";
-import { type Field, type Message, inVersion, isNullable } from "../../../../tools/generate/protocol/schema";
+import { type Field, type Message, inVersion, isNullable } from "./testing/schema";
 import { Reader } from "./reader";
 import { codecOf, messages, versionsOf } from "./testing/table";
 import { Writer } from "./writer";

@@ -95,7 +95,7 @@ it("the types of each language compile, take what the codec reads, and refuse ot
   }
   const compilerOptions = { strict: true, noEmit: true, erasableSyntaxOnly: true, lib: ["es2020"], types: [] };
   writeFileSync(join(dir, "tsconfig.json"), JSON.stringify({ compilerOptions }));
-  const tsc = join(__dirname, "../../../../../tools/build/workspace/tsc.mjs");
+  const tsc = join(require.resolve("typescript7/package.json"), "../bin/tsc");
   const { status, stdout } = spawnSync(process.execPath, [tsc, "-p", dir], { encoding: "utf8" });
   rmSync(dir, { recursive: true });
   expect({ status, stdout }).toEqual({ status: 0, stdout: "" });

@@ -3,7 +3,7 @@
  * testdata. A value depends only on the field's name and type and on the variant, so a field of a later version does not change
  * older vectors.
  */
-import { type Field, type Message, inVersion, isNullable } from "../../../../../tools/generate/protocol/schema";
+import { type Field, type Message, inVersion, isNullable } from "./schema";
 
 /** `full`: every field has a value; `sparse`: null or empty wherever the version allows it. */
 export type Variant = "full" | "sparse";

@@ -1,6 +1,6 @@
 /** The schema and the codecs by message name, for tests of all messages. */
 import { join } from "node:path";
-import { type Message, type SchemaFile, readSchemas } from "../../../../../tools/generate/protocol/schema";
+import { type Message, type SchemaFile, readSchemas } from "./schema";
 import * as generated from "../generated";
 import type { Reader } from "../reader";
 import type { Writer } from "../writer";

@@ -1,9 +1,9 @@
 // The generated files are committed; this test fails if the generator was not run.
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { generate } from "../../../../tools/generate/protocol/generate";
-import { parseSchema } from "../../../../tools/generate/protocol/schema";
-import { PROTOCOL_FOLDER } from "./testing/table";
+import { generate } from "./generate";
+import { parseSchema } from "../../../libs/wire/protocol/src/testing/schema";
+import { PROTOCOL_FOLDER } from "../../../libs/wire/protocol/src/testing/table";
 
 const folder = join(PROTOCOL_FOLDER, "src", "generated");
 
