@@ -66,7 +66,6 @@ export default tseslint.config(
   },
   {
     files: ["**/*.spec.ts", "**/src/**/testing/**/*.ts", "apps/*-e2e/**/*.ts"],
-    // The codecs' tests run the generator that wrote them.
     rules: {
       "@nx/enforce-module-boundaries": moduleBoundaries(["@moldau/e2e-support"]),
     },

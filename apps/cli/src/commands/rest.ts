@@ -1,6 +1,6 @@
-import { once } from "node:events";
 import type { Command } from "commander";
-import { collect, examples, type Session, targetFlags, usageError } from "@moldau/admin-kit";
+import { collect, examples, type Session } from "@moldau/admin-kit";
+import { serve } from "../serve";
 
 interface Options {
   listen?: string;
@@ -31,39 +31,18 @@ export function rest(program: Command, session: Session): void {
         ["moldau rest --config kafka-rest.properties", "in place of kafka-rest-start"],
       ]),
     )
-    .action((options: Options) => run(session, options, Object.values(targetFlags(program)).some(Boolean)));
-}
-
-async function run(session: Session, given: Options, namesCluster: boolean): Promise<void> {
-  const { terminal } = session;
-  const interrupted = terminal.interrupted();
-  const warn = (text: string): Promise<void> => terminal.notes.write(`warning: ${text}\n`);
-  // Loaded only here, so that other commands start fast.
-  const { readSettings, startRestProxy } = await import("@moldau/rest-proxy");
-  const client = await session.clientOptions();
-  const { options, warnings } = await readSettings({
-    text: given.config && (await terminal.readFile(given.config)),
-    env: terminal.env,
-    client,
-    flags: {
-      "bootstrap.servers": namesCluster ? client.bootstrap.join() : undefined,
-      listeners: given.listen,
-      "advertised.listeners": given.advertise,
-      "moldau.host.names": given.name?.join(),
-      "schema.registry.url": given.registry,
-      "ssl.keystore.location": given.tlsKeystore,
-      "ssl.truststore.location": given.tlsTruststore,
-    },
-  }).catch((error: Error) => Promise.reject(usageError(error.message)));
-  for (const warning of warnings) await warn(warning);
-  await terminal.reach(options.client.bootstrap);
-  const proxy = await startRestProxy({ ...options, onProblem: ({ message }) => void warn(message) }).catch(
-    (error: Error) => Promise.reject(usageError(error.message)),
-  );
-  try {
-    await session.print({ data: { url: proxy.url }, text: () => `REST proxy ready: ${proxy.url}` });
-    if (!interrupted.aborted) await once(interrupted, "abort");
-  } finally {
-    await proxy.close();
-  }
+    .action(async (given: Options) =>
+      serve(session, (await import("@moldau/rest-proxy")).restProxyService, {
+        program,
+        file: given.config,
+        keys: {
+          listeners: given.listen,
+          "advertised.listeners": given.advertise,
+          "moldau.host.names": given.name?.join(),
+          "schema.registry.url": given.registry,
+          "ssl.keystore.location": given.tlsKeystore,
+          "ssl.truststore.location": given.tlsTruststore,
+        },
+      }),
+    );
 }

@@ -1,6 +1,6 @@
-import { once } from "node:events";
 import type { Command } from "commander";
-import { collect, examples, type Session, targetFlags, usageError } from "@moldau/admin-kit";
+import { collect, examples, type Session } from "@moldau/admin-kit";
+import { serve } from "../serve";
 
 interface Options {
   listen?: string;
@@ -28,47 +28,17 @@ export function sqlServer(program: Command, sql: Command, session: Session): voi
         ["moldau sql server ksql-server.properties", "in place of ksql-server-start"],
       ]),
     )
-    .action((file: string | undefined, options: Options) =>
-      run(session, { ...options, file }, Object.values(targetFlags(program)).some(Boolean)),
+    .action(async (file: string | undefined, given: Options) =>
+      serve(session, (await import("@moldau/sql-server")).sqlService, {
+        program,
+        file,
+        keys: {
+          listeners: given.listen,
+          "ksql.advertised.listener": given.advertise,
+          "moldau.host.names": given.name?.join(),
+          "ksql.extension.dir": given.functions,
+          "ksql.streams.state.dir": given.stateDir,
+        },
+      }),
     );
-}
-
-async function run(
-  session: Session,
-  given: Options & { file: string | undefined },
-  namesCluster: boolean,
-): Promise<void> {
-  const { terminal } = session;
-  const interrupted = terminal.interrupted();
-  const log = (level: string, message: string): void =>
-    void terminal.notes.write(`${level === "warn" ? "warning: " : ""}${message}\n`);
-  // Loaded only here, so that other commands start fast.
-  const { readSettings, startSqlServer, tuneHeap } = await import("@moldau/sql-server");
-  const client = await session.clientOptions();
-  const { options, warnings } = await readSettings({
-    text: given.file && (await terminal.readFile(given.file)),
-    env: terminal.env,
-    client,
-    flags: {
-      "bootstrap.servers": namesCluster ? client.bootstrap.join() : undefined,
-      listeners: given.listen,
-      "ksql.advertised.listener": given.advertise,
-      "moldau.host.names": given.name?.join(),
-      "ksql.extension.dir": given.functions,
-      "ksql.streams.state.dir": given.stateDir,
-    },
-  }).catch((error: Error) => Promise.reject(usageError(error.message)));
-  for (const warning of warnings) log("warn", warning);
-  await terminal.reach(options.client.bootstrap);
-  tuneHeap();
-  const running = await startSqlServer({ ...options, log }).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== "EADDRINUSE") throw error;
-    throw usageError(`${error.message}; "moldau up" already includes a SQL server, and --listen chooses another port`);
-  });
-  try {
-    await session.print({ data: { url: running.url }, text: () => `SQL server ready: ${running.url}` });
-    if (!interrupted.aborted) await Promise.race([running.failed, once(interrupted, "abort")]);
-  } finally {
-    await running.close();
-  }
 }

@@ -91,7 +91,7 @@ export class Fixture {
       heartbeatIntervalMs: 30,
       retryInitialMs: 50,
       runtime: { commitIntervalMs: 20 },
-      log: (level, message) => void (level === "warn" && this.warnings.push(message)),
+      log: (level, message) => void (["warn", "error"].includes(level) && this.warnings.push(message)),
       ...options,
     });
     this.servers.push(server);

@@ -118,6 +118,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         sqlFunctions: options.sqlFunctions,
         logDirs: configs.flatMap(({ plan, config }) => (plan.roles.includes("broker") ? config.list("log.dirs") : [])),
         log: telemetry.log,
+        tracing: telemetry.tracing,
         bootstrap: () => ready.then(() => cluster.bootstrap()),
         subjectClaim: listenerSecurity(gateway, "SASL_SSL").read("sasl.oauthbearer.sub.claim.name", "OAUTHBEARER"),
         connect: options.connect,

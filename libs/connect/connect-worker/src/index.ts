@@ -5,4 +5,4 @@ export { registryKeysOf } from "./settings/registry-keys";
 export { workerKeys } from "./settings/worker-keys";
 export type { WorkerConfig } from "./settings/worker-settings";
 export { type RunningWorker, startWorker } from "./start-worker";
-export { tuneHeap } from "./tune-heap";
+export { connectService } from "./service";

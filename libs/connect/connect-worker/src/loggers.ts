@@ -1,7 +1,7 @@
 // Log levels that can be changed while the worker runs (KIP-495, KIP-976). Names and levels are Log4j's.
+import type { Log } from "@moldau/services-kit";
 
-export type LogLevel = "debug" | "info" | "warn";
-export type Logger = (level: LogLevel, message: string) => void;
+export type Logger = Log;
 
 export const levels = ["ALL", "TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL", "OFF"] as const;
 export type Level = (typeof levels)[number];
@@ -27,9 +27,9 @@ export class Loggers {
 
   create(name: string): Logger {
     this.known.set(name, this.known.get(ROOT)!);
-    return (level, message) => {
+    return (level, message, fields) => {
       const threshold = levels.indexOf(this.known.get(name)!.level);
-      if (levels.indexOf(level.toUpperCase() as Level) >= threshold) this.write(level, message);
+      if (levels.indexOf(level.toUpperCase() as Level) >= threshold) this.write(level, message, fields);
     };
   }
 

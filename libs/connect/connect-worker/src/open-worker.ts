@@ -102,6 +102,7 @@ export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
       before: (request) =>
         rejectCrossSiteRequests(request, hostNames, options.checksAllHosts, "add it to moldau.host.names"),
       errorOf: (error) => httpErrorOf(error as Error, herder.log),
+      telemetry: { log: herder.log, tracing: options.tracing },
       onCompleted: metrics.onCompleted,
     }),
     failed: herder.failed,
@@ -128,6 +129,7 @@ function health({ group, isDormant }: Herder): Reply {
 
 function httpErrorOf(error: Error, log: Logger): HttpError | undefined {
   if (errorKindOf(error) === "config") return new HttpError(400, error.message);
+  if (!(error instanceof KafkaClientError && error.retriable)) return undefined;
   log("warn", `a request failed: ${error.message}`);
-  return error instanceof KafkaClientError && error.retriable ? new HttpError(503, error.message) : undefined;
+  return new HttpError(503, error.message);
 }

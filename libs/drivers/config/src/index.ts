@@ -21,6 +21,7 @@ export * from "./describe-configs";
 export {
   loadConfig,
   loadStorageConfig,
+  loadTelemetryConfig,
   topicDefaultsOf,
   withSettings,
   type ConfigSources,

@@ -149,6 +149,22 @@ export function loadStorageConfig(file: string, env: Environment): LoadedConfig 
   return configOf(new Map(kept.map(([key, { value }]) => [key, withHome(key, value.trim())])));
 }
 
+/** The settings for the logs and traces of an HTTP service: its own keys, and then the OTEL_* variables. Throws ConfigError. */
+export function loadTelemetryConfig(
+  keys: Readonly<Record<string, string>>,
+  env: Environment,
+): { config: Config; warnings: string[] } {
+  const { settings, notes } = otelFallbacks(env, (key) => key in keys);
+  const found: Findings = { problems: [], mistakes: notes, notes };
+  const given = [
+    ...settings,
+    ...Object.entries(keys).map(([key, value]) => ({ key, value, where: "the service's settings" })),
+  ];
+  for (const { key, value, where } of given) examine(key, value, where, found);
+  if (found.problems.length > 0) throw new ConfigError(found.problems.join("\n"));
+  return { config: configOf(new Map(given.map(({ key, value }) => [key, withHome(key, value)]))), warnings: notes };
+}
+
 /** The pods of a StatefulSet share their configuration, and differ in the ordinal at the end of their names. */
 function deriveNodeId(given: Map<string, ExplicitValue>, found: Findings, hostName: string | undefined): void {
   const base = given.get("moldau.node.id.base");

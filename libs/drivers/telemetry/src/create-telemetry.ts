@@ -13,6 +13,8 @@ export interface TelemetryOptions {
   /** The program's name in logs and traces, e.g. moldau-broker. */
   service: string;
   nodeId: number;
+  /** Names a process that is not a node in logs and traces. */
+  instance?: string;
   /**
    * A file for log lines in JSON, instead of moldau.log.file. Without either, lines go to standard error, formatted if that is a
    * terminal.
@@ -31,7 +33,8 @@ export interface OwnedTelemetry extends Telemetry {
 }
 
 /** Logs, metrics and traces of one process. Without a configured endpoint OpenTelemetry is not even loaded. */
-export function createTelemetry({ config, service, nodeId, file, terminalLevel }: TelemetryOptions): OwnedTelemetry {
+export function createTelemetry(options: TelemetryOptions): OwnedTelemetry {
+  const { config, service, nodeId, instance, file, terminalLevel } = options;
   const otlpEndpoint = config.string("moldau.otlp.endpoint");
   const metrics = createMetrics({ process: true });
   const lost = metrics.counter("moldau_log_lines_lost_total", "Log lines that could not be written, by output", [
@@ -40,6 +43,7 @@ export function createTelemetry({ config, service, nodeId, file, terminalLevel }
   const { log, reopen: reopenLog } = openLogging({
     service,
     nodeId,
+    instance,
     level: config.string("moldau.log.level"),
     file: file ?? (config.string("moldau.log.file") || undefined),
     fileMaxBytes: config.number("moldau.log.file.max.bytes"),
@@ -54,7 +58,7 @@ export function createTelemetry({ config, service, nodeId, file, terminalLevel }
   if (url !== "") variables.reportUnsupported();
   // There is no choice of protocols for metrics, but the wish for another one is reported.
   if (metricsUrl !== "") variables.protocol("metrics", ["http/protobuf"]);
-  const tracing = startTracing({ service, nodeId, url, log, metrics, variables, ...traceSettingsOf(config) });
+  const tracing = startTracing({ service, nodeId, instance, url, log, metrics, variables, ...traceSettingsOf(config) });
   const clientMetrics = metricsUrl === "" ? undefined : startClientMetricsReceiver({ url: metricsUrl, metrics, log });
   return {
     log,

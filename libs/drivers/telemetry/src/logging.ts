@@ -12,6 +12,7 @@ export interface LoggingOptions {
   /** The process's name in every line: `moldau-broker`. */
   service: string;
   nodeId: number;
+  instance?: string | undefined;
   /** trace, debug, info, warn, error, fatal or silent. */
   level: string;
   /** A file for JSON lines. Without it, lines go to standard error, formatted if that is a terminal. */
@@ -47,7 +48,7 @@ export function openLogging(options: LoggingOptions): Logging {
   const log: Logger = pino(
     {
       level: options.level,
-      base: { service: options.service, instance: options.nodeId, pid: process.pid },
+      base: { service: options.service, instance: options.instance ?? options.nodeId, pid: process.pid },
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: {
         level: (label) => ({ level: label }),

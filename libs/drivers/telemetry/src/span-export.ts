@@ -12,6 +12,7 @@ import type { FinishedSpan, Metrics } from "./telemetry";
 export interface SpanExportOptions {
   service: string;
   nodeId: number;
+  instance?: string | undefined;
   /** URL for traces at an OTLP/HTTP receiver, e.g. http://127.0.0.1:4318/v1/traces. */
   url: string;
   /** Logs when traces do not arrive. */
@@ -60,9 +61,16 @@ export function startSpanExport(options: SpanExportOptions): SpanExport {
  * OTEL_RESOURCE_ATTRIBUTES and OTEL_SERVICE_NAME override the attributes of the process. The SDK's process detector is left out: it
  * exports the command line, which may contain secrets.
  */
-function detectResource({ service, nodeId }: SpanExportOptions, variables: OtelVariables): Resources.Resource {
+function detectResource(
+  { service, nodeId, instance }: SpanExportOptions,
+  variables: OtelVariables,
+): Resources.Resource {
   const resources = load("@opentelemetry/resources") as typeof Resources;
-  const own = { "service.name": service, "service.namespace": "moldau", "service.instance.id": String(nodeId) };
+  const own = {
+    "service.name": service,
+    "service.namespace": "moldau",
+    "service.instance.id": instance ?? String(nodeId),
+  };
   const detected = resources.detectResources({ detectors: [resources.envDetector] });
   // The detector discards a malformed list without a warning.
   const first = variables.text("OTEL_RESOURCE_ATTRIBUTES")?.split("=")[0]!.trim();

@@ -11,6 +11,7 @@ import type { Attributes, Metrics, Span, TraceSettings, Tracing } from "./teleme
 export interface TracingOptions extends TraceSettings {
   service: string;
   nodeId: number;
+  instance?: string | undefined;
   /** URL for traces at an OTLP/HTTP receiver, e.g. http://127.0.0.1:4318/v1/traces; empty for none. */
   url: string;
   /** Logs when traces do not arrive. */

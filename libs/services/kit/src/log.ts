@@ -1,2 +1,12 @@
-/** Where a service writes its log. */
-export type Log = (level: "info" | "warn", message: string) => void;
+import type { Tracing } from "@moldau/telemetry";
+
+export type LogLevel = "debug" | "info" | "warn" | "error";
+
+/** Where a service writes its log. The field `err` holds an error, and `traceparent` names a span. */
+export type Log = (level: LogLevel, message: string, fields?: Readonly<Record<string, unknown>>) => void;
+
+/** What a service gets from the process that runs it. */
+export interface ServiceTelemetry {
+  readonly log?: Log | undefined;
+  readonly tracing?: Tracing | undefined;
+}

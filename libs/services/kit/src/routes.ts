@@ -1,6 +1,8 @@
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import createRouter from "find-my-way";
 import { HttpError } from "./http-error";
+import type { ServiceTelemetry } from "./log";
+import { traceRequest } from "./server-span";
 
 const methods = ["GET", "POST", "PUT", "PATCH", "DELETE"] as const;
 export type Method = (typeof methods)[number];
@@ -47,11 +49,12 @@ export interface CompletedRequest {
 
 export interface HandlerOptions {
   readonly routes: readonly Route[];
+  readonly telemetry?: ServiceTelemetry;
   /** The content type of responses that set none. Default: `application/json`. */
   readonly contentType?: string;
   /** Runs before a route is chosen. It may throw, set headers, and change `request.url`. */
   before?(request: IncomingMessage, response: ServerResponse): void;
-  /** Translates errors other than `HttpError`. Untranslated errors become 500. */
+  /** Translates errors other than `HttpError`. Untranslated errors are logged, and become 500. */
   errorOf?(error: unknown): HttpError | undefined;
   /** The body of an error response. Default: `{ error_code, message }`. */
   errorBodyOf?(error: HttpError): unknown;
@@ -66,23 +69,33 @@ const JSON_TYPE = "application/json";
  */
 export function createHandler(options: HandlerOptions): Handler {
   const { contentType = JSON_TYPE } = options;
+  const { log, tracing } = options.telemetry ?? {};
   const find = finderOf(options.routes);
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const startMs = performance.now();
     let route: Route | undefined;
+    let endSpan: ReturnType<typeof traceRequest>;
     try {
       options.before?.(request, response);
       const url = request.url ?? "/";
       const end = url.includes("?") ? url.indexOf("?") : url.length;
       const found = find((request.method === "HEAD" ? "GET" : request.method) as Method, url.slice(0, end));
       route = found.route;
+      endSpan = tracing && traceRequest(tracing, request, route.path);
       const query = new URLSearchParams(url.slice(end));
       const result = await route.handle({ request, response, params: found.params, query });
       if (!response.headersSent) send(response, replyOf(result), contentType);
     } catch (error) {
       const translated = error instanceof HttpError ? error : (options.errorOf?.(error) ?? error);
+      if (!(translated instanceof HttpError)) {
+        const { method, headers } = request;
+        const fields = { err: error, method, route: route?.path, traceparent: headers.traceparent };
+        // Work for a caller that has disconnected ends with an error too.
+        log?.(response.destroyed ? "debug" : "error", `a request failed: ${String(error)}`, fields);
+      }
       sendError(response, translated, contentType, options.errorBodyOf);
     }
+    endSpan?.(response.statusCode);
     options.onCompleted?.({ route, status: response.statusCode, seconds: (performance.now() - startMs) / 1000 });
   };
   return (request, response) => void serve(request, response);

@@ -91,6 +91,7 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
     handle: createHandler({
       routes,
       before: (request) => rejectCrossSiteRequests(request, names, options.checksAllHosts),
+      telemetry: options,
       onCompleted: metrics.onCompleted,
     }),
     async stop() {

@@ -1,5 +1,5 @@
 import type { ClientOptions, ConsumerOptions, ProducerOptions } from "@moldau/client";
-import type { AuthenticatorOptions, TlsSettings } from "@moldau/services-kit";
+import type { AuthenticatorOptions, ServiceTelemetry, TlsSettings } from "@moldau/services-kit";
 import type { RegistryOptions } from "@moldau/serdes";
 
 const MB = 1024 * 1024;
@@ -29,7 +29,7 @@ export interface PeerOptions {
   readonly tls?: TlsSettings | undefined;
 }
 
-export interface RestProxyOptions {
+export interface RestProxyOptions extends ServiceTelemetry {
   /** How to reach the cluster. If it has credentials, callers must authenticate, and act with their own credentials. */
   readonly client: ClientOptions;
   readonly authentication?: Omit<AuthenticatorOptions, "client">;
@@ -48,6 +48,4 @@ export interface RestProxyOptions {
   /** The default for instances without `auto.commit.enable`. Default: true. */
   readonly commitsByDefault?: boolean;
   readonly limits?: Partial<Limits>;
-  /** Reports problems that occur outside a request, for the log. */
-  readonly onProblem?: ((problem: Error) => void) | undefined;
 }

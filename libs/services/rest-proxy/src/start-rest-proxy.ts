@@ -1,5 +1,5 @@
-import { type Endpoint, HttpError, listen, type Listener, reachable, sendError, urlOf } from "@moldau/services-kit";
-import { openRestProxy, type RestProxy } from "./open-rest-proxy";
+import { type Endpoint, reachable, type RunningService, startService, unavailable, urlOf } from "@moldau/services-kit";
+import { openRestProxy } from "./open-rest-proxy";
 import type { PeerOptions, RestProxyOptions } from "./options";
 
 export interface StartOptions extends Omit<RestProxyOptions, "peers"> {
@@ -8,35 +8,21 @@ export interface StartOptions extends Omit<RestProxyOptions, "peers"> {
   readonly peers?: (Partial<PeerOptions> & { readonly host?: string }) | undefined;
 }
 
-export interface RunningRestProxy {
-  /** The URL of the first listener. */
-  readonly url: string;
-  close(): Promise<void>;
-}
+export type RunningRestProxy = RunningService;
 
 /** Starts the proxy with its own listeners. */
-export async function startRestProxy(options: StartOptions): Promise<RunningRestProxy> {
-  const listeners: Listener[] = [];
-  let proxy: RestProxy | undefined;
-  const close = async (): Promise<void> => {
-    await Promise.all(listeners.map((listener) => listener.close()));
-    await proxy?.stop();
-  };
-  const handle: RestProxy["handle"] = (request, response) =>
-    proxy ? proxy.handle(request, response) : sendError(response, new HttpError(503, "the proxy is starting"));
-  try {
-    for (const endpoint of options.listeners) {
-      listeners.push(await listen({ ...endpoint, handle, requestMs: 0, onProblem: options.onProblem }));
-    }
-    const bound = options.listeners.map((endpoint, i) => ({ ...endpoint, port: listeners[i]!.port }));
-    // Forwarded requests carry passwords.
-    const own = bound.find(({ tls }) => tls !== undefined) ?? bound[0]!;
-    const { peers } = options;
-    const url = peers?.url ?? urlOf({ ...own, host: peers?.host ?? reachable(own.host) });
-    proxy = await openRestProxy({ ...options, peers: peers && { ...peers, url, tls: peers.tls ?? own.tls } });
-  } catch (error) {
-    await close();
-    throw error;
-  }
-  return { url: listeners[0]!.url, close };
+export function startRestProxy(options: StartOptions): Promise<RunningRestProxy> {
+  const { peers } = options;
+  return startService({
+    endpoints: options.listeners,
+    log: options.log,
+    requestMs: 0,
+    starting: unavailable("the proxy is starting"),
+    open(bound) {
+      // Forwarded requests carry passwords.
+      const own = bound.find(({ tls }) => tls !== undefined) ?? bound[0]!;
+      const url = peers?.url ?? urlOf({ ...own, host: peers?.host ?? reachable(own.host) });
+      return openRestProxy({ ...options, peers: peers && { ...peers, url, tls: peers.tls ?? own.tls } });
+    },
+  });
 }

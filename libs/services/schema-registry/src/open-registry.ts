@@ -71,6 +71,7 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
         if (failure !== undefined) throw new HttpError(503, `this node has stopped: ${failure.message}`);
       },
       errorOf: (error) => httpErrorOf(error, settings.log),
+      telemetry: settings,
       onCompleted: metrics.onCompleted,
     }),
     failed: store.failed,
@@ -80,7 +81,7 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
 
 function httpErrorOf(error: unknown, log: Log): HttpError | undefined {
   if (error instanceof RegistryError) return new HttpError(error.code, error.message);
-  log("warn", `a request failed: ${String(error)}`);
   if (!(error instanceof KafkaClientError)) return undefined;
+  log("warn", `a request failed: ${String(error)}`);
   return new HttpError(error.code === KafkaError.REQUEST_TIMED_OUT ? Code.timedOut : Code.storeFailed, error.message);
 }

@@ -1,5 +1,5 @@
 import type { ClientOptions } from "@moldau/client";
-import type { Log, TlsSettings } from "@moldau/services-kit";
+import type { Log, ServiceTelemetry, TlsSettings } from "@moldau/services-kit";
 import type { Config } from "@moldau/schemas";
 
 /** The names of the topics and the group, and the node's behavior in the group. */
@@ -15,7 +15,7 @@ export const defaultSettings = {
   isModeMutable: true,
 };
 
-export interface NodeOptions extends Partial<typeof defaultSettings> {
+export interface NodeOptions extends ServiceTelemetry, Partial<typeof defaultSettings> {
   /** How to reach the cluster that keeps the schemas. */
   client: ClientOptions;
   /** Where the other nodes reach this one. */
@@ -36,7 +36,6 @@ export interface NodeOptions extends Partial<typeof defaultSettings> {
   trustedLeaders?: readonly string[] | undefined;
   /** Applies where the topic has no setting. */
   defaults?: Config | undefined;
-  log?: Log | undefined;
 }
 
 export type NodeSettings = NodeOptions & typeof defaultSettings & { requiresAuthentication: boolean; log: Log };

@@ -4,8 +4,10 @@ import {
   exposedPasswords,
   listenersOf,
   needsAuthentication,
+  type ProcessSettings,
   Properties,
   type SettingSources,
+  TELEMETRY_KEYS,
 } from "@moldau/services-kit";
 import { levelJson, read } from "@moldau/schemas";
 import { defaultSettings } from "./options";
@@ -18,11 +20,9 @@ const protections =
 const harmless = /^(?:\**|[\w.]+\.(?:DekRegistry|RuleSet)ResourceExtension)$/;
 
 /** Rejects with an error that names key and remedy. */
-export async function readSettings(sources: SettingSources): Promise<{ options: RegistryOptions; warnings: string[] }> {
+export async function readSettings(sources: SettingSources): Promise<{ options: RegistryOptions } & ProcessSettings> {
   const properties = new Properties("SCHEMA_REGISTRY_", sources);
   const text = (key: string): string | undefined => properties.text(key) || undefined;
-  const flag = (key: string): boolean | undefined =>
-    text(key) ? properties.word(key, ["true", "false"]) === "true" : undefined;
   for (const [key] of properties.under("", protections)) {
     if (properties.list(key).every((value) => harmless.test(value))) continue;
     throw new Error(`${key} is not supported; remove it, and protect subjects and _schemas with the cluster's ACLs`);
@@ -66,23 +66,23 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     keyTopic: text("dek.registry.topic"),
     replicationFactor: properties.number("kafkastore.topic.replication.factor"),
     groupId: text("schema.registry.group.id"),
-    isEligible: flag("master.eligibility") ?? flag("leader.eligibility"),
+    isEligible: properties.flag("master.eligibility") ?? properties.flag("leader.eligibility"),
     sessionTimeoutMs,
     heartbeatIntervalMs,
-    isModeMutable: flag("mode.mutability"),
+    isModeMutable: properties.flag("mode.mutability"),
     defaults: {
       compatibilityLevel: read(
         levelJson,
         text("avro.compatibility.level") ?? text("schema.compatibility.level") ?? "BACKWARD",
       ),
-      validateFields: flag("schema.validate.fields"),
-      validateNewSchemas: flag("schema.validate.new.schemas"),
+      validateFields: properties.flag("schema.validate.fields"),
+      validateNewSchemas: properties.flag("schema.validate.new.schemas"),
     },
   };
-  // Clients read SCHEMA_REGISTRY_URL, often from the same environment.
-  const unread = properties.unread().filter((key) => key !== "url");
-  const warnings = unread.map((key) => `${key} has no effect here`);
-  return { options, warnings: requiresAuthentication ? [...warnings, ...exposedPasswords(listeners)] : warnings };
+  const telemetryKeys = properties.pick(TELEMETRY_KEYS);
+  const warnings = properties.withoutEffect();
+  if (requiresAuthentication) warnings.push(...exposedPasswords(listeners));
+  return { options, telemetryKeys, warnings };
 }
 
 function urlsOf(properties: Properties, key: string): string[] {

@@ -4,4 +4,5 @@ export { type OpenSqlServer, openSqlServer } from "./open-server";
 export type { NodeOptions } from "./options";
 export { readSettings } from "./read-settings";
 export { type RunningSqlServer, type SqlServerOptions, startSqlServer } from "./start-server";
-export { HEAP_GROWTH_PERCENT, tuneHeap } from "./tune-heap";
+export { HEAP_GROWTH_PERCENT } from "./tune-heap";
+export { sqlService } from "./service";

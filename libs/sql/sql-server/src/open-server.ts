@@ -81,11 +81,8 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
         if (failure !== undefined) throw new HttpError(503, `This server has stopped: ${failure.message}`);
         if (acceptsKsqlJson(request)) response.setHeader("content-type", KSQL_JSON);
       },
-      errorOf(error) {
-        const known = httpErrorOf(error);
-        if (known === undefined) settings.log("warn", `a request failed: ${(error as Error).stack}`);
-        return known;
-      },
+      telemetry: settings,
+      errorOf: httpErrorOf,
       errorBodyOf,
       onCompleted: metrics.onCompleted,
     }),

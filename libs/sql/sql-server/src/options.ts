@@ -1,6 +1,6 @@
 import type { ClientOptions } from "@moldau/client";
 import type { RegistryOptions } from "@moldau/serdes";
-import type { Log, TlsSettings } from "@moldau/services-kit";
+import type { Log, ServiceTelemetry, TlsSettings } from "@moldau/services-kit";
 import type { SharedOptions } from "@moldau/streams";
 
 export const defaultSettings = {
@@ -34,7 +34,7 @@ export type RuntimeOptions = Pick<
 
 type Optional<T> = { [Key in keyof T]?: T[Key] | undefined };
 
-export interface NodeOptions extends Optional<typeof defaultSettings> {
+export interface NodeOptions extends ServiceTelemetry, Optional<typeof defaultSettings> {
   /** How to reach the cluster, with the server's own credentials. */
   client: ClientOptions;
   /** Where the other servers reach this one. */
@@ -59,7 +59,6 @@ export interface NodeOptions extends Optional<typeof defaultSettings> {
   requiresAuthentication?: boolean | undefined;
   /** The claim of a token that names its user. Default: `sub`. */
   subjectClaim?: string | undefined;
-  log?: Log | undefined;
   /** Called with whether persistent queries are stored, after the start and whenever that changes. */
   onWork?: ((hasWork: boolean) => void) | undefined;
 }

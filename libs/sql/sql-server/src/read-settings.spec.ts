@@ -37,9 +37,14 @@ it.each([
   "ksql.query.push.v2.enabled",
   "ksql.persistence.default.format.vaule",
   "ksql.functions.topk.limit",
-  "moldau.sql.transient.max.bytes",
 ])("reports %s, which only resembles a key with an effect", async (key) => {
   expect((await read(`${key}=1`)).warnings).toEqual([`${key} has no effect here`]);
+});
+
+it("suggests a key for a misspelled one", async () => {
+  expect((await read("moldau.sql.transient.max.bytes=1")).warnings).toEqual([
+    "moldau.sql.transient.max.bytes has no effect here; did you mean moldau.sql.transient.query.max.bytes?",
+  ]);
 });
 
 it("keeps limits apart from the properties that a request can override", async () => {

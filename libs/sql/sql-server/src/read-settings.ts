@@ -9,8 +9,10 @@ import {
   exposedPasswords,
   listenersOf,
   needsAuthentication,
+  type ProcessSettings,
   Properties,
   type SettingSources,
+  TELEMETRY_KEYS,
 } from "@moldau/services-kit";
 import { LIMIT_KEYS } from "@moldau/sql-queries";
 import { defaultSettings, type RuntimeOptions } from "./options";
@@ -22,13 +24,9 @@ const protections =
   /^(?:authentication\.roles|ksql\.security\.extension\.class|ksql\.authentication\.plugin\.class|rest\.servlet\.initializor\.classes|ksql\.queries\.file|ksql\.readonly\.topics|ksql\.properties\.overrides\.denylist)$/;
 
 /** Rejects with an error that names key and remedy. */
-export async function readSettings(
-  sources: SettingSources,
-): Promise<{ options: SqlServerOptions; warnings: string[] }> {
+export async function readSettings(sources: SettingSources): Promise<{ options: SqlServerOptions } & ProcessSettings> {
   const properties = new Properties("KSQL_", sources);
   const text = (key: string): string | undefined => properties.text(key) || undefined;
-  const flag = (key: string): boolean | undefined =>
-    text(key) ? properties.word(key, ["true", "false"]) === "true" : undefined;
   for (const [key, value] of properties.under("", protections)) {
     if (!/^\**$/.test(value)) throw new Error(`${key} is not supported; remove it, and use the cluster's ACLs`);
   }
@@ -70,9 +68,9 @@ export async function readSettings(
     subjectClaim: text("sasl.oauthbearer.sub.claim.name"),
     serviceId,
     stateDir: text("ksql.streams.state.dir") ?? text("state.dir") ?? join(tmpdir(), `moldau-sql-${own.port}`),
-    functionsDir: flag("ksql.udfs.enabled") === false ? undefined : functionsDir,
+    functionsDir: properties.flag("ksql.udfs.enabled") === false ? undefined : functionsDir,
     registry: await registryOf(properties, client),
-    forwardsCredentials: flag("moldau.schema.registry.forward.credentials"),
+    forwardsCredentials: properties.flag("moldau.schema.registry.forward.credentials"),
     runtime: runtimeOf(properties),
     sessionTimeoutMs: properties.number("ksql.streams.session.timeout.ms"),
     heartbeatIntervalMs: properties.number("ksql.streams.heartbeat.interval.ms"),
@@ -83,16 +81,17 @@ export async function readSettings(
     persistentQueriesMax: properties.number("ksql.query.persistent.active.limit", 0),
     processingLogTopic: text("ksql.logging.processing.topic.name"),
     processingLogStream: text("ksql.logging.processing.stream.name"),
-    createsProcessingLogStream: flag("ksql.logging.processing.stream.auto.create"),
+    createsProcessingLogStream: properties.flag("ksql.logging.processing.stream.auto.create"),
     properties: queryDefaults,
     limits: Object.fromEntries(Object.values(LIMIT_KEYS).flatMap((key) => (text(key) ? [[key, text(key)!]] : []))),
   };
-  const createsLogTopic = flag("ksql.logging.processing.topic.auto.create") ?? true;
-  // Clients read KSQL_URL, often from the same environment.
-  const warnings = properties.unread().flatMap((key) => (key === "url" ? [] : `${key} has no effect here`));
+  const createsLogTopic = properties.flag("ksql.logging.processing.topic.auto.create") ?? true;
+  const telemetryKeys = properties.pick(TELEMETRY_KEYS);
+  const warnings = properties.withoutEffect();
   if (!createsLogTopic)
     warnings.push("ksql.logging.processing.topic.auto.create has no effect; the topic is always created");
-  return { options, warnings: requiresAuthentication ? [...warnings, ...exposedPasswords(listeners)] : warnings };
+  if (requiresAuthentication) warnings.push(...exposedPasswords(listeners));
+  return { options, telemetryKeys, warnings };
 }
 
 function runtimeOf(properties: Properties): RuntimeOptions {

@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
 import { isEveryAddress, limitHeapGrowth, UsageError } from "@moldau/host";
-import { type Logger, writeStandard } from "@moldau/telemetry";
+import type { Log } from "@moldau/services-kit";
+import { type Logger, type Tracing, writeStandard } from "@moldau/telemetry";
 import type { TlsSettings } from "@moldau/tls";
 import { CONNECT_CONFIG_TOPIC, type ConnectFlags, openConnect, type Traces } from "./open-connect";
 import { type ServiceName, serviceNames, type ServicePlan, services } from "./plan-services";
@@ -17,6 +18,7 @@ export interface ServiceEnvironment {
   /** The folder of `--sql-functions`. */
   readonly sqlFunctions?: string | undefined;
   readonly log: Logger;
+  readonly tracing?: Tracing;
   /** Resolves when the cluster is ready. */
   bootstrap(): Promise<string[]>;
   /** The claim of a token that names the user. */
@@ -35,7 +37,7 @@ interface Launch extends Pick<ServicePortOptions, "requestMs" | "http2"> {
   /** A topic that the service creates when it gets work that must continue after a restart. */
   readonly workTopic?: string;
   /** The service calls `onWork` with whether it has such work, whenever that changes. */
-  open(events: { onProblem(problem: Error): void; onWork(hasWork: boolean): void }): Promise<Service>;
+  open(events: { onWork(hasWork: boolean): void }): Promise<Service>;
 }
 
 /** The HTTP services of `moldau up`. */
@@ -48,7 +50,7 @@ export class HttpServices {
   private readonly withWork: ServicePort[] = [];
   private readonly launches: Record<ServiceName, Launch> = {
     registry: { open: () => this.openRegistry() },
-    rest: { open: ({ onProblem }) => this.openRest(onProblem), requestMs: 0 },
+    rest: { open: () => this.openRest(), requestMs: 0 },
     sql: {
       open: ({ onWork }) => this.openSql(onWork),
       workTopic: "_moldau-sql-default_-commands",
@@ -73,7 +75,7 @@ export class HttpServices {
         work.record(hasWork);
         if (hasWork) port.keepOpen();
       };
-      const open = () => launch.open({ onProblem, onWork });
+      const open = () => launch.open({ onWork });
       const port: ServicePort = new ServicePort({ ...launch, tls: secure?.tls, onProblem, open });
       if (launch.workTopic !== undefined && work.mayExist(launch.workTopic, logDirs)) this.withWork.push(port);
       this.ports.push(port);
@@ -107,7 +109,7 @@ export class HttpServices {
   }
 
   private async openRegistry(): Promise<Service> {
-    const { secure, log } = this.around;
+    const { secure } = this.around;
     const { openRegistry } = await import("@moldau/schema-registry");
     return openRegistry({
       client: await this.administrator("moldau-registry"),
@@ -115,7 +117,7 @@ export class HttpServices {
       tls: secure?.tls,
       subjectClaim: this.around.subjectClaim,
       nodeName: "moldau-up",
-      log: (level, message) => log[level](`registry: ${message}`),
+      ...this.telemetryOf("registry"),
     }).catch((error: Error & { code?: unknown }) => {
       if (secure === undefined || error.code !== KafkaError.SASL_AUTHENTICATION_FAILED) throw error;
       throw new Error(
@@ -126,17 +128,17 @@ export class HttpServices {
   }
 
   /** The proxy has no login of its own: it does everything with its callers'. */
-  private async openRest(onProblem: (problem: Error) => void): Promise<Service> {
+  private async openRest(): Promise<Service> {
     const { openRestProxy } = await import("@moldau/rest-proxy");
     const client = await this.client("moldau-rest");
     const { registry: url } = this.urls;
     const registry = url === undefined ? undefined : { url, tls: client.tls };
     const authentication = { required: this.around.secure !== undefined, subjectClaim: this.around.subjectClaim };
-    return openRestProxy({ client, authentication, registry, onProblem });
+    return openRestProxy({ client, authentication, registry, ...this.telemetryOf("rest") });
   }
 
   private async openSql(onWork: (hasWork: boolean) => void): Promise<Service> {
-    const { secure, log, dataDir, subjectClaim, sqlFunctions } = this.around;
+    const { secure, dataDir, subjectClaim, sqlFunctions } = this.around;
     const { HEAP_GROWTH_PERCENT, openSqlServer } = await import("@moldau/sql-server");
     limitHeapGrowth(HEAP_GROWTH_PERCENT);
     const client = await this.administrator("moldau-sql");
@@ -150,16 +152,31 @@ export class HttpServices {
       stateDir: join(dataDir, "sql"),
       functionsDir: sqlFunctions,
       registry: url === undefined ? undefined : { url, tls: client.tls },
-      log: (level, message) => log[level](`sql: ${message}`),
+      ...this.telemetryOf("sql"),
       onWork,
     });
   }
 
   private async openConnect(onWork: (hasWork: boolean) => void): Promise<Service> {
-    const { connect: flags, secure, log, subjectClaim, traces } = this.around;
+    const { connect: flags, secure, subjectClaim, traces } = this.around;
     const client = await this.administrator("moldau-connect");
     const { connect: url, registry: registryUrl } = this.urls;
-    return openConnect({ ...flags, client, url: url!, registryUrl, ca: secure?.ca, subjectClaim, traces, log, onWork });
+    return openConnect({
+      ...flags,
+      client,
+      url: url!,
+      registryUrl,
+      ca: secure?.ca,
+      subjectClaim,
+      traces,
+      onWork,
+      ...this.telemetryOf("connect"),
+    });
+  }
+
+  private telemetryOf(name: ServiceName) {
+    const log: Log = (level, message, fields = {}) => this.around.log[level](fields, `${name}: ${message}`);
+    return { log, tracing: this.around.tracing };
   }
 
   /** The password is read at each call, so a changed one needs no restart of the cluster. */

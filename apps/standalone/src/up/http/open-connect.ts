@@ -2,7 +2,8 @@ import { readFile } from "node:fs/promises";
 import { textOf } from "@moldau/config";
 import type { WorkerConfig } from "@moldau/connect-worker";
 import { UsageError } from "@moldau/host";
-import type { Logger } from "@moldau/telemetry";
+import type { Log } from "@moldau/services-kit";
+import type { Tracing } from "@moldau/telemetry";
 import type { Service } from "./service-port";
 
 export interface ConnectFlags {
@@ -25,7 +26,8 @@ export interface ConnectEnvironment extends ConnectFlags {
   readonly ca: string | undefined;
   readonly subjectClaim: string | undefined;
   readonly traces: Traces | undefined;
-  readonly log: Logger;
+  readonly log: Log;
+  readonly tracing?: Tracing | undefined;
   onWork(this: void, hasConnectors: boolean): void;
 }
 
@@ -51,7 +53,7 @@ export async function checkConnectFlags(flags: ConnectFlags): Promise<string[]> 
 export async function openConnect(around: ConnectEnvironment): Promise<Service> {
   const { url, onWork } = around;
   const { openWorker, registryKeysOf } = await import("@moldau/connect-worker");
-  const log = (level: "debug" | "info" | "warn", message: string): void => around.log[level](`connect: ${message}`);
+  const { log, tracing } = around;
   const { config, warnings } = await settingsOf(around);
   for (const warning of warnings) log("warn", warning);
   const { registryUrl, ca, client } = around;
@@ -68,6 +70,7 @@ export async function openConnect(around: ConnectEnvironment): Promise<Service> 
     startsOnDemand: true,
     defaultRegistry,
     log,
+    tracing,
     onWork,
   });
 }

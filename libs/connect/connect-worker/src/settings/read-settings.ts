@@ -1,4 +1,3 @@
-import { nearestName } from "@moldau/base";
 import { type ConfigOf, requireConfig } from "@moldau/connect";
 import { isRuntimeKey, readRuntimeConfig, runtimeKeys } from "@moldau/connect-tasks";
 import {
@@ -8,8 +7,10 @@ import {
   isLoopback,
   listenersOf,
   needsAuthentication,
+  type ProcessSettings,
   Properties,
   type SettingSources,
+  TELEMETRY_KEYS,
 } from "@moldau/services-kit";
 import { workerKeys } from "./worker-keys";
 import type { InternalTopic, WorkerConfig } from "./worker-settings";
@@ -36,7 +37,7 @@ const debeziumVariables = [
 ];
 
 /** Reads `connect-distributed.properties` and `CONNECT_*` variables. Rejects with an error that names key and remedy. */
-export async function readSettings(sources: WorkerSources): Promise<{ config: WorkerConfig; warnings: string[] }> {
+export async function readSettings(sources: WorkerSources): Promise<{ config: WorkerConfig } & ProcessSettings> {
   const properties = new Properties("CONNECT_", { ...sources, env: withPrefixes(sources.env) });
   const extension = properties.list("rest.extension.classes").find((name) => !BUILT_IN_EXTENSION.test(name));
   if (extension !== undefined) {
@@ -46,7 +47,7 @@ export async function readSettings(sources: WorkerSources): Promise<{ config: Wo
   }
   const keys = requireConfig(
     { config: workerKeys },
-    { ...sources.defaults, ...valuesOf(properties, Object.keys(workerKeys)) },
+    { ...sources.defaults, ...properties.pick(Object.keys(workerKeys)) },
   );
   if (keys["heartbeat.interval.ms"] >= keys["session.timeout.ms"]) {
     throw new Error("heartbeat.interval.ms must be less than session.timeout.ms");
@@ -69,7 +70,7 @@ export async function readSettings(sources: WorkerSources): Promise<{ config: Wo
     ...Object.fromEntries(
       Object.entries(sources.defaults ?? {}).filter(([key]) => isRuntimeKey(key) && !Object.hasOwn(workerKeys, key)),
     ),
-    ...valuesOf(properties, properties.unread().filter(isRuntimeKey)),
+    ...properties.pick(properties.unread().filter(isRuntimeKey)),
   };
   // The runtime reads these keys again, and reports their warnings.
   readRuntimeConfig(runtimeProperties);
@@ -97,18 +98,16 @@ export async function readSettings(sources: WorkerSources): Promise<{ config: Wo
     listeners,
     advertised: { host: keys["rest.advertised.host.name"] || undefined, port: keys["rest.advertised.port"] },
   };
-  return { config, warnings: [...properties.unread().map(withoutEffect), ...warningsOf(config, keys)] };
+  // The worker filters by its own levels, which can change while it runs.
+  const telemetryKeys = { ...properties.pick(TELEMETRY_KEYS), "moldau.log.level": "debug" };
+  const warnings = [...properties.withoutEffect(Object.keys(runtimeKeys)), ...warningsOf(config, keys)];
+  return { config, telemetryKeys, warnings };
 }
 
 function withPrefixes(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   if (env.CONFIG_STORAGE_TOPIC === undefined) return env;
   const given = debeziumVariables.filter((name) => env[name] !== undefined);
   return { ...Object.fromEntries(given.map((name) => [`CONNECT_${name}`, env[name]])), ...env };
-}
-
-function valuesOf(properties: Properties, keys: readonly string[]): Record<string, string> {
-  const entries = keys.map((key) => [key, properties.text(key)] as const);
-  return Object.fromEntries(entries.flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])));
 }
 
 /** All other keys with the topic's prefix are its configuration (KIP-605). */
@@ -135,11 +134,6 @@ function endpointsOf(properties: Properties, keys: Keys): Endpoint[] {
   if (advertised === undefined)
     throw new Error(`rest.advertised.listener=${scheme}, but listeners has no such listener`);
   return [advertised, ...endpoints.filter((endpoint) => endpoint !== advertised)];
-}
-
-function withoutEffect(key: string): string {
-  const nearest = nearestName(key, [...Object.keys(workerKeys), ...Object.keys(runtimeKeys)]);
-  return `${key} has no effect here${nearest ? `; did you mean ${nearest}?` : ""}`;
 }
 
 function warningsOf({ listeners, requiresAuthentication, providerKeys }: WorkerConfig, keys: Keys): string[] {

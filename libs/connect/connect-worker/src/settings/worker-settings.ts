@@ -1,13 +1,13 @@
 import type { ClientOptions } from "@moldau/client";
 import type { Properties } from "@moldau/connect";
-import type { Endpoint, TopicLayout } from "@moldau/services-kit";
+import type { Endpoint, ServiceTelemetry, TopicLayout } from "@moldau/services-kit";
 import type { Level, Logger } from "../loggers";
 import type { ResolveOptions } from "../security/resolve-config";
 
 export type InternalTopic = Omit<TopicLayout, "admin">;
 
 /** What a worker's properties file determines. */
-export interface WorkerConfig extends ResolveOptions {
+export interface WorkerConfig extends Pick<ServiceTelemetry, "tracing">, ResolveOptions {
   readonly client: ClientOptions;
   readonly groupId: string;
   readonly topics: Readonly<Record<"config" | "offsets" | "status", InternalTopic>>;

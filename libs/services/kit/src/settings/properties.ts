@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { JAAS_FILE_PROPERTY, parseProperties, provideSettings, systemProperty } from "@moldau/base";
+import { JAAS_FILE_PROPERTY, nearestName, parseProperties, provideSettings, systemProperty } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 
 export interface SettingSources {
@@ -88,6 +88,16 @@ export class Properties {
     return word;
   }
 
+  flag(key: string): boolean | undefined {
+    const word = this.word(key, ["true", "false"]);
+    return word && word === "true";
+  }
+
+  /** Those of the keys that are set. */
+  pick(keys: readonly string[]): Record<string, string> {
+    return Object.fromEntries(keys.flatMap((key) => (this.text(key) === undefined ? [] : [[key, this.text(key)!]])));
+  }
+
   /** The keys that begin with the prefix and go on like `rest`, without the prefix. */
   under(prefix: string, rest: RegExp): [string, string][] {
     const keys = [...this.values.keys()].filter((key) => key.startsWith(prefix) && rest.test(key.slice(prefix.length)));
@@ -96,5 +106,15 @@ export class Properties {
 
   unread(): string[] {
     return [...this.values.keys()].filter((key) => !this.read.has(key));
+  }
+
+  /** A warning for each key that the service has not read, with a similar one that it knows. */
+  withoutEffect(alsoKnown: readonly string[] = []): string[] {
+    // Clients read variables such as KSQL_URL, often from the same environment.
+    const keys = this.unread().filter((key) => key !== "url");
+    return keys.map((key) => {
+      const nearest = nearestName(key, [...this.read, ...alsoKnown]);
+      return `${key} has no effect here${nearest ? `; did you mean ${nearest}?` : ""}`;
+    });
   }
 }

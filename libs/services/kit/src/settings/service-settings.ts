@@ -8,6 +8,17 @@ import type { Properties } from "./properties";
 
 export type Endpoint = Pick<ListenOptions, "host" | "port" | "tls">;
 
+/** The keys that a service shares with the roles. `@moldau/config` defines them. */
+export const TELEMETRY_KEYS = [
+  "moldau.log.level",
+  "moldau.log.file",
+  "moldau.log.file.max.bytes",
+  "moldau.log.file.max.count",
+  "moldau.otlp.endpoint",
+  "moldau.trace.sample.ratio",
+  "moldau.trace.parent.max.per.second",
+];
+
 interface ClusterKeys {
   readonly bootstrapKey: string;
   /** The prefixes of the keys for TLS and SASL. */

@@ -1,5 +1,6 @@
 // The steps around every operation: authentication, media type, body validation and error translation.
 import type { IncomingMessage } from "node:http";
+import { KafkaClientError } from "@moldau/client";
 import {
   type Exchange,
   type Authenticator,
@@ -35,7 +36,7 @@ export function routeOf(operation: Operation, parts: Dependencies): Route {
         const result = await serve(operation, exchange, memory, parts);
         return result instanceof Reply ? result : Reply.json(statusesOf(operation)[0]!, result);
       } catch (error) {
-        throw httpErrorOf(error, versionOf(operation));
+        throw error instanceof KafkaClientError ? httpErrorOf(error, versionOf(operation)) : error;
       } finally {
         memory.release();
       }

@@ -82,7 +82,7 @@ export class Instances {
       const remedy = "delete unused ones, or raise moldau.consumer.instances.max";
       throw new HttpError(Code.TOO_MANY, `this proxy has ${this.own.size} consumer instances; ${remedy}`);
     }
-    const { consumer: defaults, commitsByDefault = true, onProblem } = this.options;
+    const { consumer: defaults, commitsByDefault = true, log } = this.options;
     const { offsetReset = defaults?.offsetReset, isolation = defaults?.isolation } = given;
     const settings = {
       ...defaults,
@@ -95,7 +95,7 @@ export class Instances {
       idleMs: this.limits.instanceIdleMs,
       onDelivered: (records) => void (this.delivered += records),
       onClosing: () => void this.own.delete(key),
-      onProblem: (problem) => onProblem?.(problem),
+      onProblem: ({ message }) => log?.("warn", message),
     });
     this.own.set(key, instance);
     return instance;

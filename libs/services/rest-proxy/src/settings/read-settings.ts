@@ -5,8 +5,10 @@ import {
   exposedPasswords,
   listenersOf,
   needsAuthentication,
+  type ProcessSettings,
   Properties,
   type SettingSources,
+  TELEMETRY_KEYS,
 } from "@moldau/services-kit";
 import type { Limits } from "../options";
 import type { StartOptions } from "../start-rest-proxy";
@@ -25,7 +27,7 @@ const restrictions =
   /^(?:api\.endpoints\.(?:allow|block)list|api\.v[23]\.enable|authentication\.roles|(?:kafka\.rest\.)?resource\.extension\.class(?:es)?|rest\.servlet\.initializor\.classes|listener\.name\..*)$/;
 
 /** Rejects with an error that names key and remedy. */
-export async function readSettings(sources: SettingSources): Promise<{ options: StartOptions; warnings: string[] }> {
+export async function readSettings(sources: SettingSources): Promise<{ options: StartOptions } & ProcessSettings> {
   const properties = new Properties("KAFKA_REST_", sources);
   const [restriction] = properties.under("", restrictions).filter(([, value]) => !/^(?:true|\**)$/i.test(value));
   if (restriction) throw new Error(`${restriction[0]} is not supported; remove it, and restrict callers with ACLs`);
@@ -57,12 +59,13 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
       offsetReset: properties.word("consumer.auto.offset.reset", ["earliest", "latest", "none"]),
       sessionTimeoutMs: properties.number("consumer.session.timeout.ms"),
     },
-    commitsByDefault: properties.word("consumer.enable.auto.commit", ["true", "false"]) !== "false",
+    commitsByDefault: properties.flag("consumer.enable.auto.commit") ?? true,
     limits: Object.fromEntries(limits.filter(([, value]) => value !== undefined)) as Partial<Limits>,
   };
-  const warnings = properties.unread().map((key) => `${key} has no effect here`);
+  const telemetryKeys = properties.pick(TELEMETRY_KEYS);
+  const warnings = properties.withoutEffect();
   if (required) warnings.push(...exposedPasswords(listeners));
-  return { options, warnings };
+  return { options, telemetryKeys, warnings };
 }
 
 async function registryOf(
@@ -92,7 +95,7 @@ function peersOf(properties: Properties): StartOptions["peers"] {
     groupId: properties.text("moldau.peers.group.id") || undefined,
     secret: properties.text("moldau.peers.secret") || undefined,
   };
-  return properties.word("moldau.peers.enable", ["true", "false"]) === "false" ? undefined : peers;
+  return properties.flag("moldau.peers.enable") === false ? undefined : peers;
 }
 
 function isHttpUrl(text: string): boolean {

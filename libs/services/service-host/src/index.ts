@@ -1,0 +1,2 @@
+export { runServiceProgram } from "./run-program";
+export { runService } from "./run-service";

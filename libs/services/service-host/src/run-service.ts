@@ -1,0 +1,70 @@
+import { hostname } from "node:os";
+import { setTimeout as delay } from "node:timers/promises";
+import { isatty } from "node:tty";
+import { loadTelemetryConfig } from "@moldau/config";
+import type { ConfiguredService, ServiceDefinition } from "@moldau/services-kit";
+import { createTelemetry, type OwnedTelemetry } from "@moldau/telemetry";
+
+/** A start may wait for the cluster without end, and has no work to hand over. */
+const UNFINISHED_START_MS = 2_000;
+/** After a failure, no supervisor is waiting to kill a process whose stop hangs. */
+const FAILED_STOP_MS = 30_000;
+
+/**
+ * Runs a service until a signal or a failure ends it, and returns the status with which the caller must exit.
+ * @param announce prints the ready line, for which scripts wait
+ * @throws errors of the start, which the user can correct
+ */
+export async function runService(
+  { name, title }: ServiceDefinition,
+  service: ConfiguredService,
+  announce: (line: string, url: string) => unknown,
+): Promise<number> {
+  const level = service.telemetryKeys["moldau.log.level"]?.toLowerCase() || "info";
+  const { config, warnings } = loadTelemetryConfig(
+    { ...service.telemetryKeys, "moldau.log.level": level },
+    process.env,
+  );
+  const telemetry = createTelemetry({ config, service: name, nodeId: 0, instance: `${hostname()}:${process.pid}` });
+  const { log, tracing } = telemetry;
+  for (const warning of [...service.warnings, ...warnings]) log.warn(warning);
+
+  const life = watchProcess(telemetry);
+  const abandoned = life.ended.then(() => delay(UNFINISHED_START_MS));
+  const starting = service.start({ tracing, log: (level, message, fields = {}) => log[level](fields, message) });
+  const running = await Promise.race([starting, abandoned]);
+  if (running) {
+    running.failed.catch(life.fail);
+    log.info({ url: running.url }, "ready");
+    await announce(`${title} ready: ${running.url}`, running.url);
+    await life.ended;
+    await running.close().catch(life.fail);
+  }
+  await telemetry.shutdown();
+  log.info("stopped");
+  return life.hasFailed() ? 1 : 0;
+}
+
+/** Signals have the same meaning as for the roles. */
+function watchProcess(telemetry: OwnedTelemetry) {
+  let state: "running" | "stopping" | "failed" = "running";
+  let end!: () => void;
+  const ended = new Promise<void>((resolve) => (end = resolve));
+  const stop = (signal: string): void => {
+    // Supervisors repeat SIGTERM, but a second Ctrl-C is meant to end the process.
+    if (state !== "running") return signal === "SIGINT" ? process.exit(130) : undefined;
+    state = "stopping";
+    telemetry.log.info({ reason: signal }, "stopping");
+    end();
+  };
+  const fail = (err: unknown): void => {
+    state = "failed";
+    telemetry.log.fatal({ err }, err instanceof Error ? err.message : String(err));
+    setTimeout(() => process.exit(1), FAILED_STOP_MS);
+    end();
+  };
+  const hasTerminal = [0, 1, 2].some((fd) => isatty(fd));
+  process.on("SIGINT", stop).on("SIGTERM", stop).on("uncaughtException", fail);
+  process.on("SIGHUP", hasTerminal ? stop : () => telemetry.reopenLog());
+  return { ended, fail, hasFailed: () => state === "failed" };
+}
