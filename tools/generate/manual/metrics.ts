@@ -14,7 +14,7 @@ const sections: readonly { title: string; folder: string; prefix?: string }[] = 
   { title: "Process", folder: "libs/drivers/" },
   { title: "Schema registry", folder: "libs/services/schema-registry/" },
   { title: "REST proxy", folder: "libs/services/rest-proxy/" },
-  { title: "SQL server", folder: "libs/services/sql-", prefix: "moldau_sql_" },
+  { title: "SQL server", folder: "libs/sql/", prefix: "moldau_sql_" },
   { title: "Connect worker", folder: "libs/connect/connect-worker/" },
 ];
 
