@@ -25,7 +25,7 @@ module.exports = {
   // One more than a small machine has cores, because end-to-end specs often wait.
   maxWorkers: 3,
   // Files leave garbage that cannot be collected, and a large heap slows the tests after them.
-  workerIdleMemoryLimit: "400MB",
+  workerIdleMemoryLimit: "700MB",
   // Ends only what hangs: a busy machine may be many times slower than an idle one.
   testTimeout: 60_000,
 };

@@ -1,4 +1,4 @@
-// Jest's environment for Node, without two costs that grow with a large suite.
+// Jest's environment for Node, without the costs that grow with a large suite.
 const { AsyncLocalStorage } = require("node:async_hooks");
 const { runInContext } = require("node:vm");
 const { TestEnvironment } = require("jest-environment-node");
@@ -15,8 +15,16 @@ AsyncLocalStorage.prototype.run = function (...args) {
 };
 
 module.exports = class extends TestEnvironment {
+  constructor(config, context) {
+    super(config, context);
+    // V8 reports coverage by positions in the unwrapped source.
+    if (!config.globalConfig.collectCoverage) require("./jest-compile-once.cjs");
+  }
+
   async setup() {
     await super.setup();
+    // Jest's limit is 100, and each `expect` captures two stack traces even if it passes.
+    this.global.Error.stackTraceLimit = 10;
     // Each read of a sandbox's global passes an interceptor and a proxy. A lexical binding is found before them.
     runInContext(`const { ${constantGlobals} } = globalThis;`, this.getVmContext());
   }
