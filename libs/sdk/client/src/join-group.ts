@@ -11,6 +11,7 @@ import { readOffsets } from "./read-offsets";
 import { pause, timedOut, within } from "./retry";
 
 const LEAVE_MS = 3_000;
+const SESSIONS_PER_REBALANCE = 6;
 const { MEMBER_ID_REQUIRED, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION } = KafkaError;
 const joinAgain: readonly number[] = [MEMBER_ID_REQUIRED, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION];
 
@@ -99,7 +100,7 @@ class Member implements GroupMember {
     const { protocol } = this;
     const { type: protocolType, name, sessionTimeoutMs, heartbeatIntervalMs } = protocol;
     // Longer than a session: dead members are gone before a generation is formed without their answer.
-    const rebalanceTimeoutMs = 6 * sessionTimeoutMs;
+    const rebalanceTimeoutMs = SESSIONS_PER_REBALANCE * sessionTimeoutMs;
     const timeoutMs = rebalanceTimeoutMs + ANSWER_SLACK_MS;
     this.wantsRejoin = false;
     this.isSynced = false;
@@ -158,11 +159,15 @@ class Member implements GroupMember {
   private async keepSession(signal: AbortSignal): Promise<void> {
     const { heartbeatIntervalMs, sessionTimeoutMs } = this.protocol;
     const member = { generationId: this.assigned.generationId, ...this.identity() };
+    // At the rebalance timeout, the coordinator removes a member in spite of its heartbeats.
+    const confirmsUntilMs = this.confirmedMs + (SESSIONS_PER_REBALANCE - 1) * sessionTimeoutMs;
     for (;;) {
       await pause(heartbeatIntervalMs, signal);
       if (signal.aborted || this.leaving.signal.aborted || this.isLost) return;
+      const sentMs = performance.now();
       // The join that follows reports any lasting error.
-      await this.ask(calls.heartbeat, member, sessionTimeoutMs).catch(() => undefined);
+      const response = await this.ask(calls.heartbeat, member, sessionTimeoutMs).catch(() => undefined);
+      if (response !== undefined && !this.isLost && sentMs < confirmsUntilMs) this.confirmedMs = sentMs;
     }
   }
 

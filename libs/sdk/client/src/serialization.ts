@@ -12,13 +12,14 @@ import type {
 } from "./api";
 import { KafkaClientError } from "./client-error";
 import { asBuffer } from "./consumer/fetched-records";
-import { plainRecord, readHeaders } from "./producer/read-record";
+import { plainRecord, readHeaders, viewOf } from "./producer/read-record";
 import { partitionName } from "./topic-partition";
 
 /** UTF-8, like Java's StringSerializer. */
 export const text: Serde<string | null> = {
   serialize: (value) => value,
   deserialize: (bytes) => (bytes === null ? null : asBuffer(bytes).toString()),
+  sharesBytes: false,
 };
 
 /** JSON. A null value, which deletes a key in a compacted topic, stays null. */
@@ -26,6 +27,7 @@ export function json<T>(): Serde<T> {
   return {
     serialize: (value) => (value === null ? null : JSON.stringify(value)),
     deserialize: (bytes) => (bytes === null ? null : JSON.parse(asBuffer(bytes).toString())) as T,
+    sharesBytes: false,
   };
 }
 
@@ -62,8 +64,8 @@ export function typedProducer<K = Uint8Array | string | null, V = Uint8Array | s
     }
     const headers = readHeaders(record.headers ?? []).map((header) => ({ name: header.key, value: header.value }));
     const [writtenKey, writtenValue] = await Promise.all([
-      record.key === undefined ? null : key.serialize(record.key, { topic, isKey: true, headers }),
-      value.serialize(record.value, { topic, isKey: false, headers }),
+      record.key === undefined ? null : copyOf(key.serialize(record.key, { topic, isKey: true, headers })),
+      copyOf(value.serialize(record.value, { topic, isKey: false, headers })),
     ]);
     return {
       ...plainRecord(record),
@@ -84,6 +86,13 @@ export function typedProducer<K = Uint8Array | string | null, V = Uint8Array | s
           .catch(reject);
       }),
   };
+}
+
+/** A serializer may reuse its buffer for the next call, which can come before this record reaches the producer. */
+function copyOf(data: ReturnType<Serde<unknown>["serialize"]>): typeof data {
+  if (data instanceof Promise) return data.then(copyOf);
+  const view = viewOf(data);
+  return view === undefined ? data : Buffer.from(view);
 }
 
 function complete<K, V>({ key, value }: Serdes<K, V>): Required<Serdes<K, V>> {

@@ -10,7 +10,10 @@ export type RegistryAuth =
   | { header: string };
 
 export interface RegistryOptions {
-  /** The URLs of one or more registry nodes, as a list or separated by commas. A URL may contain `user:password@`. */
+  /**
+   * The URLs of one or more registry nodes, as a list or separated by commas. A URL may contain `user:password@`.
+   * For tests, `mock://NAME` is a registry in the memory of this process.
+   */
   url: string | readonly string[];
   auth?: RegistryAuth | undefined;
   /** For `https` URLs; the same options as for the cluster. */

@@ -1,6 +1,7 @@
 import { entriesOf, fieldsOf } from "@moldau/base";
 import { CodecError, type SchemaId, type SchemaSource } from "@moldau/schema-codecs";
 import { LookupCache, type Lookup } from "./lookup-cache";
+import { memoryRegistryAt } from "./memory-registry";
 import type { RegistryOptions, Schema, SchemaReference, SchemaVersion } from "./api";
 import type { SchemaRegistryError } from "./registry-error";
 import { RegistryHttp } from "./registry-http";
@@ -21,11 +22,11 @@ export function createRegistryClient(options: RegistryOptions): RegistryClient {
  */
 export class RegistryClient {
   readonly latestTtlMs: number;
-  private readonly http: RegistryHttp;
+  private readonly http: Pick<RegistryHttp, "request" | "close">;
   private readonly answers: LookupCache;
 
   constructor(options: RegistryOptions) {
-    this.http = new RegistryHttp(options);
+    this.http = memoryRegistryAt(options.url) ?? new RegistryHttp(options);
     this.answers = new LookupCache(options.cacheBytesMax ?? 64 * 1024 * 1024);
     this.latestTtlMs = options.latestTtlMs ?? 60_000;
   }

@@ -3,6 +3,8 @@ import type { Serde } from "@moldau/client";
 import { type Codec, type Form, type MessageIndexes, schemaHeaderName } from "@moldau/schema-codecs";
 import type { Schema } from "./api";
 import { compile } from "./compiled";
+import { InputWriters } from "./input-writers";
+import { KnownSchemas } from "./known-schemas";
 import { type PrepareContext, preparedSerde } from "./prepared-serde";
 import { readRecord } from "./read-record";
 import type { RegistryClient } from "./registry-client";
@@ -29,6 +31,7 @@ export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions =
   const { form, framing, messageIndexes, ...choice } = fieldsOf(options);
   const { schema, subject, message, exact } = choice;
   let reader: Promise<Codec> | undefined;
+  const shared = { schemas: new KnownSchemas(registry), inputWriters: new InputWriters() };
   const readerOf = async (own: Schema) => {
     try {
       return (await compile(registry, own, subject)).compiled.codec(message);
@@ -45,7 +48,7 @@ export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions =
       }
       return preparedSerde(
         registry,
-        { choice, form, messageIndexes, reader: schema && (await (reader ??= readerOf(schema))) },
+        { choice, form, messageIndexes, ...shared, reader: schema && (await (reader ??= readerOf(schema))) },
         context,
       );
     },

@@ -46,7 +46,7 @@ export interface Writer {
   encodeWithHeader(value: unknown, form?: Form): { payload: Uint8Array; header: Header };
 }
 
-type Chosen = Compiled<Omit<SchemaVersion, "version"> & { version?: number }>;
+export type Chosen = Compiled<Omit<SchemaVersion, "version"> & { version?: number }>;
 
 const digests = new WeakMap<SchemaChoice, string>();
 
@@ -75,7 +75,7 @@ export function writerFor(registry: RegistryClient, choice: SchemaChoice, contex
   );
 }
 
-function versionOf({ id, version, schema }: SchemaChoice): SchemaChoice["version"] {
+export function versionOf({ id, version, schema }: SchemaChoice): SchemaChoice["version"] {
   return id === undefined ? (version ?? (schema ? undefined : "latest")) : undefined;
 }
 
@@ -102,7 +102,11 @@ async function choose(registry: RegistryClient, choice: SchemaChoice, context: S
   return isRewritten ? compile(registry, registered, subject) : { ...own, schema: registered };
 }
 
-function writerOf({ schema, compiled }: Chosen, { message, exact }: SchemaChoice, { isKey }: SerdeContext): Writer {
+export function writerOf(
+  { schema, compiled }: Omit<Chosen, "sizeBytes">,
+  { message, exact }: SchemaChoice,
+  { isKey }: SerdeContext,
+): Writer {
   const { id, guid, subject, version, schemaType = "AVRO" } = schema;
   refuseEncryption(schema);
   const codec = compiled.codec(message);

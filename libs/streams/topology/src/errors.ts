@@ -27,6 +27,16 @@ export class UsageError extends Error {
   override readonly name = "UsageError";
 }
 
+/** A store has met bytes whose schema its serde has not loaded. The task must be rolled back, and can continue after `load`. */
+export class SchemaNotLoaded extends UsageError {
+  constructor(
+    topic: string,
+    readonly load: () => PromiseLike<unknown> | undefined,
+  ) {
+    super(`a schema of ${topic} is still being loaded`);
+  }
+}
+
 export function messageOf(error: unknown): string {
   const message = (error as { message?: unknown } | null | undefined)?.message;
   return typeof message === "string" ? message : String(error);

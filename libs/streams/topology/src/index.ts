@@ -1,10 +1,11 @@
 export { toBytes } from "./bytes/text";
 export { deadLetterRecord } from "./dead-letter";
+export { unknownOptions } from "./unknown-options";
 export type * from "./dsl/api";
 export type * from "./dsl/options";
 export { StreamsBuilder } from "./dsl/streams-builder";
 export { Topology } from "./dsl/topology";
-export { isPromise, StreamsError, TopologyError } from "./errors";
+export { isPromise, SchemaNotLoaded, StreamsError, TopologyError } from "./errors";
 export type { SourceRecord, TimestampExtractor } from "./graph/graph";
 export type { Cancellable, PunctuationType } from "./graph/step";
 export type { AsyncCall, AsyncOptions, CallSignal } from "./operators/async";

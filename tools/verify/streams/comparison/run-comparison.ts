@@ -8,6 +8,7 @@ import { Coverage } from "./coverage";
 import { JavaDriver } from "./java-driver";
 import { runScenario } from "./own-driver";
 import { shrink } from "./shrink";
+import { withCompactableVersions } from "./versioned-changelogs";
 
 /** The later seeds have rare cases: cached final results, and an expired window that is still cached. */
 const GOLDEN_SEEDS = [...Array.from({ length: 150 }, (_, index) => index + 1), 411, 471, 989, 1105];
@@ -15,9 +16,9 @@ const GOLDEN_SEEDS = [...Array.from({ length: 150 }, (_, index) => index + 1), 4
 /** Java's stores in memory are fast, but they do not always behave like RocksDB, which is its default and therefore decides. */
 export async function judge(java: JavaDriver, scenario: Scenario) {
   const actual = runScenario(scenario);
-  let expected = await java.run(scenario);
+  let expected = withCompactableVersions(await java.run(scenario), scenario);
   const needsRocksDb = scenario.storage === "memory" && compare(expected, actual) !== undefined;
-  if (needsRocksDb) expected = await java.run({ ...scenario, storage: "disk" });
+  if (needsRocksDb) expected = withCompactableVersions(await java.run({ ...scenario, storage: "disk" }), scenario);
   return { expected, needsRocksDb, difference: compare(expected, actual) };
 }
 

@@ -14,8 +14,8 @@ export interface PartitionReadersOptions
 
 /** Readers that share their connections, fetch requests and buffer. They belong to no group. */
 export interface PartitionReaders {
-  /** Starts to fetch a partition. A partition has one reader at a time. */
-  open(from: TopicPartitionName & { offset: number }): PartitionReader;
+  /** Starts to fetch a partition, which has one reader at a time. With `topicId`, another topic of that name is not read. */
+  open(from: TopicPartitionName & { offset: number; topicId?: string | undefined }): PartitionReader;
   close(): Promise<void>;
   /** For `await using`: closes. */
   [Symbol.asyncDispose](): Promise<void>;

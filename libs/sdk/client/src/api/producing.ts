@@ -24,7 +24,8 @@ export interface ProducerOptions extends ClientOptions {
 /** Receives the outcome of records from `enqueue`. One listener can serve any number of records. It must not throw. */
 export interface DeliveryListener {
   onAcknowledged(at: RecordPlace, topic: string): void;
-  onFailed(error: Error, topic: string): void;
+  /** `bytes` is an upper bound of the record's size in an uncompressed batch. */
+  onFailed(error: Error, topic: string, bytes?: number): void;
 }
 
 /** What `createProducer` and `createTransactionalProducer` offer in addition, for programs that send at a high rate. */
@@ -34,6 +35,11 @@ export interface ProducerQueue {
    * @throws KafkaClientError if the record is invalid, or the producer accepts no records
    */
   enqueue(record: RecordToSend, listener: DeliveryListener): void;
+  /**
+   * Calls `objection` before requests are sent or retried. If it returns an error, the waiting records fail with it. A writer that
+   * holds a lease uses this to send nothing after the lease has expired.
+   */
+  guard(objection: () => Error | undefined): void;
   /** The approximate memory of the records that have neither been acknowledged nor failed. */
   readonly pendingBytes: number;
   /** The number of partitions of a topic. Like `send`, it creates the topic if the cluster creates topics automatically. */

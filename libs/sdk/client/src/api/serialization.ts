@@ -16,6 +16,11 @@ export interface SerdeContext {
 export interface Serde<T> {
   serialize(value: T, context: SerdeContext): Uint8Array | string | null | Promise<Uint8Array | string | null>;
   deserialize(bytes: Uint8Array | null, context: SerdeContext): T | Promise<T>;
+  /**
+   * Set this to false if `serialize` never reuses a buffer, and the results of `deserialize` share no memory with its argument.
+   * Streams then omits its copies. Default: true.
+   */
+  readonly sharesBytes?: boolean | undefined;
 }
 
 /** The serializers for keys and values. A key or value without one stays bytes. */

@@ -39,8 +39,10 @@ class SharedFetcher implements PartitionReaders {
       throw new KafkaClientError(`${name} already has a reader; close it first`, KafkaError.INVALID_REQUEST);
     }
     // The topic may have been recreated since it was last read.
-    if (!this.isReading(from.topic)) this.cluster.forgetTopic(from.topic);
+    const isOther = from.topicId !== undefined && from.topicId !== this.cluster.topic(from.topic)?.topicId;
+    if (isOther || !this.isReading(from.topic)) this.cluster.forgetTopic(from.topic);
     const partition = assignedPartition(from.topic, from.partition, from.offset);
+    if (from.topicId !== undefined) partition.topicId = from.topicId;
     this.partitions.set(name, partition);
     this.fetchSoon();
     return new Reader(partition, this);

@@ -4,8 +4,10 @@ const BYTES_MAX = 1024 * 1024;
 /** Unused memory that a producer keeps, at most. */
 const FREE_BYTES_MAX = 4 * 1024 * 1024;
 
+export const isRecycled = (bytes: number): boolean => bytes >= BYTES_MIN && bytes <= BYTES_MAX;
+
 /**
- * Memory of acknowledged batches, for the next ones. New memory has to be cleared and mapped, and counts towards the next full garbage
+ * Memory of acknowledged batches or values, for the next ones. New memory has to be cleared and mapped, and counts towards the next full garbage
  * collection: with large records that costs more than copying them.
  */
 export class BatchMemory {
@@ -15,7 +17,7 @@ export class BatchMemory {
 
   /** The content is undefined. */
   readonly take = (bytes: number): Uint8Array => {
-    if (bytes < BYTES_MIN || bytes > BYTES_MAX) return new Uint8Array(bytes);
+    if (!isRecycled(bytes)) return new Uint8Array(bytes);
     const size = 1 << (32 - Math.clz32(bytes - 1));
     const used = this.free.get(size)?.pop();
     if (used !== undefined) this.freeBytes -= size;
@@ -25,7 +27,7 @@ export class BatchMemory {
   /** `taken` is from `take`, and nothing reads it any more. */
   giveBack({ buffer, length }: Uint8Array): void {
     const size = buffer.byteLength;
-    if (length < BYTES_MIN || length > BYTES_MAX || this.freeBytes + size > FREE_BYTES_MAX) return;
+    if (!isRecycled(length) || this.freeBytes + size > FREE_BYTES_MAX) return;
     this.freeBytes += size;
     const list = this.free.get(size);
     if (list === undefined) this.free.set(size, [buffer]);

@@ -16,6 +16,7 @@ import { timedOut, within } from "../retry";
 import { SendSpan, withTrace } from "../spans";
 import type { TopicInfo } from "../topic-info";
 import { Accumulator } from "./accumulator";
+import { BatchMemory } from "./batch-memory";
 import { Outstanding } from "./outstanding";
 import { ProducerRecord, type RecordLedger } from "./producer-record";
 import { type ReadRecord, readRecord, severalOf } from "./read-record";
@@ -44,6 +45,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   pendingBytes = 0;
   private readonly accumulator: Accumulator;
   private readonly sender: Sender;
+  private readonly values = new BatchMemory();
   private readonly outstanding = new Outstanding();
   private readonly topics = new Map<string, TopicState>();
   /** Topics that got records since the last refresh. */
@@ -62,7 +64,9 @@ export class BufferedProducer implements Producer, ProducerQueue {
   private acknowledged = 0;
   private failed = 0;
   private readonly ledger: RecordLedger = {
-    acknowledged: ({ bytes, epoch }) => {
+    acknowledged: ({ bytes, epoch, draft: { value } }) => {
+      // Only the values that were copied into `values` are not Buffers.
+      if (value && !(value instanceof Buffer)) this.values.giveBack(value);
       this.acknowledged++;
       this.pendingBytes -= bytes + RECORD_OBJECTS_BYTES;
       this.outstanding.end(epoch);
@@ -120,7 +124,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   private sendOne(record: RecordToSend): Promise<RecordPlace> {
     if (this.closed !== undefined) return Promise.reject(closedError());
     return new Promise((resolve, reject) => {
-      const read = readRecord(record);
+      const read = readRecord(record, this.values);
       const span = SendSpan.open(read.topic, read.draft.headers);
       if (span?.traceparent !== undefined) read.draft.headers = withTrace(read.draft.headers, span.traceparent);
       const listener: DeliveryListener = {
@@ -141,7 +145,11 @@ export class BufferedProducer implements Producer, ProducerQueue {
 
   enqueue(record: RecordToSend, listener: DeliveryListener): void {
     if (this.closed !== undefined) throw closedError();
-    this.accept(readRecord(record), listener, undefined);
+    this.accept(readRecord(record, this.values), listener, undefined);
+  }
+
+  guard(objection: () => Error | undefined): void {
+    this.sender.objection = objection;
   }
 
   async partitionCount(topic: string): Promise<number> {

@@ -44,7 +44,7 @@ export class ProducerRecord implements PendingRecord {
   reject(error: Error): void {
     if (!this.isOpen) return;
     this.isOpen = false;
-    this.listener.onFailed(error, this.topic);
+    this.listener.onFailed(error, this.topic, this.bytes);
     this.ledger.failed(this, error);
   }
 }

@@ -3,6 +3,7 @@ import type { RecordDraft } from "@moldau/record-batch";
 import type { RecordToSend } from "../api";
 import { KafkaClientError } from "../client-error";
 import { warnOnce } from "../warn-once";
+import { type BatchMemory, isRecycled } from "./batch-memory";
 
 /** A record as it is sent, read from what the program handed over. */
 export interface ReadRecord {
@@ -17,9 +18,10 @@ type Headers = NonNullable<RecordDraft["headers"]>;
 /**
  * Reads a record that may come from plain JavaScript. Where only one thing can be meant, that is sent: text in headers, headers as an object,
  * `timestamp` and the `key` of a header as other clients call them, digits for a number. Anything else is refused here, before it can spoil
- * the batch of others. @throws KafkaClientError
+ * the batch of others. All bytes are copied, so the caller may reuse its buffers. A large value is copied into `memory`.
+ * @throws KafkaClientError
  */
-export function readRecord(record: RecordToSend): ReadRecord {
+export function readRecord(record: RecordToSend, memory?: BatchMemory): ReadRecord {
   const given = record as unknown;
   if (typeof given !== "object" || given === null)
     throw wrong("a record must be an object with topic and value", given);
@@ -30,7 +32,7 @@ export function readRecord(record: RecordToSend): ReadRecord {
     partition: partition === undefined ? undefined : readPartition(partition),
     draft: {
       key: key === undefined || key === null ? null : bytesOf(key, "key"),
-      value: value === null ? null : bytesOf(value, "value"),
+      value: value === null ? null : bytesOf(value, "value", memory),
       headers: headers === undefined ? undefined : readHeaders(headers),
       timestamp: timestampMs === undefined ? readOtherTimestamp(record) : readTimestamp(timestampMs),
     },
@@ -101,11 +103,22 @@ function bytesOfText(text: string): Buffer {
   return bytes;
 }
 
-function bytesOf(given: unknown, what: string): Uint8Array {
-  if (typeof given === "string") return bytesOfText(given);
+/** The bytes of any kind of buffer, without a copy. */
+export function viewOf(given: unknown): Uint8Array | undefined {
   if (given instanceof Uint8Array) return given;
   if (ArrayBuffer.isView(given)) return new Uint8Array(given.buffer, given.byteOffset, given.byteLength);
   if (given instanceof ArrayBuffer || given instanceof SharedArrayBuffer) return new Uint8Array(given);
+  return undefined;
+}
+
+function bytesOf(given: unknown, what: string, memory?: BatchMemory): Uint8Array {
+  if (typeof given === "string") return bytesOfText(given);
+  const view = viewOf(given);
+  if (view !== undefined) {
+    const copy = memory && isRecycled(view.length) ? memory.take(view.length) : Buffer.allocUnsafe(view.length);
+    copy.set(view);
+    return copy;
+  }
   const remedy =
     given === undefined
       ? what === "value"

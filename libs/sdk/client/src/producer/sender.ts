@@ -91,6 +91,8 @@ const doubtful: readonly number[] = [
 ];
 
 export class Sender {
+  /** See `ProducerQueue.guard`. */
+  objection: (() => Error | undefined) | undefined;
   private readonly requestsByNode = new Map<number, number>();
   private readonly memory = new BatchMemory();
   private identity: ProducerIdentity | undefined;
@@ -130,7 +132,8 @@ export class Sender {
     clearTimeout(this.timer);
     const nowMs = performance.now();
     const { transaction } = this.options;
-    if (transaction?.over !== undefined) this.failWaiting(transaction.over);
+    const objection = transaction?.over ?? this.objection?.();
+    if (objection !== undefined) this.failWaiting(objection);
     this.expire(nowMs);
     const { queues: ready, nextMs } = this.accumulator.ready(nowMs);
     if (nextMs < Infinity) this.timer = setTimeout(() => this.wake(), timerMs(Math.max(1, nextMs - nowMs)));

@@ -80,6 +80,10 @@ export class TransactionalBufferedProducer implements TransactionalProducer, Pro
     this.records.enqueue(record, listener);
   }
 
+  guard(objection: () => Error | undefined): void {
+    this.records.guard(objection);
+  }
+
   get pendingBytes(): number {
     return this.records.pendingBytes;
   }

@@ -6,7 +6,14 @@ import type { ChangelogOffsets } from "../offsets";
 
 export function storePlan(name: string, overrides: Partial<StorePlan> = {}): StorePlan {
   const changelog = { name: `${name}-changelog`, configs: {} };
-  const unused = { restore: () => undefined, view: () => undefined, encodeKey: () => null, decodeKey: () => null };
+  const unused = {
+    dump: () => [],
+    load: () => undefined,
+    restore: () => undefined,
+    view: () => undefined,
+    encodeKey: () => null,
+    decodeKey: () => null,
+  };
   return { name, kind: "keyValue", layout: "key-value", changelog, ...unused, ...overrides };
 }
 

@@ -31,7 +31,11 @@ function whenReady<A, B, R>(a: A | Promise<A>, b: B | Promise<B>, next: (a: A, b
 
 function serialize<T>(serde: Serde<T> | undefined, value: T | null, context: SerdeContext) {
   if (value === null) return null;
-  if (serde) return serde.serialize(value, context);
+  if (serde) {
+    // The serde may reuse its buffer.
+    const data = serde.serialize(value, context);
+    return ArrayBuffer.isView(data) ? Uint8Array.prototype.slice.call(data) : data;
+  }
   if (typeof value === "string" || ArrayBuffer.isView(value)) return value as Uint8Array | string;
   throw new TypeError(`The test topic ${context.topic} needs a serde for its ${context.isKey ? "keys" : "values"}.`);
 }

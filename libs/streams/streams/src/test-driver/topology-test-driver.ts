@@ -13,6 +13,7 @@ import {
   toBytes,
   type Topology,
   type TopologyPlan,
+  unknownOptions,
   type VersionedStore,
   type WindowStore,
 } from "@moldau/topology";
@@ -31,6 +32,14 @@ export interface TestDriverOptions {
   /** Receives the records that are skipped. */
   readonly deadLetterTopic?: string;
 }
+
+const OPTION_NAMES: Record<keyof TestDriverOptions, 1> = {
+  applicationId: 1,
+  wallClockMs: 1,
+  cacheBytesMax: 1,
+  onFailure: 1,
+  deadLetterTopic: 1,
+};
 
 /** Hands a plan with prepared serdes from `create` to the constructor. */
 const preparedPlans = new WeakMap<TestDriverOptions, TopologyPlan>();
@@ -79,6 +88,12 @@ export class TopologyTestDriver {
       void Promise.allSettled(preparations);
       if (preparations.length > 0)
         throw new Error("The topology has serdes to prepare. Use await TopologyTestDriver.create(…).");
+    }
+    for (const message of [
+      ...unknownOptions("TopologyTestDriver", options, OPTION_NAMES),
+      ...this.plan.unknownOptions,
+    ]) {
+      process.emitWarning(message, { type: "StreamsWarning", code: "UNKNOWN_OPTION" });
     }
     this.nowMs = options.wallClockMs ?? Date.now();
     const subtopology = this.plan.subtopologies[0]!;
@@ -195,13 +210,20 @@ export class TopologyTestDriver {
 
   private capture({ topic, key, value, timestampMs, headers }: OutputRecord): void {
     const bytesOf = (data: Uint8Array | string | null) => (data === null ? null : new Uint8Array(toBytes(data)));
-    const record = { key: bytesOf(key), value: bytesOf(value), timestampMs, headers: [...headers] };
+    const record = {
+      key: bytesOf(key),
+      value: bytesOf(value),
+      timestampMs,
+      headers: headers.map(({ name, value }) => ({ name, value: value && Uint8Array.prototype.slice.call(value) })),
+    };
     if (!this.outputs.get(topic)?.push(record)) this.outputs.set(topic, [record]);
     if (this.reads(topic)) this.looped.push([topic, record]);
   }
 
-  private pipe(topic: string, record: RawRecord | Promise<RawRecord>): void {
+  private pipe(topic: string, given: RawRecord | Promise<RawRecord>): void {
     if (!this.reads(topic)) throw new Error("The test driver is closed.");
+    const loaded = (raw: RawRecord) => this.withSchemasLoaded(topic, raw);
+    const record = isPromise(given) ? given.then(loaded) : loaded(given);
     const input = { topic, record: isPromise(record) ? undefined : record };
     this.waiting.push(input);
     if (isPromise(record)) {
@@ -217,6 +239,12 @@ export class TopologyTestDriver {
       );
     }
     this.run();
+  }
+
+  private withSchemasLoaded(topic: string, record: RawRecord): RawRecord | Promise<RawRecord> {
+    const store = this.plan.globalStores.find((each) => each.topic === topic);
+    const loading = store?.load([{ topic, partition: 0, offset: 0, ...record }]);
+    return loading ? Promise.resolve(loading).then(() => this.withSchemasLoaded(topic, record)) : record;
   }
 
   private deliver(topic: string, record: RawRecord): void {

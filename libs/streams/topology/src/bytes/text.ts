@@ -44,6 +44,11 @@ export function toBytes(data: Uint8Array | string): Uint8Array {
   return typeof data === "string" ? encodeUtf8(data) : data;
 }
 
+/** A copy of a Buffer is a Buffer, although Buffer's own `slice` returns a view. */
+export function copyOf(bytes: Uint8Array): Uint8Array {
+  return Uint8Array.prototype.slice.call(bytes);
+}
+
 export function toStoreKey(data: Uint8Array | string): StoreKey {
   if (typeof data === "string") return isAscii(data) ? data : toStoreKey(encoder.encode(data));
   if (data.length <= ARGUMENTS_MAX) return String.fromCharCode.apply(null, data as unknown as number[]);

@@ -172,6 +172,7 @@ export function aggregateTable(grouping: Grouping, aggregation: TableAggregation
       value: changeSerde(value),
     }),
   );
+  graph.subtractingTopics.add(input.topics[0]!.name);
   const serdes = requireSerdes(storeName, options, { key, value: aggregation.value });
   const store = tableStore(options, serdes);
   const oldValues = { areSent: false };

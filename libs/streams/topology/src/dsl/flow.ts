@@ -73,6 +73,13 @@ export function addSource(
   const names = typeof topics === "string" ? [topics] : topics;
   if (!Array.isArray(names) || names.length === 0)
     throw new TopologyError(`Step ${name} needs a topic name or a list of them.`);
+  const { offsetReset } = options;
+  if (offsetReset !== undefined) {
+    if (!["earliest", "latest", "none"].includes(offsetReset)) {
+      throw new TopologyError(`The offsetReset of step ${name} is "earliest", "latest" or "none", not ${offsetReset}.`);
+    }
+    for (const topic of names) graph.offsetResets.set(topic, offsetReset);
+  }
   return addReader(graph, name, requireSerdes(name, options, BYTES), {
     topics: names.map((topic) => ({ name: topic, isInternal: false })),
     timestamp: options.timestamp,

@@ -2,6 +2,7 @@
 import { TopologyError } from "../errors";
 import type { Aggregator } from "../operators/aggregate";
 import { Serdes } from "../serdes/serdes";
+import { unknownOptionsOf } from "../unknown-options";
 import {
   aggregateStreams,
   aggregateTable,
@@ -10,6 +11,7 @@ import {
   type TableAggregation,
   type Windowing,
 } from "./aggregations";
+import { checkOptions } from "./option-names";
 import type { EmitOptions } from "./options";
 import type { AnyMaterialized, TableFlow } from "./table-flow";
 
@@ -74,6 +76,8 @@ export class GroupedStream {
   }
 
   windowedBy(windows: Windowing["windows"], options?: EmitOptions) {
+    checkOptions(this.grouping.flow.graph, "windowedBy", "emit", options);
+    this.grouping.flow.graph.report(unknownOptionsOf(windows));
     return new GroupedStream(this.grouping, this.tableOf, windowingOf(windows, options));
   }
 
@@ -86,6 +90,7 @@ export class GroupedStream {
     parts: Omit<StreamAggregation, "inputs" | "windowing">,
     store: AnyMaterialized,
   ) {
+    checkOptions(this.grouping.flow.graph, "an aggregation", "materialized", store);
     const inputs = [{ grouping: this.grouping, aggregator }];
     return this.tableOf(aggregateStreams({ inputs, windowing: this.windowing, ...parts }, store));
   }
@@ -103,12 +108,14 @@ class CogroupedStream {
   }
 
   windowedBy(windows: Windowing["windows"]) {
+    this.inputs[0]!.grouping.flow.graph.report(unknownOptionsOf(windows));
     return new CogroupedStream(this.inputs, this.tableOf, windowingOf(windows));
   }
 
   aggregate(initializer: () => unknown, ...rest: MergerAndStore) {
     const { inputs, windowing } = this;
     const { merger, store } = mergerAndStore(windowing, rest);
+    checkOptions(inputs[0]!.grouping.flow.graph, "an aggregation", "materialized", store);
     const kind = "COGROUPKSTREAM-AGGREGATE";
     return this.tableOf(aggregateStreams({ kind, inputs, initializer, merger, windowing, value: undefined }, store));
   }
@@ -135,6 +142,7 @@ export class GroupedTable {
   }
 
   private build(aggregation: TableAggregation, store: AnyMaterialized) {
+    checkOptions(this.grouping.flow.graph, "an aggregation", "materialized", store);
     return this.tableOf(aggregateTable(this.grouping, aggregation, store));
   }
 }

@@ -30,6 +30,8 @@ export interface Consumed<K, V> extends Named {
   readonly value?: Serde<V>;
   /** The record's timestamp by default. */
   readonly timestamp?: TimestampExtractor<NoInfer<K>, NoInfer<V>>;
+  /** The application's `offsetReset` by default. */
+  readonly offsetReset?: "earliest" | "latest" | "none";
 }
 
 /** How a topic is written. */

@@ -11,6 +11,7 @@ import { Grouping } from "./aggregations";
 import type { KStream } from "./api";
 import { addSink, addStep, type Flow, repartition, requireSerdes } from "./flow";
 import { GroupedStream } from "./grouped";
+import { checkOptions } from "./option-names";
 import type { Grouped, Named, ProcessOptions, Produced, Repartitioned, StreamJoined, ToTableOptions } from "./options";
 import { joinGlobalTable, joinStreams, joinTable } from "./stream-joins";
 import { GlobalTable, Table } from "./table";
@@ -115,6 +116,7 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
   }
 
   merge({ flow: other }: Stream, options: Named = {}) {
+    checkOptions(this.flow.graph, "merge", "named", options);
     const { graph, node, key, value, topics, needsRepartition } = this.flow;
     const name = graph.name("KSTREAM-MERGE", options.name);
     return new Stream({
@@ -146,10 +148,12 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
   }
 
   repartition(options: Repartitioned<unknown, unknown>) {
+    checkOptions(this.flow.graph, "repartition", "repartitioned", options);
     return new Stream(repartition(this.flow, checkedName(options?.name, "The step repartition"), options));
   }
 
   to(destination: string | TopicNameExtractor<unknown, unknown>, options: Produced<unknown, unknown> = {}): void {
+    checkOptions(this.flow.graph, "to", "produced", options);
     const { graph, node } = this.flow;
     const name = graph.name("KSTREAM-SINK", options.name);
     const topic = typeof destination === "function" ? destination : { name: destination, isInternal: false };
@@ -162,6 +166,7 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
   }
 
   toTable(options: ToTableOptions<unknown, unknown> = {}) {
+    checkOptions(this.flow.graph, "toTable", "toTable", options);
     const { flow } = this;
     const name = flow.graph.name("KSTREAM-TOTABLE", options.stepName);
     if (options.name === undefined) flow.graph.name("KSTREAM-TOTABLE-STATE-STORE");
@@ -172,12 +177,14 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
     return tableOf(sourceTable(input, name, options, `The table ${name}`));
   }
 
-  groupByKey({ name, key = this.flow.key, value = this.flow.value }: Grouped<unknown, unknown> = {}) {
+  groupByKey(options: Grouped<unknown, unknown> = {}) {
+    checkOptions(this.flow.graph, "a grouping", "grouped", options);
+    const { name, key = this.flow.key, value = this.flow.value } = options;
     return new GroupedStream(new Grouping({ ...this.flow, key, value }, name), tableOf);
   }
 
   groupBy(selector: KeyValueFunction, options?: Grouped<unknown, unknown>) {
-    return this.selectKey(selector, options).groupByKey(options);
+    return this.selectKey(selector, { name: options?.name }).groupByKey(options);
   }
 
   join(other: unknown, ...rest: unknown[]) {
@@ -193,17 +200,20 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
   }
 
   process(supplier: AnySupplier, options: ProcessOptions<unknown, unknown> = {}) {
+    checkOptions(this.flow.graph, "process", "process", options);
     const node = this.processor("KSTREAM-PROCESSOR", supplier, options, false);
     return new Stream({ ...this.flow, node, key: options.key, value: options.value, needsRepartition: true });
   }
 
   processValues(supplier: AnySupplier, options: ProcessOptions<unknown, unknown> = {}) {
+    checkOptions(this.flow.graph, "processValues", "process", options);
     const node = this.processor("KSTREAM-PROCESSVALUES", supplier, options, true);
     return new Stream({ ...this.flow, node, value: options.value });
   }
 
   private step(kind: string, operator: Operator, effect: Partial<Flow>, options: Named = {}, isAsync = false): Stream {
     const name = this.flow.graph.name(`KSTREAM-${kind}`, options.name);
+    checkOptions(this.flow.graph, `step ${name}`, isAsync ? "async" : "named", options);
     return new Stream({ ...this.flow, ...effect, node: addStep(this.flow, name, operator, { isAsync }) });
   }
 
@@ -224,6 +234,8 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
 
   private joinAs(type: JoinType, other: unknown, [first, second, third]: unknown[]): Flow {
     const isLeft = type === "left";
+    const kind = other instanceof Stream ? "streamJoined" : other instanceof Table ? "joined" : "named";
+    checkOptions(this.flow.graph, "a join", kind, kind === "named" ? third : second);
     if (other instanceof Stream) {
       return joinStreams(
         this.flow,

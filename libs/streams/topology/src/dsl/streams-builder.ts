@@ -3,6 +3,7 @@ import { checkedName, keyValueStore } from "../stores/definitions";
 import type { StoreBuilder } from "../stores/stores";
 import type { GlobalKTable, KStream, KTable, Present } from "./api";
 import { addSource, BYTES, requireSerdes } from "./flow";
+import { checkOptions } from "./option-names";
 import type { Bytes, Consumed, TableOptions } from "./options";
 import { Stream, tableOf } from "./stream";
 import { GlobalTable } from "./table";
@@ -15,6 +16,7 @@ export class StreamsBuilder {
 
   /** The records of one or more topics. A topology can read a topic only once. */
   stream<K = Bytes, V = Bytes>(topics: string | readonly string[], options: Consumed<K, V> = {}): KStream<K, V> {
+    checkOptions(graphOf(this.topology), "stream", "consumed", options);
     const graph = graphOf(this.topology);
     const name = graph.name("KSTREAM-SOURCE", options.name);
     return new Stream(addSource(graph, name, topics, options as Consumed<unknown, unknown>)) as unknown as KStream<
@@ -25,6 +27,7 @@ export class StreamsBuilder {
 
   /** The latest value of each key of a topic. A null value deletes its key, and records without a key are dropped. */
   table<K = Bytes, V = Bytes>(topic: string, options: TableOptions<K, V> = {}): KTable<Present<K>, V | null> {
+    checkOptions(graphOf(this.topology), "table", "table", options);
     const graph = graphOf(this.topology);
     const { name, stepName } = options;
     // Java generates a name for the store even if the table has none.
@@ -40,6 +43,7 @@ export class StreamsBuilder {
     topic: string,
     options: Pick<TableOptions<K, V>, "key" | "value" | "storage" | "stepName"> & { readonly name: string },
   ): GlobalKTable<Present<K>, Present<V>> {
+    checkOptions(graphOf(this.topology), "globalTable", "globalTable", options);
     const graph = graphOf(this.topology);
     const name = checkedName(options?.name, `The global table of topic ${topic}`);
     const { storage, stepName } = options;

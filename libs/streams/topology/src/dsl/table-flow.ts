@@ -1,7 +1,7 @@
 // What the DSL knows about a table while the topology is built, and the tables that need no second one.
 import { integerAtLeast, synchronous, TopologyError } from "../errors";
 import type { KeyValueFunction, ValueFunction } from "../operators/stateless";
-import { suppress, suppressedView } from "../operators/suppress";
+import { suppress, suppressedView, VERSION_3 } from "../operators/suppress";
 import { mappedView, tableMapping, tableSource } from "../operators/table";
 import { type OldValues, storeView, type TableStore, type TableView } from "../operators/table-store";
 import type { StoreDefinition } from "../stores/definition";
@@ -135,7 +135,11 @@ export function suppressTable(parent: TableFlow, options: UntilWindowCloses | Un
     );
   }
   const { storage, logging, storeName = `${name}-store`, recordsMax, bytesMax = BUFFER_BYTES_DEFAULT } = options;
-  const store = internalStore({ name: storeName, storage, logging, ...requireSerdes(name, {}, parent) }, "suppression");
+  const store = internalStore(
+    { name: storeName, storage, logging, ...requireSerdes(name, {}, parent) },
+    "suppression",
+    VERSION_3,
+  );
   const limit = (option: string, value = Infinity) => (value === Infinity ? value : integerAtLeast(0, option, value));
   parent.sendOldValues(true);
   const operator = suppress({

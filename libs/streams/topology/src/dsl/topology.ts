@@ -9,6 +9,7 @@ import type { Serde } from "../serdes/serde";
 import type { StoreDefinition } from "../stores/definition";
 import { definitionOf, type StoreBuilder } from "../stores/stores";
 import { addSink, addSource, BYTES, requireSerdes } from "./flow";
+import { checkOptions } from "./option-names";
 import type { Bytes, Consumed, Produced } from "./options";
 
 export type AnySupplier = ProcessorSupplier<unknown, unknown, unknown, unknown>;
@@ -55,6 +56,7 @@ export class Topology {
     topics: string | readonly string[],
     options: Omit<Consumed<K, V>, "name"> = {},
   ): this {
+    checkOptions(graphOf(this), "addSource", "consumed", options);
     addSource(graphOf(this), name, topics, options as Consumed<unknown, unknown>);
     return this;
   }
@@ -77,6 +79,7 @@ export class Topology {
     options: Pick<Produced<K, V>, "partitioner"> & { readonly key?: Serde<K>; readonly value?: Serde<V> },
     ...parents: string[]
   ): this {
+    checkOptions(graphOf(this), "addSink", "produced", options);
     const { partitioner } = options as Produced<unknown, unknown>;
     const topic =
       typeof destination === "string"

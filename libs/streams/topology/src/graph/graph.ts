@@ -1,8 +1,9 @@
 import { TopologyError } from "../errors";
-import type { InputRecord } from "../ports";
+import type { InputRecord, OffsetReset } from "../ports";
 import type { Format, Formats, TopicRef } from "../serdes/codec";
 import type { StoreDefinition } from "../stores/definition";
 import { checkedName } from "../stores/definitions";
+import { unknownOptionsOf } from "../unknown-options";
 import type { Operator } from "./step";
 
 /** An input record with its key and value decoded. */
@@ -62,6 +63,10 @@ export class Graph {
   /** The number of partitions by name, if the application has fixed it. */
   readonly repartitionTopics: Map<string, number | undefined> = new Map();
   readonly copartitioned: (readonly TopicRef[])[] = [];
+  /** The repartition topics of grouped tables. */
+  readonly subtractingTopics: Set<string> = new Set();
+  readonly offsetResets: Map<string, OffsetReset> = new Map();
+  readonly unknownOptions: Set<string> = new Set();
   private readonly readers = new Map<string, string>();
   private generatedNames = 0;
 
@@ -74,6 +79,10 @@ export class Graph {
   /** Java counts the names that it generates but does not use, so later steps have higher numbers. */
   skipNames(count: number): void {
     this.generatedNames += count;
+  }
+
+  report(unknownOptions: readonly string[]): void {
+    for (const message of unknownOptions) this.unknownOptions.add(message);
   }
 
   add(options: NodeOptions): Node {
@@ -112,6 +121,7 @@ export class Graph {
       throw new TopologyError(`Two stores are named ${store.name}. Give each its own name.`);
     }
     this.stores.set(store.name, store);
+    this.report(unknownOptionsOf(store));
   }
 
   addGlobalStore(store: Omit<GlobalStore, "position">): void {

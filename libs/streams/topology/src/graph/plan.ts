@@ -83,8 +83,9 @@ function viewOf(application: Application, store: StoreDefinition, bytes: ByteSto
 }
 
 function storePlan(application: Application, store: StoreDefinition): StorePlan {
-  const { name, kind, layout, storage, changelogConfigs: configs, restore } = store;
+  const { name, kind, layout, storage, changelogConfigs: configs, restore, dump } = store;
   const keys = application.codec(store.formats.key);
+  const values = application.codec(store.formats.value);
   return {
     name,
     kind,
@@ -92,6 +93,16 @@ function storePlan(application: Application, store: StoreDefinition): StorePlan 
     storage,
     changelog: configs && { name: checkedTopic(application.topicName(changelogOf(name))), configs },
     restore,
+    dump,
+    load(records) {
+      if (kind === "internal" || !(keys.serde.load || values.serde.load)) return undefined;
+      for (const { key, value } of records) {
+        // The key of a window or session has a suffix, which its serde does not expect.
+        const loading = values.load(value) ?? (kind === "window" || kind === "session" ? undefined : keys.load(key));
+        if (loading) return loading;
+      }
+      return undefined;
+    },
     view: (bytes) => viewOf(application, store, bytes),
     encodeKey: (key) => keys.bytes(key),
     decodeKey: (bytes) => keys.decode(bytes),
@@ -131,8 +142,11 @@ export function planOf(graph: Graph, applicationId: string, singleTask: boolean)
       name: application.topicName({ name, isInternal: true }),
       configs: REPARTITION_CONFIGS,
       partitions,
+      subtracts: graph.subtractingTopics.has(name),
     })),
     copartitionGroups: connectedGroups(groups).filter((topics) => topics.length > 1),
+    offsetResets: graph.offsetResets,
+    unknownOptions: [...graph.unknownOptions],
     prepareSerdes: () => application.prepareSerdes(),
   };
 }

@@ -48,8 +48,10 @@ export interface Pending {
 /** Keeps records in order while some of them wait for a promise. */
 export interface OrderedQueue {
   readonly isIdle: boolean;
-  /** Keeps a place. The returned function supplies what runs there. */
-  reserve(): (action: () => void) => void;
+  /** Keeps a place. The returned function supplies what runs there, and the result that it holds in memory until then. */
+  reserve(): (action: () => void, result?: unknown) => void;
+  /** Whether so many bytes of results wait that no more should be requested. */
+  readonly hasEnoughResults: boolean;
   /** Runs the actions that nothing unfinished precedes. */
   poll(): void;
 }

@@ -48,7 +48,7 @@ class Call implements AsyncCall {
     readonly timestampMs: number,
     readonly headers: readonly Header[],
     readonly identity: unknown,
-    readonly complete: (action: () => void) => void,
+    readonly complete: ReturnType<OrderedQueue["reserve"]>,
   ) {}
 
   /** Created on demand, because a controller costs more than the rest of a call. */
@@ -134,12 +134,14 @@ class Calls implements Pending {
 
   private startCalls(): void {
     while (this.running.size < this.limits.concurrency && this.startable.length > 0) {
+      // One call must run in any case, because the results may be waiting for it.
+      if (this.running.size > 0 && this.queue.hasEnoughResults) return;
       const call = this.startable.shift()!;
       this.waiting--;
       call.deadlineMs = this.step.task.nowMs + this.limits.timeoutMs;
       this.running.add(call);
       new Promise((resolve) => resolve(this.definition.call(call.key, call.value, call))).then(
-        (result) => this.finish(call, () => this.emit(call, result)),
+        (result) => this.finish(call, () => this.emit(call, result), result),
         (error: unknown) => this.fail(call, error),
       );
     }
@@ -149,12 +151,12 @@ class Calls implements Pending {
     this.finish(call, () => this.step.task.fail("processing", this.step.label, error));
   }
 
-  private finish(call: Call, action: () => void): void {
+  private finish(call: Call, action: () => void, result?: unknown): void {
     if (!this.running.delete(call)) return;
     this.finishedSinceMs = Math.min(this.finishedSinceMs, call.deadlineMs - this.limits.timeoutMs);
     if (call.successor) this.startable.push(call.successor);
     else this.lastByKey.delete(call.identity);
-    call.complete(action);
+    call.complete(action, result);
     this.step.task.wake();
   }
 

@@ -35,7 +35,8 @@ export function sessionAggregate(
         // The result is computed and checked first, so that a record that fails leaves the sessions as they were.
         value = synchronous(aggregator(key, input, value));
         if (window.startMs < window.endMs && sessions.length > 0) {
-          if (!store.values.isExact(value)) store.values.bytes(value);
+          const data = store.values.isExact(value) ? null : store.values.data(value);
+          store.admit?.(store.windowId(storeKey, window), data, recordMs, []);
           for (const [id, stored] of sessions) {
             const old = store.windowOf(id);
             const oldValue = writer.needsOldValue ? store.decode(stored).value : null;

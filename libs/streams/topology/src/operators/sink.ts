@@ -4,7 +4,7 @@ import { abandon, isPromise, synchronous } from "../errors";
 import type { Operator, OrderedQueue, Step } from "../graph/step";
 import type { Header } from "../ports";
 import type { Formats } from "../serdes/codec";
-import { type BuiltInSerde, defined, type SerdeContext } from "../serdes/serde";
+import { type BuiltInSerde, defined, kept, type SerdeContext } from "../serdes/serde";
 
 /** Chooses the topic of each record. The topic must exist. */
 export type TopicNameExtractor<K, V> = (
@@ -29,7 +29,9 @@ export interface SinkOptions {
 type Data = Uint8Array | string | null;
 
 function serialize(serde: BuiltInSerde<unknown>, value: unknown, context: SerdeContext): Data | Promise<Data> {
-  return value === null ? null : serde.serialize(defined(value, context), context);
+  if (value === null) return null;
+  const data = serde.serialize(defined(value, context), context);
+  return isPromise(data) ? data.then((later) => kept(serde, later)) : data;
 }
 
 function checkedData(data: Data): Data {
@@ -60,12 +62,13 @@ class Sink {
     const partitions = partitioner && this.partitionsOf(key, value, topic);
     // A serializer may change the headers, which other branches share.
     const headers = shared.length === 0 ? [] : shared.slice();
-    const keyData = serialize(this.keys, key, { topic, isKey: true, headers });
+    // Both serializers may use the same buffer.
+    const keyData = kept(this.keys, serialize(this.keys, key, { topic, isKey: true, headers }));
     const isKeyPending = isPromise(keyData);
     if (isKeyPending) abandon(keyData);
     const valueData = serialize(this.values, value, { topic, isKey: false, headers });
     if (isKeyPending || isPromise(valueData) || (this.queue && !this.queue.isIdle)) {
-      this.sendLater(topic, partitions, Promise.all([keyData, valueData]), timestampMs, headers);
+      this.sendLater(topic, partitions, Promise.all([keyData, kept(this.values, valueData)]), timestampMs, headers);
     } else {
       this.send(topic, partitions, keyData as Data, valueData as Data, timestampMs, headers);
     }

@@ -23,7 +23,7 @@ export interface Suppression {
   readonly emitsWhenFull: boolean;
 }
 
-const VERSION_3: readonly Header[] = [{ name: "v", value: Uint8Array.of(3) }];
+export const VERSION_3: readonly Header[] = [{ name: "v", value: Uint8Array.of(3) }];
 
 /** Java's estimate, so that a limit has the same effect. `sharesPrior`: the old value is the prior value, and is counted once. */
 function sizeOf(
@@ -90,7 +90,9 @@ class SuppressionBuffer {
       newValue: store.values.bytes(changed.newValue),
       bufferMs: earlier?.bufferMs ?? (this.options.isFinal ? (key as Windowed<unknown>).window.endMs : timestampMs),
     };
-    store.layout.write(id, stamp(timestampMs, encodeBuffered(buffered)));
+    const data = encodeBuffered(buffered);
+    store.admit?.(id, data, this.step.task.nowMs, VERSION_3);
+    store.layout.write(id, stamp(timestampMs, data));
     this.account(id, buffered.bufferMs, sizeOf(id, buffered, !earlier));
     this.unlogged.add(id);
   }

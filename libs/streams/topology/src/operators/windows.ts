@@ -1,4 +1,5 @@
 import { integerAtLeast, TopologyError } from "../errors";
+import { createdBy } from "../unknown-options";
 
 /** Windows of a fixed size, aligned to the epoch. They include their start and exclude their end. */
 export interface TimeWindows {
@@ -43,7 +44,8 @@ export const TimeWindows = {
     const sizeMs = integerAtLeast(1, "sizeMs", options.sizeMs);
     const advanceMs = integerAtLeast(1, "advanceMs", options.advanceMs ?? sizeMs);
     if (advanceMs > sizeMs) throw new TopologyError(`advanceMs (${advanceMs}) must not exceed sizeMs (${sizeMs}).`);
-    return { kind: "time", sizeMs, advanceMs, graceMs: graceOf(options) };
+    const windows = { kind: "time", sizeMs, advanceMs, graceMs: graceOf(options) } as const;
+    return createdBy("TimeWindows.of", options, { sizeMs: 1, advanceMs: 1, graceMs: 1 }, windows);
   },
 } as const;
 
@@ -51,7 +53,8 @@ export const TimeWindows = {
 export const SlidingWindows = {
   of(options: Grace & { readonly timeDifferenceMs: number }): SlidingWindows {
     const timeDifferenceMs = integerAtLeast(1, "timeDifferenceMs", options.timeDifferenceMs);
-    return { kind: "sliding", timeDifferenceMs, graceMs: graceOf(options) };
+    const windows = { kind: "sliding", timeDifferenceMs, graceMs: graceOf(options) } as const;
+    return createdBy("SlidingWindows.of", options, { timeDifferenceMs: 1, graceMs: 1 }, windows);
   },
 } as const;
 
@@ -59,7 +62,8 @@ export const SlidingWindows = {
 export const SessionWindows = {
   of(options: Grace & { readonly inactivityGapMs: number }): SessionWindows {
     const inactivityGapMs = integerAtLeast(0, "inactivityGapMs", options.inactivityGapMs);
-    return { kind: "session", inactivityGapMs, graceMs: graceOf(options) };
+    const windows = { kind: "session", inactivityGapMs, graceMs: graceOf(options) } as const;
+    return createdBy("SessionWindows.of", options, { inactivityGapMs: 1, graceMs: 1 }, windows);
   },
 } as const;
 
@@ -75,6 +79,7 @@ export const JoinWindows = {
     const { timeDifferenceMs, beforeMs = timeDifferenceMs!, afterMs = timeDifferenceMs! } = options;
     integerAtLeast(0, "The sum of beforeMs and afterMs", beforeMs + afterMs);
     integerAtLeast(-afterMs, "beforeMs", beforeMs);
-    return { kind: "join", beforeMs, afterMs, graceMs: graceOf(options) };
+    const windows = { kind: "join", beforeMs, afterMs, graceMs: graceOf(options) } as const;
+    return createdBy("JoinWindows.of", options, { timeDifferenceMs: 1, beforeMs: 1, afterMs: 1, graceMs: 1 }, windows);
   },
 } as const;

@@ -1,8 +1,11 @@
 // A built topology as a runtime sees it. All topic names are complete: internal ones include the application id.
 import type { ByteStore } from "./byte-store";
-import type { InputRecord } from "./records";
+import type { ChangelogEntry, InputRecord } from "./records";
 import type { Task, TaskHost, TaskOptions } from "./task";
 import type { StoreView } from "./views";
+
+/** Where to start without a committed offset, or if that offset no longer exists; "none" fails instead. */
+export type OffsetReset = "earliest" | "latest" | "none";
 
 export interface TopologyPlan {
   readonly applicationId: string;
@@ -11,6 +14,10 @@ export interface TopologyPlan {
   readonly repartitionTopics: readonly RepartitionTopic[];
   /** The topics of each group must have the same number of partitions. */
   readonly copartitionGroups: readonly (readonly string[])[];
+  /** By topic, for the sources that have their own. */
+  readonly offsetResets: ReadonlyMap<string, OffsetReset>;
+  /** A message for each option of a step that has no effect. */
+  readonly unknownOptions: readonly string[];
   /** Makes serdes that depend on a schema registry synchronous. The runtime awaits all results before it processes records. */
   prepareSerdes(): readonly PromiseLike<unknown>[];
 }
@@ -34,6 +41,8 @@ export interface InternalTopic {
 export interface RepartitionTopic extends InternalTopic {
   /** Set if the application has fixed the number. */
   readonly partitions?: number | undefined;
+  /** Whether its records subtract old values from aggregates, so that a duplicate would remove too much. */
+  readonly subtracts?: boolean | undefined;
 }
 
 export interface StorePlan {
@@ -48,6 +57,10 @@ export interface StorePlan {
   readonly changelog?: InternalTopic | undefined;
   /** Applies changelog records in order, for restoration and standby replicas. It also removes what has expired. */
   restore(store: ByteStore, records: readonly InputRecord[]): void;
+  /** The records from which `restore` rebuilds the store. */
+  dump(store: ByteStore): Iterable<ChangelogEntry>;
+  /** Loads the first schema that is missing to read these changelog records. Undefined if there is none. */
+  load(records: readonly InputRecord[]): PromiseLike<unknown> | undefined;
   /** Typed read access, for one query; undefined for an internal store. */
   view(store: ByteStore): StoreView | undefined;
   /** The bytes that choose a key's partition. The key of a window or session store is the key without its window. */

@@ -24,3 +24,5 @@ export interface OutputRecord {
   readonly value: Uint8Array | string | null;
   readonly headers: readonly Header[];
 }
+
+export type ChangelogEntry = Omit<OutputRecord, "topic" | "partition">;

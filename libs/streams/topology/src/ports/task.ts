@@ -6,9 +6,9 @@ import type { StoreView } from "./views";
 export interface TaskHost {
   /** A store of the task's subtopology, or a global store. */
   store(name: string): ByteStore;
-  /** Never waits. The host stops calling `process` while its producer's buffer is full. */
+  /** Never waits, and copies the bytes. The host stops calling `process` while its producer's buffer is full. */
   send(record: OutputRecord): void;
-  /** Why the topic would reject a record of a sink. The record then fails in the stage "serialization". */
+  /** Why the topic would reject a record of a sink or store. The input record then fails. */
   readonly objectionTo?: ((record: OutputRecord, nowMs: number) => string | undefined) | undefined;
   /** For a user's partitioner. */
   partitionCount(topic: string): number;

@@ -22,6 +22,7 @@ const WITH_LATEST = 3;
 /** The values of a table's repartition topic. Source: ChangedSerializer, KIP-904. */
 export function changeSerde(value: AnySerde): Serde<Change> {
   return wrapping<unknown, Change>(value, (inner) => ({
+    sharesBytes: inner.sharesBytes,
     serialize({ newValue, oldValue }, context) {
       const added = bytesNow(inner, newValue, context);
       const removed = bytesNow(inner, oldValue, context);

@@ -48,7 +48,7 @@ export class Codec {
     return bytesNow(this.serde, value, this.context);
   }
 
-  /** As `bytes`, but text stays a string, which saves an array if the caller copies it anyway. */
+  /** As `bytes`, for a caller that copies the result before the next call of any serde. Text stays a string. */
   data(value: unknown): Uint8Array | string | null {
     return serializeNow(this.serde, value, this.context);
   }
@@ -67,6 +67,10 @@ export class Codec {
 
   decode(bytes: Uint8Array | null): unknown {
     return deserializeNow(this.serde, bytes, this.context);
+  }
+
+  load(bytes: Uint8Array | null): PromiseLike<unknown> | undefined {
+    return bytes === null ? undefined : this.serde.load?.(bytes, this.context);
   }
 
   decodeKey(key: StoreKey): unknown {

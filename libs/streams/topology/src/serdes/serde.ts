@@ -1,5 +1,5 @@
-import { toBytes } from "../bytes/text";
-import { abandon, isPromise, UsageError } from "../errors";
+import { copyOf, toBytes } from "../bytes/text";
+import { abandon, isPromise, SchemaNotLoaded, UsageError } from "../errors";
 import type { Header } from "../ports";
 
 /** Where a key or value is written or read. */
@@ -29,6 +29,16 @@ export interface Serde<T> {
   deserialize(bytes: Uint8Array | null, context: SerdeContext): T | Promise<T>;
   /** Called once for each use before processing starts. The result, which should be synchronous, replaces this serde. */
   prepare?(context: PrepareContext): PromiseLike<Serde<T>>;
+  /**
+   * Loads what `deserialize` needs to read these bytes synchronously, such as their schema. It returns undefined if nothing is
+   * missing. A store calls it before it restores a record, and again after a rejection.
+   */
+  load?(bytes: Uint8Array, context: SerdeContext): PromiseLike<unknown> | undefined;
+  /**
+   * Set this to false if `serialize` never reuses a buffer, and the results of `deserialize` share no memory with its argument.
+   * Streams then omits its copies. Default: true.
+   */
+  readonly sharesBytes?: boolean | undefined;
 }
 
 export type AnySerde = Serde<unknown>;
@@ -52,7 +62,7 @@ function now<T>(result: T | Promise<T>, { topic, isKey }: SerdeContext): T {
   abandon(result);
   throw new UsageError(
     `the ${isKey ? "key" : "value"} serde for ${topic} returned a promise, but stores and windowed keys need a synchronous serde. ` +
-      "Give it a prepare method. If it has one, restart the application so that it loads new schemas.",
+      "Give it the methods prepare and load.",
   );
 }
 
@@ -66,13 +76,25 @@ export function serializeNow<T>(serde: Serde<T>, value: T | null, context: Serde
   return value === null ? null : now(serde.serialize(defined(value, context), context), context);
 }
 
-export function bytesNow<T>(serde: Serde<T>, value: T | null, context: SerdeContext): Uint8Array | null {
-  const data = serializeNow(serde, value, context);
-  return data === null ? null : toBytes(data);
+/** A result of `serde.serialize` that stays valid when the serde is called again. */
+export function kept<D>(serde: AnySerde, data: D): D {
+  if (serde.sharesBytes === false || !ArrayBuffer.isView(data)) return data;
+  return new Uint8Array(data.buffer, data.byteOffset, data.byteLength).slice() as D;
 }
 
+export function bytesNow<T>(serde: Serde<T>, value: T | null, context: SerdeContext): Uint8Array | null {
+  const data = serializeNow(serde, value, context);
+  return data === null ? null : toBytes(kept(serde, data));
+}
+
+/** The application may change the result in place, which must not change the stored bytes. */
 export function deserializeNow<T>(serde: Serde<T>, bytes: Uint8Array | null, context: SerdeContext): T | null {
-  return bytes === null ? null : now(serde.deserialize(bytes, context), context);
+  if (bytes === null) return null;
+  const result = serde.deserialize(serde.sharesBytes === false ? bytes : copyOf(bytes), context);
+  const loading = isPromise(result) && serde.load?.(bytes, context);
+  if (!loading) return now(result, context);
+  abandon(Promise.all([result, loading]));
+  throw new SchemaNotLoaded(context.topic, () => serde.load!(bytes, context));
 }
 
 /**

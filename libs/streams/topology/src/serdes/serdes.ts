@@ -35,6 +35,7 @@ function fixedSize<T>(type: {
       if (bytes.length !== size) throw new RangeError(`Serdes.${name} reads ${size} bytes, but got ${bytes.length}`);
       return read(bytes);
     },
+    sharesBytes: false,
     isExact: type.isLossy ? undefined : accepts,
   };
   return serde;
@@ -60,6 +61,7 @@ const string: BuiltInSerde<string> = {
     throw rejected("string", "strings", value);
   },
   deserialize: (bytes) => (bytes === null ? (null as never) : decodeUtf8(bytes)),
+  sharesBytes: false,
 };
 
 const bytes: Serde<Uint8Array> = {

@@ -35,6 +35,8 @@ function suffixed<K>(
       const window = suffix.read(reader);
       return deserializeParts(inner, [keyBytes], context, ([key]) => ({ key: key as K, window }));
     },
+    load: inner.load && ((bytes, context) => inner.load!(bytes.subarray(0, -suffix.length), context)),
+    sharesBytes: inner.sharesBytes,
     partitionKey: (bytes) => bytes.slice(0, -suffix.length),
   }));
 }

@@ -48,6 +48,11 @@ export interface StoreContext {
   readonly scope: RecordScope;
   readonly bytes: ByteStore;
   readonly log: Changelog;
+  /**
+   * Throws, as the failure of the current record, if the changelog would reject this one. A store calls it before it changes, because
+   * `log` may come much later. Undefined if the host checks no records.
+   */
+  readonly admit?: Changelog | undefined;
 }
 
 /** A store within a task. */
@@ -73,4 +78,5 @@ export interface StoreDefinition<S extends OpenStore = OpenStore> {
   readonly formats: { readonly key: Format; readonly value: Format };
   open(context: StoreContext): S;
   restore(bytes: ByteStore, records: readonly InputRecord[]): void;
+  dump: StorePlan["dump"];
 }

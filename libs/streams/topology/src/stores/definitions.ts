@@ -1,12 +1,13 @@
 // The kinds of stores, with the topic configs that Java gives their changelogs.
 import { topicNameProblem } from "@moldau/base";
 import { integerAtLeast, TopologyError } from "../errors";
+import type { Header } from "../ports";
 import { formatsOf, type TopicRef } from "../serdes/codec";
 import type { AnySerde } from "../serdes/serde";
 import type { StoreOptions } from "./api";
 import type { StoreDefinition } from "./definition";
 import { InternalRecords, KeyValueRecords } from "./key-value-store";
-import { PlainLayout, restoreInto } from "./layout";
+import { dumpOf, PlainLayout, restoreInto } from "./layout";
 import { VersionedLayout, VersionedRecords } from "./versioned-store";
 import {
   sessionLayout,
@@ -69,14 +70,27 @@ export function keyValueStore(options: TypedStoreOptions, topic?: TopicRef): Sto
     layout: "keyValue",
     open: (context) => new KeyValueRecords(context, shared.formats, options.caching === true),
     restore: restorePlain,
+    dump: (bytes) => dumpOf(bytes.range({})),
     ...shared,
   };
 }
 
-export function internalStore(options: TypedStoreOptions, layout: string): StoreDefinition<InternalRecords> {
+/** `headers` are those that each record of its changelog needs. */
+export function internalStore(
+  options: TypedStoreOptions,
+  layout: string,
+  headers?: readonly Header[],
+): StoreDefinition<InternalRecords> {
   const shared = base(options, {});
   const open: StoreDefinition<InternalRecords>["open"] = (context) => new InternalRecords(context, shared.formats);
-  return { kind: "internal", layout, open, restore: restorePlain, ...shared };
+  return {
+    kind: "internal",
+    layout,
+    open,
+    restore: restorePlain,
+    dump: (bytes) => dumpOf(bytes.range({}), headers),
+    ...shared,
+  };
 }
 
 export function windowStore(
@@ -92,6 +106,7 @@ export function windowStore(
     layout: `window(${parameters})`,
     open: (context) => new WindowRecords(context, shared.formats, named, options.caching === true),
     restore: (bytes, records) => restoreInto(windowLayout(bytes, named), records),
+    dump: (bytes) => dumpOf(windowLayout(bytes, named).scan(0, Infinity)),
     ...shared,
   };
 }
@@ -103,6 +118,7 @@ export function sessionStore(options: TypedStoreOptions, shape: SessionStoreShap
     layout: shape.isIndexed ? "session(final)" : "session",
     open: (context) => new SessionRecords(context, shared.formats, shape, options.caching === true),
     restore: (bytes, records) => restoreInto(sessionLayout(bytes, shape), records),
+    dump: (bytes) => dumpOf(sessionLayout(bytes, shape).scan(0, Infinity)),
     ...shared,
   };
 }
@@ -116,6 +132,7 @@ export function versionedStore(options: TypedStoreOptions, historyMs: number): S
     layout: "versioned",
     open: (context) => new VersionedRecords(context, shared.formats, historyMs),
     restore: (bytes, records) => new VersionedLayout(bytes, historyMs).restore(records),
+    dump: (bytes) => new VersionedLayout(bytes, historyMs).dump(),
     ...shared,
   };
 }

@@ -1,7 +1,7 @@
 // How the records of a changelog are arranged in a ByteStore. An id is the key of a changelog record.
 import { readInt64, writeInt64 } from "../bytes/binary";
-import { encodeUtf8, isShortAscii, toStoreKey } from "../bytes/text";
-import type { ByteStore, InputRecord, StoreKey } from "../ports";
+import { encodeUtf8, isShortAscii, recordKeyOf, toStoreKey } from "../bytes/text";
+import type { ByteStore, ChangelogEntry, Header, InputRecord, StoreKey } from "../ports";
 
 export type StoredEntry = readonly [id: StoreKey, stored: Uint8Array];
 
@@ -65,4 +65,10 @@ export function restoreInto(layout: Layout, records: readonly InputRecord[]): vo
     layout.write(id, stamp(timestampMs, value));
   }
   layout.checkpoint();
+}
+
+export function* dumpOf(entries: Iterable<StoredEntry>, headers: readonly Header[] = []): Iterable<ChangelogEntry> {
+  for (const [id, stored] of entries) {
+    yield { key: recordKeyOf(id), value: valueOf(stored), timestampMs: timestampOf(stored), headers };
+  }
 }

@@ -26,6 +26,7 @@ export type FlushListener = (id: StoreKey, change: Change, timestampMs: number, 
 
 /** An estimate of an entry, its slot in the map and its arrays. */
 const ENTRY_BYTES = 320;
+const LONGEST_EXACT = new Uint8Array(8);
 
 class CacheEntry {
   /** Set instead of `data` for a value that its serde keeps exactly. Other values may be mutable, and are kept as bytes. */
@@ -68,6 +69,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   readonly values: Codec;
   protected readonly scope: RecordScope;
   protected readonly log: Changelog;
+  readonly admit: Changelog | undefined;
   private readonly entries = new Map<StoreKey, CacheEntry>();
   private dirty: CacheEntry[] = [];
   private unwritten: CacheEntry[] = [];
@@ -86,6 +88,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   ) {
     this.scope = context.scope;
     this.log = context.log;
+    this.admit = context.admit;
     this.keys = context.scope.codec(formats.key);
     this.values = context.scope.codec(formats.value);
   }
@@ -139,12 +142,13 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
 
   put({ id, value, timestampMs, recordMs, headers }: Update): "latest" {
     if (!this.isCached) {
-      const data = this.values.bytes(value);
-      this.putBytes(id, data, data ? timestampMs : recordMs, NO_HEADERS);
+      const data = this.values.data(value);
+      this.putBytes(id, data, data === null ? recordMs : timestampMs, NO_HEADERS);
       return "latest";
     }
     const isExact = this.values.isExact(value);
     const data = isExact ? null : this.values.copyOfBytes(value);
+    this.admit?.(id, isExact ? LONGEST_EXACT : data, isExact || data ? timestampMs : recordMs, NO_HEADERS);
     const entry = this.entryOf(id);
     entry.exact = isExact ? value : undefined;
     entry.data = data;
@@ -162,6 +166,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
 
   /** Writes to the layout and the changelog, past the cache. */
   putBytes(id: StoreKey, data: Uint8Array | string | null, timestampMs: number, headers: readonly Header[]): void {
+    this.admit?.(id, data, timestampMs, headers);
     this.layout.observe(id);
     this.layout.write(id, stamp(timestampMs, data));
     this.log(id, data, timestampMs, headers);

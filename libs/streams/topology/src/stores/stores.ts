@@ -1,5 +1,6 @@
 import { integerAtLeast } from "../errors";
 import type { Serde } from "../serdes/serde";
+import { createdBy, type OptionNames } from "../unknown-options";
 import type { KeyValueStore, SessionStore, StoreOptions, VersionedStore, WindowStore } from "./api";
 import type { StoreDefinition } from "./definition";
 import { keyValueStore, sessionStore, versionedStore, windowStore } from "./definitions";
@@ -18,6 +19,15 @@ export interface StoreBuilderOptions<K, V> extends StoreOptions {
   readonly value: Serde<V>;
 }
 
+const NAMES: OptionNames<StoreBuilderOptions<never, never>> = {
+  name: 1,
+  key: 1,
+  value: 1,
+  storage: 1,
+  logging: 1,
+  caching: 1,
+};
+
 export function definitionOf(builder: StoreBuilder<unknown>): StoreDefinition {
   return builder as StoreDefinition;
 }
@@ -25,7 +35,8 @@ export function definitionOf(builder: StoreBuilder<unknown>): StoreDefinition {
 /** Creates the stores of processors. */
 export const Stores = {
   keyValue<K, V>(options: StoreBuilderOptions<K, V>): StoreBuilder<KeyValueStore<NonNullable<K>, NonNullable<V>>> {
-    return keyValueStore(options);
+    const store = keyValueStore(options);
+    return createdBy("Stores.keyValue", options, NAMES, store);
   },
 
   /** With `retainDuplicates`, each `put` adds an entry, and the store has no cache. */
@@ -35,18 +46,26 @@ export const Stores = {
     const sizeMs = integerAtLeast(0, "windowSizeMs", options.windowSizeMs);
     const retentionMs = integerAtLeast(sizeMs, "retentionMs", options.retentionMs);
     const retainsDuplicates = options.retainDuplicates === true;
-    return windowStore(options, { sizeMs, retentionMs, retainsDuplicates, isIndexed: false });
+    const store = windowStore(options, { sizeMs, retentionMs, retainsDuplicates, isIndexed: false });
+    return createdBy(
+      "Stores.window",
+      options,
+      { ...NAMES, windowSizeMs: 1, retentionMs: 1, retainDuplicates: 1 },
+      store,
+    );
   },
 
   session<K, V>(
     options: StoreBuilderOptions<K, V> & { retentionMs: number },
   ): StoreBuilder<SessionStore<NonNullable<K>, NonNullable<V>>> {
-    return sessionStore(options, { retentionMs: options.retentionMs, isIndexed: false });
+    const store = sessionStore(options, { retentionMs: options.retentionMs, isIndexed: false });
+    return createdBy("Stores.session", options, { ...NAMES, retentionMs: 1 }, store);
   },
 
   versioned<K, V>(
     options: StoreBuilderOptions<K, V> & { historyRetentionMs: number },
   ): StoreBuilder<VersionedStore<NonNullable<K>, NonNullable<V>>> {
-    return versionedStore(options, options.historyRetentionMs);
+    const store = versionedStore(options, options.historyRetentionMs);
+    return createdBy("Stores.versioned", options, { ...NAMES, historyRetentionMs: 1 }, store);
   },
 } as const;

@@ -4,8 +4,8 @@
 //   1, delimited key, time  -> 1 and the value, or 0 for a tombstone
 //   2, time, key            -> nothing; when that time leaves the history, the key's earlier versions are deleted
 import { afterPrefix, ByteWriter, delimited, int64Key, int64OfKey, readInt64, undelimited } from "../bytes/binary";
-import { toStoreKey } from "../bytes/text";
-import type { ByteStore, InputRecord, KeyValueEntry, StoreKey, VersionedValue } from "../ports";
+import { recordKeyOf, toStoreKey } from "../bytes/text";
+import type { ByteStore, ChangelogEntry, InputRecord, KeyValueEntry, StoreKey, VersionedValue } from "../ports";
 import type { Codec, Formats } from "../serdes/codec";
 import type { VersionedStore } from "./api";
 import { NO_HEADERS, type OpenStore, type StoreContext } from "./definition";
@@ -16,6 +16,8 @@ const DATA = "\x01";
 const EXPIRY = "\x02";
 const NOTHING = new Uint8Array(0);
 const EXPIRIES_MIN = 1000;
+/** Marks the records of a dump. They are not in the order of time, so restoration would take the older ones for rejected versions. */
+const ACCEPTED = [{ name: "moldau.accepted", value: null }];
 
 export type PutResult = "latest" | "superseded" | "expired";
 
@@ -46,6 +48,10 @@ export class VersionedLayout {
 
   put(key: StoreKey, data: Uint8Array | null, timestampMs: number): PutResult {
     if (timestampMs < this.historyStartMs) return "expired";
+    return this.write(key, data, timestampMs);
+  }
+
+  private write(key: StoreKey, data: Uint8Array | null, timestampMs: number): PutResult {
     const isLatest = timestampMs >= this.observedMs || this.nextTime(key, timestampMs) === undefined;
     this.observedMs = Math.max(this.observedMs, timestampMs);
     this.writes++;
@@ -89,8 +95,20 @@ export class VersionedLayout {
     if (last) yield last;
   }
 
+  /** The versions of each key, oldest first. */
+  *dump(): Iterable<ChangelogEntry> {
+    for (const [location, stored] of this.bytes.range({ from: DATA, to: EXPIRY })) {
+      const { data, timestampMs } = versionOf(location, stored);
+      yield { key: recordKeyOf(undelimited(location.slice(1, -8))), value: data, timestampMs, headers: ACCEPTED };
+    }
+  }
+
   restore(records: readonly InputRecord[]): void {
-    for (const { key, value, timestampMs } of records) if (key) this.put(toStoreKey(key), value, timestampMs);
+    for (const { key, value, timestampMs, headers } of records) {
+      if (key === null) continue;
+      if (headers.some(({ name }) => name === ACCEPTED[0]!.name)) this.write(toStoreKey(key), value, timestampMs);
+      else this.put(toStoreKey(key), value, timestampMs);
+    }
     this.checkpoint();
   }
 
@@ -157,9 +175,15 @@ export class VersionedRecords implements OpenStore {
 
   put({ id, value, timestampMs }: Update): PutResult {
     const data = this.values.bytes(value);
+    const { admit, log } = this.context;
+    admit?.(id, data, timestampMs, NO_HEADERS);
     const result = this.layout.put(id, data, timestampMs);
-    // Java also logs an expired version. Restoration rejects it again.
-    this.context.log(id, data, timestampMs, NO_HEADERS);
+    // Compaction keeps the last record of a key, so unlike in Java that record is always the latest version.
+    if (result !== "expired") log(id, data, timestampMs, NO_HEADERS);
+    if (result === "superseded") {
+      const latest = this.layout.get(id, Infinity)!;
+      log(id, latest.data, latest.timestampMs, NO_HEADERS);
+    }
     return result;
   }
 

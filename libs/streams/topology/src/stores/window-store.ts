@@ -171,7 +171,10 @@ export class SessionRecords extends SegmentedRecords {
     timestampMs: number,
     headers: readonly Header[],
   ): void {
-    if (this.deferred && this.scope.cache.bytesMax > 0) return this.deferred.put(id, data, timestampMs);
+    if (this.deferred && this.scope.cache.bytesMax > 0) {
+      this.admit?.(id, data, timestampMs, headers);
+      return this.deferred.put(id, data, timestampMs);
+    }
     this.deferred?.flush();
     super.putBytes(id, data, timestampMs, headers);
   }

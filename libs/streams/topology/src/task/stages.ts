@@ -5,6 +5,7 @@ import type { OrderedQueue, Pending, Receiver, TaskContext } from "../graph/step
 import { usersOfStores } from "../graph/subtopologies";
 import type { InputRecord } from "../ports";
 import { Fifo } from "./collections";
+import { heapBytesOf } from "./heap-bytes";
 import { bytesOfRecord } from "./input-queue";
 
 /** The task takes no input while a queue holds this much behind an unfinished call. */
@@ -16,12 +17,14 @@ interface Slot {
   readonly record: InputRecord | undefined;
   readonly streamTimeMs: number;
   readonly bytes: number;
+  resultBytes: number;
 }
 
 export class StageQueue implements OrderedQueue, Pending {
   readonly deadlineMs = Infinity;
   private slots = new Fifo<Slot>();
   private bytes = 0;
+  private resultBytes = 0;
 
   constructor(private readonly task: TaskContext) {}
 
@@ -30,27 +33,36 @@ export class StageQueue implements OrderedQueue, Pending {
   }
 
   get isFull(): boolean {
-    return this.bytes >= QUEUED_BYTES_MAX;
+    return this.bytes + this.resultBytes >= QUEUED_BYTES_MAX;
   }
 
-  reserve(): (action: () => void) => void {
+  get hasEnoughResults(): boolean {
+    return this.resultBytes >= QUEUED_BYTES_MAX;
+  }
+
+  reserve(): (action: () => void, result?: unknown) => void {
     const { record, streamTimeMs } = this.task;
     const slot: Slot = {
       action: undefined,
+      resultBytes: 0,
       record,
       streamTimeMs,
       bytes: SLOT_BYTES + (record ? bytesOfRecord(record) : 0),
     };
     this.slots.push(slot);
     this.bytes += slot.bytes;
-    return (action) => (slot.action = action);
+    return (action, result) => {
+      slot.action = action;
+      slot.resultBytes = heapBytesOf(result);
+      this.resultBytes += slot.resultBytes;
+    };
   }
 
   /** A receiver whose records do not overtake those in the queue. */
   behind(receiver: Receiver): Receiver {
     return (key, value, timestampMs, headers) => {
       if (this.isIdle) receiver(key, value, timestampMs, headers);
-      else this.reserve()(() => receiver(key, value, timestampMs, headers));
+      else this.reserve()(() => receiver(key, value, timestampMs, headers), value);
     };
   }
 
@@ -60,6 +72,7 @@ export class StageQueue implements OrderedQueue, Pending {
     for (let slot = this.slots.at(0); slot?.action; slot = this.slots.at(0)) {
       this.slots.shift();
       this.bytes -= slot.bytes;
+      this.resultBytes -= slot.resultBytes;
       task.record = slot.record;
       task.streamTimeMs = slot.streamTimeMs;
       slot.action();

@@ -71,7 +71,9 @@ export class TaskScope implements TaskContext {
     if (!this.stores.has(definition)) {
       const { name } = definition;
       const bytes = new HostStore(name, this.host.store(name), this.application.globalStores.has(name));
-      this.stores.set(definition, definition.open({ scope: this, bytes, log: this.changelog(definition) }));
+      const log = this.changelog(definition, (record) => this.write(record));
+      const admit = this.host.objectionTo && this.changelog(definition, (record) => this.admit(record));
+      this.stores.set(definition, definition.open({ scope: this, bytes, log, admit }));
     }
     return this.stores.get(definition) as S;
   }
@@ -90,8 +92,16 @@ export class TaskScope implements TaskContext {
   }
 
   send(record: OutputRecord): void {
+    this.admit(record);
+    this.write(record);
+  }
+
+  private admit(record: OutputRecord): void {
     const objection = this.host.objectionTo?.(record, this.nowMs);
     if (objection !== undefined) throw new RangeError(objection);
+  }
+
+  private write(record: OutputRecord): void {
     try {
       this.host.send(record);
     } catch (cause) {
@@ -121,11 +131,11 @@ export class TaskScope implements TaskContext {
     }
   }
 
-  private changelog({ name, changelogConfigs }: StoreDefinition): Changelog {
+  private changelog({ name, changelogConfigs }: StoreDefinition, take: (record: OutputRecord) => void): Changelog {
     if (!changelogConfigs) return () => {};
     const topic = this.topicName(changelogOf(name));
     const { partition } = this;
     return (key, value, timestampMs, headers) =>
-      this.send({ topic, partition, timestampMs, key: recordKeyOf(key), value, headers });
+      take({ topic, partition, timestampMs, key: recordKeyOf(key), value, headers });
   }
 }

@@ -38,7 +38,9 @@ export class Harness {
 
   add(topic: string, key: string | Uint8Array | null, value: string | Uint8Array | null, timestampMs: number): void {
     const log = this.topics.get(topic) ?? this.topics.set(topic, []).get(topic)!;
-    const [keyBytes = null, valueBytes = null] = [key, value].map((data) => (data === null ? null : toBytes(data)));
+    const [keyBytes = null, valueBytes = null] = [key, value].map((data) =>
+      data === null ? null : new Uint8Array(toBytes(data)),
+    );
     log.push({ topic, partition: 0, offset: log.length, timestampMs, key: keyBytes, value: valueBytes, headers: [] });
     if (this.plan.sourceTopics.includes(topic)) this.task.add(topic, log.slice(-1));
   }

@@ -1,0 +1,40 @@
+import { CodecError, type Form } from "@moldau/schema-codecs";
+import type { Writer } from "./writer";
+
+const WRITERS_MAX = 64;
+
+/**
+ * For a serde without a schema of its own: the schemas that its input records have named. Stores and repartition topics write a value
+ * with one of them if it does not fit the schema that was the latest at the start, as Java's GenericAvroSerde does.
+ */
+export class InputWriters {
+  /** By schema id. The latest addition is last. */
+  private readonly writers = new Map<number | string, Writer>();
+  private readonly origins = new WeakMap<object, Writer>();
+
+  add(id: number | string, writer: Writer): void {
+    if (this.writers.set(id, writer).size > WRITERS_MAX) this.writers.delete(this.writers.keys().next().value!);
+  }
+
+  /** The value was read with a schema that is newer than the start. The older one might accept it, but round or omit a field. */
+  noteOrigin(value: unknown, id: number | string): void {
+    const writer = this.writers.get(id);
+    if (writer && typeof value === "object" && value !== null) this.origins.set(value, writer);
+  }
+
+  encode(usual: Writer, value: unknown, form: Form | undefined): Uint8Array {
+    try {
+      return (this.origins.get(value as object) ?? usual).encode(value, form);
+    } catch (error) {
+      if (!(error instanceof CodecError)) throw error;
+      for (const writer of [...this.writers.values()].reverse()) {
+        try {
+          return writer.encode(value, form);
+        } catch {
+          // The error of the first schema is the one to report.
+        }
+      }
+      throw error;
+    }
+  }
+}
