@@ -15,7 +15,9 @@ export interface ReadPartition {
 export function* readPartitions(state: GroupState): Generator<ReadPartition> {
   for (const groupId of state.groupsWithOffsets()) {
     for (const [topic, partitions] of state.offsetsOf(groupId)) {
-      for (const [partition, { offset }] of partitions) yield { groupId, topic, partition, committed: offset };
+      // A negative offset means that nothing is committed, as in an OffsetFetch response.
+      for (const [partition, { offset }] of partitions)
+        if (offset >= 0) yield { groupId, topic, partition, committed: offset };
     }
   }
   for (const type of allGroupTypes) {
@@ -36,7 +38,7 @@ function* uncommitted(
     if (topic === undefined) continue;
     for (const partition of partitions) {
       const key = `${topicId}:${partition}`;
-      if (state.offset(groupId, topic, partition) !== undefined || seen.has(key)) continue;
+      if ((state.offset(groupId, topic, partition)?.offset ?? -1) >= 0 || seen.has(key)) continue;
       seen.add(key);
       yield { groupId, topic, partition, committed: undefined };
     }

@@ -14,6 +14,7 @@ export class StreamsRuntimeError extends Error {
       | "STATE_MISMATCH"
       | "NO_OFFSET"
       | "NOT_WRITTEN"
+      | "BLOCKED"
       | "UNKNOWN_STORE"
       | "STORE_UNAVAILABLE",
     message: string,
@@ -21,6 +22,15 @@ export class StreamsRuntimeError extends Error {
   ) {
     super(message, options);
   }
+}
+
+/** A task has found out something with which it will succeed when it starts again. */
+export class RestartNeeded extends Error {}
+
+/** The error or the first of its causes that has this type. */
+export function findCause<E>(error: unknown, type: new (...args: never[]) => E): E | undefined {
+  if (error instanceof type) return error;
+  return error instanceof Error ? findCause(error.cause, type) : undefined;
 }
 
 /** Errors that end a transaction or a membership, after which a new producer or a new generation can continue. */

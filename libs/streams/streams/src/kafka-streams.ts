@@ -69,11 +69,11 @@ export class KafkaStreams extends RunningTopology {
   }
 }
 
-/** The process id stays, so that the next start fences the earlier producer. */
 async function deleteLocalState(path: string, applicationId: string): Promise<void> {
   const directory = await openStateDirectory({ path, applicationId });
   try {
     for (const taskId of (await directory.tasks()).keys()) await directory.removeTask(taskId);
+    await directory.writeInputs(undefined);
   } finally {
     await directory.close();
   }

@@ -8,6 +8,7 @@ import { bootstrapServer, rejectCombination } from "../options";
 import type { KafkaTool, ToolRun } from "../tool";
 import { ToolError, ToolUsageError } from "../tool-error";
 import { isInternalTopic } from "../topic-names";
+import { otherOwners } from "./topic-owners";
 
 const scenarios = [
   "to-offset",
@@ -80,8 +81,27 @@ async function reset(tool: ToolRun, admin: Admin): Promise<void> {
   if (options.has("dry-run")) {
     print("----Dry run displays the actions which will be performed when running Streams Reset Tool----");
   }
+  const deletable = await withoutForeignTopics(tool, admin, groupId, topics);
   tool.exitCode = (await resetOffsets(tool, admin, groupId, topics)) ? 0 : 1;
-  await deleteInternalTopics(tool, admin, groupId, topics);
+  await deleteInternalTopics(tool, admin, groupId, deletable);
+}
+
+/** `--internal-topics` overrides the inference. */
+async function withoutForeignTopics(
+  tool: ToolRun,
+  admin: Admin,
+  application: string,
+  topics: readonly string[],
+): Promise<readonly string[]> {
+  if (topicList(tool, "internal-topics").length > 0) return topics;
+  const inputs = [...topicList(tool, "input-topics"), ...topicList(tool, "intermediate-topics")];
+  const owners = await otherOwners(
+    admin,
+    application,
+    topics.filter((name) => isStreamsTopic(name, application)),
+  );
+  for (const [topic, owner] of owners) tool.print(`Keeping topic ${topic}, which belongs to the application ${owner}`);
+  return topics.filter((name) => !owners.has(name) && !inputs.includes(name));
 }
 
 function topicList({ options }: ToolRun, flag: string): string[] {

@@ -2,12 +2,14 @@ import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { assert } from "@moldau/base";
 import { DirectoryInUseError, type HeldLock, isMissing, nodeDisk, readText, replaceFile } from "@moldau/disk";
 import type { StorePlan } from "@moldau/topology";
 import { mappedPages } from "../lmdb/mapped-pages";
 import type { ChangelogOffsets } from "../offsets";
 import { ioError, StateStoreError } from "../state-store-error";
 import { fileNameOf } from "./file-name";
+import { relocateStores, type StoreGroup } from "./relocate-stores";
 import { removeTaskFiles, TaskFiles, type TaskLocation } from "./task-files";
 import { OpenTaskState, type TaskState } from "./task-state";
 import { type Boot, currentBoot, isComplete, readStatus, STATUS_SUFFIX } from "./task-status";
@@ -33,12 +35,18 @@ export interface StateDirectory {
   openTask(taskId: string, stores: readonly StorePlan[]): Promise<TaskState>;
   /** The task must be closed. */
   removeTask(taskId: string): Promise<void>;
+  /** Moves stores to the files of the tasks that now have them, after subtopologies were renumbered, merged or split. No task may be open. */
+  relocate(subtopologies: readonly StoreGroup[]): Promise<void>;
+  /** What the runtime has noted about its input topics. Undefined if the file is missing or damaged. */
+  readInputs(): Promise<unknown>;
+  writeInputs(notes: object | undefined): Promise<void>;
   /** Closes the open tasks, and releases the lock. */
   close(): Promise<void>;
 }
 
 const FORMAT_VERSION = 1;
 const METADATA_FILE = "process.json";
+const INPUTS_FILE = "inputs.json";
 const MAPPED_BYTES_DEFAULT = 32 * 2 ** 20;
 
 /** Creates and locks the application's subdirectory. The lock ends with the process at the latest. */
@@ -71,6 +79,7 @@ class LockedDirectory implements StateDirectory {
   readonly #operations = new Map<string, Promise<unknown>>();
   readonly #mappedBytesMax: number;
   #closing: Promise<void> | undefined;
+  readonly #inputs = { wanted: "", written: "", writing: Promise.resolve() };
 
   constructor(
     readonly path: string,
@@ -115,12 +124,47 @@ class LockedDirectory implements StateDirectory {
     return this.#withClosedTask(taskId, removeTaskFiles);
   }
 
+  async relocate(subtopologies: readonly StoreGroup[]): Promise<void> {
+    assert(this.#open.size === 0, "stores are relocated while a task is open");
+    const onDisk = subtopologies.map(({ id, stores }) => {
+      return { id, stores: stores.filter(({ storage = this.options.storage }) => storage !== "memory") };
+    });
+    await relocateStores({ directory: this.path, boot: this.boot }, await this.tasks(), onDisk).catch(
+      (error: unknown) => {
+        throw ioError(this.path, error);
+      },
+    );
+  }
+
+  async readInputs(): Promise<unknown> {
+    const notes = await readJson(join(this.path, INPUTS_FILE)).catch((error: unknown) => {
+      throw ioError(this.path, error);
+    });
+    return notes ?? undefined;
+  }
+
+  /** Calls that follow each other closely share a write. */
+  writeInputs(notes: object | undefined): Promise<void> {
+    if (this.#closing) return Promise.resolve();
+    const inputs = this.#inputs;
+    inputs.wanted = JSON.stringify(notes ?? null);
+    const write = async (): Promise<void> => {
+      const { wanted, written } = inputs;
+      if (wanted === written) return;
+      await replaceFile(nodeDisk, join(this.path, INPUTS_FILE), wanted).catch((error: unknown) => {
+        throw ioError(this.path, error);
+      });
+      inputs.written = wanted;
+    };
+    return (inputs.writing = inputs.writing.then(write, write));
+  }
+
   close(): Promise<void> {
     return (this.#closing ??= this.#close());
   }
 
   async #close(): Promise<void> {
-    await Promise.allSettled(this.#operations.values());
+    await Promise.allSettled([...this.#operations.values(), this.#inputs.writing]);
     const results = await Promise.allSettled([...this.#open.values()].map((state) => state.close()));
     mappedPages.allow(-this.#mappedBytesMax);
     await this.lock.release();
@@ -148,12 +192,7 @@ class LockedDirectory implements StateDirectory {
 /** A missing or damaged file is replaced. The group then sees a new process, which still reports its tasks. */
 async function readProcessId(directory: string): Promise<string> {
   const path = join(directory, METADATA_FILE);
-  const stored = await readText(nodeDisk, path)
-    .then((text) => JSON.parse(text) as { version?: unknown; processId?: unknown } | null)
-    .catch((error: unknown) => {
-      if (isMissing(error) || error instanceof SyntaxError) return null;
-      throw error;
-    });
+  const stored = (await readJson(path)) as { version?: unknown; processId?: unknown } | null;
   if (typeof stored?.version === "number" && stored.version > FORMAT_VERSION) {
     throw new StateStoreError(
       "FORMAT",
@@ -165,6 +204,16 @@ async function readProcessId(directory: string): Promise<string> {
   const processId = randomUUID();
   await replaceFile(nodeDisk, path, `${JSON.stringify({ version: FORMAT_VERSION, processId })}\n`);
   return processId;
+}
+
+/** Null if the file is missing or damaged. */
+async function readJson(path: string): Promise<unknown> {
+  try {
+    return JSON.parse(await readText(nodeDisk, path));
+  } catch (error) {
+    if (isMissing(error) || error instanceof SyntaxError) return null;
+    throw error;
+  }
 }
 
 function inUseError({ directory, holder, unsureOf }: DirectoryInUseError): StateStoreError {

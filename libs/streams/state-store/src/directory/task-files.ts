@@ -76,6 +76,11 @@ export class TaskFiles {
     }
   }
 
+  /** Undefined if the file has never had the store. */
+  layoutOf(name: string): string | undefined {
+    return this.#stores.find((store) => store.name === name)?.layout;
+  }
+
   store(name: string): ReadableStore {
     return this.#file.table(this.#tableOf(name));
   }

@@ -1,3 +1,4 @@
+import { assert } from "@moldau/base";
 import type { ByteStore, KeyRange, StoreKey } from "@moldau/topology";
 import { OrderedMap } from "./ordered-map";
 
@@ -108,6 +109,7 @@ export class OverlayStore implements ByteStore {
 
   /** The overlay in key order. Call it directly after a commit or a rollback. */
   changes(): Change[] {
+    assert(this.#undo.size === 0, "uncommitted changes are written to a file");
     return this.#overlay.sortedKeys().map((key) => [key, this.#overlay.get(key)!]);
   }
 

@@ -55,8 +55,9 @@ export interface TopologyOptions {
   /** Further configuration for new internal topics, such as `max.message.bytes`. What a store or the runtime sets takes precedence. */
   internalTopicConfigs?: Readonly<Record<string, string>> | undefined;
   /**
-   * Compares the records of sinks with their topic's limits for size and timestamp, and with its need for a key. A record that the
-   * broker would reject then fails like one that cannot be serialized, instead of stopping the topology. Default: false.
+   * Compares the records of sinks and stores with their topic's limits for size and timestamp, and with its need for a key. A record that the
+   * broker would reject then fails like one that cannot be serialized, instead of stopping the topology.
+   * Default: true with `deadLetterTopic` or `onFailure`.
    */
   checksOutput?: boolean | undefined;
   /**

@@ -14,13 +14,26 @@ export interface StreamsWarning {
    * - ROLLED_BACK: uncommitted work was discarded, and its input is processed again.
    * - OFFSET_RESET: a committed offset no longer exists, so `offsetReset` applies.
    * - STATE_REBUILT: local state was discarded, and is restored from the changelog.
-   * - STATE_LOST: a changelog was deleted or truncated.
+   * - STATE_LOST: a changelog was deleted or truncated, or a store without one is outdated.
    * - TOPICS: a topic has changed, or an internal topic is unused or cannot be purged.
    * - VERSION: other instances run another version of the topology, so this one has no tasks.
+   * - BLOCKED: synchronous work has outlasted a timeout, and is repeated with longer timeouts.
+   * - NO_TRANSACTIONS: with at-least-once, the cluster does not permit the transactions that keep changelogs consistent.
+   * - UNKNOWN_OPTION: an option of a step, window or store has no effect.
    * - LISTENER: a listener, a query or the `close` of a processor has thrown.
    */
   readonly code:
-    "RETRY" | "ROLLED_BACK" | "OFFSET_RESET" | "STATE_REBUILT" | "STATE_LOST" | "TOPICS" | "VERSION" | "LISTENER";
+    | "RETRY"
+    | "ROLLED_BACK"
+    | "OFFSET_RESET"
+    | "STATE_REBUILT"
+    | "STATE_LOST"
+    | "TOPICS"
+    | "VERSION"
+    | "BLOCKED"
+    | "NO_TRANSACTIONS"
+    | "UNKNOWN_OPTION"
+    | "LISTENER";
   /** The application id, or the runtime's group id if all topologies are affected. */
   readonly applicationId: string;
   readonly message: string;
@@ -42,7 +55,7 @@ export interface TaskStatus {
   readonly id: string;
   readonly role: "active" | "standby" | "global";
   readonly phase: "starting" | "restoring" | "running";
-  /** The input offsets that remain to be read. */
+  /** The input offsets that remain to be processed. */
   readonly lag: number;
   /** The changelog offsets that remain to be restored. */
   readonly restoreLag: number;

@@ -1,10 +1,11 @@
+import { randomInt } from "node:crypto";
 import { KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { hasCode } from "../errors";
 
-/** Java's form: the group, the process id and the number of a thread. */
-export function transactionalIdOf(groupId: string, processId: string): string {
-  return `${groupId}-${processId}-1`;
+/** Java's form, with a random number in place of a thread's, because copies of a state directory have the same process id. */
+export function newTransactionalId(groupId: string, processId: string): string {
+  return `${groupId}-${processId}-${randomInt(2 ** 47)}`;
 }
 
 /**

@@ -18,6 +18,7 @@ const JAVA_MEMBER_WAIT_MS = 60_000;
 
 export interface GroupListener {
   memberData(): MemberData;
+  sessionTimeoutMs(): number;
   /** The member joins when this resolves. `isLost`: other members may already run its tasks. */
   beforeJoin(isLost: boolean): Promise<void>;
   onAssigned(assignment: Assignment): void;
@@ -29,7 +30,7 @@ export function joinStreamsGroup(
   { admin, signal }: { admin: Admin; signal: AbortSignal },
   listener: GroupListener,
 ): GroupMember {
-  const { groupId, sessionTimeoutMs, heartbeatIntervalMs } = settings;
+  const { groupId, heartbeatIntervalMs } = settings;
   let members: ReadonlySet<string> = new Set();
   let fencing = Promise.resolve();
   const fence = (): Promise<void> =>
@@ -41,14 +42,16 @@ export function joinStreamsGroup(
     groupId,
     type: "consumer",
     name: PROTOCOL_NAME,
-    sessionTimeoutMs,
+    get sessionTimeoutMs() {
+      return listener.sessionTimeoutMs();
+    },
     heartbeatIntervalMs,
     otherProtocolWaitMs: JAVA_MEMBER_WAIT_MS,
     metadata: () => writeMemberData(listener.memberData()),
     assign: (joined) => {
       const states = joined.map(({ memberId, metadata }) => ({ ...readMemberData(metadata), memberId }));
       members = new Set(states.map(({ transactionalId }) => transactionalId));
-      if (settings.isExactlyOnce) fencing = fencing.then(fence);
+      fencing = fencing.then(fence);
       return computeAssignments(groupId, states, settings);
     },
     onAssigned: (bytes) => listener.onAssigned(readAssignment(bytes)),

@@ -1,5 +1,6 @@
 import { setImmediate as nextIteration } from "node:timers/promises";
-import type { Admin, CommittedOffset, TopicPartitionName } from "@moldau/client";
+import { KafkaError } from "@moldau/base";
+import { type Admin, type CommittedOffset, KafkaClientError, type TopicPartitionName } from "@moldau/client";
 
 export interface LogRange {
   readonly start: number;
@@ -11,14 +12,25 @@ export interface LogRange {
 export class OffsetLookup {
   /** Waits until no open transaction can change the offset (KIP-447). Undefined if nothing was committed. */
   readonly committed: (at: TopicPartitionName) => Promise<CommittedOffset | undefined>;
+  /** Does not wait, so a commit in progress may be missing. */
+  readonly lastCommitted: OffsetLookup["committed"];
+  private readonly topicId: (at: TopicPartitionName) => Promise<string>;
   readonly range: (at: TopicPartitionName) => Promise<LogRange>;
   readonly lastStable: (at: TopicPartitionName) => Promise<number>;
 
   constructor(admin: Admin, groupId: string) {
-    this.committed = batched(async (partitions) => {
-      const offsets = await admin.committedOffsets(groupId, { requireStable: true, partitions });
-      const byName = new Map(offsets.filter(({ offset }) => offset >= 0).map((at) => [nameOf(at), at]));
-      return (name) => byName.get(name);
+    const committed = (requireStable: boolean) =>
+      batched(async (partitions) => {
+        const offsets = await admin.committedOffsets(groupId, { requireStable, partitions });
+        const byName = new Map(offsets.filter(({ offset }) => offset >= 0).map((at) => [nameOf(at), at]));
+        return (name) => byName.get(name);
+      });
+    this.committed = committed(true);
+    this.lastCommitted = committed(false);
+    this.topicId = batched(async (partitions) => {
+      const topics = await admin.describeTopics([...new Set(partitions.map(({ topic }) => topic))]);
+      const ids = new Map(partitions.map((at) => [nameOf(at), topics.find(({ name }) => name === at.topic)!.topicId]));
+      return (name) => ids.get(name)!;
     });
     this.range = batched(async (partitions) => {
       const starts = await admin.listOffsets(partitions, "earliest");
@@ -29,6 +41,12 @@ export class OffsetLookup {
       const ends = await admin.listOffsets(partitions, "latest", { isolation: "read_committed" });
       return (name) => ends.get(name)!;
     });
+  }
+
+  /** Rejects with a transient error if the topic was recreated. The runtime soon notices that too, and replaces the tasks. */
+  async confirmTopic(at: TopicPartitionName, topicId: string): Promise<void> {
+    if ((await this.topicId(at)) === topicId) return;
+    throw new KafkaClientError(`The topic ${at.topic} was recreated`, KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
   }
 }
 
@@ -52,6 +70,6 @@ function batched<T>(
   };
 }
 
-function nameOf({ topic, partition }: TopicPartitionName): string {
+export function nameOf({ topic, partition }: TopicPartitionName): string {
   return `${topic}-${partition}`;
 }

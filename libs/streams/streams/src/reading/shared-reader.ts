@@ -1,7 +1,7 @@
 // Lets any number of cursors read the same partition. Cursors at the highest position share one fetch. Those that are behind take turns
 // on a second one until they have caught up, so a cursor that is slow, paused or new delays no other.
 import type { IncomingRecord, PartitionReader, PartitionReaders } from "@moldau/client";
-import { asError } from "../errors";
+import { asError, RestartNeeded } from "../errors";
 
 export interface Cursor {
   readonly topic: string;
@@ -25,6 +25,7 @@ const TURN_MS = 1000;
 type Lane = "head" | "catchUp";
 
 interface Partition {
+  readonly topicId: string | undefined;
   /** In the order in which they get their turn. */
   readonly cursors: Set<Cursor>;
   head: PartitionReader | undefined;
@@ -38,10 +39,16 @@ export class SharedReader {
 
   constructor(private readonly createReaders: () => PartitionReaders) {}
 
-  add(cursor: Cursor): void {
+  /** With `topicId`, the cursor fails rather than receive records of another topic with the same name. */
+  add(cursor: Cursor, topicId?: string): void {
+    const earlier = this.partitions.get(nameOf(cursor));
+    for (const other of earlier?.topicId === topicId ? [] : [...(earlier?.cursors ?? [])]) {
+      this.remove(other);
+      other.fail(new RestartNeeded(`The topic ${cursor.topic} was recreated`));
+    }
     let partition = this.partitions.get(nameOf(cursor));
     if (partition === undefined) {
-      partition = { cursors: new Set(), head: undefined, catchUp: undefined, turnEndsMs: 0 };
+      partition = { topicId, cursors: new Set(), head: undefined, catchUp: undefined, turnEndsMs: 0 };
       this.partitions.set(nameOf(cursor), partition);
     }
     partition.cursors.add(cursor);
@@ -95,7 +102,12 @@ export class SharedReader {
   private serve(partition: Partition, lane: Lane, leading: Cursor): boolean {
     const { topic, partition: index, position: from } = leading;
     const readers = (this.lanes[lane] ??= this.createReaders());
-    const reader = (partition[lane] ??= readers.open({ topic, partition: index, offset: from }));
+    const reader = (partition[lane] ??= readers.open({
+      topic,
+      partition: index,
+      offset: from,
+      topicId: partition.topicId,
+    }));
     if (reader.position !== from) reader.seek(from);
     let isWanted = false;
     for (const cursor of partition.cursors)

@@ -1,6 +1,6 @@
-// One commit of all tasks that have done work: drain → flush the caches → flush the producer → offsets → transaction → local stores.
+// One commit of all tasks that have done work: drain → flush the caches → results → held state → offsets → transaction → local stores.
 import { setImmediate as nextIteration } from "node:timers/promises";
-import { KafkaError } from "@moldau/base";
+import { assert, KafkaError } from "@moldau/base";
 import { type Admin, type GroupMember, KafkaClientError } from "@moldau/client";
 import { asError, isTransient, StreamsRuntimeError } from "../errors";
 import type { ActiveTask } from "../tasks/active-task";
@@ -24,8 +24,8 @@ export interface CommitServices {
   readonly output: Output;
   readonly member: GroupMember;
   readonly admin: Admin;
-  /** Resolves when no record is in flight. */
-  flush(): Promise<void>;
+  /** Waits for a flush of the producer, unless a topology stalls it. */
+  awaitFlush(flushed: Promise<void>): Promise<void>;
   /** Resolves when a task may have news, at the latest at this wall-clock time. */
   sleepUntil(timeMs: number): Promise<void>;
   /** Whether the commit has used so much of the transaction timeout that later ones should include fewer records. */
@@ -39,35 +39,40 @@ export async function commit(
   groups: ReadonlyMap<string, readonly ActiveTask[]>,
   services: CommitServices,
 ): Promise<void> {
+  const { output, member, admin } = services;
   const tasks = [...groups.values()].flat();
   await drain(tasks, services);
   await inSlices(tasks, (task) => task.flush(Date.now()));
   await drain(tasks, services);
-  await services.flush();
+  await services.awaitFlush(output.flush());
   throwFailures(tasks);
+  if (output.holdsState) {
+    await output.beginRelease();
+    for (const { writer } of tasks) writer!.onRelease();
+    await services.awaitFlush(output.release());
+    throwFailures(tasks);
+  }
   const positions = new Map(tasks.map((task) => [task, task.positions()]));
 
   // Only the member's own group can reject a zombie, so its offsets come last. If it accepts them, the next owner of a task has not yet
   // looked up the offsets of any group, and will wait for those that are pending (KIP-447).
-  const { output, member, admin } = services;
   const identity = member.groupMetadata();
-  let own: Offsets | undefined;
-  const others: [groupId: string, ActiveTask, Offsets][] = [];
-  for (const [groupId, members] of groups) {
-    const offsets = members.flatMap((task) => positions.get(task)!);
-    if (groupId === identity.groupId) own = offsets;
-    else others.push([groupId, members[0]!, offsets]);
-  }
+  const offsetsOf = (members: readonly ActiveTask[]): Offsets => members.flatMap((task) => positions.get(task)!);
+  const [any] = offsetsOf(tasks);
+  assert(any !== undefined, "a commit has no offsets");
+  const ownTasks = groups.get(identity.groupId);
   // The offset -1 means that nothing is committed, so tools show no lag for the shared group.
-  own ??= [{ ...others[0]![2][0]!, offset: -1, metadata: "" }];
+  const own = ownTasks ? offsetsOf(ownTasks) : [{ ...any, offset: -1, metadata: "" }];
   const { transactions } = output;
   if (transactions === undefined) await member.commit(own);
-  for (const [groupId, task, offsets] of others) {
+  for (const [groupId, members] of groups) {
+    if (members === ownTasks) continue;
+    const offsets = offsetsOf(members);
     const sent = transactions?.sendOffsetsToTransaction(offsets, { groupId }) ?? admin.commitOffsets(groupId, offsets);
     await sent.catch((error: unknown) => {
       if (isTransient(error)) throw error;
       const message = `The offsets of ${groupId} cannot be committed: ${asError(error).message}`;
-      throw new TaskError(task, new StreamsRuntimeError("NOT_WRITTEN", message, { cause: error }));
+      throw new TaskError(members[0]!, new StreamsRuntimeError("NOT_WRITTEN", message, { cause: error }));
     });
   }
   await transactions?.sendOffsetsToTransaction(own, identity);

@@ -4,24 +4,36 @@
 // progress. Tasks look up their offsets outside it, and only report back.
 import { setImmediate as nextIteration, setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
-import { type Admin, createAdmin, createPartitionReaders, type GroupMember } from "@moldau/client";
+import {
+  type Admin,
+  createAdmin,
+  createPartitionReaders,
+  type GroupMember,
+  type PartitionReaders,
+} from "@moldau/client";
 import { openStateDirectory, type StateDirectory } from "@moldau/state-store";
 import { asError } from "../errors";
-import { transactionalIdOf } from "../group/fence-departed";
+import { newTransactionalId } from "../group/fence-departed";
 import { type Assignment, type MemberData, taskIdsOf } from "../group/group-protocol";
+import { Membership } from "../group/membership";
 import { joinStreamsGroup } from "../group/streams-group";
-import { OffsetLookup } from "../reading/offset-lookup";
 import { SharedReader } from "../reading/shared-reader";
 import type { RuntimeSettings } from "../settings";
 import { Output } from "../tasks/output";
 import { outlastOutage, type TaskContext } from "../tasks/task-context";
-import { TopologyTasks } from "../tasks/topology-tasks";
-import { readOutputRules } from "../topics/output-rules";
-import { prepareTopics } from "../topics/prepare-topics";
+import type { TopologyTasks } from "../tasks/topology-tasks";
 import { emitWarning, type HostedTopology } from "./hosted-topology";
-import { findChangedTopics, purgeRepartitionTopics, repeat } from "./housekeeping";
+import {
+  findChangedTopics,
+  findTasksWithoutOffsets,
+  observeEnds,
+  purgeRepartitionTopics,
+  repeat,
+} from "./housekeeping";
+import { prepareTasks } from "./prepare-tasks";
 import { Processor } from "./processor";
 import { Alarm, Mutex } from "./scheduling";
+import { SAMPLE_MS, Timeouts } from "./timeouts";
 
 /** A reader that is opened while a fetch waits at the broker is delayed by up to this time. */
 const FETCH_WAIT_MS = 100;
@@ -30,6 +42,10 @@ const REJOIN_MS_PER_TOPOLOGY = 5;
 /** While the loop is busy. An update visits all tasks. */
 const STEPS_PER_STATE_UPDATE = 8;
 const WATCH_TOPICS_MS = 5000;
+const WATCH_ENDS_MS = 2000;
+/** Each topology costs a request, so they take turns. */
+const OFFSET_CHECKS_PER_WATCH = 20;
+const LAST_OFFSET_CHECK_MS = 2000;
 const PURGE_MS = 30_000;
 /** Offsets of a group without members expire, so those of idle tasks are committed again. */
 const RECOMMIT_MS = 3_600_000;
@@ -49,14 +65,15 @@ export class Engine {
   private readonly preparing = new Map<HostedTopology, Promise<void>>();
   private readonly removals = new Map<HostedTopology, Promise<void>>();
   private member: GroupMember | undefined;
-  /** Undefined while this instance has an assignment. */
-  private rebalancingSinceMs: number | undefined = -Infinity;
+  private readonly membership: Membership;
+  private readonly timeouts: Timeouts;
+  private readonly createReaders: () => PartitionReaders;
   private rejoining: NodeJS.Timeout | undefined;
   private error: Error | undefined;
-  /** The loop starts with the first topology, so that one that cannot start has neither joined the group nor fenced a producer. */
+  /** The loop starts with the first topology, so that one that cannot start has not joined the group. */
   private startLoop!: () => void;
 
-  /** Locks the group's state directory, whose process id makes the transactional id the same after a restart. */
+  /** Locks the group's state directory. */
   static async open(settings: RuntimeSettings, storage?: "memory" | "disk"): Promise<Engine> {
     const admin = createAdmin(settings.client);
     return new Engine(
@@ -76,11 +93,22 @@ export class Engine {
     const readerOptions = { ...client, rack, fetchBytesMax, maxWaitMs: FETCH_WAIT_MS, onReadable };
     const createReaders = () => createPartitionReaders({ ...readerOptions, isolation: "read_committed" });
     this.admin = admin;
-    this.output = new Output(settings, transactionalIdOf(settings.groupId, directory.processId));
+    this.createReaders = createReaders;
+    const timeouts = (this.timeouts = new Timeouts(settings));
+    this.membership = new Membership(settings, () => this.member!.sinceConfirmedMs);
+    this.output = new Output({
+      settings,
+      timeouts,
+      transactionalId: newTransactionalId(settings.groupId, directory.processId),
+      directory: directory.path,
+      mayWrite: () => this.membership.mayWrite,
+      warn: this.warn,
+    });
     this.sources = new SharedReader(createReaders);
     this.changelogs = new SharedReader(createReaders);
     const { output, sources, changelogs, alarm, warn } = this;
     this.processor = new Processor({
+      timeouts,
       settings,
       admin,
       output,
@@ -106,6 +134,7 @@ export class Engine {
   add(topology: HostedTopology): void {
     this.topologies.set(topology.plan.applicationId, topology);
     topology.setState("REBALANCING");
+    for (const message of topology.plan.unknownOptions) topology.warn("UNKNOWN_OPTION", message);
     this.prepare(topology, (work) => work());
   }
 
@@ -118,6 +147,7 @@ export class Engine {
     if (!this.removals.has(topology)) {
       const removal = async (): Promise<void> => {
         await this.preparing.get(topology);
+        await this.restoreOffsetsBeforeStop([topology]);
         await this.awaitAssignment();
         await this.exclusively(async () => {
           await this.settle();
@@ -147,31 +177,20 @@ export class Engine {
     emitWarning(this.settings.onWarning, { code, applicationId: this.settings.groupId, message });
 
   private prepare(topology: HostedTopology, attempt: <T>(work: () => Promise<T>) => Promise<T>): void {
-    const { plan, options, counters, warn } = topology;
-    const { admin, output, sources, changelogs, wake } = this;
+    const { settings, admin, output, sources, changelogs, wake, createReaders } = this;
+    const services = {
+      settings,
+      admin,
+      output,
+      sources,
+      changelogs,
+      wake,
+      createReaders,
+      signal: this.stopping.signal,
+    };
     const prepare = async (): Promise<void> => {
-      const directory = (topology.directory ??= await this.directoryFor(topology));
-      const resolveOutput = (topic: string): Promise<number> => output.partitionCount(topic);
-      const topics = await attempt(() => prepareTopics(plan, options, { admin, warn, resolveOutput }));
-      const sinks = plan.subtopologies.flatMap(({ sinkTopics }) => sinkTopics);
-      const outputRules = options.checksOutput ? await attempt(() => readOutputRules(admin, sinks)) : undefined;
-      await Promise.all(plan.prepareSerdes());
-      const offsets = new OffsetLookup(admin, plan.applicationId);
-      const tasks = new TopologyTasks({
-        plan,
-        options,
-        counters,
-        warn,
-        directory,
-        topics,
-        outputRules,
-        offsets,
-        output,
-        sources,
-        changelogs,
-        wake,
-      });
-      await tasks.refreshOffsetSums();
+      topology.directory ??= await this.directoryFor(topology);
+      const tasks = await attempt(() => prepareTasks(topology, services));
       if (!topology.isLive) return;
       topology.tasks = tasks;
       tasks.global?.start();
@@ -206,7 +225,7 @@ export class Engine {
       begun.catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(asError(error)))),
     );
     this.join();
-    this.keepHouse();
+    this.startPeriodicWork();
     for (let steps = 0; !signal.aborted;) {
       const { wakes } = this.alarm;
       const sleepMs = await this.mutex.run(() =>
@@ -218,23 +237,22 @@ export class Engine {
     }
   }
 
-  /** Without recent contact with the coordinator, another instance may own the tasks. */
+  /** Work that has outlasted the session is not repeated before a longer session has begun. */
   private permissions(): { mayProcess: boolean; mayCommit: boolean } {
-    const { rebalancingSinceMs } = this;
-    if (rebalancingSinceMs === undefined) return { mayProcess: this.member!.isConfirmed, mayCommit: true };
-    return { mayProcess: performance.now() - rebalancingSinceMs < this.settings.sessionTimeoutMs, mayCommit: false };
+    const { mayProcess, mayCommit, sessionMs } = this.membership;
+    return { mayProcess: mayProcess && sessionMs >= this.timeouts.sessionMs, mayCommit };
   }
 
   private updateStates(): void {
     for (const topology of this.topologies.values()) {
       if (!topology.isLive) continue;
-      const { tasks, assignment, plan, isPaused } = topology;
+      const { tasks, assignment, plan } = topology;
       const isRunning =
-        this.rebalancingSinceMs === undefined &&
+        this.membership.isAssigned &&
         assignment !== undefined &&
         taskIdsOf(plan.applicationId, assignment.inTransit).length === 0 &&
         tasks!.hasGlobalState &&
-        tasks!.active().every(({ phase }) => phase === "running" || (isPaused && phase === "restoring"));
+        tasks!.active().every(({ phase }) => phase === "running");
       topology.setState(isRunning ? "RUNNING" : "REBALANCING");
     }
   }
@@ -247,7 +265,12 @@ export class Engine {
       {
         warn,
         memberData: () => this.memberData(),
-        beforeJoin: (isLost) => this.exclusively(() => this.beforeJoin(isLost)),
+        sessionTimeoutMs: () => this.membership.requestedSessionMs,
+        beforeJoin: (isLost) => {
+          // A commit in progress must send nothing more.
+          if (isLost) this.membership.onLost();
+          return this.exclusively(() => this.beforeJoin(isLost));
+        },
         onAssigned: (assignment) => void this.exclusively(() => this.apply(assignment)),
       },
     );
@@ -274,6 +297,9 @@ export class Engine {
 
   private async beforeJoin(isLost: boolean): Promise<void> {
     if (isLost) {
+      // An assignment may have been waiting for the mutex.
+      this.membership.onLost();
+      this.processor.extendTimeoutsIfBlocked();
       if (this.memberData().active.length > 0) {
         const message = "The group has continued without this instance, which gives up its tasks and joins again.";
         this.warn("ROLLED_BACK", message);
@@ -282,14 +308,14 @@ export class Engine {
         await this.forEachTopology((tasks) => tasks.demote());
         this.processor.setTopologies(this.topologies.values());
       });
-    } else if (this.rebalancingSinceMs === undefined) await this.processor.settle();
-    this.rebalancingSinceMs ??= performance.now();
+    } else if (this.membership.isAssigned) await this.processor.settle();
+    this.membership.onJoining(this.timeouts.sessionMs);
     this.updateStates();
     if (!this.isStopping) await this.forEachTopology((tasks) => tasks.refreshOffsetSums());
   }
 
   private async apply(assignment: Assignment): Promise<void> {
-    this.rebalancingSinceMs = undefined;
+    this.membership.onAssigned();
     const kept = new Set(assignment.active);
     const isRevoking = this.memberData().active.some((key) => !kept.has(key));
     if (isRevoking) await this.processor.settle();
@@ -315,19 +341,28 @@ export class Engine {
     this.wake();
   }
 
-  private keepHouse(): void {
+  private startPeriodicWork(): void {
     const every = (ms: number, work: () => Promise<void> | void): void =>
       void repeat(ms, this.stopping.signal, work, (error) => this.warn("RETRY", error.message));
     const sampleRates = (): void => this.topologies.forEach((topology) => topology.sampleRate(performance.now()));
     sampleRates();
     every(1000, sampleRates);
     every(2 * this.settings.heartbeatIntervalMs, () => {
-      if (this.rebalancingSinceMs === undefined && this.hosted().some((each) => this.hasWarmedUp(each)))
+      const { isAssigned, sessionMs } = this.membership;
+      if (isAssigned && (sessionMs !== this.timeouts.sessionMs || this.hosted().some((each) => this.hasWarmedUp(each))))
         this.member!.rejoin();
     });
     every(WATCH_TOPICS_MS, async () => {
       for (const { topology, topic } of await findChangedTopics(this.admin, this.hosted()))
         await this.reload(topology, topic);
+    });
+    every(SAMPLE_MS, () => this.timeouts.sample());
+    every(WATCH_ENDS_MS, () => observeEnds(this.admin, this.hosted()));
+    let unchecked: HostedTopology[] = [];
+    every(WATCH_TOPICS_MS, async () => {
+      if (unchecked.length === 0) unchecked = this.hosted();
+      await this.restoreOffsets(unchecked.splice(0, OFFSET_CHECKS_PER_WATCH));
+      for (const { tasks } of this.hosted()) await tasks?.context.outputChecks?.refresh(this.admin);
     });
     every(PURGE_MS, async () => {
       for (const topology of this.hosted()) {
@@ -338,6 +373,21 @@ export class Engine {
     every(RECOMMIT_MS, () =>
       this.exclusively(() => this.forEachTopology((tasks) => tasks.active().forEach((task) => task.requestCommit()))),
     );
+  }
+
+  /** Offsets that were deleted become part of the next commit. */
+  private async restoreOffsets(topologies: readonly HostedTopology[]): Promise<void> {
+    const exposed = topologies.filter(
+      ({ plan, error }) => plan.applicationId !== this.settings.groupId && error === undefined,
+    );
+    const tasks = (await Promise.all(exposed.map((topology) => findTasksWithoutOffsets(this.admin, topology)))).flat();
+    if (tasks.length > 0) await this.exclusively(() => Promise.resolve(tasks.forEach((task) => task.requestCommit())));
+  }
+
+  /** An outage must not delay the stop. If offsets are missing after all, the next start reports it. */
+  private async restoreOffsetsBeforeStop(topologies: readonly HostedTopology[]): Promise<void> {
+    const restored = this.restoreOffsets(topologies).catch(() => undefined);
+    await Promise.race([restored, delay(LAST_OFFSET_CHECK_MS, undefined, { ref: false })]);
   }
 
   private hasWarmedUp({ tasks, assignment }: HostedTopology): boolean {
@@ -390,6 +440,7 @@ export class Engine {
 
   private async release(): Promise<Error | undefined> {
     if (this.error === undefined) {
+      await this.restoreOffsetsBeforeStop(this.hosted());
       await this.awaitAssignment();
       await this.exclusively(() => this.settle());
     }
@@ -407,13 +458,13 @@ export class Engine {
   /** Work can be committed only with an assignment. */
   private async awaitAssignment(): Promise<void> {
     const untilMs = performance.now() + this.settings.sessionTimeoutMs;
-    while (this.rebalancingSinceMs !== undefined && this.processor.hasUncommittedWork && performance.now() < untilMs) {
+    while (!this.membership.isAssigned && this.processor.hasUncommittedWork && performance.now() < untilMs) {
       await delay(10);
     }
   }
 
   private settle(): Promise<void> {
-    return this.rebalancingSinceMs === undefined ? this.processor.settle() : this.processor.rollBack();
+    return this.membership.isAssigned ? this.processor.settle() : this.processor.rollBack();
   }
 
   /** An error stops the engine. */

@@ -1,4 +1,5 @@
 // The life cycle of one topology in a runtime: its state, its listeners and its totals.
+import { assert } from "@moldau/base";
 import type { StateDirectory } from "@moldau/state-store";
 import type { Topology, TopologyPlan } from "@moldau/topology";
 import type { TopologyOptions } from "../api/options";
@@ -6,8 +7,18 @@ import type { StreamsCounters, StreamsState, StreamsWarning, TopologyStatus } fr
 import { StreamsRuntimeError } from "../errors";
 import type { Assignment } from "../group/group-protocol";
 import type { TopologyTasks } from "../tasks/topology-tasks";
+import type { InputHistory } from "../topics/input-history";
 
 const RATE_SAMPLES = 10;
+const NEXT_STATES: Record<StreamsState, readonly StreamsState[]> = {
+  CREATED: ["REBALANCING", "PENDING_SHUTDOWN", "PENDING_ERROR"],
+  REBALANCING: ["RUNNING", "PENDING_SHUTDOWN", "PENDING_ERROR"],
+  RUNNING: ["REBALANCING", "PENDING_SHUTDOWN", "PENDING_ERROR"],
+  PENDING_SHUTDOWN: ["NOT_RUNNING", "PENDING_ERROR"],
+  PENDING_ERROR: ["ERROR"],
+  NOT_RUNNING: [],
+  ERROR: [],
+};
 
 export class HostedTopology {
   state: StreamsState = "CREATED";
@@ -16,6 +27,8 @@ export class HostedTopology {
   directory: StateDirectory | undefined;
   /** Undefined while the topics are being checked, and after the end. */
   tasks: TopologyTasks | undefined;
+  /** It outlasts `tasks`, which are replaced when a topic changes. */
+  history: InputHistory | undefined;
   /** The last assignment that knew `tasks`. */
   assignment: Assignment | undefined;
   readonly counters: StreamsCounters = {
@@ -54,6 +67,7 @@ export class HostedTopology {
   setState(state: StreamsState): void {
     const previous = this.state;
     if (state === previous) return;
+    assert(NEXT_STATES[previous].includes(state), `a topology cannot go from ${previous} to ${state}`);
     this.state = state;
     if (state === "RUNNING") {
       this.hasRun = true;

@@ -3,6 +3,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { asError, isTransient } from "../errors";
+import { nameOf } from "../reading/offset-lookup";
+import type { ActiveTask } from "../tasks/active-task";
+import { presenceIn } from "../topics/input-history";
 import { describeExisting } from "../topics/prepare-topics";
 import type { HostedTopology } from "./hosted-topology";
 
@@ -52,4 +55,33 @@ export async function purgeRepartitionTopics(admin: Admin, { plan, tasks, warn }
   if (starts.length === 0) return;
   const failed = (await admin.deleteRecords(starts)).find(({ error }) => error !== null && !error.retriable);
   if (failed) warn("TOPICS", `The topic ${failed.topic} grows, because it cannot be purged: ${failed.error!.message}`);
+}
+
+/** Fetch responses report the ends too, but a task that is slow, paused or restoring fetches nothing. */
+export async function observeEnds(admin: Admin, topologies: readonly HostedTopology[]): Promise<void> {
+  const observers = () => topologies.flatMap(({ tasks }) => tasks?.all().flatMap((task) => task.endObservers()) ?? []);
+  const partitions = new Map(
+    observers().map(({ topic, partition }) => [nameOf({ topic, partition }), { topic, partition }]),
+  );
+  if (partitions.size === 0) return;
+  const timeMs = Date.now();
+  const ends = await admin.listOffsets([...partitions.values()], "latest", { isolation: "read_committed" });
+  for (const observer of observers()) {
+    const end = ends.get(nameOf(observer));
+    if (end !== undefined) observer.observeEnd(end, timeMs);
+  }
+}
+
+/** The group that holds the offsets of a runtime's topology has no members, so it can be deleted while the topology runs. */
+export async function findTasksWithoutOffsets(admin: Admin, topology: HostedTopology): Promise<ActiveTask[]> {
+  const tasks = topology.tasks?.active() ?? [];
+  if (tasks.length === 0) return [];
+  const isCommitted = presenceIn(
+    (await admin.committedOffsets(topology.plan.applicationId)).filter(({ offset }) => offset >= 0),
+  );
+  const lost = tasks.filter(({ committed, partition }) =>
+    committed.some(({ topic }) => !isCommitted({ topic, partition })),
+  );
+  // Offsets also disappear with their topic.
+  return lost.length > 0 && (await findChangedTopics(admin, [topology])).length === 0 ? lost : [];
 }

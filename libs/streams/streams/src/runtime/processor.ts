@@ -2,10 +2,11 @@
 //
 // All tasks share one transaction. If it is lost for any reason, every task that has done work in it starts again from the cluster's
 // committed state. The same steps are correct if the commit has in fact succeeded: the task then restores the tail of its changelog.
-import { KafkaError } from "@moldau/base";
+import { assert, KafkaError } from "@moldau/base";
 import { type Admin, type GroupMember, KafkaClientError } from "@moldau/client";
 import { StateStoreError } from "@moldau/state-store";
-import { asError, hasCode, isTransient } from "../errors";
+import { SchemaNotLoaded } from "@moldau/topology";
+import { asError, findCause, hasCode, isTransient, RestartNeeded } from "../errors";
 import type { SharedReader } from "../reading/shared-reader";
 import type { RuntimeSettings } from "../settings";
 import { ActiveTask } from "../tasks/active-task";
@@ -16,10 +17,12 @@ import { attributed, commit, TaskError, throwFailures } from "./commit";
 import type { HostedTopology } from "./hosted-topology";
 import { type Alarm, SLICE_MS } from "./scheduling";
 import { flushUnlessStalled } from "./stalled-writes";
+import type { Timeouts } from "./timeouts";
 
 export interface ProcessorServices {
   readonly settings: RuntimeSettings;
   readonly admin: Admin;
+  readonly timeouts: Timeouts;
   readonly output: Output;
   readonly sources: SharedReader;
   readonly changelogs: SharedReader;
@@ -45,8 +48,8 @@ export class Processor {
   /** The tasks that remain in the current round. */
   private unvisited = 0;
   private lastCommit = { endedMs: -Infinity, tookMs: 0 };
-  /** False after a rollback during shutdown, which opens no further transaction. */
-  private isOpen = true;
+  /** open → committing → open; from both → rolledBack → open. During shutdown, rolledBack is final. */
+  private state: "open" | "committing" | "rolledBack" = "open";
 
   constructor(private readonly services: ProcessorServices) {}
 
@@ -65,19 +68,21 @@ export class Processor {
   }
 
   get hasUncommittedWork(): boolean {
-    return this.active.some(({ isDirty }) => isDirty);
+    return this.state !== "rolledBack" && this.active.some(({ isDirty }) => isDirty);
   }
 
   /** Works for one time slice, and commits if that is due. Returns how long the loop may sleep. */
   async step({ mayProcess, mayCommit }: { mayProcess: boolean; mayCommit: boolean }): Promise<number> {
     try {
       const { settings, output } = this.services;
+      output.refill();
       const isOverfull = (): boolean =>
+        output.heldBytes >= settings.uncommittedBytesMax ||
         this.active.reduce((sum, { stores }) => sum + stores.uncommittedBytes, 0) >= settings.uncommittedBytesMax;
-      const mayWork = mayProcess && this.isOpen && (mayCommit || !isOverfull());
+      const mayWork = mayProcess && this.state === "open" && (mayCommit || !isOverfull());
       const isBusy = this.work(mayWork);
       let sleepMs = output.isFull ? BUFFER_FULL_MS : IDLE_MS;
-      if (mayCommit && this.hasUncommittedWork) {
+      if (mayCommit && this.state === "open" && this.hasUncommittedWork) {
         const leftMs = this.lastCommit.endedMs + this.commitIntervalMs(isBusy) - performance.now();
         if (leftMs <= 0 || isOverfull()) return await this.commit().then(() => 0);
         sleepMs = Math.min(sleepMs, leftMs);
@@ -97,10 +102,17 @@ export class Processor {
   /** Afterwards no task has uncommitted work: it was committed or rolled back. */
   async settle(): Promise<void> {
     try {
-      if (this.hasUncommittedWork) await this.commit();
+      // A commit that has not ended has stopped the engine.
+      if (this.state === "open" && this.hasUncommittedWork) await this.commit();
     } catch (error) {
       await this.recover(error);
     }
+  }
+
+  /** Call it before a rollback that a timeout may have caused. */
+  extendTimeoutsIfBlocked(): void {
+    const message = this.hasUncommittedWork ? this.services.timeouts.onWorkLost(performance.now()) : undefined;
+    if (message !== undefined) this.services.warn("BLOCKED", message);
   }
 
   /** Discards all uncommitted work, and restarts the tasks that had any, and those in `also`. */
@@ -110,15 +122,15 @@ export class Processor {
     const stopped = new Set([...dirty, ...also]);
     for (const task of stopped) task.stop();
     await whileStopped?.();
-    if (dirty.length > 0) {
-      this.isOpen = false;
+    if (dirty.length > 0 || this.state === "committing") {
+      this.state = "rolledBack";
       await output.replace();
       if (signal.aborted) return;
       await outlastOutage(() => output.open(), signal, warn).catch((error: unknown) => {
         if (!signal.aborted) throw error;
       });
       if (signal.aborted) return;
-      this.isOpen = true;
+      this.state = "open";
     }
     for (const { task } of this.entries) if (stopped.has(task)) task.start();
   }
@@ -153,7 +165,9 @@ export class Processor {
   }
 
   private async commit(): Promise<void> {
-    const { settings, output, admin, alarm, signal } = this.services;
+    const { settings, timeouts, output, admin, alarm, signal } = this.services;
+    assert(this.state === "open", `a commit begins in the state ${this.state}`);
+    this.state = "committing";
     const groups = new Map<string, ActiveTask[]>();
     const topologies = new Set<HostedTopology>();
     for (const { task, topology } of this.entries) {
@@ -163,18 +177,20 @@ export class Processor {
       topologies.add(topology);
     }
     const startedMs = performance.now();
-    const hasTaken = (share: number): boolean => performance.now() - startedMs > share * settings.transactionTimeoutMs;
+    const hasTaken = (share: number): boolean => performance.now() - startedMs > share * timeouts.transactionMs;
     await commit(groups, {
       output,
       admin,
       member: this.services.member(),
-      flush: () => flushUnlessStalled(output, admin, [...topologies]),
+      awaitFlush: (flushed) => flushUnlessStalled(flushed, admin, [...topologies]),
       sleepUntil: (timeMs) => alarm.sleep(Math.min(IDLE_MS, timeMs - Date.now())),
       isSlow: () => hasTaken(1 / 3),
       isOverdue: () => (settings.isExactlyOnce || signal.aborted) && hasTaken(1),
     });
     for (const { counters } of topologies) counters.commits++;
     const endedMs = performance.now();
+    this.state = "open";
+    timeouts.onCommitted(endedMs);
     this.lastCommit = { endedMs, tookMs: endedMs - startedMs };
   }
 
@@ -184,7 +200,7 @@ export class Processor {
     const spacedMs = Math.min(WORK_PER_COMMIT * this.lastCommit.tookMs, SPACED_MS_MAX, transactionTimeoutMs / 4);
     if (spacedMs <= commitIntervalMs) return commitIntervalMs;
     const hasBacklog =
-      isBusy || this.services.output.isFull || this.active.some((task) => task.isDirty && task.lag > 0);
+      isBusy || this.services.output.isFull || this.active.some((task) => task.isDirty && task.hasBacklog);
     return hasBacklog ? spacedMs : commitIntervalMs;
   }
 
@@ -192,6 +208,7 @@ export class Processor {
   private async recover(thrown: unknown): Promise<void> {
     const error = thrown instanceof TaskError ? thrown.cause : asError(thrown);
     const entry = this.entries.find(({ task }) => thrown instanceof TaskError && task === thrown.task);
+    if (isTransient(error)) this.extendTimeoutsIfBlocked();
     if (entry === undefined || (error instanceof KafkaClientError && error.remedy !== undefined)) {
       if (!isTransient(error)) throw error;
       this.services.warn("ROLLED_BACK", `Uncommitted work is repeated: ${causeOf(error).message}`);
@@ -200,12 +217,17 @@ export class Processor {
     const { task, topology } = entry;
     // Active tasks hold the global stores.
     const affected = task.role === "global" ? topology.tasks!.all() : [task];
-    if (isDamage(error)) return this.rollBack(affected, () => task.stores.close());
-    if (hasCode(error, KafkaError.OFFSET_OUT_OF_RANGE, KafkaError.INCONSISTENT_TOPIC_ID)) {
+    if (findCause(error, StateStoreError)?.code === "DAMAGED")
+      return this.rollBack(affected, () => task.stores.close());
+    if (
+      error instanceof RestartNeeded ||
+      hasCode(error, KafkaError.OFFSET_OUT_OF_RANGE, KafkaError.INCONSISTENT_TOPIC_ID)
+    ) {
       // The next start finds out what has happened, and reports it.
       return this.rollBack(affected);
     }
-    if (isTransient(error) && !hasCode(error, KafkaError.CORRUPT_MESSAGE)) {
+    task.missingSchema = findCause(error, SchemaNotLoaded);
+    if (task.missingSchema || (isTransient(error) && !hasCode(error, KafkaError.CORRUPT_MESSAGE))) {
       topology.warn("ROLLED_BACK", `Uncommitted work is repeated: ${error.message}`);
       return this.rollBack(affected);
     }
@@ -229,9 +251,4 @@ function isRunnable({ isPaused, isLive, tasks }: HostedTopology): boolean {
 /** The errors of a transactional producer add advice for its caller, which is the runtime. */
 function causeOf(error: KafkaClientError): Error {
   return error.remedy !== undefined && error.cause instanceof Error ? error.cause : error;
-}
-
-function isDamage(error: unknown): boolean {
-  if (error instanceof StateStoreError) return error.code === "DAMAGED";
-  return error instanceof Error && isDamage(error.cause);
 }

@@ -2,31 +2,31 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Admin } from "@moldau/client";
 import { StreamsRuntimeError } from "../errors";
-import type { Output } from "../tasks/output";
 import { TaskError } from "./commit";
 import type { HostedTopology } from "./hosted-topology";
 import { findChangedTopics } from "./housekeeping";
 
 const CHECK_MS = 500;
 
-/** Flushes the producer. @throws TaskError for a topology with `stallMsMax` whose records hold up the flush */
+/** Waits for a flush. @throws TaskError for a topology with `stallMsMax` whose records hold up the flush */
 export async function flushUnlessStalled(
-  output: Output,
+  flushed: Promise<void>,
   admin: Admin,
   topologies: readonly HostedTopology[],
 ): Promise<void> {
   const watched = topologies.filter(({ options }) => options.stallMsMax !== undefined);
-  if (watched.length === 0) return output.flush();
+  if (watched.length === 0) return flushed;
   const ended = new AbortController();
   try {
-    await Promise.race([output.flush(), watch(admin, watched, ended.signal)]);
+    await Promise.race([flushed, watch(admin, watched, ended.signal)]);
   } finally {
     ended.abort();
   }
 }
 
 async function watch(admin: Admin, topologies: readonly HostedTopology[], signal: AbortSignal): Promise<never> {
-  const waitingTaskOf = ({ tasks }: HostedTopology) => tasks?.active().find(({ unacknowledged }) => unacknowledged > 0);
+  const waitingTaskOf = ({ tasks }: HostedTopology) =>
+    tasks?.active().find(({ writer }) => writer !== undefined && writer.unacknowledged > 0);
   const stop = (topology: HostedTopology, reason: string): void => {
     const task = waitingTaskOf(topology);
     const message = `${topology.plan.applicationId} cannot write its records, because ${reason}.`;

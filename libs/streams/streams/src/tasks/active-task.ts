@@ -1,5 +1,6 @@
 // Joins a task of the topology core to its readers, its stores and the producer.
-import { type DeliveryListener, isTracingEnabled, type KafkaClientError, type OffsetToCommit } from "@moldau/client";
+import { assert } from "@moldau/base";
+import { isTracingEnabled, type OffsetToCommit } from "@moldau/client";
 import {
   deadLetterRecord,
   type OutputRecord,
@@ -11,15 +12,13 @@ import {
   type TaskPosition,
 } from "@moldau/topology";
 import type { TaskStatus } from "../api/status";
-import { isTransient, StreamsRuntimeError } from "../errors";
-import { objectionTo } from "../topics/output-rules";
-import { type StoreEntry, withManifest } from "../topics/store-manifest";
+import { withFacts } from "../topics/store-manifest";
 import { CommitQuota } from "./commit-quota";
 import { InputCursor } from "./input-cursor";
-import { LocalTask } from "./local-task";
-import { inputStart } from "./start-offsets";
+import { type EndObserver, inputsOf, LocalTask } from "./local-task";
 import type { TaskContext } from "./task-context";
 import type { TaskStores } from "./task-stores";
+import { TaskWriter } from "./task-writer";
 import { traceRecord } from "./trace-record";
 
 /** A step ends after the record with which it has taken this long, however slow the application's functions are. */
@@ -32,8 +31,8 @@ export class ActiveTask extends LocalTask {
   isDirty = false;
   /** The last committed positions. */
   committed: readonly TaskPosition[] = [];
-  /** Records that the producer has neither delivered nor failed. */
-  unacknowledged = 0;
+  /** Set while the task is running. */
+  writer: TaskWriter | undefined;
   readonly quota = new CommitQuota();
   private task: Task | undefined;
   private cursors: InputCursor[] = [];
@@ -43,7 +42,10 @@ export class ActiveTask extends LocalTask {
   private readonly isOverdue = (): boolean => performance.now() > this.stepEndsMs;
   private cacheBytesMax = 0;
   private counted = { processed: 0, droppedLate: 0, droppedInvalid: 0 };
-  private listener!: DeliveryListener;
+  /** Entries that stores had before they had a changelog. */
+  private backfill: Iterator<OutputRecord> | undefined;
+  /** The last stable offsets of the inputs, by topic. */
+  private readonly ends = new Map<string, number>();
 
   constructor(
     private readonly subtopology: SubtopologyPlan,
@@ -58,13 +60,23 @@ export class ActiveTask extends LocalTask {
     return this.nextDeadlineMs;
   }
 
-  get lag(): number {
-    return this.cursors.reduce((sum, { lag }) => sum + lag, 0);
+  /** Whether the last fetches have left records behind. */
+  get hasBacklog(): boolean {
+    return this.cursors.some(({ lag }) => lag > 0);
+  }
+
+  override endObservers(): EndObserver[] {
+    const inputs = this.committed.map(({ topic }) => {
+      return { topic, partition: this.partition, observeEnd: (end: number) => void this.ends.set(topic, end) };
+    });
+    return [...super.endObservers(), ...inputs];
   }
 
   step(nowMs: number, mayProcess: boolean): boolean {
+    // A paused task is started too, so that its stores can be queried.
+    if (this.phase === "restoring" && this.stores.hasCaughtUp && this.context.hasGlobalState()) this.run();
     if (!mayProcess) return false;
-    if (this.phase === "restoring" && this.stores.hasCaughtUp) this.run();
+    if (this.backfill !== undefined) return this.sendBackfill(this.backfill);
     const { task } = this;
     if (task === undefined || (!this.hasWork && nowMs < this.nextDeadlineMs)) return false;
     this.isDirty = true;
@@ -91,15 +103,24 @@ export class ActiveTask extends LocalTask {
   /** The positions of all inputs, including those that have had no records. */
   positions(): (TaskPosition & OffsetToCommit)[] {
     const moved = this.task!.positions();
-    const manifest = this.partition === 0 ? this.manifest() : [];
+    assert(this.writer?.isComplete, `task ${this.id} commits before its records are acknowledged`);
+    const facts = this.stores.prepareCommit(this.task!.counters.processed > 0);
     return this.committed.map((before) => {
       const { topic, offset, metadata } = moved.find((at) => at.topic === before.topic) ?? before;
-      return { topic, partition: this.partition, offset, metadata: withManifest(metadata, manifest) };
+      assert(offset >= before.offset, `the offset of task ${this.id} in ${topic} has moved back`);
+      const input = this.context.inputs.history.identityOf(topic);
+      return {
+        topic,
+        partition: this.partition,
+        offset,
+        metadata: withFacts({ offset, metadata }, { input, ...facts }),
+      };
     });
   }
 
   /** The cluster has committed `positions`. */
-  onCommitted(positions: readonly TaskPosition[]): void {
+  onCommitted(positions: readonly (TaskPosition & OffsetToCommit)[]): void {
+    this.context.inputs.onCommitted(positions);
     this.stores.commit();
     this.committed = positions;
     this.isDirty = false;
@@ -121,6 +142,9 @@ export class ActiveTask extends LocalTask {
   override stop(): void {
     const { task } = this;
     this.task = undefined;
+    this.writer?.close();
+    this.writer = undefined;
+    this.backfill = undefined;
     this.isDirty = false;
     this.quota.renew();
     this.nextDeadlineMs = Infinity;
@@ -139,79 +163,78 @@ export class ActiveTask extends LocalTask {
   }
 
   override status(): TaskStatus {
-    return { ...super.status(), lag: this.lag };
+    const moved = this.task?.positions() ?? [];
+    let lag = 0;
+    for (const before of this.committed) {
+      const { topic, offset } = moved.find((at) => at.topic === before.topic) ?? before;
+      const fetchedEnd = this.cursors.find((cursor) => cursor.topic === topic)?.endOffset ?? 0;
+      lag += Math.max(offset, fetchedEnd, this.ends.get(topic) ?? 0) - offset;
+    }
+    return { ...super.status(), lag };
   }
 
   /** Stable offsets show that the last owner's commit is decided, so the changelog ends that are looked up next include it. */
-  protected override async lookUpInputs(signal: AbortSignal): Promise<void> {
-    const { topics } = this.context;
-    const inputs = this.subtopology.sourceTopics.filter((topic) => this.partition < topics.get(topic)!.partitions);
-    const positions = await Promise.all(inputs.map((topic) => this.startOf(topic)));
+  protected async lookUpInputs(signal: AbortSignal): Promise<TaskPosition[]> {
+    const { inputs, offsets } = this.context;
+    const positions = await Promise.all(
+      inputsOf(this.subtopology, this.partition, this.context).map(async (input) => {
+        const known = this.committed.find(({ topic }) => topic === input.topic);
+        const [position, end] = await Promise.all([inputs.startOf(input, known), offsets.lastStable(input)]);
+        this.ends.set(input.topic, end);
+        return position;
+      }),
+    );
     if (!signal.aborted) this.committed = positions;
+    return positions;
   }
 
-  private async startOf(topic: string): Promise<TaskPosition> {
-    const { offsets, options, plan, warn } = this.context;
-    const input = { topic, partition: this.partition };
-    const committed = await offsets.committed(input);
-    const isInternal = plan.repartitionTopics.some(({ name }) => name === topic);
-    const reset = isInternal ? "earliest" : (options.offsetReset ?? "earliest");
-    const { at, problem } = inputStart(committed?.offset, await offsets.range(input), reset);
-    const name = `${topic}-${this.partition}`;
-    if (at === "none") {
-      throw new StreamsRuntimeError(
-        "NO_OFFSET",
-        `Application ${plan.applicationId} cannot read ${name}: ${problem ?? "it has no committed offset"}, and offsetReset is "none". ` +
-          "Reset the offsets of the application's group, or choose another offsetReset.",
-      );
+  private sendBackfill(records: Iterator<OutputRecord>): boolean {
+    this.isDirty = true;
+    for (let count = 0; count < RECORDS_PER_STEP_MAX && this.backfill !== undefined; count++) {
+      const next = records.next();
+      if (next.done) this.backfill = undefined;
+      else this.send(next.value);
     }
-    const offset = at === "latest" ? await offsets.lastStable(input) : at;
-    if (problem !== undefined)
-      warn("OFFSET_RESET", `Reading ${name} continues at offset ${offset}, because ${problem}.`);
-    return { topic, offset, metadata: committed?.metadata ?? "" };
+    return true;
   }
 
   private run(): void {
     const { context, partition } = this;
-    this.stores.unfollow();
-    this.stores.commit();
+    this.backfill = this.stores.activate();
     const task = this.subtopology.createTask(partition, this.createHost(), {
       cacheBytesMax: this.cacheBytesMax,
       idleMsMax: context.options.taskIdleMsMax ?? 0,
-      committed: this.committed.map((at) => ({ ...at, metadata: withManifest(at.metadata, []) })),
+      committed: this.committed.map((at) => ({ ...at, metadata: withFacts(at, undefined) })),
       onFailure: (failure) => this.handle(failure),
     });
     this.task = task;
     this.counted = { ...task.counters };
-    this.listener = this.createListener(task);
+    this.writer = new TaskWriter(this.stores, context, (error, isCause) => {
+      if (isCause) this.failure = error;
+      this.fail(error);
+    });
     const onReceived = (): void => void (this.hasWork = true);
     this.cursors = this.committed.map(
       ({ topic, offset }) =>
         new InputCursor({ topic, partition, offset }, task, onReceived, (error) => this.fail(error)),
     );
-    for (const cursor of this.cursors) context.sources.add(cursor);
+    for (const cursor of this.cursors) context.sources.add(cursor, context.topics.get(cursor.topic)!.topicId);
     // The task must not wait for a topic that has fewer partitions than the subtopology has tasks.
     for (const topic of this.subtopology.sourceTopics) {
       if (!this.cursors.some((cursor) => cursor.topic === topic)) task.advance(topic, { position: 0, lag: 0 });
     }
     this.hasWork = true;
-    this.phase = "running";
+    this.enter("running");
     context.wake();
   }
 
   private createHost(): TaskHost {
     const { context, stores } = this;
-    const { outputRules } = context;
     return {
       store: (name) =>
         stores.plans.some((store) => store.name === name) ? stores.store(name) : context.globalStore(name),
       send: (record) => this.send(record),
-      objectionTo:
-        outputRules &&
-        ((record, nowMs) => {
-          const rules = outputRules.get(record.topic);
-          return rules && objectionTo(record, rules, nowMs);
-        }),
+      objectionTo: context.outputChecks?.objectionTo,
       partitionCount: (topic) => {
         const count = context.topics.get(topic)?.partitions;
         if (count !== undefined) return count;
@@ -227,30 +250,11 @@ export class ActiveTask extends LocalTask {
 
   /** A processor that writes while it is being closed writes nothing, because no commit follows. */
   private send(record: OutputRecord): void {
-    if (this.task === undefined) return;
-    this.unacknowledged++;
-    this.context.output.send(record, this.listener);
+    this.writer?.send(record);
   }
 
-  private createListener(task: Task): DeliveryListener {
-    const storesByTopic = new Map(this.stores.changelogs.map(({ topic, store }) => [topic, store.name]));
-    return {
-      onAcknowledged: ({ partition, offset }, topic) => {
-        this.unacknowledged--;
-        const store = storesByTopic.get(topic);
-        if (store !== undefined && offset >= 0 && this.task === task)
-          this.stores.setOffset(store, partition, offset + 1);
-      },
-      onFailed: (error, topic) => {
-        this.unacknowledged--;
-        if (this.task !== task) return;
-        // An error with a remedy is that of the whole transaction, which the failure of any record ends.
-        if (isTransient(error) || (error as KafkaClientError).remedy !== undefined) return this.fail(error);
-        const message = `Task ${this.id} of ${this.context.plan.applicationId} failed to write to ${topic}: ${error.message}`;
-        this.failure = new StreamsRuntimeError("NOT_WRITTEN", message, { cause: error });
-        this.context.wake();
-      },
-    };
+  private sendDeadLetter(letter: OutputRecord): void {
+    this.send(this.context.outputChecks?.fitted(letter, Date.now()) ?? letter);
   }
 
   private handle(failure: RecordFailure): "fail" | "continue" {
@@ -259,14 +263,8 @@ export class ActiveTask extends LocalTask {
     const verdict =
       onFailure === undefined ? (deadLetterTopic === undefined ? "fail" : "continue") : onFailure(failure);
     if (verdict !== "continue") return "fail";
-    if (deadLetterTopic !== undefined) this.send(deadLetterRecord(deadLetterTopic, failure, Date.now()));
+    if (deadLetterTopic !== undefined) this.sendDeadLetter(deadLetterRecord(deadLetterTopic, failure, Date.now()));
     return "continue";
-  }
-
-  private manifest(): StoreEntry[] {
-    return this.stores.changelogs.map(({ store, topic }) => {
-      return { store: store.name, layout: store.layout, topicId: this.context.topics.get(topic)!.topicId };
-    });
   }
 
   private collectCounters({ counters }: Task): void {

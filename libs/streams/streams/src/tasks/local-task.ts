@@ -1,17 +1,42 @@
 // What active, standby and global tasks have in common.
 //
-// Phases: starting (opens the stores, looks up offsets) → restoring → running. `stop` discards all uncommitted work, and `start` begins
-// again from what the cluster has committed. That is the only way to recover, whatever has failed.
-import type { StoreView } from "@moldau/topology";
+// Phases: stopped → starting (opens the stores, looks up offsets) → restoring → running, and from each of them → stopped. `stop` discards
+// all uncommitted work, and `start` begins again from what the cluster has committed. That is the only way to recover, whatever has failed.
+import { assert } from "@moldau/base";
+import type { TopicPartitionName } from "@moldau/client";
+import type { SchemaNotLoaded, StoreView, SubtopologyPlan, TaskPosition } from "@moldau/topology";
 import type { TaskStatus } from "../api/status";
 import { asError } from "../errors";
-import type { LogRange } from "../reading/offset-lookup";
-import { outlastOutage, type TaskContext } from "./task-context";
+import { readFacts } from "../topics/store-manifest";
+import { loadSchemas, outlastOutage, type TaskContext } from "./task-context";
 import type { TaskStores } from "./task-stores";
+
+type Phase = "stopped" | TaskStatus["phase"];
+
+const PREVIOUS = { starting: "stopped", restoring: "starting", running: "restoring" } as const;
+
+/** Needs to know the end of a partition also while nothing is fetched from it. */
+export interface EndObserver extends TopicPartitionName {
+  /** `end` is the last stable offset, which was requested at `timeMs`. */
+  observeEnd(end: number, timeMs: number): void;
+}
+
+/** A topic may have fewer partitions than its subtopology has tasks. */
+export function inputsOf(
+  { sourceTopics }: SubtopologyPlan,
+  partition: number,
+  { topics }: TaskContext,
+): TopicPartitionName[] {
+  return sourceTopics
+    .filter((topic) => partition < topics.get(topic)!.partitions)
+    .map((topic) => ({ topic, partition }));
+}
 
 export abstract class LocalTask {
   abstract readonly role: TaskStatus["role"];
-  phase: TaskStatus["phase"] = "starting";
+  phase: Phase = "stopped";
+  /** The next start loads this schema first. */
+  missingSchema: SchemaNotLoaded | undefined;
   /** An error from outside the processing loop, which the loop handles next. */
   failure: Error | undefined;
   private attempt = new AbortController();
@@ -33,21 +58,28 @@ export abstract class LocalTask {
     return Infinity;
   }
 
+  endObservers(): readonly EndObserver[] {
+    return this.stores.followers;
+  }
+
   start(): void {
+    this.enter("starting");
     const { signal } = (this.attempt = new AbortController());
     const fail = (error: unknown): void => {
       if (!signal.aborted) this.fail(asError(error));
     };
-    const prepare = async (): Promise<LogRange[]> => {
+    const prepare = async () => {
       await this.stores.open();
-      await this.lookUpInputs(signal);
-      return this.stores.lookUpRanges();
+      if (this.missingSchema) await loadSchemas(this.missingSchema.load, signal, this.context.warn);
+      const facts = (await this.lookUpInputs(signal)).map((at) => at && readFacts(at));
+      // Another program may have committed only some of the inputs.
+      return { facts: facts.includes(undefined) ? undefined : facts[0], ranges: await this.stores.lookUpRanges() };
     };
     outlastOutage(prepare, signal, this.context.warn)
-      .then((ranges) => {
+      .then(({ facts, ranges }) => {
         if (signal.aborted) return;
-        this.stores.follow(ranges, fail);
-        this.phase = "restoring";
+        this.stores.follow(ranges, facts, fail);
+        this.enter("restoring");
         this.context.wake();
       })
       .catch(fail);
@@ -57,7 +89,7 @@ export abstract class LocalTask {
     this.attempt.abort();
     this.stores.unfollow();
     this.stores.rollback();
-    this.phase = "starting";
+    this.phase = "stopped";
     this.failure = undefined;
   }
 
@@ -68,7 +100,8 @@ export abstract class LocalTask {
   }
 
   status(): TaskStatus {
-    return { id: this.id, role: this.role, phase: this.phase, lag: 0, restoreLag: this.stores.lag };
+    const phase = this.phase === "stopped" ? "starting" : this.phase;
+    return { id: this.id, role: this.role, phase, lag: 0, restoreLag: this.stores.lag };
   }
 
   protected fail(error: Error): void {
@@ -76,10 +109,13 @@ export abstract class LocalTask {
     this.context.wake();
   }
 
-  /** Runs before the ends of the changelogs are looked up. */
-  protected lookUpInputs(_signal: AbortSignal): Promise<void> {
-    return Promise.resolve();
+  protected enter(phase: TaskStatus["phase"]): void {
+    assert(this.phase === PREVIOUS[phase], `task ${this.id} cannot go from ${this.phase} to ${phase}`);
+    this.phase = phase;
   }
+
+  /** Returns the last commit of each input. Runs before the ends of the changelogs are looked up. */
+  protected abstract lookUpInputs(signal: AbortSignal): Promise<readonly (TaskPosition | undefined)[]>;
 }
 
 const REPLICA_COMMIT_MS = 200;
@@ -92,18 +128,23 @@ export class ReplicaTask extends LocalTask {
     readonly role: "standby" | "global",
     stores: TaskStores,
     context: TaskContext,
+    private readonly inputs: readonly TopicPartitionName[] = [],
   ) {
     super(stores, context);
   }
 
   step(nowMs: number): boolean {
-    if (this.phase === "starting") return false;
+    if (this.phase === "stopped" || this.phase === "starting") return false;
     const hasCaughtUp = this.phase === "restoring" && this.stores.hasCaughtUp;
-    if (hasCaughtUp) this.phase = "running";
+    if (hasCaughtUp) this.enter("running");
     if (hasCaughtUp || Math.abs(nowMs - this.commitAtMs) >= REPLICA_COMMIT_MS) {
       this.stores.commit();
       this.commitAtMs = nowMs;
     }
     return hasCaughtUp;
+  }
+
+  protected lookUpInputs(): Promise<(TaskPosition | undefined)[]> {
+    return Promise.all(this.inputs.map((input) => this.context.offsets.lastCommitted(input)));
   }
 }

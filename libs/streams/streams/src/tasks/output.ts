@@ -1,42 +1,99 @@
-// The one producer of a runtime, and its commits.
+// The producers of a runtime.
+//
+// With exactly-once, all records belong to one transaction. With at-least-once, results are sent at once, but only while the instance
+// is certain to own its tasks. Changes of state are held until the results are acknowledged, and are then committed with the offsets
+// in a short transaction. The state is therefore never ahead of the results or the offsets, and a replaced instance cannot change it.
+import { join } from "node:path";
+import { assert, KafkaError } from "@moldau/base";
 import {
   createProducer,
   createTransactionalProducer,
   type DeliveryListener,
+  KafkaClientError,
   type Producer,
   type ProducerQueue,
   type TransactionalProducer,
 } from "@moldau/client";
 import type { OutputRecord } from "@moldau/topology";
-import { asError } from "../errors";
+import { asError, hasCode } from "../errors";
+import type { Timeouts } from "../runtime/timeouts";
 import type { RuntimeSettings } from "../settings";
+import { RecordSpool } from "./record-spool";
+import type { TaskContext } from "./task-context";
 
 /** A commit sends all batches anyway, and with exactly-once no record is visible earlier. */
 const LINGER_MS = { exactlyOnce: 100, atLeastOnce: 10 };
 
-export class Output {
-  private producer: Producer & ProducerQueue;
-  /** The same producer, with exactly-once. */
-  transactions: TransactionalProducer | undefined;
+/** A cluster with fewer brokers than `transaction.state.log.replication.factor` never has a transaction coordinator. */
+const NO_TRANSACTIONS = [
+  KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+  KafkaError.UNSUPPORTED_VERSION,
+  KafkaError.INVALID_TRANSACTION_TIMEOUT,
+  KafkaError.COORDINATOR_NOT_AVAILABLE,
+];
 
-  constructor(
-    private readonly settings: RuntimeSettings,
-    readonly transactionalId: string,
-  ) {
+type Queue = Producer & ProducerQueue;
+
+export interface OutputServices {
+  readonly settings: RuntimeSettings;
+  readonly timeouts: Timeouts;
+  readonly transactionalId: string;
+  /** For temporary files. */
+  readonly directory: string;
+  /** Whether no other instance can own this instance's tasks. */
+  mayWrite(): boolean;
+  readonly warn: TaskContext["warn"];
+}
+
+export class Output {
+  /** With exactly-once, the producer of all records. Otherwise that of the held records, from the first commit that has any. */
+  transactions: (TransactionalProducer & ProducerQueue) | undefined;
+  private producer: Queue;
+  /** Records for which the producer has no space. */
+  private readonly overflow: RecordSpool;
+  private readonly held: RecordSpool;
+  private stateTransactions: "untried" | "available" | "unavailable" = "untried";
+
+  constructor(private readonly services: OutputServices) {
+    const { directory, settings } = services;
+    this.overflow = new RecordSpool(join(directory, "overflow.spool"), settings.bufferBytesMax);
+    this.held = new RecordSpool(join(directory, "held.spool"), settings.uncommittedBytesMax);
     this.producer = this.create();
   }
 
+  get transactionalId(): string {
+    return this.services.transactionalId;
+  }
+
+  /** Whether changes of state must be passed to `hold` instead of `send`. */
+  get holdsState(): boolean {
+    return !this.services.settings.isExactlyOnce;
+  }
+
+  get heldBytes(): number {
+    return this.held.bytes;
+  }
+
   get isFull(): boolean {
-    return this.producer.pendingBytes >= this.settings.bufferBytesMax;
+    return this.overflow.bytes > 0 || !this.hasSpace(this.producer);
   }
 
   /** Never throws, because a step would take the error for its own. */
   send(record: OutputRecord, listener: DeliveryListener): void {
-    try {
-      this.producer.enqueue(record, listener);
-    } catch (error) {
-      listener.onFailed(asError(error), record.topic);
-    }
+    // Tasks stop at the limit, so only a step with a large fan-out reaches twice as much.
+    const fits = this.overflow.bytes === 0 && this.producer.pendingBytes < 2 * this.services.settings.bufferBytesMax;
+    if (fits) enqueue(this.producer, record, listener);
+    else enqueue(this.overflow, record, listener);
+  }
+
+  /** Keeps a record until `release`. Never throws. */
+  hold(record: OutputRecord, listener: DeliveryListener): void {
+    enqueue(this.held, record, listener);
+  }
+
+  /** Passes waiting records to the producer as far as it has space. */
+  refill(): void {
+    this.move(this.overflow, this.producer);
   }
 
   async partitionCount(topic: string): Promise<number> {
@@ -49,14 +106,43 @@ export class Output {
     }
   }
 
-  /** Failures are reported to the listeners. */
-  async flush(): Promise<void> {
-    await this.producer.flush().catch(() => undefined);
+  /** Resolves when all records that are not held have been acknowledged, or when one has failed, which its listener reports. */
+  flush(): Promise<void> {
+    return this.write(this.overflow, this.producer);
   }
 
-  /** Ends a transaction that an earlier producer with this id has left open, and begins the first one. It may be repeated. */
+  /** With at-least-once, begins the transaction of a commit, if the runtime has any state. */
+  async beginRelease(): Promise<void> {
+    if (this.stateTransactions === "unavailable" || (this.stateTransactions === "untried" && this.held.bytes === 0))
+      return;
+    const transactions = (this.transactions ??= this.createTransactional());
+    try {
+      await transactions.beginTransaction();
+      this.stateTransactions = "available";
+    } catch (error) {
+      if (this.stateTransactions === "available" || !hasCode(error, ...NO_TRANSACTIONS)) throw error;
+      this.stateTransactions = "unavailable";
+      this.transactions = undefined;
+      await abandon(transactions);
+      this.services.warn(
+        "NO_TRANSACTIONS",
+        `Changelogs are written without transactions, so a crash during a commit can leave stores inconsistent: ${asError(error).message}. ` +
+          `Allow transactional ids with the prefix ${this.services.settings.groupId}-, and restart the instance.`,
+      );
+    }
+  }
+
+  /** As `flush`, for the held records. */
+  release(): Promise<void> {
+    assert(this.overflow.bytes === 0 && this.producer.pendingBytes === 0, "state is written before its results");
+    return this.write(this.held, this.transactions ?? this.producer);
+  }
+
+  /** Ends a transaction that an earlier producer with this id has left open. It may be repeated. */
   async open(): Promise<void> {
     try {
+      if (this.stateTransactions === "available")
+        await (this.transactions = this.createTransactional()).initTransactions();
       await this.begin();
     } catch (error) {
       await this.replace();
@@ -64,35 +150,92 @@ export class Output {
     }
   }
 
-  /** After a commit, this sends no request. */
+  /** With exactly-once, a transaction is always open. After a commit, this sends no request. */
   async begin(): Promise<void> {
-    await this.transactions?.beginTransaction();
+    if (!this.holdsState) await this.transactions!.beginTransaction();
   }
 
   /** Abandons the open transaction in any state, also one whose commit has an unknown outcome. `open` must follow. */
   async replace(): Promise<void> {
-    const { producer } = this;
+    const closing = this.close();
+    this.transactions = undefined;
     this.producer = this.create();
-    await producer.close().catch(() => undefined);
+    await closing;
   }
 
-  /** Aborts the open transaction. */
+  /** Discards the records that have not been sent, and aborts the open transaction. */
   async close(): Promise<void> {
-    await this.producer.close().catch(() => undefined);
+    this.overflow.clear();
+    this.held.clear();
+    await Promise.all([abandon(this.producer), this.transactions && abandon(this.transactions)]);
   }
 
-  private create(): Producer & ProducerQueue {
-    const { client, compression, isExactlyOnce, transactionTimeoutMs } = this.settings;
-    // The runtime limits the buffer with `isFull`.
-    const options = { ...client, compression, bufferBytesMax: Number.MAX_SAFE_INTEGER };
-    if (!isExactlyOnce) return createProducer({ ...options, lingerMs: LINGER_MS.atLeastOnce });
-    const { transactionalId } = this;
-    const lingerMs = LINGER_MS.exactlyOnce;
-    return (this.transactions = createTransactionalProducer({
-      ...options,
-      lingerMs,
+  private hasSpace({ pendingBytes }: Queue): boolean {
+    return pendingBytes < this.services.settings.bufferBytesMax;
+  }
+
+  private move(spool: RecordSpool, producer: Queue): void {
+    while (spool.bytes > 0 && this.hasSpace(producer))
+      spool.shift((record, listener) => enqueue(producer, record, listener));
+  }
+
+  private async write(spool: RecordSpool, producer: Queue): Promise<void> {
+    const startedMs = performance.now();
+    for (;;) {
+      this.move(spool, producer);
+      const hasFailed = await producer.flush().then(
+        () => false,
+        () => true,
+      );
+      if (hasFailed || spool.bytes === 0 || (producer !== this.producer && producer !== this.transactions)) return;
+      // The results of one record cannot be divided among transactions.
+      this.services.timeouts.observe(performance.now() - startedMs);
+    }
+  }
+
+  private create(): Queue {
+    if (!this.holdsState) return (this.transactions = this.createTransactional());
+    const producer = createProducer({ ...this.options(), lingerMs: LINGER_MS.atLeastOnce });
+    producer.guard(() =>
+      this.services.mayWrite()
+        ? undefined
+        : unsent("the group has not confirmed this instance within sessionTimeoutMs"),
+    );
+    return producer;
+  }
+
+  private createTransactional(): TransactionalProducer & ProducerQueue {
+    const { transactionalId, timeouts } = this.services;
+    const transactionTimeoutMs = timeouts.transactionMs;
+    return createTransactionalProducer({
+      ...this.options(),
+      lingerMs: LINGER_MS.exactlyOnce,
       transactionalId,
       transactionTimeoutMs,
-    }));
+    });
   }
+
+  private options() {
+    const { settings, timeouts } = this.services;
+    // The runtime limits the buffer with `isFull`.
+    const bufferBytesMax = Number.MAX_SAFE_INTEGER;
+    return { ...settings.client, compression: settings.compression, timeoutMs: timeouts.deliveryMs, bufferBytesMax };
+  }
+}
+
+function enqueue(queue: Queue | RecordSpool, record: OutputRecord, listener: DeliveryListener): void {
+  try {
+    queue.enqueue(record, listener);
+  } catch (error) {
+    listener.onFailed(asError(error), record.topic);
+  }
+}
+
+function abandon(producer: Queue): Promise<void> {
+  producer.guard(() => unsent("its work was rolled back"));
+  return producer.close().catch(() => undefined);
+}
+
+function unsent(reason: string): KafkaClientError {
+  return new KafkaClientError(`a record was not sent, because ${reason}`, KafkaError.REQUEST_TIMED_OUT);
 }

@@ -2,11 +2,19 @@
 import type { TopologyOptions } from "../api/options";
 import type { LogRange } from "../reading/offset-lookup";
 
+interface LocalOffset {
+  readonly offset: number;
+  readonly isSameTopic: boolean;
+  /** Whether only transaction markers and aborted records are known to follow. */
+  readonly isComplete?: boolean;
+}
+
 /** Why local state cannot be continued from its offset; undefined if it can. */
-export function whyStale(local: { offset: number; isSameTopic: boolean }, log: LogRange): string | undefined {
+export function whyStale(local: LocalOffset, log: LogRange): string | undefined {
   if (!local.isSameTopic) return "was recreated";
   if (local.offset > log.end) return `ends at offset ${log.end}, before the local state's offset ${local.offset}`;
-  if (local.offset < log.start) return `starts at offset ${log.start}, after the local state's offset ${local.offset}`;
+  if (local.offset < log.start && !local.isComplete)
+    return `starts at offset ${log.start}, after the local state's offset ${local.offset}`;
   return undefined;
 }
 

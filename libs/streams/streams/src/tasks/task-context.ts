@@ -4,19 +4,23 @@ import type { StateDirectory } from "@moldau/state-store";
 import type { ByteStore, TopologyPlan } from "@moldau/topology";
 import type { TopologyOptions } from "../api/options";
 import type { StreamsCounters, StreamsWarning } from "../api/status";
-import { isTransient } from "../errors";
+import { asError, isTransient } from "../errors";
 import type { OffsetLookup } from "../reading/offset-lookup";
 import type { SharedReader } from "../reading/shared-reader";
-import type { OutputRules } from "../topics/output-rules";
+import type { OutputChecks } from "../topics/output-checks";
 import type { Topics } from "../topics/prepare-topics";
+import type { InputStarts } from "./input-starts";
 import type { Output } from "./output";
 
 export interface TaskContext {
   readonly plan: TopologyPlan;
   readonly options: TopologyOptions;
   readonly topics: Topics;
-  /** Of the sinks' topics, with the option `checksOutput`. */
-  readonly outputRules: ReadonlyMap<string, OutputRules> | undefined;
+  /** Undefined unless a record that its topic would reject is to fail like any other. */
+  readonly outputChecks: OutputChecks | undefined;
+  /** For each topic that a store is restored from: how long it keeps tombstones. */
+  readonly tombstoneMs: ReadonlyMap<string, number>;
+  readonly inputs: InputStarts;
   /** Undefined for a topology without stores. */
   readonly directory: StateDirectory | undefined;
   readonly offsets: OffsetLookup;
@@ -25,6 +29,7 @@ export interface TaskContext {
   readonly output: Output;
   readonly counters: StreamsCounters;
   globalStore(name: string): ByteStore;
+  hasGlobalState(): boolean;
   /** The processing loop should call the tasks again. */
   wake(): void;
   warn(code: StreamsWarning["code"], message: string): void;
@@ -48,5 +53,20 @@ export async function outlastOutage<T>(
       warn("RETRY", `${error.message}. Retrying.`);
       await delay(RETRY_MS, undefined, { signal });
     }
+  }
+}
+
+/** Calls `load` until it has nothing more to load, however long a registry is unavailable. Rejects when the signal is aborted. */
+export async function loadSchemas(
+  load: () => PromiseLike<unknown> | undefined,
+  signal: AbortSignal,
+  warn: TaskContext["warn"],
+): Promise<void> {
+  for (let loading = load(); loading !== undefined; loading = load()) {
+    await loading.then(undefined, (error: unknown) => {
+      warn("RETRY", `A schema of a store cannot be loaded: ${asError(error).message}. Retrying.`);
+      return delay(RETRY_MS, undefined, { signal });
+    });
+    signal.throwIfAborted();
   }
 }

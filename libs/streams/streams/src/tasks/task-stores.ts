@@ -1,37 +1,61 @@
 // The local stores of one task, and their restoration. They stay open when the task changes between active and standby.
 import { createHash } from "node:crypto";
+import { assert } from "@moldau/base";
 import type { IncomingRecord } from "@moldau/client";
 import type { ChangelogOffsets, TaskState } from "@moldau/state-store";
-import type { ByteStore, StorePlan } from "@moldau/topology";
-import { asError } from "../errors";
+import type { ByteStore, OutputRecord, StorePlan } from "@moldau/topology";
+import { RestartNeeded } from "../errors";
 import type { LogRange } from "../reading/offset-lookup";
-import type { Cursor } from "../reading/shared-reader";
+import type { CommitFacts } from "../topics/store-manifest";
+import { type Changelog, Follower } from "./follower";
 import { whyStale } from "./start-offsets";
 import type { TaskContext } from "./task-context";
 
-export interface Changelog {
-  readonly store: StorePlan;
-  readonly topic: string;
-  readonly partition: number;
+export const GLOBAL = "global";
+
+/** What the last commit of the task has recorded about its stores. */
+export type StoreFacts = Omit<CommitFacts, "input">;
+
+export interface ChangelogRange extends LogRange {
+  /** The offset up to which the store is restored before it is used. */
+  readonly target: number;
 }
 
-/** In a store's offsets, this partition holds a hash of the changelog's topic id, so that both are written atomically. */
+type Log = Changelog & ChangelogRange & { readonly committedEnd: number | undefined };
+
+// Negative partitions in a store's offsets hold numbers that must be written atomically with the store.
+/** A hash of the changelog's topic id, or NO_CHANGELOG. */
 const TOPIC_ID = -1;
+const NO_CHANGELOG = 0;
+/** 1 while the store has entries from before its changelog that are not in the changelog yet. */
+const IS_BACKFILLING = -2;
+/** When the store last had all records of a partition. */
+const currentAtOf = (partition: number): number => -3 - partition;
+
+/** That time is saved only this often within the lifetime of a tombstone, so that an idle store is rarely written. */
+const SAVES_PER_TOMBSTONE = 100;
 const RESTORED_BYTES_PER_COMMIT = 1024 * 1024;
 
 export function offsetSumOf(offsets: ChangelogOffsets): number {
   let sum = 0;
   for (const partitions of offsets.values()) {
-    for (const [partition, offset] of partitions) if (partition !== TOPIC_ID) sum += offset;
+    for (const [partition, offset] of partitions) if (partition >= 0) sum += offset;
   }
   return sum;
 }
 
 export class TaskStores {
+  followers: readonly Follower[] = [];
   private state: TaskState | undefined;
   private opening: Promise<void> | undefined;
   private pending = new Map<string, Map<number, number>>();
-  private followers: Follower[] = [];
+  /** Stores that may have missed deletions. */
+  private readonly outdated = new Set<string>();
+  /** Stores with entries from a time without a changelog. The entries are kept if the changelog turns out to be empty. */
+  private readonly unlogged = new Set<string>();
+  /** By store: the changelog has no committed record from this offset on. */
+  private readonly ends = new Map<string, number>();
+  private writer: number | undefined;
 
   constructor(
     readonly taskId: string,
@@ -46,7 +70,7 @@ export class TaskStores {
 
   /** The offsets between the followers and the ends of the changelogs. */
   get lag(): number {
-    return this.followers.reduce((sum, { end, position }) => sum + Math.max(0, end - position), 0);
+    return this.followers.reduce((sum, { lag }) => sum + lag, 0);
   }
 
   store(name: string): ByteStore {
@@ -65,49 +89,80 @@ export class TaskStores {
     }));
   }
 
-  lookUpRanges(): Promise<LogRange[]> {
-    return Promise.all(this.changelogs.map((changelog) => this.context.offsets.range(changelog)));
+  /** An open transaction in a changelog may be the last commit of the previous owner. One in a global table's topic is unrelated. */
+  lookUpRanges(): Promise<ChangelogRange[]> {
+    const { offsets, topics } = this.context;
+    return Promise.all(
+      this.changelogs.map(async (changelog) => {
+        const { topic } = changelog;
+        const range = await offsets.range(changelog);
+        const target = this.taskId === GLOBAL ? await offsets.lastStable(changelog) : range.end;
+        await offsets.confirmTopic(changelog, topics.get(topic)!.topicId);
+        return { ...range, target };
+      }),
+    );
   }
 
-  /** Starts to apply the changelogs, from the local offsets on. */
-  follow(ranges: readonly LogRange[], onError: (error: Error) => void): void {
-    this.changelogs.forEach((changelog, i) => this.discardIfStale(changelog, ranges[i]!));
-    this.followers = this.changelogs.map((changelog, i) => {
-      const { store, topic, partition } = changelog;
-      const { start, end } = ranges[i]!;
-      const local = this.state!.offsets().get(store.name)?.get(partition);
-      if (local === undefined && start > 0 && store.changelog?.configs["cleanup.policy"] === "compact") {
-        const message = `The changelog ${topic}-${partition} starts at offset ${start}, so store ${store.name} may lack earlier keys.`;
-        this.context.warn("STATE_LOST", message);
-      }
-      this.setOffset(store.name, TOPIC_ID, this.topicHash(topic));
-      this.setOffset(store.name, partition, local ?? start);
-      return new Follower(changelog, local ?? start, end, this, onError);
+  /** Discards the stores that cannot be continued, and starts to apply the changelogs to all. */
+  follow(ranges: readonly ChangelogRange[], facts: StoreFacts | undefined, onError: (error: Error) => void): void {
+    assert(this.followers.length === 0 && this.uncommittedBytes === 0, "a task restores over uncommitted state");
+    const { changelogs, topics } = this.context;
+    this.writer = facts?.writer;
+    this.unlogged.clear();
+    if (this.taskId !== GLOBAL) for (const store of this.plans) this.checkUnlogged(store);
+    const logs = this.changelogs.map((changelog, i) => {
+      const { topicId } = topics.get(changelog.topic)!;
+      const entry = facts?.stores.find((each) => each.store === changelog.store.name && each.topicId === topicId);
+      return { ...changelog, ...ranges[i]!, committedEnd: entry?.end };
     });
-    for (const follower of this.followers) this.context.changelogs.add(follower);
+    for (const log of logs) this.discardIfStale(log);
+    this.followers = logs.map((log) => this.followerOf(log, onError));
+    for (const follower of this.followers) changelogs.add(follower, topics.get(follower.topic)!.topicId);
   }
 
-  /** Whether the followers have reached the ends that `follow` was given. */
+  /** Whether the followers have reached the targets that `follow` was given. */
   get hasCaughtUp(): boolean {
-    return this.followers.every(({ position, target }) => position >= target);
+    return this.followers.every(({ hasCaughtUp }) => hasCaughtUp);
   }
 
   unfollow(): void {
-    for (const follower of this.followers.splice(0)) this.context.changelogs.remove(follower);
+    for (const follower of this.followers) {
+      follower.stop();
+      this.context.changelogs.remove(follower);
+    }
+    this.followers = [];
   }
 
-  restore({ store, partition }: Changelog, records: readonly IncomingRecord[], position: number): void {
-    if (records.length > 0) store.restore(this.store(store.name), records);
-    this.context.counters.restored += records.length;
-    this.setOffset(store.name, partition, position);
-    if (this.uncommittedBytes >= RESTORED_BYTES_PER_COMMIT) this.commit();
+  /** Ends the restoration of an active task. Returns the records that the changelogs lack, which must be sent before any other. */
+  activate(): Iterator<OutputRecord> | undefined {
+    assert(this.hasCaughtUp, "a task runs before its stores are restored");
+    for (const { changelog, position } of this.followers) {
+      if (!this.unlogged.delete(changelog.store.name)) continue;
+      this.setPosition(changelog, position);
+      this.setOffset(changelog.store.name, IS_BACKFILLING, 1);
+    }
+    this.unfollow();
+    this.commit();
+    const incomplete = this.changelogs.filter(({ store }) => this.saved(store, IS_BACKFILLING) === 1);
+    return incomplete.length === 0 ? undefined : this.backfill(incomplete);
   }
 
-  /** The offset that the next commit records. */
-  setOffset(store: string, partition: number, offset: number): void {
-    const partitions = this.pending.get(store);
-    if (partitions === undefined) this.pending.set(store, new Map([[partition, offset]]));
-    else partitions.set(partition, offset);
+  /** A changelog record was acknowledged. */
+  onLogged(store: string, partition: number, offset: number): void {
+    this.setOffset(store, partition, offset + 1);
+    this.ends.set(store, offset + 1);
+  }
+
+  /** For the commit in progress, whose changelog records have all been acknowledged. */
+  prepareCommit(hasProcessed: boolean): StoreFacts {
+    const { topics, directory } = this.context;
+    if (hasProcessed)
+      this.writer = this.plans.length > this.changelogs.length ? hashOf(directory!.processId) : undefined;
+    for (const changelog of this.changelogs) this.setCurrentAt(changelog, Date.now());
+    const stores = this.changelogs.map(({ store: { name, layout }, topic }) => {
+      return { store: name, layout, topicId: topics.get(topic)!.topicId, end: this.ends.get(name) };
+    });
+    return { writer: this.writer, stores };
   }
 
   commit(): void {
@@ -129,55 +184,138 @@ export class TaskStores {
     await state?.close();
   }
 
-  private discardIfStale({ store, topic, partition }: Changelog, range: LogRange): void {
-    const offsets = this.state!.offsets().get(store.name);
-    const offset = offsets?.get(partition);
+  private checkUnlogged(store: StorePlan): void {
+    const { name, changelog } = store;
+    if (changelog === undefined) this.setOffset(name, TOPIC_ID, NO_CHANGELOG);
+    else if (this.wasLogged(store)) return;
+    const [first] = this.store(name).range({});
+    if (first === undefined) return;
+    if (this.writer !== undefined && this.writer !== hashOf(this.context.directory!.processId)) {
+      const message = `Store ${name} of task ${this.taskId} starts empty, because another instance has run the task since, without a changelog.`;
+      this.context.warn("STATE_LOST", message);
+      this.state!.clear(name);
+    } else if (changelog !== undefined) this.unlogged.add(name);
+  }
+
+  private discardIfStale(log: Log): void {
+    const { store, topic, partition } = log;
+    const offset = this.offsetOf(log);
     if (offset === undefined) return;
-    const why = whyStale({ offset, isSameTopic: offsets!.get(TOPIC_ID) === this.topicHash(topic) }, range);
-    if (why === undefined) return;
-    this.context.warn(
-      "STATE_REBUILT",
-      `Store ${store.name} is restored from the start, because ${topic}-${partition} ${why}.`,
+    const isSameTopic = this.saved(store, TOPIC_ID) === this.topicHash(topic);
+    const why = whyStale({ offset, isSameTopic, isComplete: this.isComplete(log, offset) }, log);
+    if (this.outdated.delete(store.name))
+      this.rebuild(store, `it is older than delete.retention.ms of ${topic}, and may have missed deletions`);
+    else if (why !== undefined) this.rebuild(store, `${topic}-${partition} ${why}`);
+  }
+
+  /** If the commit names no end, one last offset can only be the marker of the transaction that wrote the store. */
+  private isComplete({ end, committedEnd }: Log, offset: number): boolean {
+    const hasMarker = this.taskId !== GLOBAL && !this.context.output.holdsState;
+    return offset >= (committedEnd ?? end - Number(hasMarker));
+  }
+
+  private followerOf(log: Log, onError: (error: Error) => void): Follower {
+    const { store, topic, partition, start, end, target, committedEnd } = log;
+    const { warn, wake, tombstoneMs } = this.context;
+    const offset = this.offsetOf(log);
+    const loss = lossIn(log, offset !== undefined);
+    if (loss !== undefined) warn("STATE_LOST", `The changelog ${topic}-${partition} ${loss}.`);
+    const position = Math.max(offset ?? 0, start);
+    if (!this.unlogged.has(store.name)) this.setPosition(log, position);
+    if (offset === undefined) this.setCurrentAt(log, Date.now());
+    this.ends.set(store.name, Math.min(end, committedEnd ?? end));
+    const isCurrent = offset === undefined || this.isComplete(log, offset);
+    const currentAtMs = isCurrent ? Infinity : (this.saved(store, currentAtOf(partition)) ?? 0);
+    return new Follower(
+      log,
+      { position, target, currentAtMs, tombstoneMs: tombstoneMs.get(topic)! },
+      {
+        warn,
+        wake,
+        onError,
+        restore: (records, next) => this.restore(log, records, next),
+        onCurrent: (timeMs) => this.setCurrentAt(log, timeMs),
+        onOutdated: () => {
+          this.outdated.add(store.name);
+          onError(new RestartNeeded(`Store ${store.name} is outdated`));
+        },
+      },
     );
-    this.state!.clear(store.name);
+  }
+
+  private restore(changelog: Changelog, records: readonly IncomingRecord[], position: number): void {
+    const { store, topic, partition } = changelog;
+    const last = records.at(-1);
+    if (last !== undefined) {
+      if (this.unlogged.delete(store.name)) {
+        this.rebuild(store, `another instance has begun to write ${topic}-${partition}`);
+        this.setPosition(changelog, position);
+      }
+      store.restore(this.store(store.name), records);
+      this.context.counters.restored += records.length;
+      this.ends.set(store.name, Math.max(this.ends.get(store.name)!, last.offset + 1));
+    }
+    this.setOffset(store.name, partition, position);
+    if (this.uncommittedBytes >= RESTORED_BYTES_PER_COMMIT) this.commit();
+  }
+
+  private *backfill(changelogs: readonly Changelog[]): Iterator<OutputRecord> {
+    for (const { store, topic, partition } of changelogs) {
+      for (const entry of store.dump(this.store(store.name))) yield { topic, partition, ...entry };
+      this.setOffset(store.name, IS_BACKFILLING, 0);
+    }
+  }
+
+  private rebuild({ name }: StorePlan, reason: string): void {
+    this.context.warn("STATE_REBUILT", `Store ${name} is restored from the start, because ${reason}.`);
+    this.state!.clear(name);
+  }
+
+  private saved({ name }: StorePlan, partition: number): number | undefined {
+    return this.state!.offsets().get(name)?.get(partition);
+  }
+
+  private wasLogged(store: StorePlan): boolean {
+    return (this.saved(store, TOPIC_ID) ?? NO_CHANGELOG) !== NO_CHANGELOG;
+  }
+
+  private offsetOf({ store, partition }: Changelog): number | undefined {
+    return this.wasLogged(store) ? this.saved(store, partition) : undefined;
+  }
+
+  private setPosition({ store, topic, partition }: Changelog, position: number): void {
+    this.setOffset(store.name, TOPIC_ID, this.topicHash(topic));
+    this.setOffset(store.name, partition, position);
+  }
+
+  private setCurrentAt({ store, topic, partition }: Changelog, timeMs: number): void {
+    const ageMs = Math.abs(timeMs - (this.saved(store, currentAtOf(partition)) ?? 0));
+    if (ageMs > this.context.tombstoneMs.get(topic)! / SAVES_PER_TOMBSTONE)
+      this.setOffset(store.name, currentAtOf(partition), timeMs);
+  }
+
+  /** The offset that the next commit records. */
+  private setOffset(store: string, partition: number, offset: number): void {
+    const partitions = this.pending.get(store);
+    if (partitions === undefined) this.pending.set(store, new Map([[partition, offset]]));
+    else partitions.set(partition, offset);
   }
 
   private topicHash(topic: string): number {
-    return createHash("sha256").update(this.context.topics.get(topic)!.topicId).digest().readUIntBE(0, 6);
+    return hashOf(this.context.topics.get(topic)!.topicId);
   }
 }
 
-class Follower implements Cursor {
-  readonly topic: string;
-  readonly partition: number;
-  end: number;
-  private hasFailed = false;
+function hashOf(id: string): number {
+  return createHash("sha256").update(id).digest().readUIntBE(0, 6);
+}
 
-  constructor(
-    private readonly changelog: Changelog,
-    public position: number,
-    readonly target: number,
-    private readonly stores: TaskStores,
-    readonly fail: (error: Error) => void,
-  ) {
-    this.topic = changelog.topic;
-    this.partition = changelog.partition;
-    this.end = target;
-  }
-
-  demand(): "more" | "none" {
-    return this.hasFailed ? "none" : "more";
-  }
-
-  receive(records: readonly IncomingRecord[], position: number, endOffset: number): void {
-    this.end = Math.max(this.end, endOffset);
-    if (position === this.position) return;
-    try {
-      this.stores.restore(this.changelog, records, position);
-      this.position = position;
-    } catch (error) {
-      this.hasFailed = true;
-      this.fail(asError(error));
-    }
-  }
+function lossIn({ store, start, end, committedEnd = 0 }: Log, hasLocalState: boolean): string | undefined {
+  if (committedEnd > end)
+    return `ends at offset ${end} instead of ${committedEnd}, so store ${store.name} lacks its last updates`;
+  const neverExpires = store.changelog?.configs["cleanup.policy"] === "compact";
+  const hasLostKeys = neverExpires ? start > 0 : committedEnd > 0 && start >= committedEnd;
+  return hasLostKeys && !hasLocalState
+    ? `starts at offset ${start}, so store ${store.name} may lack earlier keys`
+    : undefined;
 }

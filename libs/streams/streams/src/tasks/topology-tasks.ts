@@ -4,11 +4,10 @@ import { type MemberState, type SubtopologyPlan, taskKey, type TopologyOutline }
 import { taskCount } from "../topics/partition-counts";
 import { partitionCountsOf } from "../topics/prepare-topics";
 import { ActiveTask } from "./active-task";
-import { type LocalTask, ReplicaTask } from "./local-task";
+import { inputsOf, type LocalTask, ReplicaTask } from "./local-task";
 import type { TaskContext } from "./task-context";
-import { offsetSumOf, TaskStores } from "./task-stores";
+import { GLOBAL, offsetSumOf, TaskStores } from "./task-stores";
 
-const GLOBAL = "global";
 /** The files of a task that has moved away are kept this long in case it returns, as with `state.cleanup.delay.ms`. */
 const KEEP_UNUSED_MS = 10 * 60_000;
 
@@ -20,8 +19,12 @@ export class TopologyTasks {
   private offsetSums: Record<string, number> = {};
   private readonly unusedSinceMs = new Map<string, number>();
 
-  constructor(context: Omit<TaskContext, "globalStore">) {
-    this.context = { ...context, globalStore: (name) => this.global!.stores.store(name) };
+  constructor(context: Omit<TaskContext, "globalStore" | "hasGlobalState">) {
+    this.context = {
+      ...context,
+      globalStore: (name) => this.global!.stores.store(name),
+      hasGlobalState: () => this.hasGlobalState,
+    };
     const { plan, topics } = context;
     const counts = partitionCountsOf(topics);
     const subtopologies = plan.subtopologies.map((each) => {
@@ -84,7 +87,7 @@ export class TopologyTasks {
       const task =
         role === "active"
           ? new ActiveTask(subtopology, partition, stores, this.context)
-          : new ReplicaTask(role, stores, this.context);
+          : new ReplicaTask(role, stores, this.context, inputsOf(subtopology, partition, this.context));
       this.assigned.set(id, task);
       task.start();
     }

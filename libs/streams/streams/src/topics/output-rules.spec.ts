@@ -16,7 +16,7 @@ const timed = { "message.timestamp.after.max.ms": "60000", "message.timestamp.be
 it.each<[Record<string, string>, Partial<OutputRecord>, RegExp | undefined]>([
   [{}, { key: null, timestampMs: 0, value: "x".repeat(5_000) }, undefined],
   [small, { value: "x".repeat(800) }, undefined],
-  [small, { value: "é".repeat(800) }, /about 1729 bytes/],
+  [small, { value: "é".repeat(800) }, /takes 1671 bytes/],
   [small, { headers: [{ name: "h", value: new Uint8Array(900) }] }, /max.message.bytes of t is 1000/],
   [{ "cleanup.policy": "compact,delete" }, { key: null }, /no key/],
   [timed, { timestampMs: NOW_MS + 30_000 }, undefined],

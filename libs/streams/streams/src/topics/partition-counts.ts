@@ -12,11 +12,17 @@ export function taskCount({ sourceTopics }: Pick<SubtopologyPlan, "sourceTopics"
   return Math.max(0, ...sourceTopics.map((topic) => counts.get(topic) ?? 0));
 }
 
-/** Returns `sources` together with the repartition topics. @throws StreamsRuntimeError if inputs are not co-partitioned */
-export function withRepartitionTopics(plan: Graph, sources: Counts): Map<string, number> {
+/**
+ * Returns `sources` together with the repartition topics. Those that exist keep their partitions if they can, so that their keys stay
+ * with their state when an input grows.
+ * @throws StreamsRuntimeError if inputs are not co-partitioned
+ */
+export function withRepartitionTopics(plan: Graph, sources: Counts, existing: Counts = new Map()): Map<string, number> {
   const counts = new Map(sources);
   for (const { name, partitions } of plan.repartitionTopics) if (partitions !== undefined) counts.set(name, partitions);
   const fixed = new Set(counts.keys());
+  for (const { name } of plan.repartitionTopics)
+    if (!fixed.has(name) && existing.has(name)) counts.set(name, existing.get(name)!);
   // Each round resolves at least one more topic of a chain.
   for (let round = 0; round < plan.repartitionTopics.length; round++) {
     for (const { name } of plan.repartitionTopics) {
@@ -36,7 +42,8 @@ export function withRepartitionTopics(plan: Graph, sources: Counts): Map<string,
           "Call repartition() on one of them, or use topics with equal partition counts.",
       );
     }
-    const count = taskCount({ sourceTopics: given.length > 0 ? given : group }, counts);
+    const kept = group.filter((topic) => existing.has(topic));
+    const count = taskCount({ sourceTopics: [given, kept].find(({ length }) => length > 0) ?? group }, counts);
     for (const topic of group) counts.set(topic, count);
   }
   return counts;

@@ -9,6 +9,7 @@ import { hasCode, StreamsRuntimeError } from "../errors";
 import { taskCount, withRepartitionTopics } from "./partition-counts";
 import { checkStateFit, type ClusterState, type TopicFacts, type WantedTopic } from "./state-fit";
 import { readManifest } from "./store-manifest";
+import { fitConfigs } from "./topic-configs";
 
 export type Topics = ReadonlyMap<string, TopicFacts>;
 
@@ -44,7 +45,14 @@ export async function prepareTopics(
   const sources = await describeExisting(admin, inputs.filter(isExternal));
   const missing = inputs.filter((topic) => isExternal(topic) && !sources.has(topic));
   if (missing.length > 0) throw missingTopics(applicationId, "reads", missing);
-  const wanted = internalTopicsOf(plan, withRepartitionTopics(plan, partitionCountsOf(sources)));
+  const existing = await describeExisting(
+    admin,
+    plan.repartitionTopics.map(({ name }) => name),
+  );
+  const wanted = internalTopicsOf(
+    plan,
+    withRepartitionTopics(plan, partitionCountsOf(sources), partitionCountsOf(existing)),
+  );
   const state = await readClusterState(admin, applicationId, wanted);
   for (const { code, message } of checkStateFit(applicationId, wanted, state)) services.warn(code, message);
 
@@ -56,9 +64,7 @@ export async function prepareTopics(
     ),
   );
   await Promise.all(
-    wanted.map((topic) =>
-      state.topics.has(topic.name) ? checkCleanupPolicy(topic, services) : create(admin, topic, options),
-    ),
+    wanted.map((topic) => (state.topics.has(topic.name) ? fitConfigs(topic, services) : create(admin, topic, options))),
   );
   const topics = await describeWhenVisible(admin, [...inputs, ...outputs, ...wanted.map(({ name }) => name)]);
   // Another instance, with another topology, may have created a topic first.
@@ -146,23 +152,6 @@ async function create(admin: Admin, topic: WantedTopic, options: TopologyOptions
   await admin.createTopic({ name, partitions, configs, replicationFactor }).catch((error: unknown) => {
     if (!hasCode(error, KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
   });
-}
-
-/** A wrong policy loses records. A topic gets one, for example, when a producer creates it automatically. */
-async function checkCleanupPolicy({ name, configs }: WantedTopic, { admin, warn }: TopicServices): Promise<void> {
-  const expected = configs["cleanup.policy"];
-  // The value is absent if this user may not read it.
-  const found = (await admin.topicConfigValues([name], "cleanup.policy")).get(name);
-  const normalized = (policy: string): string =>
-    policy
-      .split(/\s*,\s*/)
-      .sort()
-      .join();
-  if (expected === undefined || found === undefined || normalized(found) === normalized(expected)) return;
-  warn(
-    "TOPICS",
-    `The internal topic ${name} has cleanup.policy=${found}, and may lose records. Set it to ${expected}.`,
-  );
 }
 
 function isUnknownTopic(error: unknown): boolean {

@@ -1,15 +1,42 @@
-// Records in the cluster which stores an application has, so that an instance without local state can tell that the topology no longer
-// fits. The entries travel in the metadata of the committed offsets of partition 0, as processor metadata of Kafka Streams'
+// Records in the cluster which stores a task has and what its offsets refer to, so that an instance can tell whether its topology and its
+// local state fit. The entries travel in the metadata of the committed offsets, as processor metadata of Kafka Streams'
 // TopicPartitionMetadata (version 2), which Java reads and preserves. Resetting the offsets removes them.
+//
+//   moldau.input CLUSTER TOPIC-ID INITIAL-PARTITIONS -> the offset with which the entries were committed
+//   moldau.writer                                    -> see CommitFacts
+//   moldau.store NAME TOPIC-ID LAYOUT                -> the end of the changelog plus 1, or 0 if it is unknown
 
 export interface StoreEntry {
   readonly store: string;
   /** The id of the changelog topic. An entry says nothing about a later topic of the same name. */
   readonly topicId: string;
   readonly layout: string;
+  /** The task's partition of the changelog has no committed record from this offset on. */
+  readonly end?: number | undefined;
 }
 
-const PREFIX = "moldau.store ";
+export interface InputIdentity {
+  readonly clusterId: string;
+  readonly topicId: string;
+  /** Further partitions were added after the application had begun to read the topic. 0 if the topic was recreated since. */
+  readonly initialPartitions: number;
+}
+
+export interface CommitFacts {
+  readonly input: InputIdentity;
+  /** For stores without a changelog: a hash of the id of the process that has last processed a record. */
+  readonly writer: number | undefined;
+  readonly stores: readonly StoreEntry[];
+}
+
+interface Position {
+  readonly offset: number;
+  readonly metadata: string;
+}
+
+const STORE = "moldau.store ";
+const INPUT = "moldau.input ";
+const WRITER = "moldau.writer";
 /** A version byte and the partition time. */
 const HEAD_BYTES = 9;
 /** The default of `offset.metadata.max.bytes` is 4096, and the metadata are Base64. */
@@ -22,23 +49,44 @@ interface Metadata {
 }
 
 export function readManifest(metadata: string): StoreEntry[] {
-  return decode(metadata).entries.flatMap(({ key }) => {
-    if (!key.startsWith(PREFIX)) return [];
-    const [store = "", topicId = "", ...layout] = key.slice(PREFIX.length).split(" ");
-    return [{ store, topicId, layout: layout.join(" ") }];
+  return decode(metadata).entries.flatMap(({ key, value }) => {
+    if (!key.startsWith(STORE)) return [];
+    const [store = "", topicId = "", ...layout] = key.slice(STORE.length).split(" ");
+    const end = numberOf(value) - 1;
+    return [{ store, topicId, layout: layout.join(" "), end: end < 0 ? undefined : end }];
   });
 }
 
-/** Replaces the manifest in a task's metadata. Stores that exceed the size limit are left out, and are then not checked. */
-export function withManifest(metadata: string, stores: readonly StoreEntry[]): string {
+/** Undefined if another program has committed the offset. Java would carry outdated entries along, and merge those of all inputs. */
+export function readFacts({ offset, metadata }: Position): CommitFacts | undefined {
+  const { entries } = decode(metadata);
+  const [input, other] = entries.filter(({ key }) => key.startsWith(INPUT));
+  if (input === undefined || other !== undefined || numberOf(input.value) !== offset) return undefined;
+  const [clusterId = "", topicId = "", partitions] = input.key.slice(INPUT.length).split(" ");
+  const writer = entries.find(({ key }) => key === WRITER);
+  return {
+    input: { clusterId, topicId, initialPartitions: Number(partitions) },
+    writer: writer && numberOf(writer.value),
+    stores: readManifest(metadata),
+  };
+}
+
+/** Replaces or removes the facts in a task's metadata. Entries that exceed the size limit are left out, and are then not checked. */
+export function withFacts({ offset, metadata }: Position, facts: CommitFacts | undefined): string {
   const { head, entries } = decode(metadata);
-  const foreign = entries.filter(({ key }) => !key.startsWith(PREFIX));
-  if (stores.length === 0 && foreign.length === entries.length) return metadata;
+  const foreign = entries.filter(({ key }) => !key.startsWith(STORE) && !key.startsWith(INPUT) && key !== WRITER);
+  if (facts === undefined && foreign.length === entries.length) return metadata;
   const parts = foreign.map(({ key, value }) => encodeEntry(key, value));
   let bytes = parts.reduce((sum, part) => sum + part.length, HEAD_BYTES + 4);
-  for (const { store, topicId, layout } of stores) {
-    const part = encodeEntry(`${PREFIX}${store} ${topicId} ${layout}`, Buffer.alloc(8));
+  const add = (key: string, value: number): void => {
+    const part = encodeEntry(key, int64(value));
     if ((bytes += part.length) <= BYTES_MAX) parts.push(part);
+  };
+  if (facts !== undefined) {
+    const { input, writer, stores } = facts;
+    add(`${INPUT}${input.clusterId} ${input.topicId} ${input.initialPartitions}`, offset);
+    if (writer !== undefined) add(WRITER, writer);
+    for (const { store, topicId, layout, end = -1 } of stores) add(`${STORE}${store} ${topicId} ${layout}`, end + 1);
   }
   const count = parts.length === 0 ? [] : [int32(parts.length)];
   return Buffer.concat([Buffer.of(2), head.subarray(1), ...count, ...parts]).toString("base64");
@@ -46,6 +94,16 @@ export function withManifest(metadata: string, stores: readonly StoreEntry[]): s
 
 function encodeEntry(key: string, value: Buffer): Buffer {
   return Buffer.concat([int32(Buffer.byteLength(key)), Buffer.from(key), value]);
+}
+
+function numberOf(value: Buffer): number {
+  return Number(value.readBigInt64BE());
+}
+
+function int64(value: number): Buffer {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigInt64BE(BigInt(value));
+  return bytes;
 }
 
 function int32(value: number): Buffer {

@@ -1,6 +1,6 @@
 import { withRepartitionTopics } from "./partition-counts";
 import { checkStateFit, type ClusterState } from "./state-fit";
-import { readManifest, withManifest } from "./store-manifest";
+import { readFacts, readManifest, type StoreEntry, withFacts } from "./store-manifest";
 
 describe("partitions of repartition topics", () => {
   const plan = (copartitionGroups: string[][]) => ({
@@ -30,6 +30,9 @@ describe("partitions of repartition topics", () => {
 });
 
 describe("the store manifest", () => {
+  const input = { clusterId: "c", topicId: "t", initialPartitions: 2 };
+  const withManifest = (metadata: string, stores: StoreEntry[]) =>
+    withFacts({ offset: 7, metadata }, { input, writer: 3, stores });
   const entry = { store: "counts", topicId: "id", layout: "window(size=1, duplicates)" };
   // Version 2, the partition time 5, and the processor's entry "n" = 9.
   const metadata = Buffer.from(
@@ -40,7 +43,9 @@ describe("the store manifest", () => {
   test("is added to a task's metadata and removed without a trace", () => {
     const extended = withManifest(metadata, [entry]);
     expect(readManifest(extended)).toEqual([entry]);
-    expect(withManifest(extended, [])).toBe(metadata);
+    expect(readFacts({ offset: 7, metadata: extended })).toEqual({ input, writer: 3, stores: [entry] });
+    expect(readFacts({ offset: 8, metadata: extended })).toBeUndefined();
+    expect(withFacts({ offset: 7, metadata: extended }, undefined)).toBe(metadata);
   });
 
   test("stays within the broker's limit, and is absent from foreign metadata", () => {

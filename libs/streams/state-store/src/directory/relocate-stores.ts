@@ -1,0 +1,66 @@
+// A task's id begins with the number of its subtopology, which changes when streams are added or reordered. A store's name does not.
+import { setImmediate as nextIteration } from "node:timers/promises";
+import type { StorePlan, SubtopologyPlan } from "@moldau/topology";
+import { type ChangelogOffsets, filterOffsets, mergeOffsets } from "../offsets";
+import { type Change, sizeOf } from "../stores/overlay-store";
+import { TaskFiles, type TaskLocation } from "./task-files";
+
+export type StoreGroup = Pick<SubtopologyPlan, "id" | "stores">;
+
+const BATCH_BYTES = 4 * 2 ** 20;
+/** A store's offsets have this partition while it is being copied. */
+const INCOMPLETE = -(2 ** 31);
+
+export async function relocateStores(
+  location: Omit<TaskLocation, "taskId">,
+  tasks: ReadonlyMap<string, ChangelogOffsets>,
+  subtopologies: readonly StoreGroup[],
+): Promise<void> {
+  const listed = new Set([...tasks.values()].flatMap((offsets) => [...offsets.keys()]));
+  for (const [taskId, offsets] of tasks) {
+    const [from, partition] = taskId.split("_");
+    // Earlier releases do not list a store without a changelog, so any file may have it.
+    const mayBeHere = ({ name, changelog }: StorePlan): boolean =>
+      offsets.has(name) || (!changelog && !listed.has(name));
+    const moves = subtopologies
+      .filter(({ id }) => partition !== undefined && String(id) !== from)
+      .flatMap(({ id, stores }) => stores.filter(mayBeHere).map((store) => ({ store, to: `${id}_${partition}` })));
+    if (moves.length === 0) continue;
+    const source = await TaskFiles.open({ ...location, taskId }, []);
+    try {
+      for (const { store, to } of moves) {
+        if (source.layoutOf(store.name) !== store.layout || !holds(source, store.name)) continue;
+        const target = await TaskFiles.open({ ...location, taskId: to }, [store]);
+        // Closing syncs the copy before the original is removed.
+        await copy(store.name, { source, target }).finally(() => target.close());
+        source.clear(store.name);
+      }
+    } finally {
+      await source.close();
+    }
+  }
+}
+
+function holds(files: TaskFiles, name: string): boolean {
+  const offsets = files.offsets.get(name);
+  return offsets === undefined ? files.store(name).approximateCount() > 0 : !offsets.has(INCOMPLETE);
+}
+
+/** A target that has the store already has used it more recently, or is a finished copy. */
+async function copy(name: string, { source, target }: { source: TaskFiles; target: TaskFiles }): Promise<void> {
+  if (holds(target, name)) return;
+  target.clear(name);
+  const others = target.offsets;
+  const batch: Change[] = [];
+  const write = (offsets: ChangelogOffsets): void =>
+    target.write(new Map([[name, batch.splice(0)]]), mergeOffsets(others, offsets));
+  let bytes = 0;
+  for (const entry of source.store(name).range({})) {
+    batch.push(entry);
+    if ((bytes += sizeOf(...entry)) < BATCH_BYTES) continue;
+    write(new Map([[name, new Map([[INCOMPLETE, 0]])]]));
+    bytes = 0;
+    await nextIteration();
+  }
+  write(filterOffsets(source.offsets, (store) => store === name));
+}

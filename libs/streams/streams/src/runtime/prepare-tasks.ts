@@ -1,0 +1,73 @@
+// Everything that happens before a topology's tasks can be assigned. It is repeated when one of its topics changes.
+import type { Admin, PartitionReaders } from "@moldau/client";
+import type { TopologyPlan } from "@moldau/topology";
+import { OffsetLookup } from "../reading/offset-lookup";
+import { withRecords } from "../reading/with-records";
+import type { RuntimeSettings } from "../settings";
+import { InputStarts } from "../tasks/input-starts";
+import type { TaskContext } from "../tasks/task-context";
+import { TopologyTasks } from "../tasks/topology-tasks";
+import { type HistoryNotes, InputHistory } from "../topics/input-history";
+import { OutputChecks } from "../topics/output-checks";
+import { prepareTopics } from "../topics/prepare-topics";
+import { readConfigs, tombstoneMsOf, type TopicConfigs } from "../topics/topic-configs";
+import type { HostedTopology } from "./hosted-topology";
+
+export interface PrepareServices extends Pick<TaskContext, "output" | "sources" | "changelogs" | "wake"> {
+  readonly settings: RuntimeSettings;
+  readonly admin: Admin;
+  readonly signal: AbortSignal;
+  readonly createReaders: () => PartitionReaders;
+}
+
+export async function prepareTasks(topology: HostedTopology, services: PrepareServices): Promise<TopologyTasks> {
+  const { plan, options, counters, warn, directory } = topology;
+  const { settings, admin, signal, createReaders, ...shared } = services;
+  const resolveOutput = (topic: string): Promise<number> => shared.output.partitionCount(topic);
+  const topics = await prepareTopics(plan, options, { admin, warn, resolveOutput });
+  const offsets = new OffsetLookup(admin, plan.applicationId);
+  const context = { plan, options, topics, directory, offsets, warn };
+
+  const { clusterId } = await admin.describeCluster();
+  const notes = topology.history?.notes ?? ((await directory?.readInputs()) as HistoryNotes | undefined);
+  topology.history = new InputHistory(plan, topics, encodeURIComponent(clusterId), notes);
+  const inputs = new InputStarts(topology.history, {
+    ...context,
+    admin,
+    withRecords: (partitions) => withRecords(partitions, { offsets, createReaders, signal }),
+  });
+  await inputs.check();
+
+  const checksOutput = options.checksOutput ?? (options.deadLetterTopic ?? options.onFailure) !== undefined;
+  const configs = await configsOf(admin, topology, checksOutput ? [...topics.keys()] : []);
+  const outputChecks = checksOutput ? new OutputChecks(configs, settings.compression) : undefined;
+  const tombstoneMs = new Map([...configs].map(([topic, each]) => [topic, tombstoneMsOf(each)]));
+  await Promise.all(plan.prepareSerdes());
+  await directory?.relocate(plan.subtopologies);
+  const tasks = new TopologyTasks({ ...context, ...shared, counters, inputs, outputChecks, tombstoneMs });
+  await tasks.refreshOffsetSums();
+  return tasks;
+}
+
+/** Of the stores' topics and `others`. A changelog whose configuration is unreadable is taken to be as it was created. */
+async function configsOf(
+  admin: Admin,
+  { plan, options }: HostedTopology,
+  others: readonly string[],
+): Promise<Map<string, TopicConfigs>> {
+  const changelogs = changelogsOf(plan);
+  const read = async (topic: string): Promise<[string, TopicConfigs]> => {
+    const found = await readConfigs(admin, topic);
+    if (found.size > 0 || !changelogs.has(topic)) return [topic, found];
+    const created = Object.entries({ ...options.internalTopicConfigs, ...changelogs.get(topic) });
+    // An operator may have raised a limit since.
+    return [topic, new Map(created.filter(([key]) => key === "cleanup.policy" || key === "delete.retention.ms"))];
+  };
+  const names = new Set([...changelogs.keys(), ...plan.globalStores.map(({ topic }) => topic), ...others]);
+  return new Map(await Promise.all([...names].map(read)));
+}
+
+function changelogsOf({ subtopologies }: TopologyPlan) {
+  const changelogs = subtopologies.flatMap(({ stores }) => stores.flatMap(({ changelog }) => changelog ?? []));
+  return new Map(changelogs.map(({ name, configs }) => [name, configs]));
+}

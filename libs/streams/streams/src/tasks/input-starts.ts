@@ -1,0 +1,118 @@
+// Finds where the tasks of a topology start to read, so that input is neither skipped nor applied twice.
+import type { Admin, CommittedOffset, TopicPartitionName } from "@moldau/client";
+import type { TaskPosition } from "@moldau/topology";
+import { StreamsRuntimeError } from "../errors";
+import { type InputHistory, presenceIn, type Suspect } from "../topics/input-history";
+import { resetAdvice } from "../topics/state-fit";
+import { inputStart } from "./start-offsets";
+import type { TaskContext } from "./task-context";
+
+export interface InputServices extends Pick<
+  TaskContext,
+  "plan" | "options" | "topics" | "directory" | "offsets" | "warn"
+> {
+  readonly admin: Admin;
+  /** The partitions that have a committed record. */
+  withRecords(partitions: readonly TopicPartitionName[]): Promise<TopicPartitionName[]>;
+}
+
+export class InputStarts {
+  private checking: Promise<void> | undefined;
+
+  constructor(
+    readonly history: InputHistory,
+    private readonly services: InputServices,
+  ) {}
+
+  /** @throws StreamsRuntimeError if offsets are lost while the state that was computed from their records remains */
+  check(): Promise<void> {
+    return (this.checking ??= this.findLostOffsets().finally(() => (this.checking = undefined)));
+  }
+
+  /** `known` is the last position of a task that restarts. It applies if the offset has been deleted, or was never committed. */
+  async startOf(input: TopicPartitionName, known: TaskPosition | undefined): Promise<TaskPosition> {
+    const { offsets, options, plan, topics, warn } = this.services;
+    const { topic, partition } = input;
+    const last = (await offsets.committed(input)) ?? known;
+    const range = await offsets.range(input);
+    await offsets.confirmTopic(input, topics.get(topic)!.topicId);
+    if (last === undefined) await this.check();
+    const isRecreated = last !== undefined && this.history.isOfDeletedTopic(last);
+    const isNew = isRecreated || (last === undefined && this.history.isNew(input));
+    const isInternal = plan.repartitionTopics.some(({ name }) => name === topic);
+    const chosen = plan.offsetResets.get(topic) ?? options.offsetReset ?? "earliest";
+    const reset = isInternal || (isNew && chosen === "latest") ? "earliest" : chosen;
+    const start = inputStart(isRecreated ? undefined : last?.offset, range, reset);
+    const problem = isRecreated ? "the topic was recreated" : start.problem;
+    const name = `${topic}-${partition}`;
+    if (start.at === "none") {
+      throw new StreamsRuntimeError(
+        "NO_OFFSET",
+        `Application ${plan.applicationId} cannot read ${name}: ${problem ?? "it has no committed offset"}, and offsetReset is "none". ` +
+          "Reset the offsets of the application's group, or choose another offsetReset.",
+      );
+    }
+    const offset = start.at === "latest" ? await offsets.lastStable(input) : start.at;
+    if (problem !== undefined)
+      warn("OFFSET_RESET", `Reading ${name} continues at offset ${offset}, because ${problem}.`);
+    return { topic, offset, metadata: last?.metadata ?? "" };
+  }
+
+  onCommitted(positions: readonly TopicPartitionName[]): void {
+    if (positions.filter((at) => this.history.noteCommit(at)).length > 0) this.save();
+  }
+
+  private async findLostOffsets(): Promise<void> {
+    const { history } = this;
+    const { plan, warn } = this.services;
+    const offsets = await this.groupOffsets();
+    history.learn(offsets);
+    let suspects = history.suspects(offsets);
+    const hasState = await this.stateOf(suspects);
+    const doubtful = suspects.filter((at) => hasState(at) || history.wasCommitted(at));
+    if (doubtful.length > 0) {
+      // A commit may have been completed since the offsets were read, or may be visible in the changelog first.
+      await Promise.all(doubtful.map((at) => this.services.offsets.committed(at)));
+      suspects = history.suspects(await this.groupOffsets()).filter(presenceIn(suspects));
+      const lost = suspects.filter(hasState).filter(presenceIn(doubtful));
+      const ranges = await Promise.all(lost.map((at) => this.services.offsets.range(at)));
+      if (ranges.some(({ start, end }) => start < end)) throw lostOffsets(plan.applicationId, lost);
+      suspects = suspects.filter(presenceIn(doubtful));
+    }
+    for (const topic of history.startAfresh(suspects)) {
+      warn("OFFSET_RESET", `The committed offsets of ${topic} have expired or were deleted, so offsetReset applies.`);
+    }
+    this.save();
+  }
+
+  private async groupOffsets(): Promise<CommittedOffset[]> {
+    const { admin, plan } = this.services;
+    return (await admin.committedOffsets(plan.applicationId)).filter(({ offset }) => offset >= 0);
+  }
+
+  private async stateOf(suspects: readonly Suspect[]): Promise<(suspect: Suspect) => boolean> {
+    const { options } = this.services;
+    const hasRecords = presenceIn(await this.services.withRecords(suspects.flatMap(({ changelogs }) => changelogs)));
+    return ({ changelogs, unlogged }) =>
+      changelogs.some(hasRecords) || unlogged.some(({ storage = options.storage }) => storage !== "memory");
+  }
+
+  private save(): void {
+    const { directory, warn } = this.services;
+    directory?.writeInputs(this.history.notes).catch((error: Error) => warn("RETRY", error.message));
+  }
+}
+
+function lostOffsets(applicationId: string, lost: readonly Suspect[]): StreamsRuntimeError {
+  const topics = [...new Set(lost.map(({ topic }) => topic))];
+  const cleanUp = lost.some(({ unlogged }) => unlogged.length > 0)
+    ? " Call cleanUp() to empty the stores without a changelog."
+    : "";
+  return new StreamsRuntimeError(
+    "NO_OFFSET",
+    `Application ${applicationId} has state, but its offsets of ${topics.join(", ")} have expired or were deleted, so records could be ` +
+      `skipped or applied twice. To keep the state, run "moldau kafka-consumer-groups --group ${applicationId} --reset-offsets ` +
+      `${topics.map((topic) => `--topic ${topic}`).join(" ")} --execute" with --to-datetime and the time at which the application stopped, ` +
+      `or with --to-earliest for a recreated topic. ${resetAdvice(applicationId)}${cleanUp}`,
+  );
+}

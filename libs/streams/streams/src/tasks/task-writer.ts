@@ -1,0 +1,77 @@
+import { KafkaError } from "@moldau/base";
+import type { DeliveryListener, KafkaClientError, RecordPlace } from "@moldau/client";
+import type { OutputRecord } from "@moldau/topology";
+import { hasCode, isTransient, RestartNeeded, StreamsRuntimeError } from "../errors";
+import type { TaskContext } from "./task-context";
+import type { TaskStores } from "./task-stores";
+
+/** Sends the records of an active task, from its start until it stops. */
+export class TaskWriter implements DeliveryListener {
+  /** Records that are on their way, and have neither been acknowledged nor failed. */
+  unacknowledged = 0;
+  private held = 0;
+  private state: "open" | "rejected" | "closed" = "open";
+  private readonly storesByTopic: ReadonlyMap<string, string>;
+  private readonly heldTopics: ReadonlySet<string> | undefined;
+
+  constructor(
+    private readonly stores: TaskStores,
+    private readonly context: TaskContext,
+    /** The cause of a failed transaction replaces the errors that have followed from it. */
+    private readonly fail: (error: Error, isCause: boolean) => void,
+  ) {
+    this.storesByTopic = new Map(stores.changelogs.map(({ topic, store }) => [topic, store.name]));
+    const subtracting = context.plan.repartitionTopics.filter(({ subtracts }) => subtracts).map(({ name }) => name);
+    if (context.output.holdsState) this.heldTopics = new Set([...this.storesByTopic.keys(), ...subtracting]);
+  }
+
+  get isComplete(): boolean {
+    return this.unacknowledged + this.held === 0;
+  }
+
+  send(record: OutputRecord): void {
+    if (this.heldTopics?.has(record.topic)) {
+      this.held++;
+      this.context.output.hold(record, this);
+    } else {
+      this.unacknowledged++;
+      this.context.output.send(record, this);
+    }
+  }
+
+  /** The held records are about to be sent. */
+  onRelease(): void {
+    this.unacknowledged += this.held;
+    this.held = 0;
+  }
+
+  close(): void {
+    this.state = "closed";
+  }
+
+  onAcknowledged({ partition, offset }: RecordPlace, topic: string): void {
+    this.unacknowledged--;
+    const store = this.storesByTopic.get(topic);
+    if (store !== undefined && offset >= 0 && this.state === "open") this.stores.onLogged(store, partition, offset);
+  }
+
+  onFailed(error: Error, topic: string, bytes?: number): void {
+    this.unacknowledged--;
+    if (this.state !== "open") return;
+    // An error with a remedy is that of the whole transaction, which the failure of any record ends.
+    if (isTransient(error) || (error as KafkaClientError).remedy !== undefined) return this.fail(error, false);
+    this.state = "rejected";
+    const { outputChecks, plan, warn } = this.context;
+    const message = `Task ${this.stores.taskId} of ${plan.applicationId} failed to write to ${topic}: ${error.message}`;
+    const isTooLarge =
+      bytes !== undefined && hasCode(error, KafkaError.MESSAGE_TOO_LARGE, KafkaError.RECORD_LIST_TOO_LARGE);
+    if (isTooLarge && outputChecks?.onTooLarge(topic, bytes, this.stores.taskId)) {
+      warn("ROLLED_BACK", `${message}. Uncommitted work is repeated, and that record will count as failed.`);
+      return this.fail(new RestartNeeded(message), true);
+    }
+    const remedy = isTooLarge
+      ? ". Raise max.message.bytes of the topic, or set deadLetterTopic to skip such records."
+      : "";
+    this.fail(new StreamsRuntimeError("NOT_WRITTEN", message + remedy, { cause: error }), true);
+  }
+}

@@ -1,0 +1,160 @@
+// Tells why an input partition has no committed offset. Brokers delete offsets together with their topic, and also when they expire, so
+// the cluster alone cannot tell a recreated topic from one whose records are already part of the state.
+import type { CommittedOffset, TopicPartitionName } from "@moldau/client";
+import type { StorePlan, SubtopologyPlan, TopologyPlan } from "@moldau/topology";
+import type { Topics } from "./prepare-topics";
+import { type InputIdentity, readFacts, readManifest } from "./store-manifest";
+
+interface InputNotes {
+  readonly topicId: string;
+  initialPartitions: number;
+  /** The partitions that have had a committed offset. */
+  committed: number[];
+}
+
+/** What an instance remembers, as JSON in its state directory. */
+export interface HistoryNotes {
+  readonly clusterId: string;
+  readonly inputs: readonly (readonly [topic: string, InputNotes])[];
+  /** The changelogs to which the committed input has contributed. */
+  readonly changelogIds: readonly string[];
+}
+
+/** An input without an offset. It has been processed before if one of these stores has any content. */
+export interface Suspect extends TopicPartitionName {
+  readonly changelogs: readonly TopicPartitionName[];
+  readonly unlogged: readonly StorePlan[];
+}
+
+export class InputHistory {
+  private readonly inputs = new Map<string, InputNotes>();
+  private changelogIds: readonly string[];
+
+  constructor(
+    private readonly plan: TopologyPlan,
+    private readonly topics: Topics,
+    private readonly clusterId: string,
+    notes: HistoryNotes | undefined,
+  ) {
+    const earlier = new Map(notes?.clusterId === clusterId ? notes.inputs : []);
+    this.changelogIds = notes?.changelogIds ?? [];
+    for (const topic of plan.subtopologies.flatMap(({ sourceTopics }) => sourceTopics)) {
+      const { topicId, partitions } = topics.get(topic)!;
+      const known = earlier.get(topic);
+      this.inputs.set(
+        topic,
+        known?.topicId === topicId ? known : { topicId, initialPartitions: known ? 0 : partitions, committed: [] },
+      );
+    }
+  }
+
+  get notes(): HistoryNotes {
+    return { clusterId: this.clusterId, inputs: [...this.inputs], changelogIds: this.changelogIds };
+  }
+
+  identityOf(topic: string): InputIdentity {
+    const { topicId, initialPartitions } = this.inputs.get(topic)!;
+    return { clusterId: this.clusterId, topicId, initialPartitions };
+  }
+
+  /** Whether the partition is younger than the application and has never been read, so that none of its records may be skipped. */
+  isNew({ topic, partition }: TopicPartitionName): boolean {
+    const { initialPartitions, committed } = this.inputs.get(topic)!;
+    return partition >= initialPartitions && !committed.includes(partition);
+  }
+
+  wasCommitted({ topic, partition }: TopicPartitionName): boolean {
+    return this.inputs.get(topic)!.committed.includes(partition);
+  }
+
+  /** A commit that was under way when its topic was recreated. In another cluster, the topic is a copy and the offset is valid. */
+  isOfDeletedTopic(at: Pick<CommittedOffset, "topic" | "offset" | "metadata">): boolean {
+    const input = readFacts(at)?.input;
+    return input?.clusterId === this.clusterId && input.topicId !== this.inputs.get(at.topic)!.topicId;
+  }
+
+  /** Returns whether that is news. */
+  noteCommit({ topic, partition }: TopicPartitionName): boolean {
+    const { committed } = this.inputs.get(topic)!;
+    return !committed.includes(partition) && committed.push(partition) > 0;
+  }
+
+  /** `offsets` are all offsets of the group. */
+  learn(offsets: readonly CommittedOffset[]): void {
+    for (const [topic, input] of this.inputs) {
+      const ofTopic = offsets.filter((at) => at.topic === topic);
+      const seenPartitions = Math.max(...ofTopic.map(({ partition }) => partition + 1));
+      for (const at of ofTopic) {
+        const isDeleted = this.isOfDeletedTopic(at);
+        const partitions = isDeleted ? 0 : (readFacts(at)?.input.initialPartitions ?? seenPartitions);
+        input.initialPartitions = Math.min(input.initialPartitions, partitions);
+        if (!isDeleted) this.noteCommit(at);
+      }
+    }
+  }
+
+  suspects(offsets: readonly CommittedOffset[]): Suspect[] {
+    const has = presenceIn(offsets);
+    return this.plan.subtopologies.flatMap((subtopology) => {
+      const { sourceTopics, stores } = subtopology;
+      const missing = sourceTopics
+        .flatMap((topic) => this.partitionsOf(topic))
+        .filter((at) => !has(at) && !this.isNew(at));
+      if (missing.length === 0) return [];
+      const fed = storesFedBy(this.plan, subtopology);
+      // An earlier version of the topology has filled these stores from other topics.
+      const rewired = offsets.flatMap((at) => (sourceTopics.includes(at.topic) ? [] : readManifest(at.metadata)));
+      const own = stores.filter(({ name }) => !rewired.some(({ store }) => store === name));
+      return missing.map(({ topic, partition }) => {
+        const wasCommitted = this.wasCommitted({ topic, partition });
+        // A task commits all of its inputs together with its state.
+        const hasTaskCommit = sourceTopics.some((other) => has({ topic: other, partition }));
+        const changelogs = fed.flatMap((store) => {
+          if (store.changelog === undefined) return [];
+          const { name } = store.changelog;
+          const hasContributed = wasCommitted && this.changelogIds.includes(this.topics.get(name)!.topicId);
+          if (offsets.length === 0 || hasContributed) return this.partitionsOf(name);
+          return !hasTaskCommit && own.includes(store) ? [{ topic: name, partition }] : [];
+        });
+        return {
+          topic,
+          partition,
+          changelogs,
+          unlogged: wasCommitted ? fed.filter(({ changelog }) => !changelog) : [],
+        };
+      });
+    });
+  }
+
+  /** No state depends on these inputs, which start as in a new application. Returns the topics that have lost offsets. */
+  startAfresh(suspects: readonly TopicPartitionName[]): string[] {
+    const lost = suspects.filter((at) => this.wasCommitted(at));
+    for (const { topic, partition } of lost) {
+      const input = this.inputs.get(topic)!;
+      input.committed = input.committed.filter((each) => each !== partition);
+      input.initialPartitions = Math.max(input.initialPartitions, partition + 1);
+    }
+    const stores = this.plan.subtopologies.flatMap((each) => each.stores);
+    this.changelogIds = stores.flatMap(({ changelog }) => (changelog ? this.topics.get(changelog.name)!.topicId : []));
+    return [...new Set(lost.map(({ topic }) => topic))];
+  }
+
+  private partitionsOf(topic: string): TopicPartitionName[] {
+    return Array.from({ length: this.topics.get(topic)!.partitions }, (_, partition) => ({ topic, partition }));
+  }
+}
+
+export function presenceIn(list: readonly TopicPartitionName[]): (at: TopicPartitionName) => boolean {
+  const names = new Set(list.map(({ topic, partition }) => `${topic}-${partition}`));
+  return ({ topic, partition }) => names.has(`${topic}-${partition}`);
+}
+
+/** The stores of a subtopology, and of all that read what it writes. */
+function storesFedBy({ subtopologies }: TopologyPlan, first: SubtopologyPlan): StorePlan[] {
+  const reached = new Set([first]);
+  for (const { sinkTopics } of reached) {
+    for (const next of subtopologies)
+      if (next.sourceTopics.some((topic) => sinkTopics.includes(topic))) reached.add(next);
+  }
+  return [...reached].flatMap(({ stores }) => stores);
+}

@@ -1,0 +1,97 @@
+import type { Admin } from "@moldau/client";
+import { compressionId } from "@moldau/compression";
+import { Codec, estimateRecordBytes } from "@moldau/record-batch";
+import { type Header, type OutputRecord, toBytes } from "@moldau/topology";
+import type { SharedOptions } from "../api/options";
+import { draftOf, largestSizeOf, objectionTo, type OutputRules, outputRulesOf } from "./output-rules";
+import { readConfigs, type TopicConfigs } from "./topic-configs";
+
+const ERRORS = "__streams.errors.";
+/** Enough for a topic name, so that a dead letter always leads to its record. */
+const HEADER_BYTES_MIN = 255;
+const REJECTED_SIZES_MAX = 1000;
+
+/** Finds the records that the topics of one topology would reject. */
+export class OutputChecks {
+  private readonly rules = new Map<string, OutputRules>();
+  /** What brokers have rejected, in ascending order. It stands in for a limit that is unreadable or has been lowered. */
+  private readonly rejectedSizes = new Map<string, number[]>();
+  private readonly lastRejected = new Map<string, number>();
+  private readonly objecting = new Set<string>();
+  private readonly codec: number;
+
+  constructor(configs: ReadonlyMap<string, TopicConfigs>, compression: SharedOptions["compression"] = "none") {
+    for (const [topic, each] of configs) this.rules.set(topic, outputRulesOf(each));
+    this.codec = compressionId(compression)!;
+  }
+
+  readonly objectionTo = (record: OutputRecord, nowMs: number): string | undefined => {
+    const rules = this.rules.get(record.topic);
+    const objection = (rules && objectionTo(record, rules, nowMs, this.codec)) ?? this.earlierRejection(record);
+    if (objection !== undefined) this.objecting.add(record.topic);
+    return objection;
+  };
+
+  /** A broker has rejected a record of this size. Returns false if knowing that has not helped the task the last time. */
+  onTooLarge(topic: string, bytes: number, taskId: string): boolean {
+    if (this.lastRejected.get(taskId) === bytes && this.rejectedSizes.has(topic)) return false;
+    this.lastRejected.set(taskId, bytes);
+    const sizes = this.rejectedSizes.get(topic) ?? [];
+    this.rejectedSizes.set(
+      topic,
+      [...sizes.slice(0, REJECTED_SIZES_MAX), bytes].sort((a, b) => a - b),
+    );
+    return true;
+  }
+
+  /** Reads the limits that records have exceeded again, because an operator may have raised them. */
+  async refresh(admin: Admin): Promise<void> {
+    for (const topic of [...this.objecting]) {
+      const configs = await readConfigs(admin, topic);
+      this.objecting.delete(topic);
+      if (configs.size === 0) continue;
+      this.rules.set(topic, outputRulesOf(configs));
+      this.rejectedSizes.delete(topic);
+    }
+  }
+
+  /** Changes a dead letter until its topic accepts it. The details of the error are shortened before the record's own parts. */
+  fitted(original: OutputRecord, nowMs: number): OutputRecord {
+    const fits = (record: OutputRecord): boolean => this.objectionTo(record, nowMs) === undefined;
+    if (fits(original)) return original;
+    const letter = { ...original };
+    if (this.rules.get(letter.topic)?.needsKey) letter.key ??= positionOf(letter.headers);
+    if (!fits({ ...letter, key: "", value: null, headers: [] })) letter.timestampMs = nowMs;
+    if (fits(letter)) return letter;
+    const own = letter.headers.filter(({ name }) => !name.startsWith(ERRORS));
+    const details = letter.headers
+      .filter(({ name }) => name.startsWith(ERRORS) && name !== `${ERRORS}stacktrace`)
+      .map(({ name, value }) => ({ name, value: cut(value, HEADER_BYTES_MIN) }));
+    let shortened = { ...letter, headers: [...own, ...details] };
+    for (let bytes = estimateRecordBytes(draftOf(letter)); !fits(shortened) && bytes > 0;) {
+      bytes >>= 1;
+      const kept = bytes === 0 ? [] : own.map(({ name, value }) => ({ name, value: cut(value, bytes) }));
+      const headers = [...kept, ...details, { name: `${ERRORS}truncated`, value: toBytes(String(bytes)) }];
+      shortened = { ...letter, key: cut(letter.key, bytes), value: cut(letter.value, bytes), headers };
+    }
+    return shortened;
+  }
+
+  private earlierRejection(record: OutputRecord): string | undefined {
+    const sizes = this.rejectedSizes.get(record.topic);
+    if (sizes === undefined || largestSizeOf(record) < sizes[0]!) return undefined;
+    const bytes = estimateRecordBytes(draftOf(record));
+    // A larger record may compress better.
+    if (this.codec === Codec.none ? bytes < sizes[0]! : !sizes.includes(bytes)) return undefined;
+    return `the record takes about ${bytes} bytes, which is more than max.message.bytes of ${record.topic}`;
+  }
+}
+
+function cut(data: Uint8Array | string | null, bytes: number): Uint8Array | null {
+  return data === null ? null : toBytes(data).subarray(0, bytes);
+}
+
+function positionOf(headers: readonly Header[]): string {
+  const detail = (part: string) => headers.findLast(({ name }) => name === ERRORS + part)?.value ?? [];
+  return ["topic", "partition", "offset"].map((part) => Buffer.from(detail(part)).toString()).join("-");
+}

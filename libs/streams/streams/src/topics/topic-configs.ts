@@ -1,0 +1,66 @@
+import { KafkaError } from "@moldau/base";
+import type { Admin } from "@moldau/client";
+import type { InternalTopic } from "@moldau/topology";
+import type { StreamsWarning } from "../api/status";
+import { asError, hasCode, isTransient } from "../errors";
+
+export type TopicConfigs = ReadonlyMap<string, string | null>;
+
+/** Kafka's default of `delete.retention.ms`. */
+const TOMBSTONE_MS = 86_400_000;
+/** A changelog with less than its store needs loses records that the store still has. */
+const DURATIONS = ["retention.ms", "min.compaction.lag.ms"];
+
+/** Empty if this user may not read the configuration. */
+export async function readConfigs(admin: Admin, name: string): Promise<TopicConfigs> {
+  const entries = await admin.describeConfigs({ type: "topic", name }).catch((error: unknown) => {
+    if (hasCode(error, KafkaError.TOPIC_AUTHORIZATION_FAILED, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) return [];
+    throw error;
+  });
+  return new Map(entries.map((entry) => [entry.name, entry.value]));
+}
+
+/** How long a tombstone stays in the topic at least. */
+export function tombstoneMsOf(configs: TopicConfigs): number {
+  if (configs.get("cleanup.policy")?.includes("compact") === false) return Infinity;
+  return Number(configs.get("delete.retention.ms") ?? TOMBSTONE_MS);
+}
+
+/** Checks an internal topic that exists already, and extends the retention of a changelog whose window or history has grown. */
+export async function fitConfigs(
+  { name, configs, store }: InternalTopic & { readonly store?: unknown },
+  { admin, warn }: { readonly admin: Admin; readonly warn: (code: StreamsWarning["code"], message: string) => void },
+): Promise<void> {
+  const found = await readConfigs(admin, name);
+  // A topic gets a wrong policy, for example, when a producer creates it automatically.
+  const [policy, expected] = [found.get("cleanup.policy"), configs["cleanup.policy"]];
+  if (policy && expected && normalized(policy) !== normalized(expected)) {
+    warn(
+      "TOPICS",
+      `The internal topic ${name} has cleanup.policy=${policy}, and may lose records. Set it to ${expected}.`,
+    );
+  }
+  for (const key of store === undefined ? [] : DURATIONS) {
+    const [has, needs] = [found.get(key), configs[key]];
+    if (!has || !needs || durationOf(has) >= durationOf(needs)) continue;
+    const outcome = await admin.alterConfigs({ type: "topic", name }, { [key]: needs }).then(
+      () => "The value was raised.",
+      (error: unknown) => {
+        if (isTransient(error)) throw error;
+        return `Raise it, or a restoration will lose records. The application failed to: ${asError(error).message}`;
+      },
+    );
+    warn("TOPICS", `The changelog ${name} has ${key}=${has}, but its store needs ${needs}. ${outcome}`);
+  }
+}
+
+function normalized(policy: string): string {
+  return policy
+    .split(/\s*,\s*/)
+    .sort()
+    .join();
+}
+
+function durationOf(value: string): number {
+  return Number(value) < 0 ? Infinity : Number(value);
+}
