@@ -4,9 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Terminal } from "@moldau/admin-kit";
 import * as client from "@moldau/client";
-import { runKafkaTool } from "@moldau/kafka-tools";
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
 import { type KafkaStreams, StreamsBuilder, StreamsRuntime, TimeWindows, type Topology } from "@moldau/streams";
 import { eventually, Fixture, text, wordCount } from "./testing/fixture";
@@ -331,23 +329,7 @@ test("after kafka-streams-application-reset the application counts from the star
   const first = await fixture.start("reset", wordCount("reset"));
   await eventually(counts, ["1"]);
   await first.close();
-  const output = { isTerminal: false, gone: new AbortController().signal, write: () => Promise.resolve() };
-  const terminal = {
-    env: {},
-    output,
-    notes: output,
-    client: () => Promise.resolve(client),
-    reach: () => Promise.resolve(),
-  };
-  const args = [
-    "--bootstrap-server",
-    fixture.cluster.bootstrap[0]!,
-    "--application-id",
-    "reset",
-    "--input-topics",
-    "reset.lines",
-  ];
-  expect(await runKafkaTool("kafka-streams-application-reset", args, terminal as unknown as Terminal)).toBe(0);
+  expect(await fixture.reset("reset", "reset.lines")).toBe(0);
   await fixture.start("reset", wordCount("reset"));
   await eventually(counts, ["1", "1"]);
   expect(fixture.warningCodes()).toEqual(["STATE_REBUILT"]);
@@ -378,9 +360,15 @@ test("on a secured cluster the documented ACLs suffice, and a missing one stops 
   const sasl = { mechanism: "PLAIN", username: "alice", password: "a" } as const;
   const start = () => fixture.start("secured", wordCount("secured"), { bootstrap: [fixture.securedAddress], sasl });
   await expect(start()).rejects.toThrow("TRANSACTIONAL_ID_AUTHORIZATION_FAILED");
+  const options = { bootstrap: [fixture.securedAddress], sasl, processingGuarantee: "at_least_once" } as const;
+  const withoutTransactions = await fixture.start("secured", wordCount("secured"), options);
+  await fixture.send("secured.lines", "a");
+  await eventually(counts, { a: "1" });
+  await withoutTransactions.close();
+  expect(fixture.warnings.splice(0)).toMatchObject([{ code: "NO_TRANSACTIONS" }]);
   await allow("transactional-id", "secured-", "write");
   await start();
-  await fixture.send("secured.lines", "a a");
+  await fixture.send("secured.lines", "a");
   await eventually(counts, { a: "2" });
   expect(fixture.warnings).toEqual([]);
 });

@@ -1,6 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Terminal } from "@moldau/admin-kit";
+import * as client from "@moldau/client";
 import {
   type Admin,
   createAdmin,
@@ -9,11 +11,13 @@ import {
   type IncomingRecord,
   type Producer,
 } from "@moldau/client";
-import { eventually as repeat, freePort } from "@moldau/e2e-support";
+import { eventually as repeat, freePort, until } from "@moldau/e2e-support";
+import { runKafkaTool } from "@moldau/kafka-tools";
 import {
   KafkaStreams,
   type KafkaStreamsOptions,
   Serdes,
+  type StoreOptions,
   StreamsBuilder,
   type StreamsWarning,
   type Topology,
@@ -21,6 +25,22 @@ import {
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 export const text = { key: Serdes.string, value: Serdes.string };
+
+export function topologyOf(build: (builder: StreamsBuilder) => unknown): Topology {
+  const builder = new StreamsBuilder();
+  build(builder);
+  return builder.build();
+}
+
+/** Counts the records of `APP.in` by key in the store "state". */
+export function counting(app: string, store: Partial<StoreOptions> = {}): Topology {
+  return topologyOf((builder) =>
+    builder
+      .stream(`${app}.in`, text)
+      .groupByKey()
+      .count({ name: "state", ...store }),
+  );
+}
 
 /** Counts the words of `APP.lines` into `APP.counts`. */
 export function wordCount(app: string): Topology {
@@ -65,6 +85,7 @@ export class Fixture {
         "super.users": "User:ANONYMOUS",
         "auto.create.topics.enable": "false",
         "transaction.state.log.num.partitions": "2",
+        "log.cleaner.backoff.ms": "100",
         "group.min.session.timeout.ms": "100",
       };
       this.cluster = await startCluster({ direct: true, config });
@@ -139,6 +160,56 @@ export class Fixture {
   async table(topic: string): Promise<() => Promise<Record<string, string>>> {
     const records = await this.follow(topic);
     return async () => Object.fromEntries((await records()).map(({ key, value }) => [String(key), String(value)]));
+  }
+
+  /** Waits until the application has committed all records of partition 0. */
+  async processed(applicationId: string, topic: string): Promise<void> {
+    const partitions = [{ topic, partition: 0 }];
+    const end = await this.endOf(topic);
+    await until(`${applicationId} commits ${topic}`, async () => {
+      const [committed] = await this.admin.committedOffsets(applicationId, { partitions, requireStable: true });
+      return committed?.offset === end;
+    });
+  }
+
+  async endOf(topic: string): Promise<number> {
+    return (await this.admin.listOffsets([{ topic, partition: 0 }], "latest")).get(`${topic}-0`)!;
+  }
+
+  /** Runs an instance until it has processed these further records of `APP.in`, and returns the content of its store "state". */
+  async run(
+    ...[app, topology, options, records = []]: [
+      ...Required<Parameters<Fixture["create"]>>,
+      (readonly [string, string | null])[]?,
+    ]
+  ) {
+    const streams = await this.start(app, topology, options);
+    await this.producer.send(records.map(([key, value]) => ({ topic: `${app}.in`, key, value })));
+    await this.processed(app, `${app}.in`);
+    const entries = [...streams.store("state").all()].map(({ key, value }) => [String(key), value] as const);
+    await streams.close();
+    return Object.fromEntries(entries);
+  }
+
+  /** Returns the exit status of kafka-streams-application-reset. */
+  reset(applicationId: string, inputTopic: string): Promise<number> {
+    const output = { isTerminal: false, gone: new AbortController().signal, write: () => Promise.resolve() };
+    const terminal = {
+      env: {},
+      output,
+      notes: output,
+      client: () => Promise.resolve(client),
+      reach: () => Promise.resolve(),
+    };
+    const args = [
+      "--bootstrap-server",
+      this.cluster.bootstrap[0]!,
+      "--application-id",
+      applicationId,
+      "--input-topics",
+      inputTopic,
+    ];
+    return runKafkaTool("kafka-streams-application-reset", args, terminal as unknown as Terminal);
   }
 
   warningCodes(): string[] {

@@ -17,7 +17,7 @@ it.each<[Record<string, string>, Partial<OutputRecord>, RegExp | undefined]>([
   [{}, { key: null, timestampMs: 0, value: "x".repeat(5_000) }, undefined],
   [small, { value: "x".repeat(800) }, undefined],
   [small, { value: "é".repeat(800) }, /takes 1671 bytes/],
-  [small, { headers: [{ name: "h", value: new Uint8Array(900) }] }, /max.message.bytes of t is 1000/],
+  [small, { headers: [{ name: "h", value: new Uint8Array(950) }] }, /max.message.bytes of t is 1000/],
   [{ "cleanup.policy": "compact,delete" }, { key: null }, /no key/],
   [timed, { timestampMs: NOW_MS + 30_000 }, undefined],
   [timed, { timestampMs: NOW_MS + 61_000 }, /future/],
