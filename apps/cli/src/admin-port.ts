@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { request } from "node:https";
 import { join } from "node:path";
 import { usageError } from "@moldau/admin-kit";
+import { HttpClient, type HttpResponse } from "@moldau/http-client";
 
 /** Environment variable with the folder of a certificate for admin ports, as `moldau cert monitor` makes it. */
 const CERTIFICATES = "MOLDAU_ADMIN_CERTIFICATES";
@@ -14,27 +14,17 @@ export function adminUrl(address: string, path: string): URL {
   return new URL(path, /^https?:\/\//.test(address) ? address : `${scheme}://${address}`);
 }
 
-/** Like `fetch`, with a certificate where the port asks for one. */
-export async function askAdminPort(url: URL, signal: AbortSignal): Promise<Response> {
+/** A GET request, with a certificate where the port asks for one. */
+export function askAdminPort(url: URL, signal: AbortSignal): Promise<HttpResponse> {
   const folder = process.env[CERTIFICATES];
-  if (!folder || url.protocol !== "https:") return fetch(url, { signal });
   const read = (name: string): Buffer => {
     try {
-      return readFileSync(join(folder, name));
+      return readFileSync(join(folder!, name));
     } catch (error) {
       throw usageError(`${CERTIFICATES}: ${(error as Error).message}; moldau cert monitor creates this directory`);
     }
   };
-  const credentials = { ca: read("ca.crt"), cert: read("tls.crt"), key: read("tls.key") };
-  return new Promise((resolve, reject) => {
-    const sent = request(url, { ...credentials, servername: CLUSTER_NAME, signal }, (answer) => {
-      const parts: Buffer[] = [];
-      answer.on("data", (part: Buffer) => parts.push(part)).on("error", reject);
-      answer.on("end", () => {
-        const { date = "" } = answer.headers;
-        resolve(new Response(Buffer.concat(parts), { status: answer.statusCode ?? 500, headers: { date } }));
-      });
-    });
-    sent.on("error", reject).end();
-  });
+  const tls = () => ({ ca: read("ca.crt"), cert: read("tls.crt"), key: read("tls.key"), servername: CLUSTER_NAME });
+  const http = new HttpClient({ tls: folder ? tls : undefined, agent: { keepAlive: false } });
+  return http.send({ method: "GET", url, signal, responseBytesMax: Infinity });
 }

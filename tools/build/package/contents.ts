@@ -85,6 +85,7 @@ export const bundled: readonly Bundled[] = [
   { modules: ["commander"] },
   { modules: ["fast-xml-parser"] },
   { modules: ["find-my-way"] },
+  { modules: ["https-proxy-agent"], external: ["supports-color"] },
   { modules: ["hyparquet-writer"] },
   { modules: ["iconv-lite"] },
   { modules: ["jose/jws/compact/verify"] },

@@ -67,8 +67,7 @@ function keysOf({ config = {}, ignoredKeys = [], unsupportedKeys = {} }: Plugin)
   );
   return [
     rows.length > 0 && table(["Key", "Default", "Description"], rows),
-    unsupported.length > 0 &&
-      `These keys fail validation, because ignoring them would change the data: ${unsupported.join(", ")}.`,
+    unsupported.length > 0 && `These keys are not supported, and fail validation: ${unsupported.join(", ")}.`,
     ignoredKeys.length > 0 && `These keys have no effect, and cause a warning: ${ignoredKeys.map(code).join(", ")}.`,
   ]
     .filter(Boolean)

@@ -9,9 +9,9 @@ export async function readProcessFacts(address: string, nowMs: () => number): Pr
     const askedMs = nowMs();
     const answer = await askAdminPort(adminUrl(address, "/metrics"), AbortSignal.timeout(TIMEOUT_MS));
     // The Date header has whole seconds, so the actual time is within that second.
-    const date = Date.parse(answer.headers.get("date") ?? "");
+    const date = Date.parse(answer.headers.date ?? "");
     const answeredMs = nowMs();
-    const metrics = await answer.text();
+    const metrics = answer.body.toString();
     const value = (name: string): number | undefined => {
       const found = new RegExp(`^${name}(?:\\{[^}]*\\})? (\\d+(?:\\.\\d+)?)$`, "m").exec(metrics);
       return found ? Number(found[1]) : undefined;

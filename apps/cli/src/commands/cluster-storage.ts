@@ -69,8 +69,8 @@ function topicsOf(partitions: readonly PartitionStorage[]) {
 async function metricsOf(address: string): Promise<string> {
   try {
     const response = await askAdminPort(adminUrl(address, "/metrics"), AbortSignal.timeout(TIMEOUT_MS));
-    if (!response.ok) throw new Error(`status ${response.status}`);
-    return await response.text();
+    if (response.status !== 200) throw new Error(`status ${response.status}`);
+    return response.body.toString();
   } catch (error) {
     if (error instanceof CliError) throw error;
     throw new CliError(`no metrics from the admin port ${address} (${(error as Error).message}); check --admin`);

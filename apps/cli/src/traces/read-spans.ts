@@ -1,4 +1,5 @@
 import { timerMs } from "@moldau/base";
+import type { HttpResponse } from "@moldau/http-client";
 import type { Span } from "@moldau/inspect";
 import { CliError } from "@moldau/admin-kit";
 import { adminUrl, askAdminPort } from "../admin-port";
@@ -21,7 +22,7 @@ export async function readSpans(
       if (traceId !== "") url.searchParams.set("trace", traceId);
       const late = AbortSignal.timeout(timerMs(sampleMs + ANSWER_MS));
       const hint = "give the admin port of a process with --admin (moldau up prints it, moldau.admin.listener sets it)";
-      let answer: Response;
+      let answer: HttpResponse;
       try {
         answer = await askAdminPort(url, signal ? AbortSignal.any([signal, late]) : late);
       } catch (error) {
@@ -30,9 +31,10 @@ export async function readSpans(
         throw new CliError(`no response from the admin port ${address} (${why}): ${hint}`);
       }
       // The response names the remedy, such as https for a port with TLS.
-      if (answer.status === 403) throw new CliError(`${address} rejected the request: ${(await answer.text()).trim()}`);
-      if (!answer.ok) throw new CliError(`${address} has no traces (HTTP ${answer.status}): ${hint}`);
-      return (await answer.json()) as Span[];
+      if (answer.status === 403)
+        throw new CliError(`${address} rejected the request: ${answer.body.toString().trim()}`);
+      if (answer.status !== 200) throw new CliError(`${address} has no traces (HTTP ${answer.status}): ${hint}`);
+      return JSON.parse(answer.body.toString()) as Span[];
     }),
   );
   return [...new Map(found.flat().map((span) => [span.spanId, span])).values()];

@@ -1,8 +1,5 @@
-import { once } from "node:events";
-import type { IncomingMessage } from "node:http";
-import type { RequestOptions } from "node:https";
-import { text } from "node:stream/consumers";
 import { CliError, registryOptions, type HttpService, type Session } from "@moldau/admin-kit";
+import { authorizationHeader, HttpClient, TransportError } from "@moldau/http-client";
 
 const service: HttpService = {
   name: "worker",
@@ -28,25 +25,23 @@ export const pathOf = (connector: string): string => `/connectors/${encodeURICom
 export class WorkerApi {
   private constructor(
     private readonly url: string,
-    private readonly options: RequestOptions,
+    private readonly http: HttpClient,
+    private readonly options: { headers: Record<string, string>; stallMs: number },
   ) {}
 
   /** The credentials for the cluster are sent under the same conditions as to a schema registry. */
   static async of(session: Session, given: string | undefined): Promise<WorkerApi> {
     const { url, auth, tls } = await registryOptions(await session.target(), given, session.terminal, service);
-    const headers: Record<string, string> = { "content-type": "application/json" };
-    if (auth && "token" in auth) headers.authorization = `Bearer ${await auth.token()}`;
-    else if (auth && "header" in auth) headers.authorization = auth.header;
-    else if (auth)
-      headers.authorization = `Basic ${Buffer.from(`${auth.username}:${auth.password}`).toString("base64")}`;
-    const secure = typeof tls === "object" ? await (await import("@moldau/client")).httpsOptions(tls)() : {};
-    const timeout = Math.max(session.settings().timeoutMs, TIMEOUT_MS_MIN);
-    return new WorkerApi([url].flat()[0]!.replace(/\/$/, ""), { ...secure, headers, timeout, agent: false });
+    const headers = { "content-type": "application/json", ...(await authorizationHeader(auth)) };
+    const secure = typeof tls === "object" ? (await import("@moldau/client")).httpsOptions(tls) : undefined;
+    const http = new HttpClient({ tls: secure, agent: { keepAlive: false }, responseBytesMax: Infinity });
+    const stallMs = Math.max(session.settings().timeoutMs, TIMEOUT_MS_MIN);
+    return new WorkerApi([url].flat()[0]!.replace(/\/$/, ""), http, { headers, stallMs });
   }
 
   /** For requests whose duration depends on the amount of data. The worker limits them itself. */
   withoutTimeout(): WorkerApi {
-    return new WorkerApi(this.url, { ...this.options, timeout: 0 });
+    return new WorkerApi(this.url, this.http, { ...this.options, stallMs: 0 });
   }
 
   async call<T>(method: string, path: string, body?: unknown): Promise<T> {
@@ -57,15 +52,12 @@ export class WorkerApi {
   /** Sends and returns JSON as text, which keeps the digits of large numbers. */
   async send(method: string, path: string, body?: string): Promise<string> {
     const { origin } = new URL(this.url);
-    // Loaded only here, so that other commands start fast.
-    const transport = await (origin.startsWith("https:") ? import("node:https") : import("node:http"));
-    const request = transport.request(this.url + path, { ...this.options, method });
-    request.on("timeout", () => request.destroy(new Error("no response")));
-    request.setHeader("content-length", Buffer.byteLength(body ?? ""));
-    const [response] = (await once(request.end(body), "response").catch((error: Error) => {
-      throw new CliError(`cannot reach a Connect worker at ${origin} (${error.message}); ${remedyOf(error, origin)}`);
-    })) as [IncomingMessage];
-    const [status, content] = [response.statusCode!, await text(response)];
+    const request = { ...this.options, method, url: new URL(this.url + path), body };
+    const response = await this.http.send(request).catch((error: unknown) => {
+      if (!(error instanceof TransportError)) throw error;
+      throw new CliError(`cannot reach a Connect worker at ${origin} (${error.reason}); ${remedyOf(error, origin)}`);
+    });
+    const [status, content] = [response.status, response.body.toString()];
     if (status < 300) return content;
     const remedy =
       status === 401 ? "; put credentials and connect.url in the --command-config file or in a profile" : "";

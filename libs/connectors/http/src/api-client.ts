@@ -1,10 +1,13 @@
 // The connection to an HTTP API: TLS, timeouts and authentication.
 import { ConfigError, type ConfigOf, type Context, RetriableError } from "@moldau/connect";
 import {
+  basicAuthorization,
   checkHttpUrl,
-  HttpClient,
+  ConnectorHttp,
   type HttpRequest,
   type HttpResponse,
+  proxyKeys,
+  proxyOf,
   retryAfterMs,
   tlsKeys,
   tlsOf,
@@ -55,6 +58,7 @@ export const apiKeys = {
     documentation: "The time limit of a request.",
   },
   ...tlsKeys("https."),
+  ...proxyKeys("http.proxy."),
 } as const;
 
 /** The worker retries without a limit. */
@@ -65,7 +69,7 @@ export const ignoredApiKeys = [
   "https.ssl.*",
   "confluent.*",
 ];
-export const unsupportedApiKeys = { "http.proxy.*": [], "oauth2.jwt.*": ["false"], "oauth2.client.headers": [] };
+export const unsupportedApiKeys = { "oauth2.jwt.*": ["false"], "oauth2.client.headers": [] };
 
 type ApiContext = Context<ConfigOf<typeof apiKeys>>;
 
@@ -87,7 +91,7 @@ export class ApiClient {
   private credentials: readonly string[] = [];
 
   private constructor(
-    private readonly http: HttpClient,
+    private readonly http: ConnectorHttp,
     private readonly config: ApiContext["config"],
   ) {}
 
@@ -96,7 +100,11 @@ export class ApiClient {
     const key = (REQUIRED_KEYS[config["auth.type"]] as readonly (keyof typeof apiKeys)[]).find((name) => !config[name]);
     if (key) throw new ConfigError(`auth.type=${config["auth.type"]} needs ${key}.`, { key });
     const tls = await tlsOf(context, "https.");
-    return new ApiClient(new HttpClient({ access, signal, tls, timeoutMs: config["http.request.timeout.ms"] }), config);
+    const proxy = proxyOf(config, "http.proxy.");
+    return new ApiClient(
+      new ConnectorHttp({ access, signal, tls, proxy, timeoutMs: config["http.request.timeout.ms"] }),
+      config,
+    );
   }
 
   /** @throws RetriableError for an outage or a rate limit */
@@ -193,5 +201,5 @@ function credentialsOf({ headers = {}, url }: HttpRequest): string[] {
 }
 
 function basic(user: string, password: string): Record<string, string> {
-  return { authorization: `Basic ${Buffer.from(`${user}:${password}`).toString("base64")}` };
+  return { authorization: basicAuthorization(user, password) };
 }

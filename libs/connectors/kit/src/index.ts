@@ -1,5 +1,5 @@
 export * from "./database-tls";
 export * from "./for-each-limited";
-export * from "./http-client";
+export * from "./connector-http";
 export * from "./sockets";
 export * from "./tls";

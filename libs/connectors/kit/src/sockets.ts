@@ -1,7 +1,8 @@
 // Sockets that connect only to addresses that the worker's operator allows.
 import { lookup, type LookupAddress } from "node:dns";
 import { isIP, type LookupFunction, Socket } from "node:net";
-import type { Access } from "@moldau/connect";
+import { type Access, errorKindOf } from "@moldau/connect";
+import { hostOf } from "@moldau/http-client";
 
 /** A `lookup` for sockets that rejects a name if one of its addresses is not allowed. */
 export function checkedLookup(access: Access): LookupFunction {
@@ -17,6 +18,14 @@ export function checkedLookup(access: Access): LookupFunction {
       else callback(null, addresses[0]!.address, addresses[0]!.family);
     });
   };
+}
+
+/** For hosts that no socket looks up: a literal address, or a name that a proxy resolves. @throws ConfigError */
+export function checkHost(access: Access, url: URL): Promise<void> {
+  return new Promise((resolve, reject) => {
+    // A name that cannot be resolved is reported by the request.
+    checkedLookup(access)(hostOf(url), {}, (error) => (error && errorKindOf(error) ? reject(error) : resolve()));
+  });
 }
 
 /**

@@ -3,7 +3,7 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { type Access, ConfigError, type Properties } from "@moldau/connect";
 import { createAuthority, issueCertificate } from "@moldau/tls";
-import { HttpClient } from "./http-client";
+import { ConnectorHttp } from "./connector-http";
 import { tlsOf } from "./tls";
 
 const access: Access = { path: (path) => Promise.reject(new ConfigError(`${path} is not allowed`)), address() {} };
@@ -16,7 +16,7 @@ it("trusts the given CA, and checks the server's name unless that is turned off"
   const url = new URL(`https://127.0.0.1:${(server.address() as AddressInfo).port}`);
   async function get(properties: Properties): Promise<number> {
     const tls = await tlsOf({ properties, access }, "x.");
-    const client = new HttpClient({ access, tls, signal: new AbortController().signal, timeoutMs: 20_000 });
+    const client = new ConnectorHttp({ access, tls, signal: new AbortController().signal, timeoutMs: 20_000 });
     return (await client.request({ method: "GET", url }).finally(() => client.close())).status;
   }
   try {

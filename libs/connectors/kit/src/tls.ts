@@ -1,6 +1,6 @@
 // Kafka's `ssl.*` keys for a connector's HTTPS connections.
 import { ConfigError, type Context, type KeyDefinition } from "@moldau/connect";
-import type { HttpClientOptions } from "./http-client";
+import type { ConnectorHttpOptions } from "./connector-http";
 
 const KEYS = {
   "ssl.truststore.location": [
@@ -32,7 +32,7 @@ export function tlsKeys<P extends string>(prefix: P): Record<`${P}${keyof typeof
 export async function tlsOf(
   { properties, access }: Pick<Context<unknown>, "properties" | "access">,
   prefix: string,
-): Promise<HttpClientOptions["tls"]> {
+): Promise<ConnectorHttpOptions["tls"]> {
   const given = new Map<string, string>();
   for (const name of Object.keys(KEYS)) {
     const text = properties[prefix + name];

@@ -3,7 +3,14 @@
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { ConfigError, type Context, errorKindOf, RetriableError } from "@moldau/connect";
-import { HttpClient, type HttpResponse, retryAfterMs, tlsOf } from "@moldau/connectors-kit";
+import {
+  basicAuthorization,
+  ConnectorHttp,
+  type HttpResponse,
+  proxyOf,
+  retryAfterMs,
+  tlsOf,
+} from "@moldau/connectors-kit";
 import { type SearchConfig, TLS_PREFIX } from "./config";
 import { describe, type Failure, failureOf, verdictOf } from "./failures";
 
@@ -28,7 +35,7 @@ export class SearchClient {
   private nextNode = 0;
 
   private constructor(
-    private readonly http: HttpClient,
+    private readonly http: ConnectorHttp,
     private readonly config: SearchConfig,
     private readonly authorization: string | undefined,
   ) {
@@ -43,7 +50,8 @@ export class SearchClient {
     const authorization = authorizationOf(config);
     const tls = await tlsOf(context, TLS_PREFIX);
     const timeoutMs = config["read.timeout.ms"];
-    const http = new HttpClient({ access, signal, timeoutMs, tls, responseBytesMax: RESPONSE_BYTES_MAX });
+    const proxy = proxyOf(config, "proxy.");
+    const http = new ConnectorHttp({ access, signal, timeoutMs, tls, proxy, responseBytesMax: RESPONSE_BYTES_MAX });
     return new SearchClient(http, config, authorization);
   }
 
@@ -132,6 +140,6 @@ function authorizationOf(config: SearchConfig): string | undefined {
   if (user && apiKey) {
     throw new ConfigError("Set either connection.username or connection.api.key.", { key: "connection.api.key" });
   }
-  if (user) return `Basic ${Buffer.from(`${user}:${password}`).toString("base64")}`;
+  if (user) return basicAuthorization(user, password);
   return apiKey ? `ApiKey ${apiKey}` : undefined;
 }

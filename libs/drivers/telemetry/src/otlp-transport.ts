@@ -2,6 +2,7 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Agent, ClientRequest, IncomingMessage } from "node:http";
 import { createRequire } from "node:module";
 import { timerMs } from "@moldau/base";
+import { retryAfterMs } from "@moldau/http-client";
 import type * as Api from "@opentelemetry/api";
 import type * as Otlp from "@opentelemetry/otlp-exporter-base/node-http";
 import type { Logger } from "pino";
@@ -56,7 +57,7 @@ export function openOtlpTransport<Request>(options: OtlpTransportOptions<Request
     if (agent === undefined || request.agent !== agent) return;
     lastStatus = response.statusCode;
     if (lastStatus !== 429 && lastStatus !== 503) return;
-    allowedAtMs = performance.now() + Math.min(RETRY_AFTER_MS_MAX, retryAfterMs(response.headers["retry-after"]));
+    allowedAtMs = performance.now() + Math.min(RETRY_AFTER_MS_MAX, retryAfterMs(response) ?? 0);
   };
   subscribe(RESPONSES, onResponse);
   // The SDK decodes a response immediately before it calls back with the result.
@@ -90,11 +91,6 @@ export function openOtlpTransport<Request>(options: OtlpTransportOptions<Request
       ),
     close: () => void unsubscribe(RESPONSES, onResponse),
   };
-}
-
-/** The header has seconds or a date. Source: RFC 9110, section 10.2.3. */
-function retryAfterMs(header = ""): number {
-  return (/^\d+$/.test(header) ? 1_000 * Number(header) : Date.parse(header) - Date.now()) || 0;
 }
 
 /** The SDK's error for exhausted retries does not name the HTTP status. */

@@ -1,12 +1,11 @@
-import * as http from "node:http";
-import * as https from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
 import { httpsOptions } from "@moldau/client";
+import { authorizationHeader, HttpClient, type HttpResponse, TransportError } from "@moldau/http-client";
 import type { RegistryAuth, RegistryOptions } from "./api";
 import { SchemaRegistryError } from "./registry-error";
 
-const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
+const RESPONSE_BYTES_MAX = 64 * 1024 * 1024;
 const CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
 /** Before each further round over all nodes. */
 const PAUSES_MS = [50, 250, 1000];
@@ -28,20 +27,20 @@ interface Request {
 /** Requests to the node that answered last; the others take over when it fails. Redirects are not followed. */
 export class RegistryHttp {
   private readonly nodes: Node[];
-  private readonly plain: http.Agent;
-  private readonly secure: https.Agent;
-  private readonly tls: ReturnType<typeof httpsOptions>;
+  private readonly http: HttpClient;
   private readonly timeoutMs: number;
   private current = 0;
   private isClosed = false;
 
   constructor({ url, auth, tls, lookup, timeoutMs = 30_000 }: RegistryOptions) {
-    const agent = { keepAlive: true, maxSockets: 8, ...(lookup && { lookup }) };
-    this.plain = new http.Agent(agent);
-    this.secure = new https.Agent(agent);
     const urls = String(url ?? "").split(",");
     this.nodes = urls.map((each) => nodeOf(each.trim(), { auth, tls }));
-    this.tls = httpsOptions(typeof tls === "object" ? tls : {});
+    this.http = new HttpClient({
+      tls: httpsOptions(typeof tls === "object" ? tls : {}),
+      lookup,
+      agent: { maxSockets: 8 },
+      responseBytesMax: RESPONSE_BYTES_MAX,
+    });
     this.timeoutMs = timeoutMs;
   }
 
@@ -54,9 +53,9 @@ export class RegistryHttp {
       const index = (first + attempt - 1) % length;
       try {
         const leftMs = Math.min(deadlineMs - performance.now(), this.timeoutMs / length);
-        const answer = await this.ask(this.nodes[index]!, request, Math.max(1, Math.ceil(leftMs)));
+        const result = await this.ask(this.nodes[index]!, request, Math.max(1, Math.ceil(leftMs)));
         this.current = index;
-        return answer;
+        return result;
       } catch (error) {
         const pauseMs = attempt % length === 0 ? (PAUSES_MS[attempt / length - 1] ?? Infinity) : 0;
         const mayHelp = error instanceof SchemaRegistryError && error.retriable && !this.isClosed;
@@ -69,29 +68,23 @@ export class RegistryHttp {
 
   close(): void {
     this.isClosed = true;
-    this.plain.destroy();
-    this.secure.destroy();
+    this.http.close();
   }
 
   private async ask({ base, auth }: Node, { method, path, body }: Request, timeoutMs: number): Promise<unknown> {
-    const headers: http.OutgoingHttpHeaders = { accept: `${CONTENT_TYPE}, application/json` };
-    if (body !== undefined) headers["content-type"] = CONTENT_TYPE;
-    if (auth) headers.authorization = await authorization(auth);
+    const headers = {
+      accept: `${CONTENT_TYPE}, application/json`,
+      ...(body !== undefined && { "content-type": CONTENT_TYPE }),
+      ...(await authorizationHeader(auth)),
+    };
     const url = new URL(base);
-    const isSecure = url.protocol === "https:";
-    const connection = isSecure ? { agent: this.secure, ...(await this.tls()) } : { agent: this.plain };
-    const signal = AbortSignal.timeout(timerMs(timeoutMs));
-    // The path does not go through URL, which would take a subject named ".." for a step upwards.
-    const options = { method, path: url.pathname.replace(/\/$/, "") + path, headers, signal, ...connection };
     try {
-      const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
-        (isSecure ? https : http).request(url, options, resolve).on("error", reject).end(body);
-      });
-      return await answerOf(response, base);
+      const request = { method, url, path: url.pathname.replace(/\/$/, "") + path, headers, body, timeoutMs };
+      return resultOf(await this.http.send(request), base);
     } catch (error) {
-      if (error instanceof SchemaRegistryError) throw error;
-      const { message, code = "" } = error as NodeJS.ErrnoException;
-      const reason = signal.aborted ? `no response within ${timeoutMs} ms` : message.trim() || code;
+      if (!(error instanceof TransportError)) throw error;
+      const { code, reason } = error;
+      if (code === "ERR_TOO_LARGE") throw new SchemaRegistryError(error.message, { status: 0, retriable: false });
       if (!/CERT|SIGNATURE|SSL|TLS|EPROTO/.test(code)) {
         throw new SchemaRegistryError(`no registry responds at ${base} (${reason})`, { status: 0 });
       }
@@ -119,35 +112,19 @@ function nodeOf(text: string, { auth, tls }: Pick<RegistryOptions, "auth" | "tls
   };
 }
 
-async function authorization(auth: RegistryAuth): Promise<string> {
-  if ("header" in auth) return auth.header;
-  if ("token" in auth) return `Bearer ${await auth.token()}`;
-  return `Basic ${Buffer.from(`${auth.username}:${auth.password}`).toString("base64")}`;
-}
-
-async function answerOf(response: http.IncomingMessage, base: string): Promise<unknown> {
-  const status = response.statusCode!;
-  const chunks: Buffer[] = [];
-  let sizeBytes = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    sizeBytes += chunk.length;
-    if (sizeBytes > ANSWER_BYTES_MAX) {
-      throw new SchemaRegistryError(`the response from ${base} has more than ${ANSWER_BYTES_MAX} bytes`, { status });
-    }
-    chunks.push(chunk);
-  }
+function resultOf({ status, body }: HttpResponse, base: string): unknown {
   if (status === 204) return undefined;
-  let answer: { message?: string; error_code?: number } | null;
+  let result: { message?: string; error_code?: number } | null;
   try {
-    answer = JSON.parse(Buffer.concat(chunks).toString()) as typeof answer;
+    result = JSON.parse(body.toString()) as typeof result;
   } catch {
     throw new SchemaRegistryError(`${base} responded with status ${status} and no JSON; is it a schema registry?`, {
       status,
     });
   }
-  if (status < 300) return answer;
-  throw new SchemaRegistryError(answer?.message ?? `${base} responded with status ${status}`, {
+  if (status < 300) return result;
+  throw new SchemaRegistryError(result?.message ?? `${base} responded with status ${status}`, {
     status,
-    code: answer?.error_code,
+    code: result?.error_code,
   });
 }

@@ -1,7 +1,6 @@
-import { once } from "node:events";
-import http, { type IncomingMessage } from "node:http";
-import https from "node:https";
+import type { IncomingMessage } from "node:http";
 import { type ClientOptions, httpsOptions } from "@moldau/client";
+import { HttpClient, type TransportError } from "@moldau/http-client";
 import { HttpError, type Method } from "@moldau/services-kit";
 
 const TIMEOUT_MS = 20_000;
@@ -41,9 +40,12 @@ export class ServiceError extends HttpError {
  * connection, so there is nothing to close. Every failure is an `HttpError`.
  */
 export class ServiceClient {
-  private tlsOptions: ReturnType<typeof httpsOptions> | undefined;
+  private readonly http: HttpClient;
 
-  constructor(private readonly options: ServiceOptions) {}
+  constructor(private readonly options: ServiceOptions) {
+    const tls = typeof options.tls === "object" ? httpsOptions(options.tls) : undefined;
+    this.http = new HttpClient({ tls, agent: { keepAlive: false } });
+  }
 
   /** Resolves with undefined for an empty response. */
   async json<T>(
@@ -89,12 +91,10 @@ export class ServiceClient {
 
   private async send(path: string, request: ServiceRequest): Promise<IncomingMessage> {
     const { body, method = body === undefined ? "GET" : "POST", accept = "application/json", signal } = request;
-    const { authorization, tls } = this.options;
-    const { origin, protocol, pathname } = new URL(this.options.url);
-    const isHttps = protocol === "https:";
-    const secured = isHttps && typeof tls === "object" ? await (this.tlsOptions ??= httpsOptions(tls))() : undefined;
-    const sent = (isHttps ? https : http).request(origin, {
-      ...secured,
+    const { authorization } = this.options;
+    const { origin, pathname } = new URL(this.options.url);
+    return this.http.open({
+      url: new URL(origin),
       method,
       path: pathname.replace(/\/$/, "") + path,
       headers: {
@@ -103,12 +103,9 @@ export class ServiceClient {
         "content-type": "application/json",
         ...(authorization && { authorization }),
       },
-      agent: false,
+      body: body && JSON.stringify(body),
       signal,
     });
-    // The response also reports the errors that occur within its body.
-    sent.on("error", () => undefined).end(body && JSON.stringify(body));
-    return ((await once(sent, "response")) as [IncomingMessage])[0];
   }
 
   private async textOf(response: IncomingMessage, signal: AbortSignal): Promise<string> {
@@ -130,11 +127,14 @@ export class ServiceClient {
     throw new HttpError(502, `the ${this.options.title} has sent more than ${RESPONSE_BYTES_MAX} bytes at once`);
   }
 
-  private failureOf({ code, message }: NodeJS.ErrnoException, signal: AbortSignal): HttpError {
+  private failureOf(
+    { code, message, reason = message }: Error & Partial<Pick<TransportError, "code" | "reason">>,
+    signal: AbortSignal,
+  ): HttpError {
     const { title, key } = this.options;
     if (signal.aborted) return new HttpError(504, `the ${title} has not responded in time`);
     if (code === "ECONNRESET") return new HttpError(502, `the connection to the ${title} was lost`);
-    return new HttpError(502, `cannot reach the ${title} (${message.trim() || code}); check ${key}`);
+    return new HttpError(502, `cannot reach the ${title} (${reason}); check ${key}`);
   }
 }
 

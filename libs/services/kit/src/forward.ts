@@ -1,9 +1,7 @@
-import { once } from "node:events";
-import http, { type IncomingHttpHeaders, type IncomingMessage, type OutgoingHttpHeaders } from "node:http";
+import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { pipeline } from "node:stream/promises";
-import { timerMs } from "@moldau/base";
+import { HttpClient, type TransportError } from "@moldau/http-client";
 import { Credentials, type TlsSettings } from "@moldau/tls";
-import { readBody } from "./body";
 import { HttpError } from "./http-error";
 import type { Exchange } from "./routes";
 
@@ -50,8 +48,7 @@ const responseHeaders = [
   "x-content-type-options",
 ];
 const RESPONSE_BYTES_MAX = 64 * 1024;
-/** Idle connections end before the other side ends them. */
-const pooled = { keepAlive: true, timeout: 20_000 };
+const POST_TIMEOUT_MS = 20_000;
 
 /** Whether the request is marked as forwarded. Any caller can set the mark, so use it only to prevent loops. */
 export function isForwarded(request: IncomingMessage): boolean {
@@ -60,66 +57,42 @@ export function isForwarded(request: IncomingMessage): boolean {
 
 /** `tls`: which nodes to trust over HTTPS, and the certificate to show them. */
 export async function createForwarder({ tls }: { tls?: TlsSettings | undefined } = {}): Promise<Forwarder> {
-  const https = await import("node:https");
   const credentials = tls && (await Credentials.load(tls));
-  const plain = new http.Agent(pooled);
-  const secure = new https.Agent({
-    ...pooled,
-    ...(tls?.endpointIdentification === "" && { checkServerIdentity: () => undefined }),
-  });
-  const open = (url: string, options: http.RequestOptions): http.ClientRequest =>
-    url.startsWith("https:")
-      ? https.request(url, { agent: secure, secureContext: credentials?.context, ...options } as http.RequestOptions)
-      : http.request(url, { agent: plain, ...options });
+  const anyName = tls?.endpointIdentification === "" && { checkServerIdentity: () => undefined };
+  const http = new HttpClient({ isDirect: true, tls: () => ({ secureContext: credentials?.context, ...anyName }) });
   return {
-    async get(url, timeoutMs, { headers, bytesMax = RESPONSE_BYTES_MAX } = {}) {
-      const outgoing = open(url, { headers, signal: AbortSignal.timeout(timerMs(timeoutMs)) });
-      // The response also reports errors that occur within its body.
-      outgoing.on("error", () => undefined).end();
-      const [incoming] = (await once(outgoing, "response")) as [IncomingMessage];
-      return { status: incoming.statusCode!, text: (await readBody(incoming, bytesMax)).toString() };
+    async get(url, timeoutMs, { headers, bytesMax: responseBytesMax = RESPONSE_BYTES_MAX } = {}) {
+      const { status, body } = await http.send({
+        method: "GET",
+        url: new URL(url),
+        headers,
+        timeoutMs,
+        responseBytesMax,
+      });
+      return { status, text: body.toString() };
     },
     async forward({ request, response }, { to, body, headers, timeoutMs = 60_000 }) {
-      const outgoing = open(to, {
-        method: request.method,
-        path: request.url,
-        headers: {
-          [FORWARDED]: "true",
-          "content-length": body?.length ?? 0,
-          ...pick(request.headers, requestHeaders),
-          ...headers,
-        },
-        timeout: timeoutMs,
-      });
-      const abandon = (): void => void outgoing.destroy();
-      response.once("close", abandon);
-      try {
-        const incoming = await new Promise<IncomingMessage>((resolve, reject) => {
-          outgoing.once("timeout", () => outgoing.destroy(new Error(`no response within ${timeoutMs} ms`)));
-          outgoing.on("error", (error) => reject(new HttpError(502, `cannot forward to ${to}: ${error.message}`)));
-          outgoing.once("response", resolve).end(body);
+      const caller = new AbortController();
+      response.once("close", () => caller.abort());
+      const incoming = await http
+        .open({
+          method: request.method!,
+          url: new URL(to),
+          path: request.url,
+          headers: { [FORWARDED]: "true", ...pick(request.headers, requestHeaders), ...headers },
+          body,
+          stallMs: timeoutMs,
+          signal: caller.signal,
+        })
+        .catch(({ message, reason = message }: TransportError) => {
+          throw new HttpError(502, `cannot forward to ${to}: ${reason}`);
         });
-        await pipeline(incoming, response.writeHead(incoming.statusCode!, pick(incoming.headers, responseHeaders)));
-      } finally {
-        response.off("close", abandon);
-      }
+      await pipeline(incoming, response.writeHead(incoming.statusCode!, pick(incoming.headers, responseHeaders)));
     },
-    async post(url, { headers, body, signal }) {
-      const outgoing = open(url, { method: "POST", headers, signal });
-      // The timeout covers only the wait for the response, because its reader may be slow.
-      const onTimeout = (): void => void outgoing.destroy(new Error(`no response within ${pooled.timeout} ms`));
-      outgoing
-        .on("error", () => undefined)
-        .once("timeout", onTimeout)
-        .end(body);
-      const [incoming] = (await once(outgoing, "response")) as [IncomingMessage];
-      outgoing.off("timeout", onTimeout);
-      return incoming;
-    },
+    post: (url, request) => http.open({ method: "POST", url: new URL(url), timeoutMs: POST_TIMEOUT_MS, ...request }),
     close() {
       credentials?.close();
-      plain.destroy();
-      secure.destroy();
+      http.close();
     },
   };
 }

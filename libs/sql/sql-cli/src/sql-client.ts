@@ -1,10 +1,9 @@
 // A client of ksqlDB's HTTP API.
-import { once } from "node:events";
-import http, { type IncomingMessage } from "node:http";
-import https from "node:https";
+import type { IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
 import { registryOptions, type Session } from "@moldau/admin-kit";
 import { httpsOptions, type TlsOptions } from "@moldau/client";
+import { authorizationHeader, HttpClient, TransportError } from "@moldau/http-client";
 import { isObject, type Json, type JsonObject, parseJson } from "@moldau/schema-language";
 import type { RegistryAuth } from "@moldau/serdes";
 
@@ -57,9 +56,7 @@ export interface ServerAddress {
 
 export class SqlClient {
   readonly url: string;
-  private readonly transport: typeof http | typeof https;
-  private readonly agent: http.Agent;
-  private readonly tlsOptions: ReturnType<typeof httpsOptions> | undefined;
+  private readonly http: HttpClient;
 
   /** With the credentials and certificates of the cluster, if the server is known to belong to it. */
   static async of(session: Session, server: string | undefined): Promise<SqlClient> {
@@ -70,9 +67,7 @@ export class SqlClient {
   constructor(private readonly address: ServerAddress) {
     const { protocol, host, pathname } = new URL(address.url);
     this.url = `${protocol}//${host}${pathname.replace(/\/$/, "")}`;
-    this.transport = protocol === "https:" ? https : http;
-    this.agent = new this.transport.Agent({ keepAlive: true });
-    this.tlsOptions = protocol === "https:" && typeof address.tls === "object" ? httpsOptions(address.tls) : undefined;
+    this.http = new HttpClient({ tls: typeof address.tls === "object" ? httpsOptions(address.tls) : undefined });
   }
 
   async execute(request: Request, signal: AbortSignal): Promise<Entity[]> {
@@ -91,26 +86,22 @@ export class SqlClient {
   }
 
   close(): void {
-    this.agent.destroy();
+    this.http.close();
   }
 
   private async post(path: string, body: Request, accept: string, signal: AbortSignal): Promise<IncomingMessage> {
-    const authorization = await authorizationOf(this.address.auth);
     const headers = {
       "content-type": "application/json",
       accept,
       "moldau-inline-warnings": "true",
-      ...(authorization && { authorization }),
+      ...(await authorizationHeader(this.address.auth)),
     };
-    const options = { ...(await this.tlsOptions?.()), method: "POST", agent: this.agent, headers, signal };
-    const request = this.transport.request(this.url + path, options);
-    // The response also reports errors that occur within its body.
-    request.on("error", () => undefined).end(JSON.stringify(body));
-    const [response] = (await once(request, "response").catch((error: NodeJS.ErrnoException) => {
-      signal.throwIfAborted();
-      const why = error.code === "ECONNREFUSED" ? "connection refused" : error.message.trim();
+    const request = { method: "POST", url: new URL(this.url + path), headers, body: JSON.stringify(body), signal };
+    const response = await this.http.open(request).catch((error: unknown) => {
+      if (!(error instanceof TransportError)) throw error;
+      const why = error.code === "ECONNREFUSED" ? "connection refused" : error.reason;
       throw new Error(`cannot reach ${this.url} (${why}): ${remedyOf(error, this.url)}`);
-    })) as [IncomingMessage];
+    });
     if (response.statusCode === 200) return response;
     const status = response.statusCode!;
     const hints: Record<number, string> = {
@@ -152,12 +143,6 @@ function messageOf(body: string): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-async function authorizationOf(auth: RegistryAuth | undefined): Promise<string | undefined> {
-  if (auth === undefined || "header" in auth) return auth?.header;
-  if ("token" in auth) return `Bearer ${await auth.token()}`;
-  return `Basic ${Buffer.from(`${auth.username}:${auth.password}`).toString("base64")}`;
 }
 
 async function* linesOf(response: IncomingMessage): AsyncIterable<string[]> {

@@ -67,3 +67,19 @@ it.each([
 ])("rejects %s, and names the key", async (line) => {
   await expect(read(line)).rejects.toThrow(line.split("=")[0]);
 });
+
+it("gives the registry the server's own credentials with SASL_INHERIT", async () => {
+  const keys = [
+    "security.protocol=SASL_PLAINTEXT",
+    "sasl.mechanism=PLAIN",
+    "sasl.username=sql",
+    "sasl.password=tea",
+    "ksql.schema.registry.url=http://127.0.0.1:8081",
+  ].join("\n");
+  const authOf = async (text: string) => (await read(text)).options.registry!.auth;
+  expect(await authOf(keys)).toBeUndefined();
+  expect(await authOf(`${keys}\nksql.schema.registry.basic.auth.credentials.source=SASL_INHERIT`)).toMatchObject({
+    username: "sql",
+    password: "tea",
+  });
+});

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ClientOptions, optionsFromProperties } from "@moldau/client";
+import type { ClientOptions } from "@moldau/client";
 import type { RegistryOptions } from "@moldau/serdes";
 import {
   clientOf,
@@ -11,6 +11,7 @@ import {
   needsAuthentication,
   type ProcessSettings,
   Properties,
+  registryAccessOf,
   type SettingSources,
   TELEMETRY_KEYS,
 } from "@moldau/services-kit";
@@ -116,13 +117,9 @@ function runtimeOf(properties: Properties): RuntimeOptions {
 async function registryOf(properties: Properties, client: ClientOptions): Promise<RegistryOptions | undefined> {
   const url = properties.list("ksql.schema.registry.url");
   if (url.length === 0) return undefined;
-  const ssl = properties.under("ksql.schema.registry.", /^ssl\./);
-  const tls =
-    ssl.length === 0 ? client.tls : (await optionsFromProperties(new Map([["security.protocol", "SSL"], ...ssl]))).tls;
   properties.word("ksql.schema.registry.basic.auth.credentials.source", ["user_info", "url", "sasl_inherit"]);
   const userInfo = properties.text("ksql.schema.registry.basic.auth.user.info");
-  if (!userInfo) return { url, tls };
-  const [, username, password] = /^([^:]+):(.*)$/.exec(userInfo) ?? [];
-  if (username === undefined) throw new Error("ksql.schema.registry.basic.auth.user.info: expected username:password");
-  return { url, tls, auth: { username, password: password! } };
+  if (userInfo && !userInfo.includes(":"))
+    throw new Error("ksql.schema.registry.basic.auth.user.info: expected username:password");
+  return { url, ...(await registryAccessOf(properties, ["ksql.schema.registry."], client)) };
 }

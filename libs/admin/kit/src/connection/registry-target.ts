@@ -1,5 +1,6 @@
 // Which registry a command means, and how it logs in there. The properties are those of Confluent's clients.
 import type { SaslOptions } from "@moldau/client";
+import { registryCredentials } from "@moldau/http-client";
 import type { RegistryAuth, RegistryClient, RegistryOptions } from "@moldau/serdes";
 import { Option } from "commander";
 import { readSettings, type Target } from "../connection/target";
@@ -59,7 +60,7 @@ export async function registryOptions(
   const hasOwnTls = [...settings.keys()].some((key) => key.startsWith("ssl."));
   return {
     url: urls.map(String),
-    auth: isKnown ? (ownLogin(read) ?? (isExposed ? undefined : loginOf(target.sasl))) : undefined,
+    auth: isKnown ? (registryCredentials(read) ?? (isExposed ? undefined : loginOf(target.sasl))) : undefined,
     tls: hasOwnTls
       ? (await readSettings(settings.set("security.protocol", "SSL"), terminal)).tls
       : isKnown && target.tls,
@@ -76,12 +77,6 @@ function urlsOf(list: string, { name, defaultUrl }: HttpService): URL[] {
 
 function hostOf({ hostname }: URL): string {
   return ["localhost", "127.0.0.1", "[::1]"].includes(hostname) ? THIS_MACHINE : hostname;
-}
-
-function ownLogin(read: (key: string) => string | undefined): RegistryAuth | undefined {
-  const [token, userInfo] = [read("bearer.auth.token"), read("basic.auth.user.info")];
-  if (token) return { token: () => token };
-  return userInfo ? { header: `Basic ${Buffer.from(userInfo).toString("base64")}` } : undefined;
 }
 
 function loginOf(sasl: SaslOptions | undefined): RegistryAuth | undefined {

@@ -1,7 +1,6 @@
-import { lookup } from "node:dns/promises";
 import { type Access, ConfigError } from "@moldau/connect";
-import { checkedLookup, checkHttpUrl } from "@moldau/connectors-kit";
-import { createRegistryClient, type RegistryAuth, type RegistryClient } from "@moldau/serdes";
+import { checkedLookup, checkHost, checkHttpUrl, registryCredentials } from "@moldau/connectors-kit";
+import { createRegistryClient, type RegistryClient } from "@moldau/serdes";
 import type { RegistryConfig } from "./registry-keys";
 
 const CACHE_BYTES_MAX = 16 << 20;
@@ -15,8 +14,7 @@ export async function openRegistry(config: RegistryConfig, access: Access): Prom
     const problem = checkHttpUrl(url);
     if (problem !== undefined) throw new ConfigError(`${key} is invalid. ${problem}`, { key });
     // This covers literal addresses, and gives a clear error early. Each connection checks its name again.
-    const addresses = await lookup(new URL(url).hostname.replace(/^\[|\]$/g, ""), { all: true }).catch(() => []);
-    for (const { address } of addresses) access.address(address);
+    await checkHost(access, new URL(url));
   }
   const pem = config[`${SSL}truststore.certificates`];
   // The client would take other text for the name of a file.
@@ -26,7 +24,8 @@ export async function openRegistry(config: RegistryConfig, access: Access): Prom
   const fileOf = async (path: string | undefined) => (path ? access.path(path) : undefined);
   return createRegistryClient({
     url: config[key],
-    auth: authOf(config),
+    // SASL_INHERIT is rejected: it would send the worker's password to a URL that a connector's owner chooses.
+    auth: registryCredentials((name) => config[name as keyof RegistryConfig] as string | undefined),
     lookup: checkedLookup(access),
     timeoutMs: TIMEOUT_MS,
     cacheBytesMax: CACHE_BYTES_MAX,
@@ -38,12 +37,4 @@ export async function openRegistry(config: RegistryConfig, access: Access): Prom
       keyPassphrase: config[`${SSL}key.password`],
     },
   });
-}
-
-function authOf({
-  "basic.auth.user.info": userInfo,
-  "bearer.auth.token": token,
-}: RegistryConfig): RegistryAuth | undefined {
-  if (token) return { token: () => token };
-  return userInfo ? { header: `Basic ${Buffer.from(userInfo).toString("base64")}` } : undefined;
 }

@@ -1,5 +1,5 @@
-import { ConfigError, type Context, errorKindOf } from "@moldau/connect";
-import { checkedLookup } from "@moldau/connectors-kit";
+import { ConfigError, type Context } from "@moldau/connect";
+import { checkedLookup, checkHost } from "@moldau/connectors-kit";
 import { openObjectStore, type S3Options } from "@moldau/object-store";
 import type { Target } from "./file-store";
 import { connectErrorOf, fromObjectStore } from "./from-object-store";
@@ -14,7 +14,7 @@ export async function openS3(context: Context<S3Config>): Promise<Target> {
   const endpoint = config["store.url"] || undefined;
   const isPathStyle = config["s3.path.style.access.enabled"];
   const lookup = checkedLookup(context.access);
-  if (endpoint) await checkHost(new URL(endpoint), lookup);
+  if (endpoint) await checkHost(context.access, new URL(endpoint));
   try {
     const store = await openObjectStore(`s3://${config["s3.bucket.name"]}`, {
       endpoint,
@@ -33,14 +33,6 @@ export async function openS3(context: Context<S3Config>): Promise<Target> {
   } catch (error) {
     throw connectErrorOf(error);
   }
-}
-
-/** A socket does not look up a literal address, nor a name that a proxy resolves. */
-function checkHost({ hostname }: URL, lookup: ReturnType<typeof checkedLookup>): Promise<void> {
-  return new Promise((resolve, reject) => {
-    // A name that cannot be resolved is reported by the first request.
-    lookup(hostname.replace(/^\[|\]$/g, ""), {}, (error) => (error && errorKindOf(error) ? reject(error) : resolve()));
-  });
 }
 
 function keysOf(config: S3Config): S3Options["keys"] {

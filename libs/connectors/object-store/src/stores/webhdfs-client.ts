@@ -1,7 +1,7 @@
 // One operation of WebHDFS, with redirects to DataNodes and failover between NameNodes.
 // Source: Apache Hadoop, "WebHDFS REST API".
 import { ConfigError, errorKindOf, RetriableError } from "@moldau/connect";
-import type { HttpClient, HttpResponse } from "@moldau/connectors-kit";
+import type { ConnectorHttp, HttpResponse } from "@moldau/connectors-kit";
 
 export interface Operation {
   readonly method: "GET" | "PUT" | "DELETE";
@@ -38,7 +38,7 @@ export class WebHdfsClient {
   private active = 0;
 
   constructor(
-    private readonly http: HttpClient,
+    private readonly http: ConnectorHttp,
     private readonly origins: readonly string[],
     /** The query parameters that authenticate a request. */
     private readonly identity: Readonly<Record<string, string>>,

@@ -5,7 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { posix } from "node:path";
 import { ConfigError, type Context, RetriableError } from "@moldau/connect";
-import { HttpClient, tlsOf } from "@moldau/connectors-kit";
+import { ConnectorHttp, tlsOf } from "@moldau/connectors-kit";
 import type { FileStore, Target, Versioned } from "./file-store";
 import type { HdfsConfig } from "./store-keys";
 import { WebHdfsClient } from "./webhdfs-client";
@@ -19,7 +19,7 @@ export async function openHdfs(context: Context<HdfsConfig>): Promise<Target> {
   const { config, access, signal } = context;
   const urls = config["hdfs.url"].map((text) => new URL(text));
   const [user, token] = [config["hdfs.user"], config["hdfs.delegation.token"]];
-  const http = new HttpClient({
+  const http = new ConnectorHttp({
     access,
     signal,
     timeoutMs: config["hdfs.request.timeout.ms"],

@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { textOf } from "@moldau/config";
 import { errnoOf } from "@moldau/disk";
-import type { Environment } from "../http/proxies";
+import type { Environment } from "@moldau/http-client";
 import { ObjectStoreError } from "../object-store-error";
 import { NO_HEADING, parseSharedFile, type Section } from "./shared-files";
 

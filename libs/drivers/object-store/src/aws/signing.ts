@@ -1,7 +1,7 @@
 import { subtle } from "node:crypto";
 import { createRequire } from "node:module";
+import type { HttpRequest } from "@moldau/http-client";
 import type { Credentials } from "../credentials/credentials";
-import type { HttpRequest } from "../http/http-client";
 
 /** Loaded at the first request, so that a directory store does not pay for it. */
 let library: typeof import("aws4fetch") | undefined;

@@ -1,6 +1,6 @@
 // The role of an ECS task or of EKS Pod Identity. Source: AWS SDKs and Tools Reference Guide, "Container credential provider".
+import { hostOf, isLoopback } from "@moldau/http-client";
 import type { AwsConfig } from "../aws/aws-config";
-import { hostOf, isLoopback } from "../http/proxies";
 import {
   type Credentials,
   credentialsOf,

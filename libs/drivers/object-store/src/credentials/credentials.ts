@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { textOf } from "@moldau/config";
+import { type HttpClient, type HttpRequest, type HttpResponse, TransportError } from "@moldau/http-client";
 import type { AwsConfig } from "../aws/aws-config";
-import { type HttpClient, type HttpRequest, type HttpResponse, TransportError } from "../http/http-client";
 import { backOff, isTransientStatus } from "../http/retries";
 import { ObjectStoreError } from "../object-store-error";
 

@@ -1,8 +1,8 @@
 // The role of an EC2 instance. Source: AWS SDKs and Tools Reference Guide, "IMDS credential provider".
+import { TransportError } from "@moldau/http-client";
 import type { AwsConfig } from "../aws/aws-config";
 import { endpointUrlOf } from "../aws/partitions";
 import { encode } from "../aws/signing";
-import { TransportError } from "../http/http-client";
 import { below, type Credentials, credentialsOf, jsonOf, type Lookup, requestFrom, sourceFailure } from "./credentials";
 
 const SOURCE = "the instance role";

@@ -1,8 +1,8 @@
 // Temporary credentials for a role. Source: AWS Security Token Service API Reference, version 2011-06-15.
+import type { HttpRequest, HttpResponse } from "@moldau/http-client";
 import { endpointUrlOf, serviceUrlOf } from "../aws/partitions";
 import { sha256Of, signed } from "../aws/signing";
 import { XmlElement } from "../aws/xml";
-import type { HttpRequest, HttpResponse } from "../http/http-client";
 import { isTransientStatus } from "../http/retries";
 import { type Credentials, credentialsOf, type Lookup, readToken, requestFrom, sourceFailure } from "./credentials";
 

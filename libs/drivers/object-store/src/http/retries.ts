@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { backoffMs, timerMs } from "@moldau/base";
-import type { HttpResponse } from "./http-client";
+import { type HttpResponse, retryAfterMs } from "@moldau/http-client";
 
 const BACKOFF = { firstMs: 125, maxMs: 20_000, factor: 3 };
 
@@ -11,10 +11,10 @@ export function isTransientStatus(status: number): boolean {
 
 /**
  * Waits after the attempt with this number, counted from 1. The pause grows, has jitter so that clients do not return together,
- * and respects a Retry-After header in seconds. Rejects with the signal's reason.
+ * and respects a Retry-After header. Rejects with the signal's reason.
  */
 export async function backOff(attempt: number, signal?: AbortSignal, response?: HttpResponse): Promise<void> {
   const ownMs = backoffMs(BACKOFF, attempt - 1, Math.random());
-  const requestedMs = Math.min(BACKOFF.maxMs, Number(response?.headers["retry-after"]) * 1000 || 0);
+  const requestedMs = Math.min(BACKOFF.maxMs, (response && retryAfterMs(response)) ?? 0);
   await delay(timerMs(Math.max(ownMs, requestedMs)), undefined, { signal }).catch(() => signal?.throwIfAborted());
 }

@@ -1,9 +1,9 @@
 // Sends one request to a bucket: signs it, corrects what the store objects to, and retries transient failures.
+import { type HttpClient, type HttpRequest, type HttpResponse, TransportError } from "@moldau/http-client";
 import { isRegion } from "../aws/partitions";
 import { encode, signed } from "../aws/signing";
 import type { Credentials } from "../credentials/credentials";
 import type { RenewedCredentials } from "../credentials/renewal";
-import { type HttpClient, type HttpRequest, type HttpResponse, TransportError } from "../http/http-client";
 import { backOff } from "../http/retries";
 import { type FailureKind, ObjectStoreError } from "../object-store-error";
 import type { StoreOperation } from "../requests";

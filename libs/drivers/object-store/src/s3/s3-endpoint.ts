@@ -1,8 +1,8 @@
 // Where the requests for a bucket go. Source: the endpoint rule set of S3 in AWS's SDKs; for a custom endpoint, the AWS CLI.
 import { isIP } from "node:net";
+import { hostOf } from "@moldau/http-client";
 import type { AwsConfig } from "../aws/aws-config";
 import { endpointUrlOf, type EndpointVariant, isRegion, partitionOf } from "../aws/partitions";
-import { hostOf } from "../http/proxies";
 import { ObjectStoreError } from "../object-store-error";
 import type { Addressing, OptionNames, S3Options } from "./s3-options";
 

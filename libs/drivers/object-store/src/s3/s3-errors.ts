@@ -1,6 +1,6 @@
 // What the error responses of S3 mean. Source: Amazon S3 API Reference, "Error responses".
+import type { HttpResponse } from "@moldau/http-client";
 import { XmlElement } from "../aws/xml";
-import type { HttpResponse } from "../http/http-client";
 import { isTransientStatus } from "../http/retries";
 import type { FailureKind } from "../object-store-error";
 import type { OptionNames } from "./s3-options";

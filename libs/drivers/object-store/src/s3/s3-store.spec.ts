@@ -62,7 +62,7 @@ describe("retries", () => {
     faults.push(trickle, trickle);
     await expect(store.get("key")).rejects.toMatchObject({
       kind: "unavailable",
-      message: expect.stringContaining("not finished after 100 ms"),
+      message: expect.stringContaining("no response within 100 ms"),
     });
   });
 

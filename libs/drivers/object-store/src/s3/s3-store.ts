@@ -1,10 +1,9 @@
-import { timerMs } from "@moldau/base";
+import { HttpClient, intoOneBuffer, proxyOf } from "@moldau/http-client";
 import { AwsConfig } from "../aws/aws-config";
 import { credentialChain } from "../credentials/chain";
 import { credentialsOf } from "../credentials/credentials";
 import { RenewedCredentials } from "../credentials/renewal";
 import { assumeRole } from "../credentials/sts";
-import { HttpClient } from "../http/http-client";
 import { trustIncluding } from "../http/trust";
 import { checkKey, checkPrefix } from "../keys";
 import type { CallOptions, ObjectStore } from "../object-store";
@@ -36,11 +35,19 @@ export async function openS3Store(location: string, options: S3Options): Promise
     options.attemptsMax ?? config.setting("max_attempts") ?? ATTEMPTS_MAX,
   );
   const caBundle = config.setting("ca_bundle");
+  let trust: ReturnType<typeof trustIncluding> | undefined;
   const http = new HttpClient({
-    env,
-    stallMs: timerMs(positive("stallMs", options.stallMs ?? STALL_MS)),
+    agent: { onread: intoOneBuffer() },
+    proxy(url) {
+      try {
+        return proxyOf(url, env);
+      } catch (error) {
+        throw new ObjectStoreError("settings", (error as Error).message);
+      }
+    },
+    stallMs: positive("stallMs", options.stallMs ?? STALL_MS),
     timeoutMs: positive("attemptTimeoutMs", options.attemptTimeoutMs ?? ATTEMPT_TIMEOUT_MS),
-    trust: async () => (caBundle ? trustIncluding(caBundle) : undefined),
+    tls: async () => (caBundle ? { secureContext: await (trust ??= trustIncluding(caBundle)) } : undefined),
   });
   const find = credentialChain({ onlyProfile: options.credentials !== undefined, keysName: names.keys });
   // Each lookup reads the files again, because other programs rotate the keys in them.

@@ -1,8 +1,8 @@
 // Source: Amazon S3 User Guide, "Uploading and copying objects using multipart upload".
 import { randomUUID } from "node:crypto";
+import type { HttpResponse } from "@moldau/http-client";
 import { escapeXml, XmlElement } from "../aws/xml";
 import { chunksOf } from "../bodies";
-import type { HttpResponse } from "../http/http-client";
 import type { Body, CallOptions } from "../object-store";
 import type { S3Client } from "./s3-client";
 

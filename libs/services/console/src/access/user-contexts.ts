@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { ConsoleSettings, Session } from "@moldau/console-api";
+import { basicAuthorization } from "@moldau/http-client";
 import { type Caller, createAuthenticator, HttpError, type Authenticator, validateInput } from "@moldau/services-kit";
 import { Type } from "@moldau/validation";
 import { text } from "../input";
@@ -124,7 +125,7 @@ function authorizationOf(input: unknown): string {
   const { token } = validateInput(tokenInput, input);
   if (token !== undefined) return `Bearer ${token.trim()}`;
   const { user, password } = validateInput(passwordInput, input);
-  return `Basic ${Buffer.from(`${user}:${password}`).toString("base64")}`;
+  return basicAuthorization(user, password);
 }
 
 /** A header and no cookie: browsers send cookies to all ports of a host. */

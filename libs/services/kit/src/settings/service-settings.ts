@@ -1,6 +1,7 @@
 // The keys that Confluent's HTTP services have in common. Source: RestConfig of rest-utils.
 import { networkInterfaces } from "node:os";
 import { type ClientOptions, optionsFromProperties } from "@moldau/client";
+import { registryCredentials } from "@moldau/http-client";
 import { type TlsSettings, tlsSettingsOf } from "@moldau/tls";
 import type { ListenOptions } from "../listen";
 import { isLoopback } from "../cross-site";
@@ -40,6 +41,21 @@ export async function clientOf(
     ...base,
     ...(await optionsFromProperties(keys, { loginFile: needsFile ? properties.jaasFile() : undefined })),
   };
+}
+
+/**
+ * The credentials and TLS settings for a schema registry, from the keys with these prefixes. The first prefix takes precedence.
+ * @param inherited applies with `SASL_INHERIT`, and without `ssl.` keys
+ */
+export async function registryAccessOf(
+  properties: Properties,
+  prefixes: readonly [string, ...string[]],
+  inherited: Pick<ClientOptions, "sasl" | "tls">,
+) {
+  const read = (key: string) => prefixes.map((prefix) => properties.text(prefix + key)).find(Boolean);
+  const ssl = properties.under(prefixes[0], /^ssl\./);
+  const own = ssl.length > 0 && (await optionsFromProperties(new Map([...ssl, ["security.protocol", "SSL"]])));
+  return { auth: registryCredentials(read, inherited.sasl), tls: (own || inherited).tls };
 }
 
 export function needsAuthentication(properties: Properties, { sasl, tls }: ClientOptions): boolean {

@@ -1,5 +1,5 @@
 // Options from the configuration of Confluent's proxy. Source: KafkaRestConfig, and RestConfig of rest-utils.
-import { type ClientOptions, optionsFromProperties } from "@moldau/client";
+import type { ClientOptions } from "@moldau/client";
 import {
   clientOf,
   exposedPasswords,
@@ -7,6 +7,7 @@ import {
   needsAuthentication,
   type ProcessSettings,
   Properties,
+  registryAccessOf,
   type SettingSources,
   TELEMETRY_KEYS,
 } from "@moldau/services-kit";
@@ -75,15 +76,15 @@ async function registryOf(
 ): Promise<StartOptions["registry"]> {
   // Callers' passwords go only to a registry that was named.
   const url = properties.text("schema.registry.url") ?? (requiresAuthentication ? "" : "http://127.0.0.1:8081");
-  const keys = new Map(["client.", "schema.registry."].flatMap((prefix) => properties.under(prefix, /^basic\.auth\./)));
-  const [, username, password = ""] = /^([^:]+):(.*)$/.exec(keys.get("basic.auth.user.info") ?? "") ?? [];
-  const ssl = properties.under("schema.registry.", /^ssl\./);
   if (url === "") return undefined;
   if (!url.split(",").every((each) => isHttpUrl(each.trim())))
     throw new Error("schema.registry.url: expected http://host:port");
   const { ca, caPassphrase } = typeof client.tls === "object" ? client.tls : {};
-  const own = ssl.length > 0 && (await optionsFromProperties(new Map([...ssl, ["security.protocol", "SSL"]]))).tls;
-  return { url, auth: username === undefined ? undefined : { username, password }, tls: own || { ca, caPassphrase } };
+  // Without credentials here, each request inherits those of its caller, also with SASL_INHERIT.
+  return {
+    url,
+    ...(await registryAccessOf(properties, ["schema.registry.", "client."], { tls: { ca, caPassphrase } })),
+  };
 }
 
 function peersOf(properties: Properties): StartOptions["peers"] {

@@ -1,12 +1,5 @@
-import {
-  type Admin,
-  type ClientOptions,
-  createAdmin,
-  createProducer,
-  type Producer,
-  type SaslOptions,
-} from "@moldau/client";
-import { createRegistryClient, type RegistryAuth, type RegistryClient } from "@moldau/serdes";
+import { type Admin, type ClientOptions, createAdmin, createProducer, type Producer } from "@moldau/client";
+import { createRegistryClient, type RegistryClient } from "@moldau/serdes";
 import type { Caller } from "@moldau/services-kit";
 import { kafkaPorts, type Ports } from "@moldau/sql-engine";
 import type { NodeSettings } from "../options";
@@ -35,7 +28,7 @@ export class CallerClients {
 
   constructor(private readonly settings: NodeSettings) {
     const { client, registry, forwardsCredentials } = settings;
-    const auth = registry?.auth ?? (forwardsCredentials ? registryAuthOf(client.sasl) : undefined);
+    const auth = registry?.auth ?? (forwardsCredentials ? client.sasl : undefined);
     this.own = clientsOf(client, registry && createRegistryClient({ ...registry, auth }));
   }
 
@@ -59,7 +52,7 @@ export class CallerClients {
   private registryFor({ sasl }: ClientOptions): RegistryClient | undefined {
     const { registry, forwardsCredentials } = this.settings;
     if (registry === undefined || !forwardsCredentials) return this.own.registry;
-    return createRegistryClient({ ...registry, auth: registryAuthOf(sasl), cacheBytesMax: CALLER_SCHEMA_BYTES_MAX });
+    return createRegistryClient({ ...registry, auth: sasl, cacheBytesMax: CALLER_SCHEMA_BYTES_MAX });
   }
 
   private closeIdle(): void {
@@ -82,9 +75,4 @@ function clientsOf(client: ClientOptions, registry: RegistryClient | undefined):
   const admin = createAdmin(client);
   const producer = createProducer({ ...client, lingerMs: 0, bufferBytesMax: PRODUCER_BYTES_MAX });
   return { admin, producer, registry, ports: kafkaPorts(admin, registry) };
-}
-
-function registryAuthOf(sasl: SaslOptions | undefined): RegistryAuth | undefined {
-  if (sasl === undefined) return undefined;
-  return "password" in sasl ? { username: sasl.username, password: sasl.password } : { token: () => sasl.token() };
 }

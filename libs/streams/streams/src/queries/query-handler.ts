@@ -1,9 +1,9 @@
 // Serves lookups by key over HTTP, and forwards those for other instances.
-import { type IncomingMessage, request as httpRequest, type ServerResponse } from "node:http";
-import { request as httpsRequest } from "node:https";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
 import type { SecureContextOptions } from "node:tls";
 import { timerMs } from "@moldau/base";
+import { HttpClient, type TransportError } from "@moldau/http-client";
 import { isForeignHost } from "@moldau/net";
 import type { StoreView, TimeRange } from "@moldau/topology";
 import { asError, StreamsRuntimeError } from "../errors";
@@ -47,6 +47,7 @@ export function createQueryHandler(
   given: QueryHandlerOptions,
 ): QueryHandler {
   const options = readQueryHandlerOptions(given);
+  const http = new HttpClient({ isDirect: true, tls: () => options.tls });
   const hostRule = { names: ownHost === undefined ? [] : [new URL(ownHost).hostname], isComplete: false };
   for (const store of options.stores ?? []) findStore(topology, store);
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
@@ -70,7 +71,7 @@ export function createQueryHandler(
     }
     const url = new URL(ownerOf(place, request, ownHost));
     // The path is not parsed as a URL, which would resolve the keys "." and "..".
-    await forward(request, response, { url, path: `${url.pathname.replace(/\/$/, "")}/${path}` }, options);
+    await forward(request, response, { http, url, path: `${url.pathname.replace(/\/$/, "")}/${path}` }, options);
   };
   return (request, response) => {
     serve(request, response).catch((thrown: unknown) => {
@@ -133,22 +134,20 @@ function ownerOf(
 async function forward(
   request: IncomingMessage,
   response: ServerResponse,
-  { url, path }: { url: URL; path: string },
-  { tls, timeoutMs = 5000, forwardedHeaders = ["authorization", "cookie", "traceparent"] }: QueryHandlerOptions,
+  { http, url, path }: { http: HttpClient; url: URL; path: string },
+  { timeoutMs = 5000, forwardedHeaders = ["authorization", "cookie", "traceparent"] }: QueryHandlerOptions,
 ): Promise<void> {
   const headers: Record<string, string | string[]> = { [FORWARDED]: "1" };
   for (const name of forwardedHeaders) {
     const value = request.headers[name.toLowerCase()];
     if (value !== undefined) headers[name] = value;
   }
-  const send = url.protocol === "https:" ? httpsRequest : httpRequest;
-  const upstream = await new Promise<IncomingMessage>((resolve, reject) => {
-    send(url, { ...tls, path, headers, signal: AbortSignal.timeout(timerMs(timeoutMs)) }, resolve)
-      .on("error", (error) =>
-        reject(new HttpError(502, `The instance at ${url.origin} did not respond: ${error.message}`)),
-      )
-      .end();
-  });
+  const signal = AbortSignal.timeout(timerMs(timeoutMs));
+  const upstream = await http
+    .open({ method: "GET", url, path, headers, signal })
+    .catch(({ message, reason = message }: TransportError) => {
+      throw new HttpError(502, `The instance at ${url.origin} did not respond: ${reason}`);
+    });
   writeHead(response, upstream.statusCode!);
   await pipeline(upstream, response).catch(() => response.destroy());
 }

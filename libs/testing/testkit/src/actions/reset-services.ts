@@ -1,3 +1,4 @@
+import { basicAuthorization } from "@moldau/http-client";
 import type { ClusterFacts } from "../control";
 import { requestJson } from "../request-json";
 
@@ -10,7 +11,7 @@ export async function resetServices({
   registryUrl,
   client: { sasl },
 }: ClusterFacts): Promise<void> {
-  const authorization = sasl && `Basic ${Buffer.from(`${sasl.username}:${sasl.password}`).toString("base64")}`;
+  const authorization = sasl && basicAuthorization(sasl.username, sasl.password);
   const at =
     (url: string): Send =>
     (method, path, body) =>

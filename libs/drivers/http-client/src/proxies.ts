@@ -1,6 +1,7 @@
 // Chooses the proxy for a URL from HTTPS_PROXY, HTTP_PROXY and NO_PROXY, as curl and the AWS CLI do.
 import { BlockList, isIP } from "node:net";
-import { ObjectStoreError } from "../object-store-error";
+import { unescape } from "node:querystring";
+import { basicAuthorization } from "./headers";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -27,10 +28,17 @@ export function proxyOf(url: URL, env: Environment): URL | undefined {
   const proxy = text.includes("://") ? text : `http://${text}`;
   if (/^https?:/i.test(proxy) && URL.canParse(proxy)) return new URL(proxy);
   // The value may contain a password, so the message does not repeat it.
-  throw new ObjectStoreError(
-    "settings",
-    `${name} is not an http:// or https:// URL; correct it, or add ${url.hostname} to NO_PROXY`,
-  );
+  throw new Error(`${name} is not an http:// or https:// URL; correct it, or add ${url.hostname} to NO_PROXY`);
+}
+
+/** The variables apply with Node's own switch, so that those meant for other programs do not divert internal requests. */
+export function standardProxyOf(url: URL): URL | undefined {
+  return process.env.NODE_USE_ENV_PROXY === "1" ? proxyOf(url, process.env) : undefined;
+}
+
+/** The header for the credentials in a URL, if it has any. */
+export function userHeader(name: string, { username, password }: URL): Record<string, string> {
+  return username || password ? { [name]: basicAuthorization(unescape(username), unescape(password)) } : {};
 }
 
 function matches(entry: string, url: URL): boolean {
