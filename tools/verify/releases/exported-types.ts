@@ -115,7 +115,12 @@ class TypeWalk {
       return oldArguments.flatMap((argument, at) => this.compare(argument, newArguments[at]!, direction, path));
     }
     // Each method of a type such as KStream<K, V> returns a new instance of it, so its members are compared only once.
-    if (isInstance(before) && isInstance(now) && before.symbol.name === now.symbol.name) {
+    if (
+      isInstance(before) &&
+      isInstance(now) &&
+      before.symbol.name === now.symbol.name &&
+      (before !== before.target || now !== now.target)
+    ) {
       const newTypes = [now.target, ...checker.getTypeArguments(now)];
       const oldTypes = [
         before.target,
@@ -196,10 +201,10 @@ function isObject(type: ts.Type): boolean {
   return (type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection)) !== 0;
 }
 
-/** Whether the type is a generic class or interface with its arguments filled in. */
+/** Whether the type is a generic class or interface, or an instance of one. */
 function isInstance(type: ts.Type): type is ts.TypeReference {
-  const { objectFlags, target, symbol } = type as ts.TypeReference;
-  return (objectFlags & ts.ObjectFlags.Reference) !== 0 && target !== type && symbol !== undefined;
+  const { objectFlags, symbol } = type as ts.TypeReference;
+  return (objectFlags & ts.ObjectFlags.Reference) !== 0 && symbol !== undefined;
 }
 
 function isNullish(type: ts.Type): boolean {
