@@ -76,6 +76,7 @@ export type {
   ToTableOptions,
   UntilTimeLimit,
   UntilWindowCloses,
+  UntimelyRecord,
   ValueJoiner,
   VersionedStore,
   VersionedValue,

@@ -1,6 +1,6 @@
 import { encodeUtf8 } from "./bytes/text";
 import { messageOf } from "./errors";
-import type { OutputRecord, RecordFailure } from "./ports";
+import type { OutputRecord, RecordFailure, UntimelyRecord } from "./ports";
 
 /** A parser's message may quote its whole input, which must not make the dead letter too large to send. */
 const TEXT_LENGTH_MAX = 4096;
@@ -32,4 +32,10 @@ export function deadLetterRecord(topic: string, failure: RecordFailure, nowMs: n
     value: record?.value ?? null,
     headers: [...(record?.headers ?? []), ...headers],
   };
+}
+
+/** Describes a late record in the form of a dead letter. */
+export function failureOfLate({ step, record, timestampMs, streamTimeMs }: UntimelyRecord): RecordFailure {
+  const message = `its timestamp ${timestampMs} is ${streamTimeMs - timestampMs} ms behind stream time`;
+  return { stage: "processing", step, record, error: { name: "LateRecord", message } };
 }

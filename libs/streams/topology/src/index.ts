@@ -1,5 +1,5 @@
 export { toBytes } from "./bytes/text";
-export { deadLetterRecord } from "./dead-letter";
+export { deadLetterRecord, failureOfLate } from "./dead-letter";
 export { unknownOptions } from "./unknown-options";
 export type * from "./dsl/api";
 export type * from "./dsl/options";
@@ -24,5 +24,7 @@ export { Serdes } from "./serdes/serdes";
 export type { Window, Windowed } from "./serdes/windowed";
 export type * from "./stores/api";
 export { type StoreBuilder, type StoreBuilderOptions, Stores } from "./stores/stores";
+export { type ProgressSample, UpstreamProgress } from "./time/upstream-progress";
+export { WRITERS_MAX } from "./time/writer-header";
 export type * from "./ports";
 export * from "./assignment";

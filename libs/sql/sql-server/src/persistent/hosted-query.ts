@@ -8,7 +8,7 @@ import { failureHandler, type Ports, topologyOf } from "@moldau/sql-engine";
 import type { RunningTopology, StreamsRuntime } from "@moldau/streams";
 import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
-import { CACHE_BYTES } from "../statements/query-properties";
+import { CACHE_BYTES, FUTURE_MS_MAX, STREAM_TIME, UPSTREAM_IDLE_MS } from "../statements/query-properties";
 import type { ProcessingLog } from "./processing-log";
 
 export interface QueryServices {
@@ -131,13 +131,27 @@ export class HostedQuery {
       this.failedRecords++;
       processingLog.write(query.id, entry, inputs);
     };
+    const numberOf = (name: string) => (name in query.properties ? Number(query.properties[name]) : undefined);
     const plan = topologyOf(query, { functions, registry, log });
     const topology: RunningTopology = runtime.add(query.applicationId, plan.topology, {
       replicationFactor: settings.queryReplicationFactor,
       internalTopicConfigs,
       checksOutput: true,
       stallMsMax: STALL_MS_MAX,
-      cacheBytesMax: CACHE_BYTES in query.properties ? Number(query.properties[CACHE_BYTES]) : undefined,
+      cacheBytesMax: numberOf(CACHE_BYTES),
+      streamTime: query.properties[STREAM_TIME] === "java" ? "java" : "watermarks",
+      upstreamIdleMs: numberOf(UPSTREAM_IDLE_MS),
+      futureMsMax: numberOf(FUTURE_MS_MAX),
+      onLateRecord: ({ record, timestampMs, streamTimeMs }) => {
+        const message = `The row is late: its time ${timestampMs} is ${streamTimeMs - timestampMs} ms behind stream time. Lengthen the GRACE PERIOD to include such rows.`;
+        log({
+          stage: "processing",
+          message,
+          topic: record?.topic,
+          partition: record?.partition,
+          offset: record?.offset,
+        });
+      },
       onFailure: failureHandler(log, query.properties),
       onStateChange: (state) => void (state === "RUNNING" && (this.hasFailed = false)),
       onError: (error) => void (this.running?.topology === topology && this.onFailed(error)),

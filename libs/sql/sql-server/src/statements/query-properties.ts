@@ -4,6 +4,9 @@ import { abbreviate } from "@moldau/sql";
 
 export const OFFSET_RESET = "auto.offset.reset";
 export const CACHE_BYTES = "cache.max.bytes.buffering";
+export const STREAM_TIME = "moldau.stream.time";
+export const UPSTREAM_IDLE_MS = "moldau.upstream.idle.ms";
+export const FUTURE_MS_MAX = "moldau.future.max.ms";
 
 interface Rule {
   readonly names: RegExp;
@@ -27,6 +30,8 @@ const RULES: readonly Rule[] = [
     name: CACHE_BYTES,
     values: NUMBER,
   },
+  { names: /^moldau\.stream\.time$/, values: [/^(?:watermarks|java)$/i, "watermarks or java"] },
+  { names: /^moldau\.(?:upstream\.idle|future\.max)\.ms$/, values: NUMBER },
   { names: /^ksql\.functions\.collect_(?:list|set)\.limit$/, values: NUMBER },
   { names: /^ksql\.query\.pull\.(?:table\.scan|range\.scan|stream|limit\.clause)\.enabled$/, values: FLAG },
   { names: /^ksql\.(?:fail\.on\.deserialization\.error|timestamp\.throw\.on\.invalid)$/, values: FLAG },

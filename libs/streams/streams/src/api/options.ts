@@ -1,6 +1,6 @@
 // Public types for the options of KafkaStreams and StreamsRuntime.
 import type { ClientOptions, ProducerOptions } from "@moldau/client";
-import type { RecordFailure } from "@moldau/topology";
+import type { RecordFailure, UntimelyRecord } from "@moldau/topology";
 import type { StreamsState, StreamsWarning } from "./status";
 
 /** Options that all topologies of a runtime share. */
@@ -65,8 +65,21 @@ export interface TopologyOptions {
    * meanwhile, so that the other topologies of a runtime continue. Default: none; the commit is repeated after `timeoutMs`.
    */
   stallMsMax?: number | undefined;
-  /** How long a task with several inputs waits for an empty one (`max.task.idle.ms`); -1 never waits. Default: 0. */
+  /** How long a task with several inputs waits for an empty one (`max.task.idle.ms`); -1 never waits, not even for upstream tasks. Default: 0. */
   taskIdleMsMax?: number | undefined;
+  /**
+   * With "watermarks", a task before a window or join merges the records of its upstream tasks by timestamp, and waits for the one that is
+   * behind. With "java", it takes them as they arrive, and any timestamp advances stream time. Default: "watermarks".
+   */
+  streamTime?: "watermarks" | "java" | undefined;
+  /** An upstream task without unprocessed input stops holding others back when its time has stood still for this long. Default: 1,000. */
+  upstreamIdleMs?: number | undefined;
+  /** A record that is further ahead of the clock and of stream time is processed, but closes no window. Default: 300,000. */
+  futureMsMax?: number | undefined;
+  /** Records that are too late for a window, a join or a versioned table are written to this topic, with the headers of dead letters. */
+  lateRecordTopic?: string | undefined;
+  /** Called for each such record. */
+  onLateRecord?: ((late: UntimelyRecord) => void) | undefined;
   /** Records that fail are written to this topic, in the same transaction, and processing continues (KIP-1034). */
   deadLetterTopic?: string | undefined;
   /** Decides for each record that fails. Default: "continue" if there is a `deadLetterTopic`, otherwise "fail". */

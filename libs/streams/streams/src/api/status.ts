@@ -20,6 +20,9 @@ export interface StreamsWarning {
    * - BLOCKED: synchronous work has outlasted a timeout, and is repeated with longer timeouts.
    * - NO_TRANSACTIONS: with at-least-once, the cluster does not permit the transactions that keep changelogs consistent.
    * - UNKNOWN_OPTION: an option of a step, window or store has no effect.
+   * - LATE_RECORD: a record has come after its grace period.
+   * - FUTURE_TIMESTAMP: a timestamp is too far ahead to advance stream time.
+   * - WAITING: a task has waited a minute for an upstream task.
    * - LISTENER: a listener, a query or the `close` of a processor has thrown.
    */
   readonly code:
@@ -33,6 +36,9 @@ export interface StreamsWarning {
     | "BLOCKED"
     | "NO_TRANSACTIONS"
     | "UNKNOWN_OPTION"
+    | "LATE_RECORD"
+    | "FUTURE_TIMESTAMP"
+    | "WAITING"
     | "LISTENER";
   /** The application id, or the runtime's group id if all topologies are affected. */
   readonly applicationId: string;

@@ -7,6 +7,8 @@ import type { RuntimeSettings } from "../settings";
 import { InputStarts } from "../tasks/input-starts";
 import type { TaskContext } from "../tasks/task-context";
 import { TopologyTasks } from "../tasks/topology-tasks";
+import { UntimelyRecords } from "../time/untimely-records";
+import { Watermarks } from "../time/watermarks";
 import { type HistoryNotes, InputHistory } from "../topics/input-history";
 import { OutputChecks } from "../topics/output-checks";
 import { prepareTopics } from "../topics/prepare-topics";
@@ -44,7 +46,12 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   const tombstoneMs = new Map([...configs].map(([topic, each]) => [topic, tombstoneMsOf(each)]));
   await Promise.all(plan.prepareSerdes());
   await directory?.relocate(plan.subtopologies);
-  const tasks = new TopologyTasks({ ...context, ...shared, counters, inputs, outputChecks, tombstoneMs });
+  const time = {
+    watermarks: new Watermarks({ ...context, admin }),
+    untimely: new UntimelyRecords(options, warn),
+    mergedBytesMax: settings.bufferBytesMax / 2,
+  };
+  const tasks = new TopologyTasks({ ...context, ...shared, ...time, counters, inputs, outputChecks, tombstoneMs });
   await tasks.refreshOffsetSums();
   return tasks;
 }

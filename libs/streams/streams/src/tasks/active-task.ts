@@ -12,7 +12,7 @@ import {
   type TaskPosition,
 } from "@moldau/topology";
 import type { TaskStatus } from "../api/status";
-import { withFacts } from "../topics/store-manifest";
+import { isOfEarlierTopic, withFacts } from "../topics/store-manifest";
 import { CommitQuota } from "./commit-quota";
 import { InputCursor } from "./input-cursor";
 import { type EndObserver, inputsOf, LocalTask } from "./local-task";
@@ -36,6 +36,7 @@ export class ActiveTask extends LocalTask {
   readonly quota = new CommitQuota();
   private task: Task | undefined;
   private cursors: InputCursor[] = [];
+  private unfollowWatermarks: (() => void) | undefined;
   private hasWork = false;
   private nextDeadlineMs = Infinity;
   private stepEndsMs = 0;
@@ -148,6 +149,7 @@ export class ActiveTask extends LocalTask {
     this.isDirty = false;
     this.quota.renew();
     this.nextDeadlineMs = Infinity;
+    this.unfollowWatermarks?.();
     for (const cursor of this.cursors.splice(0)) this.context.sources.remove(cursor);
     try {
       if (task !== undefined) this.collectCounters(task);
@@ -201,12 +203,24 @@ export class ActiveTask extends LocalTask {
   private run(): void {
     const { context, partition } = this;
     this.backfill = this.stores.activate();
-    const task = this.subtopology.createTask(partition, this.createHost(), {
+    const host = this.createHost();
+    const task = this.subtopology.createTask(partition, host, {
       cacheBytesMax: this.cacheBytesMax,
       idleMsMax: context.options.taskIdleMsMax ?? 0,
-      committed: this.committed.map((at) => ({ ...at, metadata: withFacts(at, undefined) })),
+      committed: this.committed.map((at) => ({
+        ...at,
+        metadata: withFacts(at, undefined),
+        isRecreated: isOfEarlierTopic(at, context.topics.get(at.topic)!),
+      })),
       onFailure: (failure) => this.handle(failure),
+      writers: context.watermarks.writers,
+      mergedBytesMax: context.mergedBytesMax,
+      ...context.untimely.taskOptions((topic, failure) =>
+        this.sendDeadLetter(deadLetterRecord(topic, failure, Date.now())),
+      ),
     });
+    const { subtopology } = this;
+    this.unfollowWatermarks = context.watermarks.follow({ subtopology, partition, task, wake: host.wake });
     this.task = task;
     this.counted = { ...task.counters };
     this.writer = new TaskWriter(this.stores, context, (error, isCause) => {

@@ -32,8 +32,10 @@ export class TopologyTasks {
       return { id: each.id, tasks: taskCount(each, counts), hasChangelog };
     });
     const inputs = plan.subtopologies.map(({ sourceTopics }) => sourceTopics.toSorted());
+    // An instance that does not merge a topic by time can neither write it for one that does, nor continue that one's tasks.
+    const ordered = [...context.watermarks.writers.keys()].sort();
     const version = createHash("sha256")
-      .update(JSON.stringify([subtopologies, inputs]))
+      .update(JSON.stringify([subtopologies, inputs, ...ordered]))
       .digest("base64url");
     this.outline = { name: plan.applicationId, version: version.slice(0, 12), subtopologies };
     if (plan.globalStores.length === 0) return;

@@ -2,6 +2,7 @@ import { MemoryStore } from "@moldau/state-store";
 import {
   type Bytes,
   deadLetterRecord,
+  failureOfLate,
   isPromise,
   type OutputRecord,
   type KeyValueStore,
@@ -27,6 +28,10 @@ export interface TestDriverOptions {
   readonly wallClockMs?: number;
   /** 10 MiB by default. Caches are flushed after each record in any case. */
   readonly cacheBytesMax?: number;
+  /** As the option of an application. There is no limit by default, so that a test can close windows with any timestamp. */
+  readonly futureMsMax?: number;
+  /** Receives the records that are too late. */
+  readonly lateRecordTopic?: string;
   /** Decides about a record that cannot be decoded or processed. By default it fails the test, unless there is a dead-letter topic. */
   readonly onFailure?: (failure: RecordFailure) => "fail" | "continue";
   /** Receives the records that are skipped. */
@@ -37,6 +42,8 @@ const OPTION_NAMES: Record<keyof TestDriverOptions, 1> = {
   applicationId: 1,
   wallClockMs: 1,
   cacheBytesMax: 1,
+  futureMsMax: 1,
+  lateRecordTopic: 1,
   onFailure: 1,
   deadLetterTopic: 1,
 };
@@ -109,6 +116,11 @@ export class TopologyTestDriver {
       {
         cacheBytesMax: options.cacheBytesMax ?? 10 * 1024 * 1024,
         idleMsMax: -1,
+        futureMsMax: options.futureMsMax,
+        onLate: (late) => {
+          const topic = options.lateRecordTopic;
+          if (topic !== undefined) this.capture(deadLetterRecord(topic, failureOfLate(late), this.nowMs));
+        },
         onFailure: (failure) => this.decide(failure),
       },
     );

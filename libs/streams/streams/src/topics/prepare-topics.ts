@@ -22,6 +22,8 @@ export interface TopicServices {
 
 /** A broker may learn of a new topic later than the controller. */
 const VISIBLE_WITHIN_MS = 10_000;
+/** Internal records carry event time, which a wrong clock can put in the future. Kafka before 3.6 has no such limit and no such key. */
+const ANY_TIMESTAMP = { "message.timestamp.after.max.ms": "9223372036854775807" };
 
 /** Returns all topics that the topology names. */
 export async function prepareTopics(
@@ -36,9 +38,13 @@ export async function prepareTopics(
     ...subtopologies.flatMap((each) => each.sourceTopics),
     ...plan.globalStores.map(({ topic }) => topic),
   ];
-  const outputs = [...subtopologies.flatMap((each) => each.sinkTopics), options.deadLetterTopic ?? []].flat();
-  if (options.deadLetterTopic !== undefined && inputs.includes(options.deadLetterTopic)) {
-    const message = `deadLetterTopic ${options.deadLetterTopic} is an input of ${applicationId}, so a record could fail forever; choose another topic`;
+  const outputs = subtopologies.flatMap((each) => each.sinkTopics);
+  for (const option of ["deadLetterTopic", "lateRecordTopic"] as const) {
+    const topic = options[option];
+    if (topic === undefined) continue;
+    outputs.push(topic);
+    if (!inputs.includes(topic)) continue;
+    const message = `${option} ${topic} is an input of ${applicationId}, so a record could fail forever; choose another topic`;
     throw new StreamsRuntimeError("INVALID_OPTION", message);
   }
 
@@ -149,9 +155,16 @@ async function create(admin: Admin, topic: WantedTopic, options: TopologyOptions
   const { name, partitions } = topic;
   const { replicationFactor, internalTopicConfigs } = options;
   const configs = { ...internalTopicConfigs, ...topic.configs };
-  await admin.createTopic({ name, partitions, configs, replicationFactor }).catch((error: unknown) => {
-    if (!hasCode(error, KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
-  });
+  const createWith = (defaults: Record<string, string>) =>
+    admin.createTopic({ name, partitions, configs: { ...defaults, ...configs }, replicationFactor });
+  await createWith(ANY_TIMESTAMP)
+    .catch((error: unknown) => {
+      if (!hasCode(error, KafkaError.INVALID_CONFIG, KafkaError.POLICY_VIOLATION)) throw error;
+      return createWith({});
+    })
+    .catch((error: unknown) => {
+      if (!hasCode(error, KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
+    });
 }
 
 function isUnknownTopic(error: unknown): boolean {

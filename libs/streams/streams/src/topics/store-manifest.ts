@@ -71,6 +71,11 @@ export function readFacts({ offset, metadata }: Position): CommitFacts | undefin
   };
 }
 
+/** Whether the offset was committed for a deleted topic with the same name. */
+export function isOfEarlierTopic(position: Position, { topicId }: { readonly topicId: string }): boolean {
+  return (readFacts(position)?.input.topicId ?? topicId) !== topicId;
+}
+
 /** Replaces or removes the facts in a task's metadata. Entries that exceed the size limit are left out, and are then not checked. */
 export function withFacts({ offset, metadata }: Position, facts: CommitFacts | undefined): string {
   const { head, entries } = decode(metadata);

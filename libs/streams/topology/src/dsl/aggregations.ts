@@ -107,7 +107,7 @@ function shapeOf(
 }
 
 export function aggregateStreams(aggregation: StreamAggregation, options: AnyMaterialized): TableFlow {
-  const { kind, inputs } = aggregation;
+  const { kind, inputs, windowing } = aggregation;
   const first = inputs[0]!.grouping.flow;
   const { graph } = first;
   const storeName = checkedName(options?.name, "An aggregation");
@@ -129,6 +129,7 @@ export function aggregateStreams(aggregation: StreamAggregation, options: AnyMat
       parents: [flow.node],
       operator: operator(inputs[i]!.aggregator, i),
       stores: [store],
+      time: windowing && { graceMs, holdsResults: windowing.emitsOnClose },
     }),
   );
   const mergeName = isCogroup && graph.name("COGROUPKSTREAM-MERGE", stepName && `${stepName}-cogroup-merge`);

@@ -3,7 +3,7 @@ import type { AsyncCall, AsyncOptions } from "../operators/async";
 import type { FixedKeyProcessorContext, Processor, ProcessorSupplier } from "../operators/processor";
 import type { TopicNameExtractor } from "../operators/sink";
 import type { SessionWindows, SlidingWindows, TimeWindows } from "../operators/windows";
-import type { Serde } from "../serdes/serde";
+import type { SerdeContext } from "../serdes/serde";
 import type { Windowed } from "../serdes/windowed";
 import type {
   Aggregated,
@@ -17,10 +17,12 @@ import type {
   ProcessOptions,
   Produced,
   Repartitioned,
+  SerdeFor,
   StreamJoined,
   ToTableOptions,
   UntilTimeLimit,
   UntilWindowCloses,
+  Widened,
 } from "./options";
 
 declare const keyType: unique symbol;
@@ -28,6 +30,16 @@ declare const keyType: unique symbol;
 /** Makes the key types of two sides of a join agree exactly, apart from null. */
 export interface Keyed<K> {
   readonly [keyType]?: (key: NonNullable<K>) => NonNullable<K>;
+}
+
+/** As `Keyed`, under a name that explains the compiler's error. That error may show only a method's last overload, which must use it. */
+interface SameKeyTypeOnBothSides<K> {
+  readonly [keyType]?: (key: NonNullable<K>) => NonNullable<K>;
+}
+
+/** No serde of a defined type fits this if `K` includes undefined. A record without a key has the key null. */
+interface KeyMustNotBeUndefined<K> {
+  readonly serialize: (key: Extract<K, undefined>, context: SerdeContext) => unknown;
 }
 
 /** A value that is present. Steps that drop nulls and tombstones pass it to their functions. */
@@ -104,18 +116,18 @@ export interface KStream<K, V> extends Keyed<K> {
   /** Groups by a new key, through a repartition topic. */
   groupBy<KR>(
     selector: (key: K, value: V) => KR,
-    options: Grouped<KR, V> & { readonly key: Serde<NoInfer<KR> | null> },
+    options: Grouped<KR, V> & { readonly key: SerdeFor<KR> & KeyMustNotBeUndefined<NoInfer<KR>> },
   ): KGroupedStream<Present<KR>, V>;
 
-  /** Joins the records of two streams that have the same key and are close in time. Null keys and values are dropped. */
-  join<VO, R>(
-    other: (KStream<Present<K>, VO> | KStream<K | null, VO>) & Keyed<K>,
-    joiner: ValueJoiner<Present<K>, Present<V>, NoInfer<Present<VO>>, R>,
-    options: StreamJoined<K, V, VO>,
-  ): KStream<Present<K>, R>;
   /** Joins each record with the table's current value for its key, or with the value at its time if the table is versioned. */
   join<VO, R>(
-    table: KTable<Present<K>, VO>,
+    table: SameKeyTypeOnBothSides<K> & KTable<Present<K>, VO>,
+    joiner: ValueJoiner<Present<K>, Present<V>, NoInfer<Present<VO>>, R>,
+    options?: Joined<K, V>,
+  ): KStream<Present<K>, R>;
+  /** For keys that are a union of literals, and a table with all keys of their type. */
+  join<VO, R>(
+    table: SameKeyTypeOnBothSides<Widened<K>> & KTable<Widened<K>, VO>,
     joiner: ValueJoiner<Present<K>, Present<V>, NoInfer<Present<VO>>, R>,
     options?: Joined<K, V>,
   ): KStream<Present<K>, R>;
@@ -126,15 +138,21 @@ export interface KStream<K, V> extends Keyed<K> {
     joiner: ValueJoiner<K, Present<V>, NoInfer<VO>, R>,
     options?: Named,
   ): KStream<K, R>;
-
-  /** As `join`. A record that finds no partner is joined with null, after its window has closed. */
-  leftJoin<VO, R>(
-    other: (KStream<Present<K>, VO> | KStream<K | null, VO>) & Keyed<K>,
-    joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
+  /** Joins the records of two streams that have the same key and are close in time. Null keys and values are dropped. */
+  join<VO, R>(
+    other: SameKeyTypeOnBothSides<K> & (KStream<Present<K>, VO> | KStream<K | null, VO>),
+    joiner: ValueJoiner<Present<K>, Present<V>, NoInfer<Present<VO>>, R>,
     options: StreamJoined<K, V, VO>,
-  ): KStream<K, R>;
+  ): KStream<Present<K>, R>;
+
   leftJoin<VO, R>(
-    table: KTable<Present<K>, VO>,
+    table: SameKeyTypeOnBothSides<K> & KTable<Present<K>, VO>,
+    joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
+    options?: Joined<K, V>,
+  ): KStream<K, R>;
+  /** For keys that are a union of literals, and a table with all keys of their type. */
+  leftJoin<VO, R>(
+    table: SameKeyTypeOnBothSides<Widened<K>> & KTable<Widened<K>, VO>,
     joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
     options?: Joined<K, V>,
   ): KStream<K, R>;
@@ -144,10 +162,16 @@ export interface KStream<K, V> extends Keyed<K> {
     joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
     options?: Named,
   ): KStream<K, R>;
+  /** As `join`. A record that finds no partner is joined with null, after its window has closed. */
+  leftJoin<VO, R>(
+    other: SameKeyTypeOnBothSides<K> & (KStream<Present<K>, VO> | KStream<K | null, VO>),
+    joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
+    options: StreamJoined<K, V, VO>,
+  ): KStream<K, R>;
 
   /** As `leftJoin`, for the records of both streams. */
   outerJoin<KO extends K | null, VO, R>(
-    other: KStream<KO, VO> & Keyed<K>,
+    other: SameKeyTypeOnBothSides<K> & KStream<KO, VO>,
     joiner: ValueJoiner<K | KO, V | null, NoInfer<VO | null>, R>,
     options: StreamJoined<K, V, VO>,
   ): KStream<K | KO, R>;
@@ -198,7 +222,7 @@ export interface KTable<K, V> extends Keyed<K> {
 
   /** Has a row for each key that both tables have. */
   join<VO, R>(
-    other: KTable<K, VO>,
+    other: SameKeyTypeOnBothSides<K> & KTable<K, VO>,
     joiner: ValueJoiner<K, Present<V>, NoInfer<Present<VO>>, R>,
     options?: DerivedTableOptions<K, R>,
   ): KTable<K, R | null>;
@@ -211,7 +235,7 @@ export interface KTable<K, V> extends Keyed<K> {
   ): KTable<K, R | null>;
   /** Has a row for each key of this table. */
   leftJoin<VO, R>(
-    other: KTable<K, VO>,
+    other: SameKeyTypeOnBothSides<K> & KTable<K, VO>,
     joiner: ValueJoiner<K, Present<V>, NoInfer<VO | null>, R>,
     options?: DerivedTableOptions<K, R>,
   ): KTable<K, R | NullOf<V>>;
@@ -223,7 +247,7 @@ export interface KTable<K, V> extends Keyed<K> {
   ): KTable<K, R | NullOf<V>>;
   /** Has a row for each key of either table. */
   outerJoin<VO, R>(
-    other: KTable<K, VO>,
+    other: SameKeyTypeOnBothSides<K> & KTable<K, VO>,
     joiner: ValueJoiner<K, V | null, NoInfer<VO | null>, R>,
     options?: DerivedTableOptions<K, R>,
   ): KTable<K, R | NullOf<V | VO>>;

@@ -9,8 +9,14 @@ import type { StoreBuilder } from "../stores/stores";
 /** The type of keys and values that have no serde. */
 export type Bytes = Uint8Array | null;
 
-/** A serde for a type that is already known. It may or may not include null, which serdes never see. */
-export type SerdeFor<T> = Serde<NoInfer<T> | null>;
+/** The primitive type of a literal type. */
+export type Widened<T> = T extends string ? string : T extends number ? number : T extends boolean ? boolean : never;
+
+/**
+ * A serde for a type that is already known. It may or may not include null, which serdes never see. It reads only what it has written,
+ * so a serde of all strings also serves a union of strings.
+ */
+export type SerdeFor<T> = Serde<NoInfer<T | Widened<T>> | null>;
 
 /** Names a step. */
 export interface Named {

@@ -81,6 +81,7 @@ export function joinStreams(
       parents: [inputs[i]!],
       operator: operators[i]!,
       stores: [i === 0 ? rightStore : leftStore, ...(unmatched ? [unmatched] : [])],
+      time: { graceMs: windows.graceMs, holdsResults: unmatched !== undefined },
     }),
   );
   const node = graph.add({ name: `${name}-merge`, parents: sides, operator: passThrough });
@@ -118,7 +119,8 @@ export function joinTable(
           store: internalStore({ name: `${name}-Buffer`, ...requireSerdes(name, serdes, stream) }, "joinBuffer"),
         };
   const stores = buffer ? [buffer.store, ...view.stores] : view.stores;
-  const node = addStep(stream, name, streamTableJoin({ table: view, joiner, isLeft, buffer }), { stores });
+  const time = { graceMs, holdsResults: buffer !== undefined };
+  const node = addStep(stream, name, streamTableJoin({ table: view, joiner, isLeft, buffer }), { stores, time });
   if (isLeft) graph.keepNullKeys(node);
   return { graph, node, key, topics: copartition(graph, stream, table), needsRepartition: false };
 }

@@ -150,6 +150,6 @@ export function suppressTable(parent: TableFlow, options: UntilWindowCloses | Un
     bytesMax: limit("bytesMax", bytesMax),
     emitsWhenFull: !isFinal && options.whenFull !== "fail",
   });
-  const node = addStep(parent, name, operator, { stores: [store] });
+  const node = addStep(parent, name, operator, { stores: [store], time: { holdsResults: true } });
   return { ...parent, node, storeName: undefined, view: () => suppressedView(parent.view(), store) };
 }

@@ -35,7 +35,13 @@ export function addProcessor(
   if (typeof supplier !== "function")
     throw new TopologyError(`Step ${name} needs a function that returns a processor.`);
   const stores = options.stores.map((store) => storeOf(graph, store));
-  const node: Node = graph.add({ name, parents, stores, operator: processor(supplier, () => node, keepsKey) });
+  const node: Node = graph.add({
+    name,
+    parents,
+    stores,
+    isProcessor: true,
+    operator: processor(supplier, () => node, keepsKey),
+  });
   return node;
 }
 

@@ -8,6 +8,7 @@ import { HostStore } from "../stores/host-store";
 import { stagesOf } from "../task/stages";
 import { StreamTask } from "../task/stream-task";
 import type { Application } from "../task/task-scope";
+import { followersOf, type TimePlan, timePlanOf } from "../time/time-plan";
 import type { Graph, Node } from "./graph";
 import { connectedGroups, subtopologiesOf, usersOfStores } from "./subtopologies";
 
@@ -76,6 +77,8 @@ function viewOf(application: Application, store: StoreDefinition, bytes: ByteSto
     timestampMs: 0,
     headers: NO_HEADERS,
     cache: { bytes: 0, bytesMax: 0 },
+    horizonMs: Infinity,
+    acceptTime() {},
     codec: (format) => application.codec(format),
     mark: (_name, value) => ({ value }),
   };
@@ -109,9 +112,24 @@ function storePlan(application: Application, store: StoreDefinition): StorePlan 
   };
 }
 
-function subtopologyPlan(application: Application, id: number, nodes: readonly Node[]): SubtopologyPlan {
+function followersByTopic(application: Application, nodes: readonly Node[], time: TimePlan): Map<string, Node[]> {
+  const sources = nodes.filter(({ source }) => source && time.ordered.has(source.topics[0]!));
+  const entries = sources.map(
+    (node) => [application.topicName(node.source!.topics[0]!), followersOf(node, nodes)] as const,
+  );
+  return new Map(entries.filter(([, followers]) => followers.length > 0));
+}
+
+function subtopologyPlan(
+  application: Application,
+  id: number,
+  nodes: readonly Node[],
+  time: TimePlan,
+): SubtopologyPlan {
   const stores = [...usersOfStores(nodes).keys()];
-  const template = { id, application, nodes, stores, stages: stagesOf(nodes) };
+  const graceMsMax = time.timed.has(nodes) ? time.graceMsMax : undefined;
+  const followers = followersByTopic(application, nodes, time);
+  const template = { id, application, nodes, stores, graceMsMax, followers, stages: stagesOf(nodes) };
   const namesOf = (topics: TopicRef[]) => [
     ...new Set(topics.map((topic) => checkedTopic(application.topicName(topic)))),
   ];
@@ -130,10 +148,12 @@ export function planOf(graph: Graph, applicationId: string, singleTask: boolean)
   }
   const application = new PlannedApplication(graph, applicationId);
   const parts = singleTask ? [{ id: 0, nodes: [...graph.nodes.values()] }] : subtopologiesOf(graph);
+  const time = timePlanOf(parts.flatMap(({ nodes }) => (nodes ? [nodes] : [])));
+  const followers = followersByTopic(application, [...graph.nodes.values()], time);
   const groups = graph.copartitioned.map((topics) => topics.map((topic) => application.topicName(topic)));
   return {
     applicationId,
-    subtopologies: parts.flatMap(({ id, nodes }) => (nodes ? subtopologyPlan(application, id, nodes) : [])),
+    subtopologies: parts.flatMap(({ id, nodes }) => (nodes ? subtopologyPlan(application, id, nodes, time) : [])),
     globalStores: graph.globalStores.map(({ definition, topic }) => ({
       topic: checkedTopic(topic),
       ...storePlan(application, definition),
@@ -143,6 +163,8 @@ export function planOf(graph: Graph, applicationId: string, singleTask: boolean)
       configs: REPARTITION_CONFIGS,
       partitions,
       subtracts: graph.subtractingTopics.has(name),
+      isOrdered: [...time.ordered].some((topic) => topic.name === name),
+      releasesResults: followers.has(application.topicName({ name, isInternal: true })),
     })),
     copartitionGroups: connectedGroups(groups).filter((topics) => topics.length > 1),
     offsetResets: graph.offsetResets,

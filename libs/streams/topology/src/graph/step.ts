@@ -6,7 +6,7 @@ import type { OpenStore, RecordScope, StoreDefinition } from "../stores/definiti
 /** Takes one record. Its parts are separate arguments, so that a step allocates nothing to forward it. */
 export type Receiver = (key: unknown, value: unknown, timestampMs: number, headers: readonly Header[]) => void;
 
-/** Which clock drives a punctuator. Stream time is the highest timestamp that the task has seen, and only records advance it. */
+/** Which clock drives a punctuator. Stream time is the highest timestamp that the task has seen. */
 export type PunctuationType = "streamTime" | "wallClockTime";
 
 /** Stops a punctuator. */
@@ -20,7 +20,13 @@ export interface TaskContext extends RecordScope {
   readonly partition: number;
   readonly nowMs: number;
   streamTimeMs: number;
-  readonly counters: { droppedLate: number; droppedInvalid: number };
+  readonly counters: { droppedInvalid: number };
+  /** Counts and reports that the current record has come too late for a step. */
+  dropLate(step: string, timestampMs: number): void;
+  /** Whether a timestamp is too far ahead of the clock and of stream time to be believed. */
+  isFuture(timestampMs: number): boolean;
+  /** Whether the readers of a repartition topic merge its writers by time. */
+  isOrdered(topic: string): boolean;
   store<S extends OpenStore>(definition: StoreDefinition<S>): S;
   globalStore(name: string): OpenStore | undefined;
   /** State that several steps share, created once for each task. */
@@ -68,6 +74,8 @@ export interface Step {
   schedule(intervalMs: number, type: PunctuationType, punctuate: (timestampMs: number) => void): Cancellable;
   /** Runs when all steps exist, parents first. */
   onStart(start: () => void): void;
+  /** Runs when the upstream tasks have reached a time, although no record with that timestamp has come to this task. */
+  onWatermark(listener: (timeMs: number) => void): void;
   onClose(close: () => void): void;
   track(pending: Pending): void;
 }

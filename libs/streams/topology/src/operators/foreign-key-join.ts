@@ -39,13 +39,13 @@ function hashOf(values: Codec, value: unknown): Uint8Array | null {
 export function sendSubscriptions({ foreignKeyOf, isLeft, left, formats }: ForeignKeyJoin): Operator {
   const extract: ValueFunction = (value, key) =>
     value === null ? null : (synchronous(foreignKeyOf(value, key)) ?? null);
-  return ({ task, forward }) => {
+  return ({ task, forward, label }) => {
     const primaryKeys = task.codec(formats.primaryKey);
     const foreignKeys = task.codec(formats.foreignKey);
     const values = task.codec(formats.leftValue);
     return (key, changed, timestampMs, headers) => {
       const { newValue, oldValue, isLatest } = changed as Change;
-      if (left.isVersioned && !isLatest) return void task.counters.droppedLate++;
+      if (left.isVersioned && !isLatest) return task.dropLate(label, timestampMs);
       if (newValue === null && oldValue === null) return;
       const oldKey = extract(oldValue, key);
       const newKey = extract(newValue, key);
@@ -100,14 +100,14 @@ export function respondToSubscriptions({ right, formats }: ForeignKeyJoin): Oper
 
 /** Source: ForeignTableJoinProcessorSupplier. */
 export function notifySubscribers({ right, subscriptions, formats }: ForeignKeyJoin): Operator {
-  return ({ task, forward }) => {
+  return ({ task, forward, label }) => {
     const store = task.store(subscriptions);
     const primaryKeys = task.codec(formats.primaryKey);
     const foreignKeys = task.codec(formats.foreignKey);
     const values = task.codec(formats.rightValue);
     return (foreignKey, changed, timestampMs, headers) => {
       const { newValue, isLatest } = changed as Change;
-      if (right.isVersioned && !isLatest) return void task.counters.droppedLate++;
+      if (right.isVersioned && !isLatest) return task.dropLate(label, timestampMs);
       const prefix = prefixOf(foreignKeys, foreignKey);
       const foreignValue = values.bytes(newValue);
       for (const [, stored] of store.layout.bytes.range({ from: prefix, to: afterPrefix(prefix) })) {

@@ -1,7 +1,7 @@
 import { integerAtLeast, synchronous, UsageError } from "../errors";
 import type { Node } from "../graph/graph";
 import type { Cancellable, Operator, PunctuationType, Step } from "../graph/step";
-import type { Header } from "../ports";
+import type { Header, StoreView } from "../ports";
 import { NO_HEADERS } from "../stores/definition";
 import type { StoreBuilder } from "../stores/stores";
 
@@ -13,7 +13,7 @@ export interface ProcessorRecord<K, V> {
   readonly headers: readonly Header[];
 }
 
-/** What every processor can do. */
+/** What every processor can do. The context and its stores throw if they are used while the task is not calling the processor. */
 export interface ProcessingContext {
   readonly applicationId: string;
   /** Such as `1_4`: the subtopology and the partition. */
@@ -62,6 +62,9 @@ class Context implements ProcessorContext<unknown, unknown> {
   readonly applicationId: string;
   readonly taskId: string;
   private key: unknown = NO_RECORD;
+  /** Whether the task is calling the processor. At other times, its work would belong to another record, or to no commit. */
+  private isInCall = false;
+  private readonly stores = new Map<string, StoreView>();
 
   constructor(
     private readonly step: Step,
@@ -73,6 +76,7 @@ class Context implements ProcessorContext<unknown, unknown> {
   }
 
   get recordMetadata() {
+    this.checkInCall("recordMetadata");
     const { record } = this.step.task;
     return record && { topic: record.topic, partition: record.partition, offset: record.offset };
   }
@@ -87,26 +91,31 @@ class Context implements ProcessorContext<unknown, unknown> {
 
   getStore<S>(store: StoreBuilder<S> | string): S {
     const name = typeof store === "string" ? store : store.name;
+    this.checkInCall("getStore");
+    if (this.stores.has(name)) return this.stores.get(name) as S;
     const definition = this.node.stores.find((each) => each.name === name);
     const api = (definition ? this.step.task.store(definition) : this.step.task.globalStore(name))?.api;
     if (!api) throw new UsageError(`store ${name} is not connected to this step; list it in the step's stores`);
-    return api as S;
+    this.stores.set(name, this.guarded(name, api));
+    return this.stores.get(name) as S;
   }
 
   schedule(
     { intervalMs, type }: { intervalMs: number; type: PunctuationType },
     punctuate: (timestampMs: number) => void,
   ): Cancellable {
+    this.checkInCall("schedule");
     if (type !== "streamTime" && type !== "wallClockTime") {
       throw new UsageError(`the type of a schedule is "streamTime" or "wallClockTime", not ${type}`);
     }
     return this.step.schedule(integerAtLeast(1, "intervalMs", intervalMs), type, (timestampMs) => {
-      this.enter(NO_RECORD, timestampMs, NO_HEADERS);
-      synchronous(punctuate(timestampMs));
+      this.step.task.acceptTime(timestampMs);
+      this.callWithoutRecord(timestampMs, () => punctuate(timestampMs));
     });
   }
 
   forward(record: Parameters<ProcessorContext<unknown, unknown>["forward"]>[0], childName?: string): void {
+    this.checkInCall("forward");
     const { task, children, forward } = this.step;
     const { timestampMs, headers } = task;
     const receiver = childName === undefined ? forward : children.get(childName);
@@ -116,13 +125,57 @@ class Context implements ProcessorContext<unknown, unknown> {
     const forwardedMs = record.timestampMs ?? timestampMs;
     if (!Number.isSafeInteger(forwardedMs) || forwardedMs < 0)
       throw new RangeError(`${forwardedMs} is not a timestamp`);
+    if (forwardedMs !== timestampMs) task.acceptTime(forwardedMs);
     receiver(this.keepsKey ? this.key : record.key, record.value, forwardedMs, record.headers ?? headers);
     // A later processor may have changed them.
     task.timestampMs = timestampMs;
     task.headers = headers;
   }
 
-  enter(key: unknown, timestampMs: number, headers: readonly Header[]): void {
+  process(instance: Processor<unknown, unknown>, record: ProcessorRecord<unknown, unknown>): void {
+    const wasInCall = this.isInCall;
+    this.enter(record.key, record.timestampMs, record.headers);
+    try {
+      synchronous(instance.process(record));
+    } finally {
+      this.isInCall = wasInCall;
+    }
+  }
+
+  callWithoutRecord<T>(timestampMs: number, call: () => T): T {
+    this.enter(NO_RECORD, timestampMs, NO_HEADERS);
+    try {
+      return synchronous(call());
+    } finally {
+      this.isInCall = false;
+    }
+  }
+
+  private checkInCall(subject: string): void {
+    if (this.isInCall) return;
+    throw new UsageError(
+      `Step ${this.step.label} used ${subject} outside of its supplier, process, punctuators and close, such as in a timer or ` +
+        "after a promise. Use a step such as mapValuesAsync for asynchronous work, and the stores of KafkaStreams for queries.",
+    );
+  }
+
+  private guarded(name: string, api: StoreView): StoreView {
+    const subject = `store ${name}`;
+    const guard =
+      (method: (...args: unknown[]) => unknown) =>
+      (...args: unknown[]) => {
+        this.checkInCall(subject);
+        return method(...args);
+      };
+    const members = Object.entries(api).map(([key, member]) => [
+      key,
+      typeof member === "function" ? guard(member) : member,
+    ]);
+    return Object.fromEntries(members) as StoreView;
+  }
+
+  private enter(key: unknown, timestampMs: number, headers: readonly Header[]): void {
+    this.isInCall = true;
     this.key = key;
     this.step.task.timestampMs = timestampMs;
     this.step.task.headers = headers;
@@ -138,16 +191,14 @@ export function processor(
     const context = new Context(step, node(), keepsKey);
     let instance: Processor<unknown, unknown> | undefined;
     step.onStart(() => {
-      context.enter(NO_RECORD, 0, NO_HEADERS);
-      instance = synchronous(supplier(context));
+      instance = context.callWithoutRecord(0, () => supplier(context));
       if (typeof instance?.process !== "function")
         throw new TypeError("its supplier must return an object with a process method");
     });
-    step.onClose(() => synchronous(instance?.close?.()));
+    step.onClose(() => context.callWithoutRecord(step.task.timestampMs, () => instance?.close?.()));
     return (key, value, timestampMs, headers) => {
       if (!instance) throw new UsageError("it received a record before it had started; a supplier cannot forward");
-      context.enter(key, timestampMs, headers);
-      synchronous(instance.process({ key, value, timestampMs, headers }));
+      context.process(instance, { key, value, timestampMs, headers });
     };
   };
 }

@@ -1,6 +1,7 @@
 // Aggregation in session windows. A record merges all sessions within the gap into one. Source: KStreamSessionWindowAggregate.
 import { synchronous } from "../errors";
 import type { Operator } from "../graph/step";
+import { advanceTime } from "../stores/definition";
 import type { SessionRecords } from "../stores/window-store";
 import type { Aggregator } from "./aggregate";
 import { openWindows, type WindowedAggregation } from "./time-aggregate";
@@ -12,15 +13,15 @@ export function sessionAggregate(
   merger: Aggregator,
 ): Operator {
   const { initializer, aggregator } = aggregation;
+  const closing = { closesAfterMs: 1, graceMs: graceMs + inactivityGapMs };
   return (step) => {
-    const { writer, streamTime, finals } = openWindows(step, aggregation, 1);
+    const { writer, streamTime, finals } = openWindows(step, aggregation, closing);
     const { store } = writer;
-    const { counters } = step.task;
+    const { task, label } = step;
     return (key, input, recordMs, headers) => {
-      if (key === null) return void counters.droppedInvalid++;
+      if (key === null) return void task.counters.droppedInvalid++;
       const storeKey = store.keys.storeKey(key);
-      streamTime.value = Math.max(streamTime.value, recordMs);
-      const closeMs = streamTime.value - graceMs - inactivityGapMs;
+      const closeMs = advanceTime(streamTime, recordMs, task) - closing.graceMs;
       try {
         const sessions = store.overlapping(storeKey, recordMs - inactivityGapMs, recordMs + inactivityGapMs);
         const window = { startMs: recordMs, endMs: recordMs };
@@ -31,7 +32,7 @@ export function sessionAggregate(
           window.startMs = Math.min(window.startMs, startMs);
           window.endMs = Math.max(window.endMs, endMs);
         }
-        if (window.endMs < closeMs) return void counters.droppedLate++;
+        if (window.endMs < closeMs) return task.dropLate(label, recordMs);
         // The result is computed and checked first, so that a record that fails leaves the sessions as they were.
         value = synchronous(aggregator(key, input, value));
         if (window.startMs < window.endMs && sessions.length > 0) {

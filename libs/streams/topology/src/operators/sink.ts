@@ -5,6 +5,8 @@ import type { Operator, OrderedQueue, Step } from "../graph/step";
 import type { Header } from "../ports";
 import type { Formats } from "../serdes/codec";
 import { type BuiltInSerde, defined, kept, type SerdeContext } from "../serdes/serde";
+import { advanceTime, type Mark } from "../stores/definition";
+import { sentTimeMark, writerHeader } from "../time/writer-header";
 
 /** Chooses the topic of each record. The topic must exist. */
 export type TopicNameExtractor<K, V> = (
@@ -43,6 +45,8 @@ class Sink {
   private readonly topic: string;
   private readonly keys: BuiltInSerde<unknown>;
   private readonly values: BuiltInSerde<unknown>;
+  /** For an ordered repartition topic. */
+  private readonly writer: { readonly sentTime: Mark; readonly inTime: Header; readonly ahead: Header } | undefined;
   /** Created when a serializer first returns a promise. */
   private queue: OrderedQueue | undefined;
 
@@ -53,6 +57,13 @@ class Sink {
     this.topic = step.task.topicName(options.formats.key.topic);
     this.keys = step.task.codec(options.formats.key).serde;
     this.values = step.task.codec(options.formats.value).serde;
+    const { task } = step;
+    if (!task.isOrdered(this.topic)) return;
+    this.writer = {
+      sentTime: task.mark(sentTimeMark(task.applicationId, this.topic), -1),
+      inTime: writerHeader(task.partition, false),
+      ahead: writerHeader(task.partition, true),
+    };
   }
 
   write(key: unknown, value: unknown, timestampMs: number, shared: readonly Header[]): void {
@@ -120,6 +131,10 @@ class Sink {
     const { task } = this.step;
     checkedData(key);
     checkedData(value);
+    if (this.writer) {
+      const { sentTime, inTime, ahead } = this.writer;
+      headers.push(timestampMs <= advanceTime(sentTime, timestampMs, task) ? inTime : ahead);
+    }
     if (partitions) {
       for (const partition of partitions) task.send({ topic, partition, timestampMs, key, value, headers });
       return;

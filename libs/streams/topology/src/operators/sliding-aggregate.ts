@@ -5,6 +5,7 @@ import { synchronous } from "../errors";
 import type { Operator, Step } from "../graph/step";
 import type { Header, StoreKey } from "../ports";
 import { windowed } from "../serdes/windowed";
+import { advanceTime } from "../stores/definition";
 import { timestampOf } from "../stores/layout";
 import type { WindowRecords } from "../stores/window-store";
 import { openWindows, type WindowedAggregation } from "./time-aggregate";
@@ -37,17 +38,16 @@ class SlidingAggregate {
     private readonly definition: SlidingWindows,
   ) {
     this.sizeMs = definition.timeDifferenceMs;
-    this.windows = openWindows(step, aggregation, this.sizeMs + 1);
+    this.windows = openWindows(step, aggregation, { closesAfterMs: this.sizeMs + 1, graceMs: definition.graceMs });
   }
 
   process(key: unknown, value: unknown, timeMs: number, headers: readonly Header[]): void {
     const { writer, streamTime, finals } = this.windows;
-    const { counters } = this.step.task;
-    if (key === null || value === null) return void counters.droppedInvalid++;
+    const { task, label } = this.step;
+    if (key === null || value === null) return void task.counters.droppedInvalid++;
     const input = { key, storeKey: writer.store.keys.storeKey(key), value, timeMs, headers };
-    streamTime.value = Math.max(streamTime.value, timeMs);
-    this.closeMs = streamTime.value - this.definition.graceMs;
-    if (timeMs + this.sizeMs < this.closeMs) return void counters.droppedLate++;
+    this.closeMs = advanceTime(streamTime, timeMs, task) - this.definition.graceMs;
+    if (timeMs + this.sizeMs < this.closeMs) return task.dropLate(label, timeMs);
     const existing = writer.store
       .fetch(input.storeKey, timeMs - 2 * this.sizeMs, timeMs + 1)
       .map(([id, stored]) => ({ startMs: writer.store.layout.timeOf(id), latestMs: timestampOf(stored), stored }));
@@ -97,7 +97,7 @@ class SlidingAggregate {
 
   /** Writes a window that has the records of `base` and the input. */
   private update(input: Input, startMs: number, base?: Existing): void {
-    if (startMs + this.sizeMs < this.closeMs) return void this.step.task.counters.droppedLate++;
+    if (startMs + this.sizeMs < this.closeMs) return this.step.task.dropLate(this.step.label, input.timeMs);
     const oldValue = this.windows.writer.needsOldValue ? this.valueOf(base) : null;
     const value = synchronous(this.aggregation.aggregator(input.key, input.value, this.valueOf(base)));
     this.write(input, startMs, value, Math.max(input.timeMs, base?.latestMs ?? 0), oldValue);

@@ -3,7 +3,7 @@
 import { synchronous } from "../errors";
 import type { Operator, Step, TaskContext } from "../graph/step";
 import type { Header } from "../ports";
-import type { StoreDefinition } from "../stores/definition";
+import { advanceTime, NO_HEADERS, type StoreDefinition } from "../stores/definition";
 import type { InternalRecords } from "../stores/key-value-store";
 import { valueOf } from "../stores/layout";
 import type { WindowRecords } from "../stores/window-store";
@@ -65,14 +65,17 @@ export function streamJoin(join: StreamJoin): readonly [Operator, Operator] {
       const beforeMs = isLeft ? windows.beforeMs : windows.afterMs;
       const afterMs = isLeft ? windows.afterMs : windows.beforeMs;
       const combine: Joiner = isLeft ? joiner : (value, partner, key) => joiner(partner, value, key);
+      if (unmatched) step.onWatermark((timeMs) => emitClosed(step, advanceTime(streamTime, timeMs, task), NO_HEADERS));
       return (key, value, timestampMs, headers) => {
-        if (timestampMs > streamTime.value) streamTime.value = timestampMs;
+        advanceTime(streamTime, timestampMs, task);
         if (value === null || (key === null && !isOuter)) return void task.counters.droppedInvalid++;
         if (key === null) return forward(key, synchronous(combine(value, null, key)), timestampMs, headers);
         if (timestampMs === streamTime.value && unmatched?.isDue(isLeft, timestampMs))
           emitClosed(step, timestampMs, headers);
         const storeKey = other.keys.storeKey(key);
         const toMs = Math.max(0, timestampMs + afterMs);
+        // As in Java, a late record is still joined with the partners that have not expired.
+        if (toMs + windows.graceMs < streamTime.value) task.dropLate(step.label, timestampMs);
         const partners = other.search(storeKey, timestampMs - beforeMs, toMs);
         for (let i = 0; i < partners.length; i++) {
           const partner = partners[i]!;

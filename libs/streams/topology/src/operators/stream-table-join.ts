@@ -3,7 +3,7 @@ import { int32Key, int64Key, int64OfKey } from "../bytes/binary";
 import { bytesOfKey } from "../bytes/text";
 import { synchronous } from "../errors";
 import type { Operator, Receiver, Step } from "../graph/step";
-import { NO_HEADERS, type StoreDefinition } from "../stores/definition";
+import { advanceTime, NO_HEADERS, type StoreDefinition } from "../stores/definition";
 import type { InternalRecords } from "../stores/key-value-store";
 import { valueOf } from "../stores/layout";
 import { decodeBuffered, encodeBuffered, inputRecordOf, originOf } from "./buffered-record";
@@ -25,7 +25,11 @@ export interface StreamTableJoin {
 }
 
 /** Delays records by the grace period, in timestamp order (KIP-923). An id is a zero, the timestamp, the key and a sequence number. */
-function delayed({ task, label }: Step, { store: definition, graceMs }: GraceBuffer, join: Receiver): Receiver {
+function delayed(
+  { task, label, onWatermark }: Step,
+  { store: definition, graceMs }: GraceBuffer,
+  join: Receiver,
+): Receiver {
   const store = task.store(definition);
   const streamTime = task.mark(`${definition.name}#time`, -1);
   const sequence = task.mark(`${definition.name}#sequence`, 0);
@@ -55,6 +59,12 @@ function delayed({ task, label }: Step, { store: definition, graceMs }: GraceBuf
     task.record = record;
   };
 
+  const advance = (timeMs: number) => {
+    const untilMs = advanceTime(streamTime, timeMs, task) - graceMs;
+    if (firstMs <= untilMs) release(untilMs);
+  };
+  onWatermark(advance);
+
   return (key, value, timestampMs, headers) => {
     if (key === null || timestampMs < streamTime.value - graceMs) return join(key, value, timestampMs, headers);
     const origin = originOf(task, timestampMs, headers);
@@ -62,9 +72,8 @@ function delayed({ task, label }: Step, { store: definition, graceMs }: GraceBuf
     sequence.value = (sequence.value + 1) & 0x7fff_ffff;
     const id = "\0" + int64Key(timestampMs) + store.keys.storeKey(key) + int32Key(sequence.value);
     store.putBytes(id, encodeBuffered(buffered), task.nowMs, NO_HEADERS);
-    streamTime.value = Math.max(streamTime.value, timestampMs);
     firstMs = Math.min(firstMs, timestampMs);
-    if (firstMs <= streamTime.value - graceMs) release(streamTime.value - graceMs);
+    advance(timestampMs);
   };
 }
 

@@ -6,7 +6,7 @@ import type { Operator, Step } from "../graph/step";
 import type { Header, StoreKey } from "../ports";
 import { type Change, change } from "../serdes/change";
 import type { Windowed } from "../serdes/windowed";
-import { type Mark, NO_HEADERS, type StoreDefinition } from "../stores/definition";
+import { advanceTime, type Mark, NO_HEADERS, type StoreDefinition } from "../stores/definition";
 import type { InternalRecords } from "../stores/key-value-store";
 import { stamp, valueOf } from "../stores/layout";
 import { Heap } from "../task/collections";
@@ -67,15 +67,19 @@ class SuppressionBuffer {
   }
 
   process(key: unknown, changed: Change, timestampMs: number, headers: readonly Header[]): void {
-    const { waitMs, recordsMax, bytesMax, emitsWhenFull } = this.options;
-    this.streamTime.value = Math.max(this.streamTime.value, timestampMs);
+    const { recordsMax, bytesMax, emitsWhenFull } = this.options;
     this.put(key, changed, timestampMs, headers);
-    while ((this.order.peek()?.bufferMs ?? Infinity) <= this.streamTime.value - waitMs) this.emitFirst();
+    this.advance(timestampMs);
     while (this.slots.size > recordsMax || this.bytes > bytesMax) {
       if (!emitsWhenFull) throw this.fullError();
       this.emitFirst();
     }
     if (this.unlogged.size > 2 * this.slots.size + 10_000) this.logChanges();
+  }
+
+  advance(timeMs: number): void {
+    const untilMs = advanceTime(this.streamTime, timeMs, this.step.task) - this.options.waitMs;
+    while ((this.order.peek()?.bufferMs ?? Infinity) <= untilMs) this.emitFirst();
   }
 
   private put(key: unknown, changed: Change, timestampMs: number, headers: readonly Header[]): void {
@@ -153,6 +157,7 @@ class SuppressionBuffer {
 export function suppress(options: Suppression): Operator {
   return (step) => {
     const buffer = new SuppressionBuffer(step, options);
+    step.onWatermark((timeMs) => buffer.advance(timeMs));
     return (key, changed, timestampMs, headers) => buffer.process(key, changed as Change, timestampMs, headers);
   };
 }

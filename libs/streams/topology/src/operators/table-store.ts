@@ -68,7 +68,7 @@ export class TableWriter<S extends TableStore = TableStore> {
 
   write(key: unknown, update: Update, oldValue: unknown, forwardedMs = update.timestampMs): void {
     const result = this.store.put(update);
-    if (result === "expired") this.step.task.counters.droppedLate++;
+    if (result === "expired") this.step.task.dropLate(this.step.label, update.recordMs);
     if (result === "expired" || this.isCached || this.isSilent) return;
     const changed = change(update.value, this.sendsOldValues ? oldValue : null, result === "latest");
     this.step.forward(key, changed, forwardedMs, update.headers);

@@ -2,7 +2,7 @@
 import { synchronous } from "../errors";
 import type { Operator, Step } from "../graph/step";
 import { windowed } from "../serdes/windowed";
-import type { Mark } from "../stores/definition";
+import { advanceTime, type Mark, NO_HEADERS } from "../stores/definition";
 import type { SegmentedRecords, WindowRecords } from "../stores/window-store";
 import type { Aggregation } from "./aggregate";
 import { FinalResults } from "./final-results";
@@ -20,34 +20,35 @@ export interface WindowedAggregation<S extends SegmentedRecords> extends Aggrega
 export function openWindows<S extends SegmentedRecords>(
   step: Step,
   { store, oldValues, emitsOnClose, input }: WindowedAggregation<S>,
-  closesAfterMs: number,
+  { closesAfterMs, graceMs }: { readonly closesAfterMs: number; readonly graceMs: number },
 ): { writer: TableWriter<S>; streamTime: Mark; finals: FinalResults | undefined } {
   const writer = new TableWriter(step, store, oldValues, emitsOnClose);
-  return {
-    writer,
-    streamTime: step.task.mark(`${store.name}#time${input}`, -1),
-    finals: emitsOnClose ? new FinalResults(step, writer.store, store.name, closesAfterMs) : undefined,
-  };
+  const streamTime = step.task.mark(`${store.name}#time${input}`, -1);
+  const finals = emitsOnClose ? new FinalResults(step, writer.store, store.name, closesAfterMs) : undefined;
+  step.onWatermark((timeMs) => {
+    const closeMs = advanceTime(streamTime, timeMs, step.task) - graceMs;
+    finals?.emit(closeMs, NO_HEADERS);
+  });
+  return { writer, streamTime, finals };
 }
 
 export function timeAggregate(aggregation: WindowedAggregation<WindowRecords>, windows: TimeWindows): Operator {
   const { initializer, aggregator } = aggregation;
   const { sizeMs, advanceMs, graceMs } = windows;
   return (step) => {
-    const { writer, streamTime, finals } = openWindows(step, aggregation, sizeMs);
-    const { counters } = step.task;
+    const { writer, streamTime, finals } = openWindows(step, aggregation, { closesAfterMs: sizeMs, graceMs });
+    const { task, label } = step;
     const windowIds = new WindowIds(writer.store, windows);
     return (key, input, recordMs, headers) => {
-      if (key === null) return void counters.droppedInvalid++;
+      if (key === null) return void task.counters.droppedInvalid++;
       const storeKey = writer.store.keys.storeKey(key);
-      if (recordMs > streamTime.value) streamTime.value = recordMs;
-      const closeMs = streamTime.value - graceMs;
+      const closeMs = advanceTime(streamTime, recordMs, task) - graceMs;
       try {
         const firstMs = Math.floor(Math.max(0, recordMs - sizeMs + advanceMs) / advanceMs) * advanceMs;
         const ids = windowIds.of(storeKey, firstMs, recordMs);
         for (let index = 0, startMs = firstMs; startMs <= recordMs; index++, startMs += advanceMs) {
           if (startMs + sizeMs <= closeMs) {
-            counters.droppedLate++;
+            task.dropLate(label, recordMs);
             continue;
           }
           const id = ids[index]!;

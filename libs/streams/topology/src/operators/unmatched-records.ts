@@ -73,7 +73,10 @@ export class UnmatchedRecords {
     let isRightOpen = false;
     this.nextMs = Infinity;
     for (const [id, stored] of this.store.layout.bytes.range({})) {
-      const timestampMs = (this.nextMs = int64OfKey(id, 0));
+      const timestampMs = int64OfKey(id, 0);
+      // A record that is ahead of time must not put off the search for the others.
+      if (timestampMs > streamTimeMs) return void (this.nextMs = Math.min(this.nextMs, timestampMs));
+      this.nextMs = timestampMs;
       if (isLeftOpen && isRightOpen) return;
       const isLeft = id[8] === "\x01";
       if (this.isClosed(timestampMs, isLeft, streamTimeMs)) {

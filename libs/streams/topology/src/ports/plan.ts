@@ -43,6 +43,10 @@ export interface RepartitionTopic extends InternalTopic {
   readonly partitions?: number | undefined;
   /** Whether its records subtract old values from aggregates, so that a duplicate would remove too much. */
   readonly subtracts?: boolean | undefined;
+  /** Whether later steps depend on time, so that its readers should merge the records of the upstream tasks by timestamp. */
+  readonly isOrdered?: boolean;
+  /** Whether its watermark releases results that its readers hold back, such as those of windows that close. */
+  readonly releasesResults?: boolean;
 }
 
 export interface StorePlan {

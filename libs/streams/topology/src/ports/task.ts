@@ -26,11 +26,45 @@ export interface RecordFailure {
   readonly error: unknown;
 }
 
+/** A record whose timestamp is too far from stream time. */
+export interface UntimelyRecord {
+  readonly step: string;
+  /** What the task has read, which may be a record of a repartition topic; undefined for the output of a punctuator. */
+  readonly record: InputRecord | undefined;
+  readonly timestampMs: number;
+  readonly streamTimeMs: number;
+}
+
+/** How far an upstream task has come. It holds once the reader has processed that task's records before `fromOffset`. */
+export interface WriterProgress {
+  readonly fromOffset: number;
+  /** The highest timestamp that it has committed to any partition of the topic. */
+  readonly timeMs: number;
+  /** Set if it is idle. It then delays no record before these offsets of the reader's inputs, and no watermark up to this time. */
+  readonly idle: { readonly offsets: ReadonlyMap<string, number>; readonly timeMs: number } | undefined;
+}
+
+/** What a task needs from one of its input partitions. */
+export interface InputState {
+  /** Where the next added records must start; undefined until it is known. In an ordered topic, `process` may move it either way. */
+  readonly readOffset: number | undefined;
+  /** With "enough", the task accepts records that are read for other tasks. */
+  readonly demand: "more" | "enough" | "none";
+}
+
 export interface TaskOptions {
   /** The limit of the record caches of this task; 0 forwards every update. See also `Task.resizeCache`. */
   readonly cacheBytesMax: number;
   /** Kafka's `max.task.idle.ms`. */
   readonly idleMsMax: number;
+  /** The number of tasks that write each ordered topic. Without it, repartition topics are processed in offset order, as in Java. */
+  readonly writers?: ReadonlyMap<string, number> | undefined;
+  /** About how much of an ordered topic may wait in memory. */
+  readonly mergedBytesMax?: number | undefined;
+  /** A timestamp that is further in the future does not advance stream time. No limit by default, as in Java. */
+  readonly futureMsMax?: number | undefined;
+  readonly onLate?: ((late: UntimelyRecord) => void) | undefined;
+  readonly onAhead?: ((ahead: UntimelyRecord) => void) | undefined;
   /** From the metadata of the committed offsets. */
   readonly committed?: readonly TaskPosition[] | undefined;
   /** With "fail", `process` throws a `StreamsError` that names the topic, partition, offset and step. */
@@ -43,6 +77,8 @@ export interface TaskPosition {
   readonly offset: number;
   /** The partition's time, in the format of Kafka Streams' TopicPartitionMetadata. */
   readonly metadata: string;
+  /** Whether the metadata were committed for a deleted topic with the same name, so that offsets in them are void. */
+  readonly isRecreated?: boolean;
 }
 
 /** Totals since the task was created. */
@@ -65,6 +101,11 @@ export interface Task {
    */
   advance(topic: string, fetched: { readonly position: number; readonly lag: number }): void;
   queuedBytes(topic: string): number;
+  input(topic: string): InputState;
+  /** The partition of the upstream task for which the next record waits. */
+  readonly awaitedWriter: { readonly topic: string; readonly writer: number } | undefined;
+  /** Reports the progress of the tasks that write an ordered topic, by partition. Returns whether `process` has new work. */
+  reportWriters(topic: string, writers: readonly WriterProgress[]): boolean;
   /**
    * Forwards finished asynchronous results, processes queued records in timestamp order, and runs punctuators. Returns the count.
    * It ends early when `isOverdue`, which is called after each record, returns true.

@@ -18,6 +18,12 @@ export interface Mark {
   value: number;
 }
 
+/** Advances the stream time of an operator by a record, and returns it. */
+export function advanceTime(streamTime: Mark, timestampMs: number, { horizonMs }: RecordScope): number {
+  if (timestampMs > streamTime.value && timestampMs <= horizonMs) streamTime.value = timestampMs;
+  return streamTime.value;
+}
+
 /** The sum of a task's caches. */
 export interface CacheBudget {
   bytes: number;
@@ -32,6 +38,10 @@ export interface RecordScope {
   timestampMs: number;
   headers: readonly Header[];
   readonly cache: CacheBudget;
+  /** A record with a later timestamp is ahead of time: it is processed, but it closes no window and makes nothing expire. */
+  readonly horizonMs: number;
+  /** Moves the horizon to a timestamp that the application has chosen, unless it is in the future. */
+  acceptTime(timestampMs: number): void;
   codec(format: Format): Codec;
   mark(name: string, initial: number): Mark;
 }

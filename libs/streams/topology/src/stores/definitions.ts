@@ -106,7 +106,7 @@ export function windowStore(
     layout: `window(${parameters})`,
     open: (context) => new WindowRecords(context, shared.formats, named, options.caching === true),
     restore: (bytes, records) => restoreInto(windowLayout(bytes, named), records),
-    dump: (bytes) => dumpOf(windowLayout(bytes, named).scan(0, Infinity)),
+    dump: (bytes) => windowLayout(bytes, named).dump(),
     ...shared,
   };
 }
@@ -118,7 +118,7 @@ export function sessionStore(options: TypedStoreOptions, shape: SessionStoreShap
     layout: shape.isIndexed ? "session(final)" : "session",
     open: (context) => new SessionRecords(context, shared.formats, shape, options.caching === true),
     restore: (bytes, records) => restoreInto(sessionLayout(bytes, shape), records),
-    dump: (bytes) => dumpOf(sessionLayout(bytes, shape).scan(0, Infinity)),
+    dump: (bytes) => sessionLayout(bytes, shape).dump(),
     ...shared,
   };
 }

@@ -8,11 +8,18 @@ export type StoredEntry = readonly [id: StoreKey, stored: Uint8Array];
 export interface Layout {
   get(id: StoreKey): Uint8Array | undefined;
   write(id: StoreKey, stored: Uint8Array | undefined): void;
-  /** Advances the time by which entries expire. */
-  observe(id: StoreKey): void;
+  /** Advances the time by which entries expire. Returns false, and does nothing, if the entry's time is after the horizon. */
+  observe(id: StoreKey, horizonMs?: number): boolean;
   isLive(id: StoreKey): boolean;
   /** Saves that time, and deletes expired entries. */
   checkpoint(): void;
+}
+
+/** Marks the changelog record of a write that was ahead of time, so that it makes nothing expire when it is restored either. */
+export const AHEAD: Header = { name: "moldau.ahead", value: null };
+
+export function wasAhead(headers: readonly Header[]): boolean {
+  return headers.at(-1)?.name === AHEAD.name;
 }
 
 /** A stored value is the record's timestamp followed by its value. */
@@ -48,7 +55,9 @@ export class PlainLayout implements Layout {
     else this.bytes.delete(id);
   }
 
-  observe(): void {}
+  observe(): boolean {
+    return true;
+  }
 
   isLive(): boolean {
     return true;
@@ -58,10 +67,10 @@ export class PlainLayout implements Layout {
 }
 
 export function restoreInto(layout: Layout, records: readonly InputRecord[]): void {
-  for (const { key, value, timestampMs } of records) {
+  for (const { key, value, timestampMs, headers } of records) {
     if (key === null) continue;
     const id = toStoreKey(key);
-    layout.observe(id);
+    if (!wasAhead(headers)) layout.observe(id);
     layout.write(id, stamp(timestampMs, value));
   }
   layout.checkpoint();

@@ -9,7 +9,7 @@ import {
   type StoreContext,
   triggerOf,
 } from "./definition";
-import { type Layout, stamp, timestampOf, valueOf } from "./layout";
+import { AHEAD, type Layout, stamp, timestampOf, valueOf } from "./layout";
 
 /** An update of a store by a record. */
 export interface Update {
@@ -167,9 +167,9 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   /** Writes to the layout and the changelog, past the cache. */
   putBytes(id: StoreKey, data: Uint8Array | string | null, timestampMs: number, headers: readonly Header[]): void {
     this.admit?.(id, data, timestampMs, headers);
-    this.layout.observe(id);
+    const isInTime = this.layout.observe(id, this.scope.horizonMs);
     this.layout.write(id, stamp(timestampMs, data));
-    this.log(id, data, timestampMs, headers);
+    this.log(id, data, timestampMs, isInTime ? headers : [...headers, AHEAD]);
   }
 
   /** The layout with all cached updates in it, for a range query. */
@@ -249,8 +249,8 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
     entry.headers = NO_HEADERS;
     this.measure(entry);
     if (this.listener && data === null && old === null) return;
-    this.layout.observe(id);
-    this.log(id, data, timestampMs, NO_HEADERS);
+    const isInTime = this.layout.observe(id, this.scope.horizonMs);
+    this.log(id, data, timestampMs, isInTime ? NO_HEADERS : [AHEAD]);
     if (!this.listener) return;
     const oldValue = this.sendsOldValues ? this.values.decode(old) : null;
     this.listener(id, change(exact ?? this.values.decode(data), oldValue), timestampMs, headers);

@@ -1,12 +1,12 @@
 // Windows and sessions. An id is the key, a time (the start of a window, the end of a session) and a suffix (a sequence number, the
 // start of a session). Entries are grouped into segments of time, so that the expired ones are the first of the store:
 //
-//   0                                    -> observed time, segment length
+//   0                                    -> observed time, segment length, latest time (optional)
 //   1, segment, delimited key, time, suffix -> stored value
 //   2, time, suffix, key                 -> nothing; only in stores that emit final results, which need the order of time
 import { ByteReader, ByteWriter, delimited, int64Key, int64OfKey, undelimited } from "../bytes/binary";
-import type { ByteStore, KeyRange, StoreKey } from "../ports";
-import type { Layout, StoredEntry } from "./layout";
+import type { ByteStore, ChangelogEntry, KeyRange, StoreKey } from "../ports";
+import { AHEAD, dumpOf, type Layout, type StoredEntry } from "./layout";
 import { RECENT_ENTRIES_MAX, RecentKeys } from "./recent-keys";
 
 const META = "\0";
@@ -33,7 +33,8 @@ export class SegmentedLayout implements Layout {
   private readonly tailLength: number;
   private observedMs = -1;
   private savedMs = -1;
-  /** Ahead of `observedMs` while a cache has written entries that it has not flushed. */
+  private savedLatestMs: number;
+  /** Ahead of `observedMs` while a cache has written entries that it has not flushed, and after a record that was ahead of time. */
   private latestMs = -1;
   /** All earlier segments have been deleted. */
   private firstSegment = 0;
@@ -51,6 +52,8 @@ export class SegmentedLayout implements Layout {
     const reader = meta && new ByteReader(meta);
     if (reader) this.observedMs = this.savedMs = this.latestMs = reader.int64();
     this.segmentMs = reader?.int64() ?? Math.max(Math.ceil(options.retentionMs / 2), SEGMENT_MS_MIN);
+    if (reader?.remaining) this.latestMs = reader.int64();
+    this.savedLatestMs = this.latestMs;
   }
 
   /** Reads do not return entries with an earlier time. */
@@ -95,9 +98,11 @@ export class SegmentedLayout implements Layout {
     else this.bytes.delete(indexKey);
   }
 
-  observe(id: StoreKey): void {
+  observe(id: StoreKey, horizonMs = Infinity): boolean {
     const timeMs = this.timeOf(id);
+    if (timeMs > horizonMs) return false;
     if (timeMs > this.observedMs) this.observedMs = timeMs;
+    return true;
   }
 
   /** The entries of a key in the order of time, including expired ones that have not been deleted. */
@@ -150,6 +155,11 @@ export class SegmentedLayout implements Layout {
     }
   }
 
+  *dump(): Iterable<ChangelogEntry> {
+    yield* dumpOf(this.scan(0, this.observedMs));
+    yield* dumpOf(this.scan(this.observedMs + 1, Infinity), [AHEAD]);
+  }
+
   /** The ids of an indexed store from a time on, including those that have expired since the last checkpoint. */
   *idsByTime(fromMs: number): Iterable<StoreKey> {
     for (const [indexKey] of this.bytes.range({ from: INDEX + int64Key(Math.max(fromMs, 0)) })) {
@@ -159,9 +169,10 @@ export class SegmentedLayout implements Layout {
 
   checkpoint(): void {
     this.recent.clear();
-    if (this.observedMs !== this.savedMs) {
+    if (this.observedMs !== this.savedMs || this.latestMs !== this.savedLatestMs) {
+      this.savedLatestMs = this.latestMs;
       this.savedMs = this.observedMs;
-      this.bytes.put(META, new ByteWriter().int64(this.observedMs).int64(this.segmentMs).finish());
+      this.bytes.put(META, new ByteWriter().int64(this.observedMs).int64(this.segmentMs).int64(this.latestMs).finish());
     }
     const count = DELETES_MIN + 2 * this.writes;
     this.writes = 0;

@@ -1,6 +1,6 @@
 // Versions of keys (KIP-889). The changelog has the plain key, and the version's time as the record's timestamp.
 //
-//   0                       -> observed time
+//   0                       -> observed time, latest time (optional)
 //   1, delimited key, time  -> 1 and the value, or 0 for a tombstone
 //   2, time, key            -> nothing; when that time leaves the history, the key's earlier versions are deleted
 import { afterPrefix, ByteWriter, delimited, int64Key, int64OfKey, readInt64, undelimited } from "../bytes/binary";
@@ -9,6 +9,7 @@ import type { ByteStore, ChangelogEntry, InputRecord, KeyValueEntry, StoreKey, V
 import type { Codec, Formats } from "../serdes/codec";
 import type { VersionedStore } from "./api";
 import { NO_HEADERS, type OpenStore, type StoreContext } from "./definition";
+import { AHEAD, wasAhead } from "./layout";
 import type { Update } from "./record-store";
 
 const META = "\0";
@@ -32,6 +33,8 @@ function versionOf(location: StoreKey, stored: Uint8Array): Version {
 
 export class VersionedLayout {
   private observedMs: number;
+  /** After `observedMs` if a version was ahead of time. */
+  private latestMs: number;
   private writes = 0;
 
   constructor(
@@ -40,20 +43,22 @@ export class VersionedLayout {
   ) {
     const meta = bytes.get(META);
     this.observedMs = meta ? readInt64(meta, 0) : -1;
+    this.latestMs = meta ? readInt64(meta, meta.length - 8) : -1;
   }
 
   private get historyStartMs(): number {
     return this.observedMs - this.historyRetentionMs;
   }
 
-  put(key: StoreKey, data: Uint8Array | null, timestampMs: number): PutResult {
+  put(key: StoreKey, data: Uint8Array | null, timestampMs: number, isAhead = false): PutResult {
     if (timestampMs < this.historyStartMs) return "expired";
-    return this.write(key, data, timestampMs);
+    return this.write(key, data, timestampMs, isAhead);
   }
 
-  private write(key: StoreKey, data: Uint8Array | null, timestampMs: number): PutResult {
-    const isLatest = timestampMs >= this.observedMs || this.nextTime(key, timestampMs) === undefined;
-    this.observedMs = Math.max(this.observedMs, timestampMs);
+  private write(key: StoreKey, data: Uint8Array | null, timestampMs: number, isAhead: boolean): PutResult {
+    const isLatest = timestampMs >= this.latestMs || this.nextTime(key, timestampMs) === undefined;
+    this.latestMs = Math.max(this.latestMs, timestampMs);
+    if (!isAhead) this.observedMs = Math.max(this.observedMs, timestampMs);
     this.writes++;
     const stored = new ByteWriter().int8(data ? 1 : 0).raw(data);
     this.bytes.put(DATA + delimited(key) + int64Key(timestampMs), stored.finish());
@@ -65,7 +70,7 @@ export class VersionedLayout {
   get(key: StoreKey, asOfMs: number): Version | undefined {
     if (asOfMs < 0) return undefined;
     const prefix = DATA + delimited(key);
-    const lastMs = asOfMs < this.historyStartMs ? this.observedMs : Math.min(asOfMs, this.observedMs);
+    const lastMs = asOfMs < this.historyStartMs ? this.observedMs : Math.min(asOfMs, this.latestMs);
     for (const [location, stored] of this.bytes.range({
       from: prefix,
       to: prefix + int64Key(lastMs + 1),
@@ -99,22 +104,25 @@ export class VersionedLayout {
   *dump(): Iterable<ChangelogEntry> {
     for (const [location, stored] of this.bytes.range({ from: DATA, to: EXPIRY })) {
       const { data, timestampMs } = versionOf(location, stored);
-      yield { key: recordKeyOf(undelimited(location.slice(1, -8))), value: data, timestampMs, headers: ACCEPTED };
+      const headers = timestampMs > this.observedMs ? [...ACCEPTED, AHEAD] : ACCEPTED;
+      yield { key: recordKeyOf(undelimited(location.slice(1, -8))), value: data, timestampMs, headers };
     }
   }
 
   restore(records: readonly InputRecord[]): void {
     for (const { key, value, timestampMs, headers } of records) {
       if (key === null) continue;
-      if (headers.some(({ name }) => name === ACCEPTED[0]!.name)) this.write(toStoreKey(key), value, timestampMs);
-      else this.put(toStoreKey(key), value, timestampMs);
+      const isAhead = wasAhead(headers);
+      if (headers.some(({ name }) => name === ACCEPTED[0]!.name))
+        this.write(toStoreKey(key), value, timestampMs, isAhead);
+      else this.put(toStoreKey(key), value, timestampMs, isAhead);
     }
     this.checkpoint();
   }
 
   checkpoint(): void {
     if (this.writes === 0) return;
-    this.bytes.put(META, new ByteWriter().int64(this.observedMs).finish());
+    this.bytes.put(META, new ByteWriter().int64(this.observedMs).int64(this.latestMs).finish());
     const count = EXPIRIES_MIN + 2 * this.writes;
     this.writes = 0;
     if (this.historyStartMs <= 0) return;
@@ -142,6 +150,8 @@ export class VersionedRecords implements OpenStore {
     put: (key, value, timestampMs) => {
       if (!Number.isSafeInteger(timestampMs) || timestampMs < 0)
         throw new RangeError(`${timestampMs} is not a timestamp`);
+      const { scope } = this.context;
+      if (timestampMs !== scope.timestampMs) scope.acceptTime(timestampMs);
       const update = { id: this.idOf(key), value, timestampMs, recordMs: timestampMs, headers: NO_HEADERS };
       return this.put(update) !== "expired";
     },
@@ -175,14 +185,15 @@ export class VersionedRecords implements OpenStore {
 
   put({ id, value, timestampMs }: Update): PutResult {
     const data = this.values.bytes(value);
-    const { admit, log } = this.context;
+    const { admit, log, scope } = this.context;
+    const headersAt = (timeMs: number) => (timeMs > scope.horizonMs ? [AHEAD] : NO_HEADERS);
     admit?.(id, data, timestampMs, NO_HEADERS);
-    const result = this.layout.put(id, data, timestampMs);
+    const result = this.layout.put(id, data, timestampMs, timestampMs > scope.horizonMs);
     // Compaction keeps the last record of a key, so unlike in Java that record is always the latest version.
-    if (result !== "expired") log(id, data, timestampMs, NO_HEADERS);
+    if (result !== "expired") log(id, data, timestampMs, headersAt(timestampMs));
     if (result === "superseded") {
       const latest = this.layout.get(id, Infinity)!;
-      log(id, latest.data, latest.timestampMs, NO_HEADERS);
+      log(id, latest.data, latest.timestampMs, headersAt(latest.timestampMs));
     }
     return result;
   }

@@ -86,6 +86,7 @@ export class WindowRecords extends SegmentedRecords {
     all: () => this.api.fetchAll(),
     put: (key, value, startMs) => {
       const storeKey = this.keys.storeKey(key);
+      if (startMs > this.scope.timestampMs) this.scope.acceptTime(startMs);
       if (this.sequence) this.append(storeKey, value, checkedTime(startMs), this.scope.timestampMs, NO_HEADERS);
       else this.putByProcessor(this.startId(storeKey, checkedTime(startMs)), value);
     },
@@ -119,7 +120,7 @@ export class WindowRecords extends SegmentedRecords {
     sequence.value = (sequence.value + 1) & 0x7fff_ffff;
     const id = key + int64Key(startMs) + int32Key(sequence.value);
     if (data !== null) this.putBytes(id, data, timestampMs, headers);
-    else this.log(id, null, timestampMs, headers);
+    else if (startMs <= this.scope.horizonMs) this.log(id, null, timestampMs, headers);
   }
 }
 
@@ -144,6 +145,7 @@ export class SessionRecords extends SegmentedRecords {
     put: (key, value, window) => {
       if (checkedTime(window.startMs) > checkedTime(window.endMs))
         throw new RangeError("the session ends before it starts");
+      if (window.endMs > this.scope.timestampMs) this.scope.acceptTime(window.endMs);
       this.putByProcessor(this.idOf({ key, window }), value);
     },
     remove: (key, window) => this.api.put(key, null, window),
@@ -171,7 +173,7 @@ export class SessionRecords extends SegmentedRecords {
     timestampMs: number,
     headers: readonly Header[],
   ): void {
-    if (this.deferred && this.scope.cache.bytesMax > 0) {
+    if (this.deferred && this.scope.cache.bytesMax > 0 && this.layout.timeOf(id) <= this.scope.horizonMs) {
       this.admit?.(id, data, timestampMs, headers);
       return this.deferred.put(id, data, timestampMs);
     }

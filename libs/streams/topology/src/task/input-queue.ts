@@ -1,14 +1,17 @@
 import { abandon, isPromise, synchronous } from "../errors";
 import type { Node } from "../graph/graph";
 import type { Receiver, TaskContext } from "../graph/step";
-import type { InputRecord } from "../ports";
-import type { Codec, Formats } from "../serdes/codec";
+import type { InputRecord, WriterProgress } from "../ports";
+import type { Codec } from "../serdes/codec";
+import { takeWriterHeader } from "../time/writer-header";
 import { Fifo } from "./collections";
 
 /** An estimate of a record's objects. */
 const RECORD_BYTES = 128;
 /** How many records an asynchronous deserializer decodes at the same time. */
 const DECODED_AHEAD = 256;
+/** Fewer records after a jump in time could as well be late ones. */
+const SUCCESSORS_COMPARED = 5;
 
 export function bytesOfRecord({ key, value, headers }: InputRecord): number {
   let bytes = RECORD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
@@ -20,81 +23,169 @@ function deserialize({ serde, context }: Codec, bytes: Uint8Array | null, { head
   return bytes === null ? null : serde.deserialize(bytes, { topic: context.topic, isKey: context.isKey, headers });
 }
 
-/** The records of one input partition. The first one is decoded, because its timestamp may be part of its value. */
+/** What the queues of one topic share. */
+export interface QueueSource {
+  readonly node: Node;
+  readonly isInternal: boolean;
+  readonly keys: Codec;
+  readonly values: Codec;
+  /** Among equal timestamps, the lower rank goes first. */
+  readonly rank: number;
+  /** A timestamp that is this far ahead of the records before and after it does not advance stream time. */
+  readonly jumpMsMax: number;
+}
+
+/** The input partition to which a queue belongs. */
+interface QueueOwner {
+  readonly topic: string;
+  readonly queues: readonly InputQueue[];
+  readonly merging: { readonly writers: number } | undefined;
+  readonly isAtEnd: boolean;
+  timeMs: number;
+  request(queue: InputQueue): boolean;
+}
+
+/** The records of one writer in an input partition. The first one is decoded, because its timestamp may be part of its value. */
 export class InputQueue {
   bytes = 0;
-  partitionTimeMs = -1;
-  /** The number of records that remain to be fetched; undefined until the consumer has reported it. */
-  lag: number | undefined;
-  /** When the task stops waiting for this queue while it is empty. */
-  idleDeadlineMs: number | undefined;
-  /** Where the source's records go; set when the task starts. */
-  receiver!: Receiver;
+  /** The queue has received all of its records before this offset. */
+  nextOffset = 0;
+  /** Where the source's records go; set with the first record. */
+  receiver: Receiver | undefined;
   /** The first record's decoded parts, which are valid if `hasHead` is set. */
-  hasHead = false;
   key: unknown;
   value: unknown;
   timestampMs = -1;
+  /** The head's place among the queues: its timestamp, or -1 if it is ahead of time and must not delay the records after it. */
+  orderMs = -1;
+  /** Whether the task waits for the upstream task that writes this queue. */
+  readonly hasKnownWriter: boolean;
+  /** none → (decoding → none) → decoded → ready → none. The head stays "decoded" while it must be compared with unread records. */
+  private head: "none" | "decoding" | "decoded" | "ready" = "none";
   private readonly records = new Fifo<InputRecord>();
-  private readonly keys: Codec;
-  private readonly values: Codec;
-  private nextOffset: number | undefined;
-  private isDecoding = false;
   private hasSharedRecords = false;
   private readonly decoded = new Fifo<PromiseSettledResult<[unknown, unknown]>>();
+  private progress: WriterProgress | undefined;
+  /** Takes effect when the queue has reached its offset. */
+  private reported: WriterProgress | undefined;
 
+  /** `writer` is the partition of the upstream task, or -1. */
   constructor(
     private readonly task: TaskContext,
-    readonly node: Node,
-    formats: Formats,
+    readonly source: QueueSource,
+    readonly partition: QueueOwner,
+    readonly writer: number,
   ) {
-    this.keys = task.codec(formats.key);
-    this.values = task.codec(formats.value);
+    this.hasKnownWriter = writer >= 0 && writer < partition.merging!.writers;
   }
 
   get isEmpty(): boolean {
     return this.records.length === 0;
   }
 
-  /** The offset of the next record to process, if it is known. */
-  get position(): number | undefined {
+  get hasHead(): boolean {
+    return this.head === "ready";
+  }
+
+  get needsRecords(): boolean {
+    return this.isEmpty || (this.head === "decoded" && this.records.length <= SUCCESSORS_COMPARED);
+  }
+
+  /** The offset of the next record to process. */
+  get position(): number {
     return this.records.at(0)?.offset ?? this.nextOffset;
   }
 
-  add(records: readonly InputRecord[], isShared: boolean): void {
+  /** The time up to which the writer of this empty queue holds nothing back. */
+  get writerTimeMs(): number {
+    return Math.max(this.progress?.timeMs ?? -1, this.progress?.idle?.timeMs ?? -1);
+  }
+
+  add(record: InputRecord, isShared: boolean): void {
     this.hasSharedRecords ||= isShared;
-    for (const record of records) {
-      this.records.push(record);
-      this.bytes += bytesOfRecord(record);
-    }
-    this.advanceTo(records.at(-1)!.offset + 1);
-    this.idleDeadlineMs = undefined;
+    this.records.push(record);
+    this.bytes += bytesOfRecord(record);
   }
 
   advanceTo(offset: number): void {
-    this.nextOffset = Math.max(this.nextOffset ?? 0, offset);
+    this.nextOffset = Math.max(this.nextOffset, offset);
+    if (this.reported === undefined || this.reported.fromOffset > this.nextOffset) return;
+    this.progress = this.reported;
+    this.reported = undefined;
+  }
+
+  /** An earlier report is kept until it is reached, because a reader that lags would never reach the latest. */
+  report(progress: WriterProgress): void {
+    this.reported ??= progress;
+    this.advanceTo(this.nextOffset);
+  }
+
+  /** Whether the head of another queue may go first while this one is empty. */
+  yieldsTo({ orderMs, position, partition }: InputQueue): boolean {
+    const { progress } = this;
+    if (progress === undefined) return false;
+    return progress.timeMs > orderMs || position < (progress.idle?.offsets.get(partition.topic) ?? 0);
   }
 
   /** Decodes the first record, and skips those that the application chooses to skip. Stops at a deserializer's promise. */
   decodeHead(): void {
-    while (!this.hasHead && !this.isDecoding && !this.isEmpty) {
+    while (this.head === "none" && !this.isEmpty) {
       const record = this.decoded.length > 0 ? this.records.at(0)! : this.own(0);
       try {
         if (!this.decode(record)) return;
-        this.timestampMs = this.timestampOf(record);
-        this.hasHead = true;
+        this.timestampMs = this.timestampOf(record, this.key, this.value);
+        this.head = "decoded";
       } catch (error) {
         this.task.record = record;
-        this.task.fail("deserialization", this.node.label, error);
+        this.task.fail("deserialization", this.source.node.label, error);
         this.remove();
       }
     }
+    if (this.head !== "decoded") return;
+    const isAhead = this.isHeadAhead();
+    if (isAhead === undefined) return;
+    this.orderMs = isAhead ? -1 : this.timestampMs;
+    this.head = "ready";
   }
 
   take(): InputRecord {
-    this.hasHead = false;
-    if (this.timestampMs > this.partitionTimeMs) this.partitionTimeMs = this.timestampMs;
+    this.head = "none";
+    if (this.orderMs > this.partition.timeMs) this.partition.timeMs = this.orderMs;
     return this.remove();
+  }
+
+  /** Undefined if that depends on records that have not been read yet. */
+  private isHeadAhead(): boolean | undefined {
+    const { source, timestampMs, partition, records } = this;
+    const wasAhead = source.isInternal ? takeWriterHeader(records.at(0)!.headers) : undefined;
+    if (wasAhead !== undefined) return wasAhead;
+    if (this.task.isFuture(timestampMs)) return true;
+    // In a backlog, the clock no longer shows that a timestamp was in the future. The records after it do, if they continue the old time.
+    const limitMs = timestampMs - source.jumpMsMax;
+    if (limitMs <= partition.timeMs) return false;
+    let highestMs = -1;
+    for (let index = 1; index <= SUCCESSORS_COMPARED; index++) {
+      if (index === records.length) return partition.isAtEnd ? false : undefined;
+      highestMs = Math.max(highestMs, this.peekTimestamp(index));
+      if (highestMs >= limitMs) return false;
+    }
+    return highestMs > partition.timeMs;
+  }
+
+  /** Infinity for a record that cannot be decoded now. Its failure is reported when it is the head. */
+  private peekTimestamp(index: number): number {
+    const { node, keys, values } = this.source;
+    const queued = this.records.at(index)!;
+    if (!node.source!.timestamp) return queued.timestampMs;
+    const record = { ...queued, headers: queued.headers.slice() };
+    const result = this.decoded.at(index - 1);
+    const now = (codec: Codec, bytes: Uint8Array | null) => synchronous(deserialize(codec, bytes, record));
+    try {
+      if (result?.status === "fulfilled") return this.timestampOf(record, ...result.value);
+      return this.timestampOf(record, now(keys, record.key), now(values, record.value));
+    } catch {
+      return Infinity;
+    }
   }
 
   /**
@@ -129,10 +220,10 @@ export class InputQueue {
       const next = this.own(i);
       results.push(new Promise((resolve) => resolve(this.deserializeInto(next) ?? [this.key, this.value])));
     }
-    this.isDecoding = true;
+    this.head = "decoding";
     void Promise.allSettled(results).then((settled) => {
       for (const each of settled) this.decoded.push(each);
-      this.isDecoding = false;
+      this.head = "none";
       this.task.wake();
     });
     return false;
@@ -140,20 +231,20 @@ export class InputQueue {
 
   /** Sets `key` and `value`, or returns a promise of them. */
   private deserializeInto(record: InputRecord): Promise<[unknown, unknown]> | undefined {
-    const key = (this.key = deserialize(this.keys, record.key, record));
+    const key = (this.key = deserialize(this.source.keys, record.key, record));
     const isKeyPending = isPromise(key);
     if (isKeyPending) abandon(key);
-    const value = (this.value = deserialize(this.values, record.value, record));
+    const value = (this.value = deserialize(this.source.values, record.value, record));
     return isKeyPending || isPromise(value) ? Promise.all([key, value]) : undefined;
   }
 
-  private timestampOf(record: InputRecord): number {
-    const extract = this.node.source!.timestamp;
+  private timestampOf(record: InputRecord, key: unknown, value: unknown): number {
+    const extract = this.source.node.source!.timestamp;
     let { timestampMs } = record;
     if (extract) {
       const { topic, partition, offset, headers } = record;
-      const decoded = { topic, partition, offset, timestampMs, headers, key: this.key, value: this.value };
-      timestampMs = synchronous(extract(decoded, this.partitionTimeMs));
+      const decoded = { topic, partition, offset, timestampMs, headers, key, value };
+      timestampMs = synchronous(extract(decoded, this.partition.timeMs));
     }
     if (Number.isSafeInteger(timestampMs) && timestampMs >= 0) return timestampMs;
     throw new RangeError(`its timestamp is ${timestampMs}; the timestamp option of the source must return a valid one`);

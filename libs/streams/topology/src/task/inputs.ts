@@ -1,47 +1,72 @@
 import type { InputRecord } from "../ports";
 import { Fifo, Heap } from "./collections";
+import type { InputPartition } from "./input-partition";
 import type { InputQueue } from "./input-queue";
 
-/** Chooses among the input partitions of a task: the record with the lowest timestamp is next (KIP-353, KIP-695). */
+const byTime = (a: InputQueue, b: InputQueue): boolean => a.orderMs < b.orderMs;
+
+/** The order of equal timestamps must not depend on which upstream task was faster. */
+const byTimeAndRank = (a: InputQueue, b: InputQueue): boolean =>
+  (a.orderMs - b.orderMs || a.source.rank - b.source.rank || a.writer - b.writer) < 0;
+
+/**
+ * Chooses among the queues of a task: the record with the lowest timestamp is next (KIP-353). An empty queue makes the task wait while
+ * its partition has unread records (KIP-695), or while its upstream task may still write an earlier record.
+ */
 export class Inputs {
-  /** When the task stops waiting for an empty queue. */
+  /** When the task stops waiting for an empty partition. */
   deadlineMs = Infinity;
-  private readonly ready = new Heap<InputQueue>((a, b) => a.timestampMs < b.timestampMs);
+  /** The queue of the upstream task for which a record waits. */
+  awaitedWriter: InputQueue | undefined;
+  private readonly ready: Heap<InputQueue>;
   /** Queues that have records, but no decoded head. */
   private readonly undecoded = new Fifo<InputQueue>();
-  private readonly all: readonly InputQueue[];
+  private readonly byTopic: ReadonlyMap<string, InputPartition>;
+  private readonly isMerging: boolean;
 
   constructor(
-    readonly queues: ReadonlyMap<string, InputQueue>,
+    readonly partitions: readonly InputPartition[],
     private readonly idleMsMax: number,
+    private readonly wake: () => void,
   ) {
-    this.all = [...queues.values()];
+    this.byTopic = new Map(partitions.map((partition) => [partition.topic, partition]));
+    this.isMerging = partitions.some(({ merging }) => merging !== undefined);
+    this.ready = new Heap(this.isMerging ? byTimeAndRank : byTime);
   }
 
-  queue(topic: string): InputQueue {
-    const queue = this.queues.get(topic);
-    if (!queue) throw new Error(`The task does not read topic ${topic}.`);
-    return queue;
+  get mayStopWaiting(): boolean {
+    return this.awaitedWriter?.yieldsTo(this.ready.peek()!) === true;
+  }
+
+  partition(topic: string): InputPartition {
+    const partition = this.byTopic.get(topic);
+    if (!partition) throw new Error(`The task does not read topic ${topic}.`);
+    return partition;
   }
 
   add(topic: string, records: readonly InputRecord[], isShared: boolean): void {
     if (records.length === 0) return;
-    const queue = this.queue(topic);
-    if (queue.isEmpty) this.undecoded.push(queue);
-    queue.add(records, isShared);
+    const partition = this.partition(topic);
+    const hadRecords = partition.queues.map(({ isEmpty }) => !isEmpty);
+    partition.add(records, isShared);
+    partition.queues.forEach((queue, index) => {
+      if (!queue.isEmpty && !hadRecords[index]) this.undecoded.push(queue);
+    });
   }
 
   /** The queue whose head is next, if the task need not wait. The caller passes it to `take`. */
   next(nowMs: number): InputQueue | undefined {
     this.deadlineMs = Infinity;
+    this.awaitedWriter = undefined;
     for (let queue = this.undecoded.at(0); queue; queue = this.undecoded.at(0)) {
       queue.decodeHead();
       if (queue.hasHead) this.ready.push(queue);
-      else if (!queue.isEmpty) return undefined;
+      else if (!queue.isEmpty) return queue.needsRecords ? this.request(queue) : undefined;
       this.undecoded.shift();
     }
+    if (this.isMerging) return this.nextMerged(nowMs);
     const { size } = this.ready;
-    return size === this.all.length || (size > 0 && !this.mustWait(nowMs)) ? this.ready.pop() : undefined;
+    return size === this.partitions.length || (size > 0 && !this.mustWait(nowMs)) ? this.ready.pop() : undefined;
   }
 
   take(queue: InputQueue): InputRecord {
@@ -50,16 +75,58 @@ export class Inputs {
     return record;
   }
 
+  /** The time that all inputs have reached, apart from idle ones; -1 if it is unknown. */
+  watermarkMs(): number {
+    let timeMs = Infinity;
+    for (const partition of this.partitions) {
+      if (!partition.merging?.writers && partition.bytes === 0 && !partition.isAtEnd) return -1;
+      for (const queue of partition.queues) {
+        if (queue.hasHead) timeMs = Math.min(timeMs, queue.orderMs);
+        else if (!queue.isEmpty || partition.hasSkipped(queue)) return -1;
+        else if (queue.hasKnownWriter) timeMs = Math.min(timeMs, queue.writerTimeMs);
+      }
+    }
+    return timeMs;
+  }
+
+  private nextMerged(nowMs: number): InputQueue | undefined {
+    const first = this.ready.peek();
+    let missing: InputQueue | undefined;
+    for (const partition of this.partitions) {
+      for (const queue of partition.queues) {
+        if (queue.hasHead) continue;
+        if (partition.hasSkipped(queue)) return this.request(queue);
+        if (first && queue.hasKnownWriter && !queue.yieldsTo(first)) missing ??= queue;
+      }
+    }
+    if (missing) return this.request((this.awaitedWriter = missing));
+    if (first === undefined || this.mustWait(nowMs)) return undefined;
+    return first.partition.queues[0]!.hasHead ? this.popOldest(first.partition.queues) : this.ready.pop();
+  }
+
+  /** A record without a known writer may belong to any of them, so it neither overtakes nor is overtaken. */
+  private popOldest(queues: readonly InputQueue[]): InputQueue {
+    const oldest = queues.reduce((a, b) => (b.hasHead && b.position < a.position ? b : a));
+    const others: InputQueue[] = [];
+    for (let queue = this.ready.pop()!; queue !== oldest; queue = this.ready.pop()!) others.push(queue);
+    for (const queue of others) this.ready.push(queue);
+    return oldest;
+  }
+
+  private request(queue: InputQueue): undefined {
+    if (queue.partition.request(queue)) this.wake();
+  }
+
   private mustWait(nowMs: number): boolean {
     if (this.idleMsMax < 0) return false;
     let untilMs = nowMs;
-    for (const queue of this.all) {
-      if (queue.hasHead) continue;
-      if (queue.lag !== 0) {
-        queue.idleDeadlineMs = undefined;
+    for (const partition of this.partitions) {
+      if (partition.merging?.writers || partition.bytes > 0) continue;
+      if (!partition.isAtEnd) {
+        partition.idleDeadlineMs = undefined;
         return true;
       }
-      untilMs = Math.max(untilMs, (queue.idleDeadlineMs ??= nowMs + this.idleMsMax));
+      untilMs = Math.max(untilMs, (partition.idleDeadlineMs ??= nowMs + this.idleMsMax));
     }
     if (untilMs > nowMs) this.deadlineMs = untilMs;
     return untilMs > nowMs;

@@ -15,7 +15,7 @@ const VERSION = 2;
 /** In base64, this fits Kafka's default `offset.metadata.max.bytes`. */
 const BYTES_MAX = 3072;
 
-/** Marks that Java does not have contain a `#`. They only refine the behavior after a restart, and are left out if space is short. */
+/** Marks that contain a `#` only refine the behavior after a restart, and are left out if space is short. */
 export function encodePositionMetadata({ partitionTimeMs, marks }: PositionMetadata): string {
   const encode = (entries: (readonly [string, number])[]) => {
     const writer = new ByteWriter().int8(VERSION).int64(partitionTimeMs);
@@ -42,4 +42,26 @@ export function decodePositionMetadata(metadata: string): PositionMetadata {
   } catch {
     return { partitionTimeMs: -1, marks: new Map() };
   }
+}
+
+const QUEUE_OFFSETS = "moldau.read ";
+
+/**
+ * The mark for a partition whose queues are at different offsets. Its value is the committed offset, which is the lowest, and its name
+ * lists their distances from it. The mark is therefore ignored once another program has moved the offset.
+ */
+export function queueOffsetsMark(offsets: readonly number[]): [name: string, value: number] | undefined {
+  const lowest = Math.min(...offsets);
+  if (offsets.every((offset) => offset === lowest)) return undefined;
+  return [QUEUE_OFFSETS + offsets.map((offset) => (offset - lowest).toString(36)).join(), lowest];
+}
+
+export function isQueueOffsetsMark(name: string): boolean {
+  return name.startsWith(QUEUE_OFFSETS);
+}
+
+export function queueOffsetsOf({ marks }: PositionMetadata, committedOffset: number): number[] {
+  const [name] = [...marks].find(([each, value]) => isQueueOffsetsMark(each) && value === committedOffset) ?? [];
+  const distances = name?.slice(QUEUE_OFFSETS.length).split(",") ?? ["0"];
+  return distances.map((distance) => committedOffset + parseInt(distance, 36));
 }

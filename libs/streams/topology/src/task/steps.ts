@@ -19,6 +19,7 @@ export class Steps {
   readonly wallClock = new Punctuators();
   readonly pending: Pending[] = [];
   private readonly receivers = new Map<Node, Receiver>();
+  private readonly timeListeners = new Map<Node, (timeMs: number) => void>();
   private readonly queues: StageQueue[] = [];
   private readonly starts: (() => void)[] = [];
   private readonly closes: (() => void)[] = [];
@@ -36,6 +37,16 @@ export class Steps {
   /** Where the records of a source go. */
   receiverOf(source: Node): Receiver {
     return this.receivers.get(source)!;
+  }
+
+  advanceTime(nodes: readonly Node[], timeMs: number): void {
+    for (const node of nodes) {
+      try {
+        this.timeListeners.get(node)?.(timeMs);
+      } catch (error) {
+        this.task.fail("processing", node.label, error);
+      }
+    }
   }
 
   /** Closes every step, and then throws the first error. */
@@ -71,6 +82,7 @@ export class Steps {
       queue: () => (node.isAsync ? this.queueAfter(stage) : this.newQueue()),
       schedule: (intervalMs, type, punctuate) => this.schedule(node, intervalMs, type, punctuate),
       onStart: (start) => this.starts.unshift(() => this.runStart(label, start)),
+      onWatermark: (listener) => this.timeListeners.set(node, listener),
       onClose: (close) => this.closes.push(close),
       track: (pending) => this.pending.push(pending),
     };

@@ -1,10 +1,27 @@
 import { messageOf, StreamsError } from "../errors";
 import type { Node } from "../graph/graph";
-import type { InputRecord, StoreView, Task, TaskCounters, TaskHost, TaskOptions, TaskPosition } from "../ports";
+import type {
+  InputRecord,
+  InputState,
+  StoreView,
+  Task,
+  TaskCounters,
+  TaskHost,
+  TaskOptions,
+  TaskPosition,
+  WriterProgress,
+} from "../ports";
 import type { OpenStore, StoreDefinition } from "../stores/definition";
-import { InputQueue } from "./input-queue";
-import { Inputs } from "./inputs";
-import { decodePositionMetadata, encodePositionMetadata } from "./position-metadata";
+import type { InputPartition } from "./input-partition";
+import type { InputQueue } from "./input-queue";
+import type { Inputs } from "./inputs";
+import { openInputs } from "./open-inputs";
+import {
+  decodePositionMetadata,
+  encodePositionMetadata,
+  isQueueOffsetsMark,
+  queueOffsetsMark,
+} from "./position-metadata";
 import { Steps } from "./steps";
 import { type Application, TaskScope } from "./task-scope";
 
@@ -16,6 +33,10 @@ export interface TaskTemplate {
   readonly stages: ReadonlyMap<Node, number>;
   /** In the order of their first steps, so that one pass over the caches reaches the sinks. */
   readonly stores: readonly StoreDefinition[];
+  /** The longest grace period of the topology; undefined if no window depends on these tasks. */
+  readonly graceMsMax: number | undefined;
+  /** By topic, the steps whose time advances with the watermark. */
+  readonly followers: ReadonlyMap<string, readonly Node[]>;
 }
 
 /** A full cache is shrunk to this fraction of its limit, so that flushes are not too frequent. */
@@ -37,23 +58,17 @@ export class StreamTask implements Task {
     options: TaskOptions,
   ) {
     const scope = new TaskScope(template.application, `${template.id}_${partition}`, partition, host, options);
-    const queues = new Map<string, InputQueue>();
-    for (const node of template.nodes) {
-      node.source?.topics.forEach((topic, i) => {
-        queues.set(scope.topicName(topic), new InputQueue(scope, node, node.source!.formats[i]!));
-      });
-    }
-    for (const { topic, metadata } of options.committed ?? []) {
+    for (const { metadata } of options.committed ?? []) {
       const { partitionTimeMs, marks } = decodePositionMetadata(metadata);
-      const queue = queues.get(topic);
-      if (queue) queue.partitionTimeMs = partitionTimeMs;
       scope.streamTimeMs = Math.max(scope.streamTimeMs, partitionTimeMs);
       for (const [name, value] of marks) {
+        if (isQueueOffsetsMark(name)) continue;
         scope.committedMarks.set(name, Math.max(value, scope.committedMarks.get(name) ?? value));
       }
     }
+    scope.advanceTo(scope.streamTimeMs);
     this.scope = scope;
-    this.inputs = new Inputs(queues, options.idleMsMax);
+    this.inputs = openInputs(scope, template, options);
     this.steps = new Steps(scope, template.stages);
     this.stores = template.stores.map((store) => scope.store(store));
   }
@@ -67,13 +82,25 @@ export class StreamTask implements Task {
   }
 
   advance(topic: string, fetched: { readonly position: number; readonly lag: number }): void {
-    const queue = this.inputs.queue(topic);
-    queue.advanceTo(fetched.position);
-    queue.lag = Math.max(fetched.lag, 0);
+    this.inputs.partition(topic).advance(fetched.position, fetched.lag);
+  }
+
+  input(topic: string): InputState {
+    return this.inputs.partition(topic);
+  }
+
+  get awaitedWriter(): Task["awaitedWriter"] {
+    const queue = this.inputs.awaitedWriter;
+    return queue && { topic: queue.partition.topic, writer: queue.writer };
+  }
+
+  reportWriters(topic: string, writers: readonly WriterProgress[]): boolean {
+    this.inputs.partition(topic).report(writers);
+    return this.inputs.mayStopWaiting || this.inputs.partitions.some((each) => this.watermarkOf(each) > each.timeMs);
   }
 
   queuedBytes(topic: string): number {
-    return this.inputs.queue(topic).bytes;
+    return this.inputs.partition(topic).bytes;
   }
 
   process(recordsMax: number, nowMs: number, isOverdue?: () => boolean): number {
@@ -86,7 +113,11 @@ export class StreamTask implements Task {
       const queue = inputs.next(nowMs);
       if (!queue) break;
       const record = (scope.record = inputs.take(queue));
-      if (queue.timestampMs > scope.streamTimeMs) scope.streamTimeMs = queue.timestampMs;
+      if (queue.orderMs > scope.streamTimeMs) scope.advanceTo(queue.orderMs);
+      else if (queue.orderMs < 0 && !queue.source.isInternal && this.template.graceMsMax !== undefined) {
+        scope.reportAhead(queue.source.node.label, queue.timestampMs);
+      }
+      queue.receiver ??= steps.receiverOf(queue.source.node);
       if (this.host.trace) this.trace(queue, record);
       else queue.receiver(queue.key, queue.value, queue.timestampMs, record.headers);
       scope.counters.processed++;
@@ -96,6 +127,7 @@ export class StreamTask implements Task {
       if (isOverdue?.()) break;
     }
     scope.record = undefined;
+    this.followWatermark();
     return count;
   }
 
@@ -123,11 +155,12 @@ export class StreamTask implements Task {
     const { scope } = this;
     const marks = new Map(this.isStarted ? [] : scope.committedMarks);
     for (const [name, { value }] of scope.marks) if (value >= 0) marks.set(name, value);
-    return [...this.inputs.queues].flatMap(([topic, { position, partitionTimeMs }]) =>
-      position === undefined
-        ? []
-        : { topic, offset: position, metadata: encodePositionMetadata({ partitionTimeMs, marks }) },
-    );
+    return this.inputs.partitions.flatMap(({ topic, offsets, timeMs: partitionTimeMs }) => {
+      if (offsets.length === 0) return [];
+      const own = queueOffsetsMark(offsets);
+      const metadata = encodePositionMetadata({ partitionTimeMs, marks: own ? new Map([...marks, own]) : marks });
+      return { topic, offset: Math.min(...offsets), metadata };
+    });
   }
 
   resizeCache(bytesMax: number): void {
@@ -143,7 +176,26 @@ export class StreamTask implements Task {
   }
 
   private trace({ receiver, key, value, timestampMs }: InputQueue, record: InputRecord): void {
-    this.host.trace!(record, () => receiver(key, value, timestampMs, record.headers));
+    this.host.trace!(record, () => receiver!(key, value, timestampMs, record.headers));
+  }
+
+  /** The time that the steps after an input would have if its topic had only one partition; -1 if they do not need it. */
+  private watermarkOf({ topic, highestSentMs }: InputPartition): number {
+    return this.template.followers.has(topic) ? Math.min(highestSentMs, this.inputs.watermarkMs()) : -1;
+  }
+
+  /** Closes windows although no later record has come to this partition. */
+  private followWatermark(): void {
+    for (const partition of this.inputs.partitions) {
+      const timeMs = this.watermarkOf(partition);
+      if (timeMs <= partition.timeMs || !this.isIdle()) continue;
+      // Updates that wait in a cache or for an asynchronous call would be late afterwards.
+      this.flushCaches();
+      if (!this.isIdle()) return;
+      partition.timeMs = timeMs;
+      this.scope.advanceTo(timeMs);
+      this.steps.advanceTime(this.template.followers.get(partition.topic)!, timeMs);
+    }
   }
 
   /** Starts the steps on the first call, and continues with finished asynchronous work. */
@@ -153,7 +205,6 @@ export class StreamTask implements Task {
     if (!this.isStarted) {
       this.isStarted = true;
       steps.start(this.template.nodes);
-      for (const queue of this.inputs.queues.values()) queue.receiver = steps.receiverOf(queue.node);
     }
     for (let i = 0; i < steps.pending.length; i++) steps.pending[i]!.poll();
   }

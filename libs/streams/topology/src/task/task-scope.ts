@@ -29,12 +29,15 @@ export class TaskScope implements TaskContext {
   headers = NO_HEADERS;
   nowMs = 0;
   streamTimeMs = -1;
+  horizonMs: number;
   readonly applicationId: string;
   readonly cache: CacheBudget;
   readonly counters = { processed: 0, droppedLate: 0, droppedInvalid: 0 };
   readonly marks = new Map<string, Mark>();
   /** The marks of the last commit. */
   readonly committedMarks = new Map<string, number>();
+  private readonly futureMsMax: number;
+  private lastLate: InputRecord | undefined;
   private readonly stores = new Map<StoreDefinition, OpenStore>();
   private readonly sharedState = new Map<unknown, unknown>();
 
@@ -47,6 +50,38 @@ export class TaskScope implements TaskContext {
   ) {
     this.applicationId = application.applicationId;
     this.cache = { bytes: 0, bytesMax: options.cacheBytesMax };
+    this.futureMsMax = options.futureMsMax ?? Infinity;
+    this.horizonMs = this.futureMsMax === Infinity ? Infinity : -1;
+  }
+
+  advanceTo(timeMs: number): void {
+    if (timeMs > this.streamTimeMs) this.streamTimeMs = timeMs;
+    if (timeMs > this.horizonMs) this.horizonMs = timeMs;
+  }
+
+  isFuture(timestampMs: number): boolean {
+    return timestampMs > Math.max(this.nowMs, this.horizonMs) + this.futureMsMax;
+  }
+
+  acceptTime(timestampMs: number): void {
+    if (timestampMs > this.horizonMs && !this.isFuture(timestampMs)) this.horizonMs = timestampMs;
+  }
+
+  isOrdered(topic: string): boolean {
+    return this.options.writers?.has(topic) === true;
+  }
+
+  /** A record is counted for each of its windows, as in Java, but reported once. */
+  dropLate(step: string, timestampMs: number): void {
+    const { record, streamTimeMs } = this;
+    this.counters.droppedLate++;
+    if (record !== undefined && record === this.lastLate) return;
+    this.lastLate = record;
+    this.options.onLate?.({ step, record, timestampMs, streamTimeMs });
+  }
+
+  reportAhead(step: string, timestampMs: number): void {
+    this.options.onAhead?.({ step, record: this.record, timestampMs, streamTimeMs: this.streamTimeMs });
   }
 
   codec(format: Format): Codec {

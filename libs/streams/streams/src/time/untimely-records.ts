@@ -1,0 +1,62 @@
+import { failureOfLate, type RecordFailure, type TaskOptions, type UntimelyRecord } from "@moldau/topology";
+import type { TopologyOptions } from "../api/options";
+import type { StreamsWarning } from "../api/status";
+
+const FUTURE_MS_MAX = 5 * 60_000;
+/** Each step causes at most one warning of a kind in this time. */
+const WARNING_MS = 60_000;
+
+function describe({ record, timestampMs, streamTimeMs }: UntimelyRecord): string {
+  const subject = record ? `the record at offset ${record.offset} of ${record.topic}-${record.partition}` : "a result";
+  return `${subject} has the timestamp ${timestampMs}, and stream time is ${streamTimeMs}`;
+}
+
+/** Reports the records of one topology that are late, or ahead of time. */
+export class UntimelyRecords {
+  private readonly warnings = new Map<string, { atMs: number; count: number }>();
+
+  constructor(
+    private readonly options: TopologyOptions,
+    private readonly warn: (code: StreamsWarning["code"], message: string) => void,
+  ) {}
+
+  /** `write` adds a dead letter to the task's transaction. */
+  taskOptions(
+    write: (topic: string, failure: RecordFailure) => void,
+  ): Pick<TaskOptions, "futureMsMax" | "onLate" | "onAhead"> {
+    const { streamTime, futureMsMax, lateRecordTopic, onLateRecord } = this.options;
+    const remedy =
+      lateRecordTopic === undefined
+        ? "Lengthen the grace period, or set lateRecordTopic to keep such records."
+        : `It is written to ${lateRecordTopic}.`;
+    return {
+      futureMsMax: futureMsMax ?? (streamTime === "java" ? Infinity : FUTURE_MS_MAX),
+      onLate: (late) => {
+        if (lateRecordTopic !== undefined) write(lateRecordTopic, failureOfLate(late));
+        this.report(
+          "LATE_RECORD",
+          late,
+          () => `A record is too late for step ${late.step}: ${describe(late)}. ${remedy}`,
+        );
+        try {
+          onLateRecord?.(late);
+        } catch (error) {
+          this.report("LISTENER", late, () => `onLateRecord threw ${String(error)}.`);
+        }
+      },
+      onAhead: (ahead) => {
+        const advice = "It is processed, but closes no window. Check the clock of its producer, or raise futureMsMax.";
+        this.report("FUTURE_TIMESTAMP", ahead, () => `A record is ahead of time: ${describe(ahead)}. ${advice}`);
+      },
+    };
+  }
+
+  private report(code: StreamsWarning["code"], { step }: UntimelyRecord, message: () => string): void {
+    const kind = `${code} ${step}`;
+    const last = this.warnings.get(kind);
+    const atMs = performance.now();
+    if (last !== undefined && atMs - last.atMs < WARNING_MS) return void last.count++;
+    this.warnings.set(kind, { atMs, count: 0 });
+    this.warn(code, last?.count ? `${message()} There were ${last.count} more since the last warning.` : message());
+  }
+}

@@ -1,0 +1,159 @@
+// One input partition of a task. An ordered repartition topic has a queue for each upstream task, so that the task can merge them by
+// timestamp as if it read their inputs itself. The first queue has the records without a known writer: in other topics, all records.
+//
+// The partition itself is the buffer for a writer that is far ahead. When that writer's queue is full, it stops following the reader and
+// keeps its own next offset. The reader returns there when the task needs the queue again, so memory is bounded and no writer is paused.
+import { assert } from "@moldau/base";
+import type { InputRecord, WriterProgress } from "../ports";
+import { writerOf } from "../time/writer-header";
+import type { InputQueue } from "./input-queue";
+
+/** Queues are short, because decoded records cost far more memory than fetched bytes. */
+const REFILL_BELOW_BYTES = 32 * 1024;
+const QUEUE_BYTES_MAX = 512 * 1024;
+/** Reading on over this many offsets costs less than a new fetch. */
+const SEEK_DISTANCE_MIN = 2000;
+
+export interface Merging {
+  /** The number of upstream tasks to wait for. */
+  readonly writers: number;
+  /** The next offset of each queue, as it was committed. The lowest is the committed offset. */
+  readonly offsets: readonly number[];
+  /** Above this, queues with more than their share stop following the reader. All queues together stay below twice as much. */
+  readonly bytesMax: number;
+}
+
+/** A record is a view of a whole fetch response, which a few scattered records must not keep in memory. */
+function copyRecord(record: InputRecord): InputRecord {
+  const copy = (bytes: Uint8Array | null) => bytes && Uint8Array.prototype.slice.call(bytes);
+  const headers = record.headers.map(({ name, value }) => ({ name, value: copy(value) }));
+  return { ...record, key: copy(record.key), value: copy(record.value), headers };
+}
+
+export class InputPartition {
+  readonly queues: InputQueue[] = [];
+  /** The offset from which the host must continue to read; undefined until it is known. */
+  readOffset: number | undefined;
+  /** The highest timestamp that an upstream task has committed to any partition of the topic. */
+  highestSentMs = -1;
+  /** When the task stops waiting for this partition while it is empty. */
+  idleDeadlineMs: number | undefined;
+  private endOffset = Infinity;
+  /** The highest offset that the reader has reached. */
+  private furthestOffset = 0;
+  /** The queue without which the task cannot continue. */
+  private awaited: InputQueue | undefined;
+  /** The queue for which the reader has moved. It stays until that queue is full, so that it does not move for each record. */
+  private filling: InputQueue | undefined;
+
+  constructor(
+    readonly topic: string,
+    private readonly createQueue: (partition: InputPartition, writer: number) => InputQueue,
+    /** The highest timestamp that has advanced stream time. */
+    public timeMs: number,
+    readonly merging: Merging | undefined,
+  ) {
+    if (merging === undefined) {
+      this.queues.push(createQueue(this, -1));
+      return;
+    }
+    this.readOffset = Math.min(...merging.offsets);
+    this.furthestOffset = Math.max(...merging.offsets);
+    this.queueOf(Math.max(merging.writers, merging.offsets.length - 1) - 1);
+  }
+
+  get bytes(): number {
+    let bytes = 0;
+    for (const queue of this.queues) bytes += queue.bytes;
+    return bytes;
+  }
+
+  /** Whether all records that the cluster is known to have were read. */
+  get isAtEnd(): boolean {
+    return this.furthestOffset >= this.endOffset;
+  }
+
+  /** The offset of the next record to process in each queue; empty if it is unknown. */
+  get offsets(): number[] {
+    return this.readOffset === undefined ? [] : this.queues.map(({ position }) => position);
+  }
+
+  get demand(): "more" | "enough" | "none" {
+    const { bytes } = this;
+    if (bytes < REFILL_BELOW_BYTES || this.filling !== undefined || this.awaited?.needsRecords) return "more";
+    return bytes < QUEUE_BYTES_MAX ? "enough" : "none";
+  }
+
+  /** Whether the reader has passed records that may belong to this queue. */
+  hasSkipped(queue: InputQueue): boolean {
+    return queue.nextOffset < this.furthestOffset;
+  }
+
+  add(records: readonly InputRecord[], isShared: boolean): void {
+    if (this.merging) this.distribute(records, isShared, this.merging.bytesMax);
+    else for (const record of records) this.queues[0]!.add(record, isShared);
+    this.advanceTo(records.at(-1)!.offset + 1);
+    this.idleDeadlineMs = undefined;
+  }
+
+  advance(position: number, lag: number): void {
+    this.advanceTo(position);
+    this.endOffset = position + Math.max(lag, 0);
+    const { filling, merging, queues } = this;
+    if (filling && (lag <= 0 || filling.bytes >= merging!.bytesMax / queues.length)) this.filling = undefined;
+  }
+
+  report(writers: readonly WriterProgress[]): void {
+    writers.forEach((progress, writer) => {
+      this.queues[writer + 1]!.report(progress);
+      this.highestSentMs = Math.max(this.highestSentMs, progress.timeMs);
+    });
+  }
+
+  /** Directs the reader to the next records of a queue. Returns whether the host must act. */
+  request(queue: InputQueue): boolean {
+    const wasReading = this.demand === "more";
+    this.awaited = queue;
+    const distance = queue.nextOffset - (this.readOffset ?? 0);
+    if (this.filling !== undefined || (distance >= 0 && distance < SEEK_DISTANCE_MIN)) return !wasReading;
+    assert(this.merging !== undefined, `the only queue of ${this.topic} has left its reader`);
+    this.readOffset = queue.nextOffset;
+    this.filling = queue.nextOffset < this.endOffset ? queue : undefined;
+    return true;
+  }
+
+  private distribute(records: readonly InputRecord[], isShared: boolean, bytesMax: number): void {
+    const { queues } = this;
+    const from = this.readOffset!;
+    assert(records[0]!.offset >= from, `${this.topic} was read before offset ${from}`);
+    const shareBytes = this.bytes < bytesMax ? Infinity : bytesMax / queues.length;
+    const isOpen = queues.map(({ nextOffset, bytes }) => nextOffset >= from && bytes < shareBytes);
+    const isSparse = from < this.furthestOffset || isOpen.includes(false);
+    for (const record of records) {
+      const writer = writerOf(record.headers);
+      const queue = this.queueOf(writer);
+      if (isOpen[writer + 1] === false || record.offset < queue.nextOffset) continue;
+      queue.add(isSparse ? copyRecord(record) : record, isShared);
+    }
+    this.readOffset = records.at(-1)!.offset + 1;
+    for (const queue of queues) if (isOpen[queue.writer + 1] !== false) queue.advanceTo(this.readOffset);
+  }
+
+  private advanceTo(offset: number): void {
+    const from = this.readOffset ?? 0;
+    for (const queue of this.queues) if (queue.nextOffset >= from) queue.advanceTo(offset);
+    this.readOffset = Math.max(from, offset);
+    this.furthestOffset = Math.max(this.furthestOffset, offset);
+  }
+
+  /** A writer that is new, because an input has more partitions, has no records before the furthest offset. */
+  private queueOf(writer: number): InputQueue {
+    const { queues } = this;
+    while (queues.length <= writer + 1) {
+      const queue = this.createQueue(this, queues.length - 1);
+      queue.advanceTo(this.merging!.offsets[queues.length] ?? this.furthestOffset);
+      queues.push(queue);
+    }
+    return queues[writer + 1]!;
+  }
+}

@@ -1,0 +1,61 @@
+// Finds the parts of a topology whose results depend on the order of time. The other parts never wait, and write no extra header.
+import type { Node } from "../graph/graph";
+import type { TopicRef } from "../serdes/codec";
+
+type Part = readonly Node[];
+
+export interface TimePlan {
+  /** The repartition topics whose readers merge the records of the upstream tasks by timestamp. */
+  readonly ordered: ReadonlySet<TopicRef>;
+  /** The subtopologies that use time, or that write to an ordered topic. */
+  readonly timed: ReadonlySet<Part>;
+  /** The longest grace period; undefined without windows. */
+  readonly graceMsMax: number | undefined;
+}
+
+function usesTime({ time, isProcessor, stores }: Node): boolean {
+  return time !== undefined || stores.some(({ kind }) => isProcessor === true || kind === "versioned");
+}
+
+export function timePlanOf(parts: readonly Part[]): TimePlan {
+  const inputsOf = (part: Part) =>
+    part.flatMap(({ source }) =>
+      source?.writer ? { topic: source.topics[0]!, from: parts.find((each) => each.includes(source.writer!))! } : [],
+    );
+  const withUpstream = (part: Part) => {
+    const found = new Set([part]);
+    for (const each of found) for (const { from } of inputsOf(each)) found.add(from);
+    return found;
+  };
+  const ordered = new Set<TopicRef>();
+  const timed = new Set(parts.filter((part) => part.some(usesTime)));
+  for (const part of timed) {
+    for (const { topic, from } of inputsOf(part)) {
+      timed.add(from);
+      // On a cycle, such as that of a foreign-key join, a task would wait for itself.
+      if (!withUpstream(from).has(part)) ordered.add(topic);
+    }
+  }
+  const graces = parts.flat().flatMap(({ time }) => time?.graceMs ?? []);
+  return { ordered, timed, graceMsMax: graces.length > 0 ? Math.max(...graces) : undefined };
+}
+
+/**
+ * The steps whose time follows the watermark of a source, parents first; none unless one of them holds results back. The watermark does
+ * not pass a step whose output can be older than its input.
+ */
+export function followersOf(source: Node, nodes: Part): Node[] {
+  const reached = new Set([source]);
+  for (const { children, isProcessor, time } of reached) {
+    if (!isProcessor && !time?.holdsResults) for (const child of children) reached.add(child);
+  }
+  const followers = nodes.filter((node) => reached.has(node) && node.time !== undefined);
+  return followers.some(({ time }) => time!.holdsResults) ? followers : [];
+}
+
+/** Whether the records of a source only fill stores that other steps read, as on the table side of a join with a stream. */
+export function onlyFillsTables(source: Node): boolean {
+  const reached = new Set([source]);
+  for (const { children } of reached) for (const child of children) reached.add(child);
+  return [...reached].every(({ time }) => time === undefined);
+}
