@@ -156,13 +156,13 @@ it("seek takes effect although a request for another offset is on its way", asyn
 it("a member that takes long to give up its partitions keeps its place in the group", async () => {
   await fill("slow", 1, 2);
   const lost = jest.fn();
-  const session = { sessionTimeoutMs: 1_000 };
+  const session = { sessionTimeoutMs: 3_000 };
   const revoked: number[] = [];
   await using first = await join("slow", {
     ...session,
     onLost: lost,
     onRevoked: async (partitions) => {
-      await delay(2_500);
+      await delay(1.5 * session.sessionTimeoutMs);
       // Refused if the member was expelled.
       await first.commit();
       revoked.push(partitions.length);

@@ -12,8 +12,6 @@ let ca: string;
 const nodes: RunningRegistry[] = [];
 const users = ["admin", "writer", "reader", "owner"];
 
-jest.setTimeout(60_000);
-
 const clientOf = (username: string): ClientOptions => ({
   bootstrap: cluster.bootstrap,
   sasl: { mechanism: "PLAIN", username, password: "secret" },

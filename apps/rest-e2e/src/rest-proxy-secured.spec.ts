@@ -15,8 +15,6 @@ let issuer: Listener;
 const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 const proxies: RunningRestProxy[] = [];
 
-jest.setTimeout(60_000);
-
 const clientOf = (username: string): ClientOptions => ({
   bootstrap: cluster.bootstrap,
   tls: { ca },

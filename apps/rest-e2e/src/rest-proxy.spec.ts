@@ -19,8 +19,6 @@ let send: Ask;
 let unused: Set<string>;
 let v3: string;
 
-jest.setTimeout(60_000);
-
 async function startProxy(limits: StartOptions["limits"] = { requestBytesMax: 1_000_000 }): Promise<string> {
   const client = { bootstrap: cluster.bootstrap };
   const listeners = [{ host: "127.0.0.1", port: 0 }];

@@ -43,8 +43,6 @@ async function exportWith(batches: number, responses: readonly Response[], varia
   }
 }
 
-jest.setTimeout(60_000);
-
 it.concurrent("retries only what OTLP calls retryable, and counts the spans that a collector rejects", async () => {
   const partial = { partialSuccess: { rejectedSpans: "1", errorMessage: "too old" } };
   const warning = { partialSuccess: { errorMessage: "deprecated" } };

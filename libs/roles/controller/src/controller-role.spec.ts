@@ -257,13 +257,14 @@ describe("one controller", () => {
 
   it("fences a node without heartbeats, and unfences it with the next one", async () => {
     const cluster = clusterOf([201], { "broker.session.timeout.ms": "300" });
+    const passTimeUntil = cluster.stopClock();
     await cluster.start(201);
     const node = await cluster.active();
     const follower = follow(node);
     const { nodeEpoch } = await join(node, 1);
     await until("the node", () => follower.image.brokers.get(1)?.fenced === false);
     await ask(node, ApiKey.CreateTopics, 7, topic("a"));
-    await until("fencing", () => follower.image.brokers.get(1)?.fenced === true);
+    await passTimeUntil("fencing", () => follower.image.brokers.get(1)?.fenced === true);
     expect(follower.image.topicsByName.get("a")!.partitions[0]!.leader).toBe(-1);
     expect(await node.telemetry.metrics.render()).toMatch(
       /^kafka_controller_kafkacontroller_offlinepartitionscount 1$/m,

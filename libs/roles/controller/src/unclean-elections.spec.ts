@@ -9,6 +9,7 @@ it("counts an election as unclean only if its leader may lack records", async ()
   const directory = await mkdtemp(path(tmpdir(), "moldau-controller-"));
   const config = { "broker.session.timeout.ms": "300", "unclean.leader.election.enable": "true" };
   const cluster = new RoleCluster([201], directory, config);
+  const passTimeUntil = cluster.stopClock();
   await cluster.start(201);
   const node = await cluster.active();
   const follower = new Follower(node.service);
@@ -31,16 +32,16 @@ it("counts an election as unclean only if its leader may lack records", async ()
     const first = await until("the topic", () => partition()?.leader);
     const second = 3 - first;
 
-    await until("the end of the follower", async () => {
+    await passTimeUntil("the end of the follower", async () => {
       await beatOf(first);
       return isFenced(second);
     });
-    await until("the end of the leader", () => partition()?.leader === -1);
+    await passTimeUntil("the end of the leader", () => partition()?.leader === -1);
     await beatOf(first);
     await until("the same leader", () => partition()?.leader === first);
     expect(await unclean()).toBe("0");
 
-    await until("the end of the leader", () => partition()?.leader === -1);
+    await passTimeUntil("the end of the leader", () => partition()?.leader === -1);
     await beatOf(second);
     await until("the other leader", () => partition()?.leader === second);
     expect(await unclean()).toBe("1");

@@ -202,13 +202,14 @@ describe("the estimate of memory", () => {
     const grown: number[] = [];
     let estimate = 0;
     // The median, since a collection now and then also frees what earlier tests left.
-    for (let i = 0; i < 5; i++) {
-      const before = heap();
+    const messages = [];
+    for (let before = heap(); grown.length < 5; before += grown.at(-1)!) {
       const { reader, message } = read();
+      messages.push(message);
       grown.push(heap() - before);
-      expect(message).toBeDefined();
       estimate = reader.memoryBytes;
     }
+    expect(messages).not.toContain(undefined);
     const median = grown.sort((a, b) => a - b)[2]!;
     expect(median).toBeGreaterThan(estimate / 4);
     expect(median).toBeLessThan(estimate);

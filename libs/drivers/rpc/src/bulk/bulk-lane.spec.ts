@@ -34,8 +34,6 @@ import type { WireOptions } from "../wire-options";
 import { LaneOpener } from "./lane-opener";
 import { BULK_MARK, LOCAL_SOCKET_KEY, newTicket, TICKET_KEY, writePreface } from "./preface";
 
-jest.setTimeout(60_000);
-
 const host = "127.0.0.1";
 const nothing = new Uint8Array();
 const content = randomBytes(300_000);

@@ -35,6 +35,7 @@ export interface ControllerNode {
 export class RoleCluster {
   readonly audited: AuditEvent[] = [];
   readonly nodes = new Map<number, ControllerNode>();
+  private clock = systemEnvironment.clock;
   private readonly registries = new Map<number, LocalServices>();
   private readonly cut = new Set<number>();
 
@@ -43,6 +44,19 @@ export class RoleCluster {
     private readonly directory: string,
     private readonly config: Readonly<Record<string, string>> = {},
   ) {}
+
+  /**
+   * Stops the clock of the controllers that start afterwards, so that no session expires because the machine is busy. Returns a
+   * wait during which their time passes, in steps too small to count as a pause of the process.
+   */
+  stopClock(): (what: string, condition: () => unknown) => Promise<void> {
+    let monotonicMs = 0;
+    this.clock = { nowMs: Date.now, monotonicMs: () => monotonicMs };
+    return async (what, condition) => {
+      const look = async () => (await condition()) || void (monotonicMs += 10);
+      await until(what, look, { intervalMs: 20 });
+    };
+  }
 
   async start(nodeId: number, config: Readonly<Record<string, string>> = {}): Promise<ControllerNode> {
     const services = createServiceRegistry();
@@ -60,6 +74,7 @@ export class RoleCluster {
       incarnationId: randomUuid(systemEnvironment.random),
       config: new DynamicConfig(loadConfig({ overrides: new Map(Object.entries(overrides)) })),
       ...systemEnvironment,
+      clock: this.clock,
       telemetry,
       peers: {
         quorum: (to: number) => ({

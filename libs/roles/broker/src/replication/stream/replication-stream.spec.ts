@@ -153,7 +153,9 @@ it("tells the follower of an idle partition about a new log start offset", async
 
 it("fetches when the connection breaks, and opens a new one", async () => {
   const topic = await streamedTopic();
-  cluster.holdsStream = ({ to }) => to === 2;
+  // The new stream may open before the record is fetched, and must not be held.
+  const opened = cluster.streams.length;
+  cluster.holdsStream = ({ to }) => to === 2 && cluster.streams.length === opened;
   const produced = produce(topic);
   for (const stream of cluster.streams) stream.close("reset");
   await produced;
