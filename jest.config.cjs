@@ -20,8 +20,8 @@ module.exports = {
   setupFiles: ["<rootDir>/tools/build/workspace/jest-setup.cjs"],
   reporters: ["default", "<rootDir>/tools/build/workspace/jest-summary-reporter.cjs"],
   // For `npm run coverage`. Code that runs only in child processes, such as the programs of `apps`, counts as not covered.
-  collectCoverageFrom: ["{libs,apps}/**/src/**/*.ts", "!**/{generated,testing,console-ui}/**", "!**/*.d.ts"],
-  coverageReporters: ["text", "html"],
+  collectCoverageFrom: ["{libs,apps}/**/src/**/*.ts", "!**/{generated,testing,console-ui,*-e2e}/**", "!**/*.d.ts"],
+  coverageReporters: ["html", require.resolve("./tools/build/workspace/coverage-by-product.cjs")],
   // One more than a small machine has cores, because end-to-end specs often wait.
   maxWorkers: 3,
   // Files leave garbage that cannot be collected, and a large heap slows the tests after them.

@@ -145,9 +145,8 @@ export function ensureBuilt() {
   writeFileSync(stamp, "");
 }
 
-/** Type-checks everything and writes the declarations. */
-export function typeCheck() {
-  run(process.execPath, [join(root, "tools/build/workspace/tsc.mjs")]);
+function tsc(...args) {
+  run(process.execPath, [join(root, "tools/build/workspace/tsc.mjs"), ...args]);
 }
 
 function jest(args) {
@@ -166,7 +165,8 @@ async function main([command, ...args]) {
     case "test":
       ensureBuilt();
       if (args.length > 0) return jest(args);
-      typeCheck();
+      // The first project has all code for Node. A build of each package would check it a second time.
+      tsc("tsconfig.spec.json", "libs/services/console-ui");
       return jest(["--testPathIgnorePatterns", "/node_modules/", "/dist/", ...longSpecs]);
     case "test:long":
       ensureBuilt();
@@ -175,7 +175,7 @@ async function main([command, ...args]) {
       ensureBuilt();
       return;
     case "build":
-      typeCheck();
+      tsc();
       ensureBuilt();
       return;
     case "run": {

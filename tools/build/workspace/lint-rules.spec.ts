@@ -7,6 +7,7 @@ const root = join(__dirname, "../../..");
 function linesNamed(code: string): Record<string, number[]> {
   const eslint = join(root, "node_modules/eslint/bin/eslint.js");
   const args = [eslint, "--format", "json", "--stdin", "--stdin-filename", "libs/drivers/net/src/kafka-server.ts"];
+  args.push("--parser-options", "project:./libs/drivers/net/tsconfig.json");
   // In single-run mode, the parser would read the file on disk instead of the given code.
   const env = { ...process.env, TSESTREE_SINGLE_RUN: "false" };
   const { stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, input: code, encoding: "utf8", env });

@@ -1,12 +1,16 @@
 // All checks that need no tests: module boundaries, lint rules, formatting, derived files, gRPC contracts.
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ensureInstalled } from "./bootstrap.mjs";
+import { rooms } from "./packages.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 ensureInstalled();
+const { require: requireSource } = await import("tsx/cjs/api");
+const { hasCommit, releases } = requireSource("../../verify/releases/releases.ts", import.meta.url);
 const bin = (name) => join(root, "node_modules/.bin", name);
+const cores = rooms.filter(([, { pure }]) => pure).map(([path]) => path);
 const steps = [
   ["derived files in step with packages.json", process.execPath, ["tools/build/workspace/sync.mjs", "--check"]],
   [
@@ -19,6 +23,7 @@ const steps = [
     process.execPath,
     ["--import", "tsx", "tools/generate/contracts/generate.ts", "--check"],
   ],
+  ["cores compile without Node's types", process.execPath, ["tools/build/workspace/tsc.mjs", ...cores]],
   // The module boundary rule reads nx's project graph from its cache; without a daemon, this command writes it.
   ["project graph", bin("nx"), ["show", "projects", "--json"], { stdio: ["ignore", "ignore", "inherit"] }],
   ["eslint and module boundaries", bin("eslint"), ["--max-warnings", "0", "libs", "apps", "tools"]],
@@ -41,28 +46,31 @@ const steps = [
   ],
   ["gRPC contracts: lint", bin("buf"), ["lint"], { cwd: join(root, "proto") }],
 ];
-const base = spawnSync("git", ["rev-parse", "--verify", "-q", process.env.MOLDAU_BREAKING_BASE ?? "HEAD~1"], {
-  cwd: root,
-});
-if (
-  base.status === 0 &&
-  spawnSync("git", ["cat-file", "-e", `${base.stdout.toString().trim()}:proto/buf.yaml`], { cwd: root }).status === 0
-) {
+for (const release of releases) {
+  if (!hasCommit(release)) {
+    console.log(`SKIPPED gRPC contracts of ${release}: this clone has no such commit; run git fetch --unshallow`);
+    continue;
+  }
+  const input = execFileSync("git", ["archive", `${release}:proto`], { cwd: root });
   steps.push([
-    "gRPC contracts: breaking changes",
+    `gRPC contracts: compatible with release ${release}`,
     bin("buf"),
-    ["breaking", "proto", "--against", `.git#ref=${base.stdout.toString().trim()},subdir=proto`],
+    ["breaking", "proto", "--against=-#format=tar"],
+    { input, stdio: ["pipe", "inherit", "inherit"] },
   ]);
 }
 let failed = 0;
 for (const [what, command, args, options] of steps) {
+  const startMs = performance.now();
   const run = spawnSync(command, args, {
     cwd: root,
     stdio: "inherit",
     env: { ...process.env, NX_DAEMON: "false" },
     ...options,
   });
-  console.log(`${run.status === 0 ? "ok    " : "FAILED"} ${what}`);
+  console.log(
+    `${run.status === 0 ? "ok    " : "FAILED"} ${what} (${((performance.now() - startMs) / 1000).toFixed(1)} s)`,
+  );
   if (run.status !== 0) failed++;
 }
 process.exit(failed === 0 ? 0 : 1);

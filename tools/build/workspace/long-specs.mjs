@@ -1,11 +1,16 @@
-// The specs of `npm run test:long`, as regular expressions for their paths. `npm test` without arguments omits them,
-// so that it stays under ten minutes.
+// The specs of `npm run test:long`, as regular expressions for their paths. `npm test` without arguments omits them, so that it
+// stays short. The exceptions keep an end-to-end spec of each product, and the comparisons with recorded results of Java.
 export const longSpecs = [
-  // They start programs many times.
+  // They start programs or clusters many times.
   "/apps/standalone/",
-  "/apps/(backup|connect|rest|sql|streams)-e2e/",
+  "/apps/backup-e2e/src/(?!backup\\.spec)",
+  "/apps/connect-e2e/src/(?!worker\\.spec)",
+  "/apps/rest-e2e/src/(?!rest-proxy\\.spec)",
+  "/apps/sql-e2e/src/(?!queries\\.spec)",
+  "/apps/streams-e2e/src/(?!runtime\\.spec)",
   // They check the repository's own tools.
-  "/tools/(build|generate|measure|verify)/",
+  "/tools/(build|generate|measure)/",
+  "/tools/verify/(?!streams/|connect/transforms/)",
   // They make thousands of seeded runs, or repeat other specs under the rules of another file system.
   "[/.](model|crash|simulation|random-run|read-budget|round-trip|windows|macos|same-over-tls)\\.spec\\.ts$",
 ];

@@ -1,10 +1,11 @@
 // Tells nx the targets of every library, app and tool, and what their results depend on.
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { referencesOf } from "./references.mjs";
 import { projectNameOf, rooms } from "./packages.mjs";
 
 const here = "tools/build/workspace";
+const { scripts } = JSON.parse(readFileSync(new URL("../../../package.json", import.meta.url), "utf8"));
 const roomAt = new Map(rooms);
 
 /** Every project has a README; tools have no package.json. */
@@ -41,6 +42,17 @@ function targetsOf(workspaceRoot, path, { hasSpecs, readsOutside }) {
       ],
       cache: true,
     };
+  }
+  // Suites depend on installed servers too, so their results are not cached.
+  const script = Object.keys(scripts).find((name) => scripts[name].endsWith(`suites/run.ts ${path}`));
+  if (script !== undefined) {
+    const sources = "{workspaceRoot}/{libs,apps}/**/src/**/!(*.spec).*";
+    const inputs = [
+      "default",
+      sources,
+      ...["tools/support", "docs", "deploy"].map((each) => `{workspaceRoot}/${each}/**/*`),
+    ];
+    targets.verify = { command: `npm run ${script} -- --brief`, inputs, parallelism: false };
   }
   // All programs are bundled together, which takes less time than restoring them from a cache.
   if (path === here) targets.bundle = { command: bundle };
