@@ -50,7 +50,7 @@ describe("log format of groups", () => {
       fc.property(fc.oneof(offsetRecord, groupRecord), (record) => {
         const { key, value } = encodeGroupRecord(record);
         const read = decodeGroupRecord(key, value);
-        expect(JSON.stringify(plain(read))).toBe(JSON.stringify(plain(record)));
+        expect(plain(read)).toEqual(plain(record));
       }),
     );
   });
