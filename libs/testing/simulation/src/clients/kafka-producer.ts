@@ -174,6 +174,10 @@ export class KafkaProducer {
     const partitionData = batches.map((batch) => ({ index: batch.queue.partition.partition, records: encode(batch) }));
     const topicData = [{ name: batches[0]!.queue.partition.topic, partitionData }];
     const response = await channel.send(produce, { acks: -1, timeoutMs: APPEND_TIMEOUT_MS, topicData });
+    // All requests of a lost connection fail together. No partition may send a later batch on the new connection in between.
+    if (response === undefined) {
+      for (const queue of this.#queues) if (queue.channel === channel && !isDrained(queue)) queue.isRecovering = true;
+    }
     batches.forEach((batch, i) => this.#onResult(batch, response?.responses[0]!.partitionResponses[i]));
     this.#sendReady();
   }
