@@ -25,7 +25,11 @@ async function createTopic(topic: string, numPartitions = 2): Promise<void> {
 
 /** Reads a topic with a new group until it has `count` values. */
 async function read(topic: string, count: number, readUncommitted = false): Promise<string[]> {
-  const consumer = kafka.consumer({ groupId: `reader-${topic}-${Math.random()}`, readUncommitted });
+  const consumer = kafka.consumer({
+    groupId: `reader-${topic}-${Math.random()}`,
+    readUncommitted,
+    maxWaitTimeInMs: 100,
+  });
   const values: string[] = [];
   await consumer.connect();
   await consumer.subscribe({ topic, fromBeginning: true });

@@ -15,7 +15,9 @@ const path = (name: string): string => join(root, name);
 
 beforeAll(async () => {
   root = mkdtempSync(join(tmpdir(), "moldau-dirs-"));
-  cluster = await startCluster({ config: { "log.dirs": `${path("a")},${path("b")}` } });
+  cluster = await startCluster({
+    config: { "transaction.state.log.num.partitions": "2", "log.dirs": `${path("a")},${path("b")}` },
+  });
   admin = createAdmin({ bootstrap: cluster.bootstrap });
   kafka = new Kafka({ brokers: [...cluster.bootstrap], clientId: "spec", logLevel: logLevel.NOTHING });
 });
@@ -33,7 +35,7 @@ async function replicas() {
 it("move while they are written and read, with their transactions, and are found after a restart", async () => {
   await admin.createTopic({ name: "orders", partitions: 4 });
   const producer = kafka.producer({ idempotent: true, transactionalId: "mover", maxInFlightRequests: 1 });
-  const consumer = kafka.consumer({ groupId: "readers" });
+  const consumer = kafka.consumer({ groupId: "readers", maxWaitTimeInMs: 100 });
   const seen: string[] = [];
   await Promise.all([producer.connect(), consumer.connect()]);
   await consumer.subscribe({ topics: ["orders"], fromBeginning: true });
@@ -87,7 +89,7 @@ it("move while they are written and read, with their transactions, and are found
   expect((await replicas()).filter((replica) => replica.isFuture || replica.path !== path("a"))).toEqual([]);
   const [lag] = await admin.describeGroups(["readers"]);
   expect(lag).toMatchObject({ groupId: "readers" });
-  const again = kafka.consumer({ groupId: "others" });
+  const again = kafka.consumer({ groupId: "others", maxWaitTimeInMs: 100 });
   const found: string[] = [];
   await again.connect();
   await again.subscribe({ topics: ["orders"], fromBeginning: true });

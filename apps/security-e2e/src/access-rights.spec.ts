@@ -98,7 +98,7 @@ it("a producer, a transaction, a consumer, and what happens when a right ends", 
   await send("alice", "orders", "tx");
 
   const consume = async (): Promise<string[]> => {
-    const consumer = clientOf("bob").consumer({ groupId: "readers" });
+    const consumer = clientOf("bob").consumer({ groupId: "readers", maxWaitTimeInMs: 100 });
     try {
       await consumer.connect();
       await consumer.subscribe({ topic: "orders", fromBeginning: true });

@@ -58,7 +58,7 @@ async function roundTrip(
   const topic = `t-${protocol}`;
   const admin = kafka.admin();
   const producer = kafka.producer();
-  const consumer = kafka.consumer({ groupId: `g-${protocol}` });
+  const consumer = kafka.consumer({ groupId: `g-${protocol}`, maxWaitTimeInMs: 100 });
   try {
     await admin.connect();
     await admin.createTopics({ topics: [{ topic, numPartitions: 2 }], waitForLeaders: true });

@@ -63,7 +63,7 @@ async function roundTrip(writeTo: number, readFrom: number, ssl?: KafkaConfig["s
   await producer.connect();
   await producer.send({ topic: "orders", acks: -1, messages: [{ value: "one" }] });
   await producer.disconnect();
-  const consumer = kafka(readFrom).consumer({ groupId: "g" });
+  const consumer = kafka(readFrom).consumer({ groupId: "g", maxWaitTimeInMs: 100 });
   await consumer.connect();
   await consumer.subscribe({ topic: "orders", fromBeginning: true });
   const value = await new Promise((resolve) => {

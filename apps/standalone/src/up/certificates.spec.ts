@@ -82,7 +82,7 @@ it("serves clients while all certificates are replaced, with their authority, an
   await producing;
   await producer.disconnect();
 
-  const consumer = kafka.consumer({ groupId: "g" });
+  const consumer = kafka.consumer({ groupId: "g", maxWaitTimeInMs: 100 });
   await consumer.connect();
   await consumer.subscribe({ topic: "orders", fromBeginning: true });
   const seen = new Set<string>();

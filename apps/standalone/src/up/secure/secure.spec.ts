@@ -65,7 +65,7 @@ async function roundTrip(settings: KafkaConfig, topic: string): Promise<string> 
   await producer.connect();
   await producer.send({ topic, messages: [{ value: "hello" }] });
   await producer.disconnect();
-  const consumer = kafka.consumer({ groupId: "g" });
+  const consumer = kafka.consumer({ groupId: "g", maxWaitTimeInMs: 100 });
   await consumer.connect();
   await consumer.subscribe({ topic, fromBeginning: true });
   const value = await new Promise<string>((resolve) => {
