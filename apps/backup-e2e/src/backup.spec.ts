@@ -409,3 +409,49 @@ it("passes its signal to every call to the store", async () => {
     expect(new Set(signals.map((signal) => signal?.aborted))).toEqual(new Set([true]));
   }
 });
+
+it("rejects records whose schema id has another meaning in the target", async () => {
+  const { save, load } = await scene("framed", 0);
+  for (const [side, schema] of [
+    [source, '"int"'],
+    [target, '"long"'],
+  ] as const) {
+    await side.admin.createTopic({ name: "_schemas", configs: { "cleanup.policy": "compact" } });
+    await side.producer.send({
+      topic: "_schemas",
+      key: '{"keytype":"SCHEMA","subject":"a"}',
+      value: JSON.stringify({ id: 3, schema }),
+    });
+  }
+  await source.producer.send({ topic: "framed", value: Buffer.of(0, 0, 0, 0, 3, 14) });
+  await save({ topics: ["framed", "_schemas"] });
+  await expect(load()).rejects.toThrow(/framed \(id 3\).*--ignore-schema-ids/);
+  expect(await load({ ignoreSchemaIds: true })).toMatchObject({ records: 1 });
+});
+
+it("stops an application whose offsets are restored without its state", async () => {
+  const { save, load } = await scene("sums-input", 1);
+  await source.admin.createTopic({ name: "sums-store-changelog" });
+  await source.admin.commitOffsets("sums", [{ topic: "sums-input", partition: 0, offset: 1 }]);
+  await save({ topics: ["sums-*"] });
+  expect((await load({ topics: ["sums-*"], dryRun: true })).workloads).toMatchObject([
+    { name: "sums", isStopped: false },
+  ]);
+  expect((await load()).workloads).toMatchObject([{ name: "sums", isStopped: true }]);
+  expect(await topicsOf(target)).toContain("sums-stopped-by-restore");
+});
+
+it("protects a topic from defaults of the target that keep fewer records", async () => {
+  const { save, load } = await scene("inheriting", 1);
+  await save();
+  await target.admin.alterConfigs(
+    { type: "broker", name: "" },
+    { "log.cleanup.policy": "compact", "log.retention.bytes": "1" },
+  );
+  await load();
+  const entries = await target.admin.describeConfigs({ type: "topic", name: "inheriting" });
+  expect(Object.fromEntries(entries.map(({ name, value }) => [name, value]))).toMatchObject({
+    "cleanup.policy": "delete",
+    "retention.bytes": "-1",
+  });
+});

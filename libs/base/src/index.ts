@@ -27,5 +27,5 @@ export * from "./steps";
 export * from "./timer-ms";
 export * from "./topic-name";
 export { formatProperties, parseProperties, type PropertiesEntry } from "./properties";
-export { isServiceTopic } from "./service-topics";
 export * from "./version";
+export { isServiceTopic, STOPPED_BY_RESTORE } from "./service-topics";

@@ -2,3 +2,6 @@
 export function isServiceTopic(name: string): boolean {
   return name === "_schemas" || name.startsWith("_moldau-");
 }
+
+/** Follows an application id in the name of an empty topic. While that topic exists, the streams application does not start. */
+export const STOPPED_BY_RESTORE = "-stopped-by-restore";

@@ -16,6 +16,7 @@ interface Flags extends StoreFlags, SelectionFlags {
   prefix?: string;
   replicationFactor?: number;
   config?: string[];
+  ignoreSchemaIds?: boolean;
   dryRun?: boolean;
 }
 
@@ -30,6 +31,7 @@ export function restoreCommand(program: Command, session: Session): void {
       wholeNumber("--replication-factor", 1),
     )
     .option("--config <key=value>", "configuration for all topics; key= drops a saved value; may be repeated", collect)
+    .option("--ignore-schema-ids", "restore records even if the cluster's registry does not have their schemas")
     .option("--dry-run", "only check whether the restore is possible")
     .addHelpText(
       "after",
@@ -46,17 +48,33 @@ export function restoreCommand(program: Command, session: Session): void {
 }
 
 async function run(session: Session, location: string, flags: Flags): Promise<void> {
-  const { snapshot, prefix, replicationFactor, dryRun } = flags;
+  const { snapshot, prefix, replicationFactor, ignoreSchemaIds, dryRun } = flags;
   const configs = parseConfigs(flags.config ?? []);
   const store = await storeOf(session, location, flags);
   await session.connect();
-  const { restore } = await import("@moldau/backup");
+  const { rebuildsText, restore } = await import("@moldau/backup");
   const client = await session.clientOptions();
-  const options = { client, snapshot, prefix, replicationFactor, configs, dryRun, ...selectionOf(flags) };
+  const options = {
+    client,
+    snapshot,
+    prefix,
+    replicationFactor,
+    configs,
+    ignoreSchemaIds,
+    dryRun,
+    ...selectionOf(flags),
+  };
   const data = await watched(session, "restore", (watcher) => restore(store, { ...options, ...watcher }));
   const done = dryRun ? "would restore" : "restored and verified";
   await session.print({
     data,
-    text: () => `${done} snapshot ${data.snapshot} of ${data.time}: ${describeSnapshot(data)}`,
+    text: () =>
+      [
+        `${done} snapshot ${data.snapshot} of ${data.time}: ${describeSnapshot(data)}`,
+        ...data.notes,
+        rebuildsText(data.rebuilds),
+      ]
+        .join("\n")
+        .trimEnd(),
   });
 }

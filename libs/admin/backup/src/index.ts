@@ -1,3 +1,4 @@
+export { rebuildsText } from "@moldau/workloads";
 export { BackupError } from "./backup-error";
 export type { SnapshotSummary } from "./format/snapshot";
 export { listSnapshots, pruneSnapshots, verifySnapshot } from "./maintenance";

@@ -1,3 +1,4 @@
+import { STOPPED_BY_RESTORE } from "@moldau/base";
 import type { Admin, BrokerLogDirs, ClusterNode, TopicDescription } from "@moldau/client";
 import { partitionName } from "./offsets";
 import { partitionStorageOf, type StorageFigures, storageProblemsOf, totalStorageOf } from "./tiered-storage";
@@ -178,6 +179,10 @@ export function assessHealth(facts: HealthFacts): Health {
   for (const { name } of facts.topics) {
     if (name.startsWith(RESTORE_MARKER))
       weak.push(`a restore is unfinished (topic ${name}); moldau restore resumes it`);
+    if (name.endsWith(STOPPED_BY_RESTORE))
+      weak.push(
+        `a restore has stopped a streams application; reset it, or delete the topic ${name} to accept its state`,
+      );
   }
   return {
     status: broken.length > 0 ? "unhealthy" : weak.length > 0 ? "degraded" : "healthy",

@@ -40,13 +40,15 @@ async function followPage(url: string, variables: Record<string, string>): Promi
       if (line.startsWith("moldau up ")) {
         const args = line.split(" ").slice(2);
         const launch = (all: string[]) => Program.node([launcher, ...all], shell);
-        cluster = await startLocalCluster({
+        const started = await startLocalCluster({
           args,
           data: "data",
           config: { "group.initial.rebalance.delay.ms": 0 },
           launch,
         });
-        check(cluster.program.output);
+        if (args.includes("--read-only")) await started.stop();
+        else cluster = started;
+        check(started.program.output);
       } else await (REPEATABLE.test(line) ? eventually(run, { timeoutMs: 60_000, intervalMs: 500 }) : run());
       console.log(`ok  ${line.split("\n")[0]}`);
     }

@@ -9,7 +9,7 @@ import type { TlsSettings } from "@moldau/tls";
 import { CONNECT_CONFIG_TOPIC, type ConnectFlags, openConnect, type Traces } from "./open-connect";
 import { type ServiceName, serviceNames, type ServicePlan, services } from "./plan-services";
 import { type Service, ServicePort, type ServicePortOptions } from "./service-port";
-import { StoredWork } from "./stored-work";
+import { isRestoreUnfinished, StoredWork } from "./stored-work";
 
 export interface ServiceEnvironment {
   readonly dataDir: string;
@@ -31,6 +31,7 @@ export interface ServiceEnvironment {
 
 /** A service that waits for a broken cluster must not hold up its stop. */
 const STOP_MS = 3_000;
+const WORK_CHECK_MS = 2_000;
 
 /** How a service is opened. Its code must be loaded by `open` alone. */
 interface Launch extends Pick<ServicePortOptions, "requestMs" | "http2"> {
@@ -47,7 +48,9 @@ export class HttpServices {
   /** Defined if the next start gives the registry the same address. */
   lastingRegistryUrl: string | undefined;
   private readonly ports: ServicePort[] = [];
-  private readonly withWork: ServicePort[] = [];
+  /** The services that are not kept open yet, each with a check for stored work. */
+  private readonly dormant = new Map<ServicePort, () => boolean>();
+  private workChecks: NodeJS.Timeout | undefined;
   private readonly launches: Record<ServiceName, Launch> = {
     registry: { open: () => this.openRegistry() },
     rest: { open: () => this.openRest(), requestMs: 0 },
@@ -77,7 +80,8 @@ export class HttpServices {
       };
       const open = () => launch.open({ onWork });
       const port: ServicePort = new ServicePort({ ...launch, tls: secure?.tls, onProblem, open });
-      if (launch.workTopic !== undefined && work.mayExist(launch.workTopic, logDirs)) this.withWork.push(port);
+      const { workTopic } = launch;
+      if (workTopic !== undefined) this.dormant.set(port, () => work.mayExist(workTopic, logDirs));
       this.ports.push(port);
       const reachable = isEveryAddress(host) ? "127.0.0.1" : host.includes(":") ? `[${host}]` : host;
       const bound = await bind(port, plan);
@@ -87,9 +91,18 @@ export class HttpServices {
     }
   }
 
-  /** Opens the services that have stored work. Call it when the cluster is ready. */
+  /** Opens the services that have stored work, now and when a restore brings some. Call it when the cluster is ready. */
   resume(): void {
-    for (const port of this.withWork) port.keepOpen();
+    const openWithWork = (mayOpen: () => boolean): void => {
+      for (const [port, hasWork] of this.dormant) {
+        if (!hasWork() || !mayOpen()) continue;
+        this.dormant.delete(port);
+        port.keepOpen();
+      }
+    };
+    const { logDirs = [] } = this.around;
+    openWithWork(() => true);
+    this.workChecks = setInterval(() => openWithWork(() => !isRestoreUnfinished(logDirs)), WORK_CHECK_MS).unref();
   }
 
   /**
@@ -104,6 +117,7 @@ export class HttpServices {
   }
 
   async stop(): Promise<void> {
+    clearInterval(this.workChecks);
     this.removeFiles();
     await Promise.race([Promise.all(this.ports.map((port) => port.close())), delay(STOP_MS, 0, { ref: false })]);
   }

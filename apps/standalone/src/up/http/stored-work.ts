@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /**
@@ -29,4 +29,16 @@ export class StoredWork {
       this.onProblem(error as Error);
     }
   }
+}
+
+/** A service that started during `moldau restore` would create topics that the restore has yet to create. */
+export function isRestoreUnfinished(logDirs: readonly string[]): boolean {
+  return logDirs.some((directory) => {
+    try {
+      return readdirSync(directory).some((name) => /^moldau-restore-unfinished-.*-0$/.test(name));
+    } catch {
+      // The broker reports a failed directory.
+      return false;
+    }
+  });
 }

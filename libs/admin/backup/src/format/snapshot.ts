@@ -61,6 +61,16 @@ export interface Snapshot extends Checkpoint, Settings {
    * restore them as consumer groups.
    */
   shareGroups?: SavedGroup[];
+  /** Absent in older backups, of which no two parts are known to be of the same moment. */
+  activity?: Activity;
+}
+
+/** What changed while the backup fixed its end offsets. All other topics and streams applications are of one moment. */
+export interface Activity {
+  topics: string[];
+  groups: string[];
+  /** The topics that end before an open transaction. */
+  blockedTopics: string[];
 }
 
 export type SnapshotSummary = { snapshot: number; time: string; clusterId: string } & Record<

@@ -21,7 +21,7 @@ it("rejects offsets for a group with members, but not for an empty one", async (
   };
   const groups = (...ids: string[]) => ({ groups: ids.map((groupId) => ({ groupId, offsets: [] })) });
   await expect(check(groups("active", "idle"), admin)).rejects.toThrow("cannot get offsets: active; stop them");
-  expect(await check(groups("idle"), admin)).toEqual({ hasBegun: false, missing: [] });
+  expect(await check(groups("idle"), admin)).toEqual({ hasBegun: false, missing: [], liveTopics: [] });
 });
 
 it("rejects ACLs that the cluster would not enforce", async () => {
@@ -37,5 +37,5 @@ it("rejects a share group that the cluster could not create", async () => {
   });
   await expect(check(plan, admin("consumer", 1))).rejects.toThrow("groups of another type than the backup: jobs");
   await expect(check(plan, admin("share", 0))).rejects.toThrow("has not enabled share.version");
-  expect(await check(plan, admin("share", 1))).toEqual({ hasBegun: false, missing: [] });
+  expect(await check(plan, admin("share", 1))).toEqual({ hasBegun: false, missing: [], liveTopics: [] });
 });

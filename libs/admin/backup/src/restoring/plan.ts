@@ -17,6 +17,8 @@ export interface RestoreOptions extends Selection, Watcher {
   replicationFactor?: number;
   /** Overrides the saved values for all topics. An empty value removes the key. */
   configs?: Readonly<Record<string, string>>;
+  /** Restores records even if the target's registry does not have their schemas under the same ids. */
+  ignoreSchemaIds?: boolean;
   /** Only checks whether the restore would be rejected. */
   dryRun?: boolean;
 }
@@ -61,7 +63,7 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
 }
 
 /**
- * Returns whether this restore has begun before, and the topics still to be created.
+ * Returns whether this restore has begun before, the topics still to be created, and the cluster's other topics.
  * @throws BackupError with the reason against it
  */
 export async function checkRestore(
@@ -69,7 +71,7 @@ export async function checkRestore(
   stored: StoredFiles,
   plan: Snapshot,
   watcher: Watcher,
-): Promise<{ hasBegun: boolean; missing: SavedTopic[] }> {
+): Promise<{ hasBegun: boolean; missing: SavedTopic[]; liveTopics: string[] }> {
   for (const file of filesOf(plan.topics)) {
     const damage = stored.damageOf(file);
     if (damage) throw damage;
@@ -108,7 +110,8 @@ export async function checkRestore(
       .alterConfigs(resource, values, { validateOnly: true })
       .catch(advise(KafkaError.INVALID_CONFIG, "--without configs leaves it out")),
   );
-  return { hasBegun, missing };
+  for (const { name } of plan.topics) existing.delete(name);
+  return { hasBegun, missing, liveTopics: [...existing.keys()].filter((name) => !isMarker(name)) };
 }
 
 async function checkGroups(admin: Admin, { groups, shareGroups = [] }: Snapshot): Promise<void> {

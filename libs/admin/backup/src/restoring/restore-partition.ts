@@ -6,6 +6,7 @@ import type { RecordFile } from "../format/snapshot";
 import type { StoredFiles } from "../format/stored-files";
 import { nameOf, offsetOf, type PartitionReader } from "../partition-reader";
 import type { RecordWriter } from "./record-writer";
+import { openUploadWindow } from "./upload-window";
 
 export interface Restoring {
   admin: Admin;
@@ -18,6 +19,7 @@ export interface Restoring {
 export interface PartitionToRestore {
   at: TopicPartitionName;
   files: readonly RecordFile[];
+  isTiered: boolean;
   /** Offsets of groups, translated in place: each then points at the first record that its group had not read. */
   positions: readonly { offset: number }[];
 }
@@ -31,7 +33,7 @@ const UNVERIFIED_BATCHES_MAX = 6;
  */
 export async function restorePartition(
   { admin, writer, reader, stored, advance }: Restoring,
-  { at, files, positions }: PartitionToRestore,
+  { at, files, isTiered, positions }: PartitionToRestore,
   signal: AbortSignal,
 ): Promise<void> {
   const differs = (offset: number) =>
@@ -55,6 +57,7 @@ export async function restorePartition(
 
   const written = await offsetOf(admin, at, "latest");
   const waiting = [...positions].sort((a, b) => b.offset - a.offset);
+  const awaitUploads = isTiered ? await openUploadWindow(admin, at, signal) : undefined;
   let next = 0;
   for (const file of files) {
     // One batch at a time: a later one that passed a failed one would leave a hole that no second attempt can fill.
@@ -75,6 +78,7 @@ export async function restorePartition(
       }
       advance(records.length);
     }
+    await awaitUploads?.(file);
   }
   await verify();
   for (const position of waiting) position.offset = next;

@@ -1,6 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import { type Admin, createAdmin } from "@moldau/client";
 import type { ObjectStore } from "@moldau/object-store";
+import { type Findings, noteOf } from "@moldau/workloads";
 import { BackupError, some, unless } from "../backup-error";
 import { OWN_SOURCE, valuesOf } from "../configs";
 import { readSnapshot } from "../format/documents";
@@ -15,10 +16,14 @@ import {
 import { StoredFiles } from "../format/stored-files";
 import { nameOf, offsetOf, PartitionReader } from "../partition-reader";
 import { inLanes, pollUntil, progressOf } from "../work";
+import { checkSchemaIds } from "./check-schema-ids";
 import { markerOf } from "./marker";
 import { checkRestore, planRestore, type RestoreOptions } from "./plan";
 import { FOR_OVERSIZED_RECORDS, RecordWriter } from "./record-writer";
 import { restorePartition, type Restoring } from "./restore-partition";
+import { isExpiring, protectingConfigs } from "./retention";
+import { reviewSnapshot } from "./review-snapshot";
+import { withoutPositions } from "./streams-metadata";
 import { writeSettings } from "./write-settings";
 
 const NO_LIMIT = "9223372036854775807";
@@ -39,7 +44,8 @@ const WHERE_ALLOWED = {
   "max.message.bytes": String(100 * 1024 * 1024),
 };
 /** Saved keys that hold from the first record on. */
-const FROM_THE_START = /^(compression\.|segment\.bytes$|min\.insync\.replicas$|max\.message\.bytes$)/;
+const FROM_THE_START =
+  /^(compression\.|remote\.storage\.enable$|local\.retention\.|segment\.bytes$|min\.insync\.replicas$|max\.message\.bytes$)/;
 
 /**
  * Writes a snapshot into a cluster and reads it back. After a failure, the same call goes on; marker.ts has the states.
@@ -47,17 +53,33 @@ const FROM_THE_START = /^(compression\.|segment\.bytes$|min\.insync\.replicas$|m
 export async function restore(
   store: ObjectStore,
   options: RestoreOptions,
-): Promise<SnapshotSummary & { resumed: boolean }> {
-  const plan = planRestore(await readSnapshot(store, options.snapshot, options), options);
+): Promise<SnapshotSummary & Pick<Findings, "workloads" | "rebuilds" | "notes"> & { resumed: boolean }> {
+  const snapshot = await readSnapshot(store, options.snapshot, options);
+  const plan = planRestore(snapshot, options);
   const stored = await StoredFiles.list(store, options);
   const { client } = options;
   const admin = createAdmin(client);
   const writer = new RecordWriter(admin, options);
   const reader = new PartitionReader(client);
   try {
-    const { hasBegun, missing } = await checkRestore(admin, stored, plan, options);
-    const result = { ...summaryOf(plan), resumed: hasBegun };
-    if (options.dryRun) return result;
+    const { hasBegun, missing, liveTopics } = await checkRestore(admin, stored, plan, options);
+    const planned = { snapshot, plan, stored, liveTopics };
+    await checkSchemaIds({ admin, reader }, planned, options);
+    const { workloads, rebuilds, notes, appends, markers } = await reviewSnapshot(planned, options);
+    const result = {
+      ...summaryOf(plan),
+      resumed: hasBegun,
+      workloads,
+      rebuilds,
+      notes: [...notes, ...workloads.map(noteOf)],
+    };
+    if (options.dryRun) {
+      warnOfExpiry(
+        plan.topics.filter((topic) => isExpiring(topic, topic.configs)),
+        options,
+      );
+      return result;
+    }
 
     const marker = { topic: markerOf(plan), partition: 0 };
     const isVerified = hasBegun && (await offsetOf(admin, marker, "latest")) > 0;
@@ -69,11 +91,14 @@ export async function restore(
     const temporary = await temporaryConfigs(admin, `${marker.topic}-trial`);
     if (!hasBegun) await admin.createTopic({ name: marker.topic, partitions: 1, configs: WHILE_FILLED });
     if (!isVerified) {
+      await inLanes(markers, options, (name) => admin.createTopic({ name, partitions: 1 }));
       await inLanes(missing, options, (topic) => createTopic(admin, topic, temporary, options));
       const advance = progressOf(options, recordsIn(filesOf(plan.topics)));
       await writeRecordsAndOffsets({ admin, writer, reader, stored, advance }, plan, options);
       await writer.producer().send({ ...marker, value: "all records are verified" });
     }
+    // The services reject their topics until those are compacted, so no connector or query can start before this.
+    await appendRecords({ admin, writer }, plan, appends);
     await writeSettings(admin, plan, options);
     await configureTopics(admin, plan.topics, temporary, options);
     await admin.deleteTopic(marker.topic);
@@ -115,10 +140,11 @@ async function createTopic(
 }
 
 async function writeRecordsAndOffsets(restoring: Restoring, plan: Snapshot, options: RestoreOptions): Promise<void> {
-  const partitions = plan.topics.flatMap(({ name: topic, partitions }) =>
+  const partitions = plan.topics.flatMap(({ name: topic, partitions, configs }) =>
     partitions.map(({ files }, partition) => ({
       at: { topic, partition },
       files,
+      isTiered: configs["remote.storage.enable"]?.toLowerCase() === "true",
       positions: [] as { offset: number }[],
     })),
   );
@@ -129,7 +155,10 @@ async function writeRecordsAndOffsets(restoring: Restoring, plan: Snapshot, opti
   await inLanes(partitions, options, (partition, signal) => restorePartition(restoring, partition, signal));
 
   await inLanes(groups, options, async ({ groupId, offsets }) => {
-    await restoring.admin.commitOffsets(groupId, offsets);
+    await restoring.admin.commitOffsets(
+      groupId,
+      offsets.map((each) => ({ ...each, metadata: withoutPositions(each.metadata) })),
+    );
     await shown(`the offsets of group ${groupId}`, options, async () => {
       const found = new Map((await restoring.admin.committedOffsets(groupId)).map((at) => [nameOf(at), at.offset]));
       return offsets.every((at) => found.get(nameOf(at)) === at.offset);
@@ -145,6 +174,21 @@ async function writeRecordsAndOffsets(restoring: Restoring, plan: Snapshot, opti
   });
 }
 
+/** Skips the records that an interrupted restore has already appended. */
+async function appendRecords(
+  { admin, writer }: Pick<Restoring, "admin" | "writer">,
+  plan: Snapshot,
+  appends: Findings["appends"],
+): Promise<void> {
+  for (const { name: topic, partitions } of plan.topics) {
+    const records = appends.get(topic);
+    if (!records) continue;
+    const at = { topic, partition: 0 };
+    const appended = (await offsetOf(admin, at, "latest")) - recordsIn(partitions[0]!.files);
+    for (const record of records.slice(appended)) await writer.producer().send({ ...at, ...record });
+  }
+}
+
 /** Replaces the temporary configurations with the topics' own. */
 async function configureTopics(
   admin: Admin,
@@ -153,10 +197,14 @@ async function configureTopics(
   options: RestoreOptions,
 ): Promise<void> {
   const cleared = Object.fromEntries(Object.keys({ ...temporary, ...FOR_OVERSIZED_RECORDS }).map((key) => [key, null]));
-  const expiring: string[] = [];
+  const expiring: SavedTopic[] = [];
+  const protectedTopics: string[] = [];
   await inLanes(topics, options, async (topic) => {
     const resource = { type: "topic", name: topic.name } as const;
-    const changes = { ...cleared, ...topic.configs };
+    const isGiven = (key: string) => key in topic.configs || options.configs?.[key] !== undefined;
+    const protecting = protectingConfigs(await admin.describeConfigs(resource), isGiven);
+    if (Object.keys(protecting).length > 0) protectedTopics.push(topic.name);
+    const changes = { ...cleared, ...protecting, ...topic.configs };
     await admin.alterConfigs(resource, changes);
     const config = await shown(`the configuration of ${topic.name}`, options, async () => {
       const entries = await admin.describeConfigs(resource);
@@ -166,14 +214,20 @@ async function configureTopics(
         valuesOf(entries)
       );
     });
-    const retentionMs = config["cleanup.policy"]?.includes("delete") ? Number(config["retention.ms"]) : -1;
-    if (retentionMs >= 0 && filesOf([topic]).some((file) => file.oldestTimestampMs < Date.now() - retentionMs)) {
-      expiring.push(topic.name);
-    }
+    if (isExpiring(topic, config)) expiring.push(topic);
   });
+  if (protectedTopics.length > 0) {
+    options.onWarning?.(
+      `this cluster's defaults would keep fewer records, so the former retention and cleanup policy are set on ${some(protectedTopics)}`,
+    );
+  }
+  warnOfExpiry(expiring, options);
+}
+
+function warnOfExpiry(expiring: readonly SavedTopic[], options: RestoreOptions): void {
   if (expiring.length === 0) return;
   options.onWarning?.(
-    `records of ${some(expiring)} are older than retention.ms, so the cluster will delete them; to keep them, restore with --config retention.ms=-1`,
+    `records of ${some(expiring.map(({ name }) => name))} are older than retention.ms, so the cluster will delete them; to keep them, restore with --config retention.ms=-1`,
   );
 }
 

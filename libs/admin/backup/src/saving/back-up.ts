@@ -25,6 +25,7 @@ import { nameOf, PartitionReader } from "../partition-reader";
 import { isMarker } from "../restoring/marker";
 import { type Selection, selectTopics } from "../selection";
 import { inLanes, progressOf, sum, type Watcher } from "../work";
+import { findActivity } from "./find-activity";
 import { readSettings } from "./read-settings";
 import { nextOffset, type PartitionToSave, savePartition, type Saving } from "./save-partition";
 
@@ -36,6 +37,7 @@ export interface BackupOptions extends Selection, Watcher {
   fileBytes?: number;
 }
 
+type PlannedPartition = PartitionToSave & { topic: SavedTopic; offsets: number; isBlocked: boolean };
 type Copied = { newRecords: number; newBytes: number };
 
 const FILE_BYTES = 8 * 1024 * 1024;
@@ -43,7 +45,7 @@ const FILE_BYTES = 8 * 1024 * 1024;
 const CHECKPOINT_PAUSE_FACTOR = 20;
 /** Bounds the last checkpoint of a backup that has failed or was interrupted. */
 const LAST_CHECKPOINT_MS = 3000;
-const SCHEMAS_TOPIC = "_schemas";
+const SCHEMA_TOPICS = /schemas|^_dek_registry_keys$/;
 
 /** Adds a snapshot of the cluster to the store, and copies only the records that the store lacks. */
 export async function backUp(store: ObjectStore, options: BackupOptions): Promise<SnapshotSummary & Copied> {
@@ -85,14 +87,23 @@ async function addSnapshot(
     !stored.damageOf(file) && (!options.full || snapshotOfPath(file.path) === number);
   const topics = await planTopics(admin, isUsable, earlier?.topics ?? [], options);
   const checkpoint = { number, clusterId, topics };
-  const copied = await copyRecords(admin, store, checkpoint, options);
+  const plan = (schemas: boolean) =>
+    planPartitions(
+      admin,
+      topics.filter(({ name }) => SCHEMA_TOPICS.test(name) === schemas),
+      options,
+    );
+  // The schemas and their keys end last, so that each saved record has its schema.
+  const partitions = [...(await plan(false)), ...(await plan(true))];
+  const activity = await findActivity(admin, { groups: settings.groups, partitions }, options);
+  const copied = await copyRecords(admin, store, { checkpoint, partitions }, options);
 
   const kept = await stillThere(admin, topics);
   const gone = topics.filter((topic) => !kept.has(topic)).map(({ name }) => name);
   if (gone.length > 0) options.onWarning?.(`deleted during the backup, and left out: ${some(gone)}`);
   const groups = groupsOf(settings.groups, [...kept]);
   const shareGroups = groupsOf(settings.shareGroups, [...kept]);
-  const snapshot: Snapshot = { ...checkpoint, ...settings, time, topics: [...kept], groups, shareGroups };
+  const snapshot: Snapshot = { ...checkpoint, ...settings, time, topics: [...kept], groups, shareGroups, activity };
   if (!(await createSnapshot(store, snapshot, options))) return undefined;
   await store.delete(CHECKPOINT_PATH, { signal: options.signal });
   return { ...summaryOf(snapshot), ...copied };
@@ -144,7 +155,7 @@ async function planPartitions(
   admin: Admin,
   topics: readonly SavedTopic[],
   watcher: Watcher,
-): Promise<(PartitionToSave & { topic: SavedTopic; offsets: number })[]> {
+): Promise<PlannedPartition[]> {
   const partitions = topics.flatMap((topic) =>
     topic.partitions.map((saved, partition) => ({ topic, saved, at: { topic: topic.name, partition } })),
   );
@@ -160,6 +171,7 @@ async function planPartitions(
     return {
       ...each,
       endOffset,
+      isBlocked: endOffset < written.get(nameOf(each.at))!,
       offsets: Math.max(0, endOffset - nextOffset(each.saved, starts.get(nameOf(each.at))!)),
     };
   });
@@ -168,17 +180,9 @@ async function planPartitions(
 async function copyRecords(
   admin: Admin,
   store: ObjectStore,
-  checkpoint: Checkpoint,
+  { checkpoint, partitions }: { checkpoint: Checkpoint; partitions: readonly PlannedPartition[] },
   options: BackupOptions,
 ): Promise<Copied> {
-  const plan = (schemas: boolean) =>
-    planPartitions(
-      admin,
-      checkpoint.topics.filter(({ name }) => (name === SCHEMAS_TOPIC) === schemas),
-      options,
-    );
-  // The schemas end last, so that each saved record has its schema.
-  const partitions = [...(await plan(false)), ...(await plan(true))];
   const advance = progressOf(
     options,
     sum(partitions, ({ offsets }) => offsets),

@@ -1,4 +1,5 @@
 // kafka-streams-application-reset. Source: org.apache.kafka.tools.StreamsResetter of Kafka 4.1.
+import { STOPPED_BY_RESTORE } from "@moldau/base";
 import type { Admin, TopicPartitionName } from "@moldau/client";
 import { parseDatetime, parseDuration } from "@moldau/admin-kit";
 import { parseResetPlan } from "../consumer-groups/reset-file";
@@ -245,6 +246,7 @@ async function atTime(
 
 /** Names chosen by Kafka Streams: `<application>-…-changelog`, `-repartition`, and those of foreign-key joins. */
 export function isStreamsTopic(name: string, application: string): boolean {
+  if (name === application + STOPPED_BY_RESTORE) return true;
   return (
     name.startsWith(`${application}-`) &&
     /(?:-changelog|-repartition|-subscription-registration-topic|-subscription-response-topic|.-KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/.test(

@@ -11,6 +11,8 @@ import type { Change, Note } from "./topic-records";
 /** Limits for everything that one schema uses, directly or through others. */
 const REFERENCES_MAX = 1_000;
 const REFERENCED_LENGTH_MAX = 4_000_000;
+/** A restore notes a highest id under this name, because it may have lost whole contexts. */
+const ALL_CONTEXTS = "*";
 
 class Index {
   readonly groups = new Map<string, RegisteredSchema[]>();
@@ -155,7 +157,7 @@ export class RegisteredSchemas {
   }
 
   highestId(context: string): number {
-    return this.highestIds.get(context) ?? 0;
+    return Math.max(this.highestIds.get(context) ?? 0, this.highestIds.get(ALL_CONTEXTS) ?? 0);
   }
 
   /** The schemas that refer to this version. */

@@ -12,7 +12,7 @@ import { CLAIM_ENTRY_ID } from "@moldau/partition";
 import { type Manifest, maxTimestampOf, openTransactionsOf, type SegmentIndex } from "@moldau/tiering";
 import { markersAfter, withRecords } from "./closing-segment";
 import { committedRecords, type LoggedRecord } from "./committed-records";
-import { type Corrections, type CutOffset, groupCorrections } from "./group-corrections";
+import { type Commit, type Corrections, type CutOffset, groupCorrections } from "./group-corrections";
 import type { PartitionReport } from "./report";
 import type { FoundPartition } from "./restored-metadata";
 import { shareCorrections } from "./share-corrections";
@@ -21,6 +21,8 @@ import { DamagedPartition, type PartitionPlace, StoredPartition } from "./stored
 export interface ClosedPartition {
   readonly report: PartitionReport;
   readonly found: FoundPartition;
+  /** Of a partition of `__consumer_offsets`. */
+  readonly commits?: readonly Commit[] | undefined;
 }
 
 export interface ClosedPartitions {
@@ -93,7 +95,11 @@ export async function closePartitions(image: MetadataImage, options: ClosingOpti
       const correct = corrections.get(topic.name);
       const { report, found } = describe(place, stored?.manifest, index);
       closed = { report: problem === undefined ? report : { ...report, problem }, found };
-      if (stored && index && correct) positions.push(await appendCorrections(stored, { index, correct }, options));
+      if (stored && index && correct) {
+        const corrected = await appendCorrections(stored, { index, correct }, options);
+        positions.push(corrected);
+        closed = { commits: corrected.commits, ...closed };
+      }
     } catch (error) {
       if (!(error instanceof DamagedPartition)) throw error;
       const { report, found } = describe(place, stored?.manifest, undefined);

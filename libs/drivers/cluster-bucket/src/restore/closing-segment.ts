@@ -1,4 +1,4 @@
-// Builds the segment that a restore appends to a coordinator's partition: transaction markers, then corrections. No I/O.
+// Builds the segment that a restore appends to a compacted partition: transaction markers, then corrections. No I/O.
 import type { AbortedTransaction } from "@moldau/partition";
 import type { EncodedRecord } from "@moldau/protocol";
 import { buildBatch, buildControlBatch } from "@moldau/record-batch";
@@ -20,10 +20,10 @@ const BATCH_BYTES = 64 * 1024;
 
 /** Ends the transactions that are open at the end of the bucket's log, each with the outcome that it had in the former cluster. */
 export function markersAfter(
-  index: SegmentIndex,
+  index: SegmentIndex | undefined,
   stamp: Stamp & { manifest: Pick<Manifest, "endOffset"> },
 ): ClosingSegment {
-  const open = openTransactionsOf(index);
+  const open = index ? openTransactionsOf(index) : [];
   const { endOffset } = stamp.manifest;
   const batches = open.map(({ producer: { producerId, producerEpoch, coordinatorEpoch }, outcome: kind }, count) => {
     const marker = { kind, producerId, producerEpoch, coordinatorEpoch: Math.max(0, coordinatorEpoch) };

@@ -4,10 +4,11 @@ import { batchesOf, isControl, isTransactional, readControlMarker, recordsOf } f
 
 export interface LoggedRecord extends EncodedRecord {
   readonly offset: number;
+  readonly timestampMs?: number;
 }
 
 /**
- * Copies of the records in a coordinator's log, without those of aborted and open transactions. The records of a transaction
+ * Copies of the records in a compacted log, without those of aborted and open transactions. The records of a transaction
  * come at its commit marker, so a caller that needs the order of the log compares offsets. Each chunk has whole batches.
  */
 export async function* committedRecords(
@@ -27,8 +28,8 @@ function* committedIn(chunk: Uint8Array, pending: Map<number, LoggedRecord[][]>)
       pending.delete(producerId);
       continue;
     }
-    const records = [...recordsOf(chunk, position, { decompress })].flatMap(({ offset, key, value }) =>
-      key === null ? [] : { offset, key: Buffer.from(key), value: value && Buffer.from(value) },
+    const records = [...recordsOf(chunk, position, { decompress })].flatMap(({ offset, timestamp, key, value }) =>
+      key === null ? [] : { offset, timestampMs: timestamp, key: Buffer.from(key), value: value && Buffer.from(value) },
     );
     if (!isTransactional(attributes)) yield records;
     else if (pending.has(producerId)) pending.get(producerId)!.push(records);

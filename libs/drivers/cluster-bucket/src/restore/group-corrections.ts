@@ -11,7 +11,19 @@ export interface CutOffset {
   readonly to: number;
 }
 
+/** A committed offset of the former cluster. */
+export interface Commit {
+  readonly group: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  readonly metadata: string;
+  readonly commitTimestamp: number;
+}
+
 export interface Corrections {
+  /** Share groups have none. */
+  readonly commits?: readonly Commit[];
   readonly records: readonly EncodedRecord[];
   readonly cutOffsets: readonly CutOffset[];
   /** All groups that have a position in the log. */
@@ -34,6 +46,7 @@ export async function groupCorrections(
 ): Promise<Corrections> {
   const records: EncodedRecord[] = [];
   const cutOffsets: CutOffset[] = [];
+  const commits: Commit[] = [];
   const groups = new Set<string>();
   const members = MEMBER_RECORDS.map((): EncodedRecord[] => []);
   for (const { key, value } of await latestRecords(log)) {
@@ -43,6 +56,8 @@ export async function groupCorrections(
       const { offset, metadata, commitTimestamp } = decoded.value;
       const end = endOffsetOf(decoded.key.topic, decoded.key.partition);
       groups.add(decoded.key.group);
+      if (end !== undefined && offset >= 0)
+        commits.push({ offset: Number(offset), metadata, commitTimestamp, ...decoded.key });
       if (end === undefined) records.push({ key, value: null });
       else if (offset > end) {
         // Without the leader epoch, which would make the consumer detect a truncation.
@@ -57,7 +72,7 @@ export async function groupCorrections(
       members[MEMBER_RECORDS.findIndex((pattern) => pattern.test(decoded.name))]?.push({ key, value: null });
     }
   }
-  return { records: records.concat(...members), cutOffsets, groups };
+  return { records: records.concat(...members), cutOffsets, groups, commits };
 }
 
 async function latestRecords(log: AsyncIterable<readonly LoggedRecord[]>): Promise<Iterable<LoggedRecord>> {

@@ -1,6 +1,7 @@
 import type { NodeId } from "@moldau/base";
 import { isInternalTopic } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { type Rebuild, rebuildsText, type Workload } from "@moldau/workloads";
 import { decodeDocument, encodeDocument } from "../documents";
 import { nameOf } from "../owner";
 import type { CutOffset } from "./group-corrections";
@@ -43,6 +44,9 @@ export interface RestoreReport {
   readonly partitions: readonly PartitionReport[];
   readonly cutOffsets: readonly CutOffset[];
   readonly notes: readonly string[];
+  /** Absent in the reports of earlier releases. */
+  readonly workloads?: readonly Workload[];
+  readonly rebuilds?: readonly Rebuild[];
 }
 
 export function reportKeyOf(generation: number): string {
@@ -58,13 +62,14 @@ export async function readReport(
   return bytes && decodeDocument<RestoreReport>(nameOf(store, key), bytes, { formerClusterId: "string" });
 }
 
-/** Keeps the report of an earlier attempt in this generation, because a repetition finds nothing left to cut. */
+/** Keeps the cut offsets of an earlier attempt in this generation, because a repetition finds nothing left to cut. */
 export async function saveReport(
   store: ObjectStore,
   report: RestoreReport,
   { generation, signal }: CallOptions & { generation: number },
 ): Promise<void> {
-  await store.swap(reportKeyOf(generation), encodeDocument(report), { expected: null, signal });
+  const { cutOffsets } = (await readReport(store, { generation, signal })) ?? report;
+  await store.put(reportKeyOf(generation), encodeDocument({ ...report, cutOffsets }), { signal });
 }
 
 /** Coordinators' topics are summarized by the cut offsets, so the text omits their partitions. */
@@ -105,7 +110,7 @@ export function reportText(report: RestoreReport): string {
       : []),
     ...(cuts.length > 0 ? [[["GROUP", "TOPIC", "PARTITION", "COMMITTED", "CUT TO"], ...cuts]] : []),
   ];
-  return `${tables.map(columns).join("\n\n")}\n`;
+  return `${tables.map(columns).join("\n\n")}\n${rebuildsText(report.rebuilds ?? [])}`;
 }
 
 /** Producers choose timestamps, and a date cannot represent all of them. */

@@ -5,20 +5,24 @@
  * 2. Raise the generation of the bucket's owner. The former controllers can no longer upload their state.
  * 3. Raise the generation of each manifest. The former leaders can no longer change the partition.
  * 4. Cut the positions of groups to the ends, by appending records to the coordinators' partitions in the bucket.
- * 5. Write the metadata. The brokers then register, and continue from the bucket as every leader with an empty log does.
+ * 5. Stop connectors and inconsistent queries, and skip schema ids, by appending records to the topics of their services.
+ * 6. Write the metadata. The brokers then register, and continue from the bucket as every leader with an empty log does.
  *
  * A read-only restore takes the same steps, on a store that diverts all writes to an overlay.
  */
 import { type BucketClaim, bucketClaimOf, type MetadataRecord } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { noteOf } from "@moldau/workloads";
 import { BucketError } from "../bucket-error";
 import { isSameClaim, type Owner, swapOwner } from "../owner";
 import { type BucketSettings, ENCRYPTION_KEY, OVERLAY_KEY } from "../settings";
 import { closePartitions } from "./close-partitions";
 import { type FormerCluster, readFormerCluster } from "./former-cluster";
+import { readProgress } from "./former-progress";
 import { requireStopped } from "./liveness";
 import { readReport, type RestoreReport, saveReport } from "./report";
 import { restoredMetadata } from "./restored-metadata";
+import { markerRecords, settleWorkloads } from "./settle-workloads";
 import { superseded, unknownFolders } from "./stored-partition";
 import { type MetadataWriter, writeMetadata } from "./write-metadata";
 
@@ -35,6 +39,10 @@ export interface NewCluster extends MetadataWriter {
   /** The users of its own configuration. They replace restored users with the same names. */
   readonly initialUsers: readonly MetadataRecord[];
 }
+
+const REHEARSAL_NOTE =
+  "Before you run these commands, set MOLDAU_BOOTSTRAP, MOLDAU_SQL_SERVER and MOLDAU_CONNECT to this cluster's addresses. " +
+  "A resumed connector uses the same external systems as in the former cluster.";
 
 /** @throws BucketError if it cannot succeed, and ObjectStoreError if the store fails */
 export async function restore(cluster: NewCluster, options: RestoreOptions): Promise<RestoreReport> {
@@ -54,6 +62,7 @@ export async function restore(cluster: NewCluster, options: RestoreOptions): Pro
     ...plan.report,
     notes: [
       ...plan.report.notes,
+      ...(isReadOnly && plan.report.workloads!.length > 0 ? [REHEARSAL_NOTE] : []),
       ...[...replaced].map((name) => `The user ${name} has the password of the new cluster.`),
     ],
   };
@@ -108,17 +117,19 @@ async function planRestore(
 ): Promise<{ records: MetadataRecord[]; report: RestoreReport }> {
   const { store, settings, generation, signal } = options;
   const { image } = former;
-  const { byTopic, groups, cutOffsets } = await closePartitions(image, {
-    store,
-    generation,
-    hasOverlay: settings.hasOverlay,
-    nowMs: options.nowMs(),
-    signal,
-  });
+  const closing = { store, generation, hasOverlay: settings.hasOverlay, nowMs: options.nowMs(), signal };
+  const reports = await readProgress(store, { generation: former.stored.owner.state!.generation, signal });
+  const { byTopic, groups, cutOffsets } = await closePartitions(image, closing);
+  const findings = await settleWorkloads(image, { byTopic, reports }, closing);
   const { records, brokers, notes } = restoredMetadata(image, {
     brokers: settings.brokers,
-    foundOf: (topicId, partition) => byTopic.get(topicId)![partition]!.found,
+    foundOf(topicId, partition) {
+      const { found, report } = byTopic.get(topicId)![partition]!;
+      return partition === 0 && findings.appends.has(report.topic) ? { ...found, hasRecords: true } : found;
+    },
   });
+  for (const name of findings.markers)
+    records.push(...markerRecords(name, { formerClusterId: image.clusterId, brokers }));
   const topics = [...image.topicsById.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   const partitions = topics.flatMap(({ id }) => byTopic.get(id)!.map(({ report }) => report));
   for (const { topic, partition, source, problem } of partitions) {
@@ -141,7 +152,9 @@ async function planRestore(
       groups,
       users: image.scramCredentials.size,
       acls: image.acls.size,
-      notes: [...securityNotes(former, settings), ...notes],
+      notes: [...securityNotes(former, settings), ...notes, ...findings.notes, ...findings.workloads.map(noteOf)],
+      workloads: findings.workloads,
+      rebuilds: findings.rebuilds,
       cutOffsets,
       partitions,
     },

@@ -115,7 +115,8 @@ export function restoredMetadata(
     const resource = { resourceType: ConfigResourceType.TOPIC, resourceName };
     const hasRetention =
       configs.has(RETENTION) || former.configs(ConfigResourceType.BROKER, "").has(`log.${RETENTION}`);
-    const retentionMs = internal || hasRetention ? undefined : retentionAboveDefault(found);
+    const retentionMs =
+      internal || hasRetention || configs.get(POLICY) === "compact" ? undefined : retentionAboveDefault(found);
     if (retentionMs !== undefined) {
       records.push(record("ConfigRecord", { ...resource, name: RETENTION, value: String(retentionMs) }));
       notes.add(
@@ -144,14 +145,14 @@ function retentionAboveDefault(found: readonly FoundPartition[]): number | undef
 }
 
 /** Only the first replica is in sync, so that no follower can be elected before it has copied the leader's log. */
-function partitionRecord(
+export function partitionRecord(
   partition: {
     topicId: Uuid;
     partitionId: number;
     replicas: readonly NodeId[];
     leaderEpoch: number;
   },
-  { hasRecords }: FoundPartition,
+  { hasRecords }: Pick<FoundPartition, "hasRecords">,
 ): MetadataRecord {
   const { replicas } = partition;
   return record("PartitionRecord", {

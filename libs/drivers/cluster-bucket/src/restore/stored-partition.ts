@@ -157,10 +157,10 @@ export class StoredPartition {
     }
   }
 
-  /** `before` is the index of the last segment so far. */
+  /** Appends to a compacted partition, which may have had no upload yet. `before` is the index of the last segment so far. */
   async append(
     { batches, endOffset, aborted }: ClosingSegment,
-    { before, nowMs }: { before: SegmentIndex; nowMs: number },
+    { before, nowMs }: { before: SegmentIndex | undefined; nowMs: number },
   ): Promise<void> {
     const { store, signal } = this.place;
     const keys = keysOf(this.place);
@@ -170,7 +170,7 @@ export class StoredPartition {
     const indexer = new SegmentIndexer({
       name,
       baseOffset,
-      producers: before.producers,
+      producers: before?.producers ?? [],
       chunkBytes: CHUNK_BYTES,
       nowMs,
     });
@@ -178,7 +178,7 @@ export class StoredPartition {
     const indexed = indexer.finish({ endOffset, aborted });
     await store.put(objectKey(keys, name, "log"), bytes, { signal });
     await store.put(objectKey(keys, name, "index"), encodeIndex(indexed.index), { signal });
-    const manifest = withSegment(this.manifest, indexed);
+    const manifest = withSegment({ ...this.manifest, mode: "copy" }, indexed);
     const version = await store.swap(manifestKey(keys), encodeManifest(manifest), { expected: this.version, signal });
     if (version === undefined)
       throw new ObjectStoreError("unavailable", `${nameOf(store, manifestKey(keys))} was changed during the restore`);

@@ -6,6 +6,7 @@ import type { MetadataImage } from "@moldau/metadata";
 import { CLUSTER_METADATA_DIRECTORY } from "@moldau/segment-store";
 import type { Output } from "../dump/dump-command";
 import { OfflineError } from "../errors";
+import { brokerDefaultsOf } from "./broker-defaults";
 import { bytesText, type FileOperations } from "./file-operations";
 import { inspectKafkaDirectory, type KafkaDirectory } from "./kafka-directory";
 import { kafkaImageOf } from "./kafka-image";
@@ -25,6 +26,7 @@ import { parseCommand } from "../parse-command";
 /** The options of `moldau import`, with defaults. */
 export interface ImportArguments {
   readonly kafkaData: readonly string[];
+  readonly kafkaConfig?: string;
   readonly dataDir: string;
   readonly dryRun: boolean;
   readonly link: "auto" | "always" | "never";
@@ -49,6 +51,10 @@ export function parseImportArguments(args: readonly string[]): ImportArguments |
     )
     .option("--kafka-data <dir[,dir...]>", "REQUIRED: log.dirs of one or more brokers, and metadata.log.dir", collect)
     .option("--data-dir <dir>", "REQUIRED: the new data directory")
+    .option(
+      "--kafka-config <file>",
+      "a broker's server.properties, for the default retention and cleanup policy (default: unlimited retention)",
+    )
     .option("--dry-run", "only show what would be done", false)
     .addOption(new Option("--copy", "copy every file").conflicts("link"))
     .addOption(
@@ -77,12 +83,13 @@ the data too. Use --copy to be able to go back to Kafka, or do not start it agai
 
 Examples:
   moldau import --kafka-data /var/lib/kafka/data --data-dir ./data --dry-run
-  moldau import --kafka-data /var/lib/kafka/data --data-dir ./data && moldau up --data ./data
+  moldau import --kafka-data /var/lib/kafka/data --kafka-config server.properties --data-dir ./data && moldau up --data ./data
   moldau import --kafka-data b1,b2,b3 --data-dir ./data && moldau up --data ./data --brokers 3`,
     );
   if (!parseCommand(command, args, (message) => new OfflineError(message))) return undefined;
   const given = command.opts<{
     kafkaData?: string[];
+    kafkaConfig?: string;
     dataDir?: string;
     dryRun: boolean;
     copy?: boolean;
@@ -129,11 +136,13 @@ export async function importCommand(args: readonly string[], environment: Import
   const say = (line: string) => environment.out.write(`${line}\n`);
   if (!given.dryRun) await requireEmpty(given.dataDir);
   const directories = given.kafkaData.map(inspectKafkaDirectory);
-  const plan = planImport(directories, kafkaImageOf(newestMetadata(directories)), given);
+  const image = kafkaImageOf(newestMetadata(directories));
+  const inherited = brokerDefaultsOf(image, given.kafkaConfig);
+  const plan = { defaults: inherited.defaults, ...planImport(directories, image, given) };
   const fileList = await listFiles(plan, given.link, given.dataDir);
   const controllers = Array.from({ length: given.controllers }, (_, i) => FIRST_CONTROLLER_ID + i);
   for (const line of preview(plan, fileList)) say(line);
-  for (const note of plan.notes) say(`note: ${note}`);
+  for (const note of [...plan.notes, ...inherited.notes]) say(`note: ${note}`);
   if (given.dryRun) {
     for (const note of translate(plan, new Map()).notes) say(`note: ${note}`);
     say(`nothing was done (--dry-run); without it ${given.dataDir} would be created`);

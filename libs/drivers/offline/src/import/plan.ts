@@ -37,6 +37,8 @@ export interface ImportPlan {
   readonly replicas: readonly ReplicaPlan[];
   /** Skip ACLs, credentials and tokens. */
   readonly withoutSecurity: boolean;
+  /** Cluster-wide settings that replace those of Kafka's configuration file. */
+  readonly defaults?: ReadonlyMap<string, string>;
   /** Notes for the user: differences and skipped data. */
   readonly notes: readonly string[];
 }

@@ -98,6 +98,9 @@ export function translate(
         break;
     }
   }
+  for (const [name, value] of plan.defaults ?? []) {
+    records.push(record("ConfigRecord", { resourceType: ConfigResourceType.BROKER, resourceName: "", name, value }));
+  }
   return { records, notes };
 }
 

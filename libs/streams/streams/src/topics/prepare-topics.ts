@@ -7,6 +7,7 @@ import type { TopologyOptions } from "../api/options";
 import type { StreamsWarning } from "../api/status";
 import { hasCode, StreamsRuntimeError } from "../errors";
 import { taskCount, withRepartitionTopics } from "./partition-counts";
+import { checkRestoreHold } from "./restore-hold";
 import { checkStateFit, type ClusterState, type TopicFacts, type WantedTopic } from "./state-fit";
 import { readManifest } from "./store-manifest";
 import { fitConfigs } from "./topic-configs";
@@ -133,6 +134,7 @@ async function readClusterState(
 ): Promise<ClusterState> {
   const prefix = `${applicationId}-`;
   const [all, offsets] = await Promise.all([admin.listTopics(), admin.committedOffsets(applicationId)]);
+  checkRestoreHold(applicationId, all);
   const committed = offsets.filter(({ offset }) => offset >= 0);
   const isWanted = (name: string): boolean => wanted.some((topic) => topic.name === name);
   let names = all

@@ -1,0 +1,93 @@
+// Describes a snapshot for the review of its workloads.
+import { STOPPED_BY_RESTORE } from "@moldau/base";
+import {
+  ALWAYS,
+  type Findings,
+  NEVER,
+  type RestoredGroup,
+  type RestoredTopic,
+  reviewWorkloads,
+  type TextRecord,
+  textRecordOf,
+} from "@moldau/workloads";
+import { readRecordFile } from "../format/record-files";
+import { filesOf, type SavedGroup, type SavedTopic, type Snapshot } from "../format/snapshot";
+import type { StoredFiles } from "../format/stored-files";
+import type { RestoreOptions } from "./plan";
+import { hasReadAhead } from "./streams-metadata";
+
+/** The default of `transaction.max.timeout.ms`. No record that an open transaction hides is older. */
+const TRANSACTION_MS_MAX = 15 * 60_000;
+
+export interface PlannedRestore {
+  readonly snapshot: Snapshot;
+  readonly plan: Snapshot;
+  readonly stored: StoredFiles;
+  /** The topics that the target has besides those of the plan. */
+  readonly liveTopics: readonly string[];
+}
+
+export async function* textRecordsOf(
+  stored: StoredFiles,
+  topic: SavedTopic,
+  options: RestoreOptions,
+): AsyncGenerator<TextRecord> {
+  for (const file of filesOf([topic])) {
+    for await (const records of readRecordFile(stored, file, options)) yield* records.map(textRecordOf);
+  }
+}
+
+export async function reviewSnapshot(
+  { snapshot, plan, stored, liveTopics }: PlannedRestore,
+  options: RestoreOptions,
+): Promise<Findings> {
+  // No workload uses the topics and groups of a restore with a prefix.
+  if (options.prefix) return { workloads: [], rebuilds: [], notes: [], appends: new Map(), markers: [] };
+  const { activity } = snapshot;
+  const timeMs = Date.parse(snapshot.time);
+  const planned = new Map(plan.topics.map((topic) => [topic.name, topic]));
+  const offsetCounts = new Map(snapshot.groups.map(({ groupId, offsets }) => [groupId, offsets.length]));
+
+  function topicOf(name: string): RestoredTopic {
+    const saved = planned.get(name);
+    const lagMs = activity?.blockedTopics.includes(name) ? TRANSACTION_MS_MAX : 0;
+    return {
+      name,
+      partitions: saved?.partitions.length ?? 0,
+      isCompacted: saved?.configs["cleanup.policy"]?.includes("compact") ?? false,
+      isEmpty: saved !== undefined && filesOf([saved]).length === 0,
+      isCopied: saved !== undefined,
+      exact: saved && activity && !activity.topics.includes(name) ? ALWAYS : NEVER,
+      completeMs: saved ? timeMs - lagMs : -Infinity,
+      keepsOffsets: false,
+    };
+  }
+
+  function groupOf({ groupId, offsets }: SavedGroup): RestoredGroup {
+    const isWhole =
+      offsets.length === offsetCounts.get(groupId) && !offsets.some(({ metadata }) => hasReadAhead(metadata));
+    return {
+      exact: isWhole && activity && !activity.groups.includes(groupId) ? ALWAYS : NEVER,
+      // The offsets were read before the ends of the topics.
+      committedMs: timeMs,
+      offsets: offsets.map(({ topic, metadata }) => ({ topic, metadata, isAhead: false })),
+    };
+  }
+
+  // A marker that is left out of the restore stops nothing.
+  const saved = snapshot.topics
+    .map(({ name }) => name)
+    .filter((name) => planned.has(name) || !name.endsWith(STOPPED_BY_RESTORE));
+  const findings = await reviewWorkloads({
+    topics: new Map([...saved, ...liveTopics].map((name) => [name, topicOf(name)])),
+    groups: new Map(plan.groups.map((group) => [group.groupId, groupOf(group)])),
+    read: (name) => textRecordsOf(stored, planned.get(name)!, options),
+  });
+  if (planned.size > 0 && liveTopics.some((name) => /connect.*config/.test(name))) {
+    findings.notes.push(
+      "The cluster's own connectors were not checked. Reset the offsets of a source that writes a restored topic, " +
+        "and of a sink that stores offsets in its target, with `moldau connect offsets NAME --reset`.",
+    );
+  }
+  return findings;
+}

@@ -1,0 +1,54 @@
+// A restore can write faster than brokers upload. A tiered topic that is larger than the disks would then fill them.
+import { setTimeout as delay } from "node:timers/promises";
+import { KafkaError } from "@moldau/base";
+import type { Admin, TopicPartitionName } from "@moldau/client";
+import { BackupError, hasCode, unless } from "../backup-error";
+import { valuesOf } from "../configs";
+import type { RecordFile } from "../format/snapshot";
+import { nameOf } from "../partition-reader";
+
+/** Brokers look for closed segments only every 30 seconds, so a smaller window would slow the restore down. */
+const WINDOW_BYTES_MIN = 256 * 1024 * 1024;
+const POLL_MS = 500;
+/** Longer than the default upload interval. */
+const STALL_MS = 10 * 60_000;
+
+/** Call it with each file that the partition has received. It resolves when few enough bytes wait for their upload. */
+export type UploadWindow = (file: Pick<RecordFile, "bytes" | "records">) => Promise<void>;
+
+export async function openUploadWindow(
+  admin: Pick<Admin, "describeConfigs" | "offsetsFor">,
+  at: TopicPartitionName,
+  signal: AbortSignal,
+): Promise<UploadWindow> {
+  const config = valuesOf(await admin.describeConfigs({ type: "topic", name: at.topic }));
+  // The active segment is not uploaded, and it holds more of the backup's bytes if the broker compresses them again.
+  const segments = /gzip|zstd/.test(config["compression.type"] ?? "") ? 8 : 2;
+  const windowBytes = Math.max(WINDOW_BYTES_MIN, segments * Number(config["segment.bytes"]));
+  const waiting: { bytes: number; endOffset: number }[] = [];
+  let [waitingBytes, endOffset, uploadedEnd] = [0, 0, 0];
+
+  async function readUploadedEnd(): Promise<number> {
+    const [found] =
+      (await unless(admin.offsetsFor([{ timestamp: "latest-tiered", ...at }]), KafkaError.UNSUPPORTED_VERSION)) ?? [];
+    // Kafka reports this offset since 3.9 (KIP-1005).
+    if (!found || hasCode(found.error, KafkaError.UNSUPPORTED_VERSION)) return Infinity;
+    return found.error ? uploadedEnd : found.offset + 1;
+  }
+
+  return async ({ bytes, records }) => {
+    waiting.push({ bytes, endOffset: (endOffset += records) });
+    for (waitingBytes += bytes; waitingBytes > windowBytes; waitingBytes -= waiting.shift()!.bytes) {
+      const deadlineMs = performance.now() + STALL_MS;
+      const wanted = waiting[0]!.endOffset;
+      while (uploadedEnd < wanted && (uploadedEnd = await readUploadedEnd()) < wanted) {
+        if (performance.now() > deadlineMs) {
+          throw new BackupError(
+            `${nameOf(at)} is not uploaded to tiered storage; see moldau cluster health, and run the same command again`,
+          );
+        }
+        await delay(POLL_MS, undefined, { signal });
+      }
+    }
+  };
+}

@@ -1,0 +1,114 @@
+// Compares the restored partitions with the last progress reports of the former brokers.
+import { ConfigResourceType, GROUP_METADATA_TOPIC, type MetadataImage, type TopicImage } from "@moldau/metadata";
+import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { decodeProgress, type PartitionProgress, progressPrefix, type ProgressReport } from "@moldau/tiering";
+import {
+  ALWAYS,
+  isRepartitionTopic,
+  NEVER,
+  overlapOf,
+  type Period,
+  type RestoredCluster,
+  type RestoredGroup,
+  type RestoredTopic,
+} from "@moldau/workloads";
+import type { ClosedPartitions } from "./close-partitions";
+import type { Commit } from "./group-corrections";
+
+/** What a corrupt report proves. */
+const NO_PROGRESS: ProgressReport = { atMs: 0, isFinal: false, partitions: [] };
+
+export async function readProgress(
+  store: ObjectStore,
+  { generation, signal }: CallOptions & { generation: number },
+): Promise<ProgressReport[]> {
+  const reports: ProgressReport[] = [];
+  for await (const { key } of store.list(progressPrefix(generation), { signal })) {
+    const decoded = decodeProgress((await store.get(key, { signal })) ?? new Uint8Array());
+    reports.push(decoded.ok ? decoded.value : NO_PROGRESS);
+  }
+  return reports;
+}
+
+/** No I/O. Nothing is known about a partition without a report, as in the bucket of an earlier release. */
+export function compareWithProgress(
+  image: MetadataImage,
+  { byTopic, reports }: Pick<ClosedPartitions, "byTopic"> & { reports: readonly ProgressReport[] },
+): Omit<RestoredCluster, "read"> {
+  const latest = latestOf(reports);
+  const hasStoppedCleanly = reports.every(({ isFinal }) => isFinal);
+  const offsetsTopic = image.topicsByName.get(GROUP_METADATA_TOPIC);
+  const shards = offsetsTopic ? byTopic.get(offsetsTopic.id)! : [];
+  const consumed = new Map<string, number>();
+  for (const { group, topic, partition, offset } of shards.flatMap(({ commits = [] }) => commits)) {
+    if (isRepartitionTopic(topic) && topic.startsWith(`${group}-`)) consumed.set(`${topic}-${partition}`, offset);
+  }
+
+  function partitionOf({ id, name }: TopicImage, partition: number): { exact: Period; completeMs: number } {
+    const progress = latest.get(`${id}-${partition}`);
+    const { endOffset, source, problem } = byTopic.get(id)![partition]!.report;
+    if (!progress || problem !== undefined) return { exact: NEVER, completeMs: -Infinity };
+    // A repartition topic is not needed once its application has read all of it.
+    const isDrained = source === "none" && (consumed.get(`${name}-${partition}`) ?? 0) >= progress.dataEndOffset;
+    return {
+      exact:
+        progress.endOffset === endOffset || isDrained ? { fromMs: progress.changedMs, toMs: progress.atMs } : NEVER,
+      completeMs: [...progress.earlier, progress].findLast((each) => each.endOffset <= endOffset)?.atMs ?? -Infinity,
+    };
+  }
+
+  function topicOf(topic: TopicImage): RestoredTopic {
+    const closed = byTopic.get(topic.id)!;
+    const partitions = closed.map((_, partition) => partitionOf(topic, partition));
+    const configs = image.configs(ConfigResourceType.TOPIC, topic.name);
+    const isCompacted =
+      closed.some(({ found }) => found.isCopied) || /compact/.test(configs.get("cleanup.policy") ?? "");
+    const isTiered =
+      closed.some(({ found }) => found.isTiered) || /true/i.test(configs.get("remote.storage.enable") ?? "");
+    return {
+      name: topic.name,
+      partitions: closed.length,
+      isCompacted,
+      isEmpty: closed.every(({ found }) => !found.hasRecords),
+      isCopied: isCompacted || isTiered,
+      exact: overlapOf(partitions.map(({ exact }) => exact)),
+      completeMs: partitions.reduce((least, { completeMs }) => Math.min(least, completeMs), Infinity),
+      keepsOffsets: hasStoppedCleanly && partitions.every(({ exact }) => exact !== NEVER),
+    };
+  }
+
+  function groupOf(commits: readonly Commit[], shard: number): RestoredGroup {
+    const committedMs = commits.reduce((last, { commitTimestamp }) => Math.max(last, commitTimestamp), -Infinity);
+    const offsets = commits.map(({ topic: name, partition, offset, metadata }) => {
+      const topic = image.topicsByName.get(name)!;
+      const { endOffset } = byTopic.get(topic.id)![partition]!.report;
+      // An interrupted restore may already have cut this offset.
+      const exact = offset === endOffset ? partitionOf(topic, partition).exact : ALWAYS;
+      return { topic: name, metadata, isAhead: offset > endOffset, exact };
+    });
+    const unchanged = { fromMs: committedMs, toMs: partitionOf(offsetsTopic!, shard).completeMs };
+    return { committedMs, offsets, exact: overlapOf([unchanged, ...offsets.map(({ exact }) => exact)]) };
+  }
+
+  const topics = [...image.topicsById.values()].filter(({ internal }) => !internal);
+  const groups = shards.flatMap(({ commits = [] }, shard) =>
+    [...byGroup(commits)].map(([id, own]) => [id, groupOf(own, shard)] as const),
+  );
+  return { topics: new Map(topics.map((topic) => [topic.name, topicOf(topic)])), groups: new Map(groups) };
+}
+
+/** A deposed leader may have reported later than its successor. */
+function latestOf(reports: readonly ProgressReport[]): Map<string, PartitionProgress & { atMs: number }> {
+  const all = reports.flatMap(({ atMs, partitions }) => partitions.map((each) => ({ atMs, ...each })));
+  all.sort((a, b) => a.leaderEpoch - b.leaderEpoch || a.endOffset - b.endOffset || a.atMs - b.atMs);
+  return new Map(all.map((each) => [`${each.topicId}-${each.partition}`, each]));
+}
+
+function byGroup(commits: readonly Commit[]): Map<string, Commit[]> {
+  const groups = new Map<string, Commit[]>();
+  for (const commit of commits) {
+    if (!groups.has(commit.group)) groups.set(commit.group, []);
+    groups.get(commit.group)!.push(commit);
+  }
+  return groups;
+}

@@ -1,0 +1,72 @@
+// Reviews the services' topics in the bucket, and writes what stops a workload or skips schema ids.
+import { createHash } from "node:crypto";
+import type { NodeId, Uuid } from "@moldau/base";
+import { type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
+import { ObjectStoreError } from "@moldau/object-store";
+import type { ProgressReport } from "@moldau/tiering";
+import { type Findings, reviewWorkloads, type TextRecord, textRecordOf } from "@moldau/workloads";
+import type { ClosedPartitions, ClosingOptions } from "./close-partitions";
+import { markersAfter, withRecords } from "./closing-segment";
+import { committedRecords } from "./committed-records";
+import { compareWithProgress } from "./former-progress";
+import { partitionRecord } from "./restored-metadata";
+import { StoredPartition } from "./stored-partition";
+
+/** The partitions must be closed. A repetition stops nothing less, and skips further ids. */
+export async function settleWorkloads(
+  image: MetadataImage,
+  former: Pick<ClosedPartitions, "byTopic"> & { reports: readonly ProgressReport[] },
+  { store, signal, generation, nowMs }: ClosingOptions,
+): Promise<Findings> {
+  const unreadable = new Map<string, string>();
+
+  async function open(name: string, partition: number) {
+    const stored = await StoredPartition.read({ store, signal, topic: image.topicsByName.get(name)!, partition });
+    if (!stored) return undefined;
+    const [index, stamp] = [await stored.lastIndex(), { manifest: stored.manifest, nowMs }];
+    return { stored, index, stamp, markers: markersAfter(index, stamp) };
+  }
+
+  async function* read(name: string): AsyncGenerator<TextRecord> {
+    try {
+      for (const { report, found } of former.byTopic.get(image.topicsByName.get(name)!.id)!) {
+        const log = found.hasRecords && (await open(name, report.partition));
+        if (!log) continue;
+        for await (const records of committedRecords(log.stored.chunks(), log.markers.batches))
+          yield* records.map(textRecordOf);
+      }
+    } catch (error) {
+      // A batch that cannot be decoded must not prevent the restore either.
+      if (signal?.aborted || (error instanceof ObjectStoreError && error.kind === "unavailable")) throw error;
+      unreadable.set(name, (error as Error).message);
+    }
+  }
+
+  const findings = await reviewWorkloads({ read, ...compareWithProgress(image, former) });
+  for (const [name, why] of unreadable) {
+    findings.appends.delete(name);
+    findings.notes.push(`Schemas, queries or connectors in ${name} were neither checked nor stopped, because ${why}.`);
+  }
+  if (generation === undefined) return findings;
+  for (const [name, records] of findings.appends) {
+    const { stored, index, stamp, markers } = (await open(name, 0))!;
+    const encoded = records.map(({ key, value }) => ({ key: Buffer.from(key), value: Buffer.from(value!) }));
+    await stored.append(withRecords(markers, encoded, stamp), { before: index, nowMs });
+  }
+  return findings;
+}
+
+/** An empty topic. Its id is derived, so that a controller that continues the restore chooses the same one. */
+export function markerRecords(
+  name: string,
+  { formerClusterId, brokers }: { formerClusterId: string; brokers: readonly NodeId[] },
+): MetadataRecord[] {
+  const bytes = createHash("sha256").update(`${formerClusterId} ${name}`).digest().subarray(0, 16);
+  // A topic id must not begin with a dash.
+  bytes[0]! &= 0x7f;
+  const topicId: Uuid = bytes.toString("base64url");
+  return [
+    record("TopicRecord", { name, topicId }),
+    partitionRecord({ topicId, partitionId: 0, replicas: brokers.slice(0, 3), leaderEpoch: 0 }, { hasRecords: false }),
+  ];
+}

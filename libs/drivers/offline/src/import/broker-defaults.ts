@@ -1,0 +1,87 @@
+// Topics inherit their retention and cleanup policy from `server.properties`, which is not in Kafka's log directories.
+import { readFileSync } from "node:fs";
+import { parseProperties } from "@moldau/base";
+import { ConfigError, loadConfig, textOf } from "@moldau/config";
+import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
+import { OfflineError } from "../errors";
+
+const RETENTION = "log.retention.ms";
+/** For each topic key that decides which records are kept: its dynamic broker key, and then that key's static synonyms. */
+const BROKER_KEYS: Readonly<Record<string, readonly [string, ...string[]]>> = {
+  "retention.ms": [RETENTION, "log.retention.minutes", "log.retention.hours"],
+  "retention.bytes": ["log.retention.bytes"],
+  "cleanup.policy": ["log.cleanup.policy"],
+  "delete.retention.ms": ["log.cleaner.delete.retention.ms"],
+  "min.compaction.lag.ms": ["log.cleaner.min.compaction.lag.ms"],
+  "max.compaction.lag.ms": ["log.cleaner.max.compaction.lag.ms"],
+  "message.timestamp.type": ["log.message.timestamp.type"],
+};
+/** These keys also keep data, but the metadata cannot hold them. */
+const STATIC_KEYS = ["offsets.retention.minutes", "log.cleaner.enable"];
+
+export interface BrokerDefaults {
+  /** Cluster-wide dynamic settings that the import adds. */
+  readonly defaults: ReadonlyMap<string, string>;
+  readonly notes: readonly string[];
+}
+
+/** Without Kafka's file, retention is turned off until the operator chooses one. @throws OfflineError */
+export function brokerDefaultsOf(image: MetadataImage, file: string | undefined): BrokerDefaults {
+  const dynamic = image.configs(ConfigResourceType.BROKER, "");
+  if (file === undefined) return withoutFile(dynamic);
+  const given = readSettings(file);
+  const effective = effectiveDefaults(given, file);
+  const carried = Object.entries(BROKER_KEYS).filter(
+    ([, keys]) => !dynamic.has(keys[0]) && keys.some((key) => given.has(key)),
+  );
+  const defaults = new Map(carried.map(([topicKey, [key]]) => [key, effective.get(topicKey)!]));
+  return {
+    defaults,
+    notes: [
+      ...[...defaults].map(([key, value]) => `${key}=${value} is carried over as a cluster-wide default`),
+      ...STATIC_KEYS.filter((key) => given.has(key)).map(
+        (key) => `add ${key}=${given.get(key)} to the configuration of the new cluster`,
+      ),
+    ],
+  };
+}
+
+function withoutFile(dynamic: ReadonlyMap<string, string>): BrokerDefaults {
+  const unknown = "Kafka's default retention and cleanup policy are unknown without --kafka-config";
+  const former = dynamic.get(RETENTION);
+  // A dynamic retention had no effect if the file made topics compacted.
+  if (former === "-1" || (former !== undefined && dynamic.has("log.cleanup.policy")))
+    return { defaults: new Map(), notes: [] };
+  return {
+    defaults: new Map([[RETENTION, "-1"]]),
+    notes: [
+      `${unknown}, so topics without their own retention.ms keep all records, and can fill the disks. After the start, set Kafka's values: ` +
+        `moldau config set broker all ${RETENTION}=${former ?? 604_800_000} log.cleanup.policy=${dynamic.get("log.cleanup.policy") ?? "delete"}`,
+    ],
+  };
+}
+
+function readSettings(file: string): Map<string, string> {
+  let text: string;
+  try {
+    text = textOf(readFileSync(file));
+  } catch (error) {
+    throw new OfflineError(`--kafka-config: ${(error as Error).message}; name a broker's server.properties`);
+  }
+  const settings = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]));
+  // A wrong file would pass for a broker with the built-in retention of seven days.
+  const isOfBroker =
+    settings.get("process.roles")?.includes("broker") ?? [...settings.keys()].some((key) => key.startsWith("log."));
+  if (!isOfBroker)
+    throw new OfflineError(`--kafka-config: ${file} does not configure a broker; name a broker's server.properties`);
+  return settings;
+}
+
+function effectiveDefaults(given: ReadonlyMap<string, string>, file: string): ReadonlyMap<string, string> {
+  const keys = Object.values(BROKER_KEYS).flat();
+  try {
+    return loadConfig({ overrides: new Map([...given].filter(([key]) => keys.includes(key))) }).topicDefaults();
+  } catch (error) {
+    throw error instanceof ConfigError ? new OfflineError(`${file}: ${error.message}`) : error;
+  }
+}

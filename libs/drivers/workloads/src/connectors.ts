@@ -1,0 +1,127 @@
+// Stops all connectors, because they change systems outside the cluster. The records are those of KafkaConfigBackingStore.
+import { type Findings, listed, shellWord, type Workload } from "./findings";
+import { fieldsOf, type RestoredCluster, type RestoredTopic, type TextRecord } from "./restored-cluster";
+import type { ServiceTopics } from "./service-topics";
+
+type Config = ReadonlyMap<string, string>;
+type Damage = Pick<Workload, "problem" | "repair">;
+
+interface Source {
+  readonly topics: readonly RestoredTopic[];
+  /** Its topics have all records that it wrote until this time. */
+  readonly completeMs: number;
+  /** By source partition, as JSON: the last offset, and the last one that was stored until `completeMs`. */
+  readonly offsets: Map<string, { last: TextRecord; safe?: TextRecord }>;
+}
+
+export async function reviewConnectors(
+  cluster: RestoredCluster,
+  { services, dataTopics }: { services: ServiceTopics; dataTopics: readonly RestoredTopic[] },
+  findings: Findings,
+): Promise<void> {
+  for (const topic of services.configs) {
+    const connectors = await readConfigs(cluster.read(topic));
+    const sources = new Map<string, Source>();
+    for (const [name, config] of connectors) {
+      if (config.get("topics") || config.get("topics.regex")) continue;
+      const topics = outputsOf(config, dataTopics);
+      const completeMs = topics.reduce(
+        (least, each) => Math.min(least, each.completeMs),
+        topics.length > 0 ? Infinity : -Infinity,
+      );
+      sources.set(name, { topics, completeMs, offsets: new Map() });
+    }
+    if (sources.size > 0) for (const offsets of services.offsets) await readOffsets(cluster.read(offsets), sources);
+    for (const [name, config] of connectors) {
+      const source = sources.get(name);
+      const damage = source ? damageOfSource(name, source) : damageOfSink(name, config, dataTopics);
+      const resume = `moldau connect resume ${shellWord(name)}`;
+      findings.workloads.push({ kind: "connector", name, isStopped: true, ...damage, resume });
+    }
+    if (connectors.size > 0) findings.appends.set(topic, [...connectors.keys()].flatMap(stopRecords));
+  }
+}
+
+function stopRecords(name: string): TextRecord[] {
+  return [
+    { key: `target-state-${name}`, value: '{"state":"PAUSED","state.v2":"STOPPED"}' },
+    { key: `commit-${name}`, value: '{"tasks":0}' },
+  ];
+}
+
+async function readConfigs(records: AsyncIterable<TextRecord>): Promise<Map<string, Config>> {
+  const connectors = new Map<string, Config>();
+  for await (const { key, value } of records) {
+    if (!key.startsWith("connector-")) continue;
+    const name = key.slice("connector-".length);
+    const properties: [string, unknown][] = Object.entries(fieldsOf(value).properties ?? {});
+    if (value === null) connectors.delete(name);
+    else
+      connectors.set(
+        name,
+        new Map(properties.filter((entry): entry is [string, string] => typeof entry[1] === "string")),
+      );
+  }
+  return connectors;
+}
+
+/** If the configuration does not show where a source writes, every topic counts. */
+function outputsOf(config: Config, topics: readonly RestoredTopic[]): readonly RestoredTopic[] {
+  const only = config.get("topic") ?? config.get("kafka.topic");
+  const prefix = config.get("topic.prefix");
+  if (config.get("transforms") || !/^[\w.-]+$/.test(only ?? prefix ?? "")) return topics;
+  return topics.filter(({ name }) => (only === undefined ? name.startsWith(prefix!) : name === only));
+}
+
+/** Offsets stay text, because they may have numbers of 64 bits. */
+async function readOffsets(records: AsyncIterable<TextRecord>, sources: ReadonlyMap<string, Source>): Promise<void> {
+  const later = (a: TextRecord | undefined, b: TextRecord) => (a && a.timestampMs! > b.timestampMs! ? a : b);
+  for await (const record of records) {
+    const source = sources.get(fieldsOf(record.key)[0] as string);
+    const partition = source && /^\["(?:[^"\\]|\\.)*",(.*)\]$/s.exec(record.key)?.[1];
+    if (!partition) continue;
+    const known = source.offsets.get(partition);
+    const safe = record.timestampMs! <= source.completeMs ? later(known?.safe, record) : known?.safe;
+    source.offsets.set(partition, { last: later(known?.last, record), safe });
+  }
+}
+
+/** A source stores an offset after the records that precede it. */
+function damageOfSource(name: string, { topics, offsets }: Source): Damage {
+  const ahead = [...offsets].filter(([, { last, safe }]) => last.value !== null && last.value !== safe?.value);
+  if (ahead.length === 0) return {};
+  const lastMs = ahead.reduce((latest, [, { last }]) => Math.max(latest, last.timestampMs!), -Infinity);
+  const behind = topics.filter(({ completeMs }) => completeMs < lastMs).map((topic) => topic.name);
+  const rewound = ahead.map(([partition, { safe }]) => `{"partition":${partition},"offset":${safe?.value ?? null}}`);
+  const command = `moldau connect offsets ${shellWord(name)}`;
+  return {
+    problem: `its offsets may be ahead of ${listed(behind) || "its topics"}, so it could skip records`,
+    repair: [...offsets.values()].some(({ safe }) => safe?.value)
+      ? `run \`printf %s ${shellWord(`{"offsets":[${rewound.join()}]}`)} | ${command} --set -\``
+      : `run \`${command} --reset\``,
+  };
+}
+
+function damageOfSink(name: string, config: Config, topics: readonly RestoredTopic[]): Damage {
+  const target = offsetKeeperOf(config);
+  const names =
+    config
+      .get("topics")
+      ?.trim()
+      .split(/\s*,\s*/)
+      .filter(Boolean) ?? [];
+  const reused = topics.filter((topic) => !topic.keepsOffsets && (names.length === 0 || names.includes(topic.name)));
+  if (target === undefined || reused.length === 0) return {};
+  return {
+    problem: `its target identifies records by their offsets, which ${listed(reused.map((topic) => topic.name))} may now use for other records`,
+    repair: `configure a new ${target}, and run \`moldau connect offsets ${shellWord(name)} --reset\``,
+  };
+}
+
+/** The part of a sink's target that contains offsets, if there is one. */
+function offsetKeeperOf(config: Config): string | undefined {
+  const type = config.get("connector.class") ?? "";
+  if (/(S3|Hdfs3?|Directory)Sink/i.test(type)) return "topics.dir";
+  if (/(Elasticsearch|Opensearch)Sink/i.test(type)) return "index";
+  return (config.get("pk.mode") ?? config.get("primary.key.mode"))?.toLowerCase() === "kafka" ? "table" : undefined;
+}

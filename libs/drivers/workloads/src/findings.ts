@@ -1,0 +1,63 @@
+import type { TextRecord } from "./restored-cluster";
+
+/** Reports store it as JSON. */
+export interface Workload {
+  readonly kind: "query" | "application" | "connector";
+  readonly name: string;
+  readonly isStopped: boolean;
+  /** Why it may disagree with the restored topics. Absent if it agrees. */
+  readonly problem?: string | undefined;
+  /** How to make it agree. */
+  readonly repair?: string | undefined;
+  /** The command that lets it continue. */
+  readonly resume?: string | undefined;
+}
+
+/** The statements that recompute the paused queries of one SQL service. */
+export interface Rebuild {
+  readonly serviceId: string;
+  readonly script: string;
+}
+
+export interface Findings {
+  readonly workloads: Workload[];
+  readonly rebuilds: Rebuild[];
+  readonly notes: string[];
+  /** By topic: the records that the restore must append to partition 0. */
+  readonly appends: Map<string, TextRecord[]>;
+  /** The empty topics that the restore must create. */
+  readonly markers: string[];
+}
+
+export function noteOf({ kind, name, isStopped, problem, repair, resume }: Workload): string {
+  const subject = `The ${kind} ${name}`;
+  const state = kind === "query" ? "paused" : "stopped";
+  if (problem === undefined) {
+    return printable(
+      isStopped
+        ? `${subject} is ${state}. To resume it, run \`${resume}\`.`
+        : `${subject} agrees with the restored topics.`,
+    );
+  }
+  const next = kind === "connector" ? "To resume it afterwards" : "To accept its state instead";
+  return printable(`${subject} is ${state}, because ${problem}. To repair it, ${repair}. ${next}, run \`${resume}\`.`);
+}
+
+export function rebuildsText(rebuilds: readonly Rebuild[]): string {
+  return rebuilds.map(({ script }) => `\n${printable(script)}\n`).join("");
+}
+
+/** Users choose names and statements, which may contain a terminal's control characters. */
+function printable(text: string): string {
+  return text.replace(/\r\n/g, "\n").replace(/[^\P{Cc}\n\t]/gu, "?");
+}
+
+/** One argument of a POSIX shell. */
+export function shellWord(text: string): string {
+  return /^[\w.,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+export function listed(names: readonly string[]): string {
+  const distinct = [...new Set(names)];
+  return distinct.slice(0, 3).join(", ") + (distinct.length > 3 ? ` and ${distinct.length - 3} more` : "");
+}

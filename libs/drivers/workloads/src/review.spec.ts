@@ -1,0 +1,143 @@
+import { noteOf } from "./findings";
+import { ALWAYS, type RestoredGroup, type RestoredTopic, type TextRecord } from "./restored-cluster";
+import { reviewWorkloads } from "./review";
+
+type TopicDraft = Partial<RestoredTopic> & { records?: TextRecord[] };
+
+const SOUND = {
+  partitions: 1,
+  isEmpty: false,
+  isCopied: true,
+  exact: ALWAYS,
+  completeMs: Infinity,
+  keepsOffsets: true,
+};
+const during = (fromMs: number, toMs: number) => ({ exact: { fromMs, toMs } });
+const json = (key: string, value: object, timestampMs = 0): TextRecord => ({
+  key,
+  value: JSON.stringify(value),
+  timestampMs,
+});
+
+function reading(topic: string, { isAhead = false, metadata = "" } = {}): RestoredGroup {
+  return { ...during(10, 20), committedMs: 10, offsets: [{ topic, metadata, isAhead }] };
+}
+
+function review(topics: Record<string, TopicDraft>, groups: Record<string, RestoredGroup> = {}) {
+  return reviewWorkloads({
+    topics: new Map(
+      Object.entries(topics).map(([name, draft]) => [
+        name,
+        { name, isCompacted: "records" in draft, ...SOUND, ...draft },
+      ]),
+    ),
+    groups: new Map(Object.entries(groups)),
+    async *read(name) {
+      yield* topics[name]!.records!;
+    },
+  });
+}
+
+it("skips ids in known and lost contexts, and further ids in each restore", async () => {
+  const records = [
+    { key: "{", value: "{" },
+    json('{"keytype":"SCHEMA","subject":":.eu:a"}', { id: 7, schema: '"int"' }),
+  ];
+  for (const margin of [100_000, 200_000]) {
+    const [note] = (await review({ custom: { records } })).appends.get("custom")!;
+    expect(JSON.parse(note!.value!)).toEqual({ highestIds: { "*": margin, ".": margin, ".eu": margin + 7 } });
+    records.push(note!);
+  }
+});
+
+it("leaves the topics of users alone", async () => {
+  const records = [json("connector-usb", { properties: { pins: 4 } }), json('{"keytype":"rsa"}', {})];
+  expect([...(await review({ parts: { records }, _schemas: { records: [] } })).appends.keys()]).toEqual(["_schemas"]);
+});
+
+describe("an application", () => {
+  it.each([
+    ["is of one moment", during(5, 10), {}, false],
+    ["has older state", during(5, 9), {}, true],
+    ["has newer state", during(21, 30), {}, true],
+    ["has processed lost input", {}, { isAhead: true }, true],
+  ])("that %s", async (_, changelog, input, isStopped) => {
+    const { markers } = await review(
+      { "shop-v2-sums-changelog": changelog },
+      { shop: reading("in"), "shop-v2": reading("in", input) },
+    );
+    expect(markers).toEqual(isStopped ? ["shop-v2-stopped-by-restore"] : []);
+  });
+
+  it("without state is stopped only if its output may be missing", async () => {
+    const groups = { copy: reading("in", { metadata: "Av//////////" }), plain: reading("in") };
+    expect((await review({ in: { completeMs: 0 }, out: { completeMs: 10 } }, groups)).markers).toEqual([]);
+    expect((await review({ out: { completeMs: 9 } }, groups)).markers).toEqual(["copy-stopped-by-restore"]);
+  });
+});
+
+it("pauses a query and its readers once, and rebuilds them in order", async () => {
+  const table = (name: string) => ({ kind: "TABLE", name, topic: name, isInferred: true });
+  const records = [
+    ["A", "IN"],
+    ["B", "A"],
+    ["C", "IN"],
+  ].map(([name, from], sequence) => {
+    const query = {
+      kind: "CREATE",
+      statement: `CREATE ${name};`,
+      sink: table(name!),
+      sources: [table(from!)],
+      properties: {},
+    };
+    return json(`command/${sequence}/x`, {
+      sequence,
+      applicationId: name,
+      command: { kind: "createQuery", version: 1, query },
+    });
+  });
+  const run = () =>
+    review(
+      { "_moldau-sql-x-commands": { records }, A: during(0, 5) },
+      { A: reading("IN"), B: reading("A"), C: reading("IN") },
+    );
+  const { workloads, rebuilds, appends } = await run();
+  expect(workloads.map(({ isStopped }) => isStopped)).toEqual([true, true, false]);
+  expect(rebuilds[0]!.script).toMatch(
+    /DROP TABLE B DELETE TOPIC;\nDROP TABLE A .*\nSET .*earliest.*\nCREATE A;\nCREATE B;$/,
+  );
+  records.push(...appends.get("_moldau-sql-x-commands")!);
+  expect(await run()).toMatchObject({ workloads, appends: new Map() });
+});
+
+describe("a connector", () => {
+  const offsets = [10, 20].map((timestampMs) => ({
+    key: `["it's",{"file":"a"}]`,
+    value: `{"lsn":90071992547409${timestampMs}1}`,
+    timestampMs,
+  }));
+
+  async function noteFor(config: object, lines: TopicDraft): Promise<string> {
+    const records = [json("connector-it's", { properties: { "connector.class": "Any", ...config } })];
+    const { workloads, appends } = await review({
+      configs: { records },
+      offsets: { records: offsets },
+      lines,
+      other: { completeMs: 0 },
+    });
+    expect(appends.get("configs")![0]).toEqual({ key: "target-state-it's", value: expect.stringContaining("STOPPED") });
+    return noteOf(workloads[0]!);
+  }
+
+  it.each([
+    [{ topic: "lines" }, { completeMs: 20 }, "is stopped. To resume it, run `moldau connect resume 'it'\\''s'`"],
+    [{ topic: "lines" }, { completeMs: 19 }, '{"partition":{"file":"a"},"offset":{"lsn":90071992547409101}}'],
+    [{ topic: "lines" }, { completeMs: 9 }, "--reset"],
+    [{ topic: "lines", transforms: "route" }, {}, "ahead of other"],
+    [{ topics: "lines" }, { keepsOffsets: false }, "is stopped. "],
+    [{ topics: "lines", "connector.class": "S3SinkConnector" }, {}, "is stopped. "],
+    [{ "topics.regex": "l.*", "connector.class": "S3SinkConnector" }, { keepsOffsets: false }, "a new topics.dir"],
+  ])("with %j and a topic with %j", async (config, lines, text) =>
+    expect(await noteFor(config, lines)).toContain(text),
+  );
+});

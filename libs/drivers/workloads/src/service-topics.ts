@@ -1,0 +1,39 @@
+import { fieldsOf, type RestoredCluster, type RestoredTopic, type TextRecord } from "./restored-cluster";
+
+export type ServiceTopics = Record<"schemas" | "commands" | "configs" | "offsets" | "statuses", string[]>;
+
+/** A topic of a service has a characteristic record among its first ones. */
+const RECORDS_MAX = 1000;
+export const COMMAND_TOPIC = /^_moldau-sql-(.*)-commands$/;
+
+export async function findServiceTopics(cluster: RestoredCluster): Promise<ServiceTopics> {
+  const found: ServiceTopics = { schemas: [], commands: [], configs: [], offsets: [], statuses: [] };
+  for (const topic of cluster.topics.values()) {
+    const kind = await kindOfTopic(cluster, topic);
+    if (kind) found[kind].push(topic.name);
+  }
+  return found;
+}
+
+async function kindOfTopic(cluster: RestoredCluster, topic: RestoredTopic): Promise<keyof ServiceTopics | undefined> {
+  const { name, partitions } = topic;
+  if (!topic.isCompacted || !topic.isCopied || name.endsWith("-changelog")) return undefined;
+  // The ids of this topic may be in use although none of its records was uploaded.
+  if (name === "_schemas") return "schemas";
+  if (COMMAND_TOPIC.test(name)) return "commands";
+  let count = 0;
+  for await (const record of cluster.read(name)) {
+    const kind = kindOfRecord(record);
+    if (kind) return partitions === 1 || kind === "offsets" || kind === "statuses" ? kind : undefined;
+    // Deleted connectors leave such records.
+    if (!/^(commit|tasks?|connector|target-state)-/.test(record.key) && ++count === RECORDS_MAX) break;
+  }
+  return undefined;
+}
+
+function kindOfRecord({ key, value }: TextRecord): keyof ServiceTopics | undefined {
+  if (key.includes('"keytype"') && fieldsOf(key).keytype === "SCHEMA") return "schemas";
+  if (key.startsWith("connector-") && "connector.class" in Object(fieldsOf(value).properties)) return "configs";
+  if (/^status-(connector|task)-/.test(key) && "worker_id" in fieldsOf(value)) return "statuses";
+  return key.startsWith('["') && typeof fieldsOf(key)[1] === "object" ? "offsets" : undefined;
+}
