@@ -114,13 +114,11 @@ class TypeWalk {
       if (!isSame) return [`${path} was ${checker.typeToString(before)}, is ${checker.typeToString(now)}`];
       return oldArguments.flatMap((argument, at) => this.compare(argument, newArguments[at]!, direction, path));
     }
+    const [oldMain, newMain] = [this.mainPartOf(before), this.mainPartOf(now)];
+    if (oldMain !== before || newMain !== now) return this.compare(oldMain, newMain, direction, path);
     // Each method of a type such as KStream<K, V> returns a new instance of it, so its members are compared only once.
-    if (
-      isInstance(before) &&
-      isInstance(now) &&
-      before.symbol.name === now.symbol.name &&
-      (before !== before.target || now !== now.target)
-    ) {
+    if (isInstance(before) && isInstance(now) && (before !== before.target || now !== now.target)) {
+      if (before.symbol.name !== now.symbol.name) return [`${path} was ${before.symbol.name}, is ${now.symbol.name}`];
       const newTypes = [now.target, ...checker.getTypeArguments(now)];
       const oldTypes = [
         before.target,
@@ -175,12 +173,19 @@ class TypeWalk {
     return [...breaks, ...this.compare(result, now.getReturnType(), direction, `${path}()`)];
   }
 
+  /** An intersection can restate members of a generic type, to improve the compiler's messages. */
+  private mainPartOf(type: ts.Type): ts.Type {
+    const parts = type.isIntersection() ? type.types.filter(isInstance) : [];
+    return parts.find((part) => this.membersOf(part).size === this.membersOf(type).size) ?? type;
+  }
+
   private membersOf(type: ts.Type): Map<string, ts.Symbol> {
     const isPublic = ({ valueDeclaration: declaration, name }: ts.Symbol) =>
       !name.startsWith("#") &&
       !(declaration && ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier);
     const members = this.checker.getPropertiesOfType(type).filter(isPublic);
-    return new Map(members.map((member) => [member.name, member]));
+    // The name of a symbol's property ends in a number that differs between the two trees.
+    return new Map(members.map((member) => [member.name.replace(/@\d+$/, ""), member]));
   }
 
   /** Arrays, promises, maps and the classes of Node: only their type arguments can differ. */
