@@ -1,0 +1,208 @@
+// Everything about a run of the model test that follows from its seed: the topology, the input, the options and the events.
+import { SeededRandom } from "@moldau/base";
+import { WALL_START_MS } from "@moldau/simulation";
+import type { KafkaStreamsOptions } from "@moldau/streams";
+
+/** Two streams and two tables. */
+export const INPUTS = ["a", "b", "t", "u"] as const;
+export type Input = (typeof INPUTS)[number];
+
+export interface Row {
+  readonly topic: Input;
+  readonly key: string;
+  /** Unique. Every result is a list of the ids that it was computed from. */
+  readonly id: number;
+  /** A second key, from the same range. */
+  readonly group: string;
+  /** Unique, because the order of equal timestamps is not defined. */
+  readonly timeMs: number;
+  /** "closing" rows end all windows, "future" ones come from a wrong clock, and a "large" one has a copy that is too large to write. */
+  readonly kind: "plain" | "tombstone" | "closing" | "future" | "large";
+}
+
+/** How a stream reaches its operator: as it is, by its group through one repartition topic, or through two. */
+export type Route = "direct" | "regrouped" | "twice";
+
+export type Operation =
+  | {
+      kind:
+        "copy" | "aggregate" | "processor" | "rollup" | "tableGroups" | "tableJoin" | "foreignKeyJoin" | "globalJoin";
+    }
+  | {
+      kind: "window";
+      shape: "tumbling" | "hopping" | "sliding" | "session";
+      emit: "updates" | "onClose" | "suppressed";
+    }
+  | { kind: "streamJoin"; type: "join" | "leftJoin" | "outerJoin"; otherRoute: Route }
+  | { kind: "lookup"; isVersioned: boolean; repartitionsTable: boolean };
+
+export type Pipeline = Operation & {
+  /** Also the name of its output topic. */
+  readonly name: string;
+  readonly route: Route;
+  readonly filters: boolean;
+  readonly isAsync: boolean;
+};
+
+const EVENTS = [
+  "kill",
+  "freeze",
+  "add",
+  "restart",
+  "oldFiles",
+  "copiedFiles",
+  "pause",
+  "rejectWrites",
+  "restartNode",
+  "compaction",
+  "retention",
+  "foreignTransaction",
+  "expireOffsets",
+  "recreateInput",
+  "extendInput",
+  "newSchema",
+  "newTopology",
+] as const;
+export type EventKind = (typeof EVENTS)[number];
+
+export interface PlannedEvent {
+  readonly kind: EventKind;
+  /** It happens after this chunk of the input. */
+  readonly chunk: number;
+  /** For its own choices, so that they stay the same without the other events. */
+  readonly seed: number;
+}
+
+export interface Plan {
+  readonly seed: number;
+  readonly partitions: number;
+  readonly instances: number;
+  readonly windowMs: number;
+  readonly graceMs: number;
+  readonly keys: readonly string[];
+  readonly pipelines: readonly Pipeline[];
+  /** The first is written before the application starts. */
+  readonly chunks: readonly (readonly Row[])[];
+  readonly events: readonly PlannedEvent[];
+  readonly options: Partial<KafkaStreamsOptions>;
+}
+
+const ROUTES = ["direct", "regrouped", "regrouped", "twice"] as const;
+
+function drawOperation(random: SeededRandom, isInOrder: boolean): Operation {
+  switch (random.pick(["window", "window", "streamJoin", "lookup", "other", "other"] as const)) {
+    case "window": {
+      const shape = random.pick(["tumbling", "hopping", "sliding", "session"] as const);
+      return { kind: "window", shape, emit: random.pick(["updates", "onClose", "suppressed"] as const) };
+    }
+    case "streamJoin":
+      return {
+        kind: "streamJoin",
+        type: random.pick(["join", "leftJoin", "outerJoin"] as const),
+        otherRoute: random.pick(ROUTES),
+      };
+    case "lookup":
+      return { kind: "lookup", isVersioned: !isInOrder || random.chance(0.3), repartitionsTable: random.chance(0.5) };
+    case "other":
+      return {
+        kind: random.pick([
+          "copy",
+          "aggregate",
+          "processor",
+          "rollup",
+          "tableGroups",
+          "tableJoin",
+          "foreignKeyJoin",
+          "globalJoin",
+        ] as const),
+      };
+  }
+}
+
+/** In the order in which they are written. Few keys leave partitions idle, and the first keys are the most frequent. */
+function drawRows(random: SeededRandom, keys: readonly string[], disorderMs: number): Row[] {
+  const skewedKey = (): string => keys[Math.floor(random.next() ** 2 * keys.length)]!;
+  const count = random.pick([40, 120, 120, 400]);
+  const future = random.chance(0.3) ? random.below(count) : -1;
+  let timeMs = WALL_START_MS - 6 * 3_600_000;
+  const drawn = Array.from({ length: count }, (_, id) => {
+    timeMs += 2 + random.below(random.chance(0.03) ? 60_000 : 1500);
+    const topic = random.pick(["a", "a", "a", "b", "t", "t", "u"] as const);
+    const kind =
+      topic === "t" || topic === "u"
+        ? random.chance(0.2)
+          ? "tombstone"
+          : "plain"
+        : random.chance(0.02)
+          ? "large"
+          : "plain";
+    const row: Row = { topic, key: skewedKey(), id, group: skewedKey(), timeMs, kind };
+    const wrongClock: Row = { ...row, kind: "future", timeMs: WALL_START_MS + 1_800_000 };
+    return { row: id === future ? wrongClock : row, arrivalMs: timeMs + random.below(disorderMs + 1) };
+  });
+  const rows = drawn.sort((x, y) => x.arrivalMs - y.arrivalMs).map(({ row }) => row);
+  // All closing rows have one group, so only the watermark can close the windows of the others. A rollup needs a second round.
+  for (const afterMs of [600_000, 1_200_000]) {
+    for (const topic of ["a", "b"] as const) {
+      for (const key of keys)
+        rows.push({
+          topic,
+          key,
+          id: rows.length,
+          group: keys[0]!,
+          timeMs: timeMs + afterMs + rows.length,
+          kind: "closing",
+        });
+    }
+  }
+  return rows;
+}
+
+function drawOptions(random: SeededRandom): Plan["options"] {
+  const sometimes = <T>(...values: T[]): T | undefined => (random.chance(0.3) ? random.pick(values) : undefined);
+  return {
+    processingGuarantee: random.chance(0.6) ? "exactly_once_v2" : undefined,
+    // Waiting for sessions to expire would otherwise take most of a run.
+    sessionTimeoutMs: random.chance(0.8) ? 1500 : undefined,
+    cacheBytesMax: sometimes(0, 20_000),
+    bufferBytesMax: sometimes(1000, 8000),
+    standbyReplicas: sometimes(1),
+    storage: sometimes("memory" as const),
+  };
+}
+
+export function drawPlan(seed: number): Plan {
+  const random = new SeededRandom(seed);
+  const windowMs = random.pick([3000, 10_000]);
+  const disorderMs = random.pick([0, 2500]);
+  const keys = Array.from({ length: random.pick([2, 5, 12]) }, (_, index) => `k${index}`);
+  const pipelines = Array.from({ length: random.pick([1, 1, 2]) }, (_, index) => ({
+    name: `out${index}`,
+    ...drawOperation(random, disorderMs === 0),
+    route: random.pick(ROUTES),
+    filters: random.chance(0.3),
+    isAsync: random.chance(0.15),
+  }));
+  const rows = drawRows(random, keys, disorderMs);
+  const backlog = rows.splice(0, Math.floor(rows.length * random.pick([0, 0, 0.5, 1])));
+  const chunks = [backlog, ...[5, 4, 3, 2, 1].map((left) => rows.splice(0, Math.ceil(rows.length / left)))];
+  const events = Array.from({ length: random.below(5) }, () => {
+    return {
+      kind: random.pick([...EVENTS, "kill", "freeze"] as const),
+      chunk: random.below(5),
+      seed: random.below(2 ** 30),
+    };
+  });
+  return {
+    seed,
+    partitions: random.pick([1, 2, 2, 3, 3, 4, 5, 8]),
+    instances: random.pick([1, 2, 2, 3]),
+    windowMs,
+    graceMs: disorderMs,
+    keys,
+    pipelines,
+    chunks,
+    events: events.sort((x, y) => x.chunk - y.chunk),
+    options: drawOptions(random),
+  };
+}

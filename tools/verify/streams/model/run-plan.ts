@@ -1,0 +1,92 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { SeededRandom } from "@moldau/base";
+import { ClientCluster } from "@moldau/simulation";
+import { comparisonOf } from "./compare";
+import { DEAD_LETTERS, Deployment, Verdict } from "./deployment";
+import { events } from "./events";
+import { unmountAll } from "./memory-directory";
+import type { Plan } from "./plan";
+
+const RUN_MS_MAX = 600_000;
+const CLUSTER_CONFIG = {
+  "auto.create.topics.enable": "false",
+  "group.initial.rebalance.delay.ms": "0",
+  "group.min.session.timeout.ms": "1000",
+  "log.cleaner.backoff.ms": "500",
+  "log.cleaner.dedupe.buffer.size": "100000",
+  "offsets.topic.num.partitions": "1",
+  "offsets.topic.replication.factor": "1",
+  "transaction.state.log.num.partitions": "1",
+  "transaction.state.log.replication.factor": "1",
+  "transaction.state.log.min.isr": "1",
+};
+
+export interface Outcome {
+  /** Empty if the outcome is right. */
+  readonly violations: readonly { readonly invariant: string; readonly message: string }[];
+  /** The code of a justified error with which the application has stopped. */
+  readonly reported?: string;
+}
+
+async function play(app: Deployment): Promise<void> {
+  const { plan } = app;
+  const random = new SeededRandom(plan.seed);
+  await app.prepare();
+  for (let i = 0; i < plan.instances; i++) app.start();
+  for (const [index, rows] of plan.chunks.entries()) {
+    if (index > 0) await app.write(rows);
+    app.log(`chunk ${index} is written: ids up to ${rows.at(-1)?.id}`);
+    await delay(random.below(random.pick([20, 200, 1200])));
+    for (const { files } of app.instances) app.backups.push(structuredClone(files));
+    for (const { kind, seed } of plan.events.filter(({ chunk }) => chunk === index)) {
+      const own = new SeededRandom(seed);
+      app.log(`event ${kind}`);
+      await events[kind](app, own, own.pick([...app.instances]));
+    }
+  }
+}
+
+async function check(app: Deployment): Promise<void> {
+  const { plan, instances, mayRepeat } = app;
+  const comparisons = plan.pipelines.map((pipeline) => comparisonOf(pipeline, plan, mayRepeat));
+  const difference = async (): Promise<string | undefined> => {
+    const outputs = await Promise.all(plan.pipelines.map(({ name }) => app.read(name)));
+    return comparisons.map((compare, index) => compare(outputs[index]!)).find(Boolean);
+  };
+  // An instance that is still frozen has yet to do its harm.
+  await delay(Math.max(...[...instances].map(({ owner }) => owner.pausedUntilMs)) - performance.now());
+  await app.drained();
+  await app.waitUntil(difference, "wrong-result");
+  await Promise.all([...instances].map((instance) => app.stop(instance)));
+  const found = await difference();
+  if (found !== undefined) throw new Verdict("wrong-result", `after the shutdown, ${found}`);
+  if (!mayRepeat && app.lateWarnings.length > 0) throw new Verdict("false-late", app.lateWarnings[0]!);
+  const large = plan.chunks.flat().filter(({ topic, kind }) => topic === "a" && kind === "large");
+  const rejected = plan.pipelines.flatMap(({ kind, filters }) =>
+    large.filter(({ id }) => kind === "copy" && (!filters || id % 3 !== 0)),
+  );
+  const { length } = await app.read(DEAD_LETTERS);
+  if (length < rejected.length || (length > rejected.length && !mayRepeat)) {
+    throw new Verdict("wrong-result", `there are ${length} dead letters instead of ${rejected.length}`);
+  }
+}
+
+/** Timers, clocks, sockets and random numbers of the whole process belong to the run meanwhile. */
+export async function runPlan(plan: Plan, log: (line: string) => void = () => {}): Promise<Outcome> {
+  const cluster = new ClientCluster(plan.seed, CLUSTER_CONFIG);
+  try {
+    await cluster.run(async () => {
+      const app = new Deployment(plan, cluster, (line) => log(`${(cluster.time.nowMs / 1000).toFixed(3)} ${line}`));
+      await play(app);
+      await check(app);
+    }, RUN_MS_MAX);
+    return { violations: [] };
+  } catch (error) {
+    if (!(error instanceof Verdict))
+      return { violations: [{ invariant: "error", message: String((error as Error).stack) }] };
+    const { kind, message } = error;
+    return kind === "reported" ? { violations: [], reported: message } : { violations: [{ invariant: kind, message }] };
+  } finally {
+    await unmountAll();
+  }
+}

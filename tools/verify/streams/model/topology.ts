@@ -1,0 +1,189 @@
+// The pipelines of a plan as a real topology. Its serializer reuses one buffer, and its aggregators change their argument.
+import { setTimeout as delay } from "node:timers/promises";
+import {
+  JoinWindows,
+  type KStream,
+  type KTable,
+  type Serde,
+  Serdes,
+  SessionWindows,
+  SlidingWindows,
+  Stores,
+  StreamsBuilder,
+  TimeWindows,
+  type Topology,
+  type Windowed,
+} from "@moldau/streams";
+import type { Input, Pipeline, Plan, Route, Row } from "./plan";
+
+export type Value = Pick<Row, "id" | "group" | "kind">;
+type Ids = number[];
+type Rows = KStream<string, Value>;
+
+export const GLOBAL_INPUT = "g";
+/** The `max.message.bytes` of the output of a copy. */
+export const COPY_BYTES_MAX = 100_000;
+
+const scratch = Buffer.alloc(2 * COPY_BYTES_MAX);
+
+function json<T>(): Serde<T> {
+  return {
+    serialize: (value) => scratch.subarray(0, scratch.write(JSON.stringify(value))),
+    deserialize: (bytes) => JSON.parse(Buffer.from(bytes!).toString()) as T,
+  };
+}
+
+const key = Serdes.string;
+const ofIds = { key, value: json<Ids>() };
+const ofRows = { key, value: json<Value>() };
+const none = (): Ids => [];
+const pair = (row: Value | null, other: Value | null): Ids => [row?.id ?? [], other?.id ?? []].flat();
+
+function add(_key: string, { id }: Value, ids: Ids): Ids {
+  ids.push(id);
+  return ids;
+}
+
+function withWindowInKey(table: KTable<Windowed<string>, Ids | null>): KStream<string, Ids | null> {
+  return table.toStream().selectKey(({ key, window }) => `${key}@${window.startMs}-${window.endMs}`);
+}
+
+class Pipelines {
+  readonly builder = new StreamsBuilder();
+  private readonly sources = new Map<string, unknown>();
+
+  constructor(
+    private readonly plan: Plan,
+    private readonly inputSerde: () => Serde<Value>,
+  ) {}
+
+  resultsOf(pipeline: Pipeline): KStream<string, Ids | null> {
+    const { windowMs, graceMs } = this.plan;
+    const { name } = pipeline;
+    const store = { name, ...ofIds };
+    const rows = (): Rows => this.routed(pipeline, "a", pipeline.route);
+    const table = (topic: Input) => this.source(topic).toTable({ name: `${name}-${topic}` });
+    switch (pipeline.kind) {
+      case "copy":
+        return rows().mapValues(({ id, kind }) =>
+          kind === "large" ? Array<number>(COPY_BYTES_MAX / 10).fill(1e9) : [id],
+        );
+      case "aggregate":
+        return rows().groupByKey(ofRows).aggregate(none, add, store).toStream();
+      case "processor": {
+        const lists = Stores.keyValue(store);
+        return rows()
+          .repartition({ name, ...ofRows })
+          .processValues<Ids>(
+            (context) => ({
+              process({ key, value }) {
+                const ids = add(key, value, context.getStore(lists).get(key) ?? []);
+                context.getStore(lists).put(key, ids);
+                context.forward({ value: ids });
+              },
+            }),
+            { stores: [lists] },
+          );
+      }
+      case "window":
+        return withWindowInKey(this.windowed(rows(), pipeline));
+      case "rollup":
+        return withWindowInKey(
+          this.windowed(this.routed(pipeline, "a", "regrouped"), {
+            name: `${name}-parts`,
+            shape: "tumbling",
+            emit: "onClose",
+          })
+            .toStream()
+            .groupBy((): string => "all", ofIds)
+            .windowedBy(TimeWindows.of({ sizeMs: 2 * windowMs }))
+            .aggregate(none, (_key, part, ids) => [...ids, ...part!], store),
+        );
+      case "streamJoin": {
+        const options = {
+          name,
+          window: JoinWindows.of({ beforeMs: windowMs, afterMs: windowMs, graceMs }),
+          ...ofRows,
+          otherValue: ofRows.value,
+        };
+        const [left, right] = [rows(), this.routed(pipeline, "b", pipeline.otherRoute)];
+        if (pipeline.type === "outerJoin") return left.outerJoin(right, pair, options);
+        return pipeline.type === "join" ? left.join(right, pair, options) : left.leftJoin(right, pair, options);
+      }
+      case "lookup": {
+        const { isVersioned, repartitionsTable } = pipeline;
+        // A table without versions has no place for a row from the future.
+        const updates = this.source("t").filter((_key, value) => isVersioned || value?.kind !== "future");
+        const versions = (repartitionsTable ? updates.selectKey((key) => key) : updates).toTable({
+          name: `${name}-t`,
+          key,
+          historyRetentionMs: isVersioned ? 3_600_000 : undefined,
+        });
+        return rows().leftJoin(versions, pair, { name, ...ofRows, graceMs: isVersioned ? graceMs : undefined });
+      }
+      case "globalJoin": {
+        const all = this.once(GLOBAL_INPUT, () =>
+          this.builder.globalTable(GLOBAL_INPUT, { name: "all", key, value: this.inputSerde() }),
+        );
+        return rows().leftJoin(all, (_key, { group }) => group, pair);
+      }
+      case "tableGroups":
+        return table("t")
+          .groupBy((_key, value) => [value.group, value], ofRows)
+          .aggregate(none, add, (_key, { id }, ids) => ids.toSpliced(ids.indexOf(id), 1), store)
+          .toStream();
+      case "tableJoin":
+        return table("t").leftJoin(table("u"), pair).toStream();
+      case "foreignKeyJoin":
+        return table("t")
+          .leftJoin(table("u"), ({ group }) => group, pair, { name })
+          .toStream();
+    }
+  }
+
+  private once<T>(topic: string, create: () => T): T {
+    if (!this.sources.has(topic)) this.sources.set(topic, create());
+    return this.sources.get(topic) as T;
+  }
+
+  private source(topic: Input): Rows {
+    return this.once(topic, () => this.builder.stream(topic, { key, value: this.inputSerde() }));
+  }
+
+  private routed({ name, filters, isAsync }: Pipeline, topic: Input, route: Route): Rows {
+    let rows = this.source(topic);
+    if (filters) rows = rows.filter((_key, { id, kind }) => id % 3 !== 0 || kind === "closing");
+    if (isAsync) rows = rows.mapValuesAsync((value) => delay(value.id % 7, value));
+    if (route === "twice")
+      rows = rows.selectKey((_key, { id }) => `x${id % 4}`).repartition({ name: `${name}-${topic}`, ...ofRows });
+    return route === "direct" ? rows : rows.selectKey((_key, { group }) => group);
+  }
+
+  private windowed(
+    rows: Rows,
+    { name, shape, emit }: Pick<Extract<Pipeline, { kind: "window" }>, "name" | "shape" | "emit">,
+  ): KTable<Windowed<string>, Ids | null> {
+    const { windowMs: sizeMs, graceMs } = this.plan;
+    const groups = rows.groupByKey(ofRows);
+    const options = { emit: emit === "onClose" ? "onWindowClose" : "onWindowUpdate" } as const;
+    const store = { name, ...ofIds };
+    const fixed =
+      shape === "sliding"
+        ? SlidingWindows.of({ timeDifferenceMs: sizeMs, graceMs })
+        : TimeWindows.of({ sizeMs, advanceMs: shape === "hopping" ? sizeMs / 2 : sizeMs, graceMs });
+    const table: KTable<Windowed<string>, Ids | null> = shape === "session"
+      ? groups
+          .windowedBy(SessionWindows.of({ inactivityGapMs: sizeMs, graceMs }), options)
+          .aggregate(none, add, (_key, x, y) => [...x, ...y], store)
+      : groups.windowedBy(fixed, options).aggregate(none, add, store);
+    return emit === "suppressed" ? table.suppress({ name: `${name}-final`, untilWindowCloses: true }) : table;
+  }
+}
+
+/** Each later version begins with one more stream, which renumbers all tasks. */
+export function topologyOf(plan: Plan, version: number, inputSerde: () => Serde<Value>): Topology {
+  const pipelines = new Pipelines(plan, inputSerde);
+  for (let added = version; added > 0; added--) pipelines.builder.stream(`added${added}`).foreach(() => {});
+  for (const pipeline of plan.pipelines) pipelines.resultsOf(pipeline).to(pipeline.name, ofIds);
+  return pipelines.builder.build();
+}
