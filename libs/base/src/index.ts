@@ -1,6 +1,7 @@
 export * from "./address";
 export * from "./assert";
 export * from "./backoff";
+export * from "./bounded-map";
 export * from "./buffer-pool";
 export * from "./failure-domains";
 export * from "./fake-timers";

@@ -193,3 +193,9 @@ const retriable: ReadonlySet<number> = new Set<number>([
 export function isRetriable(code: number): boolean {
   return retriable.has(code);
 }
+
+/** Whether the client has failed with one of these codes. It goes by the error's name, because bundles have their own copies of the class. */
+export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
+  const { name, code } = Object(error) as { name?: string; code: number };
+  return name === "KafkaClientError" && codes.includes(code);
+}

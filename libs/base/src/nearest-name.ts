@@ -12,7 +12,7 @@ export function nearestName(wanted: string, names: Iterable<string>): string | u
 }
 
 /** The number of insertions, deletions, substitutions and swaps of neighbours that turn `a` into `b`, at most `limit`. */
-function editDistance(a: string, b: string, limit: number): number {
+export function editDistance(a: string, b: string, limit: number): number {
   if (Math.abs(a.length - b.length) >= limit) return limit;
   let beforePrevious: number[] = [];
   let previous = Array.from({ length: b.length + 1 }, (_, j) => j);

@@ -1,12 +1,8 @@
-import { KafkaClientError } from "@moldau/client";
+import { hasCode } from "@moldau/base";
 
 /** An expected failure; the message names cause and remedy. */
 export class BackupError extends Error {
   override readonly name = "BackupError";
-}
-
-export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
-  return error instanceof KafkaClientError && codes.includes(error.code);
 }
 
 /** Resolves with undefined if the cluster responds with one of these error codes. */

@@ -3,7 +3,7 @@
 // Nothing is lost: letters stay in their topic, and the position moves only after the records are acknowledged. A run
 // that is killed may therefore send some records twice. Nothing loops: a run ends at the offsets that it found at its
 // start, and a record that was sent back `redrivesMax` times is skipped.
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, IncomingRecord, OutgoingRecord, RecordSink, TopicDescription } from "@moldau/client";
 import { deadLetterOrigin, needsConnector, REDRIVE_HEADER, redrivesOf } from "./dead-letter";
 import { type PendingRange, pendingRanges, progressGroupId, readProgress } from "./redrive-progress";
@@ -247,8 +247,4 @@ class SendFailure extends RedriveError {
 function isAboutRecord(error: Error | undefined): boolean {
   const codes = [KafkaError.MESSAGE_TOO_LARGE, KafkaError.RECORD_LIST_TOO_LARGE, KafkaError.INVALID_RECORD];
   return error !== undefined && codes.some((code) => hasCode(error, code));
-}
-
-function hasCode(error: unknown, code: number): boolean {
-  return (error as { code?: number }).code === code;
 }

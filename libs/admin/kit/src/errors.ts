@@ -2,6 +2,8 @@ import { KafkaError, kafkaErrorName } from "@moldau/base";
 import type { KafkaClientErrorShape } from "@moldau/client";
 import type { SchemaRegistryError } from "@moldau/serdes";
 
+export { hasCode } from "@moldau/base";
+
 /** An expected failure, printed as one line with the cause and a fix. `exitCode` 2 is wrong usage. */
 export class CliError extends Error {
   override readonly name = "CliError";
@@ -30,11 +32,6 @@ export function isKafkaClientError(error: unknown): error is KafkaClientErrorSha
 
 export function isRegistryError(error: unknown): error is SchemaRegistryError {
   return error instanceof Error && error.name === "SchemaRegistryError";
-}
-
-/** Whether this is an error from the cluster with one of these codes. */
-export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
-  return isKafkaClientError(error) && codes.includes(error.code);
 }
 
 /** The error for a cluster that cannot be reached. */

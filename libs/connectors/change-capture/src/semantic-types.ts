@@ -1,5 +1,6 @@
 // Debezium's semantic types (io.debezium.data), and the modes that choose between representations.
 import { Decimal, type Schema, Schemas, type Value } from "@moldau/connect";
+import { toTwosComplement } from "@moldau/rows";
 import type { ChangeCaptureConfig } from "./config";
 
 /** The schema of a column, and the conversion of its values other than null. */
@@ -58,7 +59,7 @@ export function decimalType(
       schema: SemanticSchemas.variableScaleDecimal,
       convert(text) {
         const { unscaled, scale } = decimalOf(text);
-        return { scale, value: twosComplement(unscaled) };
+        return { scale, value: Buffer.from(toTwosComplement(unscaled)) };
       },
     };
   }
@@ -72,13 +73,6 @@ function decimalOf(text: string): Decimal {
   const point = text.indexOf(".");
   if (point < 0) return new Decimal(BigInt(text), 0);
   return new Decimal(BigInt(text.slice(0, point) + text.slice(point + 1)), text.length - point - 1);
-}
-
-/** As Java's `BigInteger.toByteArray`. */
-function twosComplement(value: bigint): Uint8Array {
-  const bytes = ((value < 0n ? ~value : value).toString(2).length >> 3) + 1;
-  const hex = BigInt.asUintN(8 * bytes, value).toString(16);
-  return Buffer.from(hex.padStart(2 * bytes, "0"), "hex");
 }
 
 /** In the mode `bytes`, the result is the given buffer, not a copy. */

@@ -1,6 +1,6 @@
 // Dates, times and timestamps without a zone, in each `time.precision.mode` (io.debezium.time).
 import { DataError, type Schema, Schemas } from "@moldau/connect";
-import { int64, type Int64 } from "@moldau/rows";
+import { formatMicros, type Int64, int64 } from "@moldau/rows";
 import type { ChangeCaptureConfig } from "./config";
 import type { Representation } from "./semantic-types";
 
@@ -71,11 +71,8 @@ export function isoTimestamp({ seconds, micros }: Instant, digitsMin = 0): strin
 
 /** For microseconds since midnight, without a zone. */
 export function isoTime(micros: number, digitsMin = 0): string {
-  const seconds = Math.floor(micros / 1e6);
-  const fraction = pad(micros % 1e6, 6)
-    .replace(/0+$/, "")
-    .padEnd(digitsMin, "0");
-  const time = `${pad(Math.floor(seconds / 3600), 2)}:${pad(Math.floor(seconds / 60) % 60, 2)}:${pad(seconds % 60, 2)}`;
+  const text = formatMicros(micros);
+  const [time, fraction] = [text.slice(0, -7), text.slice(-6).replace(/0+$/, "").padEnd(digitsMin, "0")];
   return fraction === "" ? time : `${time}.${fraction}`;
 }
 

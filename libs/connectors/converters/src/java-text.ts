@@ -7,16 +7,6 @@ export function doubleText(value: number): string {
   return Number.isFinite(value) ? printDouble(value) : String(value);
 }
 
-/** The double with the fewest digits that rounds to the same float: 0.1, not 0.10000000149011612. */
-export function shortestFloat(value: number): number {
-  const float = Math.fround(value);
-  for (let digits = 6; digits <= 9 && float !== 0; digits++) {
-    const short = Number(float.toPrecision(digits));
-    if (Math.fround(short) === float) return short;
-  }
-  return float;
-}
-
 /** Source: BigDecimal.toString. */
 export function decimalText(value: Decimal): string {
   const exponent = value.precision - 1 - value.scale;

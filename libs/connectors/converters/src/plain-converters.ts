@@ -1,11 +1,11 @@
 // Converters for strings, bytes, numbers and booleans, with the bytes of Kafka's serializers.
 import { ConfigError, DataError, isDecimal, isMap, LogicalNames, Schemas, fieldOf, formatJson } from "@moldau/connect";
 import type { PrimitiveType, Schema, Struct, Value } from "@moldau/connect";
-import { int64 } from "@moldau/rows";
+import { int64, shortestFloat } from "@moldau/rows";
 import { bufferOf, textOf } from "./bytes";
 import { asBoolean, asInteger, asNumber } from "./checks";
 import { type ConverterPlugin, defineConverter } from "./converter";
-import { decimalText, doubleText, shortestFloat } from "./java-text";
+import { decimalText, doubleText } from "./java-text";
 
 const OPTIONAL_STRING = Schemas.string({ optional: true });
 const OPTIONAL_BYTES = Schemas.bytes({ optional: true });

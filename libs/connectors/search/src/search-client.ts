@@ -140,6 +140,6 @@ function authorizationOf(config: SearchConfig): string | undefined {
   if (user && apiKey) {
     throw new ConfigError("Set either connection.username or connection.api.key.", { key: "connection.api.key" });
   }
-  if (user) return basicAuthorization(user, password);
+  if (user) return basicAuthorization(user, password ?? "");
   return apiKey ? `ApiKey ${apiKey}` : undefined;
 }

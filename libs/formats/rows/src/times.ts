@@ -57,6 +57,14 @@ export function formatTime(ms: number): string {
   return `${part(3_600_000, 24)}:${part(60_000, 60)}:${part(1000, 60)}.${padded(ms % 1000, 3)}`;
 }
 
+/** `23:59:01.500000`. MySQL's TIME is also a duration, so it can be negative or longer than a day. */
+export function formatMicros(micros: number): string {
+  if (micros < 0) return `-${formatMicros(-micros)}`;
+  const seconds = Math.floor(micros / 1e6);
+  const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60];
+  return `${padded(hours)}:${padded(minutes)}:${padded(seconds % 60)}.${padded(micros % 1e6, 6)}`;
+}
+
 /** `2024-01-31T23:59:01.500` */
 export function formatTimestamp(ms: number): string {
   const days = Math.floor(ms / DAY_MS);

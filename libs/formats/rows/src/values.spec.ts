@@ -1,7 +1,9 @@
 import fc from "fast-check";
 import { Decimal, type Rounding } from "./decimal";
+import { shortestFloat } from "./float";
 import { addInt64, divideInt64, int64, multiplyInt64, parseInt64, remainderInt64, subtractInt64 } from "./int64";
-import { DAY_MS, formatDate, formatTimestamp, parseDate, parseTimestamp } from "./times";
+import { protobufTimeOfDay } from "./protobuf-times";
+import { DAY_MS, formatDate, formatMicros, formatTimestamp, parseDate, parseTimestamp } from "./times";
 import { ValueError } from "./value-error";
 
 const seeded = { seed: 1, numRuns: 500 };
@@ -83,4 +85,13 @@ describe("times", () => {
     for (const text of ["1900-02-29", "2024-13-01", "2024-01-01T24:01"])
       expect(() => parseTimestamp(text)).toThrow(ValueError);
   });
+});
+
+test.each([0.1, -0, 3.4028235e38, 1.4e-45, NaN])("the float %d keeps its digits", (value) => {
+  expect(shortestFloat(Math.fround(value))).toBe(value);
+});
+
+test("a duration may be longer than a day, but a time of day may not", () => {
+  expect(formatMicros(-(100 * 3600e6 + 5))).toBe("-100:00:00.000005");
+  expect(() => protobufTimeOfDay.join(25, 0, 0, 0)).toThrow("does not fit TIME");
 });

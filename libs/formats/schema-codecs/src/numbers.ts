@@ -1,4 +1,5 @@
 // Numbers that a double cannot hold, and the rules for fitting a number into an integer or floating-point type.
+import { shortestFloat } from "@moldau/rows";
 import { Mismatch, shortened } from "./codec-error";
 import { converted, mayConvert } from "./conversions";
 
@@ -134,15 +135,6 @@ export function asFloat(value: Numeric): number {
     Math.abs(double) <= Number.MAX_SAFE_INTEGER && Math.abs(float - double) >= 1 && shortestFloat(float) !== double;
   if (float !== 0 && Number.isFinite(float) && !losesDigits) return float;
   return converted(float, `a float cannot hold ${shortened(String(value), 40)}; it would become ${float}`);
-}
-
-/** 0.1 instead of 0.10000000149011612. */
-export function shortestFloat(value: number): number {
-  for (let digits = 6; digits <= 9 && value !== 0; digits++) {
-    const short = Number(value.toPrecision(digits));
-    if (Math.fround(short) === value) return short;
-  }
-  return value;
 }
 
 /** JSON has no literals for these, so Avro and Protobuf write them as strings. */

@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import { KafkaClientError } from "@moldau/client";
 import { HttpError } from "@moldau/services-kit";
 import { NothingToShift, RedriveError } from "@moldau/inspect";
@@ -9,10 +9,6 @@ const denials = [
   KafkaError.GROUP_AUTHORIZATION_FAILED,
   KafkaError.CLUSTER_AUTHORIZATION_FAILED,
 ];
-
-export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
-  return error instanceof KafkaClientError && codes.includes(error.code);
-}
 
 /** Undefined for what is a fault of the console itself. */
 export function httpErrorOf(error: unknown): HttpError | undefined {

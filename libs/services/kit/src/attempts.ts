@@ -1,9 +1,11 @@
+import { BoundedMap } from "@moldau/base";
+
 const WINDOW_MS = 60_000;
 const KEYS_MAX = 10_000;
 
 /** Counts attempts by key, in windows of a minute. */
 export class Attempts {
-  private readonly windows = new Map<string, { count: number; endMs: number }>();
+  private readonly windows = new BoundedMap<string, { count: number; endMs: number }>(KEYS_MAX);
 
   constructor(private readonly limit: number) {}
 
@@ -19,8 +21,6 @@ export class Attempts {
    */
   count(key: string, nowMs: number): () => void {
     if ((this.windows.get(key)?.endMs ?? 0) <= nowMs) {
-      this.windows.delete(key);
-      if (this.windows.size >= KEYS_MAX) this.windows.delete(this.windows.keys().next().value!);
       this.windows.set(key, { count: 0, endMs: nowMs + WINDOW_MS });
     }
     const window = this.windows.get(key)!;

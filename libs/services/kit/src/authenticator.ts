@@ -1,6 +1,6 @@
 import { createHmac, randomBytes } from "node:crypto";
 import type { IncomingMessage } from "node:http";
-import { KafkaError } from "@moldau/base";
+import { BoundedMap, KafkaError } from "@moldau/base";
 import { type ClientOptions, examineConnections, type SaslOptions } from "@moldau/client";
 import { Attempts } from "./attempts";
 import { type Claim, claimOf } from "./authorization-header";
@@ -55,7 +55,7 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
   const anonymous: Caller = { principal: ANONYMOUS, client, key: "", confirm: () => Promise.resolve() };
   const secret = randomBytes(32);
   const digest = (text: string): string => createHmac("sha256", secret).update(text).digest("base64");
-  const accepted = new Map<string, { caller: Caller; untilMs: number }>();
+  const accepted = new BoundedMap<string, { caller: Caller; untilMs: number }>(CALLERS_MAX);
   const pending = new Map<string, Promise<Caller>>();
   const byUser = new Attempts(USER_FAILURES_MAX);
   const byAddress = new Attempts(ADDRESS_FAILURES_MAX);
@@ -86,7 +86,6 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
     takeBack();
     const confirm = async (): Promise<void> => void (recent(key) ?? (await verifyOnce(key, claim, undefined)));
     const caller = { principal: `User:${claim.user}`, client: { ...client, sasl }, key, confirm };
-    if (accepted.size >= CALLERS_MAX) accepted.delete(accepted.keys().next().value!);
     accepted.set(key, { caller, untilMs: Math.min(Date.now() + validMs, claim.expiresAtMs) });
     return caller;
   }

@@ -1,4 +1,5 @@
 // The keys or values of a source as rows. In a format with a registry, each record names the schema that it was written with.
+import { BoundedMap } from "@moldau/base";
 import { indexOfField, rowCodec, rowSchema, schemaOfColumns } from "@moldau/row-formats";
 import { type Field, formatTraits, type Row, type RowCodec, ValueError } from "@moldau/rows";
 import {
@@ -61,7 +62,7 @@ interface Reader {
 }
 
 class RegistrySerde implements RowSerde {
-  private readonly readers = new Map<number | string, Reader>();
+  private readonly readers = new BoundedMap<number | string, Reader>(READERS_MAX);
   private writer: { readonly prefix: Uint8Array; readonly codec: RowCodec } | undefined;
 
   constructor(
@@ -114,7 +115,6 @@ class RegistrySerde implements RowSerde {
       codecs: new Map(),
     };
     this.readers.set(id, reader);
-    if (this.readers.size > READERS_MAX) this.readers.delete(this.readers.keys().next().value!);
     return reader;
   }
 

@@ -54,10 +54,6 @@ export function isTransient(error: unknown): error is KafkaClientError {
   return error instanceof KafkaClientError && (error.retriable || transientCodes.includes(error.code));
 }
 
-export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
-  return error instanceof KafkaClientError && codes.includes(error.code);
-}
-
 export function asError(error: unknown): Error {
   return error instanceof Error ? error : new Error(String(error), { cause: error });
 }

@@ -1,7 +1,7 @@
 // Decides what a restore writes, and finds the reasons against it before anything is written.
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, ClientOptions } from "@moldau/client";
-import { BackupError, hasCode, some, unless } from "../backup-error";
+import { BackupError, some, unless } from "../backup-error";
 import { filesOf, groupsOf, type SavedGroup, type SavedTopic, type Snapshot } from "../format/snapshot";
 import type { StoredFiles } from "../format/stored-files";
 import { type Part, type Selection, selectTopics } from "../selection";

@@ -1,9 +1,9 @@
 // A topic's size limits apply to compressed batches, and a backup does not know the codec of the original producer. A
 // record that the topic once accepted can therefore be too large in the restore's usual codec.
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import { type Admin, type ClientOptions, createProducer, type Producer, type TopicPartitionName } from "@moldau/client";
 import { Codec } from "@moldau/record-batch";
-import { BackupError, hasCode, unless } from "../backup-error";
+import { BackupError, unless } from "../backup-error";
 import { valuesOf } from "../configs";
 import { BATCH_BYTES_MAX, batchOf, type SavedRecord, sizeOf } from "../format/record-files";
 import { nameOf } from "../partition-reader";

@@ -1,8 +1,8 @@
 // A restore can write faster than brokers upload. A tiered topic that is larger than the disks would then fill them.
 import { setTimeout as delay } from "node:timers/promises";
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, TopicPartitionName } from "@moldau/client";
-import { BackupError, hasCode, unless } from "../backup-error";
+import { BackupError, unless } from "../backup-error";
 import { valuesOf } from "../configs";
 import type { RecordFile } from "../format/snapshot";
 import { nameOf } from "../partition-reader";

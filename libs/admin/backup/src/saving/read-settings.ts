@@ -1,7 +1,7 @@
 // Reads everything except topics. A feature that the cluster lacks is saved as empty; a missing permission is an error.
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, ConfigResourceName } from "@moldau/client";
-import { BackupError, hasCode, some, unless } from "../backup-error";
+import { BackupError, some, unless } from "../backup-error";
 import { ownEntries, valuesOf } from "../configs";
 import type { SavedGroup, Settings } from "../format/snapshot";
 import type { Part, Selection } from "../selection";

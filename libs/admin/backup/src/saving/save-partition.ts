@@ -1,7 +1,6 @@
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, TopicPartitionName } from "@moldau/client";
 import type { ObjectStore } from "@moldau/object-store";
-import { hasCode } from "../backup-error";
 import { recordSha256, writeRecordFiles } from "../format/record-files";
 import type { RecordFile, SavedPartition } from "../format/snapshot";
 import { offsetOf, type PartitionReader } from "../partition-reader";

@@ -1,16 +1,6 @@
-import { KafkaError } from "@moldau/base";
-import {
-  type Admin,
-  type ClientOptions,
-  createPartitionReaders,
-  type IncomingRecord,
-  KafkaClientError,
-} from "@moldau/client";
+import { hasCode, KafkaError } from "@moldau/base";
+import { type Admin, type ClientOptions, createPartitionReaders, type IncomingRecord } from "@moldau/client";
 import type { TopicPartition } from "@moldau/connect";
-
-export function hasCode(error: unknown, ...codes: readonly number[]): error is KafkaClientError {
-  return error instanceof KafkaClientError && codes.includes(error.code);
-}
 
 export function partitionName({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;

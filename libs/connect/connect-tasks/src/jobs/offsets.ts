@@ -1,5 +1,5 @@
 // The offsets API (KIP-875). A sink's offsets are those of its consumer group.
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import {
   ConfigError,
   isStruct,
@@ -10,7 +10,6 @@ import {
 } from "@moldau/connect";
 import type { ConnectorOffset } from "../api";
 import { type Connector, isSource } from "../connector/connector";
-import { hasCode } from "../connector/topics";
 import { OffsetStore } from "../source/offset-store";
 import { withinTimeLimit } from "./task-configs";
 

@@ -2,12 +2,12 @@
 //
 // During an outage or a pause, the loop goes on polling with all partitions paused. The task therefore takes part in rebalances, and
 // never writes the records of a partition that another task has taken over.
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import { type Consumer, createConsumer, type IncomingRecord, KafkaClientError } from "@moldau/client";
 import { errorKindOf, type PartitionOffset, type SinkConnector, type TopicPartition } from "@moldau/connect";
 import { BadRecord, messageOf } from "../connector/failures";
 import type { Task } from "../connector/task";
-import { hasCode, partitionName } from "../connector/topics";
+import { partitionName } from "../connector/topics";
 import type { Report } from "../messages";
 import type { Scope } from "../thread/scope";
 import { SinkProgress } from "./sink-progress";

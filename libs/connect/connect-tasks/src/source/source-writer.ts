@@ -1,11 +1,11 @@
 // The path of one source record: transforms, converters, producer.
-import { KafkaError, topicNameProblem } from "@moldau/base";
+import { hasCode, KafkaError, topicNameProblem } from "@moldau/base";
 import type { DeliveryListener, Header, Producer, ProducerQueue, RecordPlace } from "@moldau/client";
 import { ConfigError, type ConnectRecord, type Position, type SourceRecord } from "@moldau/connect";
 import { BadRecord, placeOfSource, type Step } from "../connector/failures";
 import { isPromise, type SerializedRecord } from "../connector/record-codec";
 import type { Task } from "../connector/task";
-import { ensureTopic, hasCode } from "../connector/topics";
+import { ensureTopic } from "../connector/topics";
 import { setPlace, type Span, withTraceparent } from "../connector/tracer";
 import { isTimestamp, letterOf } from "./source-letters";
 

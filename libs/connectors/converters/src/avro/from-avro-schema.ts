@@ -2,8 +2,8 @@
 import { type AvroSchema, type Field, fullName, isNamed, type RecordSchema, type UnionSchema } from "@moldau/avro";
 import { Decimal, fieldOf, isStruct, LogicalNames, parseJson, Schemas, setField } from "@moldau/connect";
 import type { Schema, SchemaOptions, Struct, Value } from "@moldau/connect";
+import { fromTwosComplement } from "@moldau/rows";
 import { type Json, printJson } from "@moldau/schema-language";
-import { integerOf } from "../bytes";
 import { asEntries, asInteger, RecursiveSchema, scaleOf } from "../checks";
 import {
   type AvroOptions,
@@ -95,7 +95,7 @@ export class AvroBindings {
     const schema = { ...base.schema, ...options };
     if (schema.name !== LogicalNames.decimal || schema.type !== "bytes") return { schema, read: base.read };
     const scale = scaleOf(schema);
-    return { schema, read: (json) => new Decimal(integerOf(readBytes(json)), scale) };
+    return { schema, read: (json) => new Decimal(fromTwosComplement(readBytes(json)), scale) };
   }
 
   private baseOf(avro: NonUnion, extra: (key: string) => Value): AvroBinding {

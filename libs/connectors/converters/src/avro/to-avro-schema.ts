@@ -1,7 +1,8 @@
 // The Avro schema of a Connect schema. Source: fromConnectSchema in Confluent's AvroData.java.
 import { DataError, Decimal, fieldOf, formatJson, LogicalNames } from "@moldau/connect";
 import type { Field, Schema, Struct, StructSchema, Value } from "@moldau/connect";
-import { bufferOf, bytesOfInteger } from "../bytes";
+import { toTwosComplement } from "@moldau/rows";
+import { bufferOf } from "../bytes";
 import { asArray, asBytes, asDecimal, asEntries, asStruct, scaleOf } from "../checks";
 import { type AvroOptions, DEFAULT_NAME, ENUM, FIXED_SIZE, isValidName, MAP_ENTRY } from "./names";
 import { NAMESPACE, PRECISION, scrubbed, UNION } from "./names";
@@ -147,7 +148,9 @@ class AvroSchemaBuilder {
     switch (schema.type) {
       case "bytes": {
         const isDecimal = schema.name === LogicalNames.decimal;
-        const bytes = isDecimal ? bytesOfInteger(asDecimal(value, scaleOf(schema)).unscaled) : asBytes(value);
+        const bytes = isDecimal
+          ? Buffer.from(toTwosComplement(asDecimal(value, scaleOf(schema)).unscaled))
+          : asBytes(value);
         return bufferOf(bytes).toString("latin1");
       }
       case "float32":

@@ -2,9 +2,9 @@
 // mapping, but with `use.latest.version` it is any schema that has fields of the same names.
 import { type AvroSchema, fullName, isNamed, type RecordSchema, type UnionSchema } from "@moldau/avro";
 import { DataError, fieldOf, LogicalNames, type Schema, Schemas, type StructSchema, type Value } from "@moldau/connect";
+import { toTwosComplement } from "@moldau/rows";
 import { ByteWriter } from "@moldau/schema-codecs";
 import { JsonNumber } from "@moldau/schema-language";
-import { bytesOfInteger } from "../bytes";
 import * as check from "../checks";
 import { AvroBindings } from "./from-avro-schema";
 import { type AvroOptions, memberName, scrubbed, UNION } from "./names";
@@ -117,7 +117,9 @@ class AvroCompiler {
         const scale = given instanceof JsonNumber ? Number(given.text) : 0;
         const isDecimal = schema.name === LogicalNames.decimal;
         return (out, value) => {
-          const bytes = isDecimal ? bytesOfInteger(check.asDecimal(value, scale).unscaled, size) : check.asBytes(value);
+          const bytes = isDecimal
+            ? Buffer.from(toTwosComplement(check.asDecimal(value, scale).unscaled, size))
+            : check.asBytes(value);
           if (size === undefined) out.zigzag(bytes.length);
           else if (bytes.length !== size) throw check.unexpected(`${size} bytes`, value);
           out.raw(bytes);

@@ -2,9 +2,8 @@
 // null; here it is an error.
 import { cachedBySchema, Decimal, fieldOf, isDecimal, isStruct, LogicalNames, setField } from "@moldau/connect";
 import type { Schema, StructSchema, Value } from "@moldau/connect";
-import { integerOf } from "../bytes";
+import { fromTwosComplement, shortestFloat } from "@moldau/rows";
 import * as check from "../checks";
-import { shortestFloat } from "../java-text";
 import { type JsonDialect, ONE_OF } from "./write-value";
 
 export type Read = (json: Value) => Value;
@@ -37,7 +36,9 @@ export function jsonReaders(dialect: Omit<JsonDialect, "decimalFormat">): (schem
         if (schema.name !== LogicalNames.decimal) return readBytes;
         const scale = check.scaleOf(schema);
         return (json) =>
-          typeof json === "string" ? new Decimal(integerOf(readBytes(json)), scale) : check.asDecimal(json, scale);
+          typeof json === "string"
+            ? new Decimal(fromTwosComplement(readBytes(json)), scale)
+            : check.asDecimal(json, scale);
       }
       case "array": {
         const item = readerOf(schema.items);

@@ -1,9 +1,10 @@
 // Compiles a schema into a function that prints its values as JSON.
 import { cachedBySchema, fieldOf, isDecimal, isMap, LogicalNames } from "@moldau/connect";
 import type { Schema, StructSchema, Value } from "@moldau/connect";
-import { bufferOf, bytesOfInteger } from "../bytes";
+import { shortestFloat, toTwosComplement } from "@moldau/rows";
+import { bufferOf } from "../bytes";
 import * as check from "../checks";
-import { decimalText, doubleText, quoted, shortestFloat } from "../java-text";
+import { decimalText, doubleText, quoted } from "../java-text";
 
 export interface JsonDialect {
   readonly decimalFormat: "BASE64" | "NUMERIC";
@@ -48,7 +49,7 @@ export function jsonWriters(dialect: JsonDialect): (schema: Schema) => Write {
         const scale = check.scaleOf(schema);
         return dialect.decimalFormat === "NUMERIC"
           ? (value) => decimalText(check.asDecimal(value, scale))
-          : (value) => writeBytes(bytesOfInteger(check.asDecimal(value, scale).unscaled));
+          : (value) => writeBytes(Buffer.from(toTwosComplement(check.asDecimal(value, scale).unscaled)));
       }
       case "array": {
         const item = writerOf(schema.items);

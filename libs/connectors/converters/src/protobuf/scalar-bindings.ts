@@ -2,12 +2,17 @@
 import { type DescEnum, type DescField, type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { Decimal, type Schema, Schemas, type Value } from "@moldau/connect";
-import { civilDateOf, daysOf } from "@moldau/rows";
+import {
+  fromTwosComplement,
+  protobufDate,
+  protobufTimeOfDay,
+  protobufTimestamp,
+  shortestFloat,
+  toTwosComplement,
+} from "@moldau/rows";
 import { fieldParametersOf } from "@moldau/schema-codecs";
 import { PRECISION } from "../avro/names";
-import { bytesOfInteger, integerOf } from "../bytes";
 import * as check from "../checks";
-import { shortestFloat } from "../java-text";
 
 /** Converts between a value of @bufbuild/protobuf's reflection and a value of `schema`. */
 export interface ScalarBinding {
@@ -94,44 +99,20 @@ function wellKnownBinding(message: DescMessage, parameters: ReadonlyMap<string, 
   }
   switch (typeName) {
     case "google.protobuf.Timestamp":
-      return binding(
-        Schemas.timestamp(),
-        (seconds: bigint, nanos: number) => Number(seconds) * 1000 + Math.floor(nanos / 1e6),
-        (value) => [BigInt(Math.floor(integer(value) / 1000)), (((integer(value) % 1000) + 1000) % 1000) * 1e6],
-      );
+      return binding(Schemas.timestamp(), protobufTimestamp.join, (value) => protobufTimestamp.split(integer(value)));
     case "google.type.Date":
-      return binding(
-        Schemas.date(),
-        (year: number, month: number, day: number) => daysOf({ year, month: month || 1, day: day || 1 }),
-        (value) => {
-          const { year, month, day } = civilDateOf(integer(value));
-          return [year, month, day];
-        },
-      );
+      return binding(Schemas.date(), protobufDate.join, (value) => protobufDate.split(integer(value)));
     case "google.type.TimeOfDay":
-      return binding(
-        Schemas.time(),
-        (hours: number, minutes: number, seconds: number, nanos: number) =>
-          ((hours * 60 + minutes) * 60 + seconds) * 1000 + Math.floor(nanos / 1e6),
-        (value) => {
-          const ms = integer(value);
-          return [
-            Math.floor(ms / 3_600_000),
-            Math.floor(ms / 60_000) % 60,
-            Math.floor(ms / 1000) % 60,
-            (ms % 1000) * 1e6,
-          ];
-        },
-      );
+      return binding(Schemas.time(), protobufTimeOfDay.join, (value) => protobufTimeOfDay.split(integer(value)));
     case "confluent.type.Decimal": {
       const [scale, precision] = [Number(parameters.get("scale") ?? 0), parameters.get("precision")];
       return binding(
         Schemas.decimal(scale, precision ? { parameters: { [PRECISION]: precision } } : {}),
         (digits: Uint8Array, _precision: number, own: number) =>
-          check.asDecimal(new Decimal(integerOf(digits), own), scale),
+          check.asDecimal(new Decimal(fromTwosComplement(digits), own), scale),
         (value) => {
           const decimal = check.asDecimal(value, scale);
-          return [bytesOfInteger(decimal.unscaled), decimal.precision, scale];
+          return [Buffer.from(toTwosComplement(decimal.unscaled)), decimal.precision, scale];
         },
       );
     }

@@ -1,4 +1,5 @@
 // Finds the schema of each record in the registry. Known schemas need no promise.
+import { BoundedMap } from "@moldau/base";
 import { ConfigError, DataError, errorKindOf, RetriableError, type Schema, Schemas, type Value } from "@moldau/connect";
 import { type Codec, type CompiledSchema, compileSchema, readFrame, type SchemaId } from "@moldau/schema-codecs";
 import { type SchemaSource, writeSchemaId } from "@moldau/schema-codecs";
@@ -43,7 +44,7 @@ export async function openRegistryConverter(
 
 class RegistryConverter implements Converter {
   private readonly writings = new WeakMap<object, Map<string, Writing>>();
-  private readonly readings = new Map<string | number, Reading>();
+  private readonly readings = new BoundedMap<string | number, Reading>(CACHED_MAX);
 
   constructor(
     private readonly format: Format,
@@ -111,8 +112,8 @@ class RegistryConverter implements Converter {
       encode: format.encoder(schema, { source, codec, isForeign }, writeSchemaId({ id }, codec)),
       validUntilMs: choice.version ? performance.now() + registry.latestTtlMs : undefined,
     };
-    const topics = this.writings.get(schema ?? NO_SCHEMA) ?? new Map<string, Writing>();
-    this.writings.set(schema ?? NO_SCHEMA, remember(topics, topic, writing));
+    const topics = this.writings.get(schema ?? NO_SCHEMA) ?? new BoundedMap<string, Writing>(CACHED_MAX);
+    this.writings.set(schema ?? NO_SCHEMA, topics.set(topic, writing));
     return writing;
   }
 
@@ -133,14 +134,9 @@ class RegistryConverter implements Converter {
     }
     const source = await registry.withReferences(schema, schema.subject ?? subject);
     const reading = { source, compiled: compileSchema(source), decoders: new Map() };
-    remember(this.readings, name, reading);
+    this.readings.set(name, reading);
     return reading;
   }
-}
-
-function remember<K, V>(cache: Map<K, V>, key: K, value: V): Map<K, V> {
-  if (cache.size >= CACHED_MAX) cache.delete(cache.keys().next().value!);
-  return cache.set(key, value);
 }
 
 function classified<T>(work: () => T): T {

@@ -1,6 +1,6 @@
 // Dates and times in the text format that both databases share.
 import { DataError } from "@moldau/connect";
-import { civilDateOf, DAY_MS, daysOf } from "@moldau/rows";
+import { civilDateOf, DAY_MS, daysOf, formatMicros } from "@moldau/rows";
 
 /** Milliseconds since the epoch, and the nanoseconds after them. */
 export interface Instant {
@@ -15,16 +15,9 @@ export function formatDate(days: number, time = ""): string {
   return `${pad(year > 0 ? year : 1 - year, 4)}-${pad(month)}-${pad(day)}${time}${year > 0 ? "" : " BC"}`;
 }
 
-/** MySQL's TIME is also a duration, so it can be negative or longer than a day. */
-export function formatTime(micros: number): string {
-  if (micros < 0) return `-${formatTime(-micros)}`;
-  const seconds = Math.floor(micros / 1e6);
-  return `${pad(Math.floor(seconds / 3600))}:${pad(Math.floor(seconds / 60) % 60)}:${pad(seconds % 60)}.${pad(micros % 1e6, 6)}`;
-}
-
 export function formatTimestamp({ ms, nanos }: Instant): string {
   const days = Math.floor(ms / DAY_MS);
-  return formatDate(days, ` ${formatTime((ms - days * DAY_MS) * 1000 + microsOf(nanos))}`);
+  return formatDate(days, ` ${formatMicros((ms - days * DAY_MS) * 1000 + microsOf(nanos))}`);
 }
 
 /** @throws DataError if that would drop digits */

@@ -10,9 +10,9 @@ import {
   type Struct,
   type Value,
 } from "@moldau/connect";
-import type { Zone } from "@moldau/rows";
+import { formatMicros, fromTwosComplement, type Zone } from "@moldau/rows";
 import type { Cell, ColumnKind, ColumnType, Database } from "../database/database";
-import { formatDate, formatTime, formatTimestamp, type Instant, microsOf, parseTimestamp } from "../database/times";
+import { formatDate, formatTimestamp, type Instant, microsOf, parseTimestamp } from "../database/times";
 
 export interface Target {
   /** The type of the existing column. */
@@ -31,7 +31,7 @@ const INFINITE = 9.2e18;
 const date: FieldType = { kind: "date", format: (days: number) => formatDate(days) };
 const time = (toMicros: (value: number) => number): FieldType => ({
   kind: "time",
-  format: (value: number) => formatTime(toMicros(value)),
+  format: (value: number) => formatMicros(toMicros(value)),
 });
 const text = (kind: ColumnKind): FieldType => ({ kind, format: (value: string) => value });
 const isoText = (kind: ColumnKind): FieldType => ({ kind, format: (value: string) => value.replace(/Z$/, "") });
@@ -89,8 +89,7 @@ const LOGICAL_TYPES = new Map<string, FieldType>([
     {
       kind: "decimal",
       format({ scale, value }: Struct, target) {
-        const bytes = Buffer.from(value as Uint8Array);
-        const unscaled = BigInt.asIntN(8 * bytes.length, BigInt(`0x0${bytes.toString("hex")}`));
+        const unscaled = fromTwosComplement(value as Uint8Array, Infinity);
         return cellOf(new Decimal(unscaled, scale as number), undefined, target);
       },
     },

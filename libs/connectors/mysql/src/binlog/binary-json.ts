@@ -1,5 +1,6 @@
 // MySQL's binary JSON (sql-common/json_binary.h), as text without spaces.
-import { formatDate, formatDateTime, formatTime } from "../columns/format-times";
+import { formatMicros } from "@moldau/rows";
+import { formatDate, formatDateTime } from "../columns/format-times";
 import { ByteReader } from "../server/byte-reader";
 import { decimalReader, unpackDateTime, unpackTime } from "./packed-values";
 import { FieldType } from "./table-map";
@@ -109,7 +110,7 @@ function formatOpaque(fieldType: number, bytes: Buffer): string {
     case FieldType.oldTimestamp:
       return `"${formatDateTime(unpackDateTime(...packed()))}"`;
     case FieldType.oldTime:
-      return `"${formatTime((bytes[7]! & 0x80 ? -1 : 1) * unpackTime(...packed()))}"`;
+      return `"${formatMicros((bytes[7]! & 0x80 ? -1 : 1) * unpackTime(...packed()))}"`;
     default:
       return `"base64:type${fieldType}:${bytes.toString("base64")}"`;
   }

@@ -1,6 +1,7 @@
 // The order in which a snapshot reads the rows of a table, and keys as text in offsets and as literals in SQL.
 import { ConfigError } from "@moldau/connect";
 import { type Instant, isoTimestamp } from "@moldau/connectors-change-capture";
+import { formatMicros } from "@moldau/rows";
 import {
   type ColumnDefinition,
   type Kind,
@@ -10,7 +11,7 @@ import {
   type RawValue,
   type TableDefinition,
 } from "../columns/definition";
-import { formatDate, formatDateTime, formatTime } from "../columns/format-times";
+import { formatDate, formatDateTime } from "../columns/format-times";
 import { quoteBytes, quoteName, quoteText } from "../server/sql";
 
 interface KeyType {
@@ -51,7 +52,7 @@ const keyTypes: Partial<Record<Kind, KeyType>> = {
         .trim(),
     literal: cast("DATETIME(6)"),
   },
-  time: { format: (value) => formatTime(value as number), literal: cast("TIME(6)") },
+  time: { format: (value) => formatMicros(value as number), literal: cast("TIME(6)") },
 };
 
 export class KeyOrder {

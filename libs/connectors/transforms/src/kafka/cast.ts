@@ -9,7 +9,7 @@ import {
   type Schema,
   type Value,
 } from "@moldau/connect";
-import { formatDate, formatTime, formatTimestamp, int64 } from "@moldau/rows";
+import { formatDate, formatTime, formatTimestamp, int64, shortestFloat } from "@moldau/rows";
 import { printDouble } from "@moldau/schema-language";
 import {
   entriesOf,
@@ -125,13 +125,4 @@ function textOf(value: NonNullable<Value>, schema: Schema | undefined): string {
   const isFloat = schema ? schema.type.startsWith("float") : !Number.isSafeInteger(value);
   if (!isFloat || !Number.isFinite(value)) return String(value);
   return printDouble(schema?.type === "float32" ? shortestFloat(value) : value);
-}
-
-/** The number with the fewest digits that is the same float32. */
-function shortestFloat(value: number): number {
-  for (let digits = 1; digits < 9; digits++) {
-    const candidate = Number(value.toPrecision(digits));
-    if (Math.fround(candidate) === Math.fround(value)) return candidate;
-  }
-  return Number(value.toPrecision(9));
 }

@@ -1,5 +1,6 @@
 import { lookup as systemLookup, type LookupAddress, type LookupOptions } from "node:dns";
 import type { LookupFunction } from "node:net";
+import { BoundedMap } from "@moldau/base";
 
 /** How long a name server may take before an earlier answer is used. Unit: ms. */
 const LOOKUP_TIMEOUT_MS = 1000;
@@ -19,7 +20,7 @@ type SystemLookup = (
  * is answered. Lookups get at most half of those threads, so they cannot block files.
  */
 export function createLookup(ask: SystemLookup = systemLookup): LookupFunction {
-  const known = new Map<string, LookupAddress[]>();
+  const known = new BoundedMap<string, LookupAddress[]>(NAMES_MAX);
   const asking = new Map<string, Promise<LookupAddress[]>>();
 
   function askOnce(host: string): Promise<LookupAddress[]> {
@@ -29,9 +30,7 @@ export function createLookup(ask: SystemLookup = systemLookup): LookupFunction {
         ask(host, { all: true }, (error, addresses) => {
           asking.delete(host);
           if (error === null) {
-            known.delete(host);
             known.set(host, addresses);
-            if (known.size > NAMES_MAX) known.delete(known.keys().next().value!);
             resolve(addresses);
             return;
           }

@@ -1,10 +1,18 @@
 // Binds to the codec's form `avro-json`, in which logical types are their base values and unions name their branch.
 import { type AvroSchema, fullName, isNamed, type RecordSchema, type UnionSchema } from "@moldau/avro";
-import { Decimal, DECIMAL_DIGITS_MAX, type Row, Types, type Value } from "@moldau/rows";
+import {
+  Decimal,
+  DECIMAL_DIGITS_MAX,
+  fromTwosComplement,
+  type Row,
+  toTwosComplement,
+  Types,
+  type Value,
+} from "@moldau/rows";
 import { parseJson, printJson } from "@moldau/schema-codecs";
 import { JsonNumber } from "@moldau/schema-language";
 import { arrayOf, type Binding, binding, entriesOf, Expansion, mapFields, plain, required } from "../binding";
-import { bufferOf, bytesOfInteger, integerOf } from "../bytes";
+import { bufferOf } from "../bytes";
 import { checkedInteger } from "../scalars";
 
 type Fields = Record<string, unknown>;
@@ -116,8 +124,8 @@ function scalarBinding(schema: Exclude<AvroSchema, UnionSchema>): Binding {
       const size = schema.type === "fixed" ? Number(schema.size.text) : undefined;
       return binding(
         Types.decimal(precision, scale),
-        (datum: string) => new Decimal(integerOf(Buffer.from(datum, "latin1")), scale),
-        (value) => latin1(bytesOfInteger(value.withScale(scale).unscaled, size)),
+        (datum: string) => new Decimal(fromTwosComplement(Buffer.from(datum, "latin1")), scale),
+        (value) => latin1(Buffer.from(toTwosComplement(value.withScale(scale).unscaled, size))),
       );
     }
     default:

@@ -1,9 +1,8 @@
 // Reads and writes the most common Avro schemas, records of optional scalars, without the codec's intermediate objects. Its functions
 // throw for anything that does not fit, and the caller then lets the codec decide.
 import type { AvroSchema } from "@moldau/avro";
-import { type DataType, Decimal, type Row, type Value } from "@moldau/rows";
+import { type DataType, Decimal, fromTwosComplement, type Row, toTwosComplement, type Value } from "@moldau/rows";
 import { ByteReader, ByteWriter } from "@moldau/schema-codecs";
-import { bytesOfInteger, integerOf } from "../bytes";
 import { checkedInteger } from "../scalars";
 
 interface Direct {
@@ -113,9 +112,10 @@ function optional(branches: readonly AvroSchema[], type: DataType): Direct | und
 
 function decimal(scale: number): Direct {
   return {
-    read: (reader) => new Decimal(integerOf(reader.bytes.subarray(reader.take(reader.int()), reader.at)), scale),
+    read: (reader) =>
+      new Decimal(fromTwosComplement(reader.bytes.subarray(reader.take(reader.int()), reader.at)), scale),
     write(writer, value) {
-      const bytes = bytesOfInteger((value as Decimal).withScale(scale).unscaled);
+      const bytes = Buffer.from(toTwosComplement((value as Decimal).withScale(scale).unscaled));
       writer.zigzag(bytes.length);
       writer.raw(bytes);
     },

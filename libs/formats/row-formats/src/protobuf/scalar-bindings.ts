@@ -1,9 +1,19 @@
 // Protobuf's scalars, and the messages that stand for one: wrappers, dates, times and decimals.
 import { type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
-import { checkedInt64, civilDateOf, daysOf, Decimal, Types, type Value } from "@moldau/rows";
+import {
+  checkedInt64,
+  type DataType,
+  Decimal,
+  fromTwosComplement,
+  protobufDate,
+  protobufTimeOfDay,
+  protobufTimestamp,
+  toTwosComplement,
+  Types,
+  type Value,
+} from "@moldau/rows";
 import { type Binding, binding, DEFAULT_PRECISION, plain } from "../binding";
-import { bytesOfInteger, integerOf } from "../bytes";
 import { checkedInteger } from "../scalars";
 
 export function scalarBinding(scalar: ScalarType): Binding {
@@ -40,12 +50,17 @@ export function wellKnownBinding(
 ): Binding | undefined {
   const { typeName, fields } = message;
   const get = (datum: ReflectMessage) => fields.map((field) => datum.get(field) as unknown);
-  const numbers = (datum: ReflectMessage) => get(datum).map(Number) as [number, number, number, number];
   const make = (...values: unknown[]) => {
     const result = reflect(message);
     values.forEach((value, index) => result.set(fields[index]!, value));
     return result;
   };
+  const time = (type: DataType, form: { join(...parts: number[]): number; split(value: number): unknown[] }) =>
+    binding(
+      type,
+      (datum: ReflectMessage) => checkedInteger(type, form.join(...get(datum).map(Number))) as number,
+      (value) => make(...form.split(value)),
+    );
   if (/^google\.protobuf\.(?:Double|Float|U?Int\d\d|Bool|String|Bytes)Value$/.test(typeName)) {
     const inner = scalarBinding(fields[0]!.scalar!);
     return binding(
@@ -56,39 +71,11 @@ export function wellKnownBinding(
   }
   switch (typeName) {
     case "google.protobuf.Timestamp":
-      return binding(
-        Types.TIMESTAMP,
-        (datum: ReflectMessage) => {
-          const [seconds, nanos] = numbers(datum);
-          return seconds * 1000 + Math.floor(nanos / 1e6);
-        },
-        (ms) => make(BigInt(Math.floor(ms / 1000)), (((ms % 1000) + 1000) % 1000) * 1e6),
-      );
+      return time(Types.TIMESTAMP, protobufTimestamp);
     case "google.type.Date":
-      return binding(
-        Types.DATE,
-        (datum: ReflectMessage) => {
-          const [year, month, day] = numbers(datum);
-          return daysOf({ year, month: month || 1, day: day || 1 });
-        },
-        (days) => {
-          const { year, month, day } = civilDateOf(days);
-          return make(year, month, day);
-        },
-      );
+      return time(Types.DATE, protobufDate);
     case "google.type.TimeOfDay":
-      return binding(
-        Types.TIME,
-        (datum: ReflectMessage) => {
-          const [hours, minutes, seconds, nanos] = numbers(datum);
-          return checkedInteger(
-            Types.TIME,
-            ((hours * 60 + minutes) * 60 + seconds) * 1000 + Math.floor(nanos / 1e6),
-          ) as number;
-        },
-        (ms) =>
-          make(Math.floor(ms / 3_600_000), Math.floor(ms / 60_000) % 60, Math.floor(ms / 1000) % 60, (ms % 1000) * 1e6),
-      );
+      return time(Types.TIME, protobufTimeOfDay);
     case "confluent.type.Decimal": {
       const options = parameters();
       const type = Types.decimal(
@@ -99,9 +86,9 @@ export function wellKnownBinding(
         type,
         (datum: ReflectMessage) => {
           const [digits, , scale] = get(datum);
-          return new Decimal(integerOf(digits as Uint8Array), scale as number).fit(type);
+          return new Decimal(fromTwosComplement(digits as Uint8Array), scale as number).fit(type);
         },
-        (value) => make(bytesOfInteger(value.unscaled), value.precision, value.scale),
+        (value) => make(Buffer.from(toTwosComplement(value.unscaled)), value.precision, value.scale),
       );
     }
     default:

@@ -1,6 +1,7 @@
 // Source: Avro 1.12's specification, "Logical Types". As it demands, an unknown or invalid one is treated as its base type.
 import { types } from "node:util";
 import type { AvroSchema } from "@moldau/avro";
+import { fromTwosComplement, toTwosComplement } from "@moldau/rows";
 import { JsonNumber } from "@moldau/schema-language";
 import { bufferOf, narrowed, uuidText } from "../bytes";
 import type { Form } from "../codec";
@@ -63,7 +64,7 @@ function decimal({ precision, scale, size }: { precision: number; scale: number;
     fromBase(base) {
       const bytes = bufferOf(base as Uint8Array);
       if (bytes.length > DECIMAL_DIGITS_MAX) throw new Mismatch(`a decimal has more than ${precision} digits`);
-      const unscaled = BigInt.asIntN(8 * bytes.length, BigInt(`0x0${bytes.toString("hex")}`));
+      const unscaled = fromTwosComplement(bytes, DECIMAL_DIGITS_MAX);
       const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, "0");
       return (unscaled < 0n ? "-" : "") + (scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`);
     },
@@ -81,9 +82,7 @@ function decimal({ precision, scale, size }: { precision: number; scale: number;
       if (shift < 0 && digits % factor !== 0n) throw new Mismatch(`more than ${scale} digits after the point`);
       const unscaled = shift < 0 ? digits / factor : digits * factor;
       if (String(unscaled).replace("-", "").length > precision) throw new Mismatch(`more than ${precision} digits`);
-      const length = size ?? ((unscaled < 0n ? ~unscaled : unscaled).toString(2).length >> 3) + 1;
-      const hex = BigInt.asUintN(8 * length, unscaled).toString(16);
-      return Buffer.from(hex.padStart(2 * length, "0"), "hex");
+      return Buffer.from(toTwosComplement(unscaled, size));
     },
   };
 }

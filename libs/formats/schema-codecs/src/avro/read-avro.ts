@@ -1,9 +1,10 @@
 import type { ArraySchema, AvroSchema, EnumSchema, MapSchema, RecordSchema, UnionSchema } from "@moldau/avro";
+import { shortestFloat } from "@moldau/rows";
 import { ByteReader } from "../bytes";
 import type { Form } from "../codec";
 import { Mismatch, shortened } from "../codec-error";
 import { Budget, requireDepth } from "../limits";
-import { asDouble, shortestFloat } from "../numbers";
+import { asDouble } from "../numbers";
 import { type Fields, put } from "../objects";
 import { logicalTypeOf } from "./logical-types";
 import { branchFor, canRead, converted, recordPlan } from "./resolution";

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { KafkaError, type KafkaErrorCode } from "@moldau/base";
+import { BoundedMap, KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { Semaphore } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
 import { ReplicationThrottle } from "@moldau/partition";
@@ -26,7 +26,7 @@ export class DirectoryMoves {
   readonly #throttle: ReplicationThrottle;
   readonly #moves = new Map<HostedPartition, ReplicaMove>();
   /** By `topic-partition`: the directory for a replica that this broker does not have yet. */
-  readonly #preferred = new Map<string, string>();
+  readonly #preferred = new BoundedMap<string, string>(PREFERRED_MAX);
   /** Requests are handled one at a time. */
   readonly #turns = new Semaphore(1);
   #stopped = false;
@@ -142,9 +142,7 @@ export class DirectoryMoves {
   }
 
   #prefer(name: string, path: string): void {
-    this.#preferred.delete(name);
     this.#preferred.set(name, path);
-    if (this.#preferred.size > PREFERRED_MAX) this.#preferred.delete(this.#preferred.keys().next().value!);
   }
 
   #start(hosted: HostedPartition, move: ReplicaMove): void {

@@ -1,3 +1,4 @@
+import { BoundedMap } from "@moldau/base";
 import type { BatchHeader } from "@moldau/record-batch";
 
 const ENTRIES_MAX = 10_000;
@@ -12,15 +13,13 @@ type Place = { readonly topicId: string; readonly partition: number };
  * could not be read, the second would overtake it, and the first could never be written.
  */
 export class FirstBatches {
-  readonly #lowest = new Map<string, { sequence: number; seenMs: number }>();
+  readonly #lowest = new BoundedMap<string, { sequence: number; seenMs: number }>(ENTRIES_MAX);
 
   /** Whether this batch of an unknown producer may be its first. */
   admits(place: Place, batch: Batch, nowMs: number): boolean {
     const key = keyOf(place, batch);
     const first = this.#lowest.get(key);
     if (first && first.sequence < batch.baseSequence && nowMs - first.seenMs < EXPIRY_MS) return false;
-    this.#lowest.delete(key);
-    if (this.#lowest.size >= ENTRIES_MAX) this.#lowest.delete(this.#lowest.keys().next().value!);
     this.#lowest.set(key, { sequence: batch.baseSequence, seenMs: nowMs });
     return true;
   }

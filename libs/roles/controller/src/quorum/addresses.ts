@@ -1,4 +1,4 @@
-import { formatAddress, type NodeId } from "@moldau/base";
+import { BoundedMap, formatAddress, type NodeId } from "@moldau/base";
 import type { Configuration } from "@moldau/raft";
 import type { ControllerAddress, RpcAddress } from "@moldau/rpc";
 
@@ -13,7 +13,7 @@ const ANNOUNCED_MAX = 32;
  */
 export class ControllerAddresses {
   readonly #configured: readonly ControllerAddress[];
-  readonly #announced = new Map<NodeId, ControllerAddress>();
+  readonly #announced = new BoundedMap<NodeId, ControllerAddress>(ANNOUNCED_MAX);
   #voters: readonly ControllerAddress[] = [];
   readonly #changed: (controllers: readonly ControllerAddress[]) => void;
 
@@ -37,8 +37,6 @@ export class ControllerAddresses {
   announce(address: ControllerAddress): void {
     const known = this.#announced.get(address.id);
     if (known !== undefined && known.host === address.host && known.port === address.port) return;
-    this.#announced.delete(address.id);
-    if (this.#announced.size >= ANNOUNCED_MAX) this.#announced.delete(this.#announced.keys().next().value!);
     this.#announced.set(address.id, address);
     this.#changed([...this.#all().values()]);
   }

@@ -1,16 +1,17 @@
 import {
   assert,
   atOnce,
+  BoundedMap,
+  type Clock,
   InvariantError,
   NO_NODE,
-  type Clock,
   type NodeId,
   type Random,
   type Steps,
   stepsOfATurn,
+  timerMs,
   type Uuid,
   ZERO_UUID,
-  timerMs,
 } from "@moldau/base";
 import type { RaftAck, RaftEnvelope } from "@moldau/contracts";
 import {
@@ -104,7 +105,8 @@ export class QuorumMember implements Quorum {
   readonly #options: MemberOptions;
   readonly #state: RaftState;
   readonly #outboxes = new Map<NodeId, Outbox>();
-  readonly #contacts = new Map<NodeId, Contact>();
+  /** Unknown controllers can send any id. */
+  readonly #contacts = new BoundedMap<NodeId, Contact>(CONTACTS_MAX);
   readonly #addresses: ControllerAddresses;
   readonly #discovery: Discovery | undefined;
   readonly #committedListeners: ((entry: CommittedEntry) => ListenerResult)[] = [];
@@ -394,8 +396,6 @@ export class QuorumMember implements Quorum {
   #contact(id: NodeId): Contact {
     let contact = this.#contacts.get(id);
     if (contact === undefined) {
-      // Unknown controllers can send any id.
-      if (this.#contacts.size >= CONTACTS_MAX) this.#contacts.delete(this.#contacts.keys().next().value!);
       this.#contacts.set(id, (contact = { lastMs: -1, caughtUpMs: -1 }));
     }
     return contact;

@@ -1,4 +1,4 @@
-import type { Uuid } from "@moldau/base";
+import { BoundedMap, type Uuid } from "@moldau/base";
 import {
   type ClusterView,
   type GroupOverrides,
@@ -28,7 +28,7 @@ export class ClusterTopics implements ClusterView {
   /** By topic id; computed on demand. */
   private readonly racks = new Map<Uuid, TopicRacks>();
   /** By group. */
-  private readonly requesters = new Map<string, Requester>();
+  private readonly requesters = new BoundedMap<string, Requester>(REQUESTERS_KEPT);
   /** By the topics that an expression matches: those that its last user may describe. */
   private described = new WeakMap<readonly string[], Requester & { readonly topics: readonly string[] }>();
 
@@ -76,9 +76,7 @@ export class ClusterTopics implements ClusterView {
   /** Call before the heartbeat of a member of a consumer group: its rights decide which topics the group's expressions match. */
   heardFrom(groupId: string, requester: Requester): void {
     if (!this.access.isOn) return;
-    this.requesters.delete(groupId);
     this.requesters.set(groupId, requester);
-    if (this.requesters.size > REQUESTERS_KEPT) this.requesters.delete(this.requesters.keys().next().value!);
   }
 
   private describable(topics: readonly string[], requester: Requester): readonly string[] {

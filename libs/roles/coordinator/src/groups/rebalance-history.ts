@@ -1,3 +1,4 @@
+import { BoundedMap } from "@moldau/base";
 import type { GroupEvent } from "@moldau/groups";
 import type { RebalanceSummary } from "@moldau/protocol";
 
@@ -13,7 +14,7 @@ const TEXT_KEPT = 200;
  */
 export class RebalanceHistory {
   /** Ordered by their last event. */
-  private readonly groups = new Map<string, RebalanceSummary[]>();
+  private readonly groups = new BoundedMap<string, RebalanceSummary[]>(GROUPS_KEPT);
 
   /** Oldest first; the last one may be under way. */
   of(groupId: string): readonly RebalanceSummary[] {
@@ -70,9 +71,7 @@ export class RebalanceHistory {
   }
 
   private keep(groupId: string, rebalances: readonly RebalanceSummary[]): void {
-    this.groups.delete(groupId);
     this.groups.set(groupId, rebalances.slice(-REBALANCES_KEPT));
-    if (this.groups.size > GROUPS_KEPT) this.groups.delete(this.groups.keys().next().value as string);
   }
 }
 

@@ -3,6 +3,7 @@
  * PLAIN also checks passwords against the SCRAM credential that was set last, so one account works with each mechanism.
  */
 import { createHmac, randomBytes } from "node:crypto";
+import { BoundedMap } from "@moldau/base";
 import { type MetadataImage, type ScramCredentialImage, ScramMechanismCode } from "@moldau/metadata";
 import {
   credentialOf,
@@ -13,7 +14,6 @@ import {
   type ScramCredential,
   type ScramMechanism,
 } from "@moldau/sasl";
-import { BoundedMap } from "./bounded-map";
 import { type PasswordHashing } from "./password-hashing";
 
 export interface AccountSources {

@@ -1,9 +1,8 @@
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import { type Admin, type ClientOptions, createAdmin, type TopicDescription } from "@moldau/client";
 import type { ConsoleSettings } from "@moldau/console-api";
 import { type Caller, HttpError } from "@moldau/services-kit";
 import { createRegistryClient, type RegistryClient } from "@moldau/serdes";
-import { hasCode } from "../errors";
 import type { ClusterReports } from "../cluster-reports";
 import { TtlCache } from "../ttl-cache";
 import { ServiceClient } from "../service-client";

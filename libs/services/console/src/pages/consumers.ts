@@ -1,9 +1,8 @@
 // The groups that read a topic.
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { GroupRow } from "@moldau/console-api";
 import { validateInput } from "@moldau/services-kit";
-import { hasCode } from "../errors";
 import { topicInput } from "../input";
 import { type AnyGroup, groupOf, kindOf } from "./group-kinds";
 import { byLargestLag, rowOf } from "./groups";

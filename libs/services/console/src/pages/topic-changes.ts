@@ -1,7 +1,6 @@
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import { HttpError, validateInput } from "@moldau/services-kit";
 import { integerLike, Type } from "@moldau/validation";
-import { hasCode } from "../errors";
 import { int32, text, topicInput } from "../input";
 import { plainValue } from "./config-keys";
 import type { Writers } from "./page";

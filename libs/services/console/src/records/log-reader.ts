@@ -1,12 +1,11 @@
 // Which offsets of a topic to read, and the reading itself.
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import type { IncomingRecord, TopicDescription } from "@moldau/client";
 import type { Range, RecordPlace, RecordRow, Selection } from "@moldau/console-api";
 import { partitionName } from "@moldau/inspect";
 import { HttpError } from "@moldau/services-kit";
 import { nullish, Type } from "@moldau/validation";
 import type { UserContext } from "../access/user-context";
-import { hasCode } from "../errors";
 import { nonNegative, text } from "../input";
 import type { ScanOptions } from "./scan";
 

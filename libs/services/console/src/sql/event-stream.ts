@@ -1,4 +1,5 @@
 import type { ServerResponse } from "node:http";
+import { BoundedMap } from "@moldau/base";
 import { PROLONG_EVENT, RESULT_ROWS_MAX, type ResultRow, type ScriptEvent } from "@moldau/console-api";
 
 const FLUSH_MS = 200;
@@ -9,7 +10,7 @@ const FLUSH_MS = 200;
  */
 export class EventStream {
   /** By id, least recently changed first. */
-  private readonly rows = new Map<string, ResultRow>();
+  private readonly rows = new BoundedMap<string, ResultRow>(RESULT_ROWS_MAX);
   private count = 0;
   private readonly flushing = setInterval(() => this.response.writableNeedDrain || this.flush(), FLUSH_MS);
 
@@ -19,10 +20,7 @@ export class EventStream {
   }
 
   addRow(row: ResultRow): void {
-    const { rows } = this;
-    rows.delete(row.id);
-    rows.set(row.id, row);
-    if (rows.size > RESULT_ROWS_MAX) rows.delete(rows.keys().next().value!);
+    this.rows.set(row.id, row);
     this.count++;
   }
 

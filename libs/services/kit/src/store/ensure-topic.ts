@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { KafkaError } from "@moldau/base";
-import { type Admin, KafkaClientError } from "@moldau/client";
+import { hasCode, KafkaError } from "@moldau/base";
+import type { Admin } from "@moldau/client";
 
 export interface TopicLayout {
   readonly name: string;
@@ -60,5 +60,3 @@ async function createTopic(layout: TopicLayout, replicationFactor: number): Prom
     await createTopic(layout, replicationFactor - 1);
   }
 }
-
-const hasCode = (error: unknown, code: number): boolean => error instanceof KafkaClientError && error.code === code;

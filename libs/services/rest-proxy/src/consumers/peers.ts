@@ -7,7 +7,7 @@
 import { createHmac, randomUUID, scrypt, timingSafeEqual } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
-import { KafkaError } from "@moldau/base";
+import { BoundedMap, KafkaError } from "@moldau/base";
 import { type Admin, type ClientOptions, type Consumer, createConsumer, KafkaClientError } from "@moldau/client";
 import { type Exchange, type Forwarder, HttpError } from "@moldau/services-kit";
 import type { PeerOptions } from "../options";
@@ -34,7 +34,7 @@ export class PeerProxies {
   private member: Consumer | undefined;
   private memberFailure: Error | undefined;
   /** The last known owner of each instance, which is queried first. */
-  private readonly owners = new Map<string, string>();
+  private readonly owners = new BoundedMap<string, string>(OWNERS_MAX);
   private isClosed = false;
 
   constructor(
@@ -95,7 +95,6 @@ export class PeerProxies {
       throw new HttpError(503, message, { "retry-after": "2" });
     }
     if (owner === undefined) return false;
-    if (this.owners.size >= OWNERS_MAX) this.owners.delete(this.owners.keys().next().value!);
     this.owners.set(key, owner);
     await this.means.forwarder.forward(call, { to: owner, body, timeoutMs: 2 * READ_WAIT_MS_MAX });
     return true;

@@ -1,3 +1,4 @@
+import { BoundedMap } from "@moldau/base";
 import { applyCommand, type Catalog, EMPTY_CATALOG, type PersistentQuery } from "@moldau/sql";
 import type { Grant } from "../security/acl-grants";
 import type { CommandRecord } from "./records";
@@ -31,15 +32,13 @@ export class ServiceState {
   /** The principals that have created the sources and types. */
   readonly owners = { sources: new Map<string, string | undefined>(), types: new Map<string, string | undefined>() };
   /** The result of the latest command with each id. */
-  readonly statuses = new Map<string, CommandStatus & Pick<CommandRecord, "principal">>();
+  readonly statuses = new BoundedMap<string, CommandStatus & Pick<CommandRecord, "principal">>(STATUSES_MAX);
 
   /** @throws Error for a record that is out of sequence, or whose command does not apply */
   apply(record: CommandRecord): void {
     const { sequence, commandId, principal } = record;
     if (sequence !== this.sequence + 1) throw new Error(`it has the number ${sequence}, not ${this.sequence + 1}`);
     this.sequence = sequence;
-    this.statuses.delete(commandId);
-    if (this.statuses.size >= STATUSES_MAX) this.statuses.delete(this.statuses.keys().next().value!);
     try {
       this.statuses.set(commandId, { principal, ...this.execute(record) });
     } catch (error) {

@@ -1,7 +1,6 @@
 import { randomInt } from "node:crypto";
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
-import { hasCode } from "../errors";
 
 /** Java's form, with a random number in place of a thread's, because copies of a state directory have the same process id. */
 export function newTransactionalId(groupId: string, processId: string): string {

@@ -2,11 +2,11 @@
 //
 // All tasks share one transaction. If it is lost for any reason, every task that has done work in it starts again from the cluster's
 // committed state. The same steps are correct if the commit has in fact succeeded: the task then restores the tail of its changelog.
-import { assert, KafkaError } from "@moldau/base";
+import { assert, hasCode, KafkaError } from "@moldau/base";
 import { type Admin, type GroupMember, KafkaClientError } from "@moldau/client";
 import { StateStoreError } from "@moldau/state-store";
 import { SchemaNotLoaded } from "@moldau/topology";
-import { asError, findCause, hasCode, isTransient, RestartNeeded } from "../errors";
+import { asError, findCause, isTransient, RestartNeeded } from "../errors";
 import type { SharedReader } from "../reading/shared-reader";
 import type { RuntimeSettings } from "../settings";
 import { ActiveTask } from "../tasks/active-task";

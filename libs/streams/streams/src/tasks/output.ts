@@ -4,7 +4,7 @@
 // is certain to own its tasks. Changes of state are held until the results are acknowledged, and are then committed with the offsets
 // in a short transaction. The state is therefore never ahead of the results or the offsets, and a replaced instance cannot change it.
 import { join } from "node:path";
-import { assert, KafkaError } from "@moldau/base";
+import { assert, hasCode, KafkaError } from "@moldau/base";
 import {
   createProducer,
   createTransactionalProducer,
@@ -15,7 +15,7 @@ import {
   type TransactionalProducer,
 } from "@moldau/client";
 import type { OutputRecord } from "@moldau/topology";
-import { asError, hasCode } from "../errors";
+import { asError } from "../errors";
 import type { Timeouts } from "../runtime/timeouts";
 import type { RuntimeSettings } from "../settings";
 import { RecordSpool } from "./record-spool";

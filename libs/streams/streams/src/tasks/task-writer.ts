@@ -1,7 +1,7 @@
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import type { DeliveryListener, KafkaClientError, RecordPlace } from "@moldau/client";
 import type { OutputRecord } from "@moldau/topology";
-import { hasCode, isTransient, RestartNeeded, StreamsRuntimeError } from "../errors";
+import { isTransient, RestartNeeded, StreamsRuntimeError } from "../errors";
 import type { TaskContext } from "./task-context";
 import type { TaskStores } from "./task-stores";
 

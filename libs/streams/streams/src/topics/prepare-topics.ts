@@ -1,11 +1,11 @@
 // The startup checks of a topology against the cluster, and the creation of its internal topics. Every instance runs them.
 import { setTimeout as delay } from "node:timers/promises";
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { TopologyPlan } from "@moldau/topology";
 import type { TopologyOptions } from "../api/options";
 import type { StreamsWarning } from "../api/status";
-import { hasCode, StreamsRuntimeError } from "../errors";
+import { StreamsRuntimeError } from "../errors";
 import { taskCount, withRepartitionTopics } from "./partition-counts";
 import { checkRestoreHold } from "./restore-hold";
 import { checkStateFit, type ClusterState, type TopicFacts, type WantedTopic } from "./state-fit";

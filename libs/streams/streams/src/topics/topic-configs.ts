@@ -1,8 +1,8 @@
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { InternalTopic } from "@moldau/topology";
 import type { StreamsWarning } from "../api/status";
-import { asError, hasCode, isTransient } from "../errors";
+import { asError, isTransient } from "../errors";
 
 export type TopicConfigs = ReadonlyMap<string, string | null>;
 

@@ -1,5 +1,5 @@
-import { isServiceTopic } from "@moldau/base";
-import { type Admin, KafkaClientError, KafkaError } from "@moldau/client";
+import { hasCode, isServiceTopic } from "@moldau/base";
+import { type Admin, KafkaError } from "@moldau/client";
 import type { ClusterFacts } from "../control";
 import { membersOf } from "./groups";
 import { resetServices } from "./reset-services";
@@ -47,10 +47,6 @@ async function deleteGroupSettings(admin: Admin, groupId: string): Promise<void>
   const resource = { type: "group", name: groupId } as const;
   const own = (await admin.describeConfigs(resource)).filter(({ source }) => source === GROUP_SOURCE);
   if (own.length > 0) await admin.alterConfigs(resource, Object.fromEntries(own.map(({ name }) => [name, null])));
-}
-
-function hasCode(error: unknown, code: number): boolean {
-  return error instanceof KafkaClientError && error.code === code;
 }
 
 function ignore(code: number): (error: unknown) => void {
