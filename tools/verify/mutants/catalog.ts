@@ -7,6 +7,7 @@ import { partitionMutants } from "./catalog/partition";
 import { raftMutants } from "./catalog/raft";
 import { shareGroupMutants } from "./catalog/share-groups";
 import { replicationMutants } from "./catalog/replication";
+import { streamsMutants } from "./catalog/streams";
 import { tieringMutants } from "./catalog/tiering";
 import { transactionMutants } from "./catalog/transactions";
 import type { Mutant } from "./mutant";
@@ -22,6 +23,7 @@ export const mutants: readonly Mutant[] = [
   ...transactionMutants,
   ...gatewayMutants,
   ...shareGroupMutants,
+  ...streamsMutants,
   ...tieringMutants,
 ];
 

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { build } from "esbuild";
+import { directoriesInMemory } from "../streams/model/bundle";
 import { fileOf } from "./direct";
 import { mutate } from "./mutate";
 import type { Arena, Mutant } from "./mutant";
@@ -36,6 +37,12 @@ export function missing(arena: Arena): string | undefined {
 /** The entry point of an arena's bundle. */
 function arenaEntry(arena: Arena): string {
   if (arena === "raft") return 'import "./raft-seeds";';
+  if (arena === "streams") {
+    return `import { drawPlan } from "../streams/model/plan";
+      import { runPlan } from "../streams/model/run-plan";
+      import { runSeeds } from "./seed-loop";
+      void runSeeds((seed, profile) => runPlan(drawPlan(seed, profile)));`;
+  }
   return `import { runSeed } from ${JSON.stringify(clusterSimulation)};
     import { runSeeds } from "./seed-loop";
     void runSeeds((seed, profile) => runSeed(seed, { profile }));`;
@@ -86,7 +93,7 @@ async function bundle(
     external: Object.keys({ ...dependencies, ...devDependencies }),
     sourcemap,
     logLevel: "silent",
-    plugins: mutant === undefined ? [] : [mutate(mutant, () => (planted = true))],
+    plugins: [directoriesInMemory, ...(mutant === undefined ? [] : [mutate(mutant, () => (planted = true))])],
   });
   if (mutant !== undefined && !planted) {
     throw new Error(`mutant ${mutant.name}: ${mutant.file} is not part of what ${name} runs`);

@@ -1,8 +1,8 @@
 import type { Invariant } from "@moldau/history";
 import type { BucketInvariant } from "@moldau/simulation";
 
-/** The simulation that looks for a mutant: raft's own, or that of the whole cluster. */
-export type Arena = "raft" | "cluster";
+/** The simulation that looks for a mutant: raft's own, that of the whole cluster, or the model test of Streams. */
+export type Arena = "raft" | "cluster" | "streams";
 
 export interface Edit {
   /** Must occur exactly once in the file. */
@@ -22,7 +22,9 @@ export interface Mutant extends Edit {
   /** Further edits in the same file, if a single one is not enough. */
   also?: readonly Edit[];
   /** The violated invariants; which one is reported first depends on the seed. Producers report sequence gaps themselves. */
-  breaks: readonly (Invariant | BucketInvariant | "sequence-refused" | "position-out-of-range")[];
+  breaks: readonly (
+    Invariant | BucketInvariant | "sequence-refused" | "position-out-of-range" | "wrong-result" | "stuck" | "stopped"
+  )[];
   /** A direct scenario that finds it, if random runs are unlikely to. */
   direct?: string;
   /** The reason for the original code: what would go wrong with the fault. */

@@ -29,7 +29,7 @@ if (options.help) {
   console.log(`Plants faults in the source, one at a time, and looks for each with the simulations.
 
   --only a,b     only these mutants
-  --arena raft   only mutants for raft's own simulation, or for that of the whole cluster (cluster)
+  --arena raft   only mutants for raft's own simulation, for that of the whole cluster (cluster), or for Streams (streams)
   --seeds N      maximum number of seeds per mutant (default 2000)
   --seconds S    maximum time per mutant (default 90)
   --from S       first seed (default 1)

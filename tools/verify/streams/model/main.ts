@@ -62,7 +62,7 @@ async function runMany(from: number, count: number): Promise<boolean> {
         `npm run streams-model -- --seed ${plan.seed} --shrink\n  ${violation.invariant}: ${violation.message}\n  ${summaryOf(plan)}`,
       );
     }
-    if (done % 100 !== 0 && done < count) continue;
+    if (done % 25 !== 0 && done < count) continue;
     const { user, system } = process.cpuUsage();
     const totals = Object.entries(outcomes).map(([name, total]) => `${total} ${name}`);
     console.log(`${done} seeds: ${totals.join(", ")} (${Math.round((user + system) / 1e6)} CPU seconds)`);

@@ -87,6 +87,7 @@ export interface Plan {
   readonly options: Partial<KafkaStreamsOptions>;
 }
 
+const SERIES_LENGTH = 10_000;
 const ROUTES = ["direct", "regrouped", "regrouped", "twice"] as const;
 
 function drawOperation(random: SeededRandom, isInOrder: boolean): Operation {
@@ -171,7 +172,21 @@ function drawOptions(random: SeededRandom): Plan["options"] {
   };
 }
 
-export function drawPlan(seed: number): Plan {
+/**
+ * A profile is a list of words, such as "lookup kill". It selects the first plan of a series that has all of them among its operations,
+ * options, events and kinds of rows.
+ */
+export function drawPlan(seed: number, profile?: string): Plan {
+  if (profile === undefined) return drawAny(seed);
+  for (let index = 0; index < SERIES_LENGTH; index++) {
+    const plan = drawAny(seed * SERIES_LENGTH + index);
+    const text = JSON.stringify({ ...plan, chunks: plan.chunks.flat().map(({ kind }) => kind) });
+    if (profile.split(" ").every((word) => text.includes(`"${word}"`))) return plan;
+  }
+  throw new Error(`no plan has all of: ${profile}`);
+}
+
+function drawAny(seed: number): Plan {
   const random = new SeededRandom(seed);
   const windowMs = random.pick([3000, 10_000]);
   const disorderMs = random.pick([0, 2500]);

@@ -1,6 +1,15 @@
 import { toBytes } from "../bytes/text";
 import type { StreamsBuilder } from "../dsl/streams-builder";
-import type { ByteStore, InputRecord, KeyRange, SubtopologyPlan, Task, TaskOptions, TaskPosition } from "../ports";
+import type {
+  ByteStore,
+  Header,
+  InputRecord,
+  KeyRange,
+  SubtopologyPlan,
+  Task,
+  TaskOptions,
+  TaskPosition,
+} from "../ports";
 import { Serdes } from "../serdes/serdes";
 
 export const strings = { key: Serdes.string, value: Serdes.string };
@@ -36,12 +45,26 @@ export class Harness {
     this.task = this.createTask([]);
   }
 
-  add(topic: string, key: string | Uint8Array | null, value: string | Uint8Array | null, timestampMs: number): void {
+  add(
+    topic: string,
+    key: string | Uint8Array | null,
+    value: string | Uint8Array | null,
+    timestampMs: number,
+    headers: readonly Header[] = [],
+  ): void {
     const log = this.topics.get(topic) ?? this.topics.set(topic, []).get(topic)!;
     const [keyBytes = null, valueBytes = null] = [key, value].map((data) =>
       data === null ? null : new Uint8Array(toBytes(data)),
     );
-    log.push({ topic, partition: 0, offset: log.length, timestampMs, key: keyBytes, value: valueBytes, headers: [] });
+    log.push({
+      topic,
+      partition: 0,
+      offset: log.length,
+      timestampMs,
+      key: keyBytes,
+      value: valueBytes,
+      headers: [...headers],
+    });
     if (this.plan.sourceTopics.includes(topic)) this.task.add(topic, log.slice(-1));
   }
 
@@ -86,7 +109,7 @@ export class Harness {
       0,
       {
         store: (name) => this.store(name),
-        send: ({ topic, key, value, timestampMs }) => this.add(topic, key, value, timestampMs),
+        send: ({ topic, key, value, timestampMs, headers }) => this.add(topic, key, value, timestampMs, headers),
         partitionCount: () => 1,
         wake() {},
       },
