@@ -70,6 +70,7 @@ async function fill({ bootstrap }: TestCluster, admin: Admin): Promise<void> {
   await admin.createTopic({ name: "orders", replicationFactor: 2, configs: { "remote.storage.enable": "true" } });
   await admin.createTopic({ name: "prices", replicationFactor: 2, configs: { "cleanup.policy": "compact" } });
   await admin.createTopic({ name: "local", configs: { "retention.ms": "123456789" } });
+  await admin.createTopic({ name: "_schemas", configs: { "cleanup.policy": "compact" } });
   await admin.createAcls([acl]);
   await admin.alterUserScramCredentials([{ user: "alice", mechanism: "SCRAM-SHA-256", password: "secret" }]);
   await using producer = createTransactionalProducer({ bootstrap, transactionalId: "shop" });
@@ -100,6 +101,16 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
   });
   await expect(start(1)).rejects.toThrow(/contains cluster .* moldau up --restore/);
 
+  const rehearsalDir = join(root, "rehearsal");
+  const rehearsal = await start(
+    2,
+    { "moldau.remote.storage.restore": "true", "moldau.remote.storage.overlay.url": join(root, "overlay") },
+    rehearsalDir,
+  );
+  for (const topic of ["orders", "prices"]) expect(await read(rehearsal, topic, 1)).toEqual(["0 committed"]);
+  await rehearsal.stop();
+  await expect(start(2, {}, rehearsalDir)).rejects.toThrow(/this cluster is a read-only restore/);
+
   const restoring = {
     "moldau.remote.storage.restore.force": "true",
     "moldau.remote.storage.restore": "true",
@@ -108,6 +119,7 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
   const dataDir = join(root, "data");
   const restored = await start(1, restoring, dataDir);
   await using admin = createAdmin({ bootstrap: restored.bootstrap });
+  expect(await read(restored, "_schemas", 1)).toEqual([expect.stringContaining('"*":100000')]);
   expect(await admin.describeAcls()).toEqual([acl]);
   expect(await admin.describeUserScramCredentials()).toMatchObject([{ user: "alice", error: null }]);
   expect(await admin.topicConfigValues(["local"], "retention.ms")).toEqual(new Map([["local", "123456789"]]));

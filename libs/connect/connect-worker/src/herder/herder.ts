@@ -156,12 +156,22 @@ export class Herder implements Services {
       supervisor.close({ isFinal: false });
       this.supervisors.delete(name);
     }
+    if (this.group.assignment !== undefined) this.deleteInheritedStatuses();
     if (!this.group.isLeader) return;
     for (const [name, connector] of connectors) {
       if (!this.supervisors.has(name)) this.supervisors.set(name, new ConnectorSupervisor(name, this, this.leadership));
       this.supervisors.get(name)!.update(connector);
     }
     this.deleteOrphanedStatuses();
+  }
+
+  /** After a crash or a restore, a removed task can still name this worker as its holder, which blocks changes of offsets. */
+  private deleteInheritedStatuses(): void {
+    const { config, statuses } = this.store;
+    for (const [id, { holder }] of statuses.tasks) {
+      const isInherited = holder === this.settings.instanceId && this.tasks.get(id) === undefined;
+      if (isInherited && !config.hasTask(id)) this.statusWriter.write(StatusKey.task(id), null);
+    }
   }
 
   /** A worker deletes the status of its own task when the task has stopped. */

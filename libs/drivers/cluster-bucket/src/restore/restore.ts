@@ -10,6 +10,7 @@
  *
  * A read-only restore takes the same steps, on a store that diverts all writes to an overlay.
  */
+import { setMaxListeners } from "node:events";
 import { type BucketClaim, bucketClaimOf, type MetadataRecord } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { noteOf } from "@moldau/workloads";
@@ -47,6 +48,8 @@ const REHEARSAL_NOTE =
 /** @throws BucketError if it cannot succeed, and ObjectStoreError if the store fails */
 export async function restore(cluster: NewCluster, options: RestoreOptions): Promise<RestoreReport> {
   const { store, signal } = options;
+  // Each of the concurrent requests listens to it.
+  if (signal) setMaxListeners(0, signal);
   const { clusterId } = cluster;
   const isReadOnly = options.settings.hasOverlay;
   const { former, claim } = await takeOver(cluster, options);
