@@ -2,7 +2,7 @@ import { MemoryDisk } from "@moldau/disk";
 import fc from "fast-check";
 import { directoryStore } from "./directory/directory-store";
 import type { ObjectStore } from "./object-store";
-import { overlayStore } from "./overlay-store";
+import { overlayStore, pinListing } from "./overlay-store";
 import { openRemoteStorage } from "./remote-storage";
 
 const KEYS = ["a/1", "a/10", "b"];
@@ -46,6 +46,15 @@ it("behaves as a copy of its base, and leaves the base unchanged", () =>
     }),
     { seed: 1, numRuns: 60 },
   ));
+
+it("does not list what the base adds to a pinned folder", async () => {
+  const base = directoryStore("/base", new MemoryDisk());
+  const store = overlayStore({ base, overlay: directoryStore("/overlay", new MemoryDisk()) });
+  await base.put("a/1", Buffer.of(1));
+  await pinListing(store, "a/");
+  for (const key of ["a/later", "b"]) await base.put(key, Buffer.of(1));
+  expect([...(await contentOf(store)).keys()].sort()).toEqual(["a/1", "b"]);
+});
 
 it.each(["/srv/bucket/", "/srv/Bucket/overlay", "/srv/other/.."])(
   "rejects the overlay %s of /srv/bucket",

@@ -3,6 +3,8 @@ import { isFailure } from "./object-store-error";
 
 /** An empty object below this prefix hides the base's object with the rest of its key. */
 const HIDDEN = "hidden/";
+/** The object `pinned/FOLDER/keys` lists the base's objects in that folder. Later ones are not listed. */
+const PINNED = "pinned/";
 /** Starts the version of an object that only the base has. */
 const OF_BASE = "base:";
 
@@ -66,16 +68,31 @@ export function overlayStore({ base, overlay }: { base: ReadableStore; overlay: 
       const { signal } = options;
       const replaced = new Set<string>();
       for await (const entry of overlay.list(prefix, options)) {
-        if (entry.key.startsWith(HIDDEN)) continue;
+        if (entry.key.startsWith(HIDDEN) || entry.key.startsWith(PINNED)) continue;
         replaced.add(entry.key);
         yield entry;
       }
       for await (const { key } of overlay.list(HIDDEN + prefix, { signal })) replaced.add(key.slice(HIDDEN.length));
-      for await (const entry of base.list(prefix, { signal })) if (!replaced.has(entry.key)) yield entry;
+      let pinned: { folder: string; keys: Set<string> | undefined } | undefined;
+      for await (const entry of base.list(prefix, { signal })) {
+        const folder = entry.key.slice(0, entry.key.lastIndexOf("/") + 1);
+        if (pinned?.folder !== folder) {
+          const bytes = await overlay.get(`${PINNED}${folder}keys`, { signal });
+          pinned = { folder, keys: bytes && new Set(JSON.parse(bytes.toString()) as string[]) };
+        }
+        if (!replaced.has(entry.key) && (pinned.keys?.has(entry.key) ?? true)) yield entry;
+      }
     },
     close() {
       base.close();
       overlay.close();
     },
   };
+}
+
+/** From now on, an `overlayStore` does not list the objects that its base adds to this folder, which ends with `/`. */
+export async function pinListing(store: ObjectStore, folder: string, { signal }: CallOptions = {}): Promise<void> {
+  const keys: string[] = [];
+  for await (const { key } of store.list(folder, { signal })) keys.push(key);
+  await store.put(`${PINNED}${folder}keys`, Buffer.from(JSON.stringify(keys)), { signal });
 }

@@ -7,9 +7,16 @@ import {
   type TopicImage,
   TRANSACTION_STATE_TOPIC,
 } from "@moldau/metadata";
-import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { type CallOptions, type ObjectStore, pinListing } from "@moldau/object-store";
 import { CLAIM_ENTRY_ID } from "@moldau/partition";
-import { type Manifest, maxTimestampOf, openTransactionsOf, type SegmentIndex } from "@moldau/tiering";
+import {
+  bucketPartitionOf,
+  type Manifest,
+  maxTimestampOf,
+  objectsPrefix,
+  openTransactionsOf,
+  type SegmentIndex,
+} from "@moldau/tiering";
 import { markersAfter, withRecords } from "./closing-segment";
 import { committedRecords, type LoggedRecord } from "./committed-records";
 import { type Commit, type Corrections, type CutOffset, groupCorrections } from "./group-corrections";
@@ -110,6 +117,10 @@ export async function closePartitions(image: MetadataImage, options: ClosingOpti
     }
     const mayBeOutdated = options.generation === undefined && closed.report.problem !== undefined;
     if (mayBeOutdated && attempt < PREVIEW_ATTEMPTS) return close(place, attempt + 1);
+    if (options.hasOverlay && options.generation !== undefined) {
+      // The owner's later uploads would look like segments that the restored manifest has lost.
+      await pinListing(store, objectsPrefix(bucketPartitionOf({ topicId: topic.id, partition })), { signal });
+    }
     byTopic.get(topic.id)![partition] = closed;
   }
 
