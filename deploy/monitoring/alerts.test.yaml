@@ -334,6 +334,34 @@ tests:
           - exp_labels: { severity: warning, job: moldau, group: mailers, topic: emails }
             exp_annotations:
               summary: "Jobs of share group mailers are waiting in emails, and the oldest is 10m 0s old"
+  - name: MoldauQueueNearRetention
+    interval: 1m
+    input_series:
+      - series: 'moldau_share_group_retention_used_ratio{job="moldau",group="mailers",topic="emails"}'
+        values: 0.4x4 0.6x10
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MoldauQueueNearRetention
+      - eval_time: 8m
+        alertname: MoldauQueueNearRetention
+        exp_alerts:
+          - exp_labels: { severity: warning, job: moldau, group: mailers, topic: emails }
+            exp_annotations:
+              summary: "Unfinished jobs of share group mailers have used 60% of the retention of emails"
+  - name: MoldauQueueLostJobs
+    interval: 1m
+    input_series:
+      - series: 'moldau_share_group_expired_records_total{job="moldau",group="mailers",topic="emails"}'
+        values: 0x4 137x10
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MoldauQueueLostJobs
+      - eval_time: 8m
+        alertname: MoldauQueueLostJobs
+        exp_alerts:
+          - exp_labels: { severity: critical, job: moldau, group: mailers, topic: emails }
+            exp_annotations:
+              summary: "Jobs were deleted from emails before share group mailers had finished them"
   - name: MoldauDeadLettersWaiting
     interval: 1m
     input_series:

@@ -152,6 +152,25 @@ groups:
           severity: warning
         annotations:
           summary: "Jobs of share group {{ $labels.group }} are waiting in {{ $labels.topic }}, and the oldest is {{ $value | humanizeDuration }} old"
+      - alert: MoldauQueueNearRetention
+        expr: >-
+          max by (job, namespace, strimzi_io_cluster, group, topic) (
+            moldau_share_group_retention_used_ratio
+          ) > 0.5
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Unfinished jobs of share group {{ $labels.group }} have used {{ $value | humanizePercentage }} of the retention of {{ $labels.topic }}"
+      - alert: MoldauQueueLostJobs
+        expr: >-
+          sum by (job, namespace, strimzi_io_cluster, group, topic) (
+            increase(moldau_share_group_expired_records_total[15m])
+          ) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Jobs were deleted from {{ $labels.topic }} before share group {{ $labels.group }} had finished them"
       - alert: MoldauDeadLettersWaiting
         expr: >-
           sum by (job, namespace, strimzi_io_cluster, group) (

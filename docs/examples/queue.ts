@@ -1,5 +1,5 @@
 // A job queue. Run several copies to share the jobs. SIGTERM or Ctrl-C stops a copy when its running jobs are done.
-import { createProducer, createWorker, json, RejectedJobError, terminationSignal } from "moldau/client";
+import { createAdmin, createProducer, createWorker, json, RejectedJobError, terminationSignal } from "moldau/client";
 
 interface Email {
   to: string;
@@ -8,6 +8,10 @@ interface Email {
 const bootstrap = (process.env.KAFKA ?? "127.0.0.1:9092").split(",");
 
 async function main(): Promise<void> {
+  const admin = createAdmin({ bootstrap });
+  const queue = await admin.createQueue({ name: "emails" });
+  await admin.close();
+
   const producer = createProducer({ bootstrap });
   for (const to of ["ada@example.com", "nobody"])
     await producer.send({ topic: "emails", value: JSON.stringify({ to }) });
@@ -15,9 +19,7 @@ async function main(): Promise<void> {
 
   const worker = createWorker({
     bootstrap,
-    groupId: "mailers",
-    topics: ["emails"],
-    offsetReset: "earliest",
+    ...queue,
     concurrency: 10,
     value: json<Email>(),
     signal: terminationSignal(),

@@ -17,6 +17,7 @@ import { doctor } from "./commands/doctor";
 import { groupDelete } from "./commands/group-delete";
 import { groupDescribe } from "./commands/group-describe";
 import { groupList } from "./commands/group-list";
+import { groupCreateQueue, groupPauseAndResume } from "./commands/group-queue";
 import { groupResetOffsets } from "./commands/group-reset-offsets";
 import { groupWatch } from "./commands/group-watch";
 import { kafkaToolsCommand } from "./commands/kafka-tools";
@@ -82,7 +83,16 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   const group = program
     .command("group")
     .description("list, describe, watch, rewind and delete consumer, share and streams groups");
-  for (const add of [groupList, groupDescribe, groupWatch, groupResetOffsets, groupRedrive, groupDelete])
+  for (const add of [
+    groupList,
+    groupDescribe,
+    groupWatch,
+    groupResetOffsets,
+    groupCreateQueue,
+    groupPauseAndResume,
+    groupRedrive,
+    groupDelete,
+  ])
     add(group, session);
   const txn = program.command("txn").description("list, describe and abort transactions, find hanging ones");
   for (const add of [txnList, txnDescribe, txnAbort, txnFindHanging]) add(txn, session);

@@ -15,7 +15,7 @@ import {
   type WorkerOptions,
 } from "@moldau/client";
 import { until } from "@moldau/e2e-support";
-import { readQueue, redrive } from "@moldau/inspect";
+import { deadLetterOrigin, readQueue, redrive } from "@moldau/inspect";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // Share consumers, workers and dead letters. Each test has a topic and a share group of the same name.
@@ -158,7 +158,7 @@ it.concurrent(
     await using consumer = createShareConsumer(memberOf("stuck"));
     await consumer.subscribe(["stuck"]);
     expect(deliveries(await receive(consumer, 3)).sort()).toEqual([
-      [0, 2],
+      [0, 1],
       [1, 1],
       [2, 1],
     ]);
@@ -226,4 +226,45 @@ it.concurrent("a worker fails if its group is a consumer group", async () => {
   await queue("taken", 1);
   await admin.commitOffsets("taken", [{ topic: "taken", partition: 0, offset: 0 }]);
   await expect(workerOf("taken").run(() => undefined)).rejects.toThrow(/share group taken.*choose another groupId/);
+});
+
+it.concurrent("a created queue counts its jobs before the first worker, and keeps its settings", async () => {
+  await admin.createQueue({ name: "created", attempts: 3, backoffMs: 10 });
+  await producer.send({ topic: "created", value: "1" });
+  await admin.pauseQueue("created");
+  expect(await admin.createQueue({ name: "created" })).toEqual({ groupId: "created", topics: ["created"] });
+  const entries = await admin.describeConfigs({ type: "group", name: "created" });
+  expect(Object.fromEntries(entries.map(({ name, value }) => [name, value]))).toMatchObject({
+    "share.delivery.count.limit": "3",
+    "moldau.share.retry.backoff.ms": "10",
+    "share.isolation.level": "read_committed",
+  });
+  expect(await readQueue(admin, "created", Date.now())).toMatchObject({
+    waiting: 1,
+    isPaused: true,
+    deadLetterProblem: null,
+  });
+  await using consumer = createShareConsumer(memberOf("created"));
+  await consumer.subscribe(["created"]);
+  expect(await consumer.poll(300)).toEqual([]);
+  await admin.resumeQueue("created");
+  expect(deliveries(await receive(consumer, 1))).toEqual([[0, 1]]);
+  await expect(admin.pauseQueue("misspelled")).rejects.toThrow("there is no share group misspelled");
+});
+
+it.concurrent("a delay header works in a compressed batch, and a timeout ends a handler that ignores it", async () => {
+  const { topics } = await admin.createQueue({ name: "timed", partitions: 1, attempts: 2, backoffMs: 0 });
+  await using compressing = createProducer({ bootstrap: cluster.bootstrap, compression: "gzip" });
+  await compressing.send([
+    { topic: "timed", value: "0", headers: { "moldau.delay.ms": "3600000" } },
+    { topic: "timed", value: "1" },
+  ]);
+  await using worker = workerOf("timed", { topics, jobTimeoutMs: 20 });
+  void worker.run(() => new Promise(() => undefined));
+  const [letter] = await cluster.waitForRecords("dlq.timed", 1);
+  expect(deadLetterOrigin(letter!)).toMatchObject({
+    offset: 1,
+    error: "JobTimeoutError: the handler has not finished within jobTimeoutMs (20)",
+  });
+  expect(await readQueue(admin, "timed", Date.now())).toMatchObject({ delayed: 1, waiting: 0 });
 });

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError, splitAddress } from "@moldau/base";
 import { type Admin, createAdmin, createProducer, createTransactionalProducer } from "@moldau/client";
@@ -129,22 +130,24 @@ it.concurrent("a dead letter waits for its topic, and keeps its headers", async 
     "__dlq.errors.delivery.count=1",
     "__dlq.errors.message=Offset rejected by client.",
     expect.stringMatching(/^__dlq\.errors\.topic\.id=[\w-]{22}$/),
+    expect.stringMatching(/^__dlq\.errors\.failure\.id=\d+-\d+$/),
   ]);
   await until(async () => (await describeQueue("failing")).lag === 0);
 });
 
-it.concurrent("a dead letter that is too large for its topic does not hold up the others", async () => {
+it.concurrent("a dead letter that is too large for its topic is compressed, or else omits its copy", async () => {
   const name = "dlq.large";
   const configs = { "errors.deadletterqueue.group.enable": "true", "max.message.bytes": "2000" };
   await cluster.createTopics({ [name]: { partitions: 1, configs } });
   const settings = { "errors.deadletterqueue.topic.name": name, "errors.deadletterqueue.copy.record.enable": "true" };
-  using member = await (await queue("large", ["x".repeat(3_000), "a", "b"], settings))();
+  const values = ["x".repeat(3_000), randomBytes(3_000).toString("base64"), "a"];
+  using member = await (await queue("large", values, settings))();
   expect(await member.take(3)).toBe("0-2#1");
   expect(await member.acknowledge([0, 2, REJECT])).toBe(KafkaError.NONE);
-  await until(async () => (await describeQueue("large")).deadLettersPending === 1);
-  expect((await describeQueue("large")).deadLetterProblem).toContain("max.message.bytes is 2000");
-  await admin.alterConfigs({ type: "topic", name }, { "max.message.bytes": "4000" });
-  expect((await cluster.waitForRecords(name, 3)).map(({ value }) => value!.length)).toEqual([1, 1, 3_000]);
+  await until(async () => (await describeQueue("large")).lag === 0);
+  const letters = await cluster.waitForRecords(name, 3);
+  expect(letters.map(({ value }) => value?.length)).toEqual([3_000, undefined, 1]);
+  expect(letters[1]!.headers.at(-1)!.name).toBe("__dlq.errors.copy.omitted");
 });
 
 it.concurrent("orders compressed records by key, and delays new records", async () => {

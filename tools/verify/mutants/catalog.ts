@@ -4,6 +4,7 @@ import { coordinatorMutants } from "./catalog/coordinators";
 import { gatewayMutants } from "./catalog/gateways";
 import { groupMutants } from "./catalog/groups";
 import { partitionMutants } from "./catalog/partition";
+import { queueMutants } from "./catalog/queues";
 import { raftMutants } from "./catalog/raft";
 import { shareGroupMutants } from "./catalog/share-groups";
 import { replicationMutants } from "./catalog/replication";
@@ -24,6 +25,7 @@ export const mutants: readonly Mutant[] = [
   ...gatewayMutants,
   ...shareGroupMutants,
   ...streamsMutants,
+  ...queueMutants,
   ...tieringMutants,
 ];
 

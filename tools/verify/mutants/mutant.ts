@@ -1,5 +1,5 @@
 import type { Invariant } from "@moldau/history";
-import type { BucketInvariant } from "@moldau/simulation";
+import type { BucketInvariant, QueueInvariant } from "@moldau/simulation";
 
 /** The simulation that looks for a mutant: raft's own, that of the whole cluster, or the model test of Streams. */
 export type Arena = "raft" | "cluster" | "streams";
@@ -23,7 +23,14 @@ export interface Mutant extends Edit {
   also?: readonly Edit[];
   /** The violated invariants; which one is reported first depends on the seed. Producers report sequence gaps themselves. */
   breaks: readonly (
-    Invariant | BucketInvariant | "sequence-refused" | "position-out-of-range" | "wrong-result" | "stuck" | "stopped"
+    | Invariant
+    | BucketInvariant
+    | QueueInvariant
+    | "sequence-refused"
+    | "position-out-of-range"
+    | "wrong-result"
+    | "stuck"
+    | "stopped"
   )[];
   /** A direct scenario that finds it, if random runs are unlikely to. */
   direct?: string;

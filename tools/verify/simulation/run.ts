@@ -1,10 +1,11 @@
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { describeFault, drawPlan, minimise, profiles, reproduction } from "@moldau/simulation";
+import { describeFaults, minimise, profiles, QUEUE_PROFILE, reproduction } from "@moldau/simulation";
 import { Summary } from "./summary";
 import type { Done, Job } from "./worker";
 import { bundleSimulation, Worker } from "./workers";
 
+const PROFILES = [...Object.keys(profiles), QUEUE_PROFILE];
 const HELP = `Runs clusters of real roles in virtual time, over a network and disks that fail, under seeds.
 
   npm run simulate -- --seeds 1000 --from 1        seeds 1 to 1000, on all cores
@@ -17,7 +18,7 @@ Options
   --seeds N      how many (100)
   --from S       the first (1)
   --seed S       only this one
-  --profile P    which faults: ${Object.keys(profiles).join(", ")} (all)
+  --profile P    which faults: ${PROFILES.join(", ")} (all)
   --only LIST    numbers of the faults to keep, "none" for no faults; with --seed
   --workers N    processes (one a core)
   --keep-going   do not stop at the first seed that finds something
@@ -55,8 +56,8 @@ function readOptions(): Options | undefined {
     if (!Number.isSafeInteger(value) || value < 0) throw new Error(`--${name} ${text}: not a number of 0 or more`);
     return value;
   };
-  if (profiles[values.profile] === undefined) {
-    throw new Error(`--profile ${values.profile}: choose one of ${Object.keys(profiles).join(", ")}`);
+  if (!PROFILES.includes(values.profile)) {
+    throw new Error(`--profile ${values.profile}: choose one of ${PROFILES.join(", ")}`);
   }
   if (values.seed === undefined && (values.only !== undefined || values.verbose)) {
     throw new Error("--only and --verbose go with --seed");
@@ -138,11 +139,10 @@ async function runAll(options: Options, workers: Worker[], newWorker: () => Work
 
 /** One seed, for a person. */
 function tell({ seed, violations, traceHash, steps, virtualMs, acked, polled, lines }: Done, options: Options): void {
-  const { schedule } = drawPlan(seed, options.profile);
+  const schedule = describeFaults(seed, options.profile);
   const kept = options.only ?? schedule.map((_, i) => i);
   if (lines.length > 0) console.log(lines.join("\n"));
-  for (const i of kept)
-    if (schedule[i] !== undefined) console.log(`${String(i).padStart(4)}  ${describeFault(schedule[i])}`);
+  for (const i of kept) if (schedule[i] !== undefined) console.log(`${String(i).padStart(4)}  ${schedule[i]}`);
   console.log(
     `seed ${seed}: ${steps} steps, ${(virtualMs / 1000).toFixed(1)} virtual seconds, ${acked} records acknowledged, ${polled} read, trace ${traceHash}`,
   );
@@ -157,7 +157,7 @@ async function explain(done: Done, profile: string, newWorker: () => Worker, wor
   if (done.traceHash === "") return;
   const worker = newWorker();
   workers.push(worker);
-  const { schedule } = drawPlan(done.seed, profile);
+  const schedule = describeFaults(done.seed, profile);
   const fails = async (only: number[]) => {
     const again = await worker.run({ seed: done.seed, profile, only });
     return again.violations.some(({ invariant }) => invariant === first!.invariant);
@@ -169,7 +169,7 @@ async function explain(done: Done, profile: string, newWorker: () => Worker, wor
   console.log(
     `  ${least.length} of its ${all.length} faults are enough: ${reproduction(done.seed, { profile, only: least })}`,
   );
-  for (const i of least) console.log(`  ${String(i).padStart(4)}  ${describeFault(schedule[i]!)}`);
+  for (const i of least) console.log(`  ${String(i).padStart(4)}  ${schedule[i]}`);
 }
 
 main().then(

@@ -93,7 +93,10 @@ async function run(session: Session, groupId: string, options: Options): Promise
     const planned = await planOf(admin, { groupId, committed: await group.read() }, options, target);
     if (execute) {
       const offsets = planned.map(({ topic, partition, after }) => ({ topic, partition, offset: after }));
-      await group.write(offsets);
+      const isForward = planned.some(({ before, after }) => before !== null && after > before);
+      // These targets skip records. A time asks for all records since then.
+      const keepFinished = isForward && ["shift", "offset", "file"].includes(target.kind);
+      await group.write(offsets, { keepFinished });
     }
     return planned;
   });

@@ -80,14 +80,16 @@ async function run(
   const signal = session.terminal.interrupted();
   const result = await session.withAdmin(async (admin) => {
     const source = await sourceOf(admin);
-    const producer = (await session.connect()).createProducer(await session.clientOptions());
+    const [clients, clientOptions] = [await session.connect(), await session.clientOptions()];
+    const producer = clients.createProducer(clientOptions);
+    const compressing = clients.createProducer({ ...clientOptions, compression: "gzip" });
     const options = { ...source, to, limit, only, redrivesMax, dryRun: !execute, signal };
     try {
-      return await withTopic(admin, source.topic, () => redrive({ admin, producer }, options));
+      return await withTopic(admin, source.topic, () => redrive({ admin, producer, compressing }, options));
     } catch (error) {
       throw error instanceof RedriveError ? new CliError(error.message) : error;
     } finally {
-      await producer.close();
+      await Promise.all([producer.close(), compressing.close()]);
     }
   });
   if (execute && result.skipped > 0) session.exitCode = 1;

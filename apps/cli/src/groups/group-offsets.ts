@@ -8,7 +8,8 @@ export interface GroupOffsets {
   state: string;
   members: number;
   read(): Promise<Position[]>;
-  write(offsets: readonly Position[]): Promise<void>;
+  /** `keepFinished`: where a share group moves forward, its finished jobs stay finished. */
+  write(offsets: readonly Position[], options: { keepFinished: boolean }): Promise<void>;
 }
 
 /** A group that does not exist is a consumer group, unless `isShare` is set. */
@@ -31,7 +32,7 @@ export async function offsetsOfGroup(admin: Admin, groupId: string, isShare: boo
       checked(await admin.describeShareGroupOffsets(groupId))
         .filter(({ startOffset }) => startOffset >= 0)
         .map(({ topic, partition, startOffset }) => ({ topic, partition, offset: startOffset })),
-    write: async (offsets) => void checked(await admin.alterShareGroupOffsets(groupId, offsets)),
+    write: async (offsets, options) => void checked(await admin.alterShareGroupOffsets(groupId, offsets, options)),
   };
 }
 

@@ -8,7 +8,7 @@ export async function queueText(queue: QueueSummary): Promise<string> {
   const head = fields([
     ["Group", queue.groupId],
     ["Type", queue.type],
-    ["State", queue.state],
+    ["State", queue.isPaused ? `${queue.state}, paused (see moldau group resume)` : queue.state],
     ["Coordinator", queue.coordinator],
     ["Members", queue.members.length],
     ["Lag", queue.lag ?? undefined],

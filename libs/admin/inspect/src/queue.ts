@@ -36,6 +36,8 @@ export interface DeadLetterSummary {
 
 export interface QueueSummary extends ShareGroupDescription, QueueFigures {
   type: "share";
+  /** Set while `moldau.share.paused` stops the delivery of jobs. */
+  isPaused?: true;
   partitions: QueuePartition[];
   /** Null if the group has no dead-letter topic, or this user may not describe the group's configuration. */
   deadLetters: DeadLetterSummary | null;
@@ -51,9 +53,10 @@ const ENABLE_KEY = "errors.deadletterqueue.group.enable";
 export async function readQueue(admin: Admin, groupId: string, nowMs: number): Promise<QueueSummary | undefined> {
   const group = await shareGroupOf(admin, groupId);
   if (group === undefined) return undefined;
-  const [offsets, deadLetters] = await Promise.all([
+  const [offsets, deadLetters, settings] = await Promise.all([
     admin.describeShareGroupOffsets(groupId),
     deadLettersOf(admin, groupId),
+    admin.describeConfigs({ type: "group", name: groupId }).catch(() => []),
   ]);
   // With Apache Kafka, the oldest unfinished record is the one at the start offset.
   const untimed = offsets.filter((at) => at.waiting === null && (at.lag ?? 0) > 0 && at.startOffset >= 0);
@@ -67,6 +70,7 @@ export async function readQueue(admin: Admin, groupId: string, nowMs: number): P
   return {
     ...group,
     type: "share",
+    ...(settings.some(({ name, value }) => name === "moldau.share.paused" && value === "true") && { isPaused: true }),
     lag: sum("lag"),
     waiting: sum("waiting"),
     running: sum("running"),

@@ -3,7 +3,7 @@
 // Nothing is lost: letters stay in their topic, and the position moves only after the records are acknowledged. A run
 // that is killed may therefore send some records twice. Nothing loops: a run ends at the offsets that it found at its
 // start, and a record that was sent back `redrivesMax` times is skipped.
-import { hasCode, KafkaError } from "@moldau/base";
+import { hasCode, JOB_DELAY_HEADER, KafkaError } from "@moldau/base";
 import type { Admin, IncomingRecord, OutgoingRecord, RecordSink, TopicDescription } from "@moldau/client";
 import { deadLetterOrigin, needsConnector, REDRIVE_HEADER, redrivesOf } from "./dead-letter";
 import { type PendingRange, pendingRanges, progressGroupId, readProgress } from "./redrive-progress";
@@ -51,14 +51,20 @@ const CHUNK_BYTES = 4 * 1024 * 1024;
 const SKIPPED_LISTED = 100;
 const GROUPS_CACHED = 1_000;
 
-/** `producer` must wait for all in-sync replicas, as it does by default. @throws RedriveError, KafkaClientError */
+interface Producers {
+  producer: RecordSink;
+  /** For a record that fits into its topic only if it is compressed. */
+  compressing?: RecordSink | undefined;
+}
+
+/** The producers must wait for all in-sync replicas, as they do by default. @throws RedriveError, KafkaClientError */
 export async function redrive(
-  { admin, producer }: { admin: Admin; producer: RecordSink },
+  { admin, ...producers }: { admin: Admin } & Producers,
   options: RedriveOptions,
 ): Promise<RedriveResult> {
   if (options.to === options.topic) throw new RedriveError(`${options.topic} is the dead-letter topic itself`);
   const [topic] = await admin.describeTopics([options.topic]);
-  const run = new Redrive(admin, producer, topic!, options);
+  const run = new Redrive(admin, producers, topic!, options);
   const ranges = options.only
     ? await singleLetters(admin, topic!, options.only)
     : await pendingRanges(admin, topic!, options.groupId);
@@ -94,7 +100,7 @@ class Redrive {
 
   constructor(
     private readonly admin: Admin,
-    private readonly producer: RecordSink,
+    private readonly producers: Producers,
     private readonly topic: TopicDescription,
     private readonly options: RedriveOptions,
   ) {
@@ -151,7 +157,7 @@ class Redrive {
     if (target.internal || target.name === this.topic.name)
       return this.skip(letter, `it names the topic ${target.name}`);
     const { key, value } = content;
-    const headers = content.headers.filter(({ name }) => name !== REDRIVE_HEADER);
+    const headers = content.headers.filter(({ name }) => name !== REDRIVE_HEADER && name !== JOB_DELAY_HEADER);
     headers.push({ name: REDRIVE_HEADER, value: Buffer.from(String(redrives + 1)) });
     const partition = target.name === origin.topic ? target.partitions[origin.partition ?? -1]?.partition : undefined;
     this.chunk.push({ offset: letter.offset, record: { topic: target.name, partition, key, value, headers } });
@@ -190,7 +196,7 @@ class Redrive {
     for (const [index, { offset, record }] of chunk.entries()) {
       let error = errors[index];
       // A broker rejects a batch as a whole, so only a record that fails alone is the cause.
-      if (isAboutRecord(error)) error = await this.send(record);
+      if (isAboutRecord(error)) error = await this.sendAlone(record);
       if (error === undefined) continue;
       if (isAboutRecord(error)) {
         this.skip({ partition, offset }, error.message);
@@ -202,10 +208,24 @@ class Redrive {
     await this.commit(partition, next);
   }
 
+  /** The topic has accepted the record once, but perhaps compressed, and without the header that counts the redrives. */
+  private async sendAlone(record: OutgoingRecord): Promise<Error | undefined> {
+    const { producer, compressing } = this.producers;
+    const uncounted = { ...record, headers: record.headers!.filter(({ name }) => name !== REDRIVE_HEADER) };
+    let error: Error | undefined;
+    for (const form of [record, uncounted]) {
+      for (const sink of compressing === undefined ? [producer] : [producer, compressing]) {
+        error = await this.send(form, sink);
+        if (error === undefined || !hasCode(error, KafkaError.MESSAGE_TOO_LARGE)) return error;
+      }
+    }
+    return error;
+  }
+
   /** Returns the error of a record that was not sent. */
-  private async send(record: OutgoingRecord): Promise<Error | undefined> {
+  private async send(record: OutgoingRecord, producer = this.producers.producer): Promise<Error | undefined> {
     try {
-      if (!this.options.dryRun) await this.producer.send(record);
+      if (!this.options.dryRun) await producer.send(record);
     } catch (error) {
       return error as Error;
     }

@@ -1,5 +1,4 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
-import { indexFrom } from "./log-page";
 import type { Window } from "./window";
 
 /** `gap`: the log has no record at the offset. `renew` restarts the lock (KIP-1222). */
@@ -10,6 +9,13 @@ export interface Acknowledgement {
   readonly lastOffset: number;
   /** One type for the whole range, or one for each offset. */
   readonly types: ArrayLike<number>;
+  /** With a release: the delivery does not count as an attempt, and the records are available after `delayMs`. */
+  readonly keepsAttempt?: boolean;
+  readonly delayMs?: number;
+  /** With a release or a rejection: the error, for the dead letter. */
+  readonly failure?: string;
+  /** With a renewal: the worker starts this job and runs no other. */
+  readonly runsAlone?: boolean;
 }
 
 /** Why none of a partition's acknowledgements was applied. */
@@ -41,16 +47,16 @@ export function checkAcknowledgements(acknowledgements: readonly Acknowledgement
  * SharePartition.acknowledge.
  */
 export function checkHolder(window: Window, holder: string, acknowledgement: Acknowledgement): Rejection | undefined {
-  const { ranges, startOffset, endOffset } = window;
+  const { unfinished, startOffset, endOffset } = window;
   const { firstOffset, lastOffset } = acknowledgement;
   if (lastOffset < startOffset) return undefined;
-  if (lastOffset >= endOffset && ranges.length > 0) {
+  if (lastOffset >= endOffset && unfinished > 0) {
     return invalid(`Offset ${Math.max(firstOffset, endOffset)} has not been acquired.`);
   }
   let offset = Math.max(firstOffset, startOffset);
-  for (let i = indexFrom(ranges, offset); offset <= lastOffset; i++) {
-    const range = ranges[i];
-    if (range === undefined || range.firstOffset > offset || range.holder !== holder) {
+  while (offset <= lastOffset) {
+    const range = window.at(offset);
+    if (range?.holder !== holder) {
       const message = `This member does not hold offset ${offset}. Its lock may have expired, or it was already acknowledged.`;
       return { error: KafkaError.INVALID_RECORD_STATE, message };
     }
@@ -59,8 +65,9 @@ export function checkHolder(window: Window, holder: string, acknowledgement: Ack
   return undefined;
 }
 
-export function hasRenewal({ types }: Acknowledgement): boolean {
-  return Array.prototype.includes.call(types, AcknowledgeType.renew);
+/** A worker can announce that a job runs alone even if the group forbids renewals. */
+export function hasRenewal({ types, runsAlone }: Acknowledgement): boolean {
+  return runsAlone !== true && Array.prototype.includes.call(types, AcknowledgeType.renew);
 }
 
 /** Calls `visit` for each run of offsets with the same type. */

@@ -1,8 +1,17 @@
 import type { LogBatch } from "./log-page";
-import { type Range, sizeOf } from "./window";
+import { type Range, sizeOf } from "./range";
+
+/** What a job worker adds to a fetch. */
+export interface WorkerTerms {
+  readonly takesSuspect: boolean;
+  readonly extraLockMs: number;
+  /** If set, only these offsets are acquired: the worker still runs them, but has lost their locks. Ascending. */
+  readonly reclaimed?: readonly number[] | undefined;
+}
 
 export interface AcquireRequest {
   readonly holder: string;
+  readonly worker?: WorkerTerms | undefined;
   /** No earlier offset is acquired. A response lists its batches in ascending order, each once. */
   readonly fromOffset: number;
   /** The high watermark, or the last stable offset. */
@@ -21,6 +30,8 @@ export interface AcquiredRange {
   firstOffset: number;
   lastOffset: number;
   deliveryCount: number;
+  /** 0 unless the holder is a worker. */
+  interruptions: number;
 }
 
 /** A batch to send, and the interval of it that contains all acquired records. */
@@ -62,6 +73,7 @@ export class Acquisition<Batch extends LogBatch = LogBatch> {
   add(batch: Batch, range: Range, suspectCount: number): boolean {
     this.#suspectCount = suspectCount;
     const { firstOffset, lastOffset, deliveryCount } = range;
+    const interruptions = this.request.worker === undefined ? 0 : range.interruptions;
     const part = this.parts.at(-1);
     if (part?.batch === batch) part.lastOffset = lastOffset;
     else {
@@ -77,9 +89,10 @@ export class Acquisition<Batch extends LogBatch = LogBatch> {
       last !== undefined &&
       last.lastOffset + 1 === firstOffset &&
       last.deliveryCount === deliveryCount &&
+      last.interruptions === interruptions &&
       (isRecordLimit || part?.batch === batch || sizeOf(last) < batchSize);
     if (continues) last.lastOffset = lastOffset;
-    else this.ranges.push({ firstOffset, lastOffset, deliveryCount });
+    else this.ranges.push({ firstOffset, lastOffset, deliveryCount, interruptions });
     return continues;
   }
 }

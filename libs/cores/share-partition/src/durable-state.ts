@@ -1,5 +1,7 @@
-import type { Now } from "./settings";
-import { type Range, Window } from "./window";
+import { JobInterruptions } from "@moldau/base";
+import type { Now, ShareSettings } from "./settings";
+import type { Range } from "./range";
+import type { Window } from "./window";
 
 /** Kafka's codes for the states in `__share_group_state`. */
 export const DeliveryState = { available: 0, acquired: 1, acknowledged: 2, archiving: 3, archived: 4 } as const;
@@ -9,8 +11,12 @@ export interface StateBatch {
   lastOffset: number;
   deliveryState: number;
   deliveryCount: number;
-  /** The end of the retry backoff; 0 or less for none. Unit: ms since the epoch. */
+  /** The end of the pause; 0 or less for none. Unit: ms since the epoch. */
   notBeforeMs: number;
+  /** These three are those of `Range`. */
+  isScheduled?: boolean;
+  interruptions?: number;
+  failure?: string;
 }
 
 /** What the share coordinator has. Offsets between the batches were acquired at most, which is not stored. */
@@ -30,14 +36,14 @@ export interface StateWrite extends StoredState {
 
 const INT32_MAX = 0x7fff_ffff;
 
-/** The window of a stored state. No pause lasts longer than `backoffMaxMs`, whatever the previous leader's clock was. */
-export function restoreWindow(
-  state: StoredState,
-  limits: { deliveryCountLimit: number; backoffMaxMs: number },
+/** Appends stored batches to a window. No backoff lasts longer than the maximum, whatever the previous leader's clock was. */
+export function restoreBatches(
+  window: Window,
+  batches: readonly StateBatch[],
+  settings: ShareSettings,
   now: Now,
-): Window {
-  const window = new Window(state.startOffset);
-  for (const batch of [...state.batches].sort((a, b) => a.firstOffset - b.firstOffset)) {
+): void {
+  for (const batch of [...batches].sort((a, b) => a.firstOffset - b.firstOffset)) {
     const { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs } = batch;
     if (lastOffset < window.endOffset) continue;
     if (firstOffset > window.endOffset) window.extend(firstOffset - 1);
@@ -47,15 +53,18 @@ export function restoreWindow(
     }
     const range = window.extend(lastOffset);
     range.deliveryCount = deliveryCount;
+    range.interruptions = batch.interruptions ?? 0;
     if (deliveryState === DeliveryState.archiving) {
-      range.isRejected = deliveryCount < limits.deliveryCountLimit;
+      range.isRejected = deliveryCount < settings.deliveryCountLimit;
+      range.failure = batch.failure ?? "";
       window.set(range, "archiving");
     } else if (notBeforeMs > now.wallMs) {
-      range.dueMs = now.monotonicMs + Math.min(notBeforeMs - now.wallMs, limits.backoffMaxMs);
+      range.isScheduled = batch.isScheduled === true;
+      const pauseMsMax = range.isScheduled ? Infinity : settings.retryBackoffMaxMs;
       window.set(range, "delayed");
-    }
+      window.setDue(range, now.monotonicMs + Math.min(notBeforeMs - now.wallMs, pauseMsMax));
+    } else if (range.interruptions >= JobInterruptions.suspect) window.set(range, "suspect");
   }
-  return window;
 }
 
 /** Collects the changes that the share coordinator does not have yet. At most one write is in progress. */
@@ -65,16 +74,16 @@ export class StateChanges {
   confirmedNumber = 0;
   #finished: StateBatch[] = [];
   #hasChanges = false;
-  #hasChangedRanges = false;
+  #changedRanges = 0;
 
   /** The write that makes the present state durable. */
   get latestNumber(): number {
     return this.#hasChanges ? this.nextNumber : this.nextNumber - 1;
   }
 
-  /** The number of finished ranges that wait for a write. */
+  /** The number of changes that wait for a write. */
   get backlog(): number {
-    return this.#finished.length;
+    return this.#finished.length + this.#changedRanges;
   }
 
   requestWrite(): void {
@@ -83,7 +92,8 @@ export class StateChanges {
 
   noteUnfinished(range: Range): void {
     range.writeNumber = this.nextNumber;
-    this.#hasChanges = this.#hasChangedRanges = true;
+    this.#hasChanges = true;
+    this.#changedRanges++;
   }
 
   noteFinished(range: Pick<Range, "firstOffset" | "lastOffset" | "deliveryCount">, deliveryState: number): void {
@@ -95,21 +105,23 @@ export class StateChanges {
   /** Undefined if nothing has changed, or the previous write is not confirmed. */
   take(window: Window, now: Now): StateWrite | undefined {
     if (!this.#hasChanges || this.confirmedNumber < this.nextNumber - 1) return undefined;
-    const { startOffset, endOffset, unfinished, ranges } = window;
+    const { startOffset, endOffset, unfinished } = window;
     const changed = this.#finished.filter(({ lastOffset }) => lastOffset >= startOffset);
     this.#finished = [];
-    if (this.#hasChangedRanges) {
-      for (const range of ranges) if (range.writeNumber === this.nextNumber) changed.push(batchOf(range, now));
+    if (this.#changedRanges > 0) {
+      for (const range of window.changedIn(this.nextNumber)) changed.push(batchOf(range, now));
     }
     const batches: StateBatch[] = [];
     for (const batch of changed.sort((a, b) => a.firstOffset - b.firstOffset)) append(batches, batch);
-    this.#hasChanges = this.#hasChangedRanges = false;
+    this.#hasChanges = false;
+    this.#changedRanges = 0;
     const deliveryCompleteCount = Math.min(INT32_MAX, endOffset - startOffset - unfinished);
     return { number: this.nextNumber++, startOffset, deliveryCompleteCount, batches };
   }
 }
 
-function batchOf({ firstOffset, lastOffset, state, deliveryCount, dueMs }: Range, now: Now): StateBatch {
+function batchOf(range: Range, now: Now): StateBatch {
+  const { firstOffset, lastOffset, state, deliveryCount, dueMs, interruptions, failure } = range;
   return {
     firstOffset,
     lastOffset,
@@ -117,6 +129,9 @@ function batchOf({ firstOffset, lastOffset, state, deliveryCount, dueMs }: Range
     // An attempt is stored when it has ended.
     deliveryCount: state === "acquired" ? deliveryCount - 1 : deliveryCount,
     notBeforeMs: state === "delayed" ? Math.ceil(now.wallMs + dueMs - now.monotonicMs) : 0,
+    isScheduled: state === "delayed" && range.isScheduled,
+    interruptions,
+    failure,
   };
 }
 
@@ -127,7 +142,10 @@ function append(batches: StateBatch[], batch: StateBatch): void {
     last.lastOffset + 1 === batch.firstOffset &&
     last.deliveryState === batch.deliveryState &&
     last.deliveryCount === batch.deliveryCount &&
-    last.notBeforeMs === batch.notBeforeMs;
+    last.notBeforeMs === batch.notBeforeMs &&
+    last.isScheduled === batch.isScheduled &&
+    last.interruptions === batch.interruptions &&
+    last.failure === batch.failure;
   if (continues) last.lastOffset = batch.lastOffset;
   else batches.push(batch);
 }

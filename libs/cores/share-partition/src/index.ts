@@ -1,6 +1,7 @@
 export type { Acknowledgement, Rejection } from "./acknowledgements";
-export type { AcquireRequest, Acquisition, BatchPart } from "./acquisition";
+export type { AcquireRequest, Acquisition, BatchPart, WorkerTerms } from "./acquisition";
 export type { StateBatch, StateWrite } from "./durable-state";
-export type { LogBatch, LogPage } from "./log-page";
+export type { LogBatch, LogPage, RecordDelay } from "./log-page";
 export type { Now, ShareSettings } from "./settings";
 export { type DeadLetter, SharePartition } from "./share-partition";
+export type { Loss } from "./transitions";

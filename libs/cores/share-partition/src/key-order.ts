@@ -1,35 +1,43 @@
+import type { Range } from "./range";
+
+export type KeyedRecord = Pick<Range, "key" | "firstOffset">;
+
 /**
  * The unfinished records of each key, in offset order. Only the first record of a key may be delivered. Keys are compared by hash:
  * a collision orders two keys together, which costs parallelism but never breaks the order.
  */
 export class KeyOrder {
-  readonly #offsetsByKey = new Map<number, number[]>();
-  readonly #keysByOffset = new Map<number, number>();
+  /** Most keys have one record, which needs no list. The offsets before `first` are finished. */
+  readonly #byKey = new Map<number, number | { offsets: number[]; first: number }>();
 
   /** `knownOffset`: the keys of all unfinished records below it were added. */
   constructor(public knownOffset: number) {}
 
   /** Offsets must be added in ascending order. */
-  add(offset: number, key: number): void {
-    this.#keysByOffset.set(offset, key);
-    const offsets = this.#offsetsByKey.get(key);
-    if (offsets === undefined) this.#offsetsByKey.set(key, [offset]);
-    else offsets.push(offset);
+  add({ key, firstOffset }: KeyedRecord): void {
+    const known = this.#byKey.get(key);
+    if (typeof known === "object") known.offsets.push(firstOffset);
+    else this.#byKey.set(key, known === undefined ? firstOffset : { offsets: [known, firstOffset], first: 0 });
   }
 
-  isBlocked(offset: number): boolean {
-    const key = this.#keysByOffset.get(offset);
-    return key !== undefined && this.#offsetsByKey.get(key)![0] !== offset;
+  isBlocked({ key, firstOffset }: KeyedRecord): boolean {
+    const known = this.#byKey.get(key) ?? Infinity;
+    return (typeof known === "object" ? known.offsets[known.first]! : known) < firstOffset;
   }
 
   /** Forgets a finished record. Returns the offset that is then the first of its key. */
-  remove(offset: number): number | undefined {
-    const key = this.#keysByOffset.get(offset);
-    if (key === undefined) return undefined;
-    this.#keysByOffset.delete(offset);
-    const offsets = this.#offsetsByKey.get(key)!;
-    offsets.splice(offsets.indexOf(offset), 1);
-    if (offsets.length === 0) this.#offsetsByKey.delete(key);
-    return offsets[0];
+  remove({ key, firstOffset }: KeyedRecord): number | undefined {
+    const known = this.#byKey.get(key);
+    if (known === firstOffset) this.#byKey.delete(key);
+    if (typeof known !== "object") return undefined;
+    const { offsets } = known;
+    const index = offsets.indexOf(firstOffset, known.first);
+    if (index < 0) return undefined;
+    // Records finish at or near the front, so the front moves up instead of a long tail.
+    offsets.copyWithin(known.first + 1, known.first, index);
+    const next = offsets[++known.first];
+    if (next === undefined) this.#byKey.delete(key);
+    else if (2 * known.first > offsets.length) this.#byKey.set(key, { offsets: offsets.slice(known.first), first: 0 });
+    return next;
   }
 }

@@ -8,6 +8,14 @@ export interface LogBatch {
   readonly isDeliverable: boolean;
 }
 
+/** Consecutive records that are first delivered at the same time. */
+export interface RecordDelay {
+  readonly firstOffset: number;
+  lastOffset: number;
+  /** Unit: ms since the epoch. */
+  readonly notBeforeMs: number;
+}
+
 /** The result of one read. Offsets from `firstOffset` to `endOffset` (exclusive) that are in no batch do not exist in the log. */
 export interface LogPage<Batch extends LogBatch = LogBatch> {
   readonly firstOffset: number;
@@ -16,6 +24,8 @@ export interface LogPage<Batch extends LogBatch = LogBatch> {
   readonly batches: readonly Batch[];
   /** Required for order by key: a hash of each record's key, indexed from `firstOffset`; NaN for an offset without a key. */
   readonly keys?: ArrayLike<number> | undefined;
+  /** The records that have a delay header, in ascending order. */
+  readonly delays?: readonly RecordDelay[] | undefined;
 }
 
 /** The index of the first item that ends at or after `offset`; the length of `items` if there is none. */

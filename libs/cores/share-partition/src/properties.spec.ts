@@ -36,6 +36,7 @@ class Run {
       lockDurationMs: 100,
       deliveryCountLimit: random.pick([2, 5]),
       maxRecordLocks: random.pick([3, 10, 100]),
+      unfinishedMax: random.pick([3, 10, 100]),
       hasDeadLetters: true,
       retryBackoffMs: random.pick([0, 30]),
       deliveryDelayMs: random.pick([0, 0, 50]),
@@ -132,7 +133,7 @@ class Run {
   }
 
   loseSession(holder: string): void {
-    this.records.release((each) => each === holder, { backsOff: true }, this.now);
+    this.records.release((each) => each === holder, "lost", this.now);
     for (const [offset, each] of this.held) if (each.holder === holder) this.endAttempt(offset);
   }
 
@@ -179,7 +180,7 @@ class Run {
     );
     const unfinished = ranges.reduce((sum, range) => sum + range.lastOffset - range.firstOffset + 1, 0);
     check(unfinished === Object.values(counts).reduce((sum, count) => sum + count), "the counts are wrong");
-    check(unfinished < this.settings.maxRecordLocks + 6, "the window exceeds the limit by more than a batch");
+    check(unfinished < this.settings.unfinishedMax + 6, "the window exceeds the limit by more than a batch");
     check(
       HOLDERS.reduce((sum, holder) => sum + this.records.heldBy(holder), 0) === this.held.size,
       "the holders are wrong",

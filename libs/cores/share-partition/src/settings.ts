@@ -2,8 +2,11 @@
 export interface ShareSettings {
   readonly lockDurationMs: number;
   readonly deliveryCountLimit: number;
-  /** The most unfinished records. Unlike in Kafka, finished records above the start offset do not count. */
+  /** The most records that are acquired or wait for their dead letter. Unlike in Kafka, no other records count. */
   readonly maxRecordLocks: number;
+  /** The most unfinished records that are tracked, including those that wait for a time or for their key. */
+  readonly unfinishedMax: number;
+  readonly isPaused: boolean;
   readonly allowsRenewal: boolean;
   /** The group has a dead-letter topic (KIP-1191). */
   readonly hasDeadLetters: boolean;

@@ -1,24 +1,31 @@
 import { assert, KafkaError } from "@moldau/base";
 import {
   type Acknowledgement,
-  AcknowledgeType,
   checkAcknowledgements,
   checkHolder,
   forEachRun,
   hasRenewal,
   type Rejection,
 } from "./acknowledgements";
-import { type AcquireRequest, Acquisition } from "./acquisition";
+import { type AcquireRequest, Acquisition, type WorkerTerms } from "./acquisition";
 import { DeliveryDelay } from "./delivery-delay";
-import { DeliveryState, restoreWindow, StateChanges, type StateWrite, type StoredState } from "./durable-state";
-import { KeyOrder } from "./key-order";
+import {
+  DeliveryState,
+  restoreBatches,
+  type StateBatch,
+  StateChanges,
+  type StateWrite,
+  type StoredState,
+} from "./durable-state";
 import { indexFrom, type LogBatch, type LogPage } from "./log-page";
-import { backoffMs, type Now, retryRecordsMax, type ShareSettings } from "./settings";
-import { type Range, type RecordState, sizeOf, type Window } from "./window";
+import { type Range, sizeOf, type StateCounts } from "./range";
+import { type Now, retryRecordsMax, type ShareSettings } from "./settings";
+import { type Loss, RECLAIM_MS, Transitions } from "./transitions";
+import { Window } from "./window";
 
 /** A fetch may exceed the lock limit to reach the end of a batch, but not by more records than this. */
 const OVERSHOOT_MAX = 5_000;
-/** Nothing is acquired while this many finished ranges wait for the share coordinator. */
+/** Nothing is acquired while this many changes wait for the share coordinator. */
 const BACKLOG_MAX = 10_000;
 
 /** A failed record whose dead letter is due. */
@@ -27,6 +34,8 @@ export interface DeadLetter {
   readonly deliveryCount: number;
   /** A member has rejected it; otherwise its attempts are used up. */
   readonly isRejected: boolean;
+  /** The error of the last attempt; empty if it is unknown. */
+  readonly failure: string;
 }
 
 /**
@@ -39,19 +48,32 @@ export class SharePartition {
   readonly #window: Window;
   readonly #changes = new StateChanges();
   readonly #delay = new DeliveryDelay();
-  #order: KeyOrder | undefined;
-  /** Finished records keep their key until a write has made them durable; otherwise the next leader could deliver them again. */
-  #finishedKeys: { offset: number; writeNumber: number }[] = [];
-  /** No lock or backoff ends earlier. Unit: monotonic ms. */
-  #dueMs = Infinity;
-  #dropped = 0;
+  readonly #transitions: Transitions;
+  /** Until then, only reclaimed records are acquired. Unit: monotonic ms. */
+  #reclaimEndMs: number | undefined;
+  /** The offset after the highest one that was acquired or restored. */
+  #freshOffset = 0;
+  /** While records whose pause has ended are available, they take turns with new records. */
+  #turn: "in order" | "resumed" | "new" = "in order";
 
   constructor(state: StoredState, settings: ShareSettings, now: Now) {
-    const { deliveryCountLimit, retryBackoffMaxMs } = settings;
-    this.#window = restoreWindow(state, { deliveryCountLimit, backoffMaxMs: retryBackoffMaxMs }, now);
+    this.#window = new Window(state.startOffset);
     this.#settings = settings;
-    this.configure(settings);
-    this.#findDue();
+    this.#transitions = new Transitions(this.#window, this.#changes, settings);
+    this.restore(state.batches, now);
+  }
+
+  /** Adds a further page of the stored state. Call it before any other step. */
+  restore(batches: readonly StateBatch[], now: Now): void {
+    restoreBatches(this.#window, batches, this.#settings, now);
+    this.#transitions.configure(this.#settings);
+    this.#freshOffset = this.endOffset;
+    this.#compact();
+  }
+
+  /** Workers may still run records of a previous leader. With order by key, these must not be delivered to others. */
+  awaitReclaims(now: Now): void {
+    if (this.#settings.ordersByKey) this.#reclaimEndMs = now.monotonicMs + RECLAIM_MS;
   }
 
   get startOffset(): number {
@@ -61,16 +83,23 @@ export class SharePartition {
   get endOffset(): number {
     return this.#window.endOffset;
   }
-  get counts(): Readonly<Record<RecordState, number>> {
+  get counts(): Readonly<StateCounts> {
     return this.#window.counts;
   }
-  /** The unfinished records. */
+  /** The unfinished records. This unpacks all of them, so it is for tests. */
   get ranges(): readonly Readonly<Range>[] {
-    return this.#window.ranges;
+    return this.#window.isolate(this.startOffset, this.endOffset - 1);
+  }
+  get rangeCount(): number {
+    return this.#window.rangeCount;
+  }
+  /** No new record is delivered, because `unfinishedMax` is reached. */
+  get isFull(): boolean {
+    return this.#window.unfinished >= this.#settings.unfinishedMax;
   }
   /** When `expire` has to be called; Infinity for never. Unit: monotonic ms. */
   get dueMs(): number {
-    return Math.min(this.#dueMs, this.#delay.dueMs);
+    return Math.min(this.#window.dueMs, this.#delay.dueMs, this.#reclaimEndMs ?? Infinity);
   }
   /** The records from `endOffset` on wait for the delivery delay. */
   get isDelaying(): boolean {
@@ -89,47 +118,75 @@ export class SharePartition {
   }
 
   configure(settings: ShareSettings): void {
-    const window = this.#window;
     this.#settings = settings;
     this.#delay.reset();
-    if (settings.ordersByKey) this.#order ??= new KeyOrder(window.startOffset);
-    else {
-      this.#order = undefined;
-      this.#finishedKeys = [];
-      for (const range of this.#inState("blocked")) window.set(range, "available");
-    }
-    if (settings.hasDeadLetters) return;
-    for (const range of this.#inState("archiving")) this.#drop(range);
+    this.#transitions.configure(settings);
+  }
+
+  #compact(): void {
+    this.#window.compact(this.#changes.nextNumber);
   }
 
   // ---- acquiring -----------------------------------------------------------------------------------------------------
 
+  /**
+   * The `fromOffset` for a fetch that has no records of this partition yet. Lower offsets normally come first, but then enough records
+   * that pause again and again would keep new records waiting forever.
+   */
+  firstOffset(readableOffset: number, worker?: WorkerTerms): number {
+    if (this.counts.available === 0) this.#turn = "in order";
+    if (this.#turn !== "new" || worker?.reclaimed !== undefined) return 0;
+    return (this.nextOffset(this.#freshOffset, worker) ?? Infinity) < readableOffset ? this.#freshOffset : 0;
+  }
+
   /** The offset, at least `fromOffset`, whose page `acquire` needs next; undefined if nothing can be acquired. */
-  nextOffset(fromOffset: number): number | undefined {
+  nextOffset(fromOffset: number, worker?: WorkerTerms): number | undefined {
     const window = this.#window;
-    if (this.#changes.backlog >= BACKLOG_MAX) return undefined;
-    const knownOffset = this.#order?.knownOffset ?? Infinity;
-    const available = window.find(fromOffset, "available");
-    if (available !== undefined && available < knownOffset) return available;
-    const hasRoom = window.unfinished < this.#settings.maxRecordLocks && !this.#delay.isHolding;
+    if (this.#changes.backlog >= BACKLOG_MAX || this.#freeLocks + OVERSHOOT_MAX <= 0) return undefined;
+    const knownOffset = this.#transitions.order?.knownOffset ?? window.endOffset;
+    let wanted: number | undefined;
+    if (worker?.reclaimed !== undefined) {
+      wanted = worker.reclaimed.find((offset) => offset >= fromOffset && this.#isReclaimable(offset));
+    } else if (!this.#settings.isPaused && this.#reclaimEndMs === undefined) {
+      const suspect = worker?.takesSuspect === false ? undefined : window.find(fromOffset, "suspect");
+      wanted = Math.min(window.find(fromOffset, "available") ?? Infinity, suspect ?? Infinity);
+    }
+    if (wanted === undefined || wanted < knownOffset) return wanted;
+    const hasRoom = this.#freeLocks > 0 && !this.isFull && !this.#delay.isHolding;
     const next = window.find(knownOffset) ?? (hasRoom ? window.endOffset : undefined);
     return next !== undefined && next >= fromOffset ? next : undefined;
+  }
+
+  get #freeLocks(): number {
+    return this.#settings.maxRecordLocks - this.counts.acquired - this.counts.archiving;
+  }
+
+  #isReclaimable(offset: number): boolean {
+    const { order } = this.#transitions;
+    if (order === undefined) return false;
+    if (offset >= order.knownOffset) return true;
+    const range = this.#window.at(offset);
+    if (range?.state === "delayed") return range.isScheduled && !order.isBlocked(range);
+    return range?.state === "available" || range?.state === "suspect";
   }
 
   /** Acquires records of the page, and finishes the offsets on the way that have no deliverable record. */
   acquire<Batch extends LogBatch>(request: AcquireRequest, page: LogPage<Batch>, now: Now): Acquisition<Batch> {
     const acquisition = new Acquisition<Batch>(request);
-    let offset = this.nextOffset(request.fromOffset);
+    const { order } = this.#transitions;
+    let offset = this.nextOffset(request.fromOffset, request.worker);
     while (offset !== undefined && offset >= page.firstOffset && offset < page.endOffset && !acquisition.isComplete) {
       const batch = page.batches[indexFrom(page.batches, offset)];
       if (batch === undefined || batch.baseOffset > offset) {
         this.#skip(offset, Math.min(batch?.baseOffset ?? Infinity, page.endOffset) - 1);
       } else if (!batch.isDeliverable) this.#skip(offset, batch.lastOffset);
       else if (offset === this.endOffset && this.#isDelayed(batch, request, now)) break;
-      else if (this.#order !== undefined && offset >= this.#order.knownOffset) this.#learnKeys(offset, batch, page);
-      else this.#take(offset, batch, acquisition, now);
-      offset = this.nextOffset(offset);
+      else if (order !== undefined && offset >= order.knownOffset) this.#learnKeys(offset, batch, page);
+      else this.#takeOrDelay(offset, batch, page, acquisition, now);
+      offset = this.nextOffset(offset, request.worker);
     }
+    if (acquisition.records > 0 && this.#turn !== "in order") this.#turn = this.#turn === "new" ? "resumed" : "new";
+    this.#compact();
     return acquisition;
   }
 
@@ -140,45 +197,81 @@ export class SharePartition {
     return this.#delay.holds(batch, deliveryDelayMs, now);
   }
 
-  /** Acquires available or new records of one batch, from `offset` on. */
-  #take<Batch extends LogBatch>(offset: number, batch: Batch, acquisition: Acquisition<Batch>, now: Now): void {
+  /** Handles the available or new records from `offset` on that have their batch, their range and their delay header in common. */
+  #takeOrDelay<Batch extends LogBatch>(
+    offset: number,
+    batch: Batch,
+    { delays = [], endOffset }: LogPage,
+    acquisition: Acquisition<Batch>,
+    now: Now,
+  ): void {
+    const known = this.#window.at(offset);
+    const delay = (known?.deliveryCount ?? 0) === 0 ? delays[indexFrom(delays, offset)] : undefined;
+    const hasDelay = delay !== undefined && delay.firstOffset <= offset;
+    const lastAlike = hasDelay ? delay.lastOffset : (delay?.firstOffset ?? Infinity) - 1;
+    const lastOffset = Math.min(batch.lastOffset, endOffset - 1, known?.lastOffset ?? Infinity, lastAlike);
+    if (hasDelay && delay.notBeforeMs > now.wallMs) {
+      this.#transitions.schedule(this.#rangeOf(offset, lastOffset), delay.notBeforeMs - now.wallMs, now);
+    } else this.#take({ offset, lastOffset, known }, batch, acquisition, now);
+  }
+
+  #take<Batch extends LogBatch>(
+    { offset, lastOffset, known }: { offset: number; lastOffset: number; known: Range | undefined },
+    batch: Batch,
+    acquisition: Acquisition<Batch>,
+    now: Now,
+  ): void {
     const window = this.#window;
-    const { holder, maxRecords, isRecordLimit } = acquisition.request;
-    const known = window.at(offset);
-    const retryMax = known === undefined ? Infinity : retryRecordsMax(this.#settings, known);
-    const suspectCount = retryMax === Infinity ? 0 : known!.deliveryCount;
+    const { holder, maxRecords, isRecordLimit, worker } = acquisition.request;
+    const retryMax = known === undefined ? Infinity : this.#retryMax(known, worker);
+    const suspectCount = retryMax === Infinity ? 0 : Math.max(1, known!.deliveryCount);
     if (!acquisition.admits(batch, suspectCount) || retryMax <= acquisition.records) {
       acquisition.isComplete = true;
       return;
     }
-    const room = known === undefined ? this.#settings.maxRecordLocks - window.unfinished : sizeOf(known);
-    const wanted = isRecordLimit ? Math.min(room, maxRecords - acquisition.records) : room + OVERSHOOT_MAX;
-    const records = Math.min(wanted, retryMax - acquisition.records);
-    const lastOffset = Math.min(offset + records - 1, batch.lastOffset, known?.lastOffset ?? Infinity);
-    const range = known === undefined ? window.extend(lastOffset) : window.isolate(offset, lastOffset)[0]!;
+    const room = this.#freeLocks + (isRecordLimit && known === undefined ? 0 : OVERSHOOT_MAX);
+    const wanted = Math.min(retryMax, isRecordLimit ? maxRecords : Infinity) - acquisition.records;
+    const range = this.#rangeOf(offset, Math.min(lastOffset, offset + Math.min(room, wanted) - 1));
     window.set(range, "acquired", holder);
+    range.holding = worker === undefined ? "consumer" : "worker";
+    range.extraLockMs = this.#settings.allowsRenewal ? (worker?.extraLockMs ?? 0) : 0;
     range.deliveryCount++;
-    this.#setDue(range, now.monotonicMs + this.#settings.lockDurationMs);
-    if (acquisition.add(batch, range, suspectCount) && range.deliveryCount === 1 && this.#order === undefined) {
+    this.#transitions.lock(range, now);
+    this.#freshOffset = Math.max(this.#freshOffset, range.lastOffset + 1);
+    const isFirstAttempt = range.deliveryCount === 1 && range.interruptions === 0;
+    if (acquisition.add(batch, range, suspectCount) && isFirstAttempt && !this.#settings.ordersByKey) {
       window.join(window.at(offset - 1)!, range);
     }
     if (acquisition.records >= retryMax) acquisition.isComplete = true;
   }
 
+  /** A worker isolates suspects itself, so its other retries need not be delivered in small groups. */
+  #retryMax(range: Range, worker: WorkerTerms | undefined): number {
+    if (worker === undefined) return retryRecordsMax(this.#settings, range);
+    return range.state === "suspect" && worker.reclaimed === undefined ? 1 : Infinity;
+  }
+
+  /** The interval must be new, or lie within one range. */
+  #rangeOf(firstOffset: number, lastOffset: number): Range {
+    const window = this.#window;
+    return firstOffset === window.endOffset ? window.extend(lastOffset) : window.isolate(firstOffset, lastOffset)[0]!;
+  }
+
   /** Gives each record of the batch a range of its own, and blocks it if its key has an earlier unfinished record. */
   #learnKeys(offset: number, batch: LogBatch, page: LogPage): void {
     const window = this.#window;
-    const order = this.#order!;
+    const order = this.#transitions.order!;
     assert(page.keys !== undefined, "order by key needs a page with keys");
-    const roomEnd = window.endOffset + this.#settings.maxRecordLocks - window.unfinished;
+    const roomEnd = window.endOffset + this.#freeLocks;
     const isNew = offset === window.endOffset;
     const lastOffset = Math.min(batch.lastOffset + 1, page.endOffset, isNew ? roomEnd : window.endOffset) - 1;
     for (let each = offset; each <= lastOffset; each++) {
       const range = isNew ? window.extend(each) : window.isolate(each, each)[0];
       const key = page.keys[each - page.firstOffset]!;
       if (range === undefined || Number.isNaN(key)) continue;
-      order.add(each, key);
-      if (range.state === "available") this.#makeAvailable(range);
+      range.key = 1 + (key >>> 0);
+      order.add(range);
+      if (range.state === "available" || range.state === "suspect") this.#transitions.makeAvailable(range);
     }
     order.knownOffset = lastOffset + 1;
   }
@@ -186,16 +279,22 @@ export class SharePartition {
   /** The log has no deliverable record in the interval. Acquired records stay with their holder, and dead letters stay due. */
   #skip(firstOffset: number, lastOffset: number): void {
     const window = this.#window;
-    for (const range of window.isolate(firstOffset, lastOffset)) {
-      if (range.state !== "acquired" && range.state !== "archiving") this.#finish(range, DeliveryState.archived);
+    const { order } = this.#transitions;
+    const rangesMax = BACKLOG_MAX + this.counts.acquired + this.counts.archiving;
+    const ranges = window.isolate(firstOffset, lastOffset, rangesMax);
+    for (const range of ranges) {
+      if (range.state !== "acquired" && range.state !== "archiving")
+        this.#transitions.finish(range, DeliveryState.archived);
     }
+    // A later call continues.
+    if (ranges.length === rangesMax) return;
     if (lastOffset >= window.endOffset) {
       const skipped = { firstOffset: window.endOffset, lastOffset, deliveryCount: 0 };
       this.#changes.noteFinished(skipped, DeliveryState.archived);
       window.endOffset = lastOffset + 1;
       this.#delay.reset();
     }
-    if (this.#order !== undefined) this.#order.knownOffset = Math.max(this.#order.knownOffset, lastOffset + 1);
+    if (order !== undefined) order.knownOffset = Math.max(order.knownOffset, lastOffset + 1);
   }
 
   /**
@@ -204,7 +303,7 @@ export class SharePartition {
    */
   onLogStartOffset(logStartOffset: number): number {
     const window = this.#window;
-    if (logStartOffset <= window.startOffset) return 0;
+    if (logStartOffset <= window.startOffset || this.#changes.backlog >= BACKLOG_MAX) return 0;
     const finishedBefore = window.endOffset - window.unfinished;
     this.#skip(window.startOffset, logStartOffset - 1);
     return window.endOffset - window.unfinished - finishedBefore;
@@ -230,95 +329,36 @@ export class SharePartition {
       forEachRun(acknowledgement, (firstOffset, lastOffset, type) => {
         for (const range of this.#window.isolate(firstOffset, lastOffset)) {
           count?.(type, sizeOf(range));
-          this.#apply(range, type, now);
+          this.#transitions.acknowledge(range, type, acknowledgement, now);
         }
       });
     }
     return undefined;
   }
 
-  #apply(range: Range, type: number, now: Now): void {
-    switch (type) {
-      case AcknowledgeType.accept:
-        return this.#finish(range, DeliveryState.acknowledged);
-      case AcknowledgeType.release:
-        return this.#endAttempt(range, { backsOff: true }, now);
-      case AcknowledgeType.reject:
-        range.isRejected = true;
-        return this.#giveUp(range);
-      case AcknowledgeType.renew:
-        return this.#setDue(range, now.monotonicMs + this.#settings.lockDurationMs);
-      default:
-        return this.#finish(range, DeliveryState.archived);
+  /** Releases all records of the holders whose sessions have ended. */
+  release(hasEnded: (holder: string) => boolean, loss: Loss, now: Now): void {
+    for (const range of this.#window.inState("acquired")) {
+      if (hasEnded(range.holder)) this.#transitions.lose(range, loss, now);
     }
-  }
-
-  /** Releases all records of the holders whose sessions have ended. The attempt stays counted. */
-  release(hasEnded: (holder: string) => boolean, options: { backsOff: boolean }, now: Now): void {
-    for (const range of this.#inState("acquired")) if (hasEnded(range.holder)) this.#endAttempt(range, options, now);
   }
 
   /** Ends the locks, backoffs and delays that are due. Returns the number of records whose lock has expired. */
   expire(now: Now): number {
     if (this.#delay.dueMs <= now.monotonicMs) this.#delay.reset();
-    if (this.#dueMs > now.monotonicMs) return 0;
+    if ((this.#reclaimEndMs ?? Infinity) <= now.monotonicMs) this.#reclaimEndMs = undefined;
     let expired = 0;
-    for (const range of this.#window.ranges.filter(({ dueMs }) => dueMs <= now.monotonicMs)) {
-      if (range.state === "delayed") this.#makeAvailable(range);
-      else if (range.state === "acquired") {
+    this.#window.expire(now.monotonicMs, (range) => {
+      if (range.state === "acquired") {
         expired += sizeOf(range);
-        this.#endAttempt(range, { backsOff: true }, now);
+        this.#transitions.lose(range, "expired", now);
+      } else {
+        this.#transitions.makeAvailable(range);
+        if (this.#turn === "in order") this.#turn = "resumed";
       }
-    }
-    this.#findDue();
+    });
+    this.#compact();
     return expired;
-  }
-
-  #endAttempt(range: Range, { backsOff }: { backsOff: boolean }, now: Now): void {
-    if (range.deliveryCount >= this.#settings.deliveryCountLimit) return this.#giveUp(range);
-    this.#changes.noteUnfinished(range);
-    const pauseMs = backsOff ? backoffMs(this.#settings, range.deliveryCount) : 0;
-    if (pauseMs === 0) return this.#makeAvailable(range);
-    this.#window.set(range, "delayed");
-    this.#setDue(range, now.monotonicMs + pauseMs);
-  }
-
-  #giveUp(range: Range): void {
-    if (!this.#settings.hasDeadLetters) return this.#drop(range);
-    this.#window.set(range, "archiving");
-    this.#changes.noteUnfinished(range);
-  }
-
-  #drop(range: Range): void {
-    this.#dropped += sizeOf(range);
-    this.#finish(range, DeliveryState.archived);
-  }
-
-  #makeAvailable(range: Range): void {
-    this.#window.set(range, this.#order?.isBlocked(range.firstOffset) === true ? "blocked" : "available");
-  }
-
-  #finish(range: Range, deliveryState: number): void {
-    this.#window.remove(range);
-    this.#changes.noteFinished(range, deliveryState);
-    if (this.#order === undefined) return;
-    this.#finishedKeys.push({ offset: range.firstOffset, writeNumber: this.#changes.nextNumber });
-  }
-
-  #setDue(range: Range, dueMs: number): void {
-    range.dueMs = dueMs;
-    this.#dueMs = Math.min(this.#dueMs, dueMs);
-  }
-
-  #findDue(): void {
-    this.#dueMs = Infinity;
-    for (const { state, dueMs } of this.#window.ranges) {
-      if (state === "acquired" || state === "delayed") this.#dueMs = Math.min(this.#dueMs, dueMs);
-    }
-  }
-
-  #inState(state: RecordState): Range[] {
-    return this.counts[state] === 0 ? [] : this.#window.ranges.filter((range) => range.state === state);
   }
 
   // ---- dead letters and writes ---------------------------------------------------------------------------------------
@@ -326,10 +366,12 @@ export class SharePartition {
   /** Up to `max` failed records from `fromOffset` on. A record is listed once its failure is durable (KIP-1191). */
   deadLetters(max: number, fromOffset = 0): DeadLetter[] {
     const letters: DeadLetter[] = [];
-    for (const { firstOffset, lastOffset, deliveryCount, isRejected, writeNumber } of this.#inState("archiving")) {
+    for (const range of this.#window.inState("archiving", fromOffset)) {
+      const { firstOffset, lastOffset, deliveryCount, isRejected, failure, writeNumber } = range;
+      if (letters.length === max) break;
       if (writeNumber > this.confirmedWrite) continue;
       for (let offset = Math.max(firstOffset, fromOffset); offset <= lastOffset && letters.length < max; offset++) {
-        letters.push({ offset, deliveryCount, isRejected });
+        letters.push({ offset, deliveryCount, isRejected, failure });
       }
     }
     return letters;
@@ -337,15 +379,15 @@ export class SharePartition {
 
   /** The number of records that have failed without a dead-letter topic since the previous call. */
   takeDropped(): number {
-    const dropped = this.#dropped;
-    this.#dropped = 0;
+    const dropped = this.#transitions.dropped;
+    this.#transitions.dropped = 0;
     return dropped;
   }
 
   /** The dead-letter topic has the record. */
   onDeadLetterWritten(offset: number): void {
     const [range] = this.#window.isolate(offset, offset);
-    if (range?.state === "archiving") this.#finish(range, DeliveryState.archived);
+    if (range?.state === "archiving") this.#transitions.finish(range, DeliveryState.archived);
   }
 
   /** Makes `takeWrite` return a write even if nothing has changed. */
@@ -360,12 +402,7 @@ export class SharePartition {
 
   onWritten({ number }: StateWrite): void {
     this.#changes.confirmedNumber = number;
-    if (this.#order === undefined) return;
-    for (const { offset, writeNumber } of this.#finishedKeys) {
-      const next = writeNumber <= number ? this.#order.remove(offset) : undefined;
-      const range = next === undefined ? undefined : this.#window.at(next);
-      if (range?.state === "blocked") this.#makeAvailable(range);
-    }
-    this.#finishedKeys = this.#finishedKeys.filter(({ writeNumber }) => writeNumber > number);
+    this.#transitions.onWritten(number);
+    this.#compact();
   }
 }

@@ -54,6 +54,7 @@ function newSession(): (command: string, args: Map<string, string>) => string {
         maxBytes: number("bytes", Infinity),
         batchSize: number("batchSize", 500),
         isRecordLimit: args.has("exact"),
+        worker: args.has("worker") ? { takesSuspect: true, extraLockMs: 0 } : undefined,
       };
       const request = { ...anyRequest, ...limits, holder: args.get("by")!, readableOffset: log.endOffset };
       const { ranges } = records.acquire(request, log.page(offset), now);
@@ -61,15 +62,21 @@ function newSession(): (command: string, args: Map<string, string>) => string {
     },
     ack(args) {
       const batches = [...args]
-        .filter(([key]) => key !== "by")
+        .filter(([key]) => key !== "by" && key !== "alone")
         .map(([key, types]) => ({
           ...spanOf(key),
+          runsAlone: args.has("alone"),
           types: types.split(",").map((type) => AcknowledgeType[type as "gap"] ?? 9),
         }));
       const rejection = records.acknowledge(args.get("by")!, batches, now);
       return rejection && `${kafkaErrorName(rejection.error)}: ${rejection.message}`;
     },
-    close: (args) => records.release((holder) => holder === args.get("by"), { backsOff: args.has("lost") }, now),
+    close: (args) =>
+      records.release(
+        (holder) => holder === args.get("by"),
+        args.has("gateway") ? "gateway gone" : args.has("lost") ? "lost" : "closed",
+        now,
+      ),
     wait(_, number) {
       now.monotonicMs += number("ms");
       now.wallMs += number("ms");

@@ -1,48 +1,25 @@
 import { InFlightMap } from "@moldau/base";
 import { indexFrom } from "./log-page";
+import { isTimed, newRange, noRecords, type Range, type RecordState, sizeOf } from "./range";
+import { RangeBlock } from "./range-block";
 
-/**
- * The states of an unfinished record, and their transitions:
- *
- *     available -> acquired               a fetch
- *     acquired  -> available | delayed    released, the lock has expired, or the session has ended
- *     acquired  -> archiving              rejected, or the last attempt has failed
- *     delayed   -> available              the retry backoff has passed
- *     blocked   -> available              the earlier records with the same key are finished
- *
- * A record is finished when it is accepted, when its dead letter is written, or when the log no longer has it.
- */
-export type RecordState = "available" | "blocked" | "delayed" | "acquired" | "archiving";
-
-/** Consecutive unfinished records that have everything in common. Change `state` and `holder` only through `Window.set`. */
-export interface Range {
-  firstOffset: number;
-  lastOffset: number;
-  state: RecordState;
-  /** Empty unless the records are acquired. */
-  holder: string;
-  deliveryCount: number;
-  /** When the lock or the backoff ends. Unit: monotonic ms. */
-  dueMs: number;
-  /** The number of records that were acquired together in the first attempt. */
-  span: number;
-  /** The number of the state write that has the last durable change of the range; 0 if there is none. */
-  writeNumber: number;
-  isRejected: boolean;
-}
-
-export function sizeOf({ firstOffset, lastOffset }: { firstOffset: number; lastOffset: number }): number {
-  return lastOffset - firstOffset + 1;
-}
+const BLOCK_RANGES_MAX = 256;
+/** So many blocks stay unpacked, which is all of them in a queue that keeps up. */
+const UNPACKED_BLOCKS = 32;
+/** Bounds the work of one `expire` when very many pauses end together. */
+const EXPIRED_BLOCKS_MAX = 128;
 
 /**
  * The unfinished records below `endOffset`, as ascending ranges. An offset between two ranges is finished and takes no memory, so a
- * slow record costs one range, however far the other records have advanced.
+ * slow record costs one range, however far the other records have advanced. A range object is valid until the next `compact`.
  */
 export class Window {
-  readonly ranges: Range[] = [];
-  /** The number of records in each state. */
-  readonly counts: Record<RecordState, number> = { available: 0, blocked: 0, delayed: 0, acquired: 0, archiving: 0 };
+  readonly counts = noRecords();
+  /** No lock or pause ends earlier. Unit: monotonic ms. */
+  dueMs = Infinity;
+  /** Ascending, and none is empty. */
+  readonly #blocks: RangeBlock[] = [];
+  readonly #unpacked = new Set<RangeBlock>();
   readonly #held = new InFlightMap<string, number>();
 
   /** `endOffset`: the first offset that the group has not seen. */
@@ -50,12 +27,16 @@ export class Window {
 
   /** The first unfinished offset (Kafka's share-partition start offset). */
   get startOffset(): number {
-    return this.ranges[0]?.firstOffset ?? this.endOffset;
+    return this.#blocks[0]?.firstOffset ?? this.endOffset;
   }
 
   get unfinished(): number {
-    const { available, blocked, delayed, acquired, archiving } = this.counts;
-    return available + blocked + delayed + acquired + archiving;
+    const { available, suspect, blocked, delayed, acquired, archiving } = this.counts;
+    return available + suspect + blocked + delayed + acquired + archiving;
+  }
+
+  get rangeCount(): number {
+    return this.#blocks.reduce((sum, { length }) => sum + length, 0);
   }
 
   heldBy(holder: string): number {
@@ -64,81 +45,159 @@ export class Window {
 
   /** Adds the offsets from `endOffset` to `lastOffset` as available records. */
   extend(lastOffset: number): Range {
-    const range: Range = {
-      firstOffset: this.endOffset,
-      lastOffset,
-      state: "available",
-      holder: "",
-      deliveryCount: 0,
-      dueMs: 0,
-      span: lastOffset - this.endOffset + 1,
-      writeNumber: 0,
-      isRejected: false,
-    };
-    this.ranges.push(range);
+    const range = newRange(this.endOffset, lastOffset);
+    const blocks = this.#blocks;
+    if ((blocks.at(-1)?.length ?? Infinity) >= BLOCK_RANGES_MAX) blocks.push(new RangeBlock([], this.#unpacked));
+    const block = blocks.at(-1)!;
+    block.ranges().push(range);
     this.endOffset = lastOffset + 1;
-    this.#count(range, 1);
+    this.#count(block, range, 1);
     return range;
   }
 
   /** The first unfinished offset from `offset` on, optionally in one state only. */
   find(offset: number, state?: RecordState): number | undefined {
     if (state !== undefined && this.counts[state] === 0) return undefined;
-    const { ranges } = this;
-    for (let i = indexFrom(ranges, offset); i < ranges.length; i++) {
-      const range = ranges[i]!;
-      if (state === undefined || range.state === state) return Math.max(offset, range.firstOffset);
+    const blocks = this.#blocks;
+    for (let b = indexFrom(blocks, offset); b < blocks.length; b++) {
+      if (state !== undefined && blocks[b]!.counts[state] === 0) continue;
+      const ranges = blocks[b]!.ranges();
+      for (let i = indexFrom(ranges, offset); i < ranges.length; i++) {
+        const range = ranges[i]!;
+        if (state === undefined || range.state === state) return Math.max(offset, range.firstOffset);
+      }
     }
     return undefined;
   }
 
   /** The range that contains `offset`; undefined if the offset is finished or new. */
   at(offset: number): Range | undefined {
-    const range = this.ranges[indexFrom(this.ranges, offset)];
+    const range = this.#rangeFrom(offset);
     return range !== undefined && range.firstOffset <= offset ? range : undefined;
   }
 
-  /** Splits the ranges at both ends of the interval, and returns the ranges inside it. */
-  isolate(firstOffset: number, lastOffset: number): Range[] {
-    const from = this.#splitBefore(firstOffset);
-    return this.ranges.slice(from, this.#splitBefore(lastOffset + 1));
+  /** Splits the ranges at both ends of the interval, and returns the first `max` ranges inside it. */
+  isolate(firstOffset: number, lastOffset: number, max = Infinity): Range[] {
+    this.#splitBefore(firstOffset);
+    this.#splitBefore(lastOffset + 1);
+    const inside: Range[] = [];
+    for (let offset = firstOffset; offset <= lastOffset && inside.length < max;) {
+      const range = this.#rangeFrom(offset);
+      if (range === undefined || range.firstOffset > lastOffset) break;
+      inside.push(range);
+      offset = range.lastOffset + 1;
+    }
+    return inside;
+  }
+
+  /** The ranges in a state, in ascending order. The caller may change or remove each, and call `compact` afterwards. */
+  *inState(state: RecordState, fromOffset = 0): Generator<Range> {
+    for (let offset = this.find(fromOffset, state); offset !== undefined;) {
+      const range = this.at(offset)!;
+      yield range;
+      offset = this.find(range.lastOffset + 1, state);
+    }
+  }
+
+  /** The ranges whose changes belong to a write that was not taken yet, in any order. */
+  changedIn(writeNumber: number): Range[] {
+    return [...this.#unpacked].flatMap((block) => block.ranges().filter((range) => range.writeNumber === writeNumber));
   }
 
   set(range: Range, state: RecordState, holder = ""): void {
-    this.#count(range, -1);
+    const block = this.#blockOf(range);
+    this.#count(block, range, -1);
     range.state = state;
     range.holder = holder;
-    this.#count(range, 1);
+    this.#count(block, range, 1);
+  }
+
+  setDue(range: Range, dueMs: number): void {
+    const block = this.#blockOf(range);
+    range.dueMs = dueMs;
+    block.dueMs = Math.min(block.dueMs, dueMs);
+    this.dueMs = Math.min(this.dueMs, dueMs);
+  }
+
+  /** Calls `visit` for ranges whose lock or pause has ended. If there are too many for one call, `dueMs` stays in the past. */
+  expire(nowMs: number, visit: (range: Range) => void): void {
+    const due = this.#blocks.filter((block) => block.dueMs <= nowMs).sort((a, b) => a.dueMs - b.dueMs);
+    for (const block of due.slice(0, EXPIRED_BLOCKS_MAX)) {
+      for (const range of block.ranges().filter(({ dueMs }) => dueMs <= nowMs)) if (isTimed(range)) visit(range);
+      block.summarize();
+    }
+    this.dueMs = this.#blocks.reduce((earliest, { dueMs }) => Math.min(earliest, dueMs), Infinity);
   }
 
   remove(range: Range): void {
-    this.#count(range, -1);
-    this.ranges.splice(indexFrom(this.ranges, range.firstOffset), 1);
+    const index = indexFrom(this.#blocks, range.firstOffset);
+    const block = this.#blocks[index]!;
+    const ranges = block.ranges();
+    this.#count(block, range, -1);
+    ranges.splice(indexFrom(ranges, range.firstOffset), 1);
+    if (ranges.length === 0) this.#removeBlock(index);
   }
 
   /** Moves the records of `range` into `previous`, which must be adjacent and in the same state. */
   join(previous: Range, range: Range): void {
-    if (this.ranges.at(-1) === range) this.ranges.pop();
-    else this.ranges.splice(indexFrom(this.ranges, range.firstOffset), 1);
+    this.remove(range);
+    this.#count(this.#blockOf(previous), range, 1);
     previous.lastOffset = range.lastOffset;
     previous.span = sizeOf(previous);
   }
 
-  /** Returns the index of the first range that begins at or after `offset`. */
-  #splitBefore(offset: number): number {
-    const index = indexFrom(this.ranges, offset);
-    const range = this.ranges[index];
-    if (range === undefined || range.firstOffset >= offset) return index;
+  /** Packs the blocks that were unpacked first, unless they have changes for the write `nextWrite`. */
+  compact(nextWrite: number): void {
+    if (this.#unpacked.size <= UNPACKED_BLOCKS) return;
+    for (const block of [...this.#unpacked].slice(0, -UNPACKED_BLOCKS)) {
+      if (block.isActive || block.ranges().some(({ writeNumber }) => writeNumber === nextWrite)) continue;
+      const index = indexFrom(this.#blocks, block.firstOffset);
+      const previous = this.#blocks[index - 1];
+      // Finished records thin the blocks out.
+      if (previous && !this.#unpacked.has(previous) && previous.length + block.length <= BLOCK_RANGES_MAX) {
+        block.ranges().unshift(...previous.ranges());
+        block.summarize();
+        this.#removeBlock(index - 1);
+      }
+      block.pack();
+    }
+  }
+
+  #removeBlock(index: number): void {
+    this.#unpacked.delete(this.#blocks.splice(index, 1)[0]!);
+  }
+
+  #blockOf({ firstOffset }: Range): RangeBlock {
+    return this.#blocks[indexFrom(this.#blocks, firstOffset)]!;
+  }
+
+  /** The first range that ends at or after `offset`. */
+  #rangeFrom(offset: number): Range | undefined {
+    const ranges = this.#blocks[indexFrom(this.#blocks, offset)]?.ranges();
+    return ranges?.[indexFrom(ranges, offset)];
+  }
+
+  #splitBefore(offset: number): void {
+    const blockIndex = indexFrom(this.#blocks, offset);
+    const block = this.#blocks[blockIndex];
+    if (block === undefined || block.firstOffset >= offset) return;
+    const ranges = block.ranges();
+    const index = indexFrom(ranges, offset);
+    const range = ranges[index]!;
+    if (range.firstOffset >= offset) return;
     const rest = { ...range };
     rest.firstOffset = offset;
     range.lastOffset = offset - 1;
-    this.ranges.splice(index + 1, 0, rest);
-    return index + 1;
+    ranges.splice(index + 1, 0, rest);
+    if (ranges.length <= BLOCK_RANGES_MAX) return;
+    this.#blocks.splice(blockIndex + 1, 0, new RangeBlock(ranges.splice(BLOCK_RANGES_MAX / 2), this.#unpacked));
+    block.summarize();
   }
 
-  #count(range: Range, sign: 1 | -1): void {
+  #count(block: RangeBlock, range: Range, sign: 1 | -1): void {
     const records = sign * sizeOf(range);
     this.counts[range.state] += records;
+    block.counts[range.state] += records;
     if (range.state !== "acquired") return;
     const held = this.heldBy(range.holder) + records;
     if (held === 0) this.#held.delete(range.holder);

@@ -14,16 +14,26 @@ export type StateSummary = Pick<ShareSnapshot, "stateEpoch" | "leaderEpoch" | "s
 export interface ShareStateCalls {
   /**
    * Replaces the state by an empty one at `startOffset`. With `stateEpoch` -1 the shard chooses a new epoch. With
-   * `keepExisting` nothing is replaced, so that a repeated or late request is harmless.
+   * `keepExisting` nothing is replaced, so that a repeated or late request is harmless. With `keepFinished`, a start
+   * offset that does not move back keeps the state of the records from there on.
    */
   initialize: {
-    ask: { key: SharePartitionKey; stateEpoch: number; startOffset: number; keepExisting: boolean };
+    ask: {
+      key: SharePartitionKey;
+      stateEpoch: number;
+      startOffset: number;
+      keepExisting: boolean;
+      keepFinished?: boolean;
+    };
     reply: StateResult;
   };
-  /** Stores a newer leader epoch, which fences the writes of former leaders. */
+  /** Stores a newer leader epoch, which fences the writes of former leaders. With `pageOffset`, returns one page of ranges. */
   read: {
-    ask: { key: SharePartitionKey; leaderEpoch: number };
-    reply: StateResult & Partial<Pick<ShareSnapshot, "stateEpoch" | "startOffset" | "stateBatches">>;
+    ask: { key: SharePartitionKey; leaderEpoch: number; pageOffset?: number };
+    reply: StateResult &
+      Partial<
+        Pick<ShareSnapshot, "stateEpoch" | "startOffset" | "stateBatches"> & { isPage: boolean; hasMore: boolean }
+      >;
   };
   write: { ask: { key: SharePartitionKey; stateBatches: readonly StateBatch[] } & StateSummary; reply: StateResult };
   delete: { ask: { key: SharePartitionKey }; reply: StateResult };
@@ -33,9 +43,12 @@ export interface ShareStateCalls {
   /**
    * Writes a snapshot of each of these share-partitions, or a tombstone if its topic was deleted, so that older records
    * are no longer needed. Also keeps the highest state epoch, so call it even without keys.
-   * Returns how many keys, from the first on, fitted into one batch.
+   * Returns how many keys, from the first on, are complete. If the next key is written in part, the next call passes `fromOffset`.
    */
-  rewrite: { ask: { keys: readonly SharePartitionKey[] }; reply: number };
+  rewrite: {
+    ask: { keys: readonly SharePartitionKey[]; fromOffset?: number | undefined };
+    reply: { count: number; fromOffset?: number };
+  };
 }
 
 export type ShareStateRequest = {

@@ -64,7 +64,7 @@ it("the log gives the same state from any offset up to its last snapshot", () =>
 it("pruning is due only if something was written since the last time", () => {
   const isDue = () => machine.onTimer("prune", 0).events.length > 0;
   expect(isDue()).toBe(true);
-  expect(ask({ call: "rewrite", keys: ask({ call: "keys" }) as (typeof key)[] })).toBe(1);
+  expect(ask({ call: "rewrite", keys: ask({ call: "keys" }) as (typeof key)[] })).toEqual({ count: 1 });
   expect(isDue()).toBe(false);
   write(1);
   expect(isDue()).toBe(true);
@@ -81,4 +81,24 @@ it("a recreated group gets a new state epoch, also after pruning and a reload", 
   expect(machine.state.size).toBe(0);
   ask({ call: "initialize", key, stateEpoch: -1, startOffset: -1, keepExisting: true });
   expect(write(7)).toMatchObject({ errorCode: KafkaError.FENCED_STATE_EPOCH });
+});
+
+it("a state of several records survives an interrupted rewrite, a pruned log, and a skip", () => {
+  const stateBatches = Array.from({ length: 15_000 }, (_, i) => accepted(2 * i + 1, 2 * i + 1).stateBatches[0]);
+  const lengthAfter = (records: ShareStateRecord[]) => {
+    const loaded = newMachine();
+    for (const { key, value } of records.map(encodeShareStateRecord))
+      loaded.replay(decodeShareStateRecord(key, value)!);
+    return loaded.state.get(key)!.batches.length;
+  };
+  write(0, { stateBatches });
+  const prunedBelow = log.length;
+  const { fromOffset } = ask({ call: "rewrite", keys: [key] }) as { fromOffset: number };
+  expect(lengthAfter(log)).toBe(15_000);
+  expect(ask({ call: "rewrite", keys: [key], fromOffset })).toEqual({ count: 1 });
+  ask({ call: "initialize", key, stateEpoch: -1, startOffset: 2, keepExisting: false, keepFinished: true });
+  expect(lengthAfter(log.slice(prunedBelow))).toBe(14_999);
+  expect(ask({ call: "read", key, leaderEpoch: 0, pageOffset: 0 })).toMatchObject({ stateEpoch: 2, hasMore: true });
+  ask({ call: "initialize", key, stateEpoch: -1, startOffset: 1, keepExisting: false, keepFinished: true });
+  expect(machine.state.get(key)!.batches.length).toBe(0);
 });

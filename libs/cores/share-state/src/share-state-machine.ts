@@ -1,6 +1,7 @@
 import { KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
 import { type CallId, type Outcome, type ShardMachine, Step as ShardStep } from "@moldau/shards";
 import type { Timeline } from "@moldau/timeline";
+import { BatchList } from "./batch-list";
 import type {
   ShareStateCalls,
   ShareStateEvent,
@@ -10,12 +11,12 @@ import type {
 } from "./share-state-calls";
 import {
   type SharePartitionKey,
-  type ShareSnapshot,
   type ShareStateRecord,
   type ShareUpdate,
   sizeOfShareStateRecord,
 } from "./share-state-record";
 import { applyUpdate, ShareStates, type StoredState } from "./share-states";
+import { copyBatch } from "./state-batches";
 
 export interface ShareStateConfig {
   /** `share.coordinator.snapshot.update.records.per.snapshot`. */
@@ -31,8 +32,11 @@ type Reply<K extends keyof ShareStateCalls> = ShareStateCalls[K]["reply"];
 type ShareStateOutcome = Outcome<ShareStateReply, ShareStateRecord, ShareStateEvent>;
 
 const PRUNE_TIMER = "prune";
-/** A snapshot of this many ranges still fits into one batch. The record locks of a leader stay below it. */
-const BATCHES_MAX = 32_000;
+/** The most ranges of a write, and of a share-partition. A leader's limit of unfinished records keeps it below the latter. */
+const WRITE_BATCHES_MAX = 32_000;
+const BATCHES_MAX = 5_000_000;
+/** For the ranges of one snapshot record, or of one page of a read. */
+const PAGE_BYTES = 500_000;
 const REWRITE_BYTES_MAX = 200_000;
 
 const done: StateResult = { errorCode: KafkaError.NONE };
@@ -99,7 +103,7 @@ export class ShareStateMachine implements ShardMachine<
         this.replayedWhenRewritten = this.state.replayed;
         return this.state.keys();
       case "rewrite":
-        return this.rewrite(request.keys, step);
+        return this.rewrite(request, step);
     }
   }
 
@@ -109,36 +113,41 @@ export class ShareStateMachine implements ShardMachine<
     return failed(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "This server does not host this topic-partition.");
   }
 
-  private initialize({ key, stateEpoch, startOffset, keepExisting }: Ask<"initialize">, step: Step): StateResult {
-    const stored = this.state.get(key)?.snapshot;
+  private initialize(ask: Ask<"initialize">, step: Step): StateResult {
+    const { key, stateEpoch, startOffset, keepExisting, keepFinished = false } = ask;
+    const { snapshot: stored, batches: known = BatchList.empty } = this.state.get(key) ?? {};
     if (stored !== undefined && keepExisting) return done;
     if (stored !== undefined && isOlder(stateEpoch, stored.stateEpoch)) return fencedState;
-    const value: ShareSnapshot = {
-      snapshotEpoch: stored === undefined ? 0 : stored.snapshotEpoch + 1,
+    const keeps = keepFinished && stored !== undefined && startOffset >= stored.startOffset;
+    const batches = keeps ? known.with([], startOffset) : BatchList.empty;
+    const snapshot = {
+      snapshotEpoch: stored?.snapshotEpoch ?? -1,
       stateEpoch: stateEpoch === -1 ? this.state.nextStateEpoch : stateEpoch,
       leaderEpoch: stored?.leaderEpoch ?? 0,
       startOffset,
-      deliveryCompleteCount: startOffset === -1 ? -1 : 0,
+      deliveryCompleteCount: startOffset === -1 || batches.length > 0 ? -1 : 0,
       createTimestamp: step.nowMs,
       writeTimestamp: step.nowMs,
-      stateBatches: [],
     };
-    step.record({ kind: "snapshot", key, value });
+    step.record(nextSnapshot({ key, snapshot, batches }, step.nowMs).record);
     return done;
   }
 
-  private read({ key, leaderEpoch }: Ask<"read">, step: Step): Reply<"read"> {
+  private read({ key, leaderEpoch, pageOffset = -1 }: Ask<"read">, step: Step): Reply<"read"> {
     const stored = this.state.get(key);
     if (stored === undefined) return invalid("Read operation on uninitialized share partition not allowed.");
     const { snapshot } = stored;
     if (isOlder(leaderEpoch, snapshot.leaderEpoch)) return fencedLeader;
     const unknown = this.checkPartition(key);
     if (unknown !== undefined) return unknown;
-    const { snapshotEpoch, stateEpoch, startOffset, deliveryCompleteCount, stateBatches } = snapshot;
+    const { snapshotEpoch, stateEpoch, startOffset, deliveryCompleteCount } = snapshot;
     if (leaderEpoch > snapshot.leaderEpoch) {
       this.update(stored, { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches: [] }, step);
     }
-    return { errorCode: KafkaError.NONE, stateEpoch, startOffset, stateBatches };
+    const isPage = pageOffset >= 0;
+    const { stateBatches, nextOffset } = stored.batches.page(pageOffset, isPage ? PAGE_BYTES : Infinity);
+    const paging = isPage && { isPage, hasMore: nextOffset !== undefined };
+    return { errorCode: KafkaError.NONE, stateEpoch, startOffset, stateBatches, ...paging };
   }
 
   private write(ask: Ask<"write">, step: Step): StateResult {
@@ -162,20 +171,24 @@ export class ShareStateMachine implements ShardMachine<
       leaderEpoch: Math.max(ask.leaderEpoch, snapshot.leaderEpoch),
       startOffset: Math.max(ask.startOffset, snapshot.startOffset),
       deliveryCompleteCount: newest.deliveryCompleteCount,
-      stateBatches,
+      stateBatches: stateBatches.map(copyBatch),
     };
+    if (stateBatches.length > WRITE_BATCHES_MAX) return invalid(`A write is limited to ${WRITE_BATCHES_MAX} ranges.`);
     // Each new range can split a stored one.
-    const mayOverflow = snapshot.stateBatches.length + 2 * stateBatches.length > BATCHES_MAX;
-    if (mayOverflow && Math.max(stateBatches.length, applyUpdate(snapshot, update).stateBatches.length) > BATCHES_MAX) {
+    const mayOverflow = stored.batches.length + 2 * stateBatches.length > BATCHES_MAX;
+    if (mayOverflow && applyUpdate(stored, update).batches.length > BATCHES_MAX) {
       return invalid(`The state of a share-partition is limited to ${BATCHES_MAX} ranges.`);
     }
     this.update(stored, update, step);
     return done;
   }
 
-  private update({ key, snapshot, updateCount }: StoredState, value: ShareUpdate, step: Step): void {
-    if (updateCount < this.config.updatesPerSnapshot) step.record({ kind: "update", key, value });
-    else step.record(nextSnapshot(key, applyUpdate(snapshot, value), step.nowMs));
+  /** A state that needs several records gets a snapshot only when the log is pruned. */
+  private update(stored: StoredState, value: ShareUpdate, step: Step): void {
+    const isDue = (stored.updateCount + 1) % (this.config.updatesPerSnapshot + 1) === 0;
+    const snapshot = isDue ? nextSnapshot(applyUpdate(stored, value), step.nowMs) : undefined;
+    if (snapshot !== undefined && snapshot.nextOffset === undefined) step.record(snapshot.record);
+    else step.record({ kind: "update", key: stored.key, value });
   }
 
   private delete(key: SharePartitionKey, step: Step): StateResult {
@@ -193,28 +206,36 @@ export class ShareStateMachine implements ShardMachine<
   private keepHighestEpoch(step: Step): void {
     const deleted = this.state.deletedHighest;
     if (deleted === undefined) return;
-    step.record(nextSnapshot(deleted.key, deleted.snapshot, step.nowMs));
+    step.record(nextSnapshot(deleted, step.nowMs).record);
     step.record({ kind: "snapshot", key: deleted.key, value: null });
   }
 
-  private rewrite(keys: readonly SharePartitionKey[], step: Step): number {
-    let [count, bytes] = [0, 0];
+  private rewrite({ keys, fromOffset }: Ask<"rewrite">, step: Step): Reply<"rewrite"> {
+    const reply: Reply<"rewrite"> = { count: 0 };
+    let bytes = 0;
     for (const key of keys) {
-      const snapshot = this.state.get(key)?.snapshot;
-      if (snapshot !== undefined) {
+      const stored = this.state.get(key);
+      if (stored !== undefined) {
         const isOrphan = this.config.partitionCount(key.topicId) === undefined;
-        const record = nextSnapshot(key, isOrphan ? { ...snapshot, stateBatches: [] } : snapshot, step.nowMs);
+        const { record, nextOffset } =
+          reply.count === 0 && fromOffset !== undefined && !isOrphan
+            ? continuation(stored, fromOffset)
+            : nextSnapshot(isOrphan ? { ...stored, batches: BatchList.empty } : stored, step.nowMs);
         bytes += sizeOfShareStateRecord(record);
         if (step.recordCount > 0 && bytes > REWRITE_BYTES_MAX) break;
         step.record(record);
         // The snapshot before the tombstone keeps the state epoch, which may be the highest.
         if (isOrphan) step.record({ kind: "snapshot", key, value: null });
+        if (nextOffset !== undefined) {
+          reply.fromOffset = nextOffset;
+          break;
+        }
       }
-      count++;
+      reply.count++;
     }
     this.keepHighestEpoch(step);
     this.replayedWhenRewritten += step.recordCount;
-    return count;
+    return reply;
   }
 }
 
@@ -222,6 +243,26 @@ function isOlder(asked: number, stored: number): boolean {
   return asked !== -1 && asked < stored;
 }
 
-function nextSnapshot(key: SharePartitionKey, state: ShareSnapshot, nowMs: number): ShareStateRecord {
-  return { kind: "snapshot", key, value: { ...state, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: nowMs } };
+/** A record with one page of a state's ranges, and where the next page begins. */
+interface PageRecord {
+  readonly record: ShareStateRecord;
+  readonly nextOffset: number | undefined;
+}
+
+function nextSnapshot({ key, snapshot, batches }: Omit<StoredState, "updateCount">, nowMs: number): PageRecord {
+  const { stateBatches, nextOffset } = batches.page(-1, PAGE_BYTES);
+  const isPartial = nextOffset !== undefined;
+  const value = {
+    ...snapshot,
+    snapshotEpoch: snapshot.snapshotEpoch + 1,
+    writeTimestamp: nowMs,
+    stateBatches,
+    isPartial,
+  };
+  return { record: { kind: "snapshot", key, value }, nextOffset };
+}
+
+function continuation({ key, snapshot, batches }: StoredState, fromOffset: number): PageRecord {
+  const { stateBatches, nextOffset } = batches.page(fromOffset, PAGE_BYTES);
+  return { record: { kind: "update", key, value: { ...snapshot, stateBatches } }, nextOffset };
 }

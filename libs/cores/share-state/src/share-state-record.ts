@@ -1,6 +1,6 @@
 import type { Uuid } from "@moldau/base";
 import { type EncodedRecord, shareRecords } from "@moldau/protocol";
-import type { StateBatch } from "./state-batches";
+import { sizeOfBatch, type StateBatch } from "./state-batches";
 
 /** One partition as one share group consumes it. */
 export interface SharePartitionKey {
@@ -25,6 +25,10 @@ export interface ShareSnapshot extends ShareUpdate {
   readonly stateEpoch: number;
   readonly createTimestamp: number;
   readonly writeTimestamp: number;
+  /**
+   * The ranges do not fit into one record, so the snapshot keeps the earlier ones. Before the log is pruned, updates repeat them all.
+   */
+  readonly isPartial?: boolean;
 }
 
 /** A record of `__share_group_state`. A snapshot of `null` deletes the state. */
@@ -48,5 +52,5 @@ export function decodeShareStateRecord(key: Uint8Array, value: Uint8Array | null
 
 /** Approximate bytes in the log. */
 export function sizeOfShareStateRecord({ key, value }: ShareStateRecord): number {
-  return 90 + key.groupId.length + 32 * (value?.stateBatches.length ?? 0);
+  return (value?.stateBatches ?? []).reduce((sum, batch) => sum + sizeOfBatch(batch), 90 + key.groupId.length);
 }

@@ -1,11 +1,12 @@
 import { type Timeline, TimelineMap } from "@moldau/timeline";
+import { BatchList } from "./batch-list";
 import type { SharePartitionKey, ShareSnapshot, ShareStateRecord, ShareUpdate } from "./share-state-record";
-import { combineBatches } from "./state-batches";
 
 /** The last snapshot of a share-partition, with the updates after it applied. */
 export interface StoredState {
   readonly key: SharePartitionKey;
-  readonly snapshot: ShareSnapshot;
+  readonly snapshot: Omit<ShareSnapshot, "stateBatches" | "isPartial">;
+  readonly batches: BatchList;
   /** Updates since the last snapshot record. */
   readonly updateCount: number;
 }
@@ -14,7 +15,7 @@ export interface StoredState {
 export class ShareStates {
   private readonly states: TimelineMap<string, StoredState>;
   /** The snapshot with the highest state epoch so far. Its share-partition may have been deleted. */
-  private highest: Omit<StoredState, "updateCount"> | undefined;
+  private highest: StoredState | undefined;
   /** Counts the replayed records, including those that were rolled back. */
   replayed = 0;
 
@@ -32,7 +33,7 @@ export class ShareStates {
   }
 
   /** The deleted share-partition that had the highest state epoch. Pruning must keep that epoch in the log. */
-  get deletedHighest(): Omit<StoredState, "updateCount"> | undefined {
+  get deletedHighest(): StoredState | undefined {
     const { highest } = this;
     return highest !== undefined && this.get(highest.key) === undefined ? highest : undefined;
   }
@@ -50,22 +51,24 @@ export class ShareStates {
     const id = idOf(key);
     if (value === null) this.states.delete(id);
     else if (kind === "snapshot") {
-      if (value.stateEpoch >= this.nextStateEpoch) this.highest = { key, snapshot: { ...value, stateBatches: [] } };
-      const stateBatches = combineBatches([], value.stateBatches, value.startOffset);
-      this.states.set(id, { key, snapshot: { ...value, stateBatches }, updateCount: 0 });
+      const { stateBatches, isPartial, ...snapshot } = value;
+      const empty = { key, snapshot, batches: BatchList.empty, updateCount: 0 };
+      if (value.stateEpoch >= this.nextStateEpoch) this.highest = empty;
+      const { batches } = isPartial === true ? (this.states.get(id) ?? empty) : empty;
+      this.states.set(id, { ...empty, batches: batches.with(stateBatches, value.startOffset) });
     } else {
       // An update without a snapshot is left over from pruning. A later snapshot or tombstone replaces it.
       const stored = this.states.get(id);
       if (stored === undefined) return;
-      this.states.set(id, { key, snapshot: applyUpdate(stored.snapshot, value), updateCount: stored.updateCount + 1 });
+      this.states.set(id, applyUpdate(stored, value));
     }
   }
 }
 
 /** Source: ShareCoordinatorShard.merge. */
-export function applyUpdate(snapshot: ShareSnapshot, update: ShareUpdate): ShareSnapshot {
+export function applyUpdate({ key, snapshot, batches, updateCount }: StoredState, update: ShareUpdate): StoredState {
   const startOffset = update.startOffset === -1 ? snapshot.startOffset : update.startOffset;
-  return {
+  const updated = {
     snapshotEpoch: snapshot.snapshotEpoch,
     stateEpoch: snapshot.stateEpoch,
     leaderEpoch: update.leaderEpoch === -1 ? snapshot.leaderEpoch : update.leaderEpoch,
@@ -73,7 +76,12 @@ export function applyUpdate(snapshot: ShareSnapshot, update: ShareUpdate): Share
     deliveryCompleteCount: update.deliveryCompleteCount,
     createTimestamp: snapshot.createTimestamp,
     writeTimestamp: snapshot.writeTimestamp,
-    stateBatches: combineBatches(snapshot.stateBatches, update.stateBatches, startOffset),
+  };
+  return {
+    key,
+    snapshot: updated,
+    batches: batches.with(update.stateBatches, startOffset),
+    updateCount: updateCount + 1,
   };
 }
 

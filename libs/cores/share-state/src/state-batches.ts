@@ -8,6 +8,12 @@ export interface StateBatch {
   readonly deliveryCount: number;
   /** When the records may be delivered again, in milliseconds since the epoch; 0 for no pause. */
   readonly notBeforeMs: number;
+  /** The pause was requested for these records, and is not a backoff. */
+  readonly isScheduled?: boolean;
+  /** How often a worker has crashed or frozen while it held the records. */
+  readonly interruptions?: number;
+  /** The error for the dead letter. */
+  readonly failure?: string;
 }
 
 const ACKNOWLEDGED = 2;
@@ -18,7 +24,7 @@ const ARCHIVED = 4;
  * Above this number of ranges, adjacent finished ones are merged whatever their state and count. One slow record holds
  * back the start offset, and the finished records after it would otherwise make the state grow without bound.
  */
-const EXACT_BATCHES_MAX = 1000;
+export const EXACT_BATCHES_MAX = 1000;
 
 /**
  * Applies changed ranges to stored ones, and drops what lies below `startOffset`. `stored` and the result are ascending
@@ -29,9 +35,10 @@ export function combineBatches(
   stored: readonly StateBatch[],
   changes: readonly StateBatch[],
   startOffset: number,
+  exactMax = EXACT_BATCHES_MAX,
 ): readonly StateBatch[] {
   const combined = overlay(stored, flatten(changes), startOffset);
-  if (combined.length <= EXACT_BATCHES_MAX) return combined;
+  if (combined.length <= exactMax) return combined;
   const merged: StateBatch[] = [];
   for (const batch of combined) {
     const last = merged.at(-1);
@@ -43,7 +50,7 @@ export function combineBatches(
 }
 
 /** Makes ranges ascending and disjoint. A leader's writes already are. */
-function flatten(batches: readonly StateBatch[]): readonly StateBatch[] {
+export function flatten(batches: readonly StateBatch[]): readonly StateBatch[] {
   if (batches.every((batch, i) => i === 0 || batches[i - 1]!.lastOffset < batch.firstOffset)) return batches;
   const half = batches.length >> 1;
   return overlay(flatten(batches.slice(0, half)), flatten(batches.slice(half)), 0);
@@ -75,15 +82,31 @@ function append(batches: StateBatch[], batch: StateBatch): void {
     last.lastOffset + 1 === batch.firstOffset &&
     last.deliveryState === batch.deliveryState &&
     last.deliveryCount === batch.deliveryCount &&
-    last.notBeforeMs === batch.notBeforeMs;
+    last.notBeforeMs === batch.notBeforeMs &&
+    last.isScheduled === batch.isScheduled &&
+    last.interruptions === batch.interruptions &&
+    last.failure === batch.failure;
   if (continues) batches[batches.length - 1] = cut(last, last.firstOffset, batch.lastOffset);
   else batches.push(batch);
 }
 
-function cut(batch: StateBatch, firstOffset: number, lastOffset: number): StateBatch {
+export function cut(batch: StateBatch, firstOffset: number, lastOffset: number): StateBatch {
   if (firstOffset === batch.firstOffset && lastOffset === batch.lastOffset) return batch;
-  const { deliveryState, deliveryCount, notBeforeMs } = batch;
-  return { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs };
+  return { ...batch, firstOffset, lastOffset };
+}
+
+/** Keeps the known fields that are set. The unknown tagged fields of a decoded batch are views of its message. */
+export function copyBatch(batch: StateBatch): StateBatch {
+  const { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs } = batch;
+  const { isScheduled = false, interruptions = 0, failure = "" } = batch;
+  return isScheduled || interruptions !== 0 || failure !== ""
+    ? { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs, isScheduled, interruptions, failure }
+    : { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs };
+}
+
+/** At least the bytes of the batch in a record or a message. */
+export function sizeOfBatch({ failure = "" }: StateBatch): number {
+  return 44 + 3 * failure.length;
 }
 
 function isFinished({ deliveryState }: StateBatch): boolean {

@@ -18,6 +18,7 @@ export interface ShareGroupConfig {
   /** 0: no delay. */
   readonly deliveryDelayMs: number;
   readonly orderByKey: boolean;
+  readonly isPaused: boolean;
 }
 
 type Values = ReadonlyMap<string, string>;
@@ -72,5 +73,6 @@ function read(values: Values, config: Pick<Config, "number">): ShareGroupConfig 
     retryBackoff: backoff.initialMs === 0 ? undefined : backoff,
     deliveryDelayMs: Number(text("moldau.share.delivery.delay.ms")),
     orderByKey: flag("moldau.share.order.by.key"),
+    isPaused: flag("moldau.share.paused"),
   };
 }

@@ -43,6 +43,7 @@ import { StreamToFollower } from "./replication/stream/stream-to-follower";
 import { onlyDeadLetters } from "./schemas/dead-letters";
 import { SchemaValidation } from "./schemas/schema-validation";
 import { ShareService } from "./share/share-service";
+import { withoutRepeatedLetters } from "./share/unique-dead-letters";
 import type { TieringOptions } from "./tiering/shared";
 import { Tiering } from "./tiering/tiering";
 import { TimerWheel } from "./timer-wheel";
@@ -326,7 +327,7 @@ function brokerService(
   const append = createAppend(core);
   return {
     append,
-    appendDeadLetters: onlyDeadLetters(core, append),
+    appendDeadLetters: onlyDeadLetters(core, withoutRepeatedLetters(core, append)),
     read: createRead(core),
     listOffsets: createListOffsets(core),
     epochEnds: createEpochEnds(core),

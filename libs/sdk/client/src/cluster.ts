@@ -96,6 +96,8 @@ export class Cluster {
   private readonly ended = new AbortController();
   private readonly nodeRefresh = new NodeRefresh(() => this.metadata([]));
   private reached = false;
+  /** Whether a node has reported that share groups follow the delay header of a record. */
+  delaysJobs = false;
   private features: { epoch: number; levels: ReadonlyMap<string, number> } = { epoch: -1, levels: new Map() };
 
   constructor(options: ClientOptions) {
@@ -439,6 +441,7 @@ export class Cluster {
     const { apiVersions } = await ready;
     this.reached = true;
     this.events.emit({ type: "connected", address: connection.address });
+    this.delaysJobs ||= apiVersions?.delaysJobs === true;
     // A node with outdated metadata reports an older epoch.
     if (apiVersions !== undefined && apiVersions.finalizedFeaturesEpoch >= this.features.epoch) {
       const { finalizedFeaturesEpoch: epoch, finalizedFeatures } = apiVersions;

@@ -35,6 +35,7 @@ const KEEP_ALIVE_MS = 30_000;
 /** A connection that was not used for so long has to answer a probe in time before it is trusted with a request. */
 const RESTED_MS = 10_000;
 const PROBE_MS = 3_000;
+const BLOCKED_MS = 100;
 const SOFTWARE_NAME = "moldau-client";
 
 export interface ConnectionOptions {
@@ -371,11 +372,18 @@ export class Connection {
     } catch (error) {
       return fail(error instanceof Error ? error : new Error(String(error)));
     }
-    const timer = setTimeout(() => {
+    const dueMs = performance.now() + timeoutMs;
+    const expire = (): void => {
       const what = `${call.name}: no response from ${this.address} within ${timeoutMs} ms`;
       this.close(new KafkaClientError(what, KafkaError.REQUEST_TIMED_OUT));
+    };
+    const timer = setTimeout(() => {
+      // After a blocked event loop, timers run before the socket is read, where the response may be waiting.
+      if (performance.now() - dueMs < BLOCKED_MS) expire();
+      else waiting.timer = setTimeout(expire, BLOCKED_MS);
     }, timerMs(timeoutMs));
-    this.waiting.push({ correlationId, apiKey: call.key, version, timer, take, fail });
+    const waiting = { correlationId, apiKey: call.key, version, timer, take, fail };
+    this.waiting.push(waiting);
     this.write(chunks);
   }
 

@@ -7,7 +7,9 @@ import type { Consumer } from "./clients/consumer";
 import { KafkaProducer } from "./clients/kafka-producer";
 import { storedLog } from "./node/disk-logs";
 import { drawPlan } from "./plan";
-import type { Fault } from "./schedule";
+import { drawQueuePlan, QUEUE_PROFILE } from "./queue/queue-plan";
+import { QueueRun } from "./queue/queue-run";
+import { describeFault, type Fault } from "./schedule";
 import { checkTiering } from "./tiering/check-tiering";
 import { replaceGlobals } from "./time/virtual-globals";
 import { VirtualTime } from "./time/virtual-time";
@@ -32,7 +34,7 @@ export interface RunResult {
   /** Number of executed events. */
   readonly steps: number;
   readonly virtualMs: number;
-  readonly faults: readonly Fault[];
+  readonly faults: readonly { readonly kind: string }[];
   readonly acked: number;
   /** When records were acknowledged, and when the first fault could happen. */
   readonly ackedMs: readonly number[];
@@ -50,9 +52,6 @@ const REST_MS = 300;
 
 /** Runs one seed. Timers, clocks and random numbers of the whole process belong to the simulation meanwhile. */
 export async function runSeed(seed: number, options: RunOptions = {}): Promise<RunResult> {
-  const plan = drawPlan(seed, options.profile ?? "all");
-  const schedule = options.schedule ?? plan.schedule;
-  const faults = options.only === undefined ? schedule : options.only.map((i) => schedule[i]!).filter(Boolean);
   const time = new VirtualTime();
   const restore = replaceGlobals(time, new SeededRandom(seed ^ 0x3c6ef372));
   const escaped: unknown[] = [];
@@ -60,17 +59,9 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
   process.on("unhandledRejection", onEscaped);
   process.on("uncaughtException", onEscaped);
   try {
-    const world = new World(plan, time, { keepLines: options.verbose === true });
-    await run(world, faults);
+    const { world, ...counts } = await (options.profile === QUEUE_PROFILE ? runQueue : runCluster)(seed, time, options);
     for (const error of escaped)
       world.violation("escaped-error", error instanceof Error ? error.stack! : String(error));
-    for (const { invariant, message } of violationsOf(world.history)) world.violations.push({ invariant, message });
-    const ackedMs: number[] = [];
-    for (const event of world.history) {
-      if (event.type === "send" && event.outcome.kind === "acked") ackedMs.push(event.outcome.endMs);
-    }
-    let polled = 0;
-    for (const event of world.history) if (event.type === "poll") polled += event.records.length;
     return {
       seed,
       violations: world.violations,
@@ -78,11 +69,8 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
       kinds: world.trace.kinds,
       steps: time.steps,
       virtualMs: time.nowMs,
-      faults,
-      acked: ackedMs.length,
-      ackedMs,
+      ...counts,
       chaosFromMs: world.chaosFromMs,
-      polled,
       lines: world.logLines,
     };
   } finally {
@@ -90,6 +78,43 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
     process.off("unhandledRejection", onEscaped);
     process.off("uncaughtException", onEscaped);
   }
+}
+
+/** The faults of a seed, as `RunOptions.only` numbers them. */
+export function describeFaults(seed: number, profile: string): string[] {
+  if (profile !== QUEUE_PROFILE) return drawPlan(seed, profile).schedule.map(describeFault);
+  return drawQueuePlan(seed).events.map(({ atMs, kind }) => `${atMs} ms ${kind}`);
+}
+
+type Ended = { world: World } & Pick<RunResult, "faults" | "acked" | "ackedMs" | "polled">;
+
+function chosen<T>(schedule: readonly T[], { only }: RunOptions): readonly T[] {
+  return only === undefined ? schedule : only.map((i) => schedule[i]!).filter(Boolean);
+}
+
+async function runQueue(seed: number, time: VirtualTime, options: RunOptions): Promise<Ended> {
+  const plan = drawQueuePlan(seed);
+  const events = chosen(plan.events, options);
+  const queue = new QueueRun({ ...plan, events }, time, options.verbose === true);
+  await queue.run();
+  const jobs = [...queue.model.jobs.values()];
+  const polled = jobs.reduce((sum, { runs }) => sum + runs, 0);
+  return { world: queue.world, faults: events, acked: jobs.length, ackedMs: [], polled };
+}
+
+async function runCluster(seed: number, time: VirtualTime, options: RunOptions): Promise<Ended> {
+  const plan = drawPlan(seed, options.profile ?? "all");
+  const faults = chosen(options.schedule ?? plan.schedule, options);
+  const world = new World(plan, time, { keepLines: options.verbose === true });
+  await run(world, faults);
+  for (const { invariant, message } of violationsOf(world.history)) world.violations.push({ invariant, message });
+  const ackedMs: number[] = [];
+  let polled = 0;
+  for (const event of world.history) {
+    if (event.type === "send" && event.outcome.kind === "acked") ackedMs.push(event.outcome.endMs);
+    if (event.type === "poll") polled += event.records.length;
+  }
+  return { world, faults, acked: ackedMs.length, ackedMs, polled };
 }
 
 async function run(world: World, faults: readonly Fault[]): Promise<void> {

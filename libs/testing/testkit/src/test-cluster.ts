@@ -23,6 +23,11 @@ export function testClusterOf(facts: ClusterFacts, control: ClusterControl): Tes
     const known = nodes.map(({ nodeId, roles }) => `${nodeId} (${roles.join(", ")})`).join(", ");
     throw new Error(`the cluster has no node ${selector}; its nodes are ${known}`);
   };
+  const stoppedNodes = new Set<number>();
+  const stopNode = async (nodeId: number, how: "cleanly" | "kill"): Promise<void> => {
+    await control.stopNode(nodeId, how);
+    stoppedNodes.add(nodeId);
+  };
   const stop = async (): Promise<void> => {
     isStopped = true;
     await connected?.close();
@@ -37,20 +42,21 @@ export function testClusterOf(facts: ClusterFacts, control: ClusterControl): Tes
     waitForGroup: async (groupId, options) => waitForGroup(admin(), groupId, checked("waitForGroup", options)),
     async reset() {
       await control.recover();
+      stoppedNodes.clear();
       await deleteEverything(admin(), facts);
     },
-    stopNode: async (node) => control.stopNode(idOf(node), "cleanly"),
-    killNode: async (node) => control.stopNode(idOf(node), "kill"),
-    startNode: async (node) => control.startNode(idOf(node)),
-    restartNode: async (node) => control.restartNode(idOf(node)),
-    leaderOf: async (topic, partition = 0) => leaderOf(admin(), topic, partition),
+    stopNode: async (node) => stopNode(idOf(node), "cleanly"),
+    killNode: async (node) => stopNode(idOf(node), "kill"),
+    startNode: async (node) => control.startNode(idOf(node)).then(() => void stoppedNodes.delete(idOf(node))),
+    restartNode: async (node) => control.restartNode(idOf(node)).then(() => void stoppedNodes.delete(idOf(node))),
+    leaderOf: async (topic, partition = 0) => leaderOf(admin(), { topic, partition }, stoppedNodes),
     moveLeader: async (topic, options) => moveLeader(admin(), topic, checked("moveLeader", options)),
     cutConnections: async (filter = {}) => control.cutConnections(checked("cutConnections", filter)),
     failRequests: async (fault) => addFault({ control, dataDir }, checked("failRequests", fault), failure(fault)),
     delayRequests: async (fault) => addFault({ control, dataDir }, checked("delayRequests", fault), delay(fault)),
     expireMember: async (groupId, member) => expireMember(admin(), groupId, checked("expireMember", member)),
     metrics: () => control.metrics(),
-    restart: () => control.restart(),
+    restart: () => control.restart().then(() => stoppedNodes.clear()),
     stop,
     [Symbol.asyncDispose]: stop,
   };

@@ -9,7 +9,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Members of a share group, one thread each. Arguments: bootstrap server, topic and group, members, records per poll.
+ * Members of a share group, one thread each. Arguments: bootstrap server, topic and group, members, records per poll, acquire mode.
  * Each line of input sets a mode: "run", "slow" (one job in 1,000 takes 10 s) or "pause". The response is a line with
  * the totals: accepted jobs, failed acknowledgements, redeliveries, members that have had a job, and the time in ns.
  */
@@ -26,7 +26,7 @@ public class ShareMembers {
         "bootstrap.servers", args[0],
         "group.id", args[1],
         "max.poll.records", args[3],
-        "share.acquire.mode", "record_limit",
+        "share.acquire.mode", args[4],
         // With the default of 50 MB and a backlog of small batches, each fetch costs Kafka many times as much.
         "fetch.max.bytes", 8_192 + 512 * Integer.parseInt(args[3]),
         "enable.metrics.push", "false");

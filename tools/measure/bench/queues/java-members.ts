@@ -11,14 +11,15 @@ export interface Load {
   members: number;
   partitions: number;
   recordsPerPoll: number;
+  acquireMode: "record_limit" | "batch_optimized";
 }
 
 export interface Sample {
   jobsPerSecond: number;
-  /** CPU time of the system's processes, without the members. */
+  /** CPU time of the system's processes, without the members and without JIT compilers. */
   cpuUsPerJob: number;
   cores: number;
-  /** The part of that CPU time that compilers have taken. */
+  /** The part of all its CPU time that compilers have taken. */
   compilerShare: number;
 }
 
@@ -26,6 +27,8 @@ const NAME = "jobs";
 const JOB_BYTES = 100;
 /** About ten jobs. Kafka sends a whole batch for each acquired job, so larger batches would be to its disadvantage. */
 const BATCH_BYTES = 1_200;
+/** Java's default `batch.size`, for members that take whole batches. */
+const WHOLE_BATCH_BYTES = 16_384;
 const FIRST_GUESS_PER_SECOND = 5_000;
 
 export class JavaMembers {
@@ -39,7 +42,7 @@ export class JavaMembers {
     private readonly load: Load,
     classPath: string,
   ) {
-    const args = [system.bootstrap, NAME, load.members, load.recordsPerPoll].map(String);
+    const args = [system.bootstrap, NAME, load.members, load.recordsPerPoll, load.acquireMode].map(String);
     // The first tier of the compiler is warm within seconds, and leaves the cores to the systems.
     const flags = ["-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dslf4j.internal.verbosity=ERROR"];
     this.jvm = start("java", [...flags, "-cp", classPath, "ShareMembers", ...args], {
@@ -77,7 +80,7 @@ export class JavaMembers {
     this.fastest = Math.max(this.fastest, jobs / tookSeconds);
     return {
       jobsPerSecond: jobs / tookSeconds,
-      cpuUsPerJob: (cpu * 1e6) / jobs,
+      cpuUsPerJob: ((cpu - (after.compilers - before.compilers)) * 1e6) / jobs,
       cores: cpu / tookSeconds,
       compilerShare: (after.compilers - before.compilers) / cpu,
     };
@@ -98,9 +101,10 @@ export class JavaMembers {
 
   private async fill(backlog: number): Promise<void> {
     const { accepted } = await this.totals("pause");
-    const { partitions, recordsPerPoll } = this.load;
+    const { partitions, recordsPerPoll, acquireMode } = this.load;
+    const batchBytesMax = acquireMode === "record_limit" ? BATCH_BYTES : WHOLE_BATCH_BYTES;
     const wanted = accepted + Math.max(backlog, 50_000 * Math.min(recordsPerPoll, 20));
-    await using producer = createProducer({ bootstrap: [this.system.bootstrap], batchBytesMax: BATCH_BYTES });
+    await using producer = createProducer({ bootstrap: [this.system.bootstrap], batchBytesMax });
     const value = Buffer.alloc(JOB_BYTES, "job");
     while (this.produced < wanted) {
       const job = () => ({ topic: NAME, partition: this.produced++ % partitions, value });

@@ -1,6 +1,7 @@
 // A producer and a worker of one library in a process of their own. The process runs one trial for each message.
 import { createRequire } from "node:module";
 import { setTimeout as delay } from "node:timers/promises";
+import { SeededRandom } from "@moldau/base";
 import { createAdmin, createProducer, createWorker, json } from "@moldau/client";
 
 export interface WorkerTask {
@@ -16,6 +17,19 @@ export interface Trial {
   concurrency: number;
   /** Jobs are added one by one at this rate while the worker runs. Without it, they are added first, in bulk. */
   perSecond?: number;
+}
+
+/** Jobs of mixed length arrive at random times, and several workers share them. The response is a `WaitingTimes`. */
+export interface MixedTrial {
+  queue: string;
+  seconds: number;
+  seed: number;
+}
+
+/** From the call that adds a job to the start of its handler. */
+export interface WaitingTimes {
+  p50Ms: number;
+  p99Ms: number;
 }
 
 /** The process reports each step, so that the benchmark can read the CPU time of both sides at that moment. */
@@ -53,12 +67,12 @@ interface BullMq {
 const task = JSON.parse(process.argv[2]!) as WorkerTask;
 const BULK = 1_000;
 
-async function moldauQueue(topic: string): Promise<Queue> {
+async function moldauQueue(topic: string, partitions = 1): Promise<Queue> {
   const bootstrap = [`127.0.0.1:${task.port}`];
   const admin = createAdmin({ bootstrap });
-  await admin.createTopic({ name: topic, partitions: 1 });
+  await admin.createTopic({ name: topic, partitions });
   const producer = createProducer({ bootstrap });
-  let worker: { close(): Promise<void> } | undefined;
+  const workers: { close(): Promise<void> }[] = [];
   return {
     add: (jobs) => producer.sendAll(jobs.map((job) => ({ topic, value: JSON.stringify(job) }))),
     work(concurrency, handle, onFinished) {
@@ -73,11 +87,11 @@ async function moldauQueue(topic: string): Promise<Queue> {
           if (error === null) onFinished(lastOffset - firstOffset + 1);
         },
       });
-      worker = created;
+      workers.push(created);
       void created.run(({ value }) => handle(value));
     },
     async close() {
-      await Promise.all([worker?.close(), producer.close(), admin.close()]);
+      await Promise.all([...workers.map((worker) => worker.close()), producer.close(), admin.close()]);
     },
   };
 }
@@ -87,16 +101,17 @@ function bullQueue(name: string): Queue {
   const connection = { host: "127.0.0.1", port: task.port };
   // Finished jobs are not kept, which is BullMQ's cheapest setting.
   const queue = new bull.Queue(name, { connection, defaultJobOptions: { removeOnComplete: true } });
-  let worker: InstanceType<BullMq["Worker"]> | undefined;
+  const workers: InstanceType<BullMq["Worker"]>[] = [];
   return {
     add: (jobs) =>
       jobs.length === 1 ? queue.add("email", jobs[0]!) : queue.addBulk(jobs.map((data) => ({ name: "email", data }))),
     work(concurrency, handle, onFinished) {
-      worker = new bull.Worker(name, ({ data }) => handle(data), { connection, concurrency });
+      const worker = new bull.Worker(name, ({ data }) => handle(data), { connection, concurrency });
       worker.on("completed", () => onFinished(1));
+      workers.push(worker);
     },
     async close() {
-      await Promise.all([worker?.close(), queue.close()]);
+      await Promise.all([...workers.map((worker) => worker.close()), queue.close()]);
     },
   };
 }
@@ -143,6 +158,39 @@ async function run({ queue: name, jobs, concurrency, perSecond }: Trial): Promis
   process.send!("closed" satisfies Step);
 }
 
-process.on("message", (message: Trial | "next") => {
-  if (message !== "next") void run(message);
+/** The mean job takes 64 ms, so the 16 slots are 80% busy. */
+const MIXED = { workers: 4, concurrency: 4, partitions: 4, perSecond: 200 };
+
+async function runMixed({ queue: name, seconds, seed }: MixedTrial): Promise<void> {
+  const queue = task.library === "moldau" ? await moldauQueue(name, MIXED.partitions) : bullQueue(name);
+  const random = new SeededRandom(seed);
+  const jobs: { addedMs: number; durationMs: number; onStart(waitedMs: number): void }[] = [];
+  const handle = async ({ n }: Email): Promise<void> => {
+    const { addedMs, durationMs, onStart } = jobs[n]!;
+    onStart(performance.now() - addedMs);
+    await delay(durationMs);
+  };
+  const add = (durationMs: number) =>
+    new Promise<number>((onStart, reject) => {
+      queue.add([email(jobs.push({ addedMs: performance.now(), durationMs, onStart }) - 1)]).catch(reject);
+    });
+  for (let i = 0; i < MIXED.workers; i++) queue.work(MIXED.concurrency, handle, () => undefined);
+  // The workers connect during these jobs.
+  await Promise.all(Array.from({ length: MIXED.workers * MIXED.concurrency }, () => add(200)));
+  await delay(500);
+  const started: Promise<number>[] = [];
+  for (let dueMs = performance.now(); started.length < seconds * MIXED.perSecond;) {
+    dueMs -= (Math.log(1 - random.next()) * 1000) / MIXED.perSecond;
+    if (dueMs > performance.now()) await delay(dueMs - performance.now());
+    const percent = random.below(100);
+    started.push(add(percent < 76 ? 5 : percent < 96 ? 100 : 1_000));
+  }
+  const waited = (await Promise.all(started)).sort((a, b) => a - b);
+  await queue.close();
+  const at = (share: number) => waited[Math.floor(share * waited.length)]!;
+  process.send!({ p50Ms: at(0.5), p99Ms: at(0.99) } satisfies WaitingTimes);
+}
+
+process.on("message", (message: Trial | MixedTrial | "next") => {
+  if (message !== "next") void ("seed" in message ? runMixed(message) : run(message));
 });

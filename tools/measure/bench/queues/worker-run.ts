@@ -13,7 +13,7 @@ import { systemOf } from "../systems/catalog";
 import { end, start } from "../systems/children";
 import { untilReady } from "../systems/ready";
 import { goal, machineLine, profiling, runBenchmark, whole } from "./report";
-import type { Step, Trial, WorkerTask } from "./worker-process";
+import type { MixedTrial, Step, Trial, WaitingTimes, WorkerTask } from "./worker-process";
 
 const { values: options } = parseArgs({
   options: {
@@ -29,11 +29,12 @@ const { values: options } = parseArgs({
 });
 if (options.help) {
   console.log(`Compares the worker of moldau/client on Moldau with BullMQ on Redis (appendonly yes): jobs per second of CPU time,
-for adding and running them, with the server included. Needs redis-server, and installs BullMQ on first use.
+for adding and running them, with the server included, and the waiting time of jobs of mixed length.
+Needs redis-server, and installs BullMQ on first use.
 
   --brief          one small round without a warm-up, to test the benchmark itself
   --rounds N       default 3, after one round to warm up
-  --only TEXT      only the loads with this in their title, e.g. backlog
+  --only TEXT      only the loads with this in their title, e.g. backlog or mixed
   --no-bullmq      measure only Moldau
   --install-only   install BullMQ, and measure nothing
   --cpu-prof DIR   write CPU profiles of Moldau and its worker during the first round, and print their summaries
@@ -116,6 +117,31 @@ async function measure({ client, serverPid }: Side, trial: Trial): Promise<Resul
   };
 }
 
+/** Both libraries get the same jobs at the same times. */
+async function compareWaiting(sides: readonly Side[]): Promise<void> {
+  const results = sides.map((): WaitingTimes[] => []);
+  for (let round = options.brief ? 0 : -1; round < (options.brief ? 1 : Number(options.rounds)); round++) {
+    for (const [s, { client, library }] of sides.entries()) {
+      console.error(`round ${round + 1}: mixed lengths, ${library}`);
+      client.send({
+        queue: `mixed-${round + 1}`,
+        seconds: options.brief ? 2 : 8,
+        seed: round + 2,
+      } satisfies MixedTrial);
+      const [times] = (await once(client, "message", { signal: AbortSignal.timeout(120_000) })) as [WaitingTimes];
+      if (round >= 0) results[s]!.push(times);
+    }
+  }
+  console.log(`\n${machineLine()}; 200 jobs a second of 5 ms, 100 ms or 1 s; 4 workers with 4 slots each; medians\n`);
+  console.log("| System | Waiting time p50, ms | p99, ms |\n| --- | --: | --: |");
+  for (const [s, { title }] of sides.entries()) {
+    const of = (figure: keyof WaitingTimes) => median(results[s]!.map((times) => times[figure])).toFixed(1);
+    console.log(`| ${title} | ${of("p50Ms")} | ${of("p99Ms")} |`);
+  }
+  const ratios = results[1]?.map((theirs, round) => results[0]![round]!.p99Ms / theirs.p99Ms);
+  if (ratios !== undefined) goal("p99 waiting time, of BullMQ's", ratios, { atMost: 1 });
+}
+
 runBenchmark(async (dir) => {
   const hasBullMq = !options["no-bullmq"];
   if (options["install-only"]) return installBullMq();
@@ -159,8 +185,10 @@ runBenchmark(async (dir) => {
       }
     }
   }
+  if ("mixed lengths".includes(options.only)) await compareWaiting(sides);
   await Promise.all(sides.map((side) => end(side.client)));
   await moldau.stop();
+  if (loads.length === 0) return;
 
   console.log(`\n${machineLine()}; jobs of 100 bytes with an empty handler; medians\n`);
   console.log("| Load | System | Jobs per CPU second | Client µs | Server µs | Jobs/s |");

@@ -18,7 +18,7 @@ export const shareGroupMutants: readonly Mutant[] = [
   {
     name: "share-expires-all-locks-together",
     ...inSimulation,
-    file: `${CORE}/share-partition.ts`,
+    file: `${CORE}/window.ts`,
     find: "filter(({ dueMs }) => dueMs <= now.monotonicMs)",
     replace: "slice()",
     breaks: ["share-two-holders"],

@@ -1,5 +1,11 @@
 import { javaHashCode, type Uuid } from "@moldau/base";
-import { type Assignment, NO_PARTITIONS, sameAssignment, topicPartitionsOf } from "../consumer/assignment";
+import {
+  type Assignment,
+  assignmentOf,
+  NO_PARTITIONS,
+  sameAssignment,
+  topicPartitionsOf,
+} from "../consumer/assignment";
 import { recordAndApply } from "../consumer/record-and-apply";
 import type { GroupState } from "../group-state";
 import type { Step } from "../step";
@@ -35,12 +41,24 @@ export function updateShareTarget(state: GroupState, group: ShareGroup, step: St
   }
   const { groupId, epochs, reason } = group;
   if (epochs.assignmentEpoch >= epochs.epoch) return;
-  const members = [...group.members.values()].map(({ memberId, subscribedTopicNames }) => ({
+  const members = [...group.members.values()].map(({ memberId, subscribedTopicNames, takesAllPartitions }) => ({
+    takesAllPartitions,
     memberId,
     topicIds: subscribedTopicNames.flatMap((name) => state.cluster.topic(name)?.id ?? []),
     current: group.targets.get(memberId) ?? NO_PARTITIONS,
   }));
-  for (const [memberId, target] of assignSimply(members, assignableOf(state, group))) {
+  const assignable = assignableOf(state, group);
+  const targets = assignSimply(
+    members.filter((member) => !member.takesAllPartitions),
+    assignable,
+  );
+  // A job worker that is free must be able to take any job.
+  for (const { memberId, topicIds, takesAllPartitions } of members) {
+    if (!takesAllPartitions) continue;
+    const all = topicIds.map((topicId) => ({ topicId, partitions: [...(assignable.get(topicId) ?? [])] }));
+    targets.set(memberId, assignmentOf(all));
+  }
+  for (const [memberId, target] of targets) {
     const former = group.targets.get(memberId);
     if (former !== undefined && sameAssignment(former, target)) continue;
     const value = { topicPartitions: topicPartitionsOf(target) };

@@ -136,7 +136,7 @@ export class ShareGroup {
 }
 
 export function newMember(memberId: string): ShareMember {
-  const facts = { rackId: null, clientId: "", clientHost: "", subscribedTopicNames: [] };
+  const facts = { rackId: null, clientId: "", clientHost: "", subscribedTopicNames: [], takesAllPartitions: false };
   return { memberId, memberEpoch: 0, previousMemberEpoch: -1, assigned: NO_PARTITIONS, ...facts };
 }
 

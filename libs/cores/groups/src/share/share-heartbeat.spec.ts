@@ -23,7 +23,14 @@ function ask(request: GroupRequest, at = machine): unknown {
 }
 
 function beat(memberId: string, memberEpoch = 0): unknown {
-  const body = { groupId, memberId, memberEpoch, rackId: null, subscribedTopicNames: ["orders"] };
+  const body = {
+    groupId,
+    memberId,
+    memberEpoch,
+    rackId: null,
+    takesAllPartitions: false,
+    subscribedTopicNames: ["orders"],
+  };
   return ask({ call: "shareHeartbeat", caller: { clientId: "c", clientHost: "/h" }, body, mayInitialize: true });
 }
 

@@ -99,10 +99,13 @@ function updateMember(state: GroupState, group: ShareGroup, { body, caller }: As
     rackId: body.rackId ?? before.rackId,
     clientId: caller.clientId,
     clientHost: caller.clientHost,
+    takesAllPartitions: body.takesAllPartitions,
     subscribedTopicNames:
       body.subscribedTopicNames === null ? before.subscribedTopicNames : [...sortedNames(body.subscribedTopicNames)],
   };
-  const resubscribes = !sameNames(before.subscribedTopicNames, value.subscribedTopicNames);
+  const resubscribes =
+    !sameNames(before.subscribedTopicNames, value.subscribedTopicNames) ||
+    before.takesAllPartitions !== value.takesAllPartitions;
   const hasMoved = (["rackId", "clientId", "clientHost"] as const).some((field) => before[field] !== value[field]);
   if (!resubscribes && !hasMoved) return before;
   recordAndApply(state, step, { kind: "share", name: "ShareGroupMemberMetadata", groupId, memberId, value });

@@ -1,12 +1,14 @@
 import type { AcquireRequest } from "../acquisition";
 import { DeliveryState, type StateBatch, type StateWrite, type StoredState } from "../durable-state";
-import type { LogBatch, LogPage } from "../log-page";
+import type { LogBatch, LogPage, RecordDelay } from "../log-page";
 import type { ShareSettings } from "../settings";
 
 export const defaultSettings: ShareSettings = {
   lockDurationMs: 30_000,
   deliveryCountLimit: 5,
   maxRecordLocks: 2_000,
+  unfinishedMax: 2_000_000,
+  isPaused: false,
   allowsRenewal: true,
   hasDeadLetters: false,
   retryBackoffMs: 0,
@@ -30,6 +32,7 @@ export class ModelLog {
   batches: LogBatch[] = [];
   /** By offset; NaN for no key. */
   readonly keys: number[] = [];
+  readonly delays: RecordDelay[] = [];
 
   get endOffset(): number {
     return this.keys.length;
@@ -50,7 +53,7 @@ export class ModelLog {
   page(firstOffset: number, batchesMax = Infinity): LogPage {
     const batches = this.batches.filter(({ lastOffset }) => lastOffset >= firstOffset).slice(0, batchesMax);
     const endOffset = (batches.at(-1)?.lastOffset ?? this.endOffset - 1) + 1;
-    return { firstOffset, endOffset, batches, keys: this.keys.slice(firstOffset, endOffset) };
+    return { firstOffset, endOffset, batches, delays: this.delays, keys: this.keys.slice(firstOffset, endOffset) };
   }
 }
 

@@ -46,8 +46,10 @@ async function historiesOf(log: AsyncIterable<readonly LoggedRecord[]>): Promise
       if (decoded === null) continue;
       const id = `${decoded.key.topicId}:${decoded.key.partition}:${decoded.key.groupId}`;
       if (decoded.value === null) histories.delete(id);
-      else if (decoded.name === "ShareSnapshot") histories.set(id, [decoded]);
-      else histories.get(id)?.push(decoded);
+      else if (decoded.name === "ShareSnapshot" && !(decoded.value.isPartial && histories.has(id))) {
+        // When it is written again, it has to replace the uncut state.
+        histories.set(id, [{ ...decoded, value: { ...decoded.value, isPartial: false } }]);
+      } else histories.get(id)?.push(decoded);
     }
   }
   return histories.values();

@@ -186,7 +186,7 @@ export const shareGroupRows: readonly ConfigDefinition[] = [
     "int",
     "share.partition.max.record.locks",
     2000,
-    "Maximum number of unfinished records in flight for each partition of this share group. Values above 10,000 count as 10,000.",
+    "Maximum number of records that are acquired or wait for their dead letter, for each partition of this share group. Values above 10,000 count as 10,000.",
     { min: 100, ...defaultFrom("group.share.partition.max.record.locks") },
   ),
   define(
@@ -241,4 +241,5 @@ export const shareGroupRows: readonly ConfigDefinition[] = [
     false,
     "Whether at most one unfinished record of each key is delivered at a time, in the order of the partition.",
   ),
+  define("boolean", "moldau.share.paused", false, "Whether the delivery of records to this share group is paused."),
 ];

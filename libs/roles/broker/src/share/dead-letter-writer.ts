@@ -1,26 +1,34 @@
 import { backoffMs, KafkaError } from "@moldau/base";
+import { rewrite } from "@moldau/compression";
 import type { ShareGroupConfig } from "@moldau/config";
 import type { SharePartitionId } from "@moldau/metadata";
-import { buildBatch, estimateRecordBytes, type RecordDraft } from "@moldau/record-batch";
+import {
+  buildBatch,
+  Codec,
+  compressionCodec,
+  estimateRecordBytes,
+  HEADER_BYTES,
+  readBatchHeader,
+  RecordCursor,
+  type RecordDraft,
+} from "@moldau/record-batch";
 import type { DeadLetter } from "@moldau/share-partition";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { acceptsShareDeadLetters, appendDeadLetters } from "../schemas/dead-letters";
 import { type DurableRecords, sleep } from "./durable-records";
 import { readPage, visitRecords } from "./read-page";
 import type { ShareHost } from "./share-host";
+import { HEADER_PREFIX } from "./unique-dead-letters";
 
 const RECORDS_MAX = 500;
 const BATCH_BYTES = 256 * 1024;
+/** A larger letter is compressed at once. */
+const PLAIN_BYTES_MAX = 8 * 1024 * 1024;
 const BACKOFF = { firstMs: 100, maxMs: 2_000 };
-const HEADER_PREFIX = "__dlq.errors.";
 
-/** Errors that concern the records of a batch. The topic may accept other letters. */
-const RECORD_ERRORS: ReadonlySet<number> = new Set([
-  KafkaError.MESSAGE_TOO_LARGE,
-  KafkaError.RECORD_LIST_TOO_LARGE,
-  KafkaError.INVALID_RECORD,
-]);
+const SIZE_ERRORS: ReadonlySet<number> = new Set([KafkaError.MESSAGE_TOO_LARGE, KafkaError.RECORD_LIST_TOO_LARGE]);
 
+/** The error concerns the records of a batch. The topic may accept other letters. */
 class RejectedLettersError extends Error {}
 
 const utf8 = new TextEncoder();
@@ -34,7 +42,7 @@ interface Source {
 }
 
 /**
- * Appends the dead letters of a share-partition to the group's dead-letter topic (KIP-1191), at least once. Kafka drops a record
+ * Appends the dead letters of a share-partition to the group's dead-letter topic (KIP-1191). Kafka drops a record
  * after five failed attempts. Here it stays unfinished until its dead letter is written, and `problem` says why it waits.
  */
 export class DeadLetterWriter {
@@ -100,18 +108,41 @@ export class DeadLetterWriter {
     const { metrics } = this.host;
     const { key, config } = this.source;
     const topic = this.#topic(config.deadLetters!.topic);
-    const { batch, count, written } = await this.#batchOf(letters);
-    if (batch === undefined) return letters.slice(0, count);
+    const { drafts, count, codec } = await this.#draftsOf(letters);
+    if (drafts.length === 0) return letters.slice(0, count);
     const cannotWrite = `the dead-letter topic ${topic.name} cannot be written`;
-    const { errorCode, reason } = await appendDeadLetters(this.host.context, topic, key.partition, batch).catch(
-      (cause: Error) => Promise.reject(new Error(`${cannotWrite}: ${cause.message}`, { cause })),
-    );
-    if (RECORD_ERRORS.has(errorCode)) {
+    let [errorCode, reason] = [0, ""];
+    for await (const batch of this.#formsOf(drafts, codec)) {
+      ({ errorCode, reason } = await appendDeadLetters(this.host.context, topic, key.partition, batch).catch(
+        (cause: Error) => Promise.reject(new Error(`${cannotWrite}: ${cause.message}`, { cause })),
+      ));
+      if (!SIZE_ERRORS.has(errorCode)) break;
+    }
+    if (SIZE_ERRORS.has(errorCode) || errorCode === KafkaError.INVALID_RECORD) {
       throw new RejectedLettersError(`the dead-letter topic ${topic.name} rejects a record: ${reason}`);
     }
     if (errorCode !== KafkaError.NONE) throw new Error(`${cannotWrite}: ${reason}`);
-    metrics.deadLetters.cell(key.groupId).value += written;
+    metrics.deadLetters.cell(key.groupId).value += drafts.length;
     return letters.slice(0, count);
+  }
+
+  /** The batch, and then ever smaller forms of a single letter. `codec` has made the record fit into its own topic. */
+  async *#formsOf(drafts: readonly RecordDraft[], codec: number): AsyncGenerator<Uint8Array> {
+    const plain = buildBatch({ records: drafts });
+    if (plain.length <= PLAIN_BYTES_MAX) yield plain;
+    if (drafts.length > 1) return;
+    const header = { ...readBatchHeader(plain, 0), attributes: codec === Codec.none ? Codec.gzip : codec };
+    const records = plain.subarray(HEADER_BYTES);
+    yield await rewrite(new RecordCursor(header, records, 0, records.length), Uint8Array.of(1), undefined);
+    this.host.log.warn(
+      { groupId: this.source.key.groupId, partition: this.source.hosted.name },
+      "a dead letter has no copy of its record, which is too large; raise max.message.bytes of the dead-letter topic",
+    );
+    const { headers, timestamp } = drafts[0]!;
+    const omitted = { key: `${HEADER_PREFIX}copy.omitted`, value: utf8.encode("true") };
+    yield buildBatch({
+      records: [{ timestamp, headers: [...headers!.filter(({ key }) => key.startsWith(HEADER_PREFIX)), omitted] }],
+    });
   }
 
   #topic(name: string) {
@@ -134,8 +165,8 @@ export class DeadLetterWriter {
     return topic;
   }
 
-  /** `count`: the number of letters that the batch settles; `written` of them are in it. */
-  async #batchOf(letters: readonly DeadLetter[]): Promise<{ batch?: Uint8Array; count: number; written: number }> {
+  /** `count`: the number of letters that the drafts settle. `codec`: of the first draft's original batch. */
+  async #draftsOf(letters: readonly DeadLetter[]): Promise<{ drafts: RecordDraft[]; count: number; codec: number }> {
     const { hosted } = this.source;
     const { logStartOffset } = hosted;
     const { offset } = letters[0]!;
@@ -148,6 +179,7 @@ export class DeadLetterWriter {
       const originals = new Map<number, RecordDraft | undefined>(covered.map((letter) => [letter.offset, undefined]));
       const drafts: RecordDraft[] = [];
       let count = 0;
+      let codec: number = Codec.none;
       let sizeBytes = 0;
       let opened: unknown;
       for (const letter of covered) {
@@ -156,7 +188,7 @@ export class DeadLetterWriter {
           opened = batch;
           await visitRecords(batch, (record) => {
             if (originals.has(record.offset)) {
-              originals.set(record.offset, { key: record.key(), value: record.value(), headers: record.headers() });
+              originals.set(record.offset, copyRecord(record));
             }
           });
         }
@@ -170,21 +202,18 @@ export class DeadLetterWriter {
         const draft = isGap ? undefined : this.#draftOf(letter, original);
         sizeBytes += draft === undefined ? 0 : estimateRecordBytes(draft);
         if (sizeBytes > BATCH_BYTES && drafts.length > 0) break;
+        if (drafts.length === 0) codec = compressionCodec(batch?.header.attributes ?? 0);
         if (draft !== undefined) drafts.push(draft);
         count++;
       }
-      return {
-        batch: drafts.length === 0 ? undefined : buildBatch({ records: drafts }),
-        count,
-        written: drafts.length,
-      };
+      return { drafts, count, codec };
     } finally {
       page?.release();
     }
   }
 
   /** `original` is undefined if the log no longer has the record. Source of the headers: ShareGroupDLQStateManager. */
-  #draftOf({ offset, deliveryCount, isRejected }: DeadLetter, original: RecordDraft | undefined): RecordDraft {
+  #draftOf({ offset, deliveryCount, isRejected, failure }: DeadLetter, original: RecordDraft | undefined): RecordDraft {
     const { key, hosted, config } = this.source;
     const context = {
       topic: hosted.topic,
@@ -192,9 +221,11 @@ export class DeadLetterWriter {
       offset,
       group: key.groupId,
       "delivery.count": deliveryCount,
-      message: isRejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold.",
+      message: failure || (isRejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."),
       // Not in Kafka. In a topic that was recreated or restored from a backup, the offset belongs to another record.
       "topic.id": key.topicId,
+      // Not in Kafka. An offset can fail again after a reset of the group, or belong to a new record after a truncation.
+      "failure.id": `${this.state.stateEpoch}-${original?.timestamp ?? 0}`,
     };
     const copied = config.deadLetters?.copyRecord === true ? original : undefined;
     return {
@@ -210,4 +241,10 @@ export class DeadLetterWriter {
       ],
     };
   }
+}
+
+function copyRecord(record: RecordCursor): RecordDraft {
+  const copy = (view: Uint8Array | null) => view && new Uint8Array(view);
+  const headers = record.headers().map(({ key, value }) => ({ key, value: copy(value) }));
+  return { key: copy(record.key()), value: copy(record.value()), headers, timestamp: record.timestamp };
 }

@@ -28,6 +28,7 @@ export async function describeSharePartition(
     deadLettersPending: 0,
     oldestTimestampMs: -1,
     deadLetterProblem: "",
+    retentionUsedPermille: 0,
   };
   const led = partitions.open(groupId, { topicId, partition });
   if (!(led instanceof LedSharePartition)) return { ...description, errorCode: led.error };
@@ -46,17 +47,29 @@ export async function describeSharePartition(
   if (records === undefined) return { ...description, endOffset };
   const { counts, startOffset, isDelaying } = records;
   const unseen = Math.max(0, endOffset - records.endOffset);
-  return {
+  const figures = {
     ...description,
     startOffset,
     endOffset,
-    waiting: counts.available + counts.blocked + (isDelaying ? 0 : unseen),
+    waiting: counts.available + counts.suspect + counts.blocked + (isDelaying ? 0 : unseen),
     running: counts.acquired,
     delayed: counts.delayed + (isDelaying ? unseen : 0),
     deadLettersPending: counts.archiving,
     deadLetterProblem,
     oldestTimestampMs: startOffset < endOffset ? await timestampAt(led, startOffset) : -1,
   };
+  const ageMs = figures.oldestTimestampMs < 0 ? 0 : partitions.host.core.clock.nowMs() - figures.oldestTimestampMs;
+  const used = retentionUsed(led, { ageMs, offsets: endOffset - startOffset });
+  return { ...figures, retentionUsedPermille: Math.floor(1000 * Math.min(used, 1000)) };
+}
+
+/** The share of the topic's retention that a backlog takes. Its size is estimated from the average of the local log. */
+function retentionUsed({ hosted }: LedSharePartition, backlog: { ageMs: number; offsets: number }): number {
+  const { settings, log, replica } = hosted;
+  if (!settings.deletes) return 0;
+  const bytes = (backlog.offsets * log.sizeBytes) / Math.max(1, replica.logEndOffset - log.logStartOffset);
+  const shareOf = (used: number, limit: number) => (limit < 0 ? 0 : used / Math.max(1, limit));
+  return Math.max(0, shareOf(backlog.ageMs, settings.log.retentionMs), shareOf(bytes, settings.log.retentionBytes));
 }
 
 async function timestampAt({ hosted, config }: LedSharePartition, startOffset: number): Promise<number> {

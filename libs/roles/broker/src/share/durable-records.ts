@@ -7,6 +7,8 @@ import type { ShareHost } from "./share-host";
 const RETRY_MS = 100;
 /** Acknowledgements fail when the share coordinator has been unavailable for this long. The write itself is repeated further. */
 const PATIENCE_MS = 10_000;
+/** The share coordinator stores a request as one record, so a larger write is sent in parts. */
+const PART_BYTES = 400_000;
 
 /**
  * A former leader that has not heard of its successor must not deliver a record whose accept the successor has confirmed. So a leader
@@ -67,6 +69,8 @@ export class DurableRecords {
   readonly #confirmsFromMs: number;
   /** The write that is not confirmed yet. */
   #write: StateWrite | undefined;
+  /** The indexes of the write's batches that the next or current request has. */
+  #part = { from: 0, to: 0 };
 
   constructor(
     private readonly host: ShareHost,
@@ -133,11 +137,20 @@ export class DurableRecords {
     const { key, leaderEpoch, stateEpoch } = this.options;
     const { startOffset, deliveryCompleteCount, batches } = (this.#write ??= this.records.takeWrite(nowOf(this.host))!);
     const { partition } = key;
-    return { partition, leaderEpoch, stateEpoch, startOffset, deliveryCompleteCount, stateBatches: [...batches] };
+    const part = this.#part;
+    part.to = part.from;
+    for (let bytes = 0; part.to < batches.length && bytes < PART_BYTES; part.to++) {
+      bytes += 44 + 3 * (batches[part.to]!.failure?.length ?? 0);
+    }
+    const stateBatches = batches.slice(part.from, part.to);
+    return { partition, leaderEpoch, stateEpoch, startOffset, deliveryCompleteCount, stateBatches };
   };
 
   #onWritten(startedMs: number): void {
     this.#leaseEndMs = startedMs + LEASE_MS;
+    this.#part.from = this.#part.to;
+    if (this.#part.from < this.#write!.batches.length) return;
+    this.#part.from = 0;
     this.records.onWritten(this.#write!);
     this.#write = undefined;
     this.#failingSinceMs = undefined;

@@ -5,11 +5,18 @@ import type { BrokerCore } from "../broker-core";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { listOffset } from "../requests/list-offsets";
 
-export function settingsOf(config: ShareGroupConfig): ShareSettings {
+/** It bounds a share-partition to some tens of megabytes, and its state to the share coordinator's limit. */
+const UNFINISHED_MAX = 2_000_000;
+/** A share coordinator that returns no pages stores at most 32,000 ranges. */
+const UNPAGED_UNFINISHED_MAX = 10_000;
+
+export function settingsOf(config: ShareGroupConfig, { isPaged }: { isPaged: boolean }): ShareSettings {
   return {
     lockDurationMs: config.recordLockDurationMs,
     deliveryCountLimit: config.deliveryCountLimit,
     maxRecordLocks: config.partitionMaxRecordLocks,
+    unfinishedMax: isPaged ? UNFINISHED_MAX : UNPAGED_UNFINISHED_MAX,
+    isPaused: config.isPaused,
     allowsRenewal: config.renewAcknowledgeEnable,
     // Kafka needs `share.version` 2. Every release with share groups reads this state, so a lower level must not drop records.
     hasDeadLetters: config.deadLetters !== undefined,

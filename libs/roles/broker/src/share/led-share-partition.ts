@@ -1,8 +1,8 @@
-import { KafkaError, type KafkaErrorCode } from "@moldau/base";
+import { JOB_DELAY_HEADER, KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { type ShareGroupConfig, shareGroupConfigOf } from "@moldau/config";
 import type { SharePartitionId } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
-import { type Acknowledgement, type Rejection, SharePartition } from "@moldau/share-partition";
+import { type Acknowledgement, type Loss, type Rejection, SharePartition } from "@moldau/share-partition";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { ReadWait } from "../partitions/read-wait";
 import type { WheelTimer } from "../timer-wheel";
@@ -44,6 +44,7 @@ export class LedSharePartition implements RecordSource {
   #deadLetters: DeadLetterWriter | undefined;
   #loading: Promise<void> | undefined;
   #isReading = false;
+  #coordinator = { isPaged: true };
   #awaitsLease = false;
   #logWait: ReadWait | undefined;
   #timer: { dueMs: number; timer: WheelTimer } | undefined;
@@ -126,9 +127,9 @@ export class LedSharePartition implements RecordSource {
   }
 
   /** Ends the fetches of sessions that have ended, and releases their records. */
-  release(hasEnded: (holder: string) => boolean, options: { backsOff: boolean }): void {
+  release(hasEnded: (holder: string) => boolean, loss: Loss): void {
     for (const { fetch } of this.#queue.filter(({ fetch }) => hasEnded(fetch.holder))) fetch.end();
-    this.records?.release(hasEnded, options, nowOf(this.host));
+    this.records?.release(hasEnded, loss, nowOf(this.host));
     this.serve();
   }
 
@@ -149,26 +150,54 @@ export class LedSharePartition implements RecordSource {
   }
 
   async #load(): Promise<void> {
-    const { host, key } = this;
+    const { host } = this;
     const startedMs = host.core.clock.monotonicMs();
-    const part = () => (this.#closedBy ? undefined : { partition: key.partition, leaderEpoch: this.#leaderEpoch });
     for (; this.checkLeader(); await sleep(host, RETRY_MS)) {
-      const stored: ReadOutcome = await host.persister.reads.call(key, part);
-      if (isCoordinatorUnavailable(stored.errorCode) || !this.checkLeader()) continue;
-      if (stored.errorCode !== KafkaError.NONE) return this.close(rejectionOf(stored));
+      const isCheck = this.#state !== undefined;
+      const stored = await this.#readState(isCheck ? Number.MAX_SAFE_INTEGER : 0);
+      if (this.#closedBy !== undefined) return;
+      if (stored === undefined) continue;
+      if (stored.isPage !== this.#coordinator.isPaged) {
+        this.#coordinator = { isPaged: stored.isPage! };
+        this.records?.configure(settingsOf(this.#config, this.#coordinator));
+      }
       if (stored.stateEpoch === this.#state?.stateEpoch) return;
       this.#dropState(wasReset);
+      if (isCheck) return this.#load();
       const isNew = stored.startOffset! < 0;
       // Describing a group must not choose its start offset.
       if (isNew && this.#queue.length === 0) return;
       this.#followConfig();
       const startOffset = isNew ? await initialOffset(host.core, this.hosted, this.#config) : stored.startOffset;
       if (startOffset === undefined || !this.checkLeader()) continue;
-      const settings = settingsOf(this.#config);
+      const settings = settingsOf(this.#config, this.#coordinator);
       const records = new SharePartition({ startOffset, batches: stored.stateBatches! }, settings, nowOf(host));
+      if (stored.hasMore === true && !(await this.#restoreRest(records, stored.stateEpoch!))) continue;
       if (isNew) records.requestWrite();
+      else if (this.#leaderEpoch > 0 && startOffset < this.hosted.replica.logEndOffset)
+        records.awaitReclaims(nowOf(host));
       this.#setState(records, stored.stateEpoch!);
       return host.metrics.loadTimeMs.of().observe(host.core.clock.monotonicMs() - startedMs);
+    }
+  }
+
+  /** Undefined if the read has to be repeated, or has closed the share-partition. */
+  async #readState(pageOffset: number): Promise<ReadOutcome | undefined> {
+    const part = { partition: this.key.partition, leaderEpoch: this.#leaderEpoch, pageOffset };
+    const stored = await this.host.persister.reads.call(this.key, () => (this.#closedBy ? undefined : part));
+    if (isCoordinatorUnavailable(stored.errorCode) || !this.checkLeader()) return undefined;
+    if (stored.errorCode === KafkaError.NONE) return stored;
+    this.close(rejectionOf(stored));
+    return undefined;
+  }
+
+  /** Reads the further pages of a large state. Returns false if the load has to start again. */
+  async #restoreRest(records: SharePartition, stateEpoch: number): Promise<boolean> {
+    for (;;) {
+      const page = await this.#readState(records.endOffset);
+      if (page?.stateEpoch !== stateEpoch) return false;
+      records.restore(page.stateBatches!, nowOf(this.host));
+      if (page.hasMore !== true) return true;
     }
   }
 
@@ -181,6 +210,8 @@ export class LedSharePartition implements RecordSource {
         "a share group is ahead of the log, and will skip the records in between; reset its offsets to get them",
       );
     }
+    // An alert on the increase of a counter needs the counter before its first event.
+    host.metrics.expiredRecords.cell(key.groupId, this.hosted.topic);
     this.#state = new DurableRecords(host, {
       key,
       leaderEpoch: this.#leaderEpoch,
@@ -208,13 +239,14 @@ export class LedSharePartition implements RecordSource {
     this.#config = config;
     this.#pages.clear();
     this.#logWait?.end();
-    this.records?.configure(settingsOf(config));
+    this.records?.configure(settingsOf(config, this.#coordinator));
   }
 
   #followLogStart(records: SharePartition): void {
     const { logStartOffset, name } = this.hosted;
     const skipped = records.onLogStartOffset(logStartOffset);
     if (skipped === 0) return;
+    this.host.metrics.expiredRecords.cell(this.key.groupId, this.hosted.topic).value += skipped;
     this.host.log.warn(
       { groupId: this.key.groupId, partition: name, skipped, logStartOffset },
       "records were deleted before a share group finished them; check the topic's retention and the group's lag",
@@ -232,12 +264,14 @@ export class LedSharePartition implements RecordSource {
     this.#followLogStart(records);
     const queue = this.#queue;
     this.#awaitsLease = false;
-    for (let i = 0; i < queue.length && this.#mayServe(records);) {
+    for (let i = 0; i < queue.length && this.#loading === undefined && !this.#isReading;) {
       const part = queue[i]!;
-      this.#awaitsLease = !state.hasLease(part.fetch.arrivedMs);
-      if (this.#awaitsLease) break;
-      this.#fill(part, records);
-      part.fetch.check();
+      if (this.#mayServe(records, part)) {
+        this.#awaitsLease = !state.hasLease(part.fetch.arrivedMs);
+        if (this.#awaitsLease) break;
+        this.#fill(part, records);
+        part.fetch.check();
+      }
       if (queue[i] === part) i++;
     }
     this.#pages.trim(records.startOffset);
@@ -264,9 +298,8 @@ export class LedSharePartition implements RecordSource {
   }
 
   /** Whether a record can be acquired. If only new records are missing, waits for them. */
-  #mayServe(records: SharePartition): boolean {
-    if (this.#loading !== undefined || this.#isReading) return false;
-    const offset = records.nextOffset(0);
+  #mayServe(records: SharePartition, { worker }: FetchPart): boolean {
+    const offset = records.nextOffset(0, worker);
     if (offset === undefined) return false;
     if (offset < readableOffset(this.hosted, this.#config.readCommitted)) return true;
     this.hosted.log.noteReaderAt(offset);
@@ -278,13 +311,15 @@ export class LedSharePartition implements RecordSource {
     const { fetch } = part;
     const readable = readableOffset(this.hosted, this.#config.readCommitted);
     while (!fetch.isFull) {
-      const offset = records.nextOffset(part.fromOffset);
+      const fromOffset = part.fromOffset || records.firstOffset(readable, part.worker);
+      const offset = records.nextOffset(fromOffset, part.worker);
       if (offset === undefined) return;
       if (offset >= readable) return this.#awaitLog();
       const page = this.#pages.at(offset);
       if (page === undefined) return void this.#read(offset, offset >= records.endOffset);
       if (!fetch.accepts(part)) return;
-      const acquisition = records.acquire(fetch.wanted(part, readable), page, nowOf(this.host));
+      const request = fetch.wanted(part, { fromOffset, readableOffset: readable });
+      const acquisition = records.acquire(request, page, nowOf(this.host));
       this.hosted.cells.bytesOut.value += fetch.add(part, acquisition);
     }
   }
@@ -293,10 +328,15 @@ export class LedSharePartition implements RecordSource {
     const { hosted, host } = this;
     const config = this.#config;
     const { readCommitted, orderByKey: withKeys } = config;
+    const onMalformedDelay = (at: number): void =>
+      host.log.warn(
+        { partition: hosted.name, offset: at },
+        `a record is not delayed, because its header ${JOB_DELAY_HEADER} is not milliseconds in decimal digits`,
+      );
     this.#isReading = true;
     try {
       const isRead = await this.#pages.load(isNew, (maxBytes) =>
-        readPage(hosted, { offset, maxBytes, readCommitted, withKeys }),
+        readPage(hosted, { offset, maxBytes, readCommitted, withKeys, onMalformedDelay }),
       );
       if (!isRead) await sleep(host, RETRY_MS);
     } catch (error) {
@@ -353,6 +393,12 @@ export class LedSharePartition implements RecordSource {
     this.#pages.sweep();
     this.serve();
     const state = this.#state;
+    if (state?.records.isFull === true) {
+      this.host.log.warn(
+        { groupId: this.key.groupId, partition: this.hosted.name },
+        "new records wait, because a share-partition tracks its maximum of unfinished records; add partitions",
+      );
+    }
     const idleMs = this.host.core.clock.monotonicMs() - this.#usedMs;
     if (idleMs <= (state === undefined ? UNLOADED_IDLE_MS : IDLE_MS)) return;
     const hasWork =

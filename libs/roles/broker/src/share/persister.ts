@@ -19,6 +19,8 @@ const STRING_BYTES_MAX = 32_767;
 export interface StateRead {
   readonly partition: number;
   readonly leaderEpoch: number;
+  /** Requests one page of ranges, from this offset on. */
+  readonly pageOffset?: number;
 }
 
 export interface StateUpdate extends StateRead {
@@ -38,6 +40,9 @@ export interface ReadOutcome extends Outcome {
   readonly stateEpoch?: number;
   readonly startOffset?: number;
   readonly stateBatches?: readonly StateBatch[];
+  /** False if the share coordinator is of an earlier release, and has returned all ranges. */
+  readonly isPage?: boolean;
+  readonly hasMore?: boolean;
 }
 
 /** Whether the call may succeed if it is repeated. All other errors mean that this leader's state is outdated. */

@@ -1,5 +1,5 @@
 import { CompressionError, unpack } from "@moldau/compression";
-import { murmur2 } from "@moldau/base";
+import { JOB_DELAY_HEADER, murmur2, readJobDelayMs } from "@moldau/base";
 import {
   type BatchHeader,
   batchesOf,
@@ -14,12 +14,17 @@ import {
   RecordCursor,
 } from "@moldau/record-batch";
 import type { AbortedTransaction } from "@moldau/segment-store";
-import type { LogBatch, LogPage } from "@moldau/share-partition";
+import type { LogBatch, LogPage, RecordDelay } from "@moldau/share-partition";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { readLogPatiently } from "../partitions/read-log";
 
 /** A page with keys covers at most this many offsets: a small compressed batch can have millions of records. */
 const KEYS_MAX = 16_384;
+/** For the same reason, a page ends after this many different delays. */
+const DELAYS_MAX = 16_384;
+/** Keeps sums of times exact, whatever timestamp a producer has chosen. */
+const NOT_BEFORE_MS_MAX = 2 ** 50;
+const DELAY_HEADER_BYTES = Buffer.from(JOB_DELAY_HEADER);
 
 export interface StoredBatch extends LogBatch {
   readonly header: BatchHeader;
@@ -39,6 +44,8 @@ export interface PageRequest {
   readonly maxBytes: number;
   readonly readCommitted: boolean;
   readonly withKeys: boolean;
+  /** If set, the page has the delays of its records. */
+  readonly onMalformedDelay?: (offset: number) => void;
 }
 
 export function readableOffset({ replica }: HostedPartition, readCommitted: boolean): number {
@@ -71,8 +78,8 @@ export async function readPage(hosted: HostedPartition, request: PageRequest): P
     }
   }
   const endOffset = request.withKeys ? endForKeys(offset, read) : read.nextOffset;
-  const keys = request.withKeys ? await hashKeys(batches, offset, endOffset) : undefined;
-  return { firstOffset: offset, endOffset, batches, keys, sizeBytes: read.sizeBytes, release: read.release };
+  const details = await openRecords(batches, request, endOffset);
+  return { firstOffset: offset, batches, ...details, sizeBytes: read.sizeBytes, release: read.release };
 }
 
 function endForKeys(offset: number, { baseOffset, nextOffset }: { baseOffset: number; nextOffset: number }): number {
@@ -93,20 +100,40 @@ function isAborted(
   );
 }
 
-async function hashKeys(
+/** Reads the keys and delays that the request needs. It may end the page before `endOffset`. */
+async function openRecords(
   batches: readonly StoredBatch[],
-  firstOffset: number,
+  { offset: firstOffset, withKeys, onMalformedDelay }: PageRequest,
   endOffset: number,
-): Promise<Float64Array> {
+): Promise<Pick<Page, "keys" | "delays" | "endOffset">> {
+  if (!withKeys && onMalformedDelay === undefined) return { endOffset };
   const within = batches.filter(({ isDeliverable, baseOffset }) => isDeliverable && baseOffset < endOffset);
-  const keys = new Float64Array(within.length === 0 ? 0 : endOffset - firstOffset).fill(NaN);
+  const keys = withKeys ? new Float64Array(within.length === 0 ? 0 : endOffset - firstOffset).fill(NaN) : undefined;
+  const page = { keys, delays: [] as RecordDelay[], endOffset };
+  let hasDelays = false;
+  // A search of the bytes costs far less than decoding the headers.
+  const isWanted = ({ buffer, byteOffset, length }: Uint8Array): boolean =>
+    (hasDelays = Buffer.from(buffer, byteOffset, length).includes(DELAY_HEADER_BYTES)) || withKeys;
+  const visit = (record: RecordCursor): void => {
+    const { offset } = record;
+    if (offset < firstOffset || offset >= page.endOffset) return;
+    if (keys !== undefined && record.keyLength >= 0) keys[offset - firstOffset] = murmur2(record.key()!);
+    const header = hasDelays ? record.headers().findLast(({ key }) => key === JOB_DELAY_HEADER) : undefined;
+    if (header === undefined) return;
+    const delayMs = readJobDelayMs(header.value);
+    if (delayMs === undefined) return onMalformedDelay?.(offset);
+    const notBeforeMs = Math.min(record.timestamp + delayMs, NOT_BEFORE_MS_MAX);
+    const last = page.delays.at(-1);
+    if (last?.lastOffset === offset - 1 && last.notBeforeMs === notBeforeMs) last.lastOffset = offset;
+    else if (page.delays.length === DELAYS_MAX) page.endOffset = offset;
+    else page.delays.push({ firstOffset: offset, lastOffset: offset, notBeforeMs });
+  };
   for (const batch of within) {
-    await visitRecords(batch, (record) => {
-      const key = record.offset >= firstOffset && record.offset < endOffset ? record.key() : null;
-      if (key !== null) keys[record.offset - firstOffset] = murmur2(key);
-    });
+    const isPlain = compressionCodec(batch.header.attributes) === Codec.none;
+    if (batch.baseOffset < page.endOffset && (!isPlain || isWanted(batch.bytes)))
+      await visitRecords(batch, visit, isWanted);
   }
-  return keys;
+  return page;
 }
 
 /**
@@ -114,13 +141,15 @@ async function hashKeys(
  * consumer can read them either, and they must still be able to fail.
  */
 export async function visitRecords(
-  { header, bytes }: StoredBatch,
+  { header, bytes }: Pick<StoredBatch, "header" | "bytes">,
   visit: (record: RecordCursor) => void,
+  isWanted?: (records: Uint8Array) => boolean,
 ): Promise<void> {
   try {
     const codec = compressionCodec(header.attributes);
     const stored = bytes.subarray(HEADER_BYTES);
     const records = codec === Codec.none ? stored : await unpack(codec, stored, DEFAULT_MAX_DECOMPRESSED_BYTES);
+    if (isWanted?.(records) === false) return;
     const cursor = new RecordCursor(header, records, 0, records.length);
     while (cursor.next()) visit(cursor);
   } catch (error) {

@@ -13,13 +13,13 @@ export function shareMetrics(metrics: Metrics, loaded: () => Iterable<[Labels, S
     metrics.gauge(name, help, partitionLabels, () => [...loaded()].map(([labels, records]) => [labels, read(records)]));
   gauge(
     "kafka_server_sharepartitionmetrics_inflightmessagecount",
-    "Unfinished records of a share-partition, which count against share.partition.max.record.locks.",
+    "Unfinished records that a share-partition tracks.",
     ({ counts }) => Object.values(counts).reduce((sum, count) => sum + count),
   );
   gauge(
     "kafka_server_sharepartitionmetrics_inflightbatchcount",
     "Ranges of unfinished records that a share-partition keeps in memory.",
-    ({ ranges }) => ranges.length,
+    ({ rangeCount }) => rangeCount,
   );
   const byType = metrics.counter(
     "kafka_server_sharegroupmetrics_recordacknowledgements_total",
@@ -69,6 +69,11 @@ export function shareMetrics(metrics: Metrics, loaded: () => Iterable<[Labels, S
       "moldau_share_group_dropped_records_total",
       "Records that were rejected or used up their attempts in a share group without a dead-letter topic.",
       ["group"],
+    ),
+    expiredRecords: metrics.counter(
+      "moldau_share_group_expired_records_total",
+      "Offsets that retention or DeleteRecords removed before the share group had finished them.",
+      ["group", "topic"],
     ),
     deadLetterRequests: metrics.counter(
       "kafka_server_sharegroupmetrics_deadletterqueuetotalproducerequests_total",

@@ -34,7 +34,7 @@ export class SharePartitions {
       log: rateLimited(context.telemetry.log),
     };
     this.#gateways = new GatewayWatch(context, (incarnationId) => {
-      for (const each of this.all()) each.release((holder) => holder.startsWith(incarnationId), { backsOff: true });
+      for (const each of this.all()) each.release((holder) => holder.startsWith(incarnationId), "gateway gone");
     });
   }
 

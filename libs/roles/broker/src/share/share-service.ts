@@ -47,7 +47,9 @@ export class ShareService {
     const results = opened.map(() => newShareResult());
     const fetch = new WaitingFetch(partitions.host, request, call);
     const pending: Promise<void>[] = [];
-    request.partitions.forEach(({ acknowledgements, acquires, isNew }, i) => {
+    const onlyReclaims = request.partitions.some(({ reclaimed }) => reclaimed.length > 0);
+    request.partitions.forEach((asked, i) => {
+      const { acknowledgements, acquires, isNew, reclaimed } = asked;
       const led = opened[i]!;
       const result = results[i]!;
       const isOpen = led instanceof LedSharePartition;
@@ -59,11 +61,12 @@ export class ShareService {
       if (!acquires || request.maxRecords <= 0) return;
       if (!isOpen) return void (result.errorCode = led.error);
       if (isNew) void led.load();
-      fetch.addPartition(led, result);
+      if (!onlyReclaims || reclaimed.length > 0) fetch.addPartition(led, asked, result);
     });
     if (end !== ShareSessionEnd.SHARE_SESSION_END_UNSPECIFIED) {
-      const backsOff = end === ShareSessionEnd.SHARE_SESSION_END_LOST;
-      for (const led of partitions.ofGroup(groupId)) led.release((each) => each === holder, { backsOff });
+      const lost = request.isGatewayGone ? "gateway gone" : "lost";
+      const loss = end === ShareSessionEnd.SHARE_SESSION_END_LOST ? lost : "closed";
+      for (const led of partitions.ofGroup(groupId)) led.release((each) => each === holder, loss);
     }
     await fetch.run(this.#fetches++);
     for (const acknowledged of pending) await acknowledged;
@@ -72,7 +75,7 @@ export class ShareService {
       results[i]!.heldRecords = led.records?.heldBy(holder) ?? 0;
       if (!led.hosted.isRemoved) this.#count(led.hosted.topic, request.partitions[i]!, results[i]!);
     });
-    return { partitions: results };
+    return { partitions: results, hasExtensions: true };
   }
 
   #count(topic: string, { acquires, acknowledgements }: SharePartitionRequest, result: ShareResult): void {

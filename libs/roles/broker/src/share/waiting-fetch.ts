@@ -1,7 +1,7 @@
 import { offAbort, onAbort } from "@moldau/base";
-import type { ShareRequest, ShareResult } from "@moldau/contracts";
+import type { SharePartitionRequest, ShareRequest, ShareResult } from "@moldau/contracts";
 import type { CallContext } from "@moldau/rpc";
-import type { AcquireRequest, Acquisition, Rejection } from "@moldau/share-partition";
+import type { AcquireRequest, Acquisition, Rejection, WorkerTerms } from "@moldau/share-partition";
 import type { WheelTimer } from "../timer-wheel";
 import { copyBatches } from "./copy-batches";
 import type { StoredBatch } from "./read-page";
@@ -31,6 +31,7 @@ export interface FetchPart {
   readonly fetch: WaitingFetch;
   readonly source: RecordSource;
   readonly result: ShareResult;
+  readonly worker: WorkerTerms | undefined;
   /** The offset after the last batch in `result`; Infinity if the fetch takes nothing more from the partition. */
   fromOffset: number;
 }
@@ -76,8 +77,12 @@ export class WaitingFetch {
     return this.#isFull;
   }
 
-  addPartition(source: RecordSource, result: ShareResult): void {
-    this.#parts.push({ fetch: this, source, result, fromOffset: 0 });
+  addPartition(source: RecordSource, asked: SharePartitionRequest, result: ShareResult): void {
+    const { isWorker, takesSuspect, extraLockMs } = this.request;
+    const reclaimed =
+      asked.reclaimed.length === 0 ? undefined : asked.reclaimed.map(({ offset }) => offset).sort((a, b) => a - b);
+    const worker = isWorker ? { takesSuspect, extraLockMs, reclaimed } : undefined;
+    this.#parts.push({ fetch: this, source, result, worker, fromOffset: 0 });
   }
 
   /** Resolves when the results are complete. The partition that has waited longest comes first. `number` counts the broker's fetches. */
@@ -122,10 +127,14 @@ export class WaitingFetch {
   }
 
   /** What the fetch can still take from a partition. */
-  wanted({ fromOffset }: FetchPart, readableOffset: number): AcquireRequest {
+  wanted(
+    { worker }: FetchPart,
+    { fromOffset, readableOffset }: { fromOffset: number; readableOffset: number },
+  ): AcquireRequest {
     const { holder, maxRecords, isRecordLimit, batchSize } = this.request;
     return {
       holder,
+      worker,
       fromOffset,
       readableOffset,
       maxRecords: maxRecords - this.#records,

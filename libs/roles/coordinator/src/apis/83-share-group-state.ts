@@ -67,14 +67,20 @@ export const initializeShareGroupState = stateApi(
   "initialize",
   readInitializeShareGroupStateRequest,
   writeInitializeShareGroupStateResponse,
-  (key, { stateEpoch, startOffset }, { keepExisting }) => ({ key, stateEpoch, startOffset, keepExisting }),
+  (key, { stateEpoch, startOffset }, { keepExisting, keepFinished }) => ({
+    key,
+    stateEpoch,
+    startOffset,
+    keepExisting,
+    keepFinished,
+  }),
 );
 
 export const readShareGroupState = stateApi(
   "read",
   readReadShareGroupStateRequest,
   writeReadShareGroupStateResponse,
-  (key, { leaderEpoch }) => ({ key, leaderEpoch }),
+  (key, { leaderEpoch, pageOffset }) => ({ key, leaderEpoch, pageOffset }),
 );
 
 export const writeShareGroupState = stateApi(
@@ -87,14 +93,7 @@ export const writeShareGroupState = stateApi(
     leaderEpoch,
     startOffset,
     deliveryCompleteCount,
-    // Unknown tagged fields are views of the request, and must not be kept.
-    stateBatches: stateBatches.map(({ firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs }) => ({
-      firstOffset,
-      lastOffset,
-      deliveryState,
-      deliveryCount,
-      notBeforeMs,
-    })),
+    stateBatches,
   }),
 );
 

@@ -1,6 +1,6 @@
 /**
  * AlterShareGroupOffsets, version 0 (KIP-932): sets start offsets and forgets all delivery state. The group must be
- * empty, and is created if it does not exist.
+ * empty, and is created if it does not exist. With Moldau's tagged field `keepFinished`, a move forward keeps the later records' state.
  */
 import { KafkaError, ZERO_UUID } from "@moldau/base";
 import { readAlterShareGroupOffsetsRequest, writeAlterShareGroupOffsetsResponse } from "@moldau/protocol";
@@ -19,7 +19,7 @@ import {
 } from "./api";
 
 export const alterShareGroupOffsets: ApiHandler = async (call, context) => {
-  const { groupId, topics } = decode(call, readAlterShareGroupOffsetsRequest);
+  const { groupId, topics, keepFinished } = decode(call, readAlterShareGroupOffsetsRequest);
   const reject = (errorCode: number) => encode(call, writeAlterShareGroupOffsetsResponse, { errorCode });
   if (!mayUseGroup(call, context, READ, groupId)) return reject(GROUP_AUTHORIZATION_FAILED);
   if (groupId === "" || !fitsRecord(groupId)) return reject(KafkaError.INVALID_GROUP_ID);
@@ -48,6 +48,7 @@ export const alterShareGroupOffsets: ApiHandler = async (call, context) => {
   const outcomes = await context.share.groups.reset(
     groupId,
     valid.map(({ offset }) => offset),
+    { keepFinished },
   );
   if (!Array.isArray(outcomes)) return encode(call, writeAlterShareGroupOffsetsResponse, outcomes);
   // Admin clients retry this error only if it is the group's.

@@ -39,6 +39,11 @@ export class QueueMetrics {
       "Age of the oldest record that the share group has not finished; 0 if there is none.",
       ({ oldestTimestampMs }) => (oldestTimestampMs < 0 ? 0 : Math.max(0, context.nowMs() - oldestTimestampMs) / 1000),
     );
+    gauge(
+      "moldau_share_group_retention_used_ratio",
+      "Share of retention.ms or retention.bytes that the oldest unfinished record has used. From 1 on, it can be deleted.",
+      ({ retentionUsedPermille }) => retentionUsedPermille / 1000,
+    );
     metrics.gauge(
       "moldau_share_group_records",
       "Unfinished records of a share group by state: waiting, running, delayed or dead_letter_pending.",

@@ -39,13 +39,17 @@ export class ShareGroups {
   }
 
   /** Returns an outcome for each partition, or one for the group. */
-  reset(groupId: string, offsets: readonly PartitionStart[]): Promise<Outcome | Outcome[]> {
+  reset(
+    groupId: string,
+    offsets: readonly PartitionStart[],
+    options: { keepFinished: boolean },
+  ): Promise<Outcome | Outcome[]> {
     const { shards, state } = this.context;
     return this.inTurn(groupId, async () => {
       const begun = await shards.ask(groupId, "shareBeginReset", { groupId, partitions: toAssignment(offsets) });
       if ("refused" in begun) return { errorCode: begun.refused };
       if (begun.reply !== null) return begun.reply;
-      const outcomes = await state.reset(groupId, offsets);
+      const outcomes = await state.reset(groupId, offsets, options);
       const partitions = toAssignment(offsets.filter((_, i) => outcomes[i]!.errorCode === KafkaError.NONE));
       const ended = await shards.ask(groupId, "shareEndInitialize", { groupId, partitions });
       return "refused" in ended ? { errorCode: ended.refused } : outcomes;

@@ -77,8 +77,12 @@ export class ShareStateClient {
   }
 
   /** Replaces the state, with a new state epoch. */
-  reset(groupId: string, partitions: readonly PartitionStart[]): Promise<Outcome[]> {
-    return this.initialize(groupId, partitions, { keepExisting: false });
+  reset(
+    groupId: string,
+    partitions: readonly PartitionStart[],
+    options: { keepFinished: boolean },
+  ): Promise<Outcome[]> {
+    return this.initialize(groupId, partitions, options);
   }
 
   delete(groupId: string, partitions: readonly TopicPartitionId[]): Promise<Outcome[]> {
@@ -102,14 +106,14 @@ export class ShareStateClient {
   private initialize(
     groupId: string,
     partitions: readonly PartitionStart[],
-    { keepExisting }: { keepExisting: boolean },
+    options: { keepExisting?: boolean; keepFinished?: boolean },
   ): Promise<Outcome[]> {
     const withEpoch = partitions.map((each) => ({ ...each, stateEpoch: -1 }));
     return this.send(groupId, withEpoch, {
       apiKey: ApiKey.InitializeShareGroupState,
       apiVersion: 0,
       write: (writer, request, version) =>
-        writeInitializeShareGroupStateRequest(writer, { ...request, keepExisting }, version),
+        writeInitializeShareGroupStateRequest(writer, { ...request, ...options }, version),
       read: readInitializeShareGroupStateResponse,
     });
   }

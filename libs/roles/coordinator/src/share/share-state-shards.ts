@@ -70,10 +70,12 @@ async function prune(shard: ShareStateShard): Promise<void> {
   const listed = await shard.ask("keys", {});
   if ("refused" in listed) return;
   let keys = listed.reply;
+  let fromOffset: number | undefined;
   do {
-    const rewritten = await shard.ask("rewrite", { keys });
+    const rewritten = await shard.ask("rewrite", { keys, fromOffset });
     if ("refused" in rewritten) return;
-    keys = keys.slice(rewritten.reply);
+    keys = keys.slice(rewritten.reply.count);
+    fromOffset = rewritten.reply.fromOffset;
   } while (keys.length > 0);
   await shard.log.deleteBelow(committedOffset);
 }

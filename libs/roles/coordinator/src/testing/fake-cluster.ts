@@ -147,7 +147,13 @@ export class FakeCluster {
         };
         const describeSharePartitions: BrokerService["describeSharePartitions"] = ({ partitions }) =>
           Promise.resolve({
-            partitions: partitions.map((each) => ({ ...each, errorCode: 0, deadLetterProblem: "", ...this.queue })),
+            partitions: partitions.map((each) => ({
+              ...each,
+              errorCode: 0,
+              retentionUsedPermille: 0,
+              deadLetterProblem: "",
+              ...this.queue,
+            })),
           });
         return {
           ...fakeBroker({ [OFFSETS_ID]: this.partitions, [SHARE_STATE_ID]: [this.shareState] }),

@@ -52,7 +52,9 @@ export function apiVersions(
     call.client.softwareName = request.clientSoftwareName;
     call.client.softwareVersion = request.clientSoftwareVersion;
   }
-  return relay(call, encodedAnswer(`${endpoint} ${call.version}`, call.version, gateway, advertised));
+  // Some clients cannot skip unknown tagged fields.
+  const terms = { endpoint, version: call.version, isOwnClient: request.clientSoftwareName === "moldau-client" };
+  return relay(call, encodedAnswer(terms, gateway, advertised));
 }
 
 /**
@@ -76,8 +78,13 @@ function checkExpectedNode(
 /** Encoded answers by endpoint and version, for the newest image. Clients ask with every connection. */
 const encodedAnswers = new WeakMap<Gateway, { image: MetadataImage; encoded: Map<string, Uint8Array> }>();
 
-function encodedAnswer(key: string, version: number, gateway: Gateway, advertised: () => AdvertisedApi[]): Uint8Array {
+function encodedAnswer(
+  { endpoint, version, isOwnClient }: { endpoint: Endpoint; version: number; isOwnClient: boolean },
+  gateway: Gateway,
+  advertised: () => AdvertisedApi[],
+): Uint8Array {
   const { image } = gateway;
+  const key = `${endpoint} ${version} ${isOwnClient}`;
   let known = encodedAnswers.get(gateway);
   if (known?.image !== image) encodedAnswers.set(gateway, (known = { image, encoded: new Map() }));
   let body = known.encoded.get(key);
@@ -87,6 +94,7 @@ function encodedAnswer(key: string, version: number, gateway: Gateway, advertise
       errorCode: 0,
       apiKeys: advertised(),
       throttleTimeMs: 0,
+      delaysJobs: isOwnClient,
       supportedFeatures: [...clusterFeatures]
         .filter(([, { min }]) => min > 0 || version >= featuresWithZeroMinimumFrom)
         .map(([name, { min, max }]) => ({ name, minVersion: min, maxVersion: max })),

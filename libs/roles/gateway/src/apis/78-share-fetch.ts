@@ -1,9 +1,11 @@
 /**
  * ShareFetch, versions 1–2. Opens or continues a share session, passes its acknowledgements to the leader, and acquires records
  * there. The fetch quota applies to the records; above it they are still sent, with a throttle time. Needs Read on the group and on
- * each topic. KIPs: 932, 951 (leader hints), 1206 (acquire mode, v2), 1222 (renewal, v2).
+ * each topic. KIPs: 932, 951 (leader hints), 1206 (acquire mode, v2), 1222 (renewal, v2). Moldau's tagged fields for job workers are
+ * described in share.proto.
  */
 import { KafkaError, partitionKey, timerMs } from "@moldau/base";
+import { shareGroupConfigOf } from "@moldau/config";
 import { newShareResult } from "@moldau/contracts";
 import { readShareFetchRequest, type ShareFetchRequest, writeShareFetchResponse } from "@moldau/protocol";
 import type { Gateway } from "../gateway";
@@ -48,7 +50,7 @@ export async function shareFetch(call: Call, gateway: Gateway): Promise<Response
   const routed = routeItems(call, gateway, session, items.values());
   if (closes || request.isRenewAck) await askBroker(call, gateway, { session, items: routed, closes }, NO_RECORDS);
   else await acquire(call, gateway, session, routed, request);
-  return respond(call, gateway, session, [...items.values()].filter(mustBeListed));
+  return respond(call, gateway, session, [...items.values()].filter(mustBeListed), request);
 }
 
 function resolveSession(
@@ -145,6 +147,10 @@ async function acquire(
     minBytes: request.minBytes,
     batchSize: request.batchSize > 0 ? request.batchSize : request.maxRecords,
     isRecordLimit: request.shareAcquireMode === AcquireMode.recordLimit,
+    isWorker: request.isWorker,
+    takesSuspect: request.takesSuspect,
+    extraLockMs: Math.max(0, request.extraLockMs),
+    isGatewayGone: false,
   };
   const isUrgent = ({ result, isAcknowledged }: ShareItem) =>
     isAcknowledged || result.errorCode !== 0 || result.acquired.length > 0;
@@ -163,7 +169,14 @@ function mustBeListed({ fetched, isAcknowledged, result }: ShareItem): boolean {
   return isListed;
 }
 
-function respond(call: Call, gateway: Gateway, session: ShareSession, items: readonly ShareItem[]): ResponseFrame {
+function respond(
+  call: Call,
+  gateway: Gateway,
+  session: ShareSession,
+  items: readonly ShareItem[],
+  { wantsExtensions }: ShareFetchRequest,
+): ResponseFrame {
+  const hasExtensions = wantsExtensions && session.hasExtensions;
   let recordBytes = 0;
   const topics = responseTopics(call, gateway, items, ({ partition, result }, currentLeader) => {
     for (const { length } of result.records) recordBytes += length;
@@ -181,6 +194,8 @@ function respond(call: Call, gateway: Gateway, session: ShareSession, items: rea
   return encodeResponse(call, writeShareFetchResponse, {
     throttleTimeMs: gateway.quotas.countShareFetch(call, recordBytes),
     acquisitionLockTimeoutMs: lockDurationMs(gateway, session),
+    hasExtensions,
+    ordersByKey: hasExtensions && shareGroupConfigOf(gateway.image, gateway.config, session.id.groupId).orderByKey,
     ...topics,
   });
 }

@@ -23,6 +23,8 @@ import type { SessionName } from "./share-sessions";
 const DEADLINE_MS = 20_000;
 const MEMBER_ID_LENGTH_MAX = 36;
 const RENEW = 4;
+/** A partition has no more locks. */
+const RECLAIMED_MAX = 15_000;
 
 /** An error of the whole request. */
 export interface RequestError {
@@ -39,6 +41,7 @@ export interface ShareItem {
   acknowledgements: ShareAcknowledgement[];
   /** The request has acknowledgements for the partition, so the response must list it. */
   readonly isAcknowledged: boolean;
+  readonly reclaimedOffsets?: number[] | undefined;
   /** Set if the session fetches from the partition. */
   fetched: SessionPartition | undefined;
   readonly result: ShareResult;
@@ -50,11 +53,10 @@ interface AcknowledgingRequest {
     readonly topicId: Uuid;
     readonly partitions: readonly {
       readonly partitionIndex: number;
-      readonly acknowledgementBatches: readonly {
-        firstOffset: number;
-        lastOffset: number;
+      readonly acknowledgementBatches: readonly (Omit<ShareAcknowledgement, "types"> & {
         acknowledgeTypes: number[];
-      }[];
+      })[];
+      readonly reclaimedOffsets?: number[];
     }[];
   }[];
 }
@@ -87,7 +89,7 @@ export function sessionNameOf(
 export function itemsOf({ topics, isRenewAck }: AcknowledgingRequest): Map<string, ShareItem> {
   const items = new Map<string, ShareItem>();
   for (const { topicId, partitions } of topics) {
-    for (const { partitionIndex: partition, acknowledgementBatches: batches } of partitions) {
+    for (const { partitionIndex: partition, acknowledgementBatches: batches, reclaimedOffsets } of partitions) {
       const key = partitionKey(topicId, partition);
       const result = newShareResult();
       if (items.get(key)?.isAcknowledged === true)
@@ -96,13 +98,26 @@ export function itemsOf({ topics, isRenewAck }: AcknowledgingRequest): Map<strin
         rejectAcknowledgements(result, "Renewing a lock requires version 2 and IsRenewAck.");
       }
       const isValid = result.acknowledgeErrorCode === KafkaError.NONE;
-      const acknowledgements = (isValid ? batches : []).map(({ firstOffset, lastOffset, acknowledgeTypes }) => ({
-        firstOffset,
-        lastOffset,
-        types: new Uint8Array(acknowledgeTypes),
+      const acknowledgements = (isValid ? batches : []).map((batch) => ({
+        firstOffset: batch.firstOffset,
+        lastOffset: batch.lastOffset,
+        types: new Uint8Array(batch.acknowledgeTypes),
+        keepsAttempt: batch.keepsAttempt,
+        delayMs: batch.delayMs,
+        failure: batch.failure,
+        runsAlone: batch.runsAlone,
       }));
       const isAcknowledged = batches.length > 0 || !isValid;
-      items.set(key, { key, topicId, partition, acknowledgements, isAcknowledged, fetched: undefined, result });
+      items.set(key, {
+        key,
+        topicId,
+        partition,
+        acknowledgements,
+        isAcknowledged,
+        reclaimedOffsets,
+        fetched: undefined,
+        result,
+      });
     }
   }
   return items;
@@ -169,25 +184,30 @@ export async function askBroker(
     groupId: id.groupId,
     holder: id.holder,
     end: closes ? ShareSessionEnd.SHARE_SESSION_END_CLOSED : ShareSessionEnd.SHARE_SESSION_END_UNSPECIFIED,
-    partitions: items.map(({ topicId, partition, acknowledgements, fetched }) => ({
+    partitions: items.map(({ topicId, partition, acknowledgements, fetched, reclaimedOffsets = [] }) => ({
       topicId,
       partition,
       acknowledgements,
       acquires: fetched !== undefined,
       isNew: fetched?.isNew === true,
+      reclaimed: reclaimedOffsets
+        .slice(0, RECLAIMED_MAX)
+        .filter(Number.isSafeInteger)
+        .map((offset) => ({ offset })),
     })),
     ...limits,
   };
   const hop = openHop(call, gateway, "broker call", brokerId);
   session.requestsInProgress++;
   try {
-    const { partitions } = await context.peers.broker(brokerId).share(request, {
+    const { partitions, hasExtensions } = await context.peers.broker(brokerId).share(request, {
       traceparent: (hop ?? call.span)?.traceparent ?? "",
       deadlineMs: DEADLINE_MS,
       callerNodeId: context.nodeId,
       lend: (giveBack) => call.memory.lend(giveBack),
     });
     hop?.end();
+    session.hasExtensions = hasExtensions;
     const heldUntilMs = clock.monotonicMs() + lockDurationMs(gateway, session);
     items.forEach((item, i) => {
       takeResult(item, partitions[i]!);

@@ -23,6 +23,8 @@ export class ShareSession {
   readonly partitions = new Map<string, SessionPartition>();
   requestsInProgress = 0;
   hasEnded = false;
+  /** The broker's last response has shown that it knows the fields for job workers. */
+  hasExtensions = false;
   /** When the session has noticed that its connection is to be closed. Unit: monotonic ms. */
   leavingSinceMs: number | undefined;
   /** By partition with acquired records: when their locks expire at the latest. Unit: monotonic ms. */

@@ -18,7 +18,18 @@ const DRAIN_MS = 5_000;
 const DRAIN_PERIOD_MS = 120_000;
 
 /** The limits of a request that acquires nothing. */
-export const NO_RECORDS = { maxRecords: 0, maxBytes: 0, minBytes: 0, maxWaitMs: 0, batchSize: 0, isRecordLimit: false };
+export const NO_RECORDS = {
+  maxRecords: 0,
+  maxBytes: 0,
+  minBytes: 0,
+  maxWaitMs: 0,
+  batchSize: 0,
+  isRecordLimit: false,
+  isWorker: false,
+  takesSuspect: false,
+  extraLockMs: 0,
+  isGatewayGone: false,
+};
 
 export interface SessionName {
   /** The node that the client has addressed; undefined at a bootstrap port. */
@@ -89,7 +100,14 @@ export class ShareSessions {
     const { peers, nodeId } = this.context;
     const { groupId, holder } = session.id;
     const end = ShareSessionEnd.SHARE_SESSION_END_LOST;
-    const request: ShareRequest = { groupId, holder, end, partitions: [], ...NO_RECORDS };
+    const request: ShareRequest = {
+      groupId,
+      holder,
+      end,
+      partitions: [],
+      ...NO_RECORDS,
+      isGatewayGone: this.#isStopping,
+    };
     peers
       .broker(session.brokerId)
       .share(request, { traceparent: "", deadlineMs: RELEASE_DEADLINE_MS, callerNodeId: nodeId })

@@ -44,6 +44,7 @@ import {
   fenceProducer,
   listTransactions,
 } from "./transactions";
+import { createQueue, setQueuePaused } from "./queues";
 import { createPartitions, createTopic, deleteTopic, deleteTopics, describeTopics, listTopics } from "./topics";
 
 /** Creates an admin client. It connects with the first call; each call retries retriable errors within `timeoutMs`. */
@@ -85,7 +86,10 @@ export const createAdmin: CreateAdmin = (options): Admin => {
     commitOffsets: (groupId, offsets) => commitOffsets(cluster, groupId, offsets),
     describeShareGroups: (ids) => describeShareGroups(cluster, ids),
     describeShareGroupOffsets: (groupId, options) => describeShareGroupOffsets(cluster, groupId, options),
-    alterShareGroupOffsets: (groupId, offsets) => alterShareGroupOffsets(cluster, groupId, offsets),
+    alterShareGroupOffsets: (groupId, offsets, options) => alterShareGroupOffsets(cluster, groupId, offsets, options),
+    createQueue: (options) => createQueue(cluster, options),
+    pauseQueue: (groupId) => setQueuePaused(cluster, groupId, true),
+    resumeQueue: (groupId) => setQueuePaused(cluster, groupId, false),
     deleteShareGroupOffsets: (groupId, topics) => deleteShareGroupOffsets(cluster, groupId, topics),
     recordTimestamps: (positions) => recordTimestamps(cluster, positions),
     readRecords: (position, options) => readRecords(cluster, position, options),

@@ -94,6 +94,7 @@ export async function alterShareGroupOffsets(
   cluster: Cluster,
   groupId: string,
   given: Parameters<Admin["alterShareGroupOffsets"]>[1],
+  { keepFinished }: { keepFinished?: boolean | undefined } = {},
 ): ReturnType<Admin["alterShareGroupOffsets"]> {
   const offsets = readOffsets("alterShareGroupOffsets", given);
   const topics = [...groupBy(offsets, ({ topic }) => topic)].map(([topicName, list]) => ({
@@ -101,7 +102,7 @@ export async function alterShareGroupOffsets(
     partitions: list.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset })),
   }));
   return cluster.withCoordinator(groupId, async (ask) => {
-    const response = await ask(shareCalls.alterOffsets, { groupId, topics });
+    const response = await ask(shareCalls.alterOffsets, { groupId, topics, keepFinished });
     check(`reset offsets of share group ${groupId}`, response.errorCode, response.errorMessage);
     const results = new Map(
       response.responses.flatMap(({ topicName: topic, partitions }) =>

@@ -25,6 +25,11 @@ type HeaderValue = Uint8Array | string | null;
  * stands for a repeated header.
  */
 export interface RecordToSend extends Omit<OutgoingRecord, "headers"> {
+  /**
+   * Share groups deliver the record only this long after its timestamp. It becomes the header `moldau.delay.ms`. Other
+   * consumers receive the record at once. Requires Moldau.
+   */
+  delayMs?: number | undefined;
   headers?:
     readonly { name: string; value: HeaderValue }[] | Readonly<Record<string, HeaderValue | readonly HeaderValue[]>>;
 }

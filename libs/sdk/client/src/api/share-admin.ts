@@ -43,8 +43,40 @@ export interface SharePartitionOffsets extends PartitionOutcome {
   oldestTimestampMs: number | null;
 }
 
+export interface QueueOptions {
+  /** The name of both the topic and the share group. The dead-letter topic is `dlq.NAME`. */
+  name: string;
+  /** The default is the cluster's. The number of workers does not depend on it. */
+  partitions?: number | undefined;
+  /** The default is the cluster's. */
+  replicationFactor?: number | undefined;
+  /** The number of attempts of a job. The default is the cluster's, normally 5. */
+  attempts?: number | undefined;
+  /** The pause before the second attempt, which then doubles up to 5 minutes, or stays if it is longer. Default: 1 s. */
+  backoffMs?: number | undefined;
+  /** A job runs only when the earlier jobs with its key are finished. Default: false. */
+  orderByKey?: boolean | undefined;
+  /** How long the topic keeps jobs, finished or not; -1 for no limit. Default: 14 days. */
+  retentionMs?: number | undefined;
+}
+
+/** Spread it into the options of `createWorker`. */
+export interface Queue {
+  groupId: string;
+  topics: string[];
+}
+
 /** `listGroups` and `deleteGroup` also cover share groups. */
 export interface ShareGroupAdmin {
+  /**
+   * Creates a job queue: a topic, a dead-letter topic, and a share group that has a retry backoff, reads only committed
+   * records, and starts with the oldest job. A repeated call applies the options that are given, except `partitions` and
+   * `replicationFactor`, and keeps all other settings. Apache Kafka requires `backoffMs: 0`, and has no `orderByKey`.
+   */
+  createQueue(options: QueueOptions): Promise<Queue>;
+  /** Stops the delivery of jobs to all members of a share group. Jobs that are already acquired continue. */
+  pauseQueue(groupId: string): Promise<void>;
+  resumeQueue(groupId: string): Promise<void>;
   describeShareGroups(ids: readonly string[]): Promise<ShareGroupDescription[]>;
   /** Returns the progress of a share group in these partitions, by default in all partitions for which it has state. */
   describeShareGroupOffsets(
@@ -53,11 +85,13 @@ export interface ShareGroupAdmin {
   ): Promise<SharePartitionOffsets[]>;
   /**
    * Sets the start offsets of a share group, and discards the state and delivery counts of its records. Rejects with
-   * NON_EMPTY_GROUP if the group has members.
+   * NON_EMPTY_GROUP if the group has members. With `keepFinished`, a move forward only skips records, and the later
+   * records keep their state; Apache Kafka ignores this option.
    */
   alterShareGroupOffsets(
     groupId: string,
     offsets: readonly (TopicPartitionName & { offset: number })[],
+    options?: { keepFinished?: boolean | undefined },
   ): Promise<PartitionOutcome[]>;
   /** Deletes the state of a share group for these topics. Rejects with NON_EMPTY_GROUP if the group has members. */
   deleteShareGroupOffsets(

@@ -5,7 +5,7 @@ import type { IncomingRecord } from "./records";
 import type { Serdes } from "./serialization";
 
 export interface ShareRecord extends IncomingRecord {
-  /** 1 for the first delivery. A change of the partition's leader can leave a delivery uncounted. */
+  /** The number of the attempt, from 1. A delivery that ends without a failure of the record may be uncounted. */
   deliveryCount: number;
 }
 
@@ -96,26 +96,41 @@ export type Job<K = Uint8Array | null, V = Uint8Array | null> = Omit<ShareRecord
 
 export interface JobContext {
   /**
-   * Aborted when the job's lock is lost, or when `stopTimeoutMs` has passed after a stop. Another worker may then run
-   * the job, and the result of this handler is ignored.
+   * Aborted when the job's lock is lost, after `jobTimeoutMs`, or when `stopTimeoutMs` has passed after a stop. Another
+   * worker may then run the job, and the result of this handler is ignored.
    */
   readonly signal: AbortSignal;
+  /**
+   * Aborted as soon as the worker begins to stop. The job keeps its lock, and may finish. A handler that throws this
+   * signal's reason, or an error caused by it, leaves the job to another worker without using up an attempt.
+   */
+  readonly stopping: AbortSignal;
 }
 
-/** Returning accepts the job. Throwing releases it for another attempt, and a `RejectedJobError` rejects it. */
+/**
+ * Returning accepts the job. Throwing releases it for another attempt, a `RejectedJobError` rejects it, and a
+ * `RetryLaterError` postpones it.
+ */
 export type JobHandler<K = Uint8Array | null, V = Uint8Array | null> = (job: Job<K, V>, context: JobContext) => unknown;
 
-/** `key` and `value` deserialize the jobs. An error in a deserializer counts as a failure of the handler. */
+/**
+ * `key` and `value` deserialize the jobs. An error in a deserializer counts as a failure of the handler, unless it has
+ * `retriable: true`, as during an outage of the schema registry.
+ */
 export interface WorkerOptions<K = Uint8Array | null, V = Uint8Array | null> extends ShareMemberOptions, Serdes<K, V> {
   topics: readonly string[];
   /** The number of jobs that run concurrently. Default: 1. */
   concurrency?: number | undefined;
   /**
    * The maximum number of jobs that are acquired ahead. Within this limit, the worker acquires as many jobs as it has
-   * finished in the last 100 ms, so a worker with slow jobs leaves the waiting jobs to other workers. Jobs that a slow
-   * job keeps from starting within 5 s are released, which uses up their first attempt. Default: 1,000.
+   * finished in the last 100 ms. It returns them when slow jobs keep them from starting. Default: 1,000.
    */
   prefetchMax?: number | undefined;
+  /**
+   * The time limit of an attempt. After it, the job's signal is aborted, the attempt fails with a `JobTimeoutError`, and
+   * the slot is free. Locks last longer by this time, so that a handler may compute for all of it. Default: none.
+   */
+  jobTimeoutMs?: number | undefined;
   /** How long a stop waits for running jobs before it aborts their signals and releases them. Default: 25 s. */
   stopTimeoutMs?: number | undefined;
   /** Stops the worker when it is aborted; see `terminationSignal`. */
@@ -130,10 +145,12 @@ export interface Worker<K = Uint8Array | null, V = Uint8Array | null> {
    * Resolves after the stop. Rejects if the worker cannot continue, for example because it lacks a permission.
    */
   run(handle: JobHandler<K, V>): Promise<void>;
+  /** Starts no more jobs until `resume`, and returns the prefetched ones. Running jobs continue. */
+  pause(): void;
+  resume(): void;
   /**
    * Stops gracefully: acquires no more jobs, waits for the running jobs, sends their acknowledgements and leaves the
-   * group. Jobs that are already acquired may start within one second, because releasing them uses up an attempt.
-   * A handler must not await this call, which waits for the handler.
+   * group. A handler must not await this call, which waits for the handler.
    */
   close(): Promise<void>;
   /** Calls `close`; supports `await using`. */

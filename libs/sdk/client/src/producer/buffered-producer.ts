@@ -252,6 +252,10 @@ export class BufferedProducer implements Producer, ProducerQueue {
       state.waiting!.push(record);
       return;
     }
+    if (record.isDelayed && !this.cluster.delaysJobs) {
+      const what = "delayMs requires a current release of Moldau; Apache Kafka would deliver the job at once";
+      return record.reject(new KafkaClientError(what, KafkaError.UNSUPPORTED_VERSION));
+    }
     const partition = this.partitionOf(record, topic);
     if (partition >= topic.partitions.length || partition < 0) {
       const what = `${record.topic} has no partition ${partition}; it has 0 to ${topic.partitions.length - 1}`;

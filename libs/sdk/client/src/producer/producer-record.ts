@@ -15,13 +15,14 @@ export class ProducerRecord implements PendingRecord {
   readonly partition: number | undefined;
   readonly draft: RecordDraft;
   readonly bytes: number;
+  readonly isDelayed: boolean;
   traceparent: string | undefined = undefined;
   /** The topic was looked up while this record waited. */
   isLookedUp = false;
   private isOpen = true;
 
   constructor(
-    { topic, partition, draft }: ReadRecord,
+    { topic, partition, draft, isDelayed }: ReadRecord,
     readonly deadlineMs: number,
     /** The flush that waits for it; see `Outstanding`. */
     readonly epoch: number,
@@ -31,6 +32,7 @@ export class ProducerRecord implements PendingRecord {
     this.topic = topic;
     this.partition = partition;
     this.draft = draft;
+    this.isDelayed = isDelayed === true;
     this.bytes = estimateRecordBytes(draft);
   }
 

@@ -1,4 +1,4 @@
-import { entriesOf, fieldsOf, KafkaError } from "@moldau/base";
+import { entriesOf, fieldsOf, JOB_DELAY_HEADER, KafkaError } from "@moldau/base";
 import type { RecordDraft } from "@moldau/record-batch";
 import type { RecordToSend } from "../api";
 import { KafkaClientError } from "../client-error";
@@ -11,6 +11,8 @@ export interface ReadRecord {
   /** Undefined: to be chosen. */
   readonly partition: number | undefined;
   readonly draft: RecordDraft;
+  /** The record has `delayMs`, which not every cluster supports. */
+  readonly isDelayed?: true;
 }
 
 type Headers = NonNullable<RecordDraft["headers"]>;
@@ -25,9 +27,11 @@ export function readRecord(record: RecordToSend, memory?: BatchMemory): ReadReco
   const given = record as unknown;
   if (typeof given !== "object" || given === null)
     throw wrong("a record must be an object with topic and value", given);
-  const { topic, partition, key, value, headers, timestampMs } = record;
+  const { topic, partition, key, value, headers, timestampMs, delayMs } = record;
   if (typeof topic !== "string" || topic === "") throw wrong("topic: a record needs the name of its topic", topic);
-  return {
+  const { delay, DelaySeconds } = given as { delay?: unknown; DelaySeconds?: unknown };
+  if ((delay ?? DelaySeconds) !== undefined) warnOnce("delay and DelaySeconds of a record have no effect; set delayMs");
+  const read = {
     topic,
     partition: partition === undefined ? undefined : readPartition(partition),
     draft: {
@@ -37,6 +41,15 @@ export function readRecord(record: RecordToSend, memory?: BatchMemory): ReadReco
       timestamp: timestampMs === undefined ? readOtherTimestamp(record) : readTimestamp(timestampMs),
     },
   };
+  return delayMs === undefined || delayMs === 0 ? read : withDelay(read, delayMs);
+}
+
+function withDelay(read: ReadRecord, given: unknown): ReadRecord {
+  const delayMs = Math.ceil(numberOf(given));
+  if (!(delayMs < 1e15)) throw wrong("delayMs: not a number of milliseconds", given);
+  // The difference to a time that has just passed is negative.
+  const header = { key: JOB_DELAY_HEADER, value: bytesOfText(String(Math.max(0, delayMs))) };
+  return { ...read, isDelayed: true, draft: { ...read.draft, headers: [...(read.draft.headers ?? []), header] } };
 }
 
 /** The records, if several were handed over: as a list, or as `messages`, as kafkajs and @platformatic/kafka take them. */
@@ -50,7 +63,16 @@ export function severalOf(given: RecordToSend | readonly RecordToSend[]): readon
 
 /** A copy that can be spread, also of an instance of a class. */
 export function plainRecord<R extends object>(record: R): R {
-  return fieldsOf(record ?? {}, ["topic", "partition", "key", "value", "headers", "timestampMs", "timestamp"]);
+  return fieldsOf(record ?? {}, [
+    "topic",
+    "partition",
+    "key",
+    "value",
+    "headers",
+    "timestampMs",
+    "timestamp",
+    "delayMs",
+  ]);
 }
 
 function readPartition(given: unknown): number | undefined {

@@ -17,23 +17,44 @@ export function partitionKey(topicId: Uuid, partition: number): string {
   return `${topicId}:${partition}`;
 }
 
+/** Moldau's additions to an acknowledgement (see share.proto). Apache Kafka ignores them. */
+export interface AcknowledgementDetails {
+  keepsAttempt?: boolean;
+  delayMs?: number;
+  failure?: string;
+  runsAlone?: boolean;
+}
+
+/** For the release of records that have not failed. */
+export const UNUSED: AcknowledgementDetails = { keepsAttempt: true };
+
 export interface AcknowledgedRange {
   firstOffset: number;
   lastOffset: number;
   type: RangeType;
+  details?: AcknowledgementDetails | undefined;
 }
 
 /** What one request acknowledges in one partition. The cluster applies all of the ranges or none. */
 export interface PartitionAcknowledgements {
   at: SharePartition;
   ranges: AcknowledgedRange[];
+  /** Only in a fetch. */
+  reclaimedOffsets?: number[];
 }
 
 /** Appends a range, or extends the last range if the new one continues it. */
-export function addRange(ranges: AcknowledgedRange[], firstOffset: number, lastOffset: number, type: RangeType): void {
+export function addRange(
+  ranges: AcknowledgedRange[],
+  firstOffset: number,
+  lastOffset: number,
+  type: RangeType,
+  details?: AcknowledgementDetails,
+): void {
   const previous = ranges.at(-1);
-  if (previous?.type === type && previous.lastOffset + 1 === firstOffset) previous.lastOffset = lastOffset;
-  else ranges.push({ firstOffset, lastOffset, type });
+  const continues = previous?.type === type && previous.details === details && previous.lastOffset + 1 === firstOffset;
+  if (continues) previous.lastOffset = lastOffset;
+  else ranges.push({ firstOffset, lastOffset, type, details });
 }
 
 /** One entry for each partition, with merged ranges in ascending order, as the cluster requires. */
@@ -41,7 +62,7 @@ export function combined(all: readonly PartitionAcknowledgements[]): PartitionAc
   return [...groupBy(all, ({ at }) => at.key).values()].map((list) => {
     const ranges: AcknowledgedRange[] = [];
     const sorted = list.flatMap((each) => each.ranges).sort((a, b) => a.firstOffset - b.firstOffset);
-    for (const { firstOffset, lastOffset, type } of sorted) addRange(ranges, firstOffset, lastOffset, type);
+    for (const each of sorted) addRange(ranges, each.firstOffset, each.lastOffset, each.type, each.details);
     return { at: list[0]!.at, ranges };
   });
 }
@@ -50,12 +71,14 @@ export function combined(all: readonly PartitionAcknowledgements[]): PartitionAc
 export function requestTopics(all: readonly PartitionAcknowledgements[]) {
   return [...groupBy(all, ({ at }) => at.topicId)].map(([topicId, list]) => ({
     topicId,
-    partitions: list.map(({ at, ranges }) => ({
+    partitions: list.map(({ at, ranges, reclaimedOffsets }) => ({
+      reclaimedOffsets,
       partitionIndex: at.partition,
-      acknowledgementBatches: ranges.map(({ firstOffset, lastOffset, type }) => ({
+      acknowledgementBatches: ranges.map(({ firstOffset, lastOffset, type, details }) => ({
         firstOffset,
         lastOffset,
         acknowledgeTypes: [typeCodes[type]],
+        ...details,
       })),
     })),
   }));

@@ -19,6 +19,7 @@ export interface AcquiredRange {
   firstOffset: number;
   lastOffset: number;
   deliveryCount: number;
+  interruptions?: number;
 }
 
 export interface AcquiredRecordsOptions {
@@ -50,6 +51,8 @@ export class AcquiredRecords {
   private readonly copies: boolean;
   /** The number of offsets in `remainingRanges`. */
   remaining: number;
+  /** Of the record that was read last. */
+  interruptions = 0;
 
   constructor(
     private readonly options: AcquiredRecordsOptions,
@@ -110,6 +113,7 @@ export class AcquiredRecords {
       const range = this.ranges[this.rangeIndex];
       if (range?.firstOffset !== offset) continue;
       const record = this.recordAt(cursor, range.deliveryCount);
+      this.interruptions = range.interruptions ?? 0;
       this.advance(range, offset);
       return record;
     }

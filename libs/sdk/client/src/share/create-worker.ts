@@ -1,24 +1,31 @@
-// A job worker on a share group.
-// States: new → running → stopping → stopped. While it stops, it fetches nothing, and starts acquired jobs only briefly.
-import type { JobContext, JobHandler, ShareRecord, Worker, WorkerOptions } from "../api";
+// A job worker on a share group. This file decides which jobs are fetched, started and given back.
+// States: new → running → stopping → stopped. While it stops or is paused, it fetches nothing.
+import { JobInterruptions } from "@moldau/base";
+import type { JobHandler, Worker, WorkerOptions } from "../api";
 import { Waker } from "../consumer/waker";
 import { isTracingEnabled } from "../opentelemetry";
 import { timedOut, within } from "../retry";
-import { inTraceOf } from "../spans";
-import { partitionName } from "../topic-partition";
-import { isThenable, withDeserializers } from "./deserialize-job";
+import { withDeserializers } from "./deserialize-job";
+import { JobRunner } from "./job-runner";
 import type { Lease } from "./lease";
+import { LoopWatch, TICK_MS } from "./loop-watch";
+import { LostJobs } from "./lost-jobs";
+import { giveBack, Quarantine } from "./quarantine";
 import { invalid, readWorkerOptions } from "./read-share-options";
 import { RecentCount } from "./recent-count";
+import type { RunningJob } from "./running-job";
 import { ShareMember, type TakenRecord } from "./share-member";
 
 const DEFAULT_PREFETCH_MAX = 1_000;
 /** Kubernetes kills a pod 30 s after SIGTERM. */
 const DEFAULT_STOP_TIMEOUT_MS = 25_000;
 const PREFETCH_PERIOD_MS = 100;
-/** Jobs that were prefetched before the worker became slow are left to other workers after this time. */
+/** Prefetched jobs go back to the queue when all slots have been busy for `STALL_MS`, or after `PREFETCHED_MS`. */
+const STALL_MS = 10;
+const PREFETCHED_MS = 500;
+/** In Apache Kafka that uses up an attempt, so it happens only after this time. */
 const SURPLUS_MS = 5_000;
-/** How long after a stop the jobs that are already acquired may start. */
+/** For the same reason, jobs of Apache Kafka that are already acquired may start for this long after a stop. */
 const DRAIN_MS = 1_000;
 /** Handlers that never wait for I/O would otherwise keep the event loop from renewing locks. */
 const SLICE_MS = 20;
@@ -27,38 +34,31 @@ const SLICE_MS = 20;
  * share. Without the pause, a session could send only one request for each such job, and its locks would expire.
  */
 const BLOCKING_SHARE = 1 / 10;
-
-/** Thrown by a handler to reject its job, which then gets no further attempt. */
-export class RejectedJobError extends Error {
-  override readonly name = "RejectedJobError";
-}
+/** A worker whose handlers have blocked it requests longer locks, up to this limit, or as `jobTimeoutMs` allows. */
+const LEARNED_LOCK_MS_MAX = 600_000;
+const INT32_MAX = 0x7fff_ffff;
 
 /** Creates a worker that runs the records of topics as jobs, as a member of a share group. It connects in `run`. */
 export function createWorker<K = Uint8Array | null, V = Uint8Array | null>(options: WorkerOptions<K, V>): Worker<K, V> {
   return new ShareWorker(readWorkerOptions(options));
 }
 
-class LeaseContext implements JobContext {
-  readonly #lease: Lease;
-
-  constructor(lease: Lease) {
-    this.#lease = lease;
-  }
-
-  get signal(): AbortSignal {
-    return this.#lease.signal;
-  }
-}
-
 class ShareWorker<K, V> implements Worker<K, V> {
   private readonly member: ShareMember;
   private readonly concurrency: number;
   private state: "new" | "running" | "stopping" | "stopped" = "new";
-  private handle: (record: ShareRecord, context: JobContext) => unknown = () => undefined;
-  private runningCount = 0;
+  private isPaused = false;
+  private readonly runner: JobRunner;
+  private readonly quarantine: Quarantine;
+  private readonly lostJobs = new LostJobs();
+  private readonly loop = new LoopWatch();
+  /** Jobs that have waited for a lost job. They start first. */
+  private readonly unblocked: TakenRecord[] = [];
   /** Jobs that were accepted, by their start time, so that slow jobs are no longer recent when they are counted. */
   private readonly quickJobs = new RecentCount(PREFETCH_PERIOD_MS);
-  private isTracing = false;
+  private lastStartMs = 0;
+  private isStarting = false;
+  private stallTimer: NodeJS.Timeout | undefined;
   private sliceEndMs = 0;
   private isYielding = false;
   private stoppedAtMs = Infinity;
@@ -72,11 +72,11 @@ class ShareWorker<K, V> implements Worker<K, V> {
     this.member = new ShareMember(
       { ...options, renewLocks: true },
       {
-        recordsWanted: () => this.recordsWanted(),
+        recordsWanted: () => (this.fetchesJobs ? this.freeSlots : 0),
+        prefetchWanted: () => this.prefetchWanted(performance.now()),
         onFetched: () => {
-          this.isTracing = isTracingEnabled();
-          this.sliceEndMs = performance.now() + SLICE_MS;
-          this.startJobs();
+          this.runner.isTracing = isTracingEnabled();
+          this.beginSlice();
         },
         onFatal: (error) => this.stop(error),
         onAcknowledgementFailed: (error) => {
@@ -85,18 +85,43 @@ class ShareWorker<K, V> implements Worker<K, V> {
           this.member.warn(`finished jobs may run again: ${error.message}`);
         },
       },
+      {
+        terms: () => ({ takesSuspect: this.quarantine.hasRoom(performance.now()), extraLockMs: this.extraLockMs }),
+        onLocksLost: () => this.onLocksLost(),
+        reclaimable: () => this.lostJobs.reclaimable(),
+        onReclaimed: (lease) => this.onReclaimed(lease),
+      },
     );
+    const { member, loop } = this;
+    this.runner = new JobRunner(options, { member, loop, onEnded: (job, isAccepted) => this.onEnded(job, isAccepted) });
+    this.quarantine = new Quarantine({
+      runningCount: () => this.runner.running.size,
+      takesJobs: () => this.takesJobs,
+      settle: () => member.settle(),
+      start: (taken) => this.runner.start(taken, performance.now()),
+      onOpened: () => this.startJobs(),
+    });
   }
 
   async run(handle: JobHandler<K, V>): Promise<void> {
     if (typeof handle !== "function")
       throw invalid(`run: expected a function that handles a job, not ${typeof handle}`);
     if (this.state !== "new") throw invalid("run: a worker runs only once; create another one");
-    this.handle = withDeserializers(this.options, handle);
+    this.runner.handle = withDeserializers(this.options, handle);
     this.state = "running";
     this.ended = this.work();
     await this.ended;
     if (this.fatalError !== undefined) throw this.fatalError;
+  }
+
+  pause(): void {
+    this.isPaused = true;
+    this.returnJobs();
+  }
+
+  resume(): void {
+    this.isPaused = false;
+    this.member.wake();
   }
 
   async close(): Promise<void> {
@@ -116,18 +141,24 @@ class ShareWorker<K, V> implements Worker<K, V> {
     if (signal?.aborted) stop();
     else this.member.subscribe(topics).catch((error: Error) => this.stop(error));
     while (this.state === "running") {
-      this.member.releaseSurplus({ beforeMs: performance.now() - SURPLUS_MS, keptPerBroker: this.concurrency });
-      await this.waker.sleep(SURPLUS_MS / 5);
+      const keptPerBroker = this.isPaused ? 0 : this.concurrency;
+      this.member.releaseSurplus({ beforeMs: performance.now() - SURPLUS_MS, keptPerBroker });
+      await this.waker.sleep(TICK_MS);
+      this.beginSlice();
     }
     signal?.removeEventListener("abort", stop);
     for (let leftMs; (leftMs = this.stoppedAtMs + stopTimeoutMs - performance.now()) > 0;) {
       const mayStartMore =
-        performance.now() < this.stoppedAtMs + DRAIN_MS && (this.member.isFetching || this.isYielding);
-      if (this.runningCount === 0 && !mayStartMore) break;
-      await this.waker.sleep(Math.min(leftMs, DRAIN_MS));
+        performance.now() < this.stoppedAtMs + DRAIN_MS && (this.member.isFetchingForGood || this.isYielding);
+      if (this.runner.running.size === 0 && !mayStartMore) break;
+      await this.waker.sleep(Math.min(leftMs, TICK_MS));
+      this.loop.noteAlive(performance.now());
+      this.member.wake();
     }
-    if (this.runningCount > 0) {
-      this.member.warn(`jobs still running after stopTimeoutMs (${stopTimeoutMs}) are released: ${this.runningCount}`);
+    if (this.runner.running.size > 0) {
+      this.member.warn(
+        `jobs still running after stopTimeoutMs (${stopTimeoutMs}) are released: ${this.runner.running.size}`,
+      );
     }
     this.stoppedAtMs = -Infinity;
     await this.member.close();
@@ -139,91 +170,138 @@ class ShareWorker<K, V> implements Worker<K, V> {
     this.state = "stopping";
     this.fatalError = error;
     this.stoppedAtMs = performance.now();
+    this.returnJobs();
+    this.runner.announceStop();
     this.waker.wake();
   }
 
-  private recordsWanted(): number {
-    if (this.state !== "running") return 0;
-    const free = this.concurrency - this.runningCount;
-    const prefetch = Math.min(this.quickJobs.at(performance.now()), this.options.prefetchMax ?? DEFAULT_PREFETCH_MAX);
-    return free + prefetch;
+  private get takesJobs(): boolean {
+    return this.state === "running" && !this.isPaused;
   }
 
-  private startJobs(): void {
-    for (let nowMs = performance.now(); !this.isYielding && this.runningCount < this.concurrency;) {
+  private get fetchesJobs(): boolean {
+    return this.takesJobs && !this.quarantine.isExclusive;
+  }
+
+  private get freeSlots(): number {
+    return this.concurrency - this.runner.running.size;
+  }
+
+  private get extraLockMs(): number {
+    const learnedMs = Math.min(Math.ceil(2 * this.loop.longestMs), LEARNED_LOCK_MS_MAX);
+    return Math.min(Math.max(learnedMs, this.options.jobTimeoutMs ?? 0), INT32_MAX);
+  }
+
+  private prefetchWanted(nowMs: number): number {
+    if (!this.fetchesJobs || (this.freeSlots === 0 && nowMs - this.lastStartMs >= STALL_MS)) return 0;
+    return Math.min(this.quickJobs.at(nowMs), this.options.prefetchMax ?? DEFAULT_PREFETCH_MAX);
+  }
+
+  private beginSlice(): void {
+    const nowMs = performance.now();
+    this.loop.noteAlive(nowMs);
+    this.sliceEndMs = nowMs + SLICE_MS;
+    this.member.returnUnread(nowMs - PREFETCHED_MS);
+    this.startJobs(nowMs);
+  }
+
+  private startJobs(nowMs = performance.now()): void {
+    if (this.isStarting) return;
+    this.isStarting = true;
+    this.quarantine.check(nowMs);
+    if (!this.fetchesJobs) this.returnJobs();
+    while (!this.isYielding && !this.isPaused && this.freeSlots > 0 && !this.quarantine.isExclusive) {
       if (nowMs >= this.stoppedAtMs + DRAIN_MS) break;
-      if (nowMs >= this.sliceEndMs) return this.yield();
-      const taken = this.member.take(nowMs);
+      if (nowMs >= this.sliceEndMs) {
+        this.yieldUntil(new Promise((resolve) => setImmediate(resolve)));
+        break;
+      }
+      const taken = this.unblocked.shift() ?? this.member.take(nowMs);
       if (taken === undefined) break;
-      const startedMs = nowMs;
-      this.start(taken, startedMs);
+      this.admit(taken, nowMs);
       nowMs = performance.now();
-      const blockingMs = taken.lease.lockMs * BLOCKING_SHARE;
-      if (nowMs - startedMs >= blockingMs) return this.catchUp(nowMs + blockingMs);
+      this.keepLocks(taken.lease, nowMs);
     }
-    if (this.state === "running") this.member.wake();
-    else this.waker.wake();
+    this.isStarting = false;
+    if (this.stallTimer === undefined) this.watchPrefetched(nowMs);
+    if (this.state !== "running") this.waker.wake();
+    else if (!this.isYielding) this.member.wake();
   }
 
-  private yield(): void {
+  private admit(taken: TakenRecord, nowMs: number): void {
+    const { lease, record, interruptions } = taken;
+    if (lease.lostBy !== undefined || this.lostJobs.holdsBack(taken)) return;
+    if (this.lostJobs.takeSuccess(taken)) return lease.acknowledge(record.offset, "accept");
+    // The handler may compute, and its lock may be old.
+    if (lease.renewal === "requested") this.member.renewAtOnce(nowMs);
+    this.lastStartMs = nowMs;
+    if (interruptions >= JobInterruptions.suspect) this.quarantine.admit(taken, nowMs);
+    else this.runner.start(taken, nowMs);
+  }
+
+  private onEnded(job: RunningJob, isAccepted: boolean): void {
+    const { taken } = job;
+    const nowMs = performance.now();
+    if (isAccepted) this.quickJobs.add(job.startedMs);
+    if (taken.lease.lostBy !== undefined || taken.lease.isExpired(nowMs)) {
+      if (isAccepted && !job.hasSeenAbort) this.lostJobs.noteSuccess(taken);
+      for (const waiting of this.lostJobs.end(job)) {
+        if (this.lostJobs.takeSuccess(waiting)) waiting.lease.acknowledge(waiting.record.offset, "accept");
+        else this.unblocked.push(waiting);
+      }
+    }
+    this.quarantine.onEnded(taken);
+    this.keepLocks(taken.lease, nowMs);
+    this.startJobs(nowMs);
+  }
+
+  /** Call it whenever a handler has had the event loop. */
+  private keepLocks({ lockMs }: Lease, nowMs: number): void {
+    if (this.loop.blockedMs(nowMs) < lockMs * BLOCKING_SHARE) return;
+    this.member.returnUnread();
+    this.member.renewAtOnce(nowMs);
+    if (this.isYielding) return;
+    this.yieldUntil(within(nowMs + lockMs * BLOCKING_SHARE, this.member.settle(), () => timedOut("acknowledge")));
+  }
+
+  private yieldUntil(end: Promise<unknown>): void {
     this.isYielding = true;
-    setImmediate(() => this.resume());
+    const proceed = (): void => {
+      this.isYielding = false;
+      this.beginSlice();
+    };
+    end.then(proceed, proceed);
   }
 
-  private catchUp(deadlineMs: number): void {
-    this.isYielding = true;
-    const resume = (): void => this.resume();
-    within(deadlineMs, this.member.flush(), () => timedOut("acknowledge")).then(resume, resume);
+  /** A worker that cannot start its acquired jobs soon leaves them to others. */
+  private watchPrefetched(nowMs: number): void {
+    this.stallTimer = undefined;
+    if (!this.member.hasReturnable) return;
+    const isBusy = this.freeSlots === 0 || !this.fetchesJobs;
+    if (isBusy && this.prefetchWanted(nowMs) === 0) this.member.returnUnread();
+    else this.stallTimer = setTimeout(() => this.watchPrefetched(performance.now()), STALL_MS / 2);
   }
 
-  private resume(): void {
-    this.isYielding = false;
-    this.sliceEndMs = performance.now() + SLICE_MS;
-    this.startJobs();
+  private returnJobs(): void {
+    for (const taken of this.unblocked.splice(0)) giveBack(taken);
+    this.member.returnUnread();
   }
 
-  private start(taken: TakenRecord, nowMs: number): void {
-    const { record, lease } = taken;
-    const context = new LeaseContext(lease);
-    let result: unknown;
-    try {
-      result = this.isTracing ? inTraceOf(record, () => this.handle(record, context)) : this.handle(record, context);
-    } catch (error) {
-      return this.failed(taken, error);
+  private onLocksLost(): void {
+    for (const job of [...this.runner.running]) {
+      const { lostBy } = job.taken.lease;
+      if (lostBy === undefined) continue;
+      this.lostJobs.add(job);
+      this.runner.abort(job, lostBy);
     }
-    if (!isThenable(result)) return this.accepted(taken, nowMs);
-    this.runningCount++;
-    result.then(
-      () => {
-        this.runningCount--;
-        this.accepted(taken, nowMs);
-        this.startJobs();
-      },
-      (error: unknown) => {
-        this.runningCount--;
-        this.failed(taken, error);
-        this.startJobs();
-      },
-    );
   }
 
-  private accepted({ record, lease }: TakenRecord, startedMs: number): void {
-    this.quickJobs.add(startedMs);
-    lease.acknowledge(record.offset, "accept");
-  }
-
-  private failed({ record, lease }: TakenRecord, error: unknown): void {
-    // The name also identifies an error from another copy of this package.
-    const type = (error as Error | undefined)?.name === "RejectedJobError" ? "reject" : "release";
-    const { onFailure } = this.options;
-    if (onFailure !== undefined) this.member.guarded("onFailure", () => onFailure(record, error));
-    else {
-      const job = `job ${record.offset} of ${partitionName(record)}`;
-      console.error(
-        `${job} ${type === "reject" ? "was rejected" : "failed"} in attempt ${record.deliveryCount}:`,
-        error,
-      );
+  /** A reclaimed job needs no slot of its own, because it waits for its first run. */
+  private onReclaimed(lease: Lease): void {
+    for (let record; (record = lease.take()) !== undefined;) {
+      const taken = { record, lease, interruptions: lease.interruptions };
+      if (this.lostJobs.takeSuccess(taken)) lease.acknowledge(record.offset, "accept");
+      else if (!this.lostJobs.holdsBack(taken)) giveBack(taken);
     }
-    lease.acknowledge(record.offset, type);
   }
 }

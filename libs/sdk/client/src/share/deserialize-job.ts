@@ -35,11 +35,19 @@ function read<T>(record: ShareRecord, serde: Serde<T> | undefined, isKey: boolea
   }
 }
 
-/** A deserializer may reject a job, as a handler does. */
+/** A deserializer depends on a service that is not working, which says nothing about the job. */
+export class DeserializerUnavailableError extends Error {}
+
+/** A deserializer may reject or postpone a job, as a handler does. */
 function failure(record: ShareRecord, isKey: boolean, cause: unknown): Error {
-  return (cause as Error | undefined)?.name === "RejectedJobError"
-    ? (cause as Error)
-    : unreadable(record, isKey, cause);
+  const { name, message, retriable, status } = (cause ?? {}) as Partial<Error> & {
+    retriable?: unknown;
+    status?: unknown;
+  };
+  if (name === "RejectedJobError" || name === "RetryLaterError") return cause as Error;
+  const isLockedOut = name === "SchemaRegistryError" && (status === 0 || status === 401 || status === 403);
+  if (retriable === true || isLockedOut) return new DeserializerUnavailableError(message, { cause });
+  return unreadable(record, isKey, cause);
 }
 
 function jobOf<K, V>(record: ShareRecord, key: K, value: V): Job<K, V> {

@@ -21,7 +21,7 @@ const groupKeys: Readonly<Record<string, string>> = {
 
 const remedies: Readonly<Record<string, string>> = {
   limiter: "limit the rate in the handler",
-  handleMessageTimeout: "give the handler's own calls a timeout",
+  handleMessageTimeout: "use jobTimeoutMs",
   handleMessage: "pass the handler to run",
   handleMessageBatch: "use createShareConsumer for batches",
   batchSize: "use concurrency in a worker, or the second argument of poll",

@@ -11,7 +11,7 @@ import { partitionName } from "../topic-partition";
 
 const KEY = "share.auto.offset.reset";
 /** ConfigSource.DYNAMIC_GROUP_CONFIG. */
-const GROUP_SOURCE = 8;
+export const GROUP_SOURCE = 8;
 
 /** Sets the group's `share.auto.offset.reset` unless it has this value, and waits until the brokers know it. */
 export async function setOffsetReset(cluster: Cluster, groupId: string, value: "earliest" | "latest"): Promise<void> {
@@ -28,14 +28,26 @@ export async function setOffsetReset(cluster: Cluster, groupId: string, value: "
     throw new KafkaClientError(`offsetReset: ${error.message}${remedy}`, error.code, { cause: error });
   }
   // The first fetch fixes the start offset, with the setting that the partition's leader has at that moment.
-  const resources = [{ resourceType: resourceTypes.group, resourceName: groupId, configurationKeys: [KEY] }];
+  await awaitGroupSettings(cluster, groupId, { [KEY]: value });
+}
+
+/** Resolves when all brokers have these settings of the group. */
+export async function awaitGroupSettings(
+  cluster: Cluster,
+  groupId: string,
+  settings: Readonly<Record<string, string>>,
+): Promise<void> {
+  const configurationKeys = Object.keys(settings);
+  const resources = [{ resourceType: resourceTypes.group, resourceName: groupId, configurationKeys }];
   await cluster.retry(async () => {
     await cluster.metadata([]);
     const responses = await Promise.all(
       cluster.nodes().map(({ nodeId }) => cluster.call(nodeId, calls.describeConfigs, { resources })),
     );
-    if (responses.every(({ results }) => results[0]?.configs.find(({ name }) => name === KEY)?.value === value)) return;
-    throw timedOut(`offsetReset: not all brokers have the new ${KEY} of group ${groupId} yet`);
+    const isEverywhere = (key: string) =>
+      responses.every(({ results }) => results[0]?.configs.find(({ name }) => name === key)?.value === settings[key]);
+    const missing = configurationKeys.find((key) => !isEverywhere(key));
+    if (missing !== undefined) throw timedOut(`not all brokers have the new ${missing} of group ${groupId} yet`);
   });
 }
 

@@ -85,13 +85,12 @@ it("releases unread records only in their first delivery", () => {
   expect([again.hasUnsent, again.unreadCount]).toEqual([false, 3]);
 });
 
-it("sends nothing after its locks are lost, and aborts the signal of running jobs", () => {
+it("sends nothing after its locks are lost", () => {
   const { lease, unsent } = leaseOf([batch(0, [0, 1, 2])], acquired(0, 2));
-  const { signal } = lease;
   lease.acknowledge(lease.take()!.offset, "accept");
   const running = lease.take()!;
   lease.lose(lost);
   lease.acknowledge(running.offset, "accept");
-  expect({ unsent, reason: signal.reason as unknown }).toEqual({ unsent: ["accept 0-0", "accept 1-1"], reason: lost });
+  expect({ unsent, reason: lease.lostBy }).toEqual({ unsent: ["accept 0-0", "accept 1-1"], reason: lost });
   expect([lease.take(), lease.hasUnsent]).toEqual([undefined, false]);
 });

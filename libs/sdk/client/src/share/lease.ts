@@ -1,10 +1,16 @@
 // The records that one fetch has acquired from one partition. Their locks start together, and are renewed and lost
 // together. A record is first unread, then taken by the application, then acknowledged, and then sent to the broker.
-import { setMaxListeners } from "node:events";
 import type { ShareRecord } from "../api";
 import type { KafkaClientError } from "../client-error";
 import { partitionName } from "../topic-partition";
-import { type AcknowledgedRange, addRange, type RangeType, type SharePartition } from "./acknowledgements";
+import {
+  type AcknowledgedRange,
+  type AcknowledgementDetails,
+  addRange,
+  type RangeType,
+  type SharePartition,
+  UNUSED,
+} from "./acknowledgements";
 import {
   type AcquiredRange,
   AcquiredRecords,
@@ -20,6 +26,13 @@ export interface LeaseOwner {
   warn(message: string): void;
 }
 
+/** What a lease from a Moldau broker has in addition. Its records can be released without using up an attempt. */
+export interface LeaseExtensions {
+  readonly ordersByKey: boolean;
+  /** The locks last this much longer than the group's duration. */
+  readonly extraLockMs: number;
+}
+
 export class Lease implements SkipListener {
   readonly at: SharePartition;
   /** On the clock of `performance.now()`. */
@@ -30,18 +43,27 @@ export class Lease implements SkipListener {
   /** "requested": the application has asked for a renewal. "refused": the broker does not renew these locks. */
   renewal: "none" | "requested" | "refused" = "none";
   lostBy: KafkaClientError | undefined;
+  readonly extensions: LeaseExtensions | undefined;
+  /** Of the record that was taken last: how often a worker has crashed or frozen while it held the record. */
+  interruptions = 0;
+  private aloneOffset = -1;
   private unread: AcquiredRecords | undefined;
   private readonly taken = new Set<number>();
   private unsent: AcknowledgedRange[] = [];
   private readonly firstOffset: number;
   private readonly lastOffset: number;
-  private controller: AbortController | undefined;
 
   constructor(
     private readonly owner: LeaseOwner,
-    options: AcquiredRecordsOptions & { at: SharePartition; nowMs: number; lockMs: number },
+    options: AcquiredRecordsOptions & {
+      at: SharePartition;
+      nowMs: number;
+      lockMs: number;
+      extensions?: LeaseExtensions | undefined;
+    },
   ) {
     this.at = options.at;
+    this.extensions = options.extensions;
     this.acquiredAtMs = this.lockedAtMs = options.nowMs;
     this.lockMs = options.lockMs;
     this.unread = new AcquiredRecords(options, this);
@@ -67,48 +89,47 @@ export class Lease implements SkipListener {
     return this.unsent.length > 0;
   }
 
-  /** Aborted when the locks are lost. It is created on first use, because most handlers do not need it. */
-  get signal(): AbortSignal {
-    if (this.controller === undefined) {
-      this.controller = new AbortController();
-      setMaxListeners(0, this.controller.signal);
-      if (this.lostBy !== undefined) this.controller.abort(this.lostBy);
-    }
-    return this.controller.signal;
-  }
-
   isExpired(nowMs: number): boolean {
-    return nowMs >= this.lockedAtMs + this.lockMs;
+    return nowMs >= this.lockedAtMs + this.lockMs + (this.extensions?.extraLockMs ?? 0);
   }
 
   renewed(atMs: number, lockMs: number): void {
-    this.lockedAtMs = atMs;
+    this.lockedAtMs = Math.max(this.lockedAtMs, atMs);
     this.lockMs = lockMs;
-    this.renewal = "none";
+    if (this.aloneOffset < 0) this.renewal = "none";
   }
 
   take(): ShareRecord | undefined {
     const record = this.unread?.read();
+    this.interruptions = this.unread?.interruptions ?? 0;
     if (this.unreadCount === 0) this.unread = undefined;
     if (record !== undefined) this.taken.add(record.offset);
     return record;
   }
 
-  acknowledge(offset: number, type: RangeType): void {
+  acknowledge(offset: number, type: RangeType, details?: AcknowledgementDetails): void {
     if (type === "renew") {
       if (this.renewal === "none") this.renewal = "requested";
       return this.owner.onPending();
     }
     this.taken.delete(offset);
-    this.add(offset, offset, type);
+    this.add(offset, offset, type, details);
   }
 
-  /** Releases the unread records. That uses up an attempt, so it spares records that were delivered before. */
+  /** Tells the broker with the next request that this job is about to run with no other. */
+  announceAlone(offset: number): void {
+    this.aloneOffset = offset;
+    this.renewal = "requested";
+    this.owner.onPending();
+  }
+
+  /** Releases the unread records. In Apache Kafka that uses up an attempt, so it spares records that were delivered before. */
   releaseUnread(): void {
     const ranges = this.unread?.remainingRanges() ?? [];
-    if (ranges.some(({ deliveryCount }) => deliveryCount > 1)) return;
+    if (this.extensions === undefined && ranges.some(({ deliveryCount }) => deliveryCount > 1)) return;
     this.unread = undefined;
-    for (const { firstOffset, lastOffset } of ranges) this.add(firstOffset, lastOffset, "release");
+    for (const { firstOffset, lastOffset } of ranges)
+      this.add(firstOffset, lastOffset, "release", this.extensions && UNUSED);
   }
 
   takeUnsent(): AcknowledgedRange[] {
@@ -120,10 +141,26 @@ export class Lease implements SkipListener {
   /** The open records, as ranges for a renewal. */
   openRanges(): AcknowledgedRange[] {
     const ranges: AcknowledgedRange[] = [];
-    for (const offset of this.taken) addRange(ranges, offset, offset, "renew");
+    for (const offset of this.taken) {
+      addRange(ranges, offset, offset, "renew", offset === this.aloneOffset ? { runsAlone: true } : undefined);
+    }
     for (const { firstOffset, lastOffset } of this.unread?.remainingRanges() ?? []) {
       addRange(ranges, firstOffset, lastOffset, "renew");
     }
+    return ranges;
+  }
+
+  /** `openRanges`, with the announcement of a job that runs alone. */
+  takeRenewal(): AcknowledgedRange[] {
+    const ranges = this.openRanges();
+    this.aloneOffset = -1;
+    return ranges;
+  }
+
+  /** The open records, and those whose acknowledgements are not sent yet, as ranges for a renewal. */
+  lockedRanges(): AcknowledgedRange[] {
+    const ranges = this.openRanges();
+    for (const { firstOffset, lastOffset } of this.unsent) addRange(ranges, firstOffset, lastOffset, "renew");
     return ranges;
   }
 
@@ -133,7 +170,7 @@ export class Lease implements SkipListener {
       (range) => range.firstOffset <= this.lastOffset && range.lastOffset >= this.firstOffset,
     );
     if (near.length === 0) return false;
-    return [...this.openRanges(), ...this.unsent].some((own) =>
+    return this.lockedRanges().some((own) =>
       near.some((range) => range.firstOffset <= own.lastOffset && range.lastOffset >= own.firstOffset),
     );
   }
@@ -146,7 +183,6 @@ export class Lease implements SkipListener {
     this.lostBy = error;
     this.unread = undefined;
     if (this.hasUnsent) this.owner.onUnsent(this.at, this.takeUnsent(), error);
-    if (this.taken.size > 0) this.controller?.abort(error);
   }
 
   onSkipped(firstOffset: number, lastOffset: number, type: "gap" | "release"): void {
@@ -157,11 +193,11 @@ export class Lease implements SkipListener {
     this.owner.warn(`${partitionName(this.at)}: released the unreadable batch at offset ${baseOffset}: ${message}`);
   }
 
-  private add(firstOffset: number, lastOffset: number, type: RangeType): void {
+  private add(firstOffset: number, lastOffset: number, type: RangeType, details?: AcknowledgementDetails): void {
     if (this.lostBy !== undefined)
       return this.owner.onUnsent(this.at, [{ firstOffset, lastOffset, type }], this.lostBy);
     const isFirst = !this.hasUnsent;
-    addRange(this.unsent, firstOffset, lastOffset, type);
+    addRange(this.unsent, firstOffset, lastOffset, type, details);
     if (isFirst) this.owner.onPending();
   }
 }

@@ -8,7 +8,7 @@ import { wholeNumberOf } from "../read-offsets";
 import { warnOnce } from "../warn-once";
 import { reportForeignOptions } from "./foreign-options";
 
-function count(min: number): Rule {
+export function count(min: number): Rule {
   return {
     read: (given) => ((wholeNumberOf(given) ?? -1) >= min ? wholeNumberOf(given) : undefined),
     expected: `a whole number of at least ${min}`,
@@ -31,6 +31,7 @@ const workerRules = {
   concurrency: count(1),
   prefetchMax: count(0),
   stopTimeoutMs: count(0),
+  jobTimeoutMs: count(1),
   signal: objectWith("addEventListener", "an AbortSignal"),
   onFailure: callback,
   key: serde,

@@ -23,6 +23,12 @@ export interface ShareIdentity {
   memberId: string;
 }
 
+/** What a job worker adds to a fetch (see share.proto). */
+export interface WorkerTerms {
+  takesSuspect: boolean;
+  extraLockMs: number;
+}
+
 export interface FetchTerms {
   partitions: ReadonlyMap<string, SharePartition>;
   /** Only for `partitions`, since a partition that a fetch names joins the session. */
@@ -31,6 +37,9 @@ export interface FetchTerms {
   maxBytes: number;
   maxWaitMs: number;
   isRecordLimit: boolean;
+  worker: WorkerTerms | undefined;
+  /** If there are any, the fetch acquires only these records, and has no acknowledgements. */
+  reclaimed: readonly { at: SharePartition; offset: number }[];
 }
 
 /** One request at a time. After a request has rejected, the channel is closed. */
@@ -63,6 +72,9 @@ export class ShareChannel {
   fetch(terms: FetchTerms): Promise<ShareFetchResponse> {
     const { partitions, acknowledgements, maxRecords, maxBytes, maxWaitMs } = terms;
     const named = new Map(acknowledgements.map((each) => [each.at.key, each]));
+    for (const [key, jobs] of groupBy(terms.reclaimed, ({ at }) => at.key)) {
+      named.set(key, { at: jobs[0]!.at, ranges: [], reclaimedOffsets: jobs.map(({ offset }) => offset) });
+    }
     for (const [key, at] of partitions) {
       if (!this.partitions.has(key) && !named.has(key)) named.set(key, { at, ranges: [] });
     }
@@ -81,6 +93,9 @@ export class ShareChannel {
         topicId,
         partitions: list.map(({ partition }) => partition),
       })),
+      wantsExtensions: true,
+      isWorker: terms.worker !== undefined,
+      ...terms.worker,
       ...this.identity,
     };
     return this.request(shareCalls.fetch, request, maxWaitMs);

@@ -10,16 +10,19 @@ import { timedOut, within } from "../retry";
 import { isAuthenticationError } from "../security/authentication-error";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import { warnOnce } from "../warn-once";
-import { type AcknowledgedRange, partitionKey, type SharePartition } from "./acknowledgements";
+import { type AcknowledgedRange, partitionKey, type SharePartition, UNUSED } from "./acknowledgements";
+import { type Demand, demandOf, NO_DEMAND } from "./demand";
 import { setOffsetReset, skippedRecordsWarning } from "./group-start";
 import type { Lease } from "./lease";
 import { shareCalls } from "./share-calls";
 import { type ShareAssignment, ShareMembership, withoutShareGroups } from "./share-membership";
-import { type SessionHost, type SessionSettings, ShareSession } from "./share-session";
+import { type SessionHost, type SessionSettings, ShareSession, type WorkerHooks } from "./share-session";
 
 export interface RecordTaker {
   /** How many records the application can take now, including the records that are already fetched. */
   recordsWanted(): number;
+  /** How many further records may be acquired ahead. */
+  prefetchWanted?(): number;
   /** A fetch or a renewal has ended, so `take` may return further records. */
   onFetched(): void;
   /** The member cannot work until an operator acts, for example by granting a permission. */
@@ -30,6 +33,7 @@ export interface RecordTaker {
 export interface TakenRecord {
   record: ShareRecord;
   lease: Lease;
+  interruptions: number;
 }
 
 const DEFAULT_WAIT_MS = 500;
@@ -67,6 +71,7 @@ export class ShareMember implements SessionHost {
   constructor(
     private readonly options: ShareConsumerOptions,
     private readonly taker: RecordTaker,
+    readonly worker: WorkerHooks | undefined = undefined,
   ) {
     this.cluster = new Cluster(options);
     const identity = { groupId: options.groupId, memberId: newMemberId() };
@@ -81,7 +86,7 @@ export class ShareMember implements SessionHost {
     this.refresh = new LeaderRefresh(this.cluster, () => this.route());
     this.membership = new ShareMembership(
       this.cluster,
-      { ...identity, rackId: options.rack ?? null },
+      { ...identity, rackId: options.rack ?? null, takesAllPartitions: worker !== undefined },
       {
         onAssignment: (assignment) => {
           this.assigned = assignment;
@@ -92,8 +97,13 @@ export class ShareMember implements SessionHost {
     );
   }
 
-  get isFetching(): boolean {
-    return [...this.sessions.values()].some((session) => session.isFetching);
+  /** Whether a fetch is in flight whose records could not be released without using up an attempt. */
+  get isFetchingForGood(): boolean {
+    return [...this.sessions.values()].some(({ fetching, hasExtensions }) => fetching !== undefined && !hasExtensions);
+  }
+
+  get hasReturnable(): boolean {
+    return this.unread.some((lease) => lease.unreadCount > 0 && lease.extensions !== undefined);
   }
 
   assignment(): TopicPartition[] {
@@ -124,9 +134,14 @@ export class ShareMember implements SessionHost {
     while (this.unread[0]?.unreadCount === 0) this.unread.shift();
     for (const lease of this.unread) {
       const record = lease.isExpired(nowMs) ? undefined : lease.take();
-      if (record !== undefined) return { record, lease };
+      if (record !== undefined) return { record, lease, interruptions: lease.interruptions };
     }
     return undefined;
+  }
+
+  /** Releases the unread records that were acquired before `beforeMs`, where that uses up no attempt. */
+  returnUnread(beforeMs = Infinity): void {
+    for (const lease of this.unread) if (lease.extensions && lease.acquiredAtMs < beforeMs) lease.releaseUnread();
   }
 
   /** Releases records that have been unread since before `beforeMs`, if there are more than `keptPerBroker`. */
@@ -147,25 +162,37 @@ export class ShareMember implements SessionHost {
     await Promise.all([...this.sessions.values()].map((session) => session.flush()));
   }
 
+  /** Like `flush`, but does not wait for the brokers of which this member holds no records. */
+  async settle(): Promise<void> {
+    await Promise.all([...this.sessions.values()].filter(({ hasLeases }) => hasLeases).map((each) => each.flush()));
+  }
+
+  renewAtOnce(nowMs: number): void {
+    for (const session of this.sessions.values()) session.renewAtOnce(nowMs);
+  }
+
   close(): Promise<void> {
     return (this.closing ??= this.leave());
   }
 
-  /** The brokers that have records share the demand. An idle broker counts only for its own fetch. */
-  recordsWanted(asking: ShareSession): number {
-    let wanted = this.taker.recordsWanted();
+  demand(asking: ShareSession, nowMs: number): Demand {
+    let free = this.taker.recordsWanted();
     let unreadBytes = 0;
     for (const lease of this.unread) {
-      wanted -= lease.unreadCount;
+      free -= lease.unreadCount;
       unreadBytes += lease.unreadBytes;
     }
-    if (wanted <= 0 || unreadBytes >= this.settings.fetchBytesMax) return 0;
+    const total = free + (this.taker.prefetchWanted?.() ?? 0);
+    if (total <= 0 || unreadBytes >= this.settings.fetchBytesMax) return NO_DEMAND;
+    if (this.worker && asking.hasExtensions) return demandOf(asking, this.sessions.values(), { free, total, nowMs });
+    // The brokers that have records share the demand. An idle broker counts only for its own fetch.
     const sharers = [...this.sessions.values()].filter((session) => session.isProductive || session === asking);
-    return Math.min(Math.ceil(wanted / sharers.length), INT32_MAX);
+    return { records: Math.ceil(total / sharers.length), waits: true };
   }
 
   onFetched(leases: readonly Lease[]): void {
     this.unread = [...this.unread.filter((lease) => lease.unreadCount > 0), ...leases];
+    if (this.closing !== undefined) this.returnUnread();
     this.taker.onFetched();
   }
 
@@ -173,9 +200,11 @@ export class ShareMember implements SessionHost {
     this.taker.onFetched();
   }
 
-  onAcknowledged(at: SharePartition, ranges: readonly AcknowledgedRange[], error: KafkaClientError | null): void {
+  onAcknowledged(at: SharePartition, all: readonly AcknowledgedRange[], error: KafkaClientError | null): void {
     const { topic, partition } = at;
-    if (error !== null) this.taker.onAcknowledgementFailed?.(error);
+    // The application has not acknowledged the records that were only returned.
+    const ranges = all.filter(({ details }) => details !== UNUSED);
+    if (error !== null && ranges.length > 0) this.taker.onAcknowledgementFailed?.(error);
     const { onAcknowledged } = this.options;
     if (onAcknowledged === undefined) return;
     for (const { firstOffset, lastOffset, type } of ranges) {
@@ -277,6 +306,7 @@ export class ShareMember implements SessionHost {
   }
 
   private async leave(): Promise<void> {
+    this.returnUnread();
     const closed = Promise.all([...this.sessions.values()].map((session) => session.close()));
     await within(performance.now() + this.cluster.timeoutMs, closed, () => timedOut("close")).catch(() => undefined);
     await this.membership.leave();

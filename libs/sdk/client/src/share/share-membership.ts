@@ -40,7 +40,7 @@ export class ShareMembership {
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly member: ShareIdentity & { rackId: string | null },
+    private readonly member: ShareIdentity & { rackId: string | null; takesAllPartitions: boolean },
     private readonly events: ShareMembershipEvents,
   ) {}
 

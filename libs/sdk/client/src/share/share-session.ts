@@ -1,8 +1,9 @@
 // Fetches, acknowledges and renews at one broker, one request at a time. In order of priority, the next request
 //   1. renews the locks that are due,
 //   2. repeats acknowledgements that have failed with a retriable error,
-//   3. fetches if records are wanted, and carries the acknowledgements,
-//   4. or carries the acknowledgements alone.
+//   3. reclaims running jobs whose locks were lost,
+//   4. fetches if records are wanted, and carries the acknowledgements,
+//   5. or carries the acknowledgements alone.
 // A request that fails as a whole ends the session and loses its leases. The next fetch opens a new session.
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { isRetriable, KafkaError, type Uuid } from "@moldau/base";
@@ -19,8 +20,9 @@ import {
   partitionKey,
   type SharePartition,
 } from "./acknowledgements";
+import { type Demand, NO_DEMAND, type Supplier } from "./demand";
 import { Lease, type LeaseOwner } from "./lease";
-import { ShareChannel, type ShareIdentity } from "./share-channel";
+import { type FetchTerms, ShareChannel, type ShareIdentity, type WorkerTerms } from "./share-channel";
 
 export interface SessionSettings {
   identity: ShareIdentity;
@@ -31,9 +33,19 @@ export interface SessionSettings {
   renewLocks: boolean;
 }
 
+/** What the sessions need of a job worker. */
+export interface WorkerHooks {
+  terms(): WorkerTerms;
+  onLocksLost(): void;
+  /** The running jobs that have lost their locks, and must not go to another worker. */
+  reclaimable(): FetchTerms["reclaimed"];
+  onReclaimed(lease: Lease): void;
+}
+
 export interface SessionHost {
   /** How many records this session may acquire now. */
-  recordsWanted(session: ShareSession): number;
+  demand(session: ShareSession, nowMs: number): Demand;
+  readonly worker: WorkerHooks | undefined;
   /** A fetch has ended, with or without records. */
   onFetched(leases: readonly Lease[]): void;
   /** A renewal has ended. It may have extended locks that seemed to have expired. */
@@ -47,11 +59,17 @@ export interface SessionHost {
 const DEFAULT_LOCK_MS = 30_000;
 /** Locks are renewed after a third of their duration. Locks of half that age join the request. */
 const RENEW_AFTER = 1 / 3;
+/** With order by key, a busy worker has to notice a new leader while that still waits for reclaims. */
+const ORDERED_RENEW_MS = 1_000;
+const RECLAIM_INTERVAL_MS = 200;
 /** A response counts as late after this share of the lock duration. */
 const LATE_SHARE = 1 / 10;
 /** How often a session that holds records looks at its locks and its connection. */
 const CHECK_MS = 100;
+const INT32_MAX = 0x7fff_ffff;
 const IDLE_MS = 60_000;
+/** A group that forbids renewals and a lock that is lost have the same error code. Only the former names this key. */
+const RENEWAL_KEY = "share.renew.acknowledge.enable";
 const WAIT_MS_MIN = 5;
 const EMPTY_FETCH_MS_MIN = 20;
 const ACKNOWLEDGE_ATTEMPTS = 6;
@@ -69,10 +87,14 @@ interface PartitionResult {
   errorMessage: string | null;
 }
 
-export class ShareSession implements LeaseOwner {
-  isFetching = false;
-  /** Whether the last fetch has returned records. */
+export class ShareSession implements LeaseOwner, Supplier {
+  fetching: Demand | undefined;
+  fetchedAtMs = -Infinity;
   isProductive = false;
+  /** Whether the broker has Moldau's extensions. Undefined before its first response. */
+  hasExtensions: boolean | undefined;
+  private isRequesting = false;
+  private reclaimNotBeforeMs = 0;
   private partitions: ReadonlyMap<string, SharePartition> = new Map();
   private readonly leases = new Set<Lease>();
   private channel: ShareChannel | undefined;
@@ -95,6 +117,38 @@ export class ShareSession implements LeaseOwner {
     private readonly host: SessionHost,
   ) {
     this.running = this.run();
+  }
+
+  get hasLeases(): boolean {
+    return this.leases.size > 0;
+  }
+
+  isReady(nowMs: number): boolean {
+    return !this.isRequesting && !this.isClosing && this.partitions.size > 0 && nowMs >= this.fetchNotBeforeMs;
+  }
+
+  /**
+   * Writes a renewal of the locks that are due to the socket, even if a request is in flight. Handlers that compute one after the
+   * other may not let the event loop read a response in time, so the locks count as renewed unless the response denies it.
+   */
+  renewAtOnce(nowMs: number): void {
+    const isDue = (lease: Lease) => nowMs - lease.lockedAtMs >= (lease.lockMs * RENEW_AFTER) / 2;
+    const due = [...this.leases]
+      .filter((lease) => isDue(lease) && lease.renewal !== "refused" && !lease.isExpired(nowMs))
+      .map((lease) => ({ lease, lockedAtMs: lease.lockedAtMs, at: lease.at, ranges: lease.lockedRanges() }))
+      .filter(({ ranges }) => ranges.length > 0);
+    if (due.length === 0 || this.channel?.canRenew !== true) return;
+    for (const { lease } of due) lease.lockedAtMs = nowMs;
+    this.channel.acknowledge(combined(due), true).then(
+      ({ responses }) => {
+        const results = byPartition(responses);
+        for (const { lease, lockedAtMs, at } of due) {
+          if (results.get(at.key)?.errorCode !== 0) lease.lockedAtMs = Math.min(lease.lockedAtMs, lockedAtMs);
+        }
+      },
+      // The channel is closed, which ends the session.
+      () => this.wake(),
+    );
   }
 
   /** Sets the partitions to fetch from. Records of other partitions can still be acknowledged. */
@@ -140,12 +194,15 @@ export class ShareSession implements LeaseOwner {
       const nowMs = performance.now();
       this.sweep(nowMs);
       const request = this.nextRequest(nowMs);
+      this.isRequesting = request !== undefined;
       if (request !== undefined) await request.catch((error: unknown) => this.failed(error));
       else if (this.isClosing) break;
       else await this.waker.sleep(this.sleepMs(nowMs));
+      this.isRequesting = false;
     }
     const closed = new KafkaClientError("the member has left its share group", KafkaError.INVALID_RECORD_STATE);
     for (const lease of this.leases) lease.lose(closed);
+    this.host.worker?.onLocksLost();
     await this.channel?.close();
   }
 
@@ -160,14 +217,21 @@ export class ShareSession implements LeaseOwner {
     const flushes = this.flushes.splice(0);
     if (flushes.length > 0 && pending.length > 0) return this.acknowledgeFor(flushes, take());
     for (const resolve of flushes) resolve();
-    const mayFetch = !this.isClosing && this.partitions.size > 0 && nowMs >= this.fetchNotBeforeMs;
-    const wanted = mayFetch ? this.host.recordsWanted(this) : 0;
-    if (wanted > 0 && pending.every(({ at }) => this.partitions.has(at.key))) return this.fetch(wanted, take(), nowMs);
+    const reclaimed = this.isReady(nowMs) ? this.dueReclaims(nowMs) : [];
+    if (reclaimed.length > 0) return this.fetch({ records: reclaimed.length, waits: false }, [], nowMs, reclaimed);
+    const demand = this.isReady(nowMs) ? this.host.demand(this, nowMs) : NO_DEMAND;
+    const canCarry = pending.every(({ at }) => this.partitions.has(at.key));
+    if (demand.records > 0 && canCarry) return this.fetch(demand, take(), nowMs);
     if (pending.length > 0) return this.acknowledge(take());
     const { channel } = this;
     if (channel === undefined || this.partitions.size > 0 || leases.length > 0) return undefined;
     this.channel = undefined;
     return channel.close();
+  }
+
+  private dueReclaims(nowMs: number): FetchTerms["reclaimed"] {
+    if (nowMs < this.reclaimNotBeforeMs || this.hasExtensions === false) return [];
+    return this.host.worker?.reclaimable().filter(({ at }) => this.partitions.has(at.key)) ?? [];
   }
 
   private sleepMs(nowMs: number): number {
@@ -183,22 +247,30 @@ export class ShareSession implements LeaseOwner {
     for (const lease of this.leases) {
       if (lease.openCount === 0 && !lease.hasUnsent) this.leases.delete(lease);
       else if (lease.isExpired(nowMs)) {
-        const what = `the lock has expired after ${lease.lockMs} ms (share.record.lock.duration.ms)`;
+        const remedy = lease.extensions && this.host.worker ? "; if handlers compute for longer, set jobTimeoutMs" : "";
+        const what = `the lock has expired after ${lease.lockMs} ms (share.record.lock.duration.ms)${remedy}`;
         this.lose([lease], new KafkaClientError(what, KafkaError.INVALID_RECORD_STATE));
       }
     }
   }
 
-  private async fetch(maxRecords: number, acknowledgements: PartitionAcknowledgements[], nowMs: number): Promise<void> {
+  private async fetch(
+    demand: Demand,
+    acknowledgements: PartitionAcknowledgements[],
+    nowMs: number,
+    reclaimed: FetchTerms["reclaimed"] = [],
+  ): Promise<void> {
     const { partitions, settings } = this;
     if (acknowledgements.length > 0) this.activeAtMs = nowMs;
     const acquired: Lease[] = [];
-    this.isFetching = true;
+    this.fetching = demand;
+    this.fetchedAtMs = nowMs;
     try {
       this.channel ??= await ShareChannel.open(this.cluster, this.nodeId, settings.identity);
       const { fetchBytesMax: maxBytes, isRecordLimit } = settings;
-      const maxWaitMs = this.waitMs(nowMs);
-      const terms = { partitions, acknowledgements, maxRecords, maxBytes, maxWaitMs, isRecordLimit };
+      const maxWaitMs = demand.waits ? this.waitMs(nowMs) : 0;
+      const limits = { maxRecords: Math.min(demand.records, INT32_MAX), maxBytes, maxWaitMs, isRecordLimit };
+      const terms = { partitions, acknowledgements, reclaimed, worker: this.host.worker?.terms(), ...limits };
       const response = await this.carrying(acknowledgements, this.channel.fetch(terms));
       const results = byPartition(response.responses);
       this.settle(acknowledgements, (key) => {
@@ -210,19 +282,28 @@ export class ShareSession implements LeaseOwner {
         const at = partitions.get(key);
         if (at === undefined) continue;
         if (data.errorCode !== 0) error = this.partitionFailed(at, data, response);
-        else if (data.acquiredRecords.length > 0) acquired.push(this.lease(at, data, response));
+        else if (data.acquiredRecords.length > 0) acquired.push(this.lease(at, data, response, terms));
       }
+      // A gateway that could not reach the broker does not know what it supports.
+      if (error === undefined || response.hasExtensions) this.hasExtensions = response.hasExtensions;
       // After a late response, as when the event loop was blocked, the age of the locks is unknown.
       const lateMs = performance.now() - nowMs - maxWaitMs;
       for (const lease of acquired) {
-        if (settings.renewLocks && lateMs >= lease.lockMs * LATE_SHARE) lease.renewal = "requested";
+        if (!settings.renewLocks || lateMs < lease.lockMs * LATE_SHARE) continue;
+        lease.renewal = "requested";
+        if (lease.extensions !== undefined) lease.lockedAtMs = nowMs;
       }
       if (error !== undefined) return this.backOff(error, acquired.length > 0);
       this.failures = 0;
       // A broker that responds at once without records, as while it stops, must not cause a busy loop.
       if (acquired.length === 0) this.fetchNotBeforeMs = nowMs + Math.min(maxWaitMs, EMPTY_FETCH_MS_MIN);
     } finally {
-      this.isFetching = false;
+      this.fetching = undefined;
+      this.fetchedAtMs = performance.now();
+      if (reclaimed.length > 0) {
+        this.reclaimNotBeforeMs = this.fetchedAtMs + RECLAIM_INTERVAL_MS;
+        for (const lease of acquired) this.host.worker!.onReclaimed(lease);
+      }
       this.isProductive = acquired.length > 0;
       this.host.onFetched(acquired);
     }
@@ -241,7 +322,12 @@ export class ShareSession implements LeaseOwner {
     return Math.ceil(waitMs);
   }
 
-  private lease(at: SharePartition, data: ShareFetchResponsePartitionData, response: ShareFetchResponse): Lease {
+  private lease(
+    at: SharePartition,
+    data: ShareFetchResponsePartitionData,
+    response: ShareFetchResponse,
+    { worker }: FetchTerms,
+  ): Lease {
     const ranges = data.acquiredRecords;
     const stale = this.leasesOf(at).filter((lease) => lease.overlaps(ranges));
     if (stale.length > 0) {
@@ -255,6 +341,9 @@ export class ShareSession implements LeaseOwner {
       decompressedBytesMax: this.settings.decompressedBytesMax,
       nowMs: this.activeAtMs,
       lockMs: response.acquisitionLockTimeoutMs > 0 ? response.acquisitionLockTimeoutMs : DEFAULT_LOCK_MS,
+      extensions: response.hasExtensions
+        ? { ordersByKey: response.ordersByKey, extraLockMs: worker?.extraLockMs ?? 0 }
+        : undefined,
     });
     this.leases.add(lease);
     return lease;
@@ -319,14 +408,15 @@ export class ShareSession implements LeaseOwner {
   private isRenewalDue(lease: Lease, nowMs: number, afterShare: number): boolean {
     if (lease.renewal === "refused" || lease.openCount === 0) return false;
     if (lease.renewal === "requested") return true;
-    return this.settings.renewLocks && nowMs - lease.lockedAtMs >= lease.lockMs * afterShare;
+    const periodMs = Math.min(lease.lockMs, lease.extensions?.ordersByKey ? ORDERED_RENEW_MS / RENEW_AFTER : Infinity);
+    return this.settings.renewLocks && nowMs - lease.lockedAtMs >= periodMs * afterShare;
   }
 
   /** Renewals have a request of their own, because a group that forbids them would fail the acknowledgements too. */
   private async renew(leases: readonly Lease[]): Promise<void> {
     const channel = this.channel!;
     const sentAtMs = performance.now();
-    const all = combined(leases.map((lease) => ({ at: lease.at, ranges: lease.openRanges() })));
+    const all = combined(leases.map((lease) => ({ at: lease.at, ranges: lease.takeRenewal() })));
     const response: ShareAcknowledgeResponse | undefined = channel.canRenew
       ? await channel.acknowledge(all, true)
       : undefined;
@@ -340,6 +430,7 @@ export class ShareSession implements LeaseOwner {
         const lockMs = response!.acquisitionLockTimeoutMs;
         for (const lease of own) lease.renewed(sentAtMs, lockMs > 0 ? lockMs : lease.lockMs);
       } else if (leaderErrors.includes(error.code)) this.lose(this.leasesOf(at), error);
+      else if (this.hasExtensions && !error.retriable && !error.message.includes(RENEWAL_KEY)) this.lose(own, error);
       else {
         const isFinal = !error.retriable || own.some((lease) => lease.isExpired(performance.now() + lease.lockMs / 3));
         isRetried ||= !isFinal;
@@ -386,6 +477,7 @@ export class ShareSession implements LeaseOwner {
       lease.lose(error);
     }
     if (count === 0) return;
+    this.host.worker?.onLocksLost();
     const names = [...new Set(open.map(({ at }) => partitionName(at)))].join(", ");
     this.warn(`lost the locks of ${count} record${count === 1 ? "" : "s"} of ${names}: ${error.message}`);
   }

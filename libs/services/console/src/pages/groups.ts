@@ -130,7 +130,10 @@ export const groupWrites: Writers<"reset"> = {
     if (offsets.some((at) => at.before !== now.get(partitionName(at))))
       throw new HttpError(409, "the group's offsets have changed since the preview: preview again");
     if (!isShareGroup) return admin.commitOffsets(id, offsets);
-    for (const { error } of await admin.alterShareGroupOffsets(id, offsets)) if (error !== null) throw error as Error;
+    // Skipping jobs must not repeat the finished ones after them.
+    const keepFinished = offsets.some(({ before, offset }) => before !== undefined && offset > before);
+    for (const { error } of await admin.alterShareGroupOffsets(id, offsets, { keepFinished }))
+      if (error !== null) throw error as Error;
   },
 };
 

@@ -53,11 +53,15 @@ async function replay(input: unknown, ctx: UserContext, { dryRun }: { dryRun: bo
   };
   const signal = AbortSignal.timeout(REQUEST_MS);
   const producer = createProducer(ctx.client);
+  const compressing = createProducer({ ...ctx.client, compression: "gzip" });
   active++;
   try {
-    return await redrive({ admin, producer }, { topic, groupId, limit, only: only && [only], dryRun, signal });
+    return await redrive(
+      { admin, producer, compressing },
+      { topic, groupId, limit, only: only && [only], dryRun, signal },
+    );
   } finally {
     active--;
-    await producer.close();
+    await Promise.all([producer.close(), compressing.close()]);
   }
 }

@@ -59,6 +59,8 @@ const calmDisk: DiskTrouble = { latencyMinMs: 0.02, latencyMaxMs: 0.4, errno: un
 
 /** A machine with a disk. Its process has one role, or is a broker with a gateway; it dies and is restarted. */
 export class SimulatedNode {
+  /** By name, over all labels and all of the node's processes. */
+  readonly counters = new Map<string, { value: number }>();
   readonly nodeId: NodeId;
   readonly role: NodeRole;
   disk: MemoryDisk;
@@ -141,7 +143,7 @@ export class SimulatedNode {
       nowMs: () => WALL_START_MS + Math.floor(time.nowMs) + this.wallSkewMs,
       monotonicMs: () => time.nowMs,
     };
-    const telemetry = simulatedTelemetry((line) => onLog(this, line));
+    const telemetry = simulatedTelemetry((line) => onLog(this, line), this.counters);
     const peers = network.peersOf(process, this.spec.voters);
     const observer = startMetadataObserver({ peers, nodeId: this.nodeId, log: telemetry.log, clock, paused: true });
     const context: RoleContext = {

@@ -1,4 +1,4 @@
-import { type Logger, type Metrics, noTracing, type Telemetry } from "@moldau/telemetry";
+import { type Cell, type Logger, type Metrics, noTracing, type Telemetry } from "@moldau/telemetry";
 
 /** A log message of a role. */
 export interface LogLine {
@@ -7,18 +7,22 @@ export interface LogLine {
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
-/** Passes log lines to `onLine`, including debug ones; there are no metrics or traces. */
-export function simulatedTelemetry(onLine: (line: LogLine) => void): Telemetry {
-  return { log: loggerTo(onLine, {}), metrics: unread(), tracing: noTracing };
+/** Passes log lines to `onLine`, including debug ones; `counters` gets the total of each counter. There are no traces. */
+export function simulatedTelemetry(onLine: (line: LogLine) => void, counters = new Map<string, Cell>()): Telemetry {
+  return { log: loggerTo(onLine, {}), metrics: unread(counters), tracing: noTracing };
 }
 
 /**
- * Discards all metrics. Each process needs its own: roles remember their registered metrics by this object, so a shared one would
+ * Discards all other metrics. Each process needs its own: roles remember their registered metrics by this object, so a shared one would
  * keep every simulated cluster in memory.
  */
-function unread(): Metrics {
+function unread(counters: Map<string, Cell>): Metrics {
   return {
-    counter: () => ({ cell: () => ({ value: 0 }) }),
+    counter(name) {
+      const total = counters.get(name) ?? { value: 0 };
+      counters.set(name, total);
+      return { cell: () => total };
+    },
     gauge: () => undefined,
     histogram: () => ({ of: () => ({ observe: () => undefined }) }),
     forget: () => undefined,

@@ -13,11 +13,16 @@ async function describe(admin: Admin, topic: string, partition: number): Promise
   return found;
 }
 
-export async function leaderOf(admin: Admin, topic: string, partition: number): Promise<number> {
+/** The metadata names a killed node until the controller has noticed its death. */
+export async function leaderOf(
+  admin: Admin,
+  { topic, partition }: { topic: string; partition: number },
+  stopped: ReadonlySet<number>,
+): Promise<number> {
   let leader = -1;
   await waitUntil(async () => {
     ({ leader } = await describe(admin, topic, partition));
-    return leader >= 0 ? undefined : `${topic}-${partition} has no leader`;
+    return leader >= 0 && !stopped.has(leader) ? undefined : `${topic}-${partition} has no running leader`;
   });
   return leader;
 }

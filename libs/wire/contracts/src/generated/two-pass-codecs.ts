@@ -3,7 +3,7 @@ import type { TwoPasses } from "../codec";
 import type { AbortedTransaction, AppendPartition, AppendReply, AppendRequest, AppendResult, ReadPartition, ReadReply, ReadRequest, ReadResult, RecordError } from "./moldau/v1/broker";
 import type { Frame, KafkaAnswer, KafkaCall, Parcel } from "./moldau/v1/common";
 import type { FollowerReport, JoinedPartition, LeaderPush, PartitionProgress, PushedPartition } from "./moldau/v1/replication";
-import type { AcquiredRange, ShareAcknowledgement, SharePartitionRequest, ShareReply, ShareRequest, ShareResult } from "./moldau/v1/share";
+import type { AcquiredRange, ReclaimedJob, ShareAcknowledgement, SharePartitionRequest, ShareReply, ShareRequest, ShareResult } from "./moldau/v1/share";
 import { WireReader, bytesFieldSize, delimitedSize, numberFieldSize, optionalFieldSize, stringFieldSize, writeBytesField, writeDelimited, writeNumberField, writeOptionalField, writeStringField, writeVarint } from "../wire";
 
 const NO_BYTES = new Uint8Array(0);
@@ -962,7 +962,11 @@ function sizeShareRequest(message: ShareRequest): number {
     numberFieldSize(message.minBytes) +
     numberFieldSize(message.maxWaitMs) +
     numberFieldSize(message.batchSize) +
-    numberFieldSize(message.isRecordLimit ? 1 : 0);
+    numberFieldSize(message.isRecordLimit ? 1 : 0) +
+    numberFieldSize(message.isWorker ? 1 : 0) +
+    numberFieldSize(message.takesSuspect ? 1 : 0) +
+    numberFieldSize(message.extraLockMs) +
+    numberFieldSize(message.isGatewayGone ? 1 : 0);
   for (const item of message.partitions) size += delimitedSize(sizeSharePartitionRequest(item));
   return size;
 }
@@ -982,6 +986,10 @@ function writeShareRequest(message: ShareRequest, target: Buffer, position: numb
   position = writeNumberField(target, position, 0x40, message.maxWaitMs);
   position = writeNumberField(target, position, 0x48, message.batchSize);
   position = writeNumberField(target, position, 0x50, message.isRecordLimit ? 1 : 0);
+  position = writeNumberField(target, position, 0x58, message.isWorker ? 1 : 0);
+  position = writeNumberField(target, position, 0x60, message.takesSuspect ? 1 : 0);
+  position = writeNumberField(target, position, 0x68, message.extraLockMs);
+  position = writeNumberField(target, position, 0x70, message.isGatewayGone ? 1 : 0);
   return position;
 }
 
@@ -997,6 +1005,10 @@ function readShareRequest(reader: WireReader): ShareRequest {
     maxWaitMs: 0,
     batchSize: 0,
     isRecordLimit: false,
+    isWorker: false,
+    takesSuspect: false,
+    extraLockMs: 0,
+    isGatewayGone: false,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) message.groupId = reader.string();
@@ -1013,6 +1025,10 @@ function readShareRequest(reader: WireReader): ShareRequest {
     else if (tag === 0x40) message.maxWaitMs = reader.int32();
     else if (tag === 0x48) message.batchSize = reader.int32();
     else if (tag === 0x50) message.isRecordLimit = reader.bool();
+    else if (tag === 0x58) message.isWorker = reader.bool();
+    else if (tag === 0x60) message.takesSuspect = reader.bool();
+    else if (tag === 0x68) message.extraLockMs = reader.int32();
+    else if (tag === 0x70) message.isGatewayGone = reader.bool();
     else reader.skip(tag);
   }
   return message;
@@ -1024,6 +1040,7 @@ function sizeSharePartitionRequest(message: SharePartitionRequest): number {
     numberFieldSize(message.acquires ? 1 : 0) +
     numberFieldSize(message.isNew ? 1 : 0);
   for (const item of message.acknowledgements) size += delimitedSize(sizeShareAcknowledgement(item));
+  for (const item of message.reclaimed) size += delimitedSize(sizeReclaimedJob(item));
   return size;
 }
 
@@ -1037,6 +1054,11 @@ function writeSharePartitionRequest(message: SharePartitionRequest, target: Buff
   }
   position = writeNumberField(target, position, 0x20, message.acquires ? 1 : 0);
   position = writeNumberField(target, position, 0x28, message.isNew ? 1 : 0);
+  for (const item of message.reclaimed) {
+    target[position] = 0x32;
+    position = writeVarint(target, position + 1, sizeReclaimedJob(item));
+    position = writeReclaimedJob(item, target, position);
+  }
   return position;
 }
 
@@ -1047,6 +1069,7 @@ function readSharePartitionRequest(reader: WireReader): SharePartitionRequest {
     acknowledgements: [],
     acquires: false,
     isNew: false,
+    reclaimed: [],
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) message.topicId = reader.string();
@@ -1058,6 +1081,11 @@ function readSharePartitionRequest(reader: WireReader): SharePartitionRequest {
     }
     else if (tag === 0x20) message.acquires = reader.bool();
     else if (tag === 0x28) message.isNew = reader.bool();
+    else if (tag === 0x32) {
+      const outer = reader.enter();
+      message.reclaimed.push(readReclaimedJob(reader));
+      reader.leave(outer);
+    }
     else reader.skip(tag);
   }
   return message;
@@ -1066,13 +1094,21 @@ function readSharePartitionRequest(reader: WireReader): SharePartitionRequest {
 function sizeShareAcknowledgement(message: ShareAcknowledgement): number {
   return numberFieldSize(message.firstOffset) +
     numberFieldSize(message.lastOffset) +
-    bytesFieldSize(message.types);
+    bytesFieldSize(message.types) +
+    numberFieldSize(message.keepsAttempt ? 1 : 0) +
+    numberFieldSize(message.delayMs) +
+    stringFieldSize(message.failure) +
+    numberFieldSize(message.runsAlone ? 1 : 0);
 }
 
 function writeShareAcknowledgement(message: ShareAcknowledgement, target: Buffer, position: number): number {
   position = writeNumberField(target, position, 0x08, message.firstOffset);
   position = writeNumberField(target, position, 0x10, message.lastOffset);
   position = writeBytesField(target, position, 0x1a, message.types);
+  position = writeNumberField(target, position, 0x20, message.keepsAttempt ? 1 : 0);
+  position = writeNumberField(target, position, 0x28, message.delayMs);
+  position = writeStringField(target, position, 0x32, message.failure);
+  position = writeNumberField(target, position, 0x38, message.runsAlone ? 1 : 0);
   return position;
 }
 
@@ -1081,11 +1117,39 @@ function readShareAcknowledgement(reader: WireReader): ShareAcknowledgement {
     firstOffset: 0,
     lastOffset: 0,
     types: NO_BYTES,
+    keepsAttempt: false,
+    delayMs: 0,
+    failure: "",
+    runsAlone: false,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.firstOffset = reader.int64();
     else if (tag === 0x10) message.lastOffset = reader.int64();
     else if (tag === 0x1a) message.types = reader.view();
+    else if (tag === 0x20) message.keepsAttempt = reader.bool();
+    else if (tag === 0x28) message.delayMs = reader.int32();
+    else if (tag === 0x32) message.failure = reader.string();
+    else if (tag === 0x38) message.runsAlone = reader.bool();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizeReclaimedJob(message: ReclaimedJob): number {
+  return numberFieldSize(message.offset);
+}
+
+function writeReclaimedJob(message: ReclaimedJob, target: Buffer, position: number): number {
+  position = writeNumberField(target, position, 0x08, message.offset);
+  return position;
+}
+
+function readReclaimedJob(reader: WireReader): ReclaimedJob {
+  const message: ReclaimedJob = {
+    offset: 0,
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x08) message.offset = reader.int64();
     else reader.skip(tag);
   }
   return message;
@@ -1098,7 +1162,7 @@ export const shareReply: TwoPasses<ShareReply> = {
 };
 
 function sizeShareReply(message: ShareReply): number {
-  let size = 0;
+  let size = numberFieldSize(message.hasExtensions ? 1 : 0);
   for (const item of message.partitions) size += delimitedSize(sizeShareResult(item));
   return size;
 }
@@ -1109,12 +1173,14 @@ function writeShareReply(message: ShareReply, target: Buffer, position: number):
     position = writeVarint(target, position + 1, sizeShareResult(item));
     position = writeShareResult(item, target, position);
   }
+  position = writeNumberField(target, position, 0x10, message.hasExtensions ? 1 : 0);
   return position;
 }
 
 function readShareReply(reader: WireReader): ShareReply {
   const message: ShareReply = {
     partitions: [],
+    hasExtensions: false,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) {
@@ -1122,6 +1188,7 @@ function readShareReply(reader: WireReader): ShareReply {
       message.partitions.push(readShareResult(reader));
       reader.leave(outer);
     }
+    else if (tag === 0x10) message.hasExtensions = reader.bool();
     else reader.skip(tag);
   }
   return message;
@@ -1183,13 +1250,15 @@ function readShareResult(reader: WireReader): ShareResult {
 function sizeAcquiredRange(message: AcquiredRange): number {
   return numberFieldSize(message.firstOffset) +
     numberFieldSize(message.lastOffset) +
-    numberFieldSize(message.deliveryCount);
+    numberFieldSize(message.deliveryCount) +
+    numberFieldSize(message.interruptions);
 }
 
 function writeAcquiredRange(message: AcquiredRange, target: Buffer, position: number): number {
   position = writeNumberField(target, position, 0x08, message.firstOffset);
   position = writeNumberField(target, position, 0x10, message.lastOffset);
   position = writeNumberField(target, position, 0x18, message.deliveryCount);
+  position = writeNumberField(target, position, 0x20, message.interruptions);
   return position;
 }
 
@@ -1198,11 +1267,13 @@ function readAcquiredRange(reader: WireReader): AcquiredRange {
     firstOffset: 0,
     lastOffset: 0,
     deliveryCount: 0,
+    interruptions: 0,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.firstOffset = reader.int64();
     else if (tag === 0x10) message.lastOffset = reader.int64();
     else if (tag === 0x18) message.deliveryCount = reader.int32();
+    else if (tag === 0x20) message.interruptions = reader.int32();
     else reader.skip(tag);
   }
   return message;

@@ -70,6 +70,7 @@ export interface ApiVersionsResponse {
   finalizedFeaturesEpoch: number;
   finalizedFeatures: ApiVersionsResponseFinalizedFeatureKey[];
   zkMigrationReady: boolean;
+  delaysJobs: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -112,6 +113,7 @@ export function readApiVersionsResponse(reader: Reader, version: number): ApiVer
   let finalizedFeaturesEpoch: number = -1;
   let finalizedFeatures: ApiVersionsResponseFinalizedFeatureKey[] = [];
   let zkMigrationReady: boolean = false;
+  let delaysJobs: boolean = false;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     const tagCount = reader.uvarint();
@@ -151,6 +153,11 @@ export function readApiVersionsResponse(reader: Reader, version: number): ApiVer
         zkMigrationReady = reader.bool();
         reader.endTag(tagEnd, "zkMigrationReady");
       }
+      else if (tag === 10000) {
+        const tagEnd = reader.beginTag();
+        delaysJobs = reader.bool();
+        reader.endTag(tagEnd, "delaysJobs");
+      }
       else (unknownTags ??= []).push(reader.unknownTag(tag));
     }
   }
@@ -162,6 +169,7 @@ export function readApiVersionsResponse(reader: Reader, version: number): ApiVer
     finalizedFeaturesEpoch,
     finalizedFeatures,
     zkMigrationReady,
+    delaysJobs,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -190,6 +198,7 @@ export function writeApiVersionsResponse(writer: Writer, message: Draft<ApiVersi
   const finalizedFeaturesEpoch = message.finalizedFeaturesEpoch;
   const finalizedFeatures = message.finalizedFeatures;
   const zkMigrationReady = message.zkMigrationReady;
+  const delaysJobs = message.delaysJobs;
   if (flexible) {
     const kept = message.unknownTags;
     let tagCount = kept === undefined ? 0 : kept.length;
@@ -201,6 +210,8 @@ export function writeApiVersionsResponse(writer: Writer, message: Draft<ApiVersi
     if (hasFinalizedFeatures) tagCount++;
     const hasZkMigrationReady = zkMigrationReady !== undefined && zkMigrationReady !== false;
     if (hasZkMigrationReady) tagCount++;
+    const hasDelaysJobs = delaysJobs !== undefined && delaysJobs !== false;
+    if (hasDelaysJobs) tagCount++;
     writer.uvarint(tagCount);
     let keptAt = 0;
     if (hasSupportedFeatures) {
@@ -240,6 +251,12 @@ export function writeApiVersionsResponse(writer: Writer, message: Draft<ApiVersi
       if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 3);
       const mark = writer.beginTag(3);
       writer.bool(zkMigrationReady ?? false);
+      writer.endTag(mark);
+    }
+    if (hasDelaysJobs) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+      const mark = writer.beginTag(10000);
+      writer.bool(delaysJobs ?? false);
       writer.endTag(mark);
     }
     if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);

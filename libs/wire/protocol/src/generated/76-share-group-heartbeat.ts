@@ -10,6 +10,7 @@ export interface ShareGroupHeartbeatRequest {
   memberEpoch: number;
   rackId: string | null;
   subscribedTopicNames: string[] | null;
+  takesAllPartitions: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -30,14 +31,27 @@ export function readShareGroupHeartbeatRequest(reader: Reader, version: number):
     for (let i = 0; i < subscribedTopicNamesLength; i++) list.push(reader.compactString());
     subscribedTopicNames = list;
   }
+  let takesAllPartitions: boolean = false;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      takesAllPartitions = reader.bool();
+      reader.endTag(tagEnd, "takesAllPartitions");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ShareGroupHeartbeatRequest = {
     groupId,
     memberId,
     memberEpoch,
     rackId,
     subscribedTopicNames,
+    takesAllPartitions,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -63,7 +77,20 @@ export function writeShareGroupHeartbeatRequest(writer: Writer, message: Draft<S
       writer.compactString(item);
     }
   }
-  writer.unknownTags(message.unknownTags);
+  const takesAllPartitions = message.takesAllPartitions;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasTakesAllPartitions = takesAllPartitions !== undefined && takesAllPartitions !== false;
+  if (hasTakesAllPartitions) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasTakesAllPartitions) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(takesAllPartitions ?? false);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 export interface ShareGroupHeartbeatResponse {

@@ -17,6 +17,10 @@ export interface ShareFetchRequest {
   isRenewAck: boolean;
   topics: ShareFetchRequestFetchTopic[];
   forgottenTopicsData: ShareFetchRequestForgottenTopic[];
+  wantsExtensions: boolean;
+  isWorker: boolean;
+  takesSuspect: boolean;
+  extraLockMs: number;
   unknownTags?: TaggedField[];
 }
 
@@ -29,6 +33,7 @@ export interface ShareFetchRequestFetchTopic {
 export interface ShareFetchRequestFetchPartition {
   partitionIndex: number;
   acknowledgementBatches: ShareFetchRequestAcknowledgementBatch[];
+  reclaimedOffsets: number[];
   unknownTags?: TaggedField[];
 }
 
@@ -36,6 +41,10 @@ export interface ShareFetchRequestAcknowledgementBatch {
   firstOffset: number;
   lastOffset: number;
   acknowledgeTypes: number[];
+  keepsAttempt: boolean;
+  delayMs: number;
+  failure: string;
+  runsAlone: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -74,8 +83,38 @@ export function readShareFetchRequest(reader: Reader, version: number): ShareFet
     for (let i = 0; i < forgottenTopicsDataLength; i++) list.push(readShareFetchRequestForgottenTopic(reader, version));
     forgottenTopicsData = list;
   }
+  let wantsExtensions: boolean = false;
+  let isWorker: boolean = false;
+  let takesSuspect: boolean = false;
+  let extraLockMs: number = 0;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      wantsExtensions = reader.bool();
+      reader.endTag(tagEnd, "wantsExtensions");
+    }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      isWorker = reader.bool();
+      reader.endTag(tagEnd, "isWorker");
+    }
+    else if (tag === 10002) {
+      const tagEnd = reader.beginTag();
+      takesSuspect = reader.bool();
+      reader.endTag(tagEnd, "takesSuspect");
+    }
+    else if (tag === 10003) {
+      const tagEnd = reader.beginTag();
+      extraLockMs = reader.int32();
+      reader.endTag(tagEnd, "extraLockMs");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ShareFetchRequest = {
     groupId,
     memberId,
@@ -89,6 +128,10 @@ export function readShareFetchRequest(reader: Reader, version: number): ShareFet
     isRenewAck,
     topics,
     forgottenTopicsData,
+    wantsExtensions,
+    isWorker,
+    takesSuspect,
+    extraLockMs,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -137,13 +180,53 @@ export function writeShareFetchRequest(writer: Writer, message: Draft<ShareFetch
     writer.compactLength(forgottenTopicsData.length);
     for (const item of forgottenTopicsData) writeShareFetchRequestForgottenTopic(writer, item, version);
   }
-  writer.unknownTags(message.unknownTags);
+  const wantsExtensions = message.wantsExtensions;
+  const isWorker = message.isWorker;
+  const takesSuspect = message.takesSuspect;
+  const extraLockMs = message.extraLockMs;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasWantsExtensions = wantsExtensions !== undefined && wantsExtensions !== false;
+  if (hasWantsExtensions) tagCount++;
+  const hasIsWorker = isWorker !== undefined && isWorker !== false;
+  if (hasIsWorker) tagCount++;
+  const hasTakesSuspect = takesSuspect !== undefined && takesSuspect !== false;
+  if (hasTakesSuspect) tagCount++;
+  const hasExtraLockMs = extraLockMs !== undefined && extraLockMs !== 0;
+  if (hasExtraLockMs) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasWantsExtensions) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(wantsExtensions ?? false);
+    writer.endTag(mark);
+  }
+  if (hasIsWorker) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.bool(isWorker ?? false);
+    writer.endTag(mark);
+  }
+  if (hasTakesSuspect) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10002);
+    const mark = writer.beginTag(10002);
+    writer.bool(takesSuspect ?? false);
+    writer.endTag(mark);
+  }
+  if (hasExtraLockMs) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10003);
+    const mark = writer.beginTag(10003);
+    writer.int32(extraLockMs ?? 0);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 function readShareFetchRequestFetchTopic(reader: Reader, version: number): ShareFetchRequestFetchTopic {
   const topicId: Uuid = reader.uuid();
   let partitions: ShareFetchRequestFetchPartition[];
-  const partitionsLength = reader.compactArrayLength(6, 88);
+  const partitionsLength = reader.compactArrayLength(6, 128);
   if (partitionsLength < 0) throw reader.nullError("partitions");
   {
     const list: ShareFetchRequestFetchPartition[] = [];
@@ -177,18 +260,37 @@ function writeShareFetchRequestFetchTopic(writer: Writer, message: Draft<ShareFe
 function readShareFetchRequestFetchPartition(reader: Reader, version: number): ShareFetchRequestFetchPartition {
   const partitionIndex: number = reader.int32();
   let acknowledgementBatches: ShareFetchRequestAcknowledgementBatch[];
-  const acknowledgementBatchesLength = reader.compactArrayLength(18, 128);
+  const acknowledgementBatchesLength = reader.compactArrayLength(18, 192);
   if (acknowledgementBatchesLength < 0) throw reader.nullError("acknowledgementBatches");
   {
     const list: ShareFetchRequestAcknowledgementBatch[] = [];
     for (let i = 0; i < acknowledgementBatchesLength; i++) list.push(readShareFetchRequestAcknowledgementBatch(reader, version));
     acknowledgementBatches = list;
   }
+  let reclaimedOffsets: number[] = [];
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      const reclaimedOffsetsLength = reader.compactArrayLength(8, 32);
+      if (reclaimedOffsetsLength < 0) throw reader.nullError("reclaimedOffsets");
+      {
+        const list: number[] = [];
+        for (let i = 0; i < reclaimedOffsetsLength; i++) list.push(reader.clampedInt64());
+        reclaimedOffsets = list;
+      }
+      reader.endTag(tagEnd, "reclaimedOffsets");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ShareFetchRequestFetchPartition = {
     partitionIndex,
     acknowledgementBatches,
+    reclaimedOffsets,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -205,7 +307,26 @@ function writeShareFetchRequestFetchPartition(writer: Writer, message: Draft<Sha
     writer.compactLength(acknowledgementBatches.length);
     for (const item of acknowledgementBatches) writeShareFetchRequestAcknowledgementBatch(writer, item, version);
   }
-  writer.unknownTags(message.unknownTags);
+  const reclaimedOffsets = message.reclaimedOffsets;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasReclaimedOffsets = reclaimedOffsets !== undefined && reclaimedOffsets.length > 0;
+  if (hasReclaimedOffsets) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasReclaimedOffsets) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    if (reclaimedOffsets === undefined) {
+      writer.compactLength(0);
+    }
+    else {
+      writer.compactLength(reclaimedOffsets.length);
+      for (const item of reclaimedOffsets) writer.int64(item);
+    }
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 function readShareFetchRequestAcknowledgementBatch(reader: Reader, _version: number): ShareFetchRequestAcknowledgementBatch {
@@ -219,12 +340,46 @@ function readShareFetchRequestAcknowledgementBatch(reader: Reader, _version: num
     for (let i = 0; i < acknowledgeTypesLength; i++) list.push(reader.int8());
     acknowledgeTypes = list;
   }
+  let keepsAttempt: boolean = false;
+  let delayMs: number = 0;
+  let failure: string = "";
+  let runsAlone: boolean = false;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      keepsAttempt = reader.bool();
+      reader.endTag(tagEnd, "keepsAttempt");
+    }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      delayMs = reader.int32();
+      reader.endTag(tagEnd, "delayMs");
+    }
+    else if (tag === 10002) {
+      const tagEnd = reader.beginTag();
+      failure = reader.compactString();
+      reader.endTag(tagEnd, "failure");
+    }
+    else if (tag === 10003) {
+      const tagEnd = reader.beginTag();
+      runsAlone = reader.bool();
+      reader.endTag(tagEnd, "runsAlone");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ShareFetchRequestAcknowledgementBatch = {
     firstOffset,
     lastOffset,
     acknowledgeTypes,
+    keepsAttempt,
+    delayMs,
+    failure,
+    runsAlone,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -243,7 +398,47 @@ function writeShareFetchRequestAcknowledgementBatch(writer: Writer, message: Dra
     writer.compactLength(acknowledgeTypes.length);
     for (const item of acknowledgeTypes) writer.int8(item);
   }
-  writer.unknownTags(message.unknownTags);
+  const keepsAttempt = message.keepsAttempt;
+  const delayMs = message.delayMs;
+  const failure = message.failure;
+  const runsAlone = message.runsAlone;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasKeepsAttempt = keepsAttempt !== undefined && keepsAttempt !== false;
+  if (hasKeepsAttempt) tagCount++;
+  const hasDelayMs = delayMs !== undefined && delayMs !== 0;
+  if (hasDelayMs) tagCount++;
+  const hasFailure = failure !== undefined && failure !== "";
+  if (hasFailure) tagCount++;
+  const hasRunsAlone = runsAlone !== undefined && runsAlone !== false;
+  if (hasRunsAlone) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasKeepsAttempt) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(keepsAttempt ?? false);
+    writer.endTag(mark);
+  }
+  if (hasDelayMs) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.int32(delayMs ?? 0);
+    writer.endTag(mark);
+  }
+  if (hasFailure) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10002);
+    const mark = writer.beginTag(10002);
+    writer.compactString(failure ?? "");
+    writer.endTag(mark);
+  }
+  if (hasRunsAlone) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10003);
+    const mark = writer.beginTag(10003);
+    writer.bool(runsAlone ?? false);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 function readShareFetchRequestForgottenTopic(reader: Reader, _version: number): ShareFetchRequestForgottenTopic {
@@ -287,6 +482,8 @@ export interface ShareFetchResponse {
   acquisitionLockTimeoutMs: number;
   responses: ShareFetchResponseShareFetchableTopicResponse[];
   nodeEndpoints: ShareFetchResponseNodeEndpoint[];
+  hasExtensions: boolean;
+  ordersByKey: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -318,6 +515,7 @@ export interface ShareFetchResponseAcquiredRecords {
   firstOffset: number;
   lastOffset: number;
   deliveryCount: number;
+  interruptions: number;
   unknownTags?: TaggedField[];
 }
 
@@ -352,8 +550,26 @@ export function readShareFetchResponse(reader: Reader, version: number): ShareFe
     for (let i = 0; i < nodeEndpointsLength; i++) list.push(readShareFetchResponseNodeEndpoint(reader, version));
     nodeEndpoints = list;
   }
+  let hasExtensions: boolean = false;
+  let ordersByKey: boolean = false;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      hasExtensions = reader.bool();
+      reader.endTag(tagEnd, "hasExtensions");
+    }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      ordersByKey = reader.bool();
+      reader.endTag(tagEnd, "ordersByKey");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ShareFetchResponse = {
     throttleTimeMs,
     errorCode,
@@ -361,6 +577,8 @@ export function readShareFetchResponse(reader: Reader, version: number): ShareFe
     acquisitionLockTimeoutMs,
     responses,
     nodeEndpoints,
+    hasExtensions,
+    ordersByKey,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -392,7 +610,29 @@ export function writeShareFetchResponse(writer: Writer, message: Draft<ShareFetc
     writer.compactLength(nodeEndpoints.length);
     for (const item of nodeEndpoints) writeShareFetchResponseNodeEndpoint(writer, item, version);
   }
-  writer.unknownTags(message.unknownTags);
+  const hasExtensions = message.hasExtensions;
+  const ordersByKey = message.ordersByKey;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasHasExtensions = hasExtensions !== undefined && hasExtensions !== false;
+  if (hasHasExtensions) tagCount++;
+  const hasOrdersByKey = ordersByKey !== undefined && ordersByKey !== false;
+  if (hasOrdersByKey) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasHasExtensions) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(hasExtensions ?? false);
+    writer.endTag(mark);
+  }
+  if (hasOrdersByKey) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.bool(ordersByKey ?? false);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 function readShareFetchResponseShareFetchableTopicResponse(reader: Reader, version: number): ShareFetchResponseShareFetchableTopicResponse {
@@ -438,7 +678,7 @@ function readShareFetchResponsePartitionData(reader: Reader, version: number): S
   const currentLeader: ShareFetchResponseLeaderIdAndEpoch = readShareFetchResponseLeaderIdAndEpoch(reader, version);
   const records: Uint8Array | null = reader.compactBytes();
   let acquiredRecords: ShareFetchResponseAcquiredRecords[];
-  const acquiredRecordsLength = reader.compactArrayLength(19, 96);
+  const acquiredRecordsLength = reader.compactArrayLength(19, 104);
   if (acquiredRecordsLength < 0) throw reader.nullError("acquiredRecords");
   {
     const list: ShareFetchResponseAcquiredRecords[] = [];
@@ -513,12 +753,25 @@ function readShareFetchResponseAcquiredRecords(reader: Reader, _version: number)
   const firstOffset: number = reader.int64();
   const lastOffset: number = reader.int64();
   const deliveryCount: number = reader.int16();
+  let interruptions: number = 0;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      interruptions = reader.int8();
+      reader.endTag(tagEnd, "interruptions");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ShareFetchResponseAcquiredRecords = {
     firstOffset,
     lastOffset,
     deliveryCount,
+    interruptions,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -531,7 +784,20 @@ function writeShareFetchResponseAcquiredRecords(writer: Writer, message: Draft<S
   writer.int64(lastOffset ?? 0);
   const deliveryCount = message.deliveryCount;
   writer.int16(deliveryCount ?? 0);
-  writer.unknownTags(message.unknownTags);
+  const interruptions = message.interruptions;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasInterruptions = interruptions !== undefined && interruptions !== 0;
+  if (hasInterruptions) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasInterruptions) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.int8(interruptions ?? 0);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 function readShareFetchResponseNodeEndpoint(reader: Reader, _version: number): ShareFetchResponseNodeEndpoint {

@@ -29,6 +29,10 @@ export interface ShareAcknowledgeRequestAcknowledgementBatch {
   firstOffset: number;
   lastOffset: number;
   acknowledgeTypes: number[];
+  keepsAttempt: boolean;
+  delayMs: number;
+  failure: string;
+  runsAlone: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -121,7 +125,7 @@ function writeShareAcknowledgeRequestAcknowledgeTopic(writer: Writer, message: D
 function readShareAcknowledgeRequestAcknowledgePartition(reader: Reader, version: number): ShareAcknowledgeRequestAcknowledgePartition {
   const partitionIndex: number = reader.int32();
   let acknowledgementBatches: ShareAcknowledgeRequestAcknowledgementBatch[];
-  const acknowledgementBatchesLength = reader.compactArrayLength(18, 128);
+  const acknowledgementBatchesLength = reader.compactArrayLength(18, 192);
   if (acknowledgementBatchesLength < 0) throw reader.nullError("acknowledgementBatches");
   {
     const list: ShareAcknowledgeRequestAcknowledgementBatch[] = [];
@@ -163,12 +167,46 @@ function readShareAcknowledgeRequestAcknowledgementBatch(reader: Reader, _versio
     for (let i = 0; i < acknowledgeTypesLength; i++) list.push(reader.int8());
     acknowledgeTypes = list;
   }
+  let keepsAttempt: boolean = false;
+  let delayMs: number = 0;
+  let failure: string = "";
+  let runsAlone: boolean = false;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      keepsAttempt = reader.bool();
+      reader.endTag(tagEnd, "keepsAttempt");
+    }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      delayMs = reader.int32();
+      reader.endTag(tagEnd, "delayMs");
+    }
+    else if (tag === 10002) {
+      const tagEnd = reader.beginTag();
+      failure = reader.compactString();
+      reader.endTag(tagEnd, "failure");
+    }
+    else if (tag === 10003) {
+      const tagEnd = reader.beginTag();
+      runsAlone = reader.bool();
+      reader.endTag(tagEnd, "runsAlone");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ShareAcknowledgeRequestAcknowledgementBatch = {
     firstOffset,
     lastOffset,
     acknowledgeTypes,
+    keepsAttempt,
+    delayMs,
+    failure,
+    runsAlone,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -187,7 +225,47 @@ function writeShareAcknowledgeRequestAcknowledgementBatch(writer: Writer, messag
     writer.compactLength(acknowledgeTypes.length);
     for (const item of acknowledgeTypes) writer.int8(item);
   }
-  writer.unknownTags(message.unknownTags);
+  const keepsAttempt = message.keepsAttempt;
+  const delayMs = message.delayMs;
+  const failure = message.failure;
+  const runsAlone = message.runsAlone;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasKeepsAttempt = keepsAttempt !== undefined && keepsAttempt !== false;
+  if (hasKeepsAttempt) tagCount++;
+  const hasDelayMs = delayMs !== undefined && delayMs !== 0;
+  if (hasDelayMs) tagCount++;
+  const hasFailure = failure !== undefined && failure !== "";
+  if (hasFailure) tagCount++;
+  const hasRunsAlone = runsAlone !== undefined && runsAlone !== false;
+  if (hasRunsAlone) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasKeepsAttempt) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(keepsAttempt ?? false);
+    writer.endTag(mark);
+  }
+  if (hasDelayMs) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.int32(delayMs ?? 0);
+    writer.endTag(mark);
+  }
+  if (hasFailure) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10002);
+    const mark = writer.beginTag(10002);
+    writer.compactString(failure ?? "");
+    writer.endTag(mark);
+  }
+  if (hasRunsAlone) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10003);
+    const mark = writer.beginTag(10003);
+    writer.bool(runsAlone ?? false);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 export interface ShareAcknowledgeResponse {

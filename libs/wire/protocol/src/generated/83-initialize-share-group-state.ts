@@ -8,6 +8,7 @@ export interface InitializeShareGroupStateRequest {
   groupId: string;
   topics: InitializeShareGroupStateRequestInitializeStateData[];
   keepExisting: boolean;
+  keepFinished: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -37,6 +38,7 @@ export function readInitializeShareGroupStateRequest(reader: Reader, version: nu
     topics = list;
   }
   let keepExisting: boolean = false;
+  let keepFinished: boolean = false;
   let unknownTags: TaggedField[] | null = null;
   const tagCount = reader.uvarint();
   if (tagCount > 0) reader.checkTags(tagCount);
@@ -48,12 +50,18 @@ export function readInitializeShareGroupStateRequest(reader: Reader, version: nu
       keepExisting = reader.bool();
       reader.endTag(tagEnd, "keepExisting");
     }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      keepFinished = reader.bool();
+      reader.endTag(tagEnd, "keepFinished");
+    }
     else (unknownTags ??= []).push(reader.unknownTag(tag));
   }
   const message: InitializeShareGroupStateRequest = {
     groupId,
     topics,
     keepExisting,
+    keepFinished,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -72,16 +80,25 @@ export function writeInitializeShareGroupStateRequest(writer: Writer, message: D
     for (const item of topics) writeInitializeShareGroupStateRequestInitializeStateData(writer, item, version);
   }
   const keepExisting = message.keepExisting;
+  const keepFinished = message.keepFinished;
   const kept = message.unknownTags;
   let tagCount = kept === undefined ? 0 : kept.length;
   const hasKeepExisting = keepExisting !== undefined && keepExisting !== false;
   if (hasKeepExisting) tagCount++;
+  const hasKeepFinished = keepFinished !== undefined && keepFinished !== false;
+  if (hasKeepFinished) tagCount++;
   writer.uvarint(tagCount);
   let keptAt = 0;
   if (hasKeepExisting) {
     if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
     const mark = writer.beginTag(10000);
     writer.bool(keepExisting ?? false);
+    writer.endTag(mark);
+  }
+  if (hasKeepFinished) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.bool(keepFinished ?? false);
     writer.endTag(mark);
   }
   if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);

@@ -19,6 +19,7 @@ export interface ReadShareGroupStateRequestReadStateData {
 export interface ReadShareGroupStateRequestPartitionData {
   partition: number;
   leaderEpoch: number;
+  pageOffset: number;
   unknownTags?: TaggedField[];
 }
 
@@ -62,7 +63,7 @@ export function writeReadShareGroupStateRequest(writer: Writer, message: Draft<R
 function readReadShareGroupStateRequestReadStateData(reader: Reader, version: number): ReadShareGroupStateRequestReadStateData {
   const topicId: Uuid = reader.uuid();
   let partitions: ReadShareGroupStateRequestPartitionData[];
-  const partitionsLength = reader.compactArrayLength(9, 56);
+  const partitionsLength = reader.compactArrayLength(9, 80);
   if (partitionsLength < 0) throw reader.nullError("partitions");
   {
     const list: ReadShareGroupStateRequestPartitionData[] = [];
@@ -96,11 +97,24 @@ function writeReadShareGroupStateRequestReadStateData(writer: Writer, message: D
 function readReadShareGroupStateRequestPartitionData(reader: Reader, _version: number): ReadShareGroupStateRequestPartitionData {
   const partition: number = reader.int32();
   const leaderEpoch: number = reader.int32();
+  let pageOffset: number = -1;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      pageOffset = reader.clampedInt64();
+      reader.endTag(tagEnd, "pageOffset");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ReadShareGroupStateRequestPartitionData = {
     partition,
     leaderEpoch,
+    pageOffset,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -111,7 +125,20 @@ function writeReadShareGroupStateRequestPartitionData(writer: Writer, message: D
   writer.int32(partition ?? 0);
   const leaderEpoch = message.leaderEpoch;
   writer.int32(leaderEpoch ?? 0);
-  writer.unknownTags(message.unknownTags);
+  const pageOffset = message.pageOffset;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasPageOffset = pageOffset !== undefined && pageOffset !== -1;
+  if (hasPageOffset) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasPageOffset) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.int64(pageOffset ?? -1);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 export interface ReadShareGroupStateResponse {
@@ -132,6 +159,8 @@ export interface ReadShareGroupStateResponsePartitionResult {
   stateEpoch: number;
   startOffset: number;
   stateBatches: ReadShareGroupStateResponseStateBatch[];
+  isPage: boolean;
+  hasMore: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -141,6 +170,9 @@ export interface ReadShareGroupStateResponseStateBatch {
   deliveryState: number;
   deliveryCount: number;
   notBeforeMs: number;
+  isScheduled: boolean;
+  interruptions: number;
+  failure: string;
   unknownTags?: TaggedField[];
 }
 
@@ -180,7 +212,7 @@ export function writeReadShareGroupStateResponse(writer: Writer, message: Draft<
 function readReadShareGroupStateResponseReadStateResult(reader: Reader, version: number): ReadShareGroupStateResponseReadStateResult {
   const topicId: Uuid = reader.uuid();
   let partitions: ReadShareGroupStateResponsePartitionResult[];
-  const partitionsLength = reader.compactArrayLength(21, 168);
+  const partitionsLength = reader.compactArrayLength(21, 184);
   if (partitionsLength < 0) throw reader.nullError("partitions");
   {
     const list: ReadShareGroupStateResponsePartitionResult[] = [];
@@ -218,15 +250,33 @@ function readReadShareGroupStateResponsePartitionResult(reader: Reader, version:
   const stateEpoch: number = reader.int32();
   const startOffset: number = reader.int64();
   let stateBatches: ReadShareGroupStateResponseStateBatch[];
-  const stateBatchesLength = reader.compactArrayLength(20, 128);
+  const stateBatchesLength = reader.compactArrayLength(20, 184);
   if (stateBatchesLength < 0) throw reader.nullError("stateBatches");
   {
     const list: ReadShareGroupStateResponseStateBatch[] = [];
     for (let i = 0; i < stateBatchesLength; i++) list.push(readReadShareGroupStateResponseStateBatch(reader, version));
     stateBatches = list;
   }
+  let isPage: boolean = false;
+  let hasMore: boolean = false;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      isPage = reader.bool();
+      reader.endTag(tagEnd, "isPage");
+    }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      hasMore = reader.bool();
+      reader.endTag(tagEnd, "hasMore");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ReadShareGroupStateResponsePartitionResult = {
     partition,
     errorCode,
@@ -234,6 +284,8 @@ function readReadShareGroupStateResponsePartitionResult(reader: Reader, version:
     stateEpoch,
     startOffset,
     stateBatches,
+    isPage,
+    hasMore,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -258,7 +310,29 @@ function writeReadShareGroupStateResponsePartitionResult(writer: Writer, message
     writer.compactLength(stateBatches.length);
     for (const item of stateBatches) writeReadShareGroupStateResponseStateBatch(writer, item, version);
   }
-  writer.unknownTags(message.unknownTags);
+  const isPage = message.isPage;
+  const hasMore = message.hasMore;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasIsPage = isPage !== undefined && isPage !== false;
+  if (hasIsPage) tagCount++;
+  const hasHasMore = hasMore !== undefined && hasMore !== false;
+  if (hasHasMore) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasIsPage) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(isPage ?? false);
+    writer.endTag(mark);
+  }
+  if (hasHasMore) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.bool(hasMore ?? false);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 function readReadShareGroupStateResponseStateBatch(reader: Reader, _version: number): ReadShareGroupStateResponseStateBatch {
@@ -267,6 +341,9 @@ function readReadShareGroupStateResponseStateBatch(reader: Reader, _version: num
   const deliveryState: number = reader.int8();
   const deliveryCount: number = reader.int16();
   let notBeforeMs: number = 0;
+  let isScheduled: boolean = false;
+  let interruptions: number = 0;
+  let failure: string = "";
   let unknownTags: TaggedField[] | null = null;
   const tagCount = reader.uvarint();
   if (tagCount > 0) reader.checkTags(tagCount);
@@ -278,6 +355,21 @@ function readReadShareGroupStateResponseStateBatch(reader: Reader, _version: num
       notBeforeMs = reader.int64();
       reader.endTag(tagEnd, "notBeforeMs");
     }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      isScheduled = reader.bool();
+      reader.endTag(tagEnd, "isScheduled");
+    }
+    else if (tag === 10002) {
+      const tagEnd = reader.beginTag();
+      interruptions = reader.int8();
+      reader.endTag(tagEnd, "interruptions");
+    }
+    else if (tag === 10003) {
+      const tagEnd = reader.beginTag();
+      failure = reader.compactString();
+      reader.endTag(tagEnd, "failure");
+    }
     else (unknownTags ??= []).push(reader.unknownTag(tag));
   }
   const message: ReadShareGroupStateResponseStateBatch = {
@@ -286,6 +378,9 @@ function readReadShareGroupStateResponseStateBatch(reader: Reader, _version: num
     deliveryState,
     deliveryCount,
     notBeforeMs,
+    isScheduled,
+    interruptions,
+    failure,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -301,16 +396,43 @@ function writeReadShareGroupStateResponseStateBatch(writer: Writer, message: Dra
   const deliveryCount = message.deliveryCount;
   writer.int16(deliveryCount ?? 0);
   const notBeforeMs = message.notBeforeMs;
+  const isScheduled = message.isScheduled;
+  const interruptions = message.interruptions;
+  const failure = message.failure;
   const kept = message.unknownTags;
   let tagCount = kept === undefined ? 0 : kept.length;
   const hasNotBeforeMs = notBeforeMs !== undefined && notBeforeMs !== 0;
   if (hasNotBeforeMs) tagCount++;
+  const hasIsScheduled = isScheduled !== undefined && isScheduled !== false;
+  if (hasIsScheduled) tagCount++;
+  const hasInterruptions = interruptions !== undefined && interruptions !== 0;
+  if (hasInterruptions) tagCount++;
+  const hasFailure = failure !== undefined && failure !== "";
+  if (hasFailure) tagCount++;
   writer.uvarint(tagCount);
   let keptAt = 0;
   if (hasNotBeforeMs) {
     if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
     const mark = writer.beginTag(10000);
     writer.int64(notBeforeMs ?? 0);
+    writer.endTag(mark);
+  }
+  if (hasIsScheduled) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.bool(isScheduled ?? false);
+    writer.endTag(mark);
+  }
+  if (hasInterruptions) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10002);
+    const mark = writer.beginTag(10002);
+    writer.int8(interruptions ?? 0);
+    writer.endTag(mark);
+  }
+  if (hasFailure) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10003);
+    const mark = writer.beginTag(10003);
+    writer.compactString(failure ?? "");
     writer.endTag(mark);
   }
   if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);

@@ -32,6 +32,9 @@ export interface WriteShareGroupStateRequestStateBatch {
   deliveryState: number;
   deliveryCount: number;
   notBeforeMs: number;
+  isScheduled: boolean;
+  interruptions: number;
+  failure: string;
   unknownTags?: TaggedField[];
 }
 
@@ -113,7 +116,7 @@ function readWriteShareGroupStateRequestPartitionData(reader: Reader, version: n
   const startOffset: number = reader.clampedInt64();
   const deliveryCompleteCount: number = version >= 1 ? reader.int32() : -1;
   let stateBatches: WriteShareGroupStateRequestStateBatch[];
-  const stateBatchesLength = reader.compactArrayLength(20, 128);
+  const stateBatchesLength = reader.compactArrayLength(20, 184);
   if (stateBatchesLength < 0) throw reader.nullError("stateBatches");
   {
     const list: WriteShareGroupStateRequestStateBatch[] = [];
@@ -164,6 +167,9 @@ function readWriteShareGroupStateRequestStateBatch(reader: Reader, _version: num
   const deliveryState: number = reader.int8();
   const deliveryCount: number = reader.int16();
   let notBeforeMs: number = 0;
+  let isScheduled: boolean = false;
+  let interruptions: number = 0;
+  let failure: string = "";
   let unknownTags: TaggedField[] | null = null;
   const tagCount = reader.uvarint();
   if (tagCount > 0) reader.checkTags(tagCount);
@@ -175,6 +181,21 @@ function readWriteShareGroupStateRequestStateBatch(reader: Reader, _version: num
       notBeforeMs = reader.clampedInt64();
       reader.endTag(tagEnd, "notBeforeMs");
     }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      isScheduled = reader.bool();
+      reader.endTag(tagEnd, "isScheduled");
+    }
+    else if (tag === 10002) {
+      const tagEnd = reader.beginTag();
+      interruptions = reader.int8();
+      reader.endTag(tagEnd, "interruptions");
+    }
+    else if (tag === 10003) {
+      const tagEnd = reader.beginTag();
+      failure = reader.compactString();
+      reader.endTag(tagEnd, "failure");
+    }
     else (unknownTags ??= []).push(reader.unknownTag(tag));
   }
   const message: WriteShareGroupStateRequestStateBatch = {
@@ -183,6 +204,9 @@ function readWriteShareGroupStateRequestStateBatch(reader: Reader, _version: num
     deliveryState,
     deliveryCount,
     notBeforeMs,
+    isScheduled,
+    interruptions,
+    failure,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -198,16 +222,43 @@ function writeWriteShareGroupStateRequestStateBatch(writer: Writer, message: Dra
   const deliveryCount = message.deliveryCount;
   writer.int16(deliveryCount ?? 0);
   const notBeforeMs = message.notBeforeMs;
+  const isScheduled = message.isScheduled;
+  const interruptions = message.interruptions;
+  const failure = message.failure;
   const kept = message.unknownTags;
   let tagCount = kept === undefined ? 0 : kept.length;
   const hasNotBeforeMs = notBeforeMs !== undefined && notBeforeMs !== 0;
   if (hasNotBeforeMs) tagCount++;
+  const hasIsScheduled = isScheduled !== undefined && isScheduled !== false;
+  if (hasIsScheduled) tagCount++;
+  const hasInterruptions = interruptions !== undefined && interruptions !== 0;
+  if (hasInterruptions) tagCount++;
+  const hasFailure = failure !== undefined && failure !== "";
+  if (hasFailure) tagCount++;
   writer.uvarint(tagCount);
   let keptAt = 0;
   if (hasNotBeforeMs) {
     if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
     const mark = writer.beginTag(10000);
     writer.int64(notBeforeMs ?? 0);
+    writer.endTag(mark);
+  }
+  if (hasIsScheduled) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.bool(isScheduled ?? false);
+    writer.endTag(mark);
+  }
+  if (hasInterruptions) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10002);
+    const mark = writer.beginTag(10002);
+    writer.int8(interruptions ?? 0);
+    writer.endTag(mark);
+  }
+  if (hasFailure) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10003);
+    const mark = writer.beginTag(10003);
+    writer.compactString(failure ?? "");
     writer.endTag(mark);
   }
   if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);

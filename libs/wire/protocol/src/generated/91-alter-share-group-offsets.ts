@@ -7,6 +7,7 @@ import type { Writer } from "../writer";
 export interface AlterShareGroupOffsetsRequest {
   groupId: string;
   topics: AlterShareGroupOffsetsRequestTopic[];
+  keepFinished: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -34,11 +35,24 @@ export function readAlterShareGroupOffsetsRequest(reader: Reader, version: numbe
     for (let i = 0; i < topicsLength; i++) list.push(readAlterShareGroupOffsetsRequestTopic(reader, version));
     topics = list;
   }
+  let keepFinished: boolean = false;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      keepFinished = reader.bool();
+      reader.endTag(tagEnd, "keepFinished");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: AlterShareGroupOffsetsRequest = {
     groupId,
     topics,
+    keepFinished,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -56,7 +70,20 @@ export function writeAlterShareGroupOffsetsRequest(writer: Writer, message: Draf
     writer.compactLength(topics.length);
     for (const item of topics) writeAlterShareGroupOffsetsRequestTopic(writer, item, version);
   }
-  writer.unknownTags(message.unknownTags);
+  const keepFinished = message.keepFinished;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasKeepFinished = keepFinished !== undefined && keepFinished !== false;
+  if (hasKeepFinished) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasKeepFinished) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(keepFinished ?? false);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 function readAlterShareGroupOffsetsRequestTopic(reader: Reader, version: number): AlterShareGroupOffsetsRequestTopic {

@@ -1160,6 +1160,7 @@ export interface ShareGroupMemberMetadataValue {
   clientId: string;
   clientHost: string;
   subscribedTopicNames: string[];
+  takesAllPartitions: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -1177,13 +1178,26 @@ export function readShareGroupMemberMetadataValue(reader: Reader, version: numbe
     for (let i = 0; i < subscribedTopicNamesLength; i++) list.push(reader.compactString());
     subscribedTopicNames = list;
   }
+  let takesAllPartitions: boolean = false;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      takesAllPartitions = reader.bool();
+      reader.endTag(tagEnd, "takesAllPartitions");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ShareGroupMemberMetadataValue = {
     rackId,
     clientId,
     clientHost,
     subscribedTopicNames,
+    takesAllPartitions,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -1207,7 +1221,20 @@ export function writeShareGroupMemberMetadataValue(writer: Writer, message: Draf
       writer.compactString(item);
     }
   }
-  writer.unknownTags(message.unknownTags);
+  const takesAllPartitions = message.takesAllPartitions;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasTakesAllPartitions = takesAllPartitions !== undefined && takesAllPartitions !== false;
+  if (hasTakesAllPartitions) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasTakesAllPartitions) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(takesAllPartitions ?? false);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 export interface ShareGroupMetadataKey {

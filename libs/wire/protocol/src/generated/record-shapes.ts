@@ -195,6 +195,7 @@ export const recordShapes = {
     { name: "clientId", versions: [0, Infinity], type: "string" },
     { name: "clientHost", versions: [0, Infinity], type: "string" },
     { name: "subscribedTopicNames", versions: [0, Infinity], type: "string", array: true },
+    { name: "takesAllPartitions", versions: [0, Infinity], type: "bool", tagged: [0, Infinity] },
   ],
   ShareGroupMetadataKey: [
     { name: "groupId", versions: [0, 0], type: "string" },
@@ -596,7 +597,11 @@ export const recordShapes = {
       { name: "deliveryState", versions: [0, Infinity], type: "int8" },
       { name: "deliveryCount", versions: [0, Infinity], type: "int16" },
       { name: "notBeforeMs", versions: [0, Infinity], type: "int64", tagged: [0, Infinity] },
+      { name: "isScheduled", versions: [0, Infinity], type: "bool", tagged: [0, Infinity] },
+      { name: "interruptions", versions: [0, Infinity], type: "int8", tagged: [0, Infinity] },
+      { name: "failure", versions: [0, Infinity], type: "string", tagged: [0, Infinity] },
     ] },
+    { name: "isPartial", versions: [0, Infinity], type: "bool", tagged: [0, Infinity] },
   ],
   ShareUpdateKey: [
     { name: "groupId", versions: [0, 0], type: "string" },
@@ -614,6 +619,9 @@ export const recordShapes = {
       { name: "deliveryState", versions: [0, Infinity], type: "int8" },
       { name: "deliveryCount", versions: [0, Infinity], type: "int16" },
       { name: "notBeforeMs", versions: [0, Infinity], type: "int64", tagged: [0, Infinity] },
+      { name: "isScheduled", versions: [0, Infinity], type: "bool", tagged: [0, Infinity] },
+      { name: "interruptions", versions: [0, Infinity], type: "int8", tagged: [0, Infinity] },
+      { name: "failure", versions: [0, Infinity], type: "string", tagged: [0, Infinity] },
     ] },
   ],
   TransactionLogKey: [

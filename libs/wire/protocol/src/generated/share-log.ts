@@ -43,6 +43,7 @@ export interface ShareSnapshotValue {
   createTimestamp: number;
   writeTimestamp: number;
   stateBatches: ShareSnapshotValueStateBatch[];
+  isPartial: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -52,6 +53,9 @@ export interface ShareSnapshotValueStateBatch {
   deliveryState: number;
   deliveryCount: number;
   notBeforeMs: number;
+  isScheduled: boolean;
+  interruptions: number;
+  failure: string;
   unknownTags?: TaggedField[];
 }
 
@@ -66,13 +70,14 @@ export function readShareSnapshotValue(reader: Reader, version: number): ShareSn
   const createTimestamp: number = reader.int64();
   const writeTimestamp: number = reader.int64();
   let stateBatches: ShareSnapshotValueStateBatch[];
-  const stateBatchesLength = reader.compactArrayLength(20, 128);
+  const stateBatchesLength = reader.compactArrayLength(20, 184);
   if (stateBatchesLength < 0) throw reader.nullError("stateBatches");
   {
     const list: ShareSnapshotValueStateBatch[] = [];
     for (let i = 0; i < stateBatchesLength; i++) list.push(readShareSnapshotValueStateBatch(reader, version));
     stateBatches = list;
   }
+  let isPartial: boolean = false;
   let unknownTags: TaggedField[] | null = null;
   const tagCount = reader.uvarint();
   if (tagCount > 0) reader.checkTags(tagCount);
@@ -83,6 +88,11 @@ export function readShareSnapshotValue(reader: Reader, version: number): ShareSn
       const tagEnd = reader.beginTag();
       deliveryCompleteCount = reader.int32();
       reader.endTag(tagEnd, "deliveryCompleteCount");
+    }
+    else if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      isPartial = reader.bool();
+      reader.endTag(tagEnd, "isPartial");
     }
     else (unknownTags ??= []).push(reader.unknownTag(tag));
   }
@@ -95,6 +105,7 @@ export function readShareSnapshotValue(reader: Reader, version: number): ShareSn
     createTimestamp,
     writeTimestamp,
     stateBatches,
+    isPartial,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -123,15 +134,24 @@ export function writeShareSnapshotValue(writer: Writer, message: Draft<ShareSnap
     writer.compactLength(stateBatches.length);
     for (const item of stateBatches) writeShareSnapshotValueStateBatch(writer, item, version);
   }
+  const isPartial = message.isPartial;
   const kept = message.unknownTags;
   let tagCount = kept === undefined ? 0 : kept.length;
   const hasDeliveryCompleteCount = deliveryCompleteCount !== undefined && deliveryCompleteCount !== -1;
   if (hasDeliveryCompleteCount) tagCount++;
+  const hasIsPartial = isPartial !== undefined && isPartial !== false;
+  if (hasIsPartial) tagCount++;
   writer.uvarint(tagCount);
   let keptAt = 0;
   if (hasDeliveryCompleteCount) {
     const mark = writer.beginTag(0);
     writer.int32(deliveryCompleteCount ?? -1);
+    writer.endTag(mark);
+  }
+  if (hasIsPartial) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(isPartial ?? false);
     writer.endTag(mark);
   }
   if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
@@ -143,6 +163,9 @@ function readShareSnapshotValueStateBatch(reader: Reader, _version: number): Sha
   const deliveryState: number = reader.int8();
   const deliveryCount: number = reader.int16();
   let notBeforeMs: number = 0;
+  let isScheduled: boolean = false;
+  let interruptions: number = 0;
+  let failure: string = "";
   let unknownTags: TaggedField[] | null = null;
   const tagCount = reader.uvarint();
   if (tagCount > 0) reader.checkTags(tagCount);
@@ -154,6 +177,21 @@ function readShareSnapshotValueStateBatch(reader: Reader, _version: number): Sha
       notBeforeMs = reader.int64();
       reader.endTag(tagEnd, "notBeforeMs");
     }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      isScheduled = reader.bool();
+      reader.endTag(tagEnd, "isScheduled");
+    }
+    else if (tag === 10002) {
+      const tagEnd = reader.beginTag();
+      interruptions = reader.int8();
+      reader.endTag(tagEnd, "interruptions");
+    }
+    else if (tag === 10003) {
+      const tagEnd = reader.beginTag();
+      failure = reader.compactString();
+      reader.endTag(tagEnd, "failure");
+    }
     else (unknownTags ??= []).push(reader.unknownTag(tag));
   }
   const message: ShareSnapshotValueStateBatch = {
@@ -162,6 +200,9 @@ function readShareSnapshotValueStateBatch(reader: Reader, _version: number): Sha
     deliveryState,
     deliveryCount,
     notBeforeMs,
+    isScheduled,
+    interruptions,
+    failure,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -177,16 +218,43 @@ function writeShareSnapshotValueStateBatch(writer: Writer, message: Draft<ShareS
   const deliveryCount = message.deliveryCount;
   writer.int16(deliveryCount ?? 0);
   const notBeforeMs = message.notBeforeMs;
+  const isScheduled = message.isScheduled;
+  const interruptions = message.interruptions;
+  const failure = message.failure;
   const kept = message.unknownTags;
   let tagCount = kept === undefined ? 0 : kept.length;
   const hasNotBeforeMs = notBeforeMs !== undefined && notBeforeMs !== 0;
   if (hasNotBeforeMs) tagCount++;
+  const hasIsScheduled = isScheduled !== undefined && isScheduled !== false;
+  if (hasIsScheduled) tagCount++;
+  const hasInterruptions = interruptions !== undefined && interruptions !== 0;
+  if (hasInterruptions) tagCount++;
+  const hasFailure = failure !== undefined && failure !== "";
+  if (hasFailure) tagCount++;
   writer.uvarint(tagCount);
   let keptAt = 0;
   if (hasNotBeforeMs) {
     if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
     const mark = writer.beginTag(10000);
     writer.int64(notBeforeMs ?? 0);
+    writer.endTag(mark);
+  }
+  if (hasIsScheduled) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.bool(isScheduled ?? false);
+    writer.endTag(mark);
+  }
+  if (hasInterruptions) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10002);
+    const mark = writer.beginTag(10002);
+    writer.int8(interruptions ?? 0);
+    writer.endTag(mark);
+  }
+  if (hasFailure) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10003);
+    const mark = writer.beginTag(10003);
+    writer.compactString(failure ?? "");
     writer.endTag(mark);
   }
   if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
@@ -237,6 +305,9 @@ export interface ShareUpdateValueStateBatch {
   deliveryState: number;
   deliveryCount: number;
   notBeforeMs: number;
+  isScheduled: boolean;
+  interruptions: number;
+  failure: string;
   unknownTags?: TaggedField[];
 }
 
@@ -248,7 +319,7 @@ export function readShareUpdateValue(reader: Reader, version: number): ShareUpda
   const startOffset: number = reader.int64();
   let deliveryCompleteCount: number = -1;
   let stateBatches: ShareUpdateValueStateBatch[];
-  const stateBatchesLength = reader.compactArrayLength(20, 128);
+  const stateBatchesLength = reader.compactArrayLength(20, 184);
   if (stateBatchesLength < 0) throw reader.nullError("stateBatches");
   {
     const list: ShareUpdateValueStateBatch[] = [];
@@ -316,6 +387,9 @@ function readShareUpdateValueStateBatch(reader: Reader, _version: number): Share
   const deliveryState: number = reader.int8();
   const deliveryCount: number = reader.int16();
   let notBeforeMs: number = 0;
+  let isScheduled: boolean = false;
+  let interruptions: number = 0;
+  let failure: string = "";
   let unknownTags: TaggedField[] | null = null;
   const tagCount = reader.uvarint();
   if (tagCount > 0) reader.checkTags(tagCount);
@@ -327,6 +401,21 @@ function readShareUpdateValueStateBatch(reader: Reader, _version: number): Share
       notBeforeMs = reader.int64();
       reader.endTag(tagEnd, "notBeforeMs");
     }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      isScheduled = reader.bool();
+      reader.endTag(tagEnd, "isScheduled");
+    }
+    else if (tag === 10002) {
+      const tagEnd = reader.beginTag();
+      interruptions = reader.int8();
+      reader.endTag(tagEnd, "interruptions");
+    }
+    else if (tag === 10003) {
+      const tagEnd = reader.beginTag();
+      failure = reader.compactString();
+      reader.endTag(tagEnd, "failure");
+    }
     else (unknownTags ??= []).push(reader.unknownTag(tag));
   }
   const message: ShareUpdateValueStateBatch = {
@@ -335,6 +424,9 @@ function readShareUpdateValueStateBatch(reader: Reader, _version: number): Share
     deliveryState,
     deliveryCount,
     notBeforeMs,
+    isScheduled,
+    interruptions,
+    failure,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -350,16 +442,43 @@ function writeShareUpdateValueStateBatch(writer: Writer, message: Draft<ShareUpd
   const deliveryCount = message.deliveryCount;
   writer.int16(deliveryCount ?? 0);
   const notBeforeMs = message.notBeforeMs;
+  const isScheduled = message.isScheduled;
+  const interruptions = message.interruptions;
+  const failure = message.failure;
   const kept = message.unknownTags;
   let tagCount = kept === undefined ? 0 : kept.length;
   const hasNotBeforeMs = notBeforeMs !== undefined && notBeforeMs !== 0;
   if (hasNotBeforeMs) tagCount++;
+  const hasIsScheduled = isScheduled !== undefined && isScheduled !== false;
+  if (hasIsScheduled) tagCount++;
+  const hasInterruptions = interruptions !== undefined && interruptions !== 0;
+  if (hasInterruptions) tagCount++;
+  const hasFailure = failure !== undefined && failure !== "";
+  if (hasFailure) tagCount++;
   writer.uvarint(tagCount);
   let keptAt = 0;
   if (hasNotBeforeMs) {
     if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
     const mark = writer.beginTag(10000);
     writer.int64(notBeforeMs ?? 0);
+    writer.endTag(mark);
+  }
+  if (hasIsScheduled) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.bool(isScheduled ?? false);
+    writer.endTag(mark);
+  }
+  if (hasInterruptions) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10002);
+    const mark = writer.beginTag(10002);
+    writer.int8(interruptions ?? 0);
+    writer.endTag(mark);
+  }
+  if (hasFailure) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10003);
+    const mark = writer.beginTag(10003);
+    writer.compactString(failure ?? "");
     writer.endTag(mark);
   }
   if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);

@@ -38,6 +38,14 @@ export interface ShareRequest {
   batchSize: number;
   /** `max_records` is exact, instead of being rounded up to the end of a batch (KIP-1206). */
   isRecordLimit: boolean;
+  /** The member is a job worker. It returns the jobs that it does not start, and isolates jobs that were interrupted. */
+  isWorker: boolean;
+  /** The worker can take a job that was interrupted repeatedly. */
+  takesSuspect: boolean;
+  /** Added to the lock duration, for a worker whose handlers may block it. */
+  extraLockMs: number;
+  /** With a lost session: its gateway is stopping, so no job has caused the loss. */
+  isGatewayGone: boolean;
 }
 
 export interface SharePartitionRequest {
@@ -49,6 +57,12 @@ export interface SharePartitionRequest {
   acquires: boolean;
   /** The session has not acquired from this partition before. The leader checks whether the group's offsets were reset. */
   isNew: boolean;
+  /** Jobs that the worker still runs after it has lost their locks. A request that has any acquires no other records. */
+  reclaimed: ReclaimedJob[];
+}
+
+export interface ReclaimedJob {
+  offset: number;
 }
 
 export interface ShareAcknowledgement {
@@ -56,11 +70,20 @@ export interface ShareAcknowledgement {
   lastOffset: number;
   /** Kafka's acknowledge types: one byte for the whole range, or one for each offset. */
   types: Uint8Array;
+  /** With a release: the delivery does not count as an attempt, and the records are available after `delay_ms`. */
+  keepsAttempt: boolean;
+  delayMs: number;
+  /** With a release or a rejection: the error, for the dead letter. */
+  failure: string;
+  /** With a renewal: the worker starts this job and runs no other, so a crash is the job's own failure. */
+  runsAlone: boolean;
 }
 
 export interface ShareReply {
   /** In the order of the request. */
   partitions: ShareResult[];
+  /** The leader knows the fields for job workers. */
+  hasExtensions: boolean;
 }
 
 export interface ShareResult {
@@ -79,6 +102,8 @@ export interface AcquiredRange {
   firstOffset: number;
   lastOffset: number;
   deliveryCount: number;
+  /** How often a worker has crashed or frozen while it held the records. Reported only to workers. */
+  interruptions: number;
 }
 
 export interface DescribeSharePartitionsRequest {
@@ -112,6 +137,8 @@ export interface SharePartitionDescription {
   oldestTimestampMs: number;
   /** Why dead letters cannot be written, and the remedy; empty if there is no problem. */
   deadLetterProblem: string;
+  /** How much of the topic's retention, by time or size, the oldest unfinished record has used. It may be deleted from 1000 on. */
+  retentionUsedPermille: number;
 }
 
 function createBaseShareRequest(): ShareRequest {
@@ -126,6 +153,10 @@ function createBaseShareRequest(): ShareRequest {
     maxWaitMs: 0,
     batchSize: 0,
     isRecordLimit: false,
+    isWorker: false,
+    takesSuspect: false,
+    extraLockMs: 0,
+    isGatewayGone: false,
   };
 }
 
@@ -160,6 +191,18 @@ export const ShareRequest: MessageFns<ShareRequest> = {
     }
     if (message.isRecordLimit !== false) {
       writer.uint32(80).bool(message.isRecordLimit);
+    }
+    if (message.isWorker !== false) {
+      writer.uint32(88).bool(message.isWorker);
+    }
+    if (message.takesSuspect !== false) {
+      writer.uint32(96).bool(message.takesSuspect);
+    }
+    if (message.extraLockMs !== 0) {
+      writer.uint32(104).int32(message.extraLockMs);
+    }
+    if (message.isGatewayGone !== false) {
+      writer.uint32(112).bool(message.isGatewayGone);
     }
     return writer;
   },
@@ -257,6 +300,38 @@ export const ShareRequest: MessageFns<ShareRequest> = {
             message.isRecordLimit = reader.bool();
             continue;
           }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.isWorker = reader.bool();
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.takesSuspect = reader.bool();
+            continue;
+          }
+          case 13: {
+            if (tag !== 104) {
+              break;
+            }
+
+            message.extraLockMs = reader.int32();
+            continue;
+          }
+          case 14: {
+            if (tag !== 112) {
+              break;
+            }
+
+            message.isGatewayGone = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -271,7 +346,7 @@ export const ShareRequest: MessageFns<ShareRequest> = {
 };
 
 function createBaseSharePartitionRequest(): SharePartitionRequest {
-  return { topicId: "", partition: 0, acknowledgements: [], acquires: false, isNew: false };
+  return { topicId: "", partition: 0, acknowledgements: [], acquires: false, isNew: false, reclaimed: [] };
 }
 
 export const SharePartitionRequest: MessageFns<SharePartitionRequest> = {
@@ -290,6 +365,9 @@ export const SharePartitionRequest: MessageFns<SharePartitionRequest> = {
     }
     if (message.isNew !== false) {
       writer.uint32(40).bool(message.isNew);
+    }
+    for (const v of message.reclaimed) {
+      ReclaimedJob.encode(v!, writer.uint32(50).fork()).join();
     }
     return writer;
   },
@@ -347,6 +425,60 @@ export const SharePartitionRequest: MessageFns<SharePartitionRequest> = {
             message.isNew = reader.bool();
             continue;
           }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.reclaimed.push(ReclaimedJob.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReclaimedJob(): ReclaimedJob {
+  return { offset: 0 };
+}
+
+export const ReclaimedJob: MessageFns<ReclaimedJob> = {
+  encode(message: ReclaimedJob, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.offset !== 0) {
+      writer.uint32(8).int64(message.offset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReclaimedJob {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReclaimedJob();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.offset = longToNumber(reader.int64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -361,7 +493,15 @@ export const SharePartitionRequest: MessageFns<SharePartitionRequest> = {
 };
 
 function createBaseShareAcknowledgement(): ShareAcknowledgement {
-  return { firstOffset: 0, lastOffset: 0, types: new Uint8Array(0) };
+  return {
+    firstOffset: 0,
+    lastOffset: 0,
+    types: new Uint8Array(0),
+    keepsAttempt: false,
+    delayMs: 0,
+    failure: "",
+    runsAlone: false,
+  };
 }
 
 export const ShareAcknowledgement: MessageFns<ShareAcknowledgement> = {
@@ -374,6 +514,18 @@ export const ShareAcknowledgement: MessageFns<ShareAcknowledgement> = {
     }
     if (message.types.length !== 0) {
       writer.uint32(26).bytes(message.types);
+    }
+    if (message.keepsAttempt !== false) {
+      writer.uint32(32).bool(message.keepsAttempt);
+    }
+    if (message.delayMs !== 0) {
+      writer.uint32(40).int32(message.delayMs);
+    }
+    if (message.failure !== "") {
+      writer.uint32(50).string(message.failure);
+    }
+    if (message.runsAlone !== false) {
+      writer.uint32(56).bool(message.runsAlone);
     }
     return writer;
   },
@@ -415,6 +567,38 @@ export const ShareAcknowledgement: MessageFns<ShareAcknowledgement> = {
             message.types = reader.bytes();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.keepsAttempt = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.delayMs = reader.int32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.failure = reader.string();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.runsAlone = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -429,13 +613,16 @@ export const ShareAcknowledgement: MessageFns<ShareAcknowledgement> = {
 };
 
 function createBaseShareReply(): ShareReply {
-  return { partitions: [] };
+  return { partitions: [], hasExtensions: false };
 }
 
 export const ShareReply: MessageFns<ShareReply> = {
   encode(message: ShareReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.partitions) {
       ShareResult.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.hasExtensions !== false) {
+      writer.uint32(16).bool(message.hasExtensions);
     }
     return writer;
   },
@@ -459,6 +646,14 @@ export const ShareReply: MessageFns<ShareReply> = {
             }
 
             message.partitions.push(ShareResult.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.hasExtensions = reader.bool();
             continue;
           }
         }
@@ -595,7 +790,7 @@ export const ShareResult: MessageFns<ShareResult> = {
 };
 
 function createBaseAcquiredRange(): AcquiredRange {
-  return { firstOffset: 0, lastOffset: 0, deliveryCount: 0 };
+  return { firstOffset: 0, lastOffset: 0, deliveryCount: 0, interruptions: 0 };
 }
 
 export const AcquiredRange: MessageFns<AcquiredRange> = {
@@ -608,6 +803,9 @@ export const AcquiredRange: MessageFns<AcquiredRange> = {
     }
     if (message.deliveryCount !== 0) {
       writer.uint32(24).int32(message.deliveryCount);
+    }
+    if (message.interruptions !== 0) {
+      writer.uint32(32).int32(message.interruptions);
     }
     return writer;
   },
@@ -647,6 +845,14 @@ export const AcquiredRange: MessageFns<AcquiredRange> = {
             }
 
             message.deliveryCount = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.interruptions = reader.int32();
             continue;
           }
         }
@@ -778,6 +984,7 @@ function createBaseSharePartitionDescription(): SharePartitionDescription {
     deadLettersPending: 0,
     oldestTimestampMs: 0,
     deadLetterProblem: "",
+    retentionUsedPermille: 0,
   };
 }
 
@@ -815,6 +1022,9 @@ export const SharePartitionDescription: MessageFns<SharePartitionDescription> = 
     }
     if (message.deadLetterProblem !== "") {
       writer.uint32(90).string(message.deadLetterProblem);
+    }
+    if (message.retentionUsedPermille !== 0) {
+      writer.uint32(96).int32(message.retentionUsedPermille);
     }
     return writer;
   },
@@ -918,6 +1128,14 @@ export const SharePartitionDescription: MessageFns<SharePartitionDescription> = 
             }
 
             message.deadLetterProblem = reader.string();
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.retentionUsedPermille = reader.int32();
             continue;
           }
         }

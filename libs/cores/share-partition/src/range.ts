@@ -1,0 +1,82 @@
+/**
+ * The states of an unfinished record, and their transitions:
+ *
+ *     available | suspect -> acquired      a fetch
+ *     available -> delayed                 a fetch has found the record's delay header
+ *     acquired  -> available | delayed     released, the lock has expired, or the session has ended
+ *     acquired  -> archiving               rejected, or the last attempt has failed
+ *     delayed   -> available               the backoff or the delay has passed
+ *     blocked   -> available               the earlier records with the same key are finished
+ *
+ * A record that was interrupted repeatedly becomes `suspect` instead of `available`. A record is finished when it is accepted, when
+ * its dead letter is written, or when the log no longer has it.
+ */
+export const RECORD_STATES = ["available", "suspect", "blocked", "delayed", "acquired", "archiving"] as const;
+export type RecordState = (typeof RECORD_STATES)[number];
+
+/** The number of records in each state. */
+export type StateCounts = Record<RecordState, number>;
+
+export function noRecords(): StateCounts {
+  return { available: 0, suspect: 0, blocked: 0, delayed: 0, acquired: 0, archiving: 0 };
+}
+
+export const NO_KEY = 0;
+
+/** Consecutive unfinished records that have everything in common. Change `state`, `holder` and `dueMs` only through the window. */
+export interface Range {
+  firstOffset: number;
+  lastOffset: number;
+  state: RecordState;
+  /** Empty unless the records are acquired. */
+  holder: string;
+  /** How the holder has the records. Only a `worker` may lose them through the fault of another record. */
+  holding: "consumer" | "worker" | "alone";
+  /** What the holder has added to the group's lock duration. */
+  extraLockMs: number;
+  deliveryCount: number;
+  /** How often a worker has crashed or frozen while it held the records. */
+  interruptions: number;
+  /** When the lock or the pause ends. Unit: monotonic ms. */
+  dueMs: number;
+  /** The pause is not a backoff, so the group's maximum does not apply to it. */
+  isScheduled: boolean;
+  /** The number of records that were acquired together in the first attempt. */
+  span: number;
+  /** With order by key: a positive hash of the key of the range's only record. */
+  key: number;
+  /** The number of the state write that has the last durable change of the range; 0 if there is none. */
+  writeNumber: number;
+  isRejected: boolean;
+  /** The error for the dead letter; empty if it is unknown. */
+  failure: string;
+}
+
+export function newRange(firstOffset: number, lastOffset: number): Range {
+  return {
+    firstOffset,
+    lastOffset,
+    state: "available",
+    holder: "",
+    holding: "consumer",
+    extraLockMs: 0,
+    deliveryCount: 0,
+    interruptions: 0,
+    dueMs: 0,
+    isScheduled: false,
+    span: lastOffset - firstOffset + 1,
+    key: NO_KEY,
+    writeNumber: 0,
+    isRejected: false,
+    failure: "",
+  };
+}
+
+export function sizeOf({ firstOffset, lastOffset }: { firstOffset: number; lastOffset: number }): number {
+  return lastOffset - firstOffset + 1;
+}
+
+/** Whether `dueMs` applies. */
+export function isTimed({ state }: Range): boolean {
+  return state === "acquired" || state === "delayed";
+}

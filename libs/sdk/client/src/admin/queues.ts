@@ -1,0 +1,175 @@
+// A job queue as a whole: its topic, its dead-letter topic and the settings of its share group.
+import { KafkaError } from "@moldau/base";
+import type { Queue, QueueOptions } from "../api";
+import { isClientError, KafkaClientError } from "../client-error";
+import type { Cluster } from "../cluster";
+import { flag, readOption } from "../options";
+import { awaitGroupSettings, GROUP_SOURCE } from "../share/group-start";
+import { count, invalid } from "../share/read-share-options";
+import { partitionName } from "../topic-partition";
+import { alterConfigs, describeConfigs } from "./configs";
+import { listOffsets } from "./list-offsets";
+import { alterShareGroupOffsets, describeShareGroups } from "./share-groups";
+import { createTopic } from "./topics";
+
+type Settings = Record<string, string>;
+
+const DAY_MS = 86_400_000;
+const BACKOFF_KEY = "moldau.share.retry.backoff.ms";
+const BACKOFF_MAX_KEY = "moldau.share.retry.backoff.max.ms";
+const ORDER_KEY = "moldau.share.order.by.key";
+const PAUSED_KEY = "moldau.share.paused";
+const DEAD_LETTER_KEY = "errors.deadletterqueue.topic.name";
+/** A dead letter is larger than its job by its headers. */
+const LETTER_HEADER_BYTES = 64 * 1024;
+const INT32_MAX = 0x7fff_ffff;
+
+/** What to do if the cluster lacks a setting. */
+const remedies: Readonly<Settings> = {
+  [BACKOFF_KEY]: "a retry backoff requires Moldau; with Apache Kafka, set backoffMs to 0",
+  [ORDER_KEY]: "order by key requires Moldau",
+  [PAUSED_KEY]: "pausing a queue requires a current release of Moldau; call pause on each worker instead",
+  [DEAD_LETTER_KEY]: "dead letters require Moldau, or Apache Kafka 4.4",
+};
+
+const rules = {
+  partitions: count(1),
+  replicationFactor: count(1),
+  attempts: count(2),
+  backoffMs: count(0),
+  orderByKey: flag,
+  retentionMs: {
+    read: (given: unknown) => (given === -1 ? given : count(1).read(given)),
+    expected: "milliseconds, or -1",
+  },
+};
+
+export async function createQueue(cluster: Cluster, given: QueueOptions): Promise<Queue> {
+  const options = readQueueOptions(given);
+  const { name, partitions, replicationFactor, retentionMs } = options;
+  const group = { type: "group", name } as const;
+  const entries = await describeConfigs(cluster, group);
+  const settings = groupChanges(options, entries);
+  checkSupported(name, settings, entries);
+  const hasChanges = Object.keys(settings).length > 0;
+  if (hasChanges) await alterConfigs(cluster, group, settings, { validateOnly: true });
+
+  const configs = {
+    "retention.ms": String(retentionMs ?? 14 * DAY_MS),
+    "retention.bytes": "-1",
+    "cleanup.policy": "delete",
+  };
+  const chosen: Settings = retentionMs === undefined ? {} : { "retention.ms": String(retentionMs) };
+  const topic = await ensureTopic(cluster, { name, partitions, replicationFactor, configs }, chosen);
+  const letterBytes = Math.min(INT32_MAX, Number(topic.get("max.message.bytes")) + LETTER_HEADER_BYTES);
+  const required = { "errors.deadletterqueue.group.enable": "true" };
+  const ofLetters = {
+    ...configs,
+    ...required,
+    "retention.ms": `${30 * DAY_MS}`,
+    "max.message.bytes": `${letterBytes}`,
+  };
+  const letters = settings[DEAD_LETTER_KEY] ?? entries.find((entry) => entry.name === DEAD_LETTER_KEY)?.value;
+  if (letters)
+    await ensureTopic(cluster, { name: letters, partitions: 1, replicationFactor, configs: ofLetters }, required);
+
+  if (hasChanges) await changeGroup(cluster, name, settings);
+  await startGroup(cluster, name);
+  return { groupId: name, topics: [name] };
+}
+
+export async function setQueuePaused(cluster: Cluster, groupId: string, isPaused: boolean): Promise<void> {
+  const settings = { [PAUSED_KEY]: String(isPaused) };
+  const entries = await describeConfigs(cluster, { type: "group", name: groupId });
+  checkSupported(groupId, settings, entries);
+  if (!entries.some(({ source }) => source === GROUP_SOURCE) && !(await exists(cluster, groupId))) {
+    throw new KafkaClientError(`there is no share group ${groupId}`, KafkaError.GROUP_ID_NOT_FOUND);
+  }
+  await changeGroup(cluster, groupId, settings);
+}
+
+function readQueueOptions(given: QueueOptions): QueueOptions {
+  if (typeof given?.name !== "string") throw invalid('createQueue: expected options, as in { name: "emails" }');
+  const read = Object.entries(given).map(([key, value]: [string, unknown]) => {
+    if (key === "name" || value === undefined) return [key, value];
+    if (Object.hasOwn(rules, key)) return [key, readOption(key, value, rules[key as keyof typeof rules])];
+    throw invalid(`createQueue: ${key} is unknown; the options are name, ${Object.keys(rules).join(", ")}`);
+  });
+  return Object.fromEntries(read) as QueueOptions;
+}
+
+type Entries = Awaited<ReturnType<typeof describeConfigs>>;
+
+/** The given options, and the safe defaults for the keys that the group has not set itself. */
+function groupChanges({ name, attempts, backoffMs, orderByKey }: QueueOptions, entries: Entries): Settings {
+  const known = new Map(entries.map((entry) => [entry.name, entry.value]));
+  const own = new Set(entries.filter(({ source }) => source === GROUP_SOURCE).map((entry) => entry.name));
+  const defaults = {
+    "share.auto.offset.reset": "earliest",
+    "share.isolation.level": "read_committed",
+    [DEAD_LETTER_KEY]: `dlq.${name}`,
+    "errors.deadletterqueue.copy.record.enable": "true",
+    [BACKOFF_KEY]: "1000",
+  };
+  const changes = new Map(Object.entries(defaults).filter(([key]) => !own.has(key)));
+  const chosen = {
+    "share.delivery.count.limit": attempts,
+    [BACKOFF_KEY]: backoffMs,
+    [BACKOFF_MAX_KEY]: (backoffMs ?? 0) > Number(known.get(BACKOFF_MAX_KEY)) ? backoffMs : undefined,
+    [ORDER_KEY]: orderByKey,
+  };
+  for (const [key, value] of Object.entries(chosen)) {
+    if (value === undefined) continue;
+    // A feature that the cluster lacks is off already.
+    const isInEffect = known.has(key) ? own.has(key) && known.get(key) === String(value) : !value;
+    if (isInEffect) changes.delete(key);
+    else changes.set(key, String(value));
+  }
+  return Object.fromEntries(changes);
+}
+
+function checkSupported(groupId: string, settings: Settings, entries: Entries): void {
+  const missing = Object.keys(settings).find((key) => key in remedies && !entries.some(({ name }) => name === key));
+  if (missing === undefined) return;
+  const what = `queue ${groupId}: the cluster has no ${missing}; ${remedies[missing]}`;
+  throw new KafkaClientError(what, KafkaError.UNSUPPORTED_VERSION);
+}
+
+async function changeGroup(cluster: Cluster, name: string, settings: Settings): Promise<void> {
+  await alterConfigs(cluster, { type: "group", name }, settings);
+  await awaitGroupSettings(cluster, name, settings);
+}
+
+/** A topic that exists gets only the `required` settings. Returns its configuration. */
+async function ensureTopic(cluster: Cluster, topic: Parameters<typeof createTopic>[1], required: Settings) {
+  await createTopic(cluster, topic).catch((error: unknown) => {
+    if (!isClientError(error, KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
+  });
+  const resource = { type: "topic", name: topic.name } as const;
+  const entries = await cluster.retry(() => describeConfigs(cluster, resource));
+  const values = new Map(entries.map(({ name, value }) => [name, value]));
+  if (Object.keys(required).some((key) => values.get(key) !== required[key]))
+    await alterConfigs(cluster, resource, required);
+  return values;
+}
+
+async function exists(cluster: Cluster, groupId: string): Promise<boolean> {
+  return (await describeShareGroups(cluster, [groupId]))[0]!.state !== "Dead";
+}
+
+/** Gives a new group its start offsets, so that figures and alerts cover the jobs that wait for the first worker. */
+async function startGroup(cluster: Cluster, name: string): Promise<void> {
+  if (await exists(cluster, name)) return;
+  await cluster.retry(async () => {
+    const { partitions } = await cluster.topicMetadata(name);
+    const all = partitions.map(({ partition }) => ({ topic: name, partition }));
+    const starts = await listOffsets(cluster, all, "earliest");
+    const offsets = all.map((at) => ({ ...at, offset: starts.get(partitionName(at))! }));
+    try {
+      for (const { error } of await alterShareGroupOffsets(cluster, name, offsets)) if (error !== null) throw error;
+    } catch (error) {
+      // A worker has started the group meanwhile.
+      if (!isClientError(error, KafkaError.NON_EMPTY_GROUP)) throw error;
+    }
+  });
+}

@@ -1,0 +1,42 @@
+// The worker recognizes these errors by their names, which also works for another copy of this package.
+import { inspect } from "node:util";
+import { JOB_FAILURE_LENGTH_MAX } from "@moldau/base";
+
+const DELAY_MS_MAX = 0x7fff_ffff;
+
+/** Thrown by a handler to reject its job, which then gets no further attempt. */
+export class RejectedJobError extends Error {
+  override readonly name = "RejectedJobError";
+}
+
+/** Thrown by a handler to run its job again after `delayMs` (at most 24 days), without using up an attempt. */
+export class RetryLaterError extends Error {
+  override readonly name = "RetryLaterError";
+  readonly delayMs: number;
+
+  constructor(delayMs: number) {
+    super(`the job is to run again in ${delayMs} ms`);
+    if (typeof delayMs !== "number" || !(delayMs >= 0 && delayMs <= DELAY_MS_MAX)) {
+      throw new RangeError(`RetryLaterError: expected milliseconds from 0 to ${DELAY_MS_MAX}, not ${inspect(delayMs)}`);
+    }
+    this.delayMs = Math.ceil(delayMs);
+  }
+}
+
+/** The failure of an attempt that has exceeded the worker's `jobTimeoutMs`, and the reason of its aborted signal. */
+export class JobTimeoutError extends Error {
+  override readonly name = "JobTimeoutError";
+}
+
+/** What a dead letter says about a thrown value. */
+export function failureText(error: unknown): string {
+  const { cause } = (error ?? {}) as Partial<Error>;
+  const text = cause === undefined ? textOf(error) : `${textOf(error)}; caused by ${textOf(cause)}`;
+  return text.slice(0, JOB_FAILURE_LENGTH_MAX);
+}
+
+function textOf(error: unknown): string {
+  const { name, message } = (error ?? {}) as Partial<Error>;
+  if (typeof name === "string" && typeof message === "string") return `${name}: ${message}`;
+  return typeof error === "string" ? error : inspect(error, { breakLength: Infinity });
+}

@@ -1,0 +1,73 @@
+import type { RunningJob } from "./running-job";
+import type { FetchTerms } from "./share-channel";
+import type { TakenRecord } from "./share-member";
+
+const REMEMBERED_MAX = 10_000;
+
+/**
+ * The jobs of a worker that have lost their locks while they ran. If one is delivered to this worker again, it waits for its first
+ * run, and does not run again if that has succeeded. With order by key, the later jobs of its key wait too.
+ */
+export class LostJobs {
+  /** With the deliveries that wait for each. */
+  readonly #running = new Map<RunningJob, TakenRecord[]>();
+  readonly #succeeded = new Set<string>();
+
+  add(job: RunningJob): void {
+    if (!this.#running.has(job)) this.#running.set(job, []);
+  }
+
+  reclaimable(): FetchTerms["reclaimed"] {
+    return [...this.#running]
+      .filter(([{ taken }, waiting]) => taken.lease.extensions?.ordersByKey && !waiting.some(isHeld))
+      .map(([{ taken }]) => ({ at: taken.lease.at, offset: taken.record.offset }));
+  }
+
+  /** Returns whether the delivery has to wait. If so, `end` returns it later. */
+  holdsBack(taken: TakenRecord): boolean {
+    if (this.#running.size === 0) return false;
+    for (const [job, waiting] of this.#running) {
+      if (!mustFollow(taken, job.taken)) continue;
+      this.#running.set(job, [...waiting.filter(isHeld), taken]);
+      return true;
+    }
+    return false;
+  }
+
+  /** Returns the deliveries that have waited for the job. */
+  end(job: RunningJob): TakenRecord[] {
+    const waiting = this.#running.get(job) ?? [];
+    this.#running.delete(job);
+    return waiting;
+  }
+
+  noteSuccess(taken: TakenRecord): void {
+    if (this.#succeeded.size === REMEMBERED_MAX) this.#succeeded.clear();
+    this.#succeeded.add(identityOf(taken));
+  }
+
+  takeSuccess(taken: TakenRecord): boolean {
+    return this.#succeeded.size > 0 && this.#succeeded.delete(identityOf(taken));
+  }
+}
+
+function isHeld({ lease }: TakenRecord): boolean {
+  return lease.lostBy === undefined;
+}
+
+function mustFollow({ lease, record }: TakenRecord, running: TakenRecord): boolean {
+  if (lease.at.key !== running.lease.at.key) return false;
+  const { offset, key } = running.record;
+  if (record.offset === offset) return true;
+  return (
+    lease.extensions?.ordersByKey === true &&
+    key !== null &&
+    record.key !== null &&
+    Buffer.compare(key, record.key) === 0
+  );
+}
+
+/** After an unclean election, an offset can belong to another record, which then has another leader epoch. */
+function identityOf({ lease, record }: TakenRecord): string {
+  return `${lease.at.key}:${record.offset}:${record.leaderEpoch}`;
+}

@@ -1,0 +1,164 @@
+// What a job queue promises, checked against what handlers and the dead-letter topic see. It shares no code with the queue.
+import { type PlannedJob, type QueuePlan, RETRY_LATER_MS } from "./queue-plan";
+
+export type QueueInvariant =
+  | "queue-attempt-without-failure"
+  | "queue-idle-worker"
+  | "queue-early-job"
+  | "queue-key-order"
+  | "queue-repeated-job"
+  | "queue-lost-job"
+  | "queue-dead-letter"
+  | "queue-redrive";
+
+/** A ready job and a free worker may exist together for this long. */
+const IDLE_MS_MAX = 1_500;
+
+export interface JobHistory {
+  readonly job: PlannedJob;
+  /** Set when the producer has its response. */
+  place?: { readonly partition: number; readonly offset: number };
+  /** The job must not start earlier. */
+  notBeforeMs: number;
+  /** The job can start from then on, unless it waits for its key. */
+  readyMs: number;
+  runs: number;
+  running: number;
+  failures: number;
+  lastStartMs: number;
+  /** When it last succeeded, was rejected, or failed its last attempt. */
+  endedMs?: number;
+  hasSucceeded: boolean;
+  redrivenRuns: number;
+}
+
+export type Outcome = "succeeded" | "failed" | "rejected" | "postponed" | "interrupted";
+
+export class QueueModel {
+  readonly jobs = new Map<number, JobHistory>();
+  /** By partition: retention may have deleted the jobs below this offset. */
+  readonly deletedBelow = new Map<number, number>();
+  /** Until then, acknowledgements can be lost. */
+  #lossyUntilMs = -1;
+  /** Until then, jobs may wait although workers are free. */
+  #slowUntilMs = 0;
+
+  constructor(
+    private readonly plan: QueuePlan,
+    readonly violation: (invariant: QueueInvariant, message: string) => void,
+  ) {}
+
+  excuseWaiting(forMs: number): void {
+    this.#slowUntilMs = Math.max(this.#slowUntilMs, performance.now() + forMs);
+  }
+
+  excuseRepeats(forMs: number): void {
+    this.#lossyUntilMs = Math.max(this.#lossyUntilMs, performance.now() + forMs);
+  }
+
+  onSending(job: PlannedJob): JobHistory {
+    const counts = { runs: 0, running: 0, failures: 0, redrivenRuns: 0 };
+    const times = { notBeforeMs: performance.now() + job.delayMs, readyMs: Infinity, lastStartMs: Infinity };
+    this.jobs.set(job.id, { job, hasSucceeded: false, ...counts, ...times });
+    return this.jobs.get(job.id)!;
+  }
+
+  onStarted(history: JobHistory, deliveryCount: number): void {
+    const { job, failures } = history;
+    const nowMs = performance.now();
+    if (deliveryCount > failures + 1) {
+      this.violation(
+        "queue-attempt-without-failure",
+        `job ${job.id}: attempt ${deliveryCount} after ${failures} failures`,
+      );
+    }
+    if (history.lastStartMs > this.#lossyUntilMs) {
+      // Timestamps are whole milliseconds.
+      if (nowMs < history.notBeforeMs - 2)
+        this.violation("queue-early-job", `job ${job.id} is due at ${history.notBeforeMs}`);
+      if (history.endedMs !== undefined || history.running > 0) this.violation("queue-repeated-job", `job ${job.id}`);
+    }
+    for (const other of this.#ofSameKey(history)) {
+      const isBefore = other.place!.offset < history.place!.offset;
+      if (other.running > 0 || (isBefore ? other.endedMs === undefined : other !== history && other.runs > 0)) {
+        this.violation("queue-key-order", `job ${job.id} starts out of turn with job ${other.job.id}`);
+      }
+    }
+    history.runs++;
+    history.running++;
+    history.lastStartMs = nowMs;
+    history.readyMs = Infinity;
+  }
+
+  onEnded(history: JobHistory, outcome: Outcome, deliveryCount: number): void {
+    const nowMs = performance.now();
+    const { attempts, backoffMs } = this.plan;
+    history.running--;
+    if (outcome === "failed") history.failures++;
+    history.hasSucceeded ||= outcome === "succeeded";
+    const isLast = outcome === "failed" && deliveryCount >= attempts;
+    if (outcome === "succeeded" || outcome === "rejected" || isLast) history.endedMs = nowMs;
+    else if (outcome !== "interrupted" && !isPoison(history.job)) {
+      const pauseMs = outcome === "failed" ? backoffMs * 2 ** (deliveryCount - 1) : RETRY_LATER_MS;
+      history.readyMs = history.notBeforeMs = nowMs + pauseMs;
+    }
+  }
+
+  /** `freeSinceMs`: since when some worker has had a free slot without a break. */
+  checkIdle(freeSinceMs: number): void {
+    const limitMs = performance.now() - IDLE_MS_MAX;
+    if (Math.max(freeSinceMs, this.#slowUntilMs) > limitMs) return;
+    for (const history of this.jobs.values()) {
+      if (history.readyMs > limitMs || history.endedMs !== undefined || this.#isDeleted(history)) continue;
+      const blocks = ({ place, endedMs = Infinity, running, lastStartMs }: JobHistory) =>
+        place!.offset < history.place!.offset && (endedMs > limitMs || running > 0 || lastStartMs > endedMs);
+      if (this.#ofSameKey(history, { withDeleted: true }).some(blocks)) continue;
+      this.violation("queue-idle-worker", `job ${history.job.id} has been ready since ${history.readyMs}`);
+      history.readyMs = Infinity;
+    }
+  }
+
+  /** `lettersOf`: the error messages of a job's dead letters. */
+  checkEnds(lettersOf: (history: JobHistory) => string[], reportedAsDeleted: number): void {
+    let deleted = 0;
+    for (const history of this.jobs.values()) {
+      const { job, hasSucceeded, failures } = history;
+      const [letter, ...more] = lettersOf(history);
+      if (letter === undefined) {
+        if (!hasSucceeded && this.#isDeleted(history)) deleted++;
+        else if (!hasSucceeded) this.violation("queue-lost-job", `job ${job.id} has not ended`);
+      } else if (job.script !== "reject" && failures < this.plan.attempts) {
+        this.violation("queue-attempt-without-failure", `job ${job.id} is a dead letter after ${failures} failures`);
+      } else if (more.length > 0 || !letter.includes(isPoison(job) ? "only this job" : `error of job ${job.id}`)) {
+        this.violation("queue-dead-letter", `job ${job.id} has the dead letters ${JSON.stringify([letter, ...more])}`);
+      }
+    }
+    if (deleted > reportedAsDeleted) {
+      this.violation("queue-lost-job", `retention deleted ${deleted} jobs, and ${reportedAsDeleted} are reported`);
+    }
+  }
+
+  checkRedrive(lettersOf: (history: JobHistory) => string[]): void {
+    for (const history of this.jobs.values()) {
+      const { job, redrivenRuns } = history;
+      if (redrivenRuns === lettersOf(history).length || (redrivenRuns === 0 && this.#isDeleted(history))) continue;
+      this.violation("queue-redrive", `job ${job.id} ran ${redrivenRuns} times after the skip and the redrive`);
+    }
+  }
+
+  #isDeleted({ place }: JobHistory): boolean {
+    return place !== undefined && place.offset < (this.deletedBelow.get(place.partition) ?? 0);
+  }
+
+  #ofSameKey(history: JobHistory, { withDeleted = false } = {}): JobHistory[] {
+    const { key } = history.job;
+    if (!this.plan.orderByKey || key === null || this.#isDeleted(history)) return [];
+    return [...this.jobs.values()].filter(
+      (each) => each.job.key === key && each.place && (withDeleted || !this.#isDeleted(each)),
+    );
+  }
+}
+
+function isPoison({ script }: PlannedJob): boolean {
+  return script === "crash" || script === "freeze";
+}

@@ -1,0 +1,116 @@
+import { SeededRandom } from "@moldau/base";
+import { drawPlan, type Plan } from "../plan";
+
+export const QUEUE_PROFILE = "queue";
+export const QUEUE = "jobs";
+export const LOCK_MS = 3_000;
+export const JOB_TIMEOUT_MS = 5_000;
+export const RETRY_LATER_MS = 700;
+export const MESSAGE_BYTES_MAX = 4_000;
+/** Jobs are sent, and events happen, within this time. */
+export const ACTIVE_MS = 6_000;
+
+/** What the handler does. `fail` and `postpone` succeed after `times` runs; `crash`, `freeze` and `reject` never do. */
+export type Script = "succeed" | "fail" | "postpone" | "reject" | "crash" | "freeze" | "compute" | "hang once";
+
+export interface PlannedJob {
+  readonly id: number;
+  readonly script: Script;
+  readonly times: number;
+  readonly durationMs: number;
+  readonly delayMs: number;
+  readonly key: string | null;
+  /** At the topic's size limit. */
+  readonly isLarge: boolean;
+}
+
+const EVENTS = [
+  "start worker",
+  "stop worker",
+  "stop worker",
+  "kill worker",
+  "pause worker",
+  "pause queue",
+  "registry outage",
+  "move leader",
+  "move leader",
+  "move dead-letter leader",
+  "kill broker",
+  "stall follower",
+  "retention",
+] as const;
+
+export interface QueueEvent {
+  readonly kind: (typeof EVENTS)[number];
+  readonly atMs: number;
+  readonly pick: number;
+}
+
+export interface QueuePlan {
+  readonly cluster: Plan;
+  readonly partitions: number;
+  readonly workers: number;
+  readonly concurrency: number;
+  readonly attempts: number;
+  readonly backoffMs: number;
+  readonly orderByKey: boolean;
+  readonly hasTimeout: boolean;
+  /** Few locks, so that a burst of waiting jobs exceeds them, and a dead-letter topic with the queue's own size limit. */
+  readonly hasTightLimits: boolean;
+  readonly bursts: readonly { readonly atMs: number; readonly jobs: readonly PlannedJob[] }[];
+  readonly events: readonly QueueEvent[];
+}
+
+export function drawQueuePlan(seed: number): QueuePlan {
+  const random = new SeededRandom(seed ^ 0x71374491);
+  const [hasTimeout, hasTightLimits, orderByKey] = [random.chance(0.2), random.chance(0.2), random.chance(0.35)];
+  const rare: Script[] = random.pick([[], [], [], ["crash"], ["crash", "crash"], ["freeze"]]);
+  if (hasTimeout) rare.push("compute", "hang once");
+  let id = 0;
+  const drawJob = (): PlannedJob => {
+    const common = random.chance(0.75) ? "succeed" : random.pick(["fail", "postpone", "reject"] as const);
+    const script = (random.chance(0.1) ? rare.pop() : undefined) ?? common;
+    return {
+      id: id++,
+      script,
+      times: random.pick([1, 1, 1, 2, 6]),
+      durationMs: script === "succeed" && random.chance(0.05) ? 4_000 : random.pick([0, 0, 5, 30, 150]),
+      delayMs: random.chance(0.1) ? random.below(3_000) : 0,
+      key: random.pick([null, "hot", `key ${random.below(20)}`, `key ${random.below(20)}`]),
+      isLarge: script === "reject" && random.chance(0.3),
+    };
+  };
+  const some = <T>(count: number, draw: () => T): T[] => Array.from({ length: count }, draw);
+  const burst = (atMs: number) => ({ atMs, jobs: some(random.pick([1, 3, 10, 20]), drawJob) });
+  const bursts = some(2 + random.below(4), () => burst(random.below(ACTIVE_MS)));
+  if (hasTightLimits) {
+    const waiting = { script: "succeed", times: 0, durationMs: 0, delayMs: 5_000, key: null, isLarge: false } as const;
+    bursts.push({ atMs: 0, jobs: some(110, () => ({ id: id++, ...waiting })) });
+  }
+  // Half of the events hit a burst in progress.
+  const eventMs = () => (random.chance(0.5) ? random.pick(bursts).atMs + random.below(100) : random.below(ACTIVE_MS));
+  const drawEvent = () => ({ kind: random.pick(EVENTS), atMs: eventMs(), pick: random.below(840) });
+  return {
+    cluster: clusterOf(seed),
+    partitions: random.pick([1, 1, 2, 3, 4, 8]),
+    workers: random.pick([1, 2, 2, 3, 4, 8]),
+    concurrency: random.pick([1, 1, 3, 10]),
+    attempts: random.pick([2, 3, 5]),
+    backoffMs: random.pick([0, 200]),
+    ...{ orderByKey, hasTimeout, hasTightLimits, bursts },
+    events: some(random.below(7), drawEvent).sort((a, b) => a.atMs - b.atMs),
+  };
+}
+
+/** A cluster with gateways and default timeouts. */
+function clusterOf(seed: number): Plan {
+  const plan = drawPlan(seed, "gateway");
+  const isTuning = (key: string) =>
+    /^(broker\.(session|heartbeat)|replica\.|leader\.|metadata\.log\.max|log\.(seg|cleaner))/.test(key);
+  const own = ["offsets.topic.num.partitions", "share.coordinator.state.topic.num.partitions"];
+  const nodes = plan.nodes.map((node) => ({
+    ...node,
+    config: new Map([...[...node.config].filter(([key]) => !isTuning(key)), ...own.map((key) => [key, "1"] as const)]),
+  }));
+  return { ...plan, nodes, schedule: [] };
+}

@@ -1,0 +1,247 @@
+// One seed of the queue model test: real workers, a real producer and the real admin client against a simulated cluster.
+import { SeededRandom } from "@moldau/base";
+import { type Admin, createAdmin, createProducer, type Producer } from "@moldau/client";
+import { deadLetterOrigin, redrive } from "@moldau/inspect";
+import { SIMULATION, type VirtualTime } from "../time/virtual-time";
+import { World } from "../world";
+import { ClientProcesses, sleep } from "./client-modules";
+import { type JobHistory, QueueModel } from "./queue-model";
+import {
+  ACTIVE_MS,
+  LOCK_MS,
+  MESSAGE_BYTES_MAX,
+  type PlannedJob,
+  QUEUE,
+  type QueueEvent,
+  type QueuePlan,
+} from "./queue-plan";
+import { ScriptedWorker, type WorkerSurroundings } from "./scripted-worker";
+
+const LETTERS = `dlq.${QUEUE}`;
+const RUN_MS_MAX = 400_000;
+const OUTAGE_MS = 2_000;
+/** Longer than the append of a dead letter waits for its replicas. */
+const STALL_MS = 6_500;
+const FAILOVER_MS = 5_000;
+
+export class QueueRun implements WorkerSurroundings {
+  readonly world: World;
+  readonly model: QueueModel;
+  readonly bootstrap: string[];
+  registryDownUntilMs = 0;
+  isRedriving = false;
+  readonly #workers = new Set<ScriptedWorker>();
+  #workersWanted = 0;
+  #workersGone = 0;
+  #isChanging = false;
+  #processes!: ClientProcesses;
+  #admin!: Admin;
+  #producer!: Producer;
+
+  constructor(
+    readonly plan: QueuePlan,
+    time: VirtualTime,
+    keepLines: boolean,
+  ) {
+    this.world = new World(plan.cluster, time, { keepLines });
+    this.model = new QueueModel(plan, (invariant, message) => this.world.violation(invariant, message));
+    this.bootstrap = plan.cluster.nodes.flatMap(({ bootstrapPort }) => (bootstrapPort ? `sim:${bootstrapPort}` : []));
+  }
+
+  async run(): Promise<void> {
+    const { world } = this;
+    const { time } = world;
+    this.#processes = new ClientProcesses(world);
+    try {
+      for (const node of world.nodes.values()) node.start();
+      await time.run(RUN_MS_MAX, () => world.isReady);
+      let isDone = false;
+      time.after(0, () => void this.#operate().finally(() => (isDone = true)), this.#processes.spawn().owner);
+      await time.run(RUN_MS_MAX, () => isDone || world.violations.length > 0);
+      if (!isDone && world.violations.length === 0) this.model.violation("queue-lost-job", "the queue does not drain");
+    } finally {
+      this.#processes.restoreModules();
+    }
+  }
+
+  onGone(worker: ScriptedWorker): void {
+    this.#workers.delete(worker);
+    this.#workersGone++;
+  }
+
+  async #operate(): Promise<void> {
+    const { plan, model, bootstrap } = this;
+    const admin = (this.#admin = createAdmin({ bootstrap }));
+    const producer = (this.#producer = createProducer({ bootstrap, batchBytesMax: MESSAGE_BYTES_MAX }));
+    await this.#createQueue();
+    // This job holds back the start offset, until the operator skips it.
+    await producer.send({ topic: QUEUE, partition: 0, value: "stuck", delayMs: 2 * RUN_MS_MAX });
+    this.#workersWanted = plan.workers;
+    setInterval(() => this.#supervise(), 100);
+    await Promise.all([
+      sleep(ACTIVE_MS),
+      ...plan.bursts.map(({ atMs, jobs }) => sleep(atMs).then(() => Promise.all(jobs.map((job) => this.#send(job))))),
+      ...plan.events.map((event) => sleep(event.atMs).then(() => this.#apply(event))),
+    ]);
+    const isStuck = !model.deletedBelow.has(0);
+    await this.#drain(isStuck ? 1 : 0);
+    const lettersOf = await this.#readLetters();
+    const expired = this.world.brokers.map(({ counters }) => counters.get("moldau_share_group_expired_records_total"));
+    model.checkEnds(
+      lettersOf,
+      expired.reduce((sum, cell) => sum + (cell?.value ?? 0), 0),
+    );
+
+    this.isRedriving = true;
+    // A dead worker stays a member until its session expires.
+    if (isStuck && (await admin.describeShareGroups([QUEUE]))[0]!.state === "Empty") {
+      await admin.alterShareGroupOffsets(QUEUE, [{ topic: QUEUE, partition: 0, offset: 1 }], { keepFinished: true });
+    }
+    const lag = await this.#lag();
+    for (const limit of [1, undefined, undefined])
+      await redrive({ admin, producer }, { topic: LETTERS, groupId: QUEUE, limit });
+    this.#workersWanted = 1;
+    await this.#drain(Math.min(1, lag));
+    model.checkRedrive(lettersOf);
+  }
+
+  async #createQueue(): Promise<void> {
+    const { partitions, attempts, backoffMs, orderByKey, hasTightLimits } = this.plan;
+    const group = { type: "group", name: QUEUE } as const;
+    await this.#admin.alterConfigs(group, {
+      "share.record.lock.duration.ms": String(LOCK_MS),
+      "share.partition.max.record.locks": hasTightLimits ? "100" : "2000",
+    });
+    await this.#admin.createQueue({ name: QUEUE, partitions, replicationFactor: 3, attempts, backoffMs, orderByKey });
+    for (const name of hasTightLimits ? [QUEUE, LETTERS] : [QUEUE]) {
+      await this.#admin.alterConfigs({ type: "topic", name }, { "max.message.bytes": String(MESSAGE_BYTES_MAX) });
+    }
+  }
+
+  #supervise(): void {
+    const workers = this.#workers;
+    while (workers.size < this.#workersWanted) workers.add(new ScriptedWorker(this, this.#processes.spawn()));
+    this.model.checkIdle(Math.min(...[...workers].map((worker) => worker.freeSinceMs(this.#workersGone >= 2))));
+  }
+
+  async #send(job: PlannedJob): Promise<void> {
+    const { id, key, delayMs, isLarge } = job;
+    const random = new SeededRandom(id);
+    const largeBytes = MESSAGE_BYTES_MAX - (delayMs > 0 ? 100 : 78);
+    const value = Buffer.from(Array.from({ length: isLarge ? largeBytes : 4 }, () => random.below(256)));
+    value.writeInt32BE(id);
+    const history = this.model.onSending(job);
+    history.place = await this.#producer.send({ topic: QUEUE, key, value, delayMs });
+    if (history.runs === 0) history.readyMs = Math.max(history.notBeforeMs, performance.now());
+  }
+
+  async #apply({ kind, pick }: QueueEvent): Promise<void> {
+    const { model } = this;
+    const worker = [...this.#workers][pick % this.#workers.size];
+    const partition = pick % this.plan.partitions;
+    this.world.note(kind);
+    switch (kind) {
+      case "start worker":
+        return void this.#workersWanted++;
+      case "stop worker":
+        return worker?.stop();
+      case "kill worker":
+        return worker?.kill();
+      case "pause worker":
+        return worker?.pause(OUTAGE_MS);
+      case "registry outage":
+        this.registryDownUntilMs = performance.now() + OUTAGE_MS;
+        return model.excuseWaiting(OUTAGE_MS + 1_000);
+      case "pause queue":
+        return this.#alone({ isLossy: false }, async () => {
+          await this.#admin.pauseQueue(QUEUE);
+          await sleep(OUTAGE_MS);
+          await this.#admin.resumeQueue(QUEUE);
+        });
+      case "move leader":
+        return this.#alone({ isLossy: true }, () => this.#moveLeader({ topic: QUEUE, partition }));
+      case "move dead-letter leader":
+        return this.#alone({ isLossy: false }, () => this.#moveLeader({ topic: LETTERS, partition: 0 }));
+      case "kill broker":
+      case "stall follower":
+        return this.#alone({ isLossy: true }, () => (kind === "kill broker" ? this.#killBroker(pick) : this.#stall()));
+      case "retention":
+        return this.#alone({ isLossy: false }, () => this.#deleteOlderHalf(partition));
+    }
+  }
+
+  /** Makes one change of the cluster at a time, and omits one that would overlap. */
+  async #alone({ isLossy }: { isLossy: boolean }, change: () => Promise<void>): Promise<void> {
+    if (this.#isChanging) return;
+    const excuse = (): void => {
+      this.model.excuseWaiting(isLossy ? FAILOVER_MS : 1_000);
+      if (isLossy) this.model.excuseRepeats(1_000);
+    };
+    this.#isChanging = true;
+    excuse();
+    const timer = setInterval(excuse, 200);
+    await change();
+    clearInterval(timer);
+    this.#isChanging = false;
+  }
+
+  async #replicasOf({ topic, partition }: { topic: string; partition: number }) {
+    const { leader, replicas } = (await this.#admin.describeTopics([topic]))[0]!.partitions[partition]!;
+    return { leader, followers: replicas.filter((id) => id !== leader) };
+  }
+
+  async #moveLeader(at: { topic: string; partition: number }): Promise<void> {
+    const { leader, followers } = await this.#replicasOf(at);
+    await this.#admin.reassignPartitions([{ ...at, replicas: [...followers, leader] }]);
+    await this.#admin.electLeaders("preferred", [at]);
+  }
+
+  async #killBroker(pick: number): Promise<void> {
+    const { brokers, time } = this.world;
+    const broker = brokers[pick % brokers.length]!;
+    time.after(0, () => broker.crash("process"), SIMULATION);
+    time.after(OUTAGE_MS, () => broker.start(), SIMULATION);
+    await sleep(2 * OUTAGE_MS);
+  }
+
+  /** Appends of dead letters time out, although they are in the leader's log. */
+  async #stall(): Promise<void> {
+    const { leader, followers } = await this.#replicasOf({ topic: LETTERS, partition: 0 });
+    this.world.network.cut(leader, followers[0]!);
+    await sleep(STALL_MS);
+    this.world.network.mendAll();
+    await sleep(FAILOVER_MS);
+  }
+
+  async #deleteOlderHalf(partition: number): Promise<void> {
+    const sent = [...this.model.jobs.values()].filter(({ place }) => place?.partition === partition);
+    const beforeOffset = Math.floor(sent.length / 2);
+    if (beforeOffset === 0) return;
+    this.model.deletedBelow.set(partition, beforeOffset);
+    await this.#admin.deleteRecords([{ topic: QUEUE, partition, beforeOffset }]);
+  }
+
+  async #lag(): Promise<number> {
+    return (await this.#admin.describeShareGroupOffsets(QUEUE)).reduce((sum, { lag }) => sum + (lag ?? Infinity), 0);
+  }
+
+  /** Waits until only `lag` jobs are unfinished, and stops the workers. */
+  async #drain(lag: number): Promise<void> {
+    while ((await this.#lag()) > lag) await sleep(1_000);
+    this.#workersWanted = 0;
+    for (const worker of this.#workers) worker.stop();
+    while (this.#workers.size > 0) await sleep(100);
+  }
+
+  async #readLetters(): Promise<(history: JobHistory) => string[]> {
+    const { records } = await this.#admin.readRecords(
+      { topic: LETTERS, partition: 0, offset: 0 },
+      { bytesMax: 1 << 20 },
+    );
+    const origins = [...records].map((letter) => deadLetterOrigin(letter)!);
+    return ({ place }) =>
+      origins
+        .filter((at) => at.partition === place!.partition && at.offset === place!.offset)
+        .map(({ error }) => error!);
+  }
+}
