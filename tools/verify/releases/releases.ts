@@ -32,6 +32,8 @@ export function releaseTree(commit: string, parent: string): Tree {
   const packages = packagesOf(directory, git("ls-tree", "-r", "--name-only", commit));
   // Node finds the release's own packages first, and all others one level above.
   for (const [name, path] of packages) symlinkSync(path, join(directory, "node_modules", name), "junction");
+  // One file of this package is imported by its path.
+  symlinkSync(join(root, "node_modules/@bokuweb"), join(directory, "node_modules/@bokuweb"), "junction");
   const shared = join(parent, "node_modules");
   if (!existsSync(shared)) symlinkSync(join(root, "node_modules"), shared, "junction");
   const script = git("ls-tree", "-r", "--name-only", commit, "tools").match(/^.*\/bootstrap\.mjs$/m)![0];
