@@ -8,6 +8,7 @@ import { clusterHealth } from "./commands/cluster-health";
 import { clusterInfo } from "./commands/cluster-info";
 import { clusterQuorum } from "./commands/cluster-quorum";
 import { clusterStorage } from "./commands/cluster-storage";
+import { clusterUpload } from "./commands/cluster-upload";
 import { clusterPrograms } from "./commands/cluster-programs";
 import { completion } from "./commands/completion";
 import { configCommands } from "./commands/config";
@@ -35,6 +36,7 @@ import { sqlCommands } from "./commands/sql";
 import { topicAlter } from "./commands/topic-alter";
 import { topicCreate } from "./commands/topic-create";
 import { topicDelete } from "./commands/topic-delete";
+import { topicUndelete } from "./commands/topic-undelete";
 import { topicDescribe } from "./commands/topic-describe";
 import { topicList } from "./commands/topic-list";
 import { topicReassign } from "./commands/topic-reassign";
@@ -76,7 +78,16 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   clusterPrograms(program);
   program.commandsGroup("Use any Kafka cluster:");
   const topic = program.command("topic").description("create, list, describe, alter, move and delete topics");
-  for (const add of [topicCreate, topicList, topicDescribe, topicAlter, topicReassign, topicRedrive, topicDelete])
+  for (const add of [
+    topicCreate,
+    topicList,
+    topicDescribe,
+    topicAlter,
+    topicReassign,
+    topicRedrive,
+    topicDelete,
+    topicUndelete,
+  ])
     add(topic, session);
   produce(program, session);
   consume(program, session);
@@ -97,7 +108,8 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   const txn = program.command("txn").description("list, describe and abort transactions, find hanging ones");
   for (const add of [txnList, txnDescribe, txnAbort, txnFindHanging]) add(txn, session);
   const cluster = program.command("cluster").description("show the nodes, health and quorum of a cluster");
-  for (const add of [clusterInfo, clusterHealth, clusterStorage, clusterQuorum, clusterFinalize]) add(cluster, session);
+  for (const add of [clusterInfo, clusterHealth, clusterStorage, clusterUpload, clusterQuorum, clusterFinalize])
+    add(cluster, session);
   const partition = program
     .command("partition")
     .description("list partitions, elect leaders, change the number of replicas");

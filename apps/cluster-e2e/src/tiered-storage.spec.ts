@@ -13,11 +13,24 @@ const at = { topic: "history", partition: 0 };
 const offsets = Array.from({ length: RECORDS }, (_, offset) => offset);
 
 const bucket = mkdtempSync(join(tmpdir(), "moldau-bucket-"));
+const topicKeys: string[] = [];
 let cluster: TestCluster;
 let admin: Admin;
 
 async function offsetFor(timestamp: Parameters<Admin["offsetsFor"]>[0][number]["timestamp"]): Promise<number> {
   return (await admin.offsetsFor([{ ...at, timestamp }]))[0]!.offset;
+}
+
+/** The segments and indexes in the bucket, except the copies of internal topics, which a restart uploads. */
+function segmentFiles(): string[] {
+  const all = readdirSync(join(bucket, "segments"), { recursive: true }).map(String);
+  return all.filter((name) => /\.(log|index)$/.test(name) && topicKeys.some((key) => name.startsWith(key)));
+}
+
+async function createHistory(): Promise<void> {
+  await admin.createTopic({ name: at.topic, assignments: [[1]], configs: tiered });
+  const [topic] = await admin.describeTopics([at.topic]);
+  topicKeys.push(Buffer.from(topic!.topicId, "base64url").toString("hex"));
 }
 
 beforeAll(async () => {
@@ -31,7 +44,7 @@ beforeAll(async () => {
     },
   });
   admin = createAdmin({ bootstrap: cluster.bootstrap });
-  await admin.createTopic({ name: at.topic, assignments: [[1]], configs: tiered });
+  await createHistory();
   const producer = createProducer({ bootstrap: cluster.bootstrap, lingerMs: 0 });
   for (const offset of offsets) await producer.send({ topic: at.topic, value: String(offset).padEnd(200) });
   await producer.close();
@@ -101,9 +114,34 @@ it("gives a consumer the records before a missing object, and then an error", as
 });
 
 it("leaves no file of a deleted topic", async () => {
-  const count = () =>
-    readdirSync(bucket, { recursive: true }).filter((name) => /\.(log|index)$/.test(String(name))).length;
+  const count = () => segmentFiles().length;
   expect(count()).toBeGreaterThan(10);
   await admin.deleteTopic(at.topic);
   await until(() => count() === 0);
+});
+
+it("keeps a deleted topic for its grace period, with the records that were not uploaded yet", async () => {
+  const setGrace = (ms: string) =>
+    admin.alterConfigs({ type: "broker", name: "" }, { "moldau.remote.storage.deleted.topic.retention.ms": ms });
+  const undelete = (id = "true") => admin.createTopic({ name: at.topic, configs: { "moldau.undelete": id } });
+  await expect(undelete()).rejects.toThrow("no such deleted topic");
+  await setGrace("3600000");
+  for (const value of ["first", "second"]) {
+    await createHistory();
+    await using producer = createProducer({ bootstrap: cluster.bootstrap });
+    await producer.send({ topic: at.topic, value });
+    await admin.deleteTopic(at.topic);
+  }
+  const ambiguity = String(await undelete().catch((error: unknown) => error));
+  await undelete(/oldest first: (\S+),/.exec(ambiguity)![1]);
+  await using consumer = createConsumer({ bootstrap: cluster.bootstrap });
+  await consumer.assign([{ ...at, offset: "earliest" }]);
+  const read: string[] = [];
+  while (read.length === 0) read.push(...(await consumer.poll(250)).map(({ value }) => String(Buffer.from(value!))));
+  expect(read).toEqual(["first"]);
+
+  const logs = () => segmentFiles().filter((name) => name.endsWith(".log")).length;
+  await until(() => logs() === 2);
+  await setGrace("0");
+  await until(() => logs() === 1);
 });

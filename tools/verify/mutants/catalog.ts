@@ -6,6 +6,7 @@ import { groupMutants } from "./catalog/groups";
 import { partitionMutants } from "./catalog/partition";
 import { queueMutants } from "./catalog/queues";
 import { raftMutants } from "./catalog/raft";
+import { recoveryMutants } from "./catalog/recovery";
 import { shareGroupMutants } from "./catalog/share-groups";
 import { replicationMutants } from "./catalog/replication";
 import { streamsMutants } from "./catalog/streams";
@@ -27,6 +28,7 @@ export const mutants: readonly Mutant[] = [
   ...streamsMutants,
   ...queueMutants,
   ...tieringMutants,
+  ...recoveryMutants,
 ];
 
 /** @throws Error with the known names. */

@@ -1,5 +1,5 @@
 import type { Invariant } from "@moldau/history";
-import type { BucketInvariant, QueueInvariant } from "@moldau/simulation";
+import type { BucketInvariant, QueueInvariant, RecoveryInvariant } from "@moldau/simulation";
 
 /** The simulation that looks for a mutant: raft's own, that of the whole cluster, or the model test of Streams. */
 export type Arena = "raft" | "cluster" | "streams";
@@ -25,6 +25,7 @@ export interface Mutant extends Edit {
   breaks: readonly (
     | Invariant
     | BucketInvariant
+    | RecoveryInvariant
     | QueueInvariant
     | "sequence-refused"
     | "position-out-of-range"

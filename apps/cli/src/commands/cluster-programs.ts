@@ -70,7 +70,7 @@ export function clusterPrograms(program: Command): void {
     .action(() => rejectLeadingOptions("log"));
   program
     .command("bucket")
-    .description("preview a restore from the bucket of tiered storage, or show its report: moldau bucket --help")
+    .description("verify or repair the bucket of tiered storage, or preview a restore: moldau bucket --help")
     .argument("[options...]")
     .allowUnknownOption()
     .helpOption(false)

@@ -25,3 +25,4 @@ export * from "./nodes/heartbeat";
 export * from "./nodes/registration";
 export * from "./nodes/sessions";
 export * from "./nodes/shard-owners";
+export { expireDeletedTopics, retainDeletedTopics } from "./topics/deleted-topics";

@@ -26,7 +26,7 @@ export function bucketClaimOf(image: Pick<MetadataImage, "configs">): BucketClai
 }
 
 export function bucketClaimRecords({ generation, id }: BucketClaim): MetadataRecord[] {
-  return [valueRecord("generation", String(generation)), valueRecord("id", id)];
+  return [bucketRecord("generation", String(generation)), bucketRecord("id", id)];
 }
 
 /** The URL of the bucket that has the cluster's state. Undefined until the first upload has succeeded. */
@@ -35,7 +35,7 @@ export function bucketLocationOf(image: Pick<MetadataImage, "configs">): string 
 }
 
 export function bucketLocationRecord(location: string): MetadataRecord {
-  return valueRecord("location", location);
+  return bucketRecord("location", location);
 }
 
 /** Whether a restore has written only a part of the metadata. */
@@ -44,12 +44,12 @@ export function isRestoring(image: Pick<MetadataImage, "configs">): boolean {
 }
 
 export function restoringRecord(isRunning: boolean): MetadataRecord {
-  return valueRecord("restoring", isRunning ? "true" : null);
+  return bucketRecord("restoring", isRunning ? "true" : null);
 }
 
 /** Marks the cluster of a read-only restore. Its claim exists only in its overlay. */
 export function readOnlyRestoreRecord(): MetadataRecord {
-  return valueRecord("read-only", "true");
+  return bucketRecord("read-only", "true");
 }
 
 /**
@@ -67,6 +67,6 @@ export function overlayMismatch(
     : "this cluster is a read-only restore; set moldau.remote.storage.overlay.url on all of its brokers and controllers";
 }
 
-function valueRecord(name: string, value: string | null): MetadataRecord {
+export function bucketRecord(name: string, value: string | null): MetadataRecord {
   return record("ConfigRecord", { resourceType: BUCKET_RESOURCE_TYPE, resourceName: "", name, value });
 }

@@ -1,5 +1,6 @@
 export * from "./accounts";
 export * from "./bucket-claim";
+export * from "./bucket-lineage";
 export { applyRecords, ImageBuilder, imageOf, type ImagePosition, partitionAfter } from "./builder";
 export * from "./client-quotas";
 export { readMetadataRecord, writeMetadataRecord } from "./codec";
@@ -18,6 +19,7 @@ export {
 export * from "./image";
 export { emptyImage } from "./image-data";
 export * from "./records";
+export * from "./retained-topics";
 export { commitPreparedChange } from "./prepared-change";
 export { type ShardMove, shardMoves } from "./shard-moves";
 export { byShareStateOwner, type SharePartitionId, shareStateKey, shareStateOwner } from "./share-state-route";

@@ -7,8 +7,10 @@ import type { SegmentIndex } from "./segment-index";
 /** A reader rejects documents of a later format. Fields may be added without raising it. */
 export const FORMAT_VERSION = 1;
 
-/** `defect` completes a sentence that begins with the object's key. */
-export type Decoded<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly defect: string };
+/** `defect` completes a sentence that begins with the object's key. A document that `isNewer` is not damaged. */
+export type Decoded<T> =
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly defect: string; readonly isNewer?: boolean };
 
 const NEWLINE = 0x0a;
 /** Stays below the limit on the number of a function's arguments. */
@@ -52,7 +54,7 @@ function decode<T>(expectedKind: string, bytes: Uint8Array): Decoded<T> {
   }
   const { format, kind, ...value } = JSON.parse(textOf(bytes.subarray(0, end))) as { format: number; kind: string };
   if (format !== FORMAT_VERSION) {
-    return { ok: false, defect: `has format version ${format}, which needs a newer release of Moldau` };
+    return { ok: false, isNewer: true, defect: `has format version ${format}, which needs a newer release of Moldau` };
   }
   if (kind !== expectedKind) return { ok: false, defect: `is of the kind ${kind}, not ${expectedKind}` };
   return { ok: true, value: value as T };

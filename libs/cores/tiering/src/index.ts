@@ -4,6 +4,7 @@ export * from "./local-log";
 export * from "./losses";
 export * from "./manifest";
 export * from "./progress";
+export * from "./rebuild";
 export * from "./retention";
 export * from "./segment-index";
 export * from "./settings";

@@ -48,6 +48,12 @@ export function objectName(of: { baseOffset: number; claimNumber: number; random
   return `${String(of.baseOffset).padStart(20, "0")}-${of.claimNumber}-${suffix.padStart(8, "0")}`;
 }
 
+/** The parts of a name, or of the key of a segment, an index or a page; undefined for any other text. */
+export function parseObjectName(text: string): { name: string; baseOffset: number; claimNumber: number } | undefined {
+  const match = /(?:^|\/)((\d{20})-(\d+)-[0-9a-f]{8})(?:\.(?:log|index|page))?$/.exec(text);
+  return match ? { name: match[1]!, baseOffset: Number(match[2]), claimNumber: Number(match[3]) } : undefined;
+}
+
 /** The partition that a manifest or an object belongs to; undefined for a key of another form. */
 export function partitionOfKey(key: string): BucketPartition | undefined {
   const match = /^(?:manifests|segments)\/([0-9a-f]{32})\/(\d+)(?:\.json|\/)/.exec(key);

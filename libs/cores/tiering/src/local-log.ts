@@ -22,14 +22,28 @@ export function localAgeOf({ maxTimestamp, modifiedMs }: LocalSegment, nowMs: nu
   return nowMs - (maxTimestamp >= 0 && maxTimestamp <= nowMs ? maxTimestamp : modifiedMs);
 }
 
+interface LogHistory {
+  readonly logStartOffset: number;
+  readonly logEndOffset: number;
+  epochForOffset(offset: number): number | undefined;
+}
+
+/**
+ * Whether the copy of a compacted log has records that the log has never had. Compaction may remove all batches of an
+ * epoch from either side, so only a later epoch at an offset that the copy has uncompacted proves a divergence.
+ */
+export function isCopyAhead(manifest: Manifest, log: LogHistory): boolean {
+  const relation = relationTo(manifest, log);
+  if (relation !== "diverged") return relation === "behind";
+  const last = manifest.endOffset - 1;
+  return last >= manifest.cleanOffset && (log.epochForOffset(last) ?? -1) > (epochAt(manifest, last) ?? Infinity);
+}
+
 /**
  * How a new leader's log relates to the bucket. After a clean election it always `continues` the bucket's records,
  * because only committed records are uploaded.
  */
-export function relationTo(
-  manifest: Manifest,
-  log: { logStartOffset: number; logEndOffset: number; epochForOffset(offset: number): number | undefined },
-): "continues" | "behind" | "diverged" {
+export function relationTo(manifest: Manifest, log: LogHistory): "continues" | "behind" | "diverged" {
   const { logStartOffset, endOffset } = manifest;
   if (log.logEndOffset < endOffset) return "behind";
   if (log.logStartOffset >= endOffset || logStartOffset === endOffset) return "continues";

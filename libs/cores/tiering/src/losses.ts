@@ -1,31 +1,43 @@
-/** Finds lost segments by comparing a manifest with a list of objects, so that a loss is known before a reader needs them. */
+/** Finds damage by comparing a manifest with a list of objects, so that it is known before a reader needs them. */
 import { type BucketPartition, objectKey } from "./keys";
 import type { RemoteSegment } from "./manifest";
 
 export interface Loss {
-  /** The oldest segment that cannot be read, and its object that is missing or has another size. */
+  /** A segment that cannot be read, and the object that is the cause. */
   readonly segment: RemoteSegment;
   readonly key: string;
-  /** Continues a sentence that begins with the object's name, and gives the offsets of all lost segments. */
+  /** Continues a sentence that begins with the object's name. */
   readonly defect: string;
 }
 
-/** @param sizes the sizes of the partition's objects by key, listed after the manifest was read */
+/** A partition's objects by key, listed after the manifest was read. */
+export type Listing = ReadonlyMap<string, { readonly sizeBytes: number; readonly isArchived?: boolean | undefined }>;
+
+export const MISSING = "is missing";
+export const ARCHIVED = "is archived by a lifecycle rule, and must be copied to a storage class with immediate access";
+
 export function lossOf(
-  segments: readonly RemoteSegment[],
-  { partition, sizes }: { partition: BucketPartition; sizes: ReadonlyMap<string, number> },
+  segment: RemoteSegment,
+  { partition, listing }: { partition: BucketPartition; listing: Listing },
 ): Loss | undefined {
-  const losses = segments.flatMap((segment): Loss | [] => {
-    const [key, indexKey] = [objectKey(partition, segment.name, "log"), objectKey(partition, segment.name, "index")];
-    const size = sizes.get(key);
-    if (size === undefined) return { segment, key, defect: "is missing" };
-    if (size !== segment.sizeBytes)
-      return { segment, key, defect: `has ${size} bytes instead of ${segment.sizeBytes}` };
-    return sizes.has(indexKey) ? [] : { segment, key: indexKey, defect: "is missing" };
-  });
-  const [first] = losses;
+  for (const kind of ["log", "index"] as const) {
+    const key = objectKey(partition, segment.name, kind);
+    const listed = listing.get(key);
+    if (!listed || listed.isArchived) return { segment, key, defect: listed ? ARCHIVED : MISSING };
+    // A rebuilt manifest does not know the size of a segment that was lost at that time.
+    if (kind === "log" && segment.sizeBytes > 0 && listed.sizeBytes !== segment.sizeBytes) {
+      return { segment, key, defect: `has ${listed.sizeBytes} bytes instead of ${segment.sizeBytes}` };
+    }
+  }
+  return undefined;
+}
+
+/** The oldest loss, with the offsets of all of them in its `defect`. */
+export function summaryOf(losses: readonly Loss[]): Loss | undefined {
+  const sorted = losses.toSorted((a, b) => a.segment.baseOffset - b.segment.baseOffset);
+  const [first] = sorted;
   if (!first) return undefined;
-  const offsets = `offsets ${first.segment.baseOffset} to ${losses.at(-1)!.segment.endOffset - 1}`;
-  const extent = losses.length === 1 ? offsets : `the first of ${losses.length} lost segments within ${offsets}`;
+  const offsets = `offsets ${first.segment.baseOffset} to ${sorted.at(-1)!.segment.endOffset - 1}`;
+  const extent = sorted.length === 1 ? offsets : `the first of ${sorted.length} lost segments within ${offsets}`;
   return { ...first, defect: `${first.defect} (${extent})` };
 }

@@ -64,6 +64,8 @@ export interface Manifest {
   readonly cleanOffset: number;
   /** The `retention.ms` in effect at the last leader's claim. A restore needs it if it came from a broker's configuration file. */
   readonly retentionMs?: number;
+  /** The topic's number of partitions at the last leader's claim, in case the cluster's state is lost. */
+  readonly partitionCount?: number;
   readonly epochs: readonly EpochStart[];
   /** The older segments, oldest first. */
   readonly pages: readonly PageReference[];
@@ -77,7 +79,8 @@ export interface Claimant extends Omit<Claim, "number"> {
   readonly mode: ManifestMode;
   /** Where the manifest begins if it is new, or had another mode. */
   readonly logStartOffset: number;
-  /** Only leaders know it. */
+  /** Only leaders know these two. */
+  readonly partitionCount?: number | undefined;
   readonly retentionMs?: number;
   readonly nowMs: number;
 }
@@ -100,8 +103,13 @@ export function claimed(found: Manifest | undefined, claimant: Claimant): Manife
   const { topic, partition, mode, generation, leaderEpoch, metadataOffset, logStartOffset, nowMs } = claimant;
   const claim = { generation, leaderEpoch, metadataOffset, number: (found?.claim.number ?? 0) + 1 };
   const revision = (found?.revision ?? 0) + 1;
-  const { retentionMs } = claimant;
-  const changed = { claim, revision, ...(retentionMs !== undefined && { retentionMs }) };
+  const { retentionMs, partitionCount } = claimant;
+  const changed = {
+    claim,
+    revision,
+    ...(retentionMs !== undefined && { retentionMs }),
+    ...(partitionCount !== undefined && { partitionCount }),
+  };
   if (found?.mode === mode) return { ...found, ...changed };
   return { topic, partition, mode, ...changed, uploadedMs: nowMs, cleanOffset: 0, ...nothingAt(logStartOffset) };
 }

@@ -16,6 +16,8 @@ export interface PartitionProgress {
   readonly endOffset: number;
   /** Only transaction markers follow this offset, if all producers are idempotent. */
   readonly dataEndOffset: number;
+  /** Where the manifest ended, as far as the broker knew. */
+  readonly uploadedOffset?: number;
   /** Nothing was appended after this time. */
   readonly changedMs: number;
   /** Earlier ends, for a bucket that does not reach `endOffset`. */

@@ -1,6 +1,6 @@
 import { type AbortedTransaction, type ProducerSnapshotEntry, ProducerState } from "@moldau/partition";
 import { batchesOf, checkCrc, crc32c, isControl, lastOffset, readControlMarker } from "@moldau/record-batch";
-import { type EpochStart, type Extent, maxTimestampOf, type RemoteSegment, sizeOf } from "./manifest";
+import { type EpochStart, type Extent, type Manifest, maxTimestampOf, type RemoteSegment, sizeOf } from "./manifest";
 
 /** Whole batches: the unit in which a segment is downloaded, verified and cached. */
 export interface Chunk extends Extent {
@@ -19,6 +19,27 @@ export interface SegmentIndex {
   readonly aborted: readonly AbortedTransaction[];
   /** The state of the producers at the segment's end, for a replica that begins there. */
   readonly producers: readonly ProducerSnapshotEntry[];
+  /** Earlier releases do not write it. */
+  readonly origin?: SegmentOrigin;
+}
+
+/** What the manifest has of a segment and of its place, so that a lost manifest can be rebuilt from the indexes. */
+export interface SegmentOrigin extends Pick<Manifest, "mode" | "logStartOffset" | "cleanOffset"> {
+  readonly generation: number;
+  readonly segment: RemoteSegment;
+  readonly epochs: readonly EpochStart[];
+  /** The name of the segment before this one; null for the first. */
+  readonly previous: string | null;
+}
+
+/** The index as it is stored. `before` is the manifest to which the segment is added. */
+export function withOrigin({ index, segment, epochs }: IndexedSegment, before: Manifest): SegmentIndex {
+  const { mode, logStartOffset, cleanOffset, segments } = before;
+  const previous = segments.at(-1)?.name ?? null;
+  return {
+    ...index,
+    origin: { generation: before.claim.generation, segment, epochs, previous, mode, logStartOffset, cleanOffset },
+  };
 }
 
 export interface IndexedSegment {
@@ -41,6 +62,8 @@ type OpenChunk = { -readonly [Field in keyof Chunk]: Chunk[Field] };
 
 /** Builds the index and the manifest's entry from the batches of a segment, while they are uploaded. */
 export class SegmentIndexer {
+  /** The transactions that markers in the added batches have aborted. */
+  readonly aborted: AbortedTransaction[] = [];
   readonly #options: IndexerOptions;
   readonly #chunks: OpenChunk[] = [];
   readonly #epochs: EpochStart[] = [];
@@ -73,7 +96,8 @@ export class SegmentIndexer {
         this.#epochs.push({ epoch: header.partitionLeaderEpoch, startOffset: header.baseOffset });
       }
       const marker = isControl(header.attributes) ? readControlMarker(bytes, position, header) : undefined;
-      this.#producers.apply(header, marker, this.#options.nowMs);
+      const aborted = this.#producers.apply(header, marker, this.#options.nowMs);
+      if (aborted) this.aborted.push(aborted);
     }
     if (checkedUpTo < bytes.length) return chunk?.endOffset ?? this.#options.baseOffset;
     sumUpTo(bytes.length);

@@ -16,6 +16,8 @@ export type Upload =
 interface Circumstances {
   readonly settings: TierSettings;
   readonly nowMs: number;
+  /** The records below this offset are uploaded without the delays of the settings. */
+  readonly urgentOffset?: number;
 }
 
 export function nextUpload(manifest: Manifest, log: LocalLog, circumstances: Circumstances): Upload | undefined {
@@ -28,6 +30,7 @@ function nextOfTiered(manifest: Manifest, log: LocalLog, circumstances: Circumst
   const { settings, nowMs } = circumstances;
   const { local, copyLagMs, copyLagBytes } = settings;
   const active = log.segments.at(-1)!;
+  if (isUrgent(manifest, circumstances)) return nextRange(manifest, log);
   const isDelayed = copyLagMs > 0 && copyLagBytes > 0;
   const at = log.segments.findIndex(({ endOffset }) => endOffset > manifest.endOffset);
   const segment = log.segments[at];
@@ -44,7 +47,7 @@ function nextOfTiered(manifest: Manifest, log: LocalLog, circumstances: Circumst
 function nextOfCopy(manifest: Manifest, log: LocalLog, circumstances: Circumstances): Upload | undefined {
   // A new leader's high watermark may be lower than its predecessor's for a moment.
   if (log.lastStableOffset < Math.max(manifest.endOffset, log.cleanOffset)) return undefined;
-  const isDue = isIntervalOver(manifest, circumstances);
+  const isDue = isIntervalOver(manifest, circumstances) || isUrgent(manifest, circumstances);
   if (log.cleanOffset > manifest.cleanOffset) {
     // A further segment would restart the interval, and may lack the tombstones of records that are in the copy.
     return isDue || circumstances.settings.uploadIntervalMs === Infinity ? { kind: "recopy" } : undefined;
@@ -62,6 +65,10 @@ export function nextRange(
   const segment = log.segments.find(({ endOffset }) => endOffset > from);
   const to = Math.min(segment?.endOffset ?? from, log.lastStableOffset);
   return to > from ? { kind: "range", from, to } : undefined;
+}
+
+function isUrgent({ endOffset }: Manifest, { urgentOffset = 0 }: Circumstances): boolean {
+  return endOffset < urgentOffset;
 }
 
 function isIntervalOver({ uploadedMs }: Manifest, { settings, nowMs }: Circumstances): boolean {

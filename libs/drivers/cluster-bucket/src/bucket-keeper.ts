@@ -2,29 +2,37 @@
  * The active controller's work on the bucket. Each term of leadership goes through these states:
  * - beginning: the cluster has no metadata yet. It is restored from the bucket, or begins empty if the bucket has no cluster.
  * - claiming: the cluster has no claim yet, because it is new or has just enabled tiered storage.
+ * - held: the bucket has newer metadata than the disks. The controller makes no decisions, and stops.
  * - uploading: until the term ends.
  */
 import { type Clock, type Random, randomUuid } from "@moldau/base";
 import {
+  type BucketClaim,
   bucketClaimOf,
   bucketClaimRecords,
   bucketLocationOf,
   bucketLocationRecord,
+  bucketTermRecord,
   isRestoring,
   type MetadataDelta,
   type MetadataRecord,
   overlayMismatch,
+  outdatedAtOf,
+  outdatedAtRecord,
 } from "@moldau/metadata";
 import { type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import type { Logger, Metrics } from "@moldau/telemetry";
+import { MANIFESTS_PREFIX } from "@moldau/tiering";
 import { BucketError } from "./bucket-error";
-import { nameOf, readOwner } from "./owner";
+import { nameOf, type Owner } from "./owner";
+import { findOwner } from "./repair/find-owner";
 import { sendHeartbeats } from "./restore/liveness";
 import { reportKeyOf } from "./restore/report";
 import { restore } from "./restore/restore";
 import type { MetadataWriter } from "./restore/write-metadata";
-import { type BucketSettings, OVERLAY_KEY, RESTORE_KEY } from "./settings";
+import { ACCEPT_EMPTY_KEY, ACCEPT_OLDER_KEY, type BucketSettings, OVERLAY_KEY, RESTORE_KEY } from "./settings";
 import { StateUploads } from "./state/state-uploads";
+import { findObjection, objectionOf } from "./state/upload-state";
 
 /** What the keeper needs from its controller. */
 export interface KeptController extends MetadataWriter {
@@ -40,6 +48,9 @@ export interface KeptController extends MetadataWriter {
 export interface BucketKeeperOptions {
   readonly store: ObjectStore;
   readonly settings: BucketSettings;
+  /** What the bucket had when the process started. Comparing with it needs no request, so it delays no failover. */
+  readonly ownerAtStart: Owner | undefined;
+  readonly sweepIntervalMs: number;
   readonly controller: KeptController;
   readonly clock: Clock;
   readonly random: Random;
@@ -50,6 +61,8 @@ export interface BucketKeeperOptions {
 const RETRY_MS = 2000;
 
 export class BucketKeeper {
+  /** While this is set, the controller must make no decision, so that no broker registers and accepts records. */
+  isHeld = false;
   private term: AbortController | undefined;
   private uploads: StateUploads | undefined;
   private trouble: string | undefined;
@@ -71,7 +84,7 @@ export class BucketKeeper {
 
   /** Why the cluster cannot serve yet. */
   notReady(): string[] {
-    if (!this.term || !this.isBeginning()) return [];
+    if (!this.term || !(this.isHeld || this.isBeginning())) return [];
     const doing = this.options.settings.restores ? "restoring from" : "checking";
     return [`${doing} ${this.options.store.location}${this.trouble ? `: ${this.trouble}` : ""}`];
   }
@@ -81,6 +94,7 @@ export class BucketKeeper {
     this.uploads?.stop();
     this.uploads = undefined;
     this.term = isActive ? new AbortController() : undefined;
+    this.isHeld = isActive && this.seemsOutdated();
     if (this.term) void this.runTerm(this.term.signal);
   }
 
@@ -100,26 +114,20 @@ export class BucketKeeper {
   }
 
   private async runTerm(signal: AbortSignal): Promise<void> {
-    const { store, settings, controller, clock, random, log } = this.options;
+    const { settings, controller, random } = this.options;
     const claimId = randomUuid(random);
     while (!signal.aborted) {
       try {
         const mismatch = overlayMismatch(controller.image(), settings);
         if (mismatch !== undefined) throw new BucketError(mismatch);
         if (this.isBeginning()) await this.begin(claimId, signal);
+        if (this.isHeld) await this.resolveHold(signal);
         await controller.bootstrap();
         const claim = bucketClaimOf(controller.image()) ?? (await this.claim(claimId, signal));
         signal.throwIfAborted();
-        const { encryptionKey, acceptsEmpty } = settings;
-        const calls = { image: () => controller.image(), onStored: () => this.noteLocation(signal) };
-        this.uploads = new StateUploads({ store, claim, encryptionKey, acceptsEmpty, clock, log, ...calls });
-        void sendHeartbeats(store, {
-          claim,
-          signal,
-          taskIntervalMs: settings.taskIntervalMs,
-          nowMs: () => clock.nowMs(),
-        });
-        return;
+        await controller.write([bucketTermRecord(controller.image(), randomUuid(random))]);
+        signal.throwIfAborted();
+        return this.startUploads(claim, signal);
       } catch (error) {
         if (signal.aborted) return;
         const failure = this.lastingFailureOf(error as Error);
@@ -127,6 +135,73 @@ export class BucketKeeper {
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS).unref());
       }
     }
+  }
+
+  private startUploads(claim: BucketClaim, signal: AbortSignal): void {
+    const { store, settings, controller, sweepIntervalMs, clock, log } = this.options;
+    const { encryptionKey, acceptsEmpty, taskIntervalMs } = settings;
+    let heartbeats: Promise<void> | undefined;
+    const onStored = () => {
+      this.noteLocation(signal);
+      // A cluster on older disks must not look like the bucket's running owner.
+      heartbeats ??= sendHeartbeats(store, { claim, signal, taskIntervalMs, nowMs: () => clock.nowMs() });
+    };
+    const calls = { image: () => controller.image(), onStored, onBehind: () => this.hold(signal) };
+    this.uploads = new StateUploads({
+      store,
+      claim,
+      encryptionKey,
+      acceptsEmpty,
+      sweepIntervalMs,
+      clock,
+      log,
+      ...calls,
+    });
+  }
+
+  private seemsOutdated(): boolean {
+    const { controller, ownerAtStart } = this.options;
+    const image = controller.image();
+    const claim = bucketClaimOf(image);
+    if (outdatedAtOf(image) !== undefined) return true;
+    return (
+      claim !== undefined &&
+      ownerAtStart !== undefined &&
+      objectionOf(ownerAtStart, { image, claim })?.kind === "behind"
+    );
+  }
+
+  /** The store was unavailable at the start, so the cluster is already serving. */
+  private async hold(signal: AbortSignal): Promise<void> {
+    await this.noteOutdated(signal);
+    this.onLeadership(true);
+  }
+
+  /** A deposed controller also finds newer metadata in the bucket, but cannot commit this record. */
+  private async noteOutdated(signal: AbortSignal): Promise<void> {
+    const { controller } = this.options;
+    signal.throwIfAborted();
+    await controller.write([outdatedAtRecord(outdatedAtOf(controller.image()) ?? controller.image().offset)]);
+    signal.throwIfAborted();
+  }
+
+  /** @throws BucketError unless the operator has chosen another bucket since, or accepts the older metadata */
+  private async resolveHold(signal: AbortSignal): Promise<void> {
+    const { store, settings, controller, log } = this.options;
+    await this.noteOutdated(signal);
+    const image = controller.image();
+    const claim = bucketClaimOf(image)!;
+    const { owner } = await findOwner(store, { signal });
+    const objection = await findObjection(store, owner, { image, claim, acceptsEmpty: settings.acceptsEmpty, signal });
+    signal.throwIfAborted();
+    const isBehind = objection?.kind === "behind";
+    if (objection && !(isBehind && settings.acceptsOlder)) throw olderDisks(store);
+    // Brokers never delete the unknown topics of an earlier generation, and its leader epochs do not fence them.
+    const next = { ...claim, generation: Math.max(claim.generation, owner?.generation ?? 0) + 1 };
+    await controller.write([outdatedAtRecord(undefined), ...(isBehind ? bucketClaimRecords(next) : [])]);
+    signal.throwIfAborted();
+    if (isBehind) log.warn(`continuing with older metadata than ${store.location} has; remove ${ACCEPT_OLDER_KEY} now`);
+    this.isHeld = false;
   }
 
   /** Lets later terms tell a wrong bucket from a new one. If the write fails, the next upload repeats it. */
@@ -178,11 +253,23 @@ export class BucketKeeper {
     const { store, settings } = this.options;
     if (settings.hasOverlay)
       throw new BucketError(`${OVERLAY_KEY} applies only to a restore on empty disks; see ${RESTORE_KEY}`);
-    const found = await readOwner(store, { signal });
-    if (!found) return;
+    const { owner, version } = await findOwner(store, { signal });
+    // A new cluster would delete the topics of a bucket that has only lost its owner.
+    let isUsed = owner !== undefined || version !== null;
+    for await (const _ of isUsed ? [] : store.list(MANIFESTS_PREFIX, { signal })) isUsed = true;
+    if (!isUsed) return;
     throw new BucketError(
-      `${store.location} contains cluster ${found.owner.clusterId}. To restore that cluster on empty disks, ` +
+      `${store.location} contains ${owner ? `cluster ${owner.clusterId}` : "a cluster"}. To restore that cluster on empty disks, ` +
         `use moldau up --restore or ${RESTORE_KEY}=true; otherwise choose another moldau.remote.storage.url`,
     );
   }
+}
+
+function olderDisks({ location }: ObjectStore): BucketError {
+  return new BucketError(
+    `the bucket ${location} is newer than this cluster's disks, and was not changed. To continue from the bucket, move the data ` +
+      `directories of all nodes away, and use moldau up --restore or ${RESTORE_KEY}=true. To continue from the disks, set ` +
+      `moldau.remote.storage.url to a copy of the bucket from the same time, or to an empty one with ${ACCEPT_EMPTY_KEY}=true. ` +
+      `If the brokers' disks are current, and only the controllers have lost changes, set ${ACCEPT_OLDER_KEY}=true`,
+  );
 }

@@ -27,6 +27,8 @@ export function decodeDocument<T extends object>(name: string, bytes: Buffer, re
   return content as T;
 }
 
+export class DamagedDocument extends BucketError {}
+
 export function damaged(name: string, why: string): BucketError {
-  return new BucketError(`${name} is damaged: ${why}; if the bucket keeps versions, recover an earlier version`);
+  return new DamagedDocument(`${name} is damaged: ${why}; put the object back, or see moldau bucket repair --help`);
 }

@@ -1,5 +1,10 @@
 export { BucketKeeper } from "./bucket-keeper";
 export { checkAccess, openBucket } from "./open-bucket";
-export { lastRestoreIn, previewOf } from "./read-bucket";
+export { lastRestoreIn, lastRestoreOf, previewOf, withBucket } from "./read-bucket";
 export { reportText, type RestoreReport } from "./restore/report";
 export { bucketSettingsOf } from "./settings";
+export { checkBucket } from "./repair/check-bucket";
+export { checkReportText } from "./repair/check-report";
+export { PartitionReader } from "./repair/partition-reader";
+export { rebuildIndex } from "./repair/rebuild-index";
+export { extendManifest, rebuildManifest, segmentsOf } from "./repair/rebuild-manifest";

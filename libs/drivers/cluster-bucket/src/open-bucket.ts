@@ -1,7 +1,8 @@
 import type { Config } from "@moldau/config";
 import { type ObjectStore, ObjectStoreError, openRemoteStorage } from "@moldau/object-store";
 import { BucketError } from "./bucket-error";
-import { OWNER_KEY } from "./owner";
+import type { Owner } from "./owner";
+import { findOwner } from "./repair/find-owner";
 
 const CHECK_MS = 3000;
 
@@ -16,15 +17,18 @@ export async function openBucket({ config }: { config: Pick<Config, "string"> })
 
 /**
  * Finds wrong settings and credentials when a controller starts, and not only when it becomes active. A store that is down does
- * not prevent the start. @throws BucketError
+ * not prevent the start, nor does one that lists its objects but cannot decrypt them. Returns the owner if it is readable.
+ * @throws BucketError
  */
-export async function checkAccess(store: ObjectStore): Promise<void> {
+export async function checkAccess(store: ObjectStore): Promise<Owner | undefined> {
   const deadline = new AbortController();
   const timer = setTimeout(() => deadline.abort(), CHECK_MS);
   try {
-    await store.get(OWNER_KEY, { signal: deadline.signal });
+    const { signal } = deadline;
+    for await (const _ of store.list("cluster/", { signal })) break;
+    return (await findOwner(store, { signal }).catch(() => undefined))?.owner;
   } catch (error) {
-    if (!(error instanceof ObjectStoreError) || error.kind === "unavailable") return;
+    if (!(error instanceof ObjectStoreError) || error.kind === "unavailable") return undefined;
     store.close();
     throw new BucketError(`cannot use moldau.remote.storage.url: ${error.message}`);
   } finally {

@@ -1,6 +1,7 @@
+import { crc32c } from "@moldau/record-batch";
 import type { BucketClaim } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
-import { decodeDocument, encodeDocument } from "./documents";
+import { damaged, decodeDocument, encodeDocument } from "./documents";
 
 export const OWNER_KEY = "cluster/owner";
 
@@ -16,28 +17,45 @@ export interface StatePointer {
   /** The generation of the cluster that uploaded the state, and the offset in that cluster's metadata log. */
   readonly generation: number;
   readonly offset: number;
+  /** The controller's term; see `isBucketAhead`. Earlier releases do not write it. */
+  readonly term?: string | undefined;
   readonly uploadedMs: number;
 }
 
 export interface StoredOwner {
   readonly owner: Owner;
-  readonly version: string;
+  readonly version: string | null;
 }
 
 export async function readOwner(store: ObjectStore, options: CallOptions): Promise<StoredOwner | undefined> {
   const found = await store.getVersioned(OWNER_KEY, options);
-  if (!found) return undefined;
+  return found && { owner: decodeOwner(store, found.bytes), version: found.version };
+}
+
+/** @throws BucketError */
+export function decodeOwner(store: ObjectStore, bytes: Buffer): Owner {
+  const name = nameOf(store, OWNER_KEY);
   const fields = { generation: "number", id: "string", clusterId: "string" } as const;
-  return { owner: decodeDocument<Owner>(nameOf(store, OWNER_KEY), found.bytes, fields), version: found.version };
+  const { checksum, ...owner } = decodeDocument<Owner & { checksum?: number }>(name, bytes, fields);
+  if (checksum !== undefined && checksum !== checksumOf(owner)) throw damaged(name, "its checksum does not match");
+  return owner;
+}
+
+/** Without it, a corrupt id would look like another cluster, and a corrupt offset like newer metadata. */
+function checksumOf(owner: Owner): number {
+  return crc32c(Buffer.from(JSON.stringify(owner)));
 }
 
 /** Returns false if the object is no longer `former`. */
 export async function swapOwner(
   store: ObjectStore,
-  { former, next, signal }: CallOptions & { former: StoredOwner | undefined; next: Owner },
+  { former, next, signal }: CallOptions & { former: Pick<StoredOwner, "version"> | undefined; next: Owner },
 ): Promise<boolean> {
   const expected = former?.version ?? null;
-  return (await store.swap(OWNER_KEY, encodeDocument(next), { expected, signal })) !== undefined;
+  return (
+    (await store.swap(OWNER_KEY, encodeDocument({ ...next, checksum: checksumOf(next) }), { expected, signal })) !==
+    undefined
+  );
 }
 
 export function isSameClaim(a: BucketClaim, b: BucketClaim): boolean {

@@ -17,13 +17,16 @@ export function previewOf(config: Config): Promise<RestoreReport> {
 
 /** The report of the restore that created the bucket's owner; undefined if there is none. @throws BucketError */
 export function lastRestoreIn(config: Config): Promise<RestoreReport | undefined> {
-  return withBucket(config, async (store) => {
-    const found = await readOwner(store, {});
-    return found && readReport(store, { generation: found.owner.generation });
-  });
+  return withBucket(config, lastRestoreOf);
 }
 
-async function withBucket<T>(config: Config, read: (store: ObjectStore) => Promise<T>): Promise<T> {
+export async function lastRestoreOf(store: ObjectStore): Promise<RestoreReport | undefined> {
+  const found = await readOwner(store, {});
+  return found && readReport(store, { generation: found.owner.generation });
+}
+
+/** @throws BucketError */
+export async function withBucket<T>(config: Config, read: (store: ObjectStore) => Promise<T>): Promise<T> {
   const store = await openBucket({ config });
   try {
     return await read(store);

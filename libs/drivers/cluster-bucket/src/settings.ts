@@ -6,12 +6,15 @@ export const BROKERS_KEY = "moldau.remote.storage.restore.brokers";
 export const FORCE_KEY = "moldau.remote.storage.restore.force";
 export const OVERLAY_KEY = "moldau.remote.storage.overlay.url";
 export const ACCEPT_EMPTY_KEY = "moldau.remote.storage.accept.empty";
+export const ACCEPT_OLDER_KEY = "moldau.remote.storage.accept.older.metadata";
 export const ENCRYPTION_KEY = "moldau.remote.storage.encryption.key";
 
 export interface BucketSettings {
   readonly encryptionKey: string | undefined;
   /** Whether an empty bucket may replace the one that the cluster has used. */
   readonly acceptsEmpty: boolean;
+  /** Whether the cluster continues although the bucket has newer metadata. */
+  readonly acceptsOlder: boolean;
   /** Whether a new cluster begins with the contents of the bucket. */
   readonly restores: boolean;
   readonly skipsCredentials: boolean;
@@ -30,6 +33,7 @@ export function bucketSettingsOf(config: Pick<Config, "string" | "boolean" | "li
   return {
     encryptionKey: config.string(ENCRYPTION_KEY).trim() || undefined,
     acceptsEmpty: config.boolean(ACCEPT_EMPTY_KEY),
+    acceptsOlder: config.boolean(ACCEPT_OLDER_KEY),
     restores: restore !== "false",
     skipsCredentials: restore === "without-credentials",
     brokers: config.list(BROKERS_KEY).map(Number),

@@ -10,16 +10,21 @@
 export type FailureKind =
   "settings" | "credentials" | "denied" | "unavailable" | "unsupported" | "missing" | "changed" | "rejected";
 
+/** A cause that stores report with several kinds: the store is out of space or quota, or the object is archived. */
+export type FailureReason = "full" | "archived";
+
 /** An expected failure. The message names the cause and the remedy, and never contains a secret. */
 export class ObjectStoreError extends Error {
   override readonly name = "ObjectStoreError";
+  readonly reason: FailureReason | undefined;
 
   constructor(
     readonly kind: FailureKind,
     message: string,
-    options?: ErrorOptions,
+    options?: ErrorOptions & { reason?: FailureReason | undefined },
   ) {
     super(message, options);
+    this.reason = options?.reason;
   }
 }
 

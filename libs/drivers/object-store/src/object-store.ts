@@ -26,6 +26,8 @@ export interface ObjectEntry {
   key: string;
   sizeBytes: number;
   modifiedMs: number;
+  /** Its storage class allows reads only of a temporary copy, which has to be requested first. */
+  isArchived?: boolean;
 }
 
 /** The source may reuse a chunk's memory as soon as the next chunk is requested. */

@@ -1,6 +1,7 @@
 import { KafkaError, type KafkaErrorCode, NO_NODE, type Uuid, ZERO_UUID } from "@moldau/base";
 import type { NodeRegistration, RoleContext } from "@moldau/host";
 import {
+  BUCKET_RESOURCE_TYPE,
   ConfigResourceType,
   isActive,
   LeaderRecoveryState,
@@ -24,6 +25,7 @@ import type { Partitions } from "./partitions/partitions";
 import type { ReplicaFetchers } from "./replication/replica-fetchers";
 import type { ReplicationThrottles } from "./replication/replication-throttles";
 import { SharedSettings, type TopicSettings, withUploadInterval } from "./partitions/topic-settings";
+import { hasInterruptedDownload } from "./tiering/download-marker";
 import type { Tiering } from "./tiering/tiering";
 
 const { TOPIC, BROKER } = ConfigResourceType;
@@ -113,6 +115,9 @@ export class MetadataApplier {
       else for (const partition of topic.partitions) this.#applyPartition(topic.id, partition);
     }
     for (const { type, name } of delta.configs) if (type === TOPIC) this.#configure(name, image);
+    // The grace period of a deleted topic may have ended.
+    if (delta.configs.some(({ type, name }) => type === BUCKET_RESOURCE_TYPE && name !== ""))
+      this.#options.tiering.noteDeletedTopic();
     if (delta.configs.some(({ type }) => type === BROKER)) {
       this.#options.throttles.configure();
       this.#options.moves.configure();
@@ -228,10 +233,13 @@ export class MetadataApplier {
       await store.deleteLog(other.topicId, partition);
     }
     if (!(await this.#mayOpen(topicId, partition))) return;
+    const isNew = store.log(topicId, partition) === undefined;
     const log = await this.#createLog({ topic, topicId, partition, config: settings.log });
     log.config = settings.log;
     const cells = metrics.ofTopic(topic);
-    const hosted = await HostedPartition.open(this.#host, { topicId, topic, partition, log, settings, cells });
+    const hosted = await HostedPartition.open(this.#host, { topicId, topic, partition, log, settings, cells, isNew });
+    if (!isNew && context.config.boolean("remote.log.storage.system.enable"))
+      hosted.mayBePartial = await hasInterruptedDownload(context.disk, log);
     if (this.#stopped) return;
     const image = context.observer.image.partition(topicId, partition);
     if (this.#isRegistered && !image?.replicas.includes(context.nodeId)) {
@@ -393,11 +401,12 @@ export class MetadataApplier {
     const { context, store, partitions, fetchers, moves } = this.#options;
     partitions.remove(hosted);
     fetchers.unfollow(hosted);
-    this.#options.tiering.forget(hosted);
+    const lastUpload = this.#options.tiering.forget(hosted);
     hosted.remove(error);
     const key = keyOf(hosted.topicId, hosted.partition);
     const removal = hosted
       .whenIdle()
+      .then(() => lastUpload)
       .then(() => moves.end(hosted))
       .then(() => store.deleteLog(hosted.topicId, hosted.partition))
       .catch((failure: unknown) =>
@@ -408,8 +417,11 @@ export class MetadataApplier {
       )
       .finally(() => {
         if (this.#removing.get(key) === removal) this.#removing.delete(key);
+        if (this.#openingByName.get(hosted.name) === removal) this.#openingByName.delete(hosted.name);
       });
     this.#removing.set(key, removal);
+    // A new topic with the same name would delete the log during the upload.
+    if (lastUpload) this.#openingByName.set(hosted.name, removal);
   }
 
   /** When the metadata are complete: renames logs that they do not place here to `-stray`; an operator decides about them (KIP-858). */

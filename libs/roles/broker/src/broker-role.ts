@@ -109,6 +109,7 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
       return reasons.length > 0 ? reasons : gate.notReady();
     },
     async drain() {
+      tiering.noteShutdown();
       if (!config.boolean("controlled.shutdown.enable")) return;
       const moved = await registration.shutDown(stopTimes(config).handoverMs);
       telemetry.log.info(
@@ -302,6 +303,7 @@ async function stopParts(parts: BrokerParts): Promise<void> {
   applier.stop();
   isrChanges.stop();
   assignments.stop();
+  await parts.tiering.uploadBeforeStop();
   await parts.tiering.stop();
   await moves.stop();
   await fetchers.stop();

@@ -15,6 +15,7 @@ import { registerControllerMetrics } from "./controller-metrics";
 import { ControllerQueue, isTemporaryFailure } from "./metadata/controller-queue";
 import { controlSettingsOf } from "./controller-settings";
 import { DelegationTokens, startTokenExpiry } from "./delegation-tokens";
+import { startDeletedTopicExpiry } from "./deleted-topic-expiry";
 import { Fencing } from "./nodes/fencing";
 import type { ControllerContext, Mutations } from "./handle/controller-api";
 import { handleCall } from "./handle/handle-call";
@@ -76,12 +77,13 @@ async function startController(context: RoleContext, bucketOptions: BucketOption
   storage.start();
 
   // No `await` before all listeners are registered: the quorum calls them from the next turn of the event loop on.
-  const parts = createParts(context, {
+  const parts: ControllerParts = createParts(context, {
     settings,
     identity,
     formatted,
     quorum,
     hasBucket: startBucketKeeper !== undefined,
+    isHeld: () => bucket?.isHeld === true,
   });
   const { metadata, queue, probes } = parts;
   followMetadata(context, parts, directory);
@@ -99,6 +101,7 @@ async function startController(context: RoleContext, bucketOptions: BucketOption
     intervalMs: config.number("delegation.token.expiry.check.interval.ms"),
     log: telemetry.log,
   });
+  const topicExpiry = bucket && startDeletedTopicExpiry(context, parts);
   registerControllerMetrics({ metrics: telemetry.metrics, nodeId, metadata, quorum, queue });
   reportUncleanElections({ metadata, quorum, telemetry });
 
@@ -129,6 +132,7 @@ async function startController(context: RoleContext, bucketOptions: BucketOption
       parts.fencing.stop();
       elections.stop();
       tokenExpiry.stop();
+      topicExpiry?.stop();
       joining?.stop();
       await storage.stop();
       await quorum.stop();
@@ -148,6 +152,8 @@ interface ControllerBase {
   quorum: Quorum;
   /** With tiered storage, a new cluster begins only after the active controller has read the bucket. */
   hasBucket: boolean;
+  /** Whether the bucket may be newer than the metadata log. */
+  isHeld(): boolean;
 }
 
 interface ControllerParts extends ControllerBase {
@@ -187,7 +193,7 @@ function createParts(context: RoleContext, base: ControllerBase): ControllerPart
     intervalMs: config.number("metadata.log.max.snapshot.interval.ms"),
     log,
   });
-  const hasBegun = (image: MetadataImage) => image.clusterId !== "" && !isRestoring(image);
+  const hasBegun = (image: MetadataImage) => image.clusterId !== "" && !isRestoring(image) && !base.isHeld();
   const queue = new ControllerQueue({ quorum, metadata, clock, ...(base.hasBucket && { hasBegun }) });
   const sessions = new NodeSessions(settings.sessionTimeoutMs);
   const isActive = () => quorum.isActive;

@@ -9,6 +9,7 @@ export function controlSettingsOf(config: Config): ControlSettings {
     defaultPartitions: config.number("num.partitions"),
     defaultReplicationFactor: config.number("default.replication.factor"),
     deleteTopicEnabled: config.boolean("delete.topic.enable"),
+    deletedTopicRetentionMs: config.number("moldau.remote.storage.deleted.topic.retention.ms"),
     sessionTimeoutMs: config.number("broker.session.timeout.ms"),
     topicDefaults,
     configRules: configRulesOf(config, topicDefaults),

@@ -38,11 +38,13 @@ export async function prepareBucket(
   }
   const { BucketKeeper, bucketSettingsOf, checkAccess, openBucket } = await import("@moldau/cluster-bucket");
   const store = await (openStore ?? openBucket)(context);
-  await checkAccess(store);
+  const ownerAtStart = await checkAccess(store);
   return ({ queue, metadata, identity, formatted, bootstrap }) => {
     const keeper = new BucketKeeper({
       store,
       settings: bucketSettingsOf(config),
+      ownerAtStart,
+      sweepIntervalMs: config.number("moldau.remote.storage.sweep.interval.ms"),
       clock,
       random,
       log: telemetry.log,

@@ -3,6 +3,8 @@ export { minimise } from "./minimise";
 export { drawPlan, profiles, type Plan } from "./plan";
 export type { QueueInvariant } from "./queue/queue-model";
 export { QUEUE_PROFILE } from "./queue/queue-plan";
+export { RECOVERY_PROFILE } from "./recovery/events";
+export type { RecoveryInvariant } from "./recovery/model";
 export { describeFaults, reproduction, runSeed, type RunOptions, type RunResult } from "./run-seed";
 export type { Fault, FaultKind } from "./schedule";
 export type { BucketInvariant } from "./tiering/bucket";

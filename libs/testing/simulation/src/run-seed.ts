@@ -9,6 +9,8 @@ import { storedLog } from "./node/disk-logs";
 import { drawPlan } from "./plan";
 import { drawQueuePlan, QUEUE_PROFILE } from "./queue/queue-plan";
 import { QueueRun } from "./queue/queue-run";
+import { describeEvent, drawEvents, RECOVERY_PROFILE } from "./recovery/events";
+import { runRecovery } from "./recovery/run-recovery";
 import { describeFault, type Fault } from "./schedule";
 import { checkTiering } from "./tiering/check-tiering";
 import { replaceGlobals } from "./time/virtual-globals";
@@ -59,9 +61,18 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
   process.on("unhandledRejection", onEscaped);
   process.on("uncaughtException", onEscaped);
   try {
+    const escapes = () =>
+      escaped.map((error) => ({
+        invariant: "escaped-error",
+        message: error instanceof Error ? error.stack! : String(error),
+      }));
+    if (options.profile === RECOVERY_PROFILE) {
+      const result = await runRecovery(seed, time, options);
+      const violations = [...result.violations, ...escapes()];
+      return { ...result, seed, violations, steps: time.steps, virtualMs: time.nowMs, ackedMs: [], chaosFromMs: 0 };
+    }
     const { world, ...counts } = await (options.profile === QUEUE_PROFILE ? runQueue : runCluster)(seed, time, options);
-    for (const error of escaped)
-      world.violation("escaped-error", error instanceof Error ? error.stack! : String(error));
+    world.violations.push(...escapes());
     return {
       seed,
       violations: world.violations,
@@ -82,6 +93,7 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
 
 /** The faults of a seed, as `RunOptions.only` numbers them. */
 export function describeFaults(seed: number, profile: string): string[] {
+  if (profile === RECOVERY_PROFILE) return drawEvents(seed).map(describeEvent);
   if (profile !== QUEUE_PROFILE) return drawPlan(seed, profile).schedule.map(describeFault);
   return drawQueuePlan(seed).events.map(({ atMs, kind }) => `${atMs} ms ${kind}`);
 }

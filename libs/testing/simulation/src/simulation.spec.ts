@@ -46,6 +46,10 @@ describe("the real roles keep their guarantees in virtual time, and a seed deter
     for (let seed = 1; seed <= SEEDS_PER_PROFILE; seed++) await expectKept(seed, profile);
   });
 
+  it("the procedures of recovery keep all acknowledged records", async () => {
+    for (let seed = 1; seed <= 3 * SEEDS_PER_PROFILE; seed++) await expectKept(seed, "recovery");
+  });
+
   it("writes are acknowledged while all controllers are down or unreachable", async () => {
     for (let seed = 1, checked = 0; checked < 2 * SEEDS_PER_PROFILE; seed++) {
       const { controllers, nodes, chaosMs } = drawPlan(seed, "calm");

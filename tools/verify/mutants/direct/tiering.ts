@@ -29,14 +29,19 @@ function bucket() {
     async () => ({ objects: objects as ObjectStore, enforcesConditions: async () => true }),
     60_000,
   );
-  const shared = { store, signal, chores: new Slots(() => 1), requireOwnBucket: async () => {} } as SharedTiering;
+  const shared = {
+    store,
+    signal,
+    chores: new Slots(() => 1),
+    requireOwnBucket: async () => {},
+    requireCurrentDisks: async () => {},
+  } as SharedTiering;
   const facts = { topic: "t", partition: 0, generation: 0, metadataOffset: 0, logStartOffset: 0, nowMs: 0 };
   const writerOf = (leaderEpoch: number) =>
-    new ManifestWriter(shared, new PartitionObjects(store, { topicKey: "t", partition: 0 }, signal), () => ({
-      mode: "tiered",
-      leaderEpoch,
-      ...facts,
-    }));
+    new ManifestWriter(shared, new PartitionObjects(store, { topicKey: "t", partition: 0 }, signal), {
+      claimant: () => ({ mode: "tiered", leaderEpoch, ...facts }),
+      mayLackSuccessors: () => false,
+    });
   return { state, writerOf };
 }
 

@@ -15,12 +15,12 @@ const DIRECTORY_URL = "file://$PWD/bucket";
 /** These commands show the results of uploads in the background, so a reader may have to repeat them too. */
 const REPEATABLE = /^moldau (cluster storage|topic describe|bucket preview)/;
 
-async function followPage(url: string, variables: Record<string, string>): Promise<void> {
+async function followPage(url: string, variables: Record<string, string>, page = PAGE): Promise<void> {
   const cwd = mkdtempSync(join(tmpdir(), "moldau-tiering-manual-"));
   const shell = { cwd, env: { PATH: process.env.PATH, HOME: cwd, ...variables } };
   let cluster: LocalCluster | undefined;
   try {
-    for (const step of stepsOf(readFileSync(PAGE, "utf8"))) {
+    for (const step of stepsOf(readFileSync(page, "utf8"))) {
       if ("event" in step) {
         assert.equal(step.event, "the machine is lost");
         await cluster!.stop("SIGKILL");
@@ -61,6 +61,8 @@ async function followPage(url: string, variables: Record<string, string>): Promi
 test("the page works with a directory", () => followPage(DIRECTORY_URL, {}));
 
 if (includesLong) {
+  test("the page on failures works", () => followPage(DIRECTORY_URL, {}, join(PAGE, "../bucket-failures.md")));
+
   describeWithMinio("with MinIO", (minio) => {
     test("the page works", () => followPage(new Bucket(minio(), "prod").url, minio().env));
   });

@@ -10,6 +10,8 @@ export interface ControlSettings {
   readonly defaultReplicationFactor: number;
   /** delete.topic.enable */
   readonly deleteTopicEnabled: boolean;
+  /** How long a deleted topic stays in the bucket, unless a dynamic setting overrides it. Default: 0. */
+  readonly deletedTopicRetentionMs?: number;
   /** broker.session.timeout.ms */
   readonly sessionTimeoutMs: number;
   /** The defaults for topics in this controller's own configuration, by topic key. */

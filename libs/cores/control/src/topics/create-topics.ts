@@ -31,6 +31,7 @@ import { type MayUseTopic, mayUseAnyTopic } from "./topic-authorization";
 import { placeReplicas } from "./placement";
 import type { ControlSettings, NewUuid } from "../configuration/settings";
 import { tieringUnavailable } from "../configuration/tiering";
+import { UNDELETE_KEY, undeleteTopic } from "./deleted-topics";
 import { collisionFinder } from "./topic-collisions";
 
 /** The name of the metadata log, which is not a topic. */
@@ -135,6 +136,7 @@ function* createTopic(
   }
   const configs = readConfigs(request);
   if ("error" in configs) return configs;
+  if (configs.values.has(UNDELETE_KEY)) return undeleted(context, request, configs.values.get(UNDELETE_KEY)!);
   const configProblem =
     settings.configRules.validate(ConfigResourceType.TOPIC, name, configs.values) ??
     tieringUnavailable(image, configs.values);
@@ -174,6 +176,20 @@ function* createTopic(
     configs: configs.values,
   };
   return { topic, records };
+}
+
+function undeleted(context: CreateTopicsContext, request: CreateTopicsRequestCreatableTopic, id: string): Outcome {
+  const { name, configs, assignments, numPartitions, replicationFactor } = request;
+  if (configs.length > 1 || assignments.length > 0 || numPartitions !== -1 || replicationFactor !== -1) {
+    const message = `With ${UNDELETE_KEY}, a topic gets its former partitions and settings, so the request must not give any.`;
+    return { error: apiError(KafkaError.INVALID_REQUEST, message) };
+  }
+  const outcome = undeleteTopic(context, { name, id });
+  if ("error" in outcome) return outcome;
+  const { topic, records } = outcome;
+  if (!context.admit(topic.replicas.length)) return { error: quotaExceeded };
+  const size = { numPartitions: topic.replicas.length, replicationFactor: topic.replicas[0]!.length };
+  return { topic: { name, ...noError, topicId: topic.id, configs: topic.configs, ...size }, records };
 }
 
 /** The record of a new partition. Its leader is the first replica in the ISR. */

@@ -1,6 +1,7 @@
 // Brings the partitions in the bucket into a state from which a new cluster can continue.
 import type { Uuid } from "@moldau/base";
 import {
+  ConfigResourceType,
   GROUP_METADATA_TOPIC,
   type MetadataImage,
   SHARE_GROUP_STATE_TOPIC,
@@ -17,6 +18,10 @@ import {
   openTransactionsOf,
   type SegmentIndex,
 } from "@moldau/tiering";
+import { forEachAtOnce } from "../at-once";
+import { nameOf } from "../owner";
+import { isCopied } from "../repair/check-bucket";
+import type { LostEndFinder } from "../repair/lost-ends";
 import { markersAfter, withRecords } from "./closing-segment";
 import { committedRecords, type LoggedRecord } from "./committed-records";
 import { type Commit, type Corrections, type CutOffset, groupCorrections } from "./group-corrections";
@@ -57,7 +62,11 @@ const SHARDS_AT_ONCE = 4;
 const PREVIEW_ATTEMPTS = 3;
 
 /** Fences the former leaders, and then cuts the positions of groups to the ends of their partitions. */
-export async function closePartitions(image: MetadataImage, options: ClosingOptions): Promise<ClosedPartitions> {
+export async function closePartitions(
+  image: MetadataImage,
+  options: ClosingOptions,
+  lostEndOf: LostEndFinder,
+): Promise<ClosedPartitions> {
   const { store, signal, nowMs } = options;
   const topics = [...image.topicsById.values()];
   const byTopic = new Map(topics.map(({ id }): [Uuid, ClosedPartition[]] => [id, []]));
@@ -96,9 +105,11 @@ export async function closePartitions(image: MetadataImage, options: ClosingOpti
     try {
       stored = await open(place, options);
       const index = await stored?.lastIndex();
-      const problem = await stored?.loss();
+      let problem = stored?.loss();
       // The leader of a copy has to download all of it, whereas a tiered partition serves its other segments.
       if (problem !== undefined && stored?.manifest.mode === "copy") throw new DamagedPartition(problem);
+      const lostEnd = lostEndOf(bucketPartitionOf({ topicId: topic.id, partition }), stored?.manifest.endOffset ?? 0);
+      problem ??= lostEnd && `${nameOf(store, lostEnd.key)} ${lostEnd.defect}`;
       const correct = corrections.get(topic.name);
       const { report, found } = describe(place, stored?.manifest, index);
       closed = { report: problem === undefined ? report : { ...report, problem }, found };
@@ -124,9 +135,18 @@ export async function closePartitions(image: MetadataImage, options: ClosingOpti
     byTopic.get(topic.id)![partition] = closed;
   }
 
+  const isCompacted = ({ name }: TopicImage) => isCopied(name, image.configs(ConfigResourceType.TOPIC, name));
   const placesOf = (internal: boolean) =>
     topics.flatMap((topic) =>
-      topic.internal === internal ? topic.partitions.map(({ partition }) => ({ store, topic, partition, signal })) : [],
+      topic.internal === internal
+        ? topic.partitions.map(({ partition }) => ({
+            store,
+            topic,
+            partition,
+            isCompacted: isCompacted(topic),
+            signal,
+          }))
+        : [],
     );
   await forEachAtOnce(placesOf(false), PARTITIONS_AT_ONCE, close);
   await forEachAtOnce(placesOf(true), SHARDS_AT_ONCE, close);
@@ -197,16 +217,4 @@ function describe(
 
 function byName(a: CutOffset, b: CutOffset): number {
   return a.group.localeCompare(b.group) || a.topic.localeCompare(b.topic) || a.partition - b.partition;
-}
-
-/** After a failure no further item is started, and the running ones finish before the failure is reported. */
-async function forEachAtOnce<T>(items: readonly T[], atOnce: number, work: (item: T) => Promise<void>): Promise<void> {
-  const failures: unknown[] = [];
-  let next = 0;
-  const run = async (): Promise<void> => {
-    while (next < items.length && failures.length === 0)
-      await work(items[next++]!).catch((error: unknown) => failures.push(error));
-  };
-  await Promise.all(Array.from({ length: atOnce }, run));
-  if (failures.length > 0) throw failures[0];
 }

@@ -2,7 +2,8 @@ import { imageOf, type MetadataImage } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { BucketError } from "../bucket-error";
 import { damaged } from "../documents";
-import { nameOf, readOwner, type StoredOwner } from "../owner";
+import { nameOf, OWNER_KEY, type StoredOwner } from "../owner";
+import { findOwner, manifestsIn } from "../repair/find-owner";
 import { type BucketSettings, RESTORE_KEY } from "../settings";
 import { readState } from "../state/state-document";
 import { checkFeatures } from "./restored-metadata";
@@ -22,9 +23,11 @@ export async function readFormerCluster(
   { signal }: CallOptions,
 ): Promise<FormerCluster> {
   for (let missingKey: string | undefined; ;) {
-    const stored = await readOwner(store, { signal });
-    const pointer = stored?.owner.state;
+    const { owner, version, defect } = await findOwner(store, { signal });
+    const pointer = owner?.state;
     if (!pointer) {
+      for await (const _ of manifestsIn(store, { signal }))
+        throw damaged(nameOf(store, OWNER_KEY), `it ${defect ?? "is incomplete"}, and no state remains`);
       throw new BucketError(
         `${store.location} contains no cluster to restore; check moldau.remote.storage.url, ` +
           `or start an empty cluster without --restore and ${RESTORE_KEY}`,
@@ -35,7 +38,12 @@ export async function readFormerCluster(
     if (state) {
       const image = imageOf(state.records, { offset: pointer.offset, epoch: 0 });
       checkFeatures(image);
-      return { stored, image, uploadedMs: pointer.uploadedMs, missingCredentials: state.missingCredentials };
+      return {
+        stored: { owner, version },
+        image,
+        uploadedMs: pointer.uploadedMs,
+        missingCredentials: state.missingCredentials,
+      };
     }
     // A cluster that is still running has replaced its state in the meantime.
     missingKey = pointer.key;

@@ -31,8 +31,9 @@ export async function sendHeartbeats(store: ObjectStore, options: HeartbeatOptio
   const { claim, signal, nowMs } = options;
   const intervalMs = withinLimits(options.taskIntervalMs);
   async function send(call: CallOptions): Promise<void> {
-    const found = await readOwner(store, call);
-    if (!found || !isSameClaim(found.owner, claim)) return;
+    // A running cluster must also be noticed until it has replaced a lost, corrupt or outdated owner.
+    const owner = (await readOwner(store, call).catch(() => undefined))?.owner;
+    if (owner && owner.generation >= claim.generation && !isSameClaim(owner, claim)) return;
     await store.put(HEARTBEAT_KEY, encodeDocument({ atMs: nowMs(), intervalMs } satisfies Heartbeat), call);
   }
   while (!signal.aborted) {

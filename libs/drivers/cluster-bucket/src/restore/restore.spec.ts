@@ -214,20 +214,30 @@ it("continues large metadata that a failed controller has written in part", asyn
   expect([isRestoring(cluster.image()), cluster.image().configs(2, "orders").size]).toEqual([false, 40]);
 });
 
-it.each(["corrupt", "missing"])(
-  "restores the other partitions if a manifest is %s, and keeps the offsets of its groups",
-  async (defect) => {
-    const store = await formerBucket();
-    const key = manifestKey(bucketPartitionOf({ topicId: ORDERS, partition: 0 }));
+it.each(["corrupt", "missing"])("rebuilds a %s manifest from the segments of an earlier release", async (defect) => {
+  const store = await formerBucket();
+  const { partitions, cutOffsets } = await previewRestore(optionsOf(store));
+  for (const topicId of [ORDERS, OFFSETS]) {
+    const key = manifestKey(bucketPartitionOf({ topicId, partition: 0 }));
     await (defect === "corrupt" ? store.put(key, Buffer.from("not a manifest")) : store.delete(key));
-    const { notes, partitions, cutOffsets } = await restore(newCluster("new"), optionsOf(store));
-    expect(notes).toContainEqual(
-      expect.stringContaining(`orders-0 cannot be restored, because /bucket/${key} is ${defect}`),
-    );
-    expect(partitions.map(({ source }) => source)).toEqual(["copy", "damaged", "none"]);
-    expect(cutOffsets).toEqual([]);
-  },
-);
+  }
+  expect(await previewRestore(optionsOf(store))).toMatchObject({ partitions, cutOffsets });
+  expect(await restore(newCluster("new"), optionsOf(store))).toMatchObject({ partitions, cutOffsets });
+});
+
+it("restores the other partitions if one cannot be rebuilt, and keeps the offsets of its groups", async () => {
+  const store = await formerBucket();
+  // Only this index has the outcome of the open transaction.
+  const { name } = (await partitionIn(store, ORDERS)).manifest.segments[0]!;
+  const key = objectKey(bucketPartitionOf({ topicId: ORDERS, partition: 0 }), name, "index");
+  await store.delete(key);
+  const { notes, partitions, cutOffsets } = await restore(newCluster("new"), optionsOf(store));
+  expect(notes).toContainEqual(
+    expect.stringContaining(`orders-0 cannot be restored, because /bucket/${key} is missing`),
+  );
+  expect(partitions.map(({ source }) => source)).toEqual(["copy", "damaged", "none"]);
+  expect(cutOffsets).toEqual([]);
+});
 
 describe("a segment that the bucket has lost", () => {
   async function logKeyOf(store: ObjectStore, topicId: string): Promise<string> {

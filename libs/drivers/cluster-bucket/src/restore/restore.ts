@@ -16,6 +16,7 @@ import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { noteOf } from "@moldau/workloads";
 import { BucketError } from "../bucket-error";
 import { isSameClaim, type Owner, swapOwner } from "../owner";
+import { lostEndFinder } from "../repair/lost-ends";
 import { type BucketSettings, ENCRYPTION_KEY, OVERLAY_KEY } from "../settings";
 import { closePartitions } from "./close-partitions";
 import { type FormerCluster, readFormerCluster } from "./former-cluster";
@@ -122,7 +123,7 @@ async function planRestore(
   const { image } = former;
   const closing = { store, generation, hasOverlay: settings.hasOverlay, nowMs: options.nowMs(), signal };
   const reports = await readProgress(store, { generation: former.stored.owner.state!.generation, signal });
-  const { byTopic, groups, cutOffsets } = await closePartitions(image, closing);
+  const { byTopic, groups, cutOffsets } = await closePartitions(image, closing, lostEndFinder(reports));
   const findings = await settleWorkloads(image, { byTopic, reports }, closing);
   const { records, brokers, notes } = restoredMetadata(image, {
     brokers: settings.brokers,

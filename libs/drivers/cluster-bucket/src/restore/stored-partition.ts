@@ -8,26 +8,26 @@ import {
   claimed,
   type Decoded,
   decodeIndex,
-  decodeManifest,
   decodePage,
   encodeIndex,
   encodeManifest,
-  lossOf,
   type Manifest,
   manifestKey,
   MANIFESTS_PREFIX,
   objectKey,
   objectName,
-  objectsPrefix,
   partitionOfKey,
   type RemoteSegment,
   type SegmentIndex,
   SegmentIndexer,
+  summaryOf,
   topicKeyOf,
+  withOrigin,
   withSegment,
 } from "@moldau/tiering";
 import { BucketError } from "../bucket-error";
 import { nameOf } from "../owner";
+import { type CheckedPartition, checkPartition } from "../repair/check-partition";
 import type { ClosingSegment } from "./closing-segment";
 
 /** An object of one partition is missing or corrupt. The other partitions can still be restored. */
@@ -39,6 +39,8 @@ export interface PartitionPlace extends CallOptions {
   readonly store: ObjectStore;
   readonly topic: TopicImage;
   readonly partition: number;
+  /** Needed only to rebuild a manifest from the segments of an earlier release. */
+  readonly isCompacted?: boolean;
 }
 
 const CHUNK_BYTES = 2 * 1024 * 1024;
@@ -48,18 +50,22 @@ export class StoredPartition {
   private constructor(
     private readonly place: PartitionPlace,
     public manifest: Manifest,
-    private version: string,
+    private version: string | null,
+    private readonly checked: CheckedPartition | undefined,
   ) {}
 
-  /** Returns undefined if the partition has never used the bucket. */
-  static async read(place: PartitionPlace): Promise<StoredPartition | undefined> {
-    const { store, signal } = place;
-    const key = manifestKey(keysOf(place));
-    let found = await store.getVersioned(key, { signal });
-    if (!found && !(await hasSegments(place))) return undefined;
-    // A manifest is written before its segments, so it was either created just now, or lost.
-    found ??= await store.getVersioned(key, { signal });
-    return new StoredPartition(place, decoded(store, key, found?.bytes, decodeManifest), found!.version);
+  /** Returns undefined if the partition has never used the bucket. It rebuilds damaged objects, for `verify` only in memory. */
+  static async read(
+    place: PartitionPlace,
+    action: "verify" | "repair" = "verify",
+  ): Promise<StoredPartition | undefined> {
+    const { store, topic, isCompacted = false, signal } = place;
+    const partition = { partition: keysOf(place), topic: topic.name, isCompacted, generation: 0 };
+    const checked = await checkPartition({ store, action, readsRecords: false, signal, ...partition });
+    if (checked.manifest) return new StoredPartition(place, checked.manifest, checked.version, checked);
+    const [unreadable] = checked.findings;
+    if (unreadable) throw new DamagedPartition(`${nameOf(store, unreadable.key)} ${unreadable.defect}`);
+    return undefined;
   }
 
   /**
@@ -73,7 +79,7 @@ export class StoredPartition {
     const { store, topic, partition, signal } = place;
     const { generation, discards, nowMs } = claim;
     for (;;) {
-      const stored = await StoredPartition.read(place);
+      const stored = await StoredPartition.read(place, "repair");
       const found = stored?.manifest;
       if (found && found.claim.generation > generation) throw superseded(store);
       const mode = !found || discards || found.mode === "deleted" ? "disabled" : found.mode;
@@ -83,7 +89,7 @@ export class StoredPartition {
       const manifest = claimed(found, { topic: topic.name, partition, mode, ...claimant });
       const expected = stored?.version ?? null;
       const version = await store.swap(manifestKey(keysOf(place)), encodeManifest(manifest), { expected, signal });
-      if (version !== undefined) return new StoredPartition(place, manifest, version);
+      if (version !== undefined) return new StoredPartition(place, manifest, version, stored?.checked);
     }
   }
 
@@ -94,8 +100,8 @@ export class StoredPartition {
   static async pinCopy(place: PartitionPlace): Promise<void> {
     const { store, signal } = place;
     const keys = keysOf(place);
-    for (let failedVersion: string | undefined; ;) {
-      const stored = await StoredPartition.read(place);
+    for (let failedVersion: string | null | undefined; ;) {
+      const stored = await StoredPartition.read(place, "repair");
       if (stored?.manifest.mode !== "copy" || stored.version === failedVersion) return;
       const { manifest, version } = stored;
       try {
@@ -126,21 +132,10 @@ export class StoredPartition {
     return last && this.document(last.name, "index", decodeIndex);
   }
 
-  /** Names the first object that is missing or has a wrong size, and the lost offsets. It downloads no records. */
-  async loss(): Promise<string | undefined> {
-    const { store, signal } = this.place;
-    const partition = keysOf(this.place);
-    let segments: RemoteSegment[];
-    try {
-      segments = await this.segments();
-    } catch (error) {
-      if (error instanceof DamagedPartition) return error.message;
-      throw error;
-    }
-    if (segments.length === 0) return undefined;
-    const sizes = new Map<string, number>();
-    for await (const { key, sizeBytes } of store.list(objectsPrefix(partition), { signal })) sizes.set(key, sizeBytes);
-    const loss = lossOf(segments, { partition, sizes });
+  /** Names the first object that is missing, archived or has a wrong size, and the lost offsets. */
+  loss(): string | undefined {
+    const { store } = this.place;
+    const loss = summaryOf(this.checked?.losses ?? []);
     return loss && `${nameOf(store, loss.key)} ${loss.defect}`;
   }
 
@@ -175,10 +170,11 @@ export class StoredPartition {
       nowMs,
     });
     indexer.add(bytes);
+    const copy: Manifest = { ...this.manifest, mode: "copy" };
     const indexed = indexer.finish({ endOffset, aborted });
     await store.put(objectKey(keys, name, "log"), bytes, { signal });
-    await store.put(objectKey(keys, name, "index"), encodeIndex(indexed.index), { signal });
-    const manifest = withSegment({ ...this.manifest, mode: "copy" }, indexed);
+    await store.put(objectKey(keys, name, "index"), encodeIndex(withOrigin(indexed, copy)), { signal });
+    const manifest = withSegment(copy, indexed);
     const version = await store.swap(manifestKey(keys), encodeManifest(manifest), { expected: this.version, signal });
     if (version === undefined)
       throw new ObjectStoreError("unavailable", `${nameOf(store, manifestKey(keys))} was changed during the restore`);
@@ -202,9 +198,11 @@ export class StoredPartition {
     kind: "index" | "page",
     decode: (bytes: Uint8Array) => Decoded<T>,
   ): Promise<T> {
-    const { store, signal } = this.place;
     const key = objectKey(keysOf(this.place), name, kind);
-    return decoded(store, key, await store.get(key, { signal }), decode);
+    const read = await this.checked!.reader.get(key);
+    const decoded = read.ok ? decode(read.value) : read;
+    if (decoded.ok) return decoded.value;
+    throw new DamagedPartition(`${nameOf(this.place.store, key)} ${decoded.defect}`);
   }
 }
 
@@ -226,11 +224,6 @@ export async function unknownFolders(
   return [...folders].sort();
 }
 
-async function hasSegments(place: PartitionPlace): Promise<boolean> {
-  for await (const _ of place.store.list(objectsPrefix(keysOf(place)), { signal: place.signal })) return true;
-  return false;
-}
-
 export function superseded(store: ObjectStore): BucketError {
   return new BucketError(
     `another restore from ${store.location} has replaced this one; ` +
@@ -240,15 +233,4 @@ export function superseded(store: ObjectStore): BucketError {
 
 function keysOf({ topic, partition }: PartitionPlace): BucketPartition {
   return bucketPartitionOf({ topicId: topic.id, partition });
-}
-
-function decoded<T>(
-  store: ObjectStore,
-  key: string,
-  bytes: Uint8Array | undefined,
-  decode: (bytes: Uint8Array) => Decoded<T>,
-): T {
-  const result = bytes && decode(bytes);
-  if (result?.ok) return result.value;
-  throw new DamagedPartition(`${nameOf(store, key)} ${result?.defect ?? "is missing"}`);
 }

@@ -3,6 +3,8 @@ import { createHash } from "node:crypto";
 import { isSecretKey } from "@moldau/config";
 import {
   BUCKET_RESOURCE_TYPE,
+  type BucketClaim,
+  bucketTermOf,
   ConfigResourceType,
   type MetadataImage,
   type MetadataRecord,
@@ -12,10 +14,11 @@ import {
   unpackEntry,
   writeMetadataRecord,
 } from "@moldau/metadata";
-import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { type CallOptions, type ObjectStore, ObjectStoreError } from "@moldau/object-store";
+import { ARCHIVED, type Decoded, MISSING } from "@moldau/tiering";
 import { BucketError } from "../bucket-error";
 import { damaged, decodeDocument, encodeDocument } from "../documents";
-import { nameOf, type StatePointer } from "../owner";
+import { nameOf, type Owner, type StatePointer } from "../owner";
 import { ENCRYPTION_KEY, RESTORE_KEY } from "../settings";
 import { seal, type Sealed, unseal } from "./sealing";
 
@@ -25,6 +28,8 @@ interface StateDocument {
   /** The number of records with credentials, whether or not `credentials` has them. */
   readonly credentialCount: number;
   readonly credentials?: Sealed;
+  /** What is needed to rebuild the owner. Earlier releases do not write it. */
+  readonly uploader?: { readonly id: string; readonly term: string | undefined; readonly uploadedMs: number };
 }
 
 export interface ClusterState {
@@ -35,10 +40,48 @@ export interface ClusterState {
 
 const RECORDS_PER_ITERATION = 2000;
 
-export async function encodeState(
-  image: MetadataImage,
-  encryptionKey: string | undefined,
-): Promise<{ bytes: Buffer; omittedCredentials: number }> {
+export const STATE_PREFIX = "cluster/state/";
+export const SPARE_PREFIX = "cluster/spare/";
+
+export interface StateContent extends CallOptions {
+  readonly image: MetadataImage;
+  readonly claim: BucketClaim;
+  readonly encryptionKey: string | undefined;
+  readonly nowMs: number;
+}
+
+/** Nothing else in the bucket has settings, users and ACLs, so each state is stored twice. */
+export function spareKeyOf(stateKey: string): string {
+  return stateKey.replace(STATE_PREFIX, SPARE_PREFIX);
+}
+
+export function parseStateKey(
+  key: string,
+): { key: string; generation: number; offset: number; hash: string } | undefined {
+  const match = /^cluster\/(?:state|spare)\/(\d+)-(\d+)-([0-9a-f]{16})\.json/.exec(key);
+  return match ? { key, generation: Number(match[1]), offset: Number(match[2]), hash: match[3]! } : undefined;
+}
+
+/** Writes the state and its spare copy. No owner points at them yet. */
+export async function putState(
+  store: ObjectStore,
+  content: StateContent,
+): Promise<{ state: StatePointer; omittedCredentials: number }> {
+  const { image, claim, nowMs: uploadedMs, signal } = content;
+  const [{ generation }, { offset }] = [claim, image];
+  const { bytes, omittedCredentials } = await encodeState(content);
+  const sha256 = sha256Of(bytes);
+  const key = `${STATE_PREFIX}${generation}-${offset}-${sha256.slice(0, 16)}.json`;
+  await Promise.all([key, spareKeyOf(key)].map((each) => store.put(each, bytes, { signal })));
+  return { state: { key, sha256, generation, offset, term: bucketTermOf(image), uploadedMs }, omittedCredentials };
+}
+
+async function encodeState({
+  image,
+  claim,
+  encryptionKey,
+  nowMs,
+}: StateContent): Promise<{ bytes: Buffer; omittedCredentials: number }> {
   const [plain, secret]: [Uint8Array[], Uint8Array[]] = [[], []];
   for (const each of recordsOf(image)) {
     if (!isState(each)) continue;
@@ -48,6 +91,7 @@ export async function encodeState(
   const records = packEntry(plain);
   const isSealed = encryptionKey !== undefined && secret.length > 0;
   const document: StateDocument = {
+    uploader: { id: claim.id, term: bucketTermOf(image), uploadedMs: nowMs },
     credentialCount: secret.length,
     ...(isSealed && { credentials: await seal(packEntry(secret), encryptionKey, records) }),
     records: Buffer.from(records.buffer).toString("base64"),
@@ -55,12 +99,52 @@ export async function encodeState(
   return { bytes: encodeDocument(document), omittedCredentials: isSealed ? 0 : secret.length };
 }
 
-export function sha256Of(bytes: Buffer): string {
+function sha256Of(bytes: Buffer): string {
   return createHash("sha256").update(bytes).digest("hex");
 }
 
+/** Reads one copy of a state, and checks it against the hash in its key. */
+export async function readStateCopy(
+  store: ObjectStore,
+  key: string,
+  { signal }: CallOptions,
+): Promise<Decoded<Buffer>> {
+  try {
+    const value = await store.get(key, { signal });
+    if (value && sha256Of(value).slice(0, 16) === parseStateKey(key)?.hash) return { ok: true, value };
+    return { ok: false, defect: value ? "has a wrong SHA-256" : MISSING };
+  } catch (error) {
+    if (error instanceof ObjectStoreError && error.reason === "archived") return { ok: false, defect: ARCHIVED };
+    throw error;
+  }
+}
+
+async function readEitherCopy(store: ObjectStore, key: string, options: CallOptions): Promise<Decoded<Buffer>> {
+  const first = await readStateCopy(store, key, options);
+  const spare = first.ok ? first : await readStateCopy(store, spareKeyOf(key), options);
+  return spare.ok ? spare : first;
+}
+
+/** The owner that the upload of this state has written; undefined if the state is damaged. */
+export async function ownerOfState(store: ObjectStore, key: string, options: CallOptions): Promise<Owner | undefined> {
+  const read = await readEitherCopy(store, key, options);
+  if (!read.ok) return undefined;
+  const name = nameOf(store, key);
+  const document = decodeDocument<StateDocument>(name, read.value, { records: "string" });
+  const records = await decodeRecords(name, Buffer.from(document.records, "base64"));
+  const clusterId = records.find((each) => each.name === "ClusterIdRecord")?.value.clusterId ?? "";
+  const { generation, offset } = parseStateKey(key)!;
+  const { id = "", term, uploadedMs = 0 } = document.uploader ?? {};
+  return {
+    generation,
+    id,
+    clusterId,
+    state: { key, sha256: sha256Of(read.value), generation, offset, term, uploadedMs },
+  };
+}
+
 /**
- * Returns undefined if the object does not exist.
+ * Returns undefined if the object does not exist, and has no spare copy.
  * @throws BucketError if it is damaged, or if its credentials are wanted and cannot be decrypted
  */
 export async function readState(
@@ -69,8 +153,10 @@ export async function readState(
   options: CallOptions & { encryptionKey: string | undefined; skipsCredentials: boolean },
 ): Promise<ClusterState | undefined> {
   const name = nameOf(store, pointer.key);
-  const bytes = await store.get(pointer.key, { signal: options.signal });
-  if (!bytes) return undefined;
+  const read = await readEitherCopy(store, pointer.key, options);
+  if (!read.ok && read.defect === MISSING) return undefined;
+  if (!read.ok) throw damaged(name, `it ${read.defect}`);
+  const bytes = read.value;
   if (sha256Of(bytes) !== pointer.sha256) throw damaged(name, "its SHA-256 is wrong");
   const document = decodeDocument<StateDocument>(name, bytes, { records: "string", credentialCount: "number" });
   const plain = Buffer.from(document.records, "base64");
@@ -102,9 +188,9 @@ async function decodeRecords(name: string, entry: Uint8Array): Promise<MetadataR
   return records;
 }
 
-/** Nodes register again, and a restored cluster has its own claim. */
+/** Nodes register again, and a restored cluster has its own claim. It does inherit the deleted topics. */
 function isState({ name, value }: MetadataRecord): boolean {
-  if (name === "ConfigRecord") return value.resourceType !== BUCKET_RESOURCE_TYPE;
+  if (name === "ConfigRecord") return value.resourceType !== BUCKET_RESOURCE_TYPE || value.resourceName !== "";
   return name !== "RegisterBrokerRecord" && name !== "NodeRolesRecord";
 }
 

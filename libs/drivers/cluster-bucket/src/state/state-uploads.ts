@@ -2,7 +2,6 @@ import { type Clock, timerMs } from "@moldau/base";
 import type { BucketClaim, MetadataDelta, MetadataImage } from "@moldau/metadata";
 import type { ObjectStore } from "@moldau/object-store";
 import type { Logger } from "@moldau/telemetry";
-import type { Owner } from "../owner";
 import { ENCRYPTION_KEY } from "../settings";
 import { isLasting } from "./lasting-changes";
 import { uploadState } from "./upload-state";
@@ -12,11 +11,15 @@ export interface StateUploadsOptions {
   readonly claim: BucketClaim;
   readonly encryptionKey: string | undefined;
   readonly acceptsEmpty: boolean;
+  /** The state is written again at this interval, which replaces a corrupt one. */
+  readonly sweepIntervalMs: number;
   readonly clock: Clock;
   readonly log: Pick<Logger, "info" | "warn" | "error">;
   image(): MetadataImage;
   /** Called whenever the bucket is known to have the cluster's state. */
   onStored(): void;
+  /** Called if the bucket has newer metadata, and no upload of this term has succeeded. */
+  onBehind(): Promise<void>;
 }
 
 /** A lasting change is uploaded at once, unless the previous upload ended less than this long ago. */
@@ -40,6 +43,7 @@ export class StateUploads {
   private running: Promise<void> | undefined;
   private lastFailure: string | undefined;
   private hasWarned = false;
+  private uploadedAtMs: number | undefined;
 
   constructor(private readonly options: StateUploadsOptions) {
     this.noteChange();
@@ -54,11 +58,12 @@ export class StateUploads {
     if (isLasting(delta)) this.noteChange();
   }
 
-  /** Uploads pending changes before a clean shutdown, and gives up soon if the store does not respond. */
+  /** Uploads the state before a clean shutdown, and gives up soon if the store does not respond. */
   async flush(): Promise<void> {
     const timer = setTimeout(() => this.stop(), LAST_UPLOAD_MS);
     await this.running;
-    if (this.pendingSinceMs !== undefined) await this.start();
+    this.noteChange();
+    await this.start();
     clearTimeout(timer);
   }
 
@@ -78,7 +83,9 @@ export class StateUploads {
     clearTimeout(this.timer);
     if (this.stopping.signal.aborted) return;
     const isDue = this.pendingSinceMs !== undefined && !this.isFenced;
-    const waitMs = isDue ? Math.max(0, this.pausedUntilMs - this.options.clock.monotonicMs()) : INTERVAL_MS;
+    const waitMs = isDue
+      ? Math.max(0, this.pausedUntilMs - this.options.clock.monotonicMs())
+      : Math.min(INTERVAL_MS, this.options.sweepIntervalMs);
     this.timer = setTimeout(() => void this.start(), timerMs(waitMs));
   }
 
@@ -96,11 +103,24 @@ export class StateUploads {
     this.changedAtMs = undefined;
     try {
       const image = this.options.image();
-      const isForced = this.pendingSinceMs !== undefined;
+      const isOld = clock.monotonicMs() - (this.uploadedAtMs ?? 0) >= this.options.sweepIntervalMs;
+      const isForced = this.pendingSinceMs !== undefined || isOld;
       const upload = { isForced, image, claim, encryptionKey, acceptsEmpty, nowMs: clock.nowMs(), signal };
       const outcome = await uploadState(store, upload);
-      if (outcome.kind === "fenced") return this.reportFenced(outcome.owner);
-      if (outcome.kind === "uploaded" && outcome.omittedCredentials > 0) this.warnOfCredentials();
+      if (outcome.kind === "fenced") return this.reportFenced(outcome.generation);
+      if (outcome.kind === "behind") {
+        // Brokers write later offsets into manifests while the upload runs.
+        if (this.uploadedAtMs === undefined && this.options.image() === image) await this.options.onBehind();
+        throw new Error(
+          `another controller, or a copy of this cluster, has written newer metadata to ${store.location}`,
+        );
+      }
+      if (outcome.kind === "uploaded") {
+        this.uploadedAtMs = clock.monotonicMs();
+        if (outcome.omittedCredentials > 0) this.warnOfCredentials();
+        if (outcome.repaired !== undefined)
+          log.warn({ key: outcome.repaired }, "replaced a damaged object in remote storage");
+      }
       if (this.lastFailure !== undefined) log.info("the cluster's state is uploaded to the bucket again");
       this.lastFailure = undefined;
       this.isFenced = false;
@@ -117,11 +137,11 @@ export class StateUploads {
     }
   }
 
-  private reportFenced({ clusterId, generation }: Owner): void {
+  private reportFenced(generation: number): void {
     const { store, log } = this.options;
     if (!this.isFenced) {
       log.error(
-        `${store.location} belongs to cluster ${clusterId} (generation ${generation}), so this cluster can no longer write to it. ` +
+        `${store.location} belongs to another cluster (generation ${generation}), so this cluster can no longer write to it. ` +
           "If that cluster was restored from this one, move the clients there and stop this cluster",
       );
     }

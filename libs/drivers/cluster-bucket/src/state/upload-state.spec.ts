@@ -70,7 +70,7 @@ it("keeps only the latest state, whichever controller uploads last", async () =>
   const outcomes = [];
   for (const offset of [9, 11, 10])
     outcomes.push((await upload(store, { image: formerImage(offset), encryptionKey: undefined })).kind);
-  expect(outcomes).toEqual(["uploaded", "uploaded", "current"]);
+  expect(outcomes).toEqual(["uploaded", "uploaded", "behind"]);
   expect(await stateKeys(store)).toEqual([expect.stringMatching(/^cluster\/state\/0-11-/)]);
   expect(await upload(store, { image: formerImage(12), claim: { generation: 0, id: "other" } })).toMatchObject({
     kind: "fenced",
@@ -86,14 +86,16 @@ it("does not claim an empty bucket for a cluster that has used one, unless the o
   expect(await upload(store, { image })).toEqual({ kind: "current" });
 });
 
-it("names an object that is damaged or missing", async () => {
+it("reads the spare copy of a state, and names an object that is damaged or missing", async () => {
   const store = emptyBucket();
   const read = () => readFormerCluster(store, SETTINGS, {});
   await expect(read()).rejects.toThrow("/bucket contains no cluster to restore");
   await upload(store, { encryptionKey: undefined });
   const [key] = await stateKeys(store);
   await store.put(key!, Buffer.from("{}"));
-  await expect(read()).rejects.toThrow(`${key} is damaged: its SHA-256 is wrong`);
+  expect((await read()).image.topicsByName.has("orders")).toBe(true);
+  await store.delete(key!.replace("state", "spare"));
+  await expect(read()).rejects.toThrow(`${key} is damaged: it has a wrong SHA-256`);
   await store.delete(key!);
   await expect(read()).rejects.toThrow(`${key} is damaged: it does not exist`);
   await store.put("cluster/owner", Buffer.from('{"version":2}'));

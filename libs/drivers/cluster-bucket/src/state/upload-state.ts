@@ -1,27 +1,26 @@
-import { type BucketClaim, bucketLocationOf, type MetadataImage } from "@moldau/metadata";
+import { ZERO_UUID } from "@moldau/base";
+import { bucketLocationOf, isBucketAhead, type MetadataImage } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { topicKeyOf } from "@moldau/tiering";
 import { BucketError } from "../bucket-error";
-import { isSameClaim, type Owner, readOwner, type StatePointer, swapOwner } from "../owner";
+import { type Owner, OWNER_KEY, type StatePointer, swapOwner } from "../owner";
+import { findOwner, manifestsIn } from "../repair/find-owner";
 import { ACCEPT_EMPTY_KEY } from "../settings";
-import { encodeState, sha256Of } from "./state-document";
+import { parseStateKey, putState, type StateContent } from "./state-document";
 
-const STATE_PREFIX = "cluster/state/";
-
-export interface StateUpload extends CallOptions {
-  readonly image: MetadataImage;
-  readonly claim: BucketClaim;
-  readonly encryptionKey: string | undefined;
-  readonly nowMs: number;
-  /** Also replaces a state of the same offset, which may have another encryption key. */
+export interface StateUpload extends StateContent {
+  /** Also replaces a state of the same offset, which may be corrupt or have another encryption key. */
   readonly isForced?: boolean;
   readonly acceptsEmpty?: boolean;
 }
 
 export type UploadOutcome =
-  | { readonly kind: "uploaded"; readonly omittedCredentials: number }
-  /** The bucket already has this state or a later one. */
+  /** `repaired` is the key of a damaged object that the upload has replaced. */
+  | { readonly kind: "uploaded"; readonly omittedCredentials: number; readonly repaired?: string | undefined }
   | { readonly kind: "current" }
-  | { readonly kind: "fenced"; readonly owner: Owner };
+  /** The bucket has changes that the image lacks: the controller was deposed, or runs on older disks. */
+  | { readonly kind: "behind" }
+  | { readonly kind: "fenced"; readonly generation: number };
 
 /**
  * Uploads the state as a new object, and then points the owner at it with a conditional write. So neither a fenced cluster nor
@@ -30,28 +29,63 @@ export type UploadOutcome =
  */
 export async function uploadState(store: ObjectStore, upload: StateUpload): Promise<UploadOutcome> {
   const { image, claim, signal } = upload;
-  const { generation } = claim;
-  const { offset, clusterId } = image;
   let uploaded: { state: StatePointer; omittedCredentials: number } | undefined;
   for (;;) {
-    const former = await readOwner(store, { signal });
-    if (former && !isSameClaim(former.owner, claim)) return { kind: "fenced", owner: former.owner };
-    if (!former && !upload.acceptsEmpty) requireFirstBucket(store, image);
-    const stored = former?.owner.state;
-    const storedOffset = stored?.generation === generation ? stored.offset : -1;
-    if (storedOffset > offset || (storedOffset === offset && !upload.isForced)) return { kind: "current" };
-    if (!uploaded) {
-      const { bytes, omittedCredentials } = await encodeState(image, upload.encryptionKey);
-      const sha256 = sha256Of(bytes);
-      const key = `${STATE_PREFIX}${generation}-${offset}-${sha256.slice(0, 16)}.json`;
-      await store.put(key, bytes, { signal });
-      uploaded = { state: { key, sha256, generation, offset, uploadedMs: upload.nowMs }, omittedCredentials };
-    }
-    const next = { ...claim, clusterId, state: uploaded.state };
+    const former = await findOwner(store, { signal });
+    const objection = await findObjection(store, former.owner, upload);
+    if (objection) return objection;
+    const stored = former.owner?.state;
+    const isStored = former.hasState && stored?.generation === claim.generation && stored.offset === image.offset;
+    if (isStored && !upload.isForced) return { kind: "current" };
+    uploaded ??= await putState(store, upload);
+    const next = { ...claim, clusterId: image.clusterId, state: uploaded.state };
     if (!(await swapOwner(store, { former, next, signal }))) continue;
-    await deleteEarlierStates(store, { generation, offset, signal });
-    return { kind: "uploaded", omittedCredentials: uploaded.omittedCredentials };
+    await deleteEarlierStates(store, { current: uploaded.state, replaced: stored, signal });
+    const lostState = !former.hasState && stored?.term !== undefined ? stored.key : undefined;
+    const repaired = former.defect !== undefined && bucketLocationOf(image) !== undefined ? OWNER_KEY : lostState;
+    return { kind: "uploaded", omittedCredentials: uploaded.omittedCredentials, repaired };
   }
+}
+
+type Claimant = Pick<StateUpload, "image" | "claim" | "acceptsEmpty" | "signal">;
+
+/** Why the cluster must not write its state to the bucket; undefined if it may. @throws BucketError for a wrong bucket */
+export async function findObjection(
+  store: ObjectStore,
+  owner: Owner | undefined,
+  claimant: Claimant,
+): Promise<UploadOutcome | undefined> {
+  return owner ? objectionOf(owner, claimant) : objectionOfManifests(store, claimant);
+}
+
+export function objectionOf(owner: Owner, { image, claim }: Claimant): UploadOutcome | undefined {
+  // A rebuilt owner may lack its id. One cluster has several generations if it has accepted older metadata.
+  const isSameCluster =
+    owner.id === "" ? [image.clusterId, ZERO_UUID].includes(owner.clusterId) : owner.id === claim.id;
+  if (!isSameCluster) return { kind: "fenced", generation: owner.generation };
+  return owner.generation > claim.generation || isBucketAhead(owner.state, image) ? { kind: "behind" } : undefined;
+}
+
+/** Without an owner and a state, the ids of its topics show whether the bucket belongs to this cluster. */
+async function objectionOfManifests(
+  store: ObjectStore,
+  { image, claim, acceptsEmpty, signal }: Claimant,
+): Promise<UploadOutcome | undefined> {
+  const topicKeys = new Set([...image.topicsById.keys()].map(topicKeyOf));
+  let [hasOwn, hasAny, isBehind] = [false, false, false];
+  for await (const { partition, manifest } of manifestsIn(store, { signal })) {
+    hasAny = true;
+    hasOwn ||= topicKeys.has(partition.topicKey);
+    if (!manifest) continue;
+    const { generation, metadataOffset: offset } = manifest.claim;
+    if (generation > claim.generation) return { kind: "fenced", generation };
+    isBehind ||= isBucketAhead({ generation, offset }, image);
+  }
+  if (hasOwn) return isBehind ? { kind: "behind" } : undefined;
+  if (hasAny)
+    throw new BucketError(`${store.location} has only topics of another cluster; check moldau.remote.storage.url`);
+  if (!acceptsEmpty) requireFirstBucket(store, image);
+  return undefined;
 }
 
 /** With a wrong URL or an unmounted folder, brokers would hide the history, and move new records to the wrong place. */
@@ -67,12 +101,14 @@ function requireFirstBucket({ location }: ObjectStore, image: MetadataImage): vo
 /** The last state of each earlier generation stays, since it may have credentials that a restore has skipped. */
 async function deleteEarlierStates(
   store: ObjectStore,
-  { generation, offset, signal }: CallOptions & { generation: number; offset: number },
+  { current, replaced, signal }: CallOptions & { current: StatePointer; replaced: StatePointer | undefined },
 ): Promise<void> {
-  const prefix = `${STATE_PREFIX}${generation}-`;
   const earlier: string[] = [];
-  for await (const { key } of store.list(prefix, { signal, unfinished: true })) {
-    if (parseInt(key.slice(prefix.length), 10) < offset) earlier.push(key);
+  for await (const { key } of store.list("cluster/", { signal, unfinished: true })) {
+    const state = parseStateKey(key);
+    if (state?.generation !== current.generation || current.key.endsWith(`-${state.offset}-${state.hash}.json`))
+      continue;
+    if (state.offset < current.offset || replaced?.sha256.startsWith(state.hash)) earlier.push(key);
   }
   await store.deleteMany(earlier, { signal });
 }

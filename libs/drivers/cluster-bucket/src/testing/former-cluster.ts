@@ -1,6 +1,14 @@
 // A bucket in memory with what a small cluster would have uploaded.
 import { MemoryDisk } from "@moldau/disk";
-import { applyRecords, emptyImage, imageOf, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
+import {
+  applyRecords,
+  bucketClaimRecords,
+  emptyImage,
+  imageOf,
+  type MetadataImage,
+  type MetadataRecord,
+  record,
+} from "@moldau/metadata";
 import { directoryStore, type ObjectStore } from "@moldau/object-store";
 import type { AbortedTransaction } from "@moldau/partition";
 import { batchesOf, lastOffset } from "@moldau/record-batch";
@@ -24,6 +32,7 @@ export const CLAIM = { generation: 0, id: "former" };
 export const SETTINGS: BucketSettings = {
   encryptionKey: "sixteen characters",
   acceptsEmpty: false,
+  acceptsOlder: false,
   restores: true,
   skipsCredentials: false,
   brokers: [],
@@ -62,6 +71,7 @@ export function topic(name: string, topicId: string, ...assignments: number[][])
 export function formerImage(offset = 10, ...more: MetadataRecord[]): MetadataImage {
   const records = [
     record("ClusterIdRecord", { clusterId: "Zm9ybWVyLWNsdXN0ZXItMQ" }),
+    ...bucketClaimRecords(CLAIM),
     ...topic("orders", ORDERS, [1, 2, 3], [2, 3, 1]),
     ...topic("__consumer_offsets", OFFSETS, [3, 1, 2]),
     record("ShardOwnerRecord", { topicId: OFFSETS, partition: 0, ownerId: 101, ownerEpoch: 7 }),

@@ -15,8 +15,8 @@ const limitsMessages = { roles: roleNames, effect: "raises the size limit of mes
 /** The first match counts. Every process reads the keys that match none. `readers.spec.ts` compares this with the code. */
 const readers: readonly (readonly [RegExp, KeyReaders])[] = [
   [/^(log\.dirs?|min\.insync\.replicas|moldau\.disk\.reserve\.bytes)$/, { roles: ["controller", "broker"] }],
-  [/^moldau\.remote\.storage\.(encryption|restore|accept)/, { roles: ["controller"] }],
-  [/^moldau\.remote\.storage\.(cache|sweep)\./, { roles: ["broker"] }],
+  [/^moldau\.remote\.storage\.(encryption|restore|accept|deleted)/, { roles: ["controller"] }],
+  [/^moldau\.remote\.storage\.(cache|upload|verify)\./, { roles: ["broker"] }],
   [/^(remote\.log\.storage\.system\.enable$|moldau\.remote\.storage\.)/, { roles: ["controller", "broker"] }],
   [/^delegation\.token\.secret\.key$/, { roles: ["controller", "gateway"] }],
   [/^transaction\.partition\.verification\./, { roles: ["broker", "coordinator"] }],

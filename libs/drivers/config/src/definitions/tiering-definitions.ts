@@ -120,6 +120,33 @@ export const tieringBrokerRows: readonly ConfigDefinition[] = [
     { min: 1 },
   ),
   define(
+    "boolean",
+    "moldau.remote.storage.verify.before.delete",
+    true,
+    "Whether a leader downloads and verifies a remote segment before it deletes the local one. With false, it checks only the size.",
+    dynamic,
+  ),
+  define(
+    "boolean",
+    "moldau.remote.storage.upload.on.shutdown",
+    true,
+    "Whether the last replica of a partition to shut down uploads the records that the bucket lacks.",
+    dynamic,
+  ),
+  define(
+    "long",
+    "moldau.remote.storage.deleted.topic.retention.ms",
+    0,
+    "How long a deleted topic stays in the bucket, so that moldau topic undelete can bring it back.",
+    { ...dynamic, min: 0 },
+  ),
+  define(
+    "boolean",
+    "moldau.remote.storage.accept.older.metadata",
+    false,
+    "Lets controllers continue with metadata that is older than the bucket's. Set it only if the brokers' disks are current.",
+  ),
+  define(
     "long",
     "moldau.log.remote.upload.interval.ms",
     UPLOAD_INTERVAL_MS,

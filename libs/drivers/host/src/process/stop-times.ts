@@ -10,6 +10,8 @@ export interface StopTimes {
   readonly shareJobsMs: number;
   /** How long a node waits for the controller to move its leaders, shards or addresses. The rest is for flushing and closing. */
   readonly handoverMs: number;
+  /** How long a broker uploads to tiered storage after its handover, which takes its full time only without a controller. */
+  readonly uploadMs: number;
   /** The time over which a gateway closes the connections of its clients. */
   readonly clientsMs: number;
   /** How long a standalone gateway, which has nothing to flush, may take to send its clients to the others. */
@@ -23,6 +25,7 @@ export function stopTimes(config: Pick<Config, "number">): StopTimes {
     readAheadMs: 0.2 * timeoutMs,
     shareJobsMs: 0.2 * timeoutMs,
     handoverMs: 0.4 * timeoutMs,
+    uploadMs: 0.4 * timeoutMs,
     clientsMs: 0.3 * timeoutMs,
     gatewayMs: 0.75 * timeoutMs,
   };

@@ -52,7 +52,8 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
     if (signal?.aborted) return signal.reason;
     if (code === undefined) return error;
     const kind = ["EACCES", "EPERM", "EROFS"].includes(code) ? "denied" : "unavailable";
-    return new ObjectStoreError(kind, `${location}: ${(error as Error).message}`, { cause: error });
+    const reason = ["ENOSPC", "EDQUOT"].includes(code) ? "full" : undefined;
+    return new ObjectStoreError(kind, `${location}: ${(error as Error).message}`, { cause: error, reason });
   }
 
   /** A file operation cannot be interrupted, so a cancelled call returns without waiting for it. */

@@ -2,6 +2,8 @@ import { XmlElement } from "../aws/xml";
 import type { CallOptions, ObjectEntry } from "../object-store";
 import type { S3Client } from "./s3-client";
 
+const ARCHIVE_CLASSES = ["GLACIER", "DEEP_ARCHIVE"];
+
 /** ListObjectsV2, page by page. A listing that may be incomplete is an error, because callers delete what nothing refers to. */
 export async function* listObjects(
   client: S3Client,
@@ -23,7 +25,10 @@ export async function* listObjects(
       if (!key?.startsWith(prefix) || !Number.isSafeInteger(sizeBytes))
         throw client.notS3("the list has a malformed entry");
       // Web consoles create an empty object with a trailing slash for each folder.
-      if (!key.endsWith("/")) yield { key, sizeBytes, modifiedMs: Date.parse(entry.text("LastModified") ?? "") || 0 };
+      if (key.endsWith("/")) continue;
+      const modifiedMs = Date.parse(entry.text("LastModified") ?? "") || 0;
+      const isArchived = ARCHIVE_CLASSES.includes(entry.text("StorageClass") ?? "");
+      yield { key, sizeBytes, modifiedMs, ...(isArchived && { isArchived }) };
     }
     if (page.text("IsTruncated")?.trim() !== "true") return;
     const next = page.text("NextContinuationToken");

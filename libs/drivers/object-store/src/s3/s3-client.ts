@@ -5,7 +5,7 @@ import { encode, signed } from "../aws/signing";
 import type { Credentials } from "../credentials/credentials";
 import type { RenewedCredentials } from "../credentials/renewal";
 import { backOff } from "../http/retries";
-import { type FailureKind, ObjectStoreError } from "../object-store-error";
+import { type FailureKind, type FailureReason, ObjectStoreError } from "../object-store-error";
 import type { StoreOperation } from "../requests";
 import { CRC_HEADER, digestsOf } from "./checksums";
 import { bucketUrlOf, canBeVirtual, type S3Endpoint, signingRegionOf } from "./s3-endpoint";
@@ -14,6 +14,7 @@ import {
   failureOf,
   isTransient,
   kindOf,
+  reasonOf,
   needsOtherRegion,
   needsVirtualHost,
   rejectsChecksum,
@@ -70,8 +71,8 @@ export class S3Client {
     this.checksum = settings.checksum ?? "md5";
   }
 
-  error(kind: FailureKind, problem: string): ObjectStoreError {
-    return new ObjectStoreError(kind, `${this.settings.location}: ${problem}`);
+  error(kind: FailureKind, problem: string, reason?: FailureReason): ObjectStoreError {
+    return new ObjectStoreError(kind, `${this.settings.location}: ${problem}`, { reason });
   }
 
   /** For a response that S3 would not send. */
@@ -135,7 +136,11 @@ export class S3Client {
         }
         if (!isTransient(failure) || attempt >= attemptsMax) {
           const what = request.key === undefined ? method : `${method} ${request.key}`;
-          throw this.error(kindOf(failure), `${what} failed with ${describe(failure, names, credentials.source)}`);
+          throw this.error(
+            kindOf(failure),
+            `${what} failed with ${describe(failure, names, credentials.source)}`,
+            reasonOf(failure),
+          );
         }
       }
       await backOff(attempt++, signal, response);

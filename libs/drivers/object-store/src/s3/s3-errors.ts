@@ -2,7 +2,7 @@
 import type { HttpResponse } from "@moldau/http-client";
 import { XmlElement } from "../aws/xml";
 import { isTransientStatus } from "../http/retries";
-import type { FailureKind } from "../object-store-error";
+import type { FailureKind, FailureReason } from "../object-store-error";
 import type { OptionNames } from "./s3-options";
 
 export interface S3Failure {
@@ -85,6 +85,12 @@ export function kindOf(failure: S3Failure): FailureKind {
   if (failure.status === 501 || failure.code === "NotImplemented") return "unsupported";
   if (needsVirtualHost(failure)) return "settings";
   return failure.status === 401 || failure.status === 403 || rejectsCredentials(failure) ? "denied" : "rejected";
+}
+
+/** S3 itself has no quotas, so each compatible store has its own code for them. */
+export function reasonOf({ status, code }: S3Failure): FailureReason | undefined {
+  if (code === "InvalidObjectState") return "archived";
+  return status === 507 || /Quota.*(Exceeded|Reached)|StorageFull/i.test(code) ? "full" : undefined;
 }
 
 /** The store's own words, followed by a remedy if one is known. */

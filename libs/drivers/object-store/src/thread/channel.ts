@@ -1,12 +1,12 @@
 import { types } from "node:util";
 import type { MessagePort, Worker } from "node:worker_threads";
-import { type FailureKind, ObjectStoreError } from "../object-store-error";
+import { type FailureKind, type FailureReason, ObjectStoreError } from "../object-store-error";
 
 type Message =
   | { type: "call"; id: number; method: string; args: unknown[] }
   | { type: "abort"; id: number }
   | { type: "result"; id: number; value: unknown }
-  | { type: "failure"; id: number; kind: FailureKind; message: string };
+  | { type: "failure"; id: number; kind: FailureKind; reason: FailureReason | undefined; message: string };
 
 /** Handles a call from the other thread. It gives away the memory behind returned bytes, or a result's `memory`. */
 export type Handler = (method: string, args: unknown[], signal: AbortSignal) => unknown;
@@ -65,7 +65,9 @@ export class Channel {
       case "result":
         return this.#waiting.get(message.id)?.resolve(message.value);
       case "failure":
-        return this.#waiting.get(message.id)?.reject(new ObjectStoreError(message.kind, message.message));
+        return this.#waiting
+          .get(message.id)
+          ?.reject(new ObjectStoreError(message.kind, message.message, { reason: message.reason }));
     }
   }
 
@@ -78,7 +80,14 @@ export class Channel {
       this.#send({ type: "result", id, value }, [memory]);
     } catch (error) {
       const kind = error instanceof ObjectStoreError ? error.kind : "rejected";
-      this.#send({ type: "failure", id, kind, message: error instanceof Error ? error.message : String(error) });
+      const reason = error instanceof ObjectStoreError ? error.reason : undefined;
+      this.#send({
+        type: "failure",
+        id,
+        kind,
+        reason,
+        message: error instanceof Error ? error.message : String(error),
+      });
     } finally {
       this.#running.delete(id);
     }

@@ -48,6 +48,7 @@ export interface HostedPartitionOptions {
   log: PartitionLog;
   settings: TopicSettings;
   cells: TopicCells;
+  isNew?: boolean;
 }
 
 /** A replica on this broker: its state machine (`replica`), its log, and the requests that wait on it. */
@@ -58,6 +59,10 @@ export class HostedPartition {
   #log: PartitionLog;
   readonly replica: PartitionReplica;
   readonly cells: TopicCells;
+  /** Whether this process has created the log, as it does after the loss of a disk. */
+  readonly isNew: boolean;
+  /** Set from the start of a download from the bucket to its end, also across a restart. */
+  mayBePartial = false;
   readonly snapshots: ProducerSnapshots;
   readonly readWaits = new WaitLists();
   readonly appendQueue = new AppendQueue();
@@ -94,6 +99,7 @@ export class HostedPartition {
     this.partition = options.partition;
     this.#log = options.log;
     this.settings = options.settings;
+    this.isNew = options.isNew ?? true;
     this.cells = options.cells;
     this.replica = new PartitionReplica({
       nodeId: host.nodeId,

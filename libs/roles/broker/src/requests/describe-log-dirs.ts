@@ -35,6 +35,7 @@ export function createDescribeLogDirs(
       const { topicId, topic, partition, log, replica } = hosted;
       if (turn.isOver()) await turn.next();
       if (wanted && !wanted.has(topicId)) continue;
+      const upload = request.upload && core.tiering.requestUpload(hosted, request.upload);
       const remote = core.tiering.factsOf(hosted);
       ofDirectory(log.directory)?.push({
         topicId,
@@ -47,6 +48,8 @@ export function createDescribeLogDirs(
         uploadLagBytes: remote?.lag.bytes,
         uploadLagMs: remote?.lag.ms,
         remoteError: remote?.problem,
+        isUploading: upload?.isRunning,
+        missingOffsets: upload?.missingOffsets,
       });
     }
     for (const copy of core.store.futureLogs()) {

@@ -67,6 +67,7 @@ async function listOne(core: BrokerCore, request: Lookup, asked: OffsetsPartitio
     if (timestamp === EARLIEST_PENDING_UPLOAD) return answer(KafkaError.NONE, await tiers?.earliestPendingUpload());
     if (timestamp === EARLIEST || timestamp === EARLIEST_LOCAL) {
       const offset = replica.logStartOffset;
+      if (tiers && request.replicaId >= 0) core.tiering.noteRestartingFollower(hosted);
       return answer(KafkaError.NONE, { offset, leaderEpoch: log.epochForOffset(offset) });
     }
     if (timestamp === LATEST) {

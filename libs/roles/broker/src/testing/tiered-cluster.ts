@@ -32,6 +32,8 @@ export class TieredCluster extends TestCluster {
       "remote.log.storage.system.enable": "true",
       "moldau.remote.storage.url": "file:///bucket",
       "remote.log.manager.task.interval.ms": "5",
+      // Most tests stop a broker to stand for its failure.
+      "moldau.remote.storage.upload.on.shutdown": "false",
       "remote.fetch.max.wait.ms": "5000",
       "transaction.partition.verification.enable": "false",
       ...config,
@@ -46,6 +48,11 @@ export class TieredCluster extends TestCluster {
         return call(key, ...rest);
       };
     }
+    const list = async function* (this: TieredCluster, ...args: Parameters<ObjectStore["list"]>) {
+      await this.intercept("list", args[0]);
+      yield* this.bucket.list(...args);
+    };
+    objects.list = list.bind(this);
     this.tiering = {
       sizes: { chunkBytes: 200, segmentsPerPage: 3, requestTimeoutMs: 60_000 },
       async openStore() {

@@ -1,5 +1,11 @@
-import { type BucketClaim, bucketClaimOf, type MetadataImage } from "@moldau/metadata";
-import { Fenced } from "./partition-objects";
+import {
+  type BucketClaim,
+  bucketClaimOf,
+  type BucketPosition,
+  isBucketAhead,
+  type MetadataImage,
+} from "@moldau/metadata";
+import { Fenced, listObjects } from "./partition-objects";
 import type { Store } from "./store";
 
 /** Names the cluster that may write to the bucket. The controller writes it. */
@@ -7,11 +13,11 @@ const OWNER_KEY = "cluster/owner";
 
 /**
  * Why the bucket does not belong to this cluster; undefined if it does. A missing manifest or an unknown topic means
- * nothing in the bucket of another cluster, or behind a wrong URL.
+ * nothing in the bucket of another cluster, or behind a wrong URL, or if the bucket has newer metadata than this broker.
  */
 export async function ownershipProblem(
   store: Store,
-  { image, signal }: { image: MetadataImage; signal: AbortSignal },
+  { image, signal, checksState }: { image: MetadataImage; checksState?: boolean; signal: AbortSignal },
 ): Promise<Error | undefined> {
   const claim = bucketClaimOf(image);
   if (!claim) {
@@ -22,12 +28,31 @@ export async function ownershipProblem(
   return store.call(signal, async (objects, deadline) => {
     const { location } = objects;
     const bytes = await objects.get(OWNER_KEY, { signal: deadline.signal });
-    const owner = bytes && (JSON.parse(bytes.toString()) as BucketClaim);
-    if (owner?.generation === claim.generation && owner.id === claim.id) return undefined;
+    const owner = bytes && decodeOwner(bytes);
+    if (bytes && !owner) return new Error(`${OWNER_KEY} in ${location} is corrupt; the active controller replaces it`);
+    if (owner?.generation === claim.generation && owner.id === claim.id) {
+      // An earlier version of the owner would make older disks look current. Its state has been deleted.
+      const stateKey = checksState ? owner.state?.key : undefined;
+      if (stateKey !== undefined && (await listObjects(store, { prefix: stateKey, signal, limit: 1 })).length === 0) {
+        return new Fenced(`${stateKey} in ${location} is missing; the active controller replaces it`);
+      }
+      if (!isBucketAhead(owner.state, image)) return undefined;
+      return new Fenced(
+        `${location} has newer metadata than this broker; if that lasts, see the log of the active controller`,
+      );
+    }
     if (owner && owner.generation > claim.generation) {
       return new Fenced(`${location} belongs to a cluster that was restored from it (generation ${owner.generation})`);
     }
     const found = owner ? "belongs to another cluster" : `has no ${OWNER_KEY}`;
     return new Error(`${location} ${found}; check moldau.remote.storage.url, and the log of the active controller`);
   });
+}
+
+function decodeOwner(bytes: Buffer): (BucketClaim & { state?: BucketPosition & { key: string } }) | undefined {
+  try {
+    return JSON.parse(bytes.toString()) as BucketClaim;
+  } catch {
+    return undefined;
+  }
 }

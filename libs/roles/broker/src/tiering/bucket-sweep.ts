@@ -1,5 +1,5 @@
 import type { Uuid } from "@moldau/base";
-import { bucketClaimOf, isActive, type MetadataImage } from "@moldau/metadata";
+import { bucketClaimOf, bucketLocationOf, isActive, type MetadataImage, retainedTopicsOf } from "@moldau/metadata";
 import type { ObjectEntry } from "@moldau/object-store";
 import {
   type BucketPartition,
@@ -10,9 +10,9 @@ import {
   SEGMENTS_PREFIX,
   topicKeyOf,
 } from "@moldau/tiering";
-import { ownershipProblem } from "./bucket-owner";
 import { DamagedObject, deleteObjects, Fenced, listObjects, PartitionObjects } from "./partition-objects";
 import type { SharedTiering } from "./shared";
+import { isFull } from "./store";
 
 /** The scratch objects of the startup check. */
 const PROBE_PREFIX = "probe-";
@@ -67,9 +67,11 @@ export class BucketSweep {
     const manifests = await listObjects(store, { prefix: MANIFESTS_PREFIX, signal });
     const { image } = context.observer;
     const topics = new Map([...image.topicsById.values()].map((topic) => [topicKeyOf(topic.id), topic]));
+    const retained = new Set(retainedTopicsOf(image).map(({ id }) => topicKeyOf(id)));
     const unknown = new Map<string, BucketPartition>();
     const note = ({ key }: ObjectEntry) => {
       const found = partitionOfKey(key);
+      if (found && retained.has(found.topicKey)) return false;
       const topic = found && topics.get(found.topicKey);
       if (found && !topic?.partitions[found.partition]) unknown.set(manifestKey(found), found);
       else if (topic && key === manifestKey(found)) this.#onManifest({ topicId: topic.id, partition: found.partition });
@@ -77,9 +79,10 @@ export class BucketSweep {
     };
     manifests.forEach(note);
     // A fenced cluster, or another one with the same URL, does not know the bucket's topics, and must not delete them.
-    if (!isInCharge || (await ownershipProblem(store, { image, signal }))) return;
-    const isFull = context.clock.monotonicMs() >= this.#fullDueMs;
-    if (isFull) {
+    if (!isInCharge || (manifests.length === 0 && bucketLocationOf(image) === undefined)) return;
+    await this.#shared.requireOwnBucket();
+    const listsSegments = context.clock.monotonicMs() >= this.#fullDueMs;
+    if (listsSegments) {
       await listObjects(store, { prefix: SEGMENTS_PREFIX, signal, keeps: note });
       await this.#deleteAbandoned(manifests.filter(({ key }) => key.endsWith(".tmp")));
       await this.#deleteAbandoned(await listObjects(store, { prefix: PROBE_PREFIX, signal }));
@@ -87,7 +90,7 @@ export class BucketSweep {
     const failures: unknown[] = [];
     for (const each of unknown.values()) await this.#purge(each, image).catch((error: unknown) => failures.push(error));
     // A damaged manifest fails until an operator acts, and the list of manifests is enough to find it again.
-    if (isFull && failures.every((failure) => failure instanceof DamagedObject)) this.#fullDueMs = nextMs;
+    if (listsSegments && failures.every((failure) => failure instanceof DamagedObject)) this.#fullDueMs = nextMs;
     if (failures.length > 0) throw failures[0];
   }
 
@@ -106,10 +109,15 @@ export class BucketSweep {
     if (manifest.claim.metadataOffset > image.offset)
       throw new Fenced(`${manifest.topic} may have been created just now`);
     if (manifest.mode !== "deleted") {
-      await store.checked(signal);
       const claimant = { ...manifest, ...manifest.claim, mode: "deleted", nowMs: context.clock.nowMs() } as const;
-      const tombstone = await objects.swapManifest(claimed(manifest, claimant), version);
-      if (!tombstone) throw new Fenced("another writer has changed the manifest");
+      try {
+        await store.checked(signal);
+        const tombstone = await objects.swapManifest(claimed(manifest, claimant), version);
+        if (!tombstone) throw new Fenced("another writer has changed the manifest");
+      } catch (error) {
+        // Only the deletion makes room. The next sweep finds what a former leader still adds.
+        if (!isFull(error)) throw error;
+      }
     }
     await objects.delete(await keys());
     await objects.deleteManifest();

@@ -9,8 +9,9 @@ import {
   readControlMarker,
 } from "@moldau/record-batch";
 import { StorageError } from "@moldau/segment-store";
-import { type Manifest, openTransactionsOf, relationTo, type SegmentIndex } from "@moldau/tiering";
+import { isCopyAhead, type Manifest, openTransactionsOf, relationTo, type SegmentIndex } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
+import { beginDownload, endDownload } from "./download-marker";
 import type { LedPartition } from "./led-partition";
 import { DamagedObject, type PartitionObjects } from "./partition-objects";
 import type { RemoteSegments } from "./remote-segments";
@@ -19,19 +20,24 @@ import type { RemoteSegments } from "./remote-segments";
  * Whether a new leader compares its log with the bucket before it leads.
  * - none: after a clean election it has all committed records, so it does not wait for a store that may be down.
  * - optional: it is the only replica, and still has its log, which it flushed before each upload. So it leads even if
- *   the store fails. The controller reports an unclean election after each crash of such a replica.
+ *   the store fails. The controller reports an unclean election after each crash of such a replica. The same applies
+ *   to a log that was already empty before a clean restart.
  * - required: another replica may have uploaded records that it lacks, or it has lost its log.
  */
 export type CatchUp = "none" | "optional" | "required";
 
-export function catchUpOf({ log, replica, settings }: HostedPartition, image: PartitionImage): CatchUp {
+export function catchUpOf(
+  { log, replica, settings, isNew, mayBePartial }: HostedPartition,
+  image: PartitionImage,
+): CatchUp {
   const { leaderRecoveryState, leaderEpoch, isr, replicas } = image;
   const isUnclean = leaderRecoveryState === LeaderRecoveryState.RECOVERING;
   if (!isUnclean && (leaderEpoch === 0 || isr.length > 1)) return "none";
+  if (!isUnclean && !isNew && log.logEndOffset === 0) return "optional";
   // A catch-up may have been interrupted before its transaction markers, or during the download of a copy.
   const hasLog = settings.tier.isTiered
     ? log.logEndOffset > log.logStartOffset || (log.logEndOffset > 0 && !hasOpenTransaction(replica))
-    : replica.highWatermark > log.logStartOffset;
+    : replica.highWatermark > log.logStartOffset || (log.logEndOffset > 0 && !mayBePartial);
   if (!hasLog) return "required";
   if (!isUnclean) return "none";
   return replicas.length === 1 ? "optional" : "required";
@@ -49,9 +55,8 @@ function hasOpenTransaction(replica: HostedPartition["replica"]): boolean {
 export async function continueFromBucket(led: LedPartition, manifest: Manifest): Promise<void> {
   const { hosted, objects, segments, shared } = led;
   const { logStartOffset, endOffset, mode } = manifest;
-  const relation = relationTo(manifest, hosted.log);
-  // Compaction may have removed all batches of an epoch, so the epochs of a copy prove no divergence.
-  const isReplaced = mode === "copy" ? relation === "behind" : relation !== "continues";
+  const isReplaced =
+    mode === "copy" ? isCopyAhead(manifest, hosted.log) : relationTo(manifest, hosted.log) !== "continues";
   if (!isReplaced && hosted.log.logEndOffset > endOffset) return;
   let index: SegmentIndex | undefined;
   try {
@@ -64,7 +69,8 @@ export async function continueFromBucket(led: LedPartition, manifest: Manifest):
   }
   if (isReplaced) {
     const facts = { partition: hosted.name, logEndOffset: hosted.log.logEndOffset, remoteEndOffset: endOffset };
-    shared.context.telemetry.log.info(facts, "the log continues from the end of its records in remote storage");
+    const level = hosted.log.logEndOffset > 0 ? "warn" : "info";
+    shared.context.telemetry.log[level](facts, "the log continues from the end of its records in remote storage");
     if (mode === "copy" && index) await downloadCopy(led, manifest);
     else await inStep(led, () => hosted.restartAt(endOffset, index?.producers ?? []));
   }
@@ -74,6 +80,9 @@ export async function continueFromBucket(led: LedPartition, manifest: Manifest):
 
 async function downloadCopy(led: LedPartition, manifest: Manifest): Promise<void> {
   const { hosted, objects, shared } = led;
+  const { disk } = shared.context;
+  hosted.mayBePartial = true;
+  await beginDownload(disk, hosted.log);
   let hasBegun = false;
   for await (const { name } of objects.segmentsOf(manifest)) {
     for (const chunk of (await objects.index(name)).chunks) {
@@ -94,6 +103,8 @@ async function downloadCopy(led: LedPartition, manifest: Manifest): Promise<void
     hosted.replica.onLogStartOffset(hosted.log.logStartOffset);
     hosted.settle();
   });
+  await endDownload(disk, hosted.log);
+  hosted.mayBePartial = false;
 }
 
 /** The markers of these transactions were beyond the bucket's end. Their coordinators will not write them again. */
@@ -169,8 +180,15 @@ export async function restartAtRemoteEnd(
   if (manifest?.mode !== "tiered") return false;
   const wanted = offset === Infinity ? manifest.endOffset : offset;
   if (wanted <= manifest.logStartOffset || wanted > manifest.endOffset) return false;
-  const { name, endOffset } = await segments.segmentAt(manifest, wanted - 1);
-  const { producers } = await objects.index(name);
+  const stateAt = async (end: number) => {
+    const { name, endOffset } = await segments.segmentAt(manifest, end - 1);
+    return { endOffset, producers: (await objects.index(name)).producers };
+  };
+  const { endOffset, producers } = await stateAt(wanted).catch((error: unknown) => {
+    // Any later segment will do, so a lost object does not keep the partition from getting a replica.
+    if (error instanceof DamagedObject) return stateAt(manifest.endOffset);
+    throw error;
+  });
   objects.signal.throwIfAborted();
   await hosted.restartAt(endOffset, producers);
   return true;

@@ -1,109 +1,151 @@
-import type { ObjectEntry } from "@moldau/object-store";
 import {
-  bucketPartitionOf,
   isOrphan,
   localStartAfterRetention,
   logStartAfterRetention,
-  type Loss,
-  lossOf,
   type Manifest,
+  parseObjectName,
+  relationTo,
   type RemoteSegment,
   withLogStart,
 } from "@moldau/tiering";
 import { isPruned, type LedPartition, localLogOf, raiseLocalStart } from "./led-partition";
+import type { Inventory, Repairs } from "./repairs";
 
-/** A leader's deletions. An object is deleted only after a manifest without it has been written. */
+/** Verifying a long log must not hold up its uploads. */
+const VERIFYING_MS_MAX = 5_000;
+
+/** A leader's deletions. An object is deleted only after a manifest without it has been written, unless the store is full. */
 export class Expiry {
   readonly #led: LedPartition;
+  readonly #repairs: Repairs;
   /** Manifests whose segments below `startOffset` are no longer referenced. */
   readonly #dropped: { manifest: Manifest; startOffset: number }[] = [];
 
-  constructor(led: LedPartition) {
+  constructor(led: LedPartition, repairs: Repairs) {
     this.#led = led;
+    this.#repairs = repairs;
   }
 
-  /** Applies `local.retention.*`. It sends no request, so it also frees space while the store is down. */
-  async retainLocally(manifest: Manifest): Promise<void> {
-    const { hosted, shared } = this.#led;
-    const rules = { limits: hosted.settings.tier.local, nowMs: shared.context.clock.nowMs() };
-    const offset = localStartAfterRetention(manifest, await localLogOf(hosted), rules);
-    await raiseLocalStart(this.#led, Math.max(offset, Math.min(manifest.logStartOffset, hosted.replica.highWatermark)));
+  /**
+   * Applies `local.retention.*` as far as the bucket has the records intact. Returns true if it has paused before the end.
+   * @param freshOffset the segments from this offset on were uploaded and verified just now
+   */
+  async retainLocally(freshOffset: number): Promise<boolean> {
+    const { hosted, shared, writer } = this.#led;
+    const { clock, config } = shared.context;
+    await raiseLocalStart(this.#led, Math.min(writer.logStartOffset, hosted.replica.highWatermark));
+    const log = await localLogOf(hosted);
+    const to = localStartAfterRetention(writer.manifest!, log, {
+      limits: hosted.settings.tier.local,
+      nowMs: clock.nowMs(),
+    });
+    if (to <= log.logStartOffset) return false;
+    const pauseMs = clock.monotonicMs() + VERIFYING_MS_MAX;
+    const readsRecords = config.boolean("moldau.remote.storage.verify.before.delete");
+    const depthOf = ({ baseOffset }: RemoteSegment) => (readsRecords && baseOffset < freshOffset ? "records" : "list");
+    for (const { endOffset } of log.segments.filter((each) => each.endOffset <= to)) {
+      const intactOffset = await this.#repairs.intactUpTo({ from: hosted.log.logStartOffset, to: endOffset }, depthOf);
+      await raiseLocalStart(this.#led, intactOffset);
+      if (intactOffset < endOffset) return false;
+      if (clock.monotonicMs() >= pauseMs) return true;
+    }
+    return false;
   }
 
   /** Applies `retention.*`. A copy follows the retention of the local log. */
   async retain(): Promise<void> {
-    const { hosted, shared, writer, segments } = this.#led;
-    for (;;) {
-      const manifest = await writer.claim();
-      const log = await localLogOf(hosted);
-      if (manifest.mode === "copy" && !isPruned(hosted)) return this.raiseLogStart(log.logStartOffset);
-      const limits = hosted.settings.tier.total;
-      if (manifest.mode !== "tiered" || (limits.retentionMs < 0 && limits.retentionBytes < 0)) return;
-      const oldest = await segments.around(manifest, manifest.logStartOffset);
-      const offset = logStartAfterRetention(manifest, log, { oldest, limits, nowMs: shared.context.clock.nowMs() });
-      if (offset <= manifest.logStartOffset) return;
-      await this.raiseLogStart(offset);
-    }
+    const { writer } = this.#led;
+    const manifest = await writer.claim();
+    const offset = Math.max(writer.logStartOffset, await this.#startAfterRetention(manifest));
+    if (offset > manifest.logStartOffset) await this.raiseLogStart(offset);
   }
 
   /** Raises the log start offset in the manifest, and then on the disk. */
   async raiseLogStart(startOffset: number): Promise<void> {
-    const { writer, segments } = this.#led;
-    const { before, after } = await writer.commit(async (current) => {
-      if (startOffset <= current.logStartOffset) return current;
-      const isWithinPage = current.pages.some((page) => page.baseOffset < startOffset && startOffset < page.endOffset);
-      return withLogStart(current, startOffset, isWithinPage ? await segments.around(current, startOffset) : []);
-    });
+    const commit = () => this.#led.writer.commit((current) => this.#withLogStart(current, startOffset));
+    const { before, after } = await this.#repairs.around(commit);
     if (after !== before) this.#dropped.push({ manifest: before, startOffset });
     await raiseLocalStart(this.#led, startOffset);
   }
 
+  /**
+   * A full store accepts no manifest, so this deletes the segments first: those that have expired or end below
+   * `requestedOffset`, or all of a partition that no longer uses the bucket. `retain` writes the manifest later.
+   */
+  async freeSpace(requestedOffset = 0): Promise<void> {
+    const { hosted, objects, writer } = this.#led;
+    const manifest = await writer.read();
+    if (manifest.mode === "disabled") {
+      const keys = (await objects.list()).map(({ key }) => key);
+      await writer.requireUnfenced();
+      return objects.delete(keys);
+    }
+    if (relationTo(manifest, hosted.log) !== "continues") return;
+    const offset = Math.max(requestedOffset, await this.#startAfterRetention(manifest));
+    if (offset <= writer.logStartOffset) return;
+    await writer.requireUnfenced();
+    await objects.delete(await this.#segmentKeysBelow(manifest, offset));
+    writer.noteDeleted(offset);
+  }
+
   /** Deletes the objects that `raiseLogStart` has dropped. After a failure, a sweep finds the rest. */
   async deleteDropped(): Promise<void> {
-    const { objects } = this.#led;
     for (const { manifest, startOffset } of this.#dropped.splice(0)) {
-      await objects.delete((await this.#contentsOf(manifest, startOffset)).keys);
+      const keys = await this.#segmentKeysBelow(manifest, startOffset);
+      await this.#led.objects.delete([...keys, ...this.#pageKeysBelow(manifest, startOffset)]);
     }
   }
 
-  /**
-   * Deletes what failed uploads, earlier leaders and interrupted deletions have left, and returns what the bucket has
-   * lost. No upload may be running.
-   */
-  async sweep(): Promise<Loss | undefined> {
+  /** Deletes what failed uploads, earlier leaders and interrupted deletions have left. No upload may be running. */
+  async deleteOrphans({ manifest, segments, keys }: Inventory): Promise<void> {
     const { objects, writer, shared } = this.#led;
-    const manifest = await writer.confirmClaim();
-    return shared.chores.run(async () => {
-      const { segments, keys } = await this.#contentsOf(manifest, Infinity);
-      const holder = { claimNumber: manifest.claim.number, referenced: new Set(keys) };
-      const listed = await objects.list();
-      await objects.delete(listed.map(({ key }) => key).filter((key) => isOrphan(key, holder)));
-      const loss = this.#lossOf(segments, listed);
-      // A later leader may have deleted the segments.
-      const isLeader = async () => (await objects.manifestIfAny())?.manifest.claim.number === holder.claimNumber;
-      return loss && (await isLeader()) ? loss : undefined;
-    });
+    const referenced = new Set([
+      ...segments.flatMap((each) => this.#keysOf(each)),
+      ...this.#pageKeysBelow(manifest, Infinity),
+    ]);
+    const holder = { claimNumber: manifest.claim.number, referenced };
+    await shared.chores.run(() => objects.delete(keys.filter((key) => isOrphan(key, holder))));
+    // An outdated manifest was continued. A rebuild would take the objects of its later claims for the latest ones.
+    const number = keys.reduce((max, key) => Math.max(max, parseObjectName(key)?.claimNumber ?? 0), 0);
+    if (number <= holder.claimNumber) return;
+    await writer.commit((current) => ({
+      ...current,
+      claim: { ...current.claim, number: Math.max(number + 1, current.claim.number) },
+    }));
+    this.#led.needsSweep();
   }
 
-  /** False if the segment's objects are back, or the manifest no longer needs them. */
-  async isStillLost({ segment }: Loss): Promise<boolean> {
-    const { objects, writer } = this.#led;
-    if (segment.endOffset <= (await writer.claim()).logStartOffset) return false;
-    return this.#lossOf([segment], await objects.list({ name: segment.name })) !== undefined;
+  async #startAfterRetention(manifest: Manifest): Promise<number> {
+    const { hosted, shared, segments } = this.#led;
+    if (manifest.mode === "copy" && !isPruned(hosted)) return hosted.log.logStartOffset;
+    const limits = hosted.settings.tier.total;
+    if (manifest.mode !== "tiered" || (limits.retentionMs < 0 && limits.retentionBytes < 0)) return 0;
+    const log = await localLogOf(hosted);
+    for (let rest = manifest; ;) {
+      const oldest = await segments.around(rest, rest.logStartOffset);
+      const offset = logStartAfterRetention(rest, log, { oldest, limits, nowMs: shared.context.clock.nowMs() });
+      if (offset <= rest.logStartOffset) return offset;
+      rest = await this.#withLogStart(rest, offset);
+    }
   }
 
-  #lossOf(segments: readonly RemoteSegment[], listed: readonly ObjectEntry[]): Loss | undefined {
-    const sizes = new Map(listed.map(({ key, sizeBytes }) => [key, sizeBytes]));
-    return lossOf(segments, { partition: bucketPartitionOf(this.#led.hosted), sizes });
+  async #withLogStart(manifest: Manifest, offset: number): Promise<Manifest> {
+    if (offset <= manifest.logStartOffset) return manifest;
+    const isWithinPage = manifest.pages.some((page) => page.baseOffset < offset && offset < page.endOffset);
+    return withLogStart(manifest, offset, isWithinPage ? await this.#led.segments.around(manifest, offset) : []);
   }
 
-  /** The segments that end at or below `endOffset`, and the keys of those segments and of their pages. */
-  async #contentsOf(manifest: Manifest, endOffset: number): Promise<{ segments: RemoteSegment[]; keys: string[] }> {
-    const { objects } = this.#led;
-    const keysOf = ({ name }: RemoteSegment) => [objects.keyOf(name, "log"), objects.keyOf(name, "index")];
-    const segments: RemoteSegment[] = [];
-    for await (const segment of objects.segmentsOf(manifest, endOffset)) segments.push(segment);
-    const pages = manifest.pages.filter((page) => page.endOffset <= endOffset);
-    return { segments, keys: [...segments.flatMap(keysOf), ...pages.map(({ name }) => objects.keyOf(name, "page"))] };
+  async #segmentKeysBelow(manifest: Manifest, endOffset: number): Promise<string[]> {
+    const keys: string[] = [];
+    for await (const segment of this.#led.objects.segmentsOf(manifest, endOffset)) keys.push(...this.#keysOf(segment));
+    return keys;
+  }
+
+  #pageKeysBelow({ pages }: Manifest, endOffset: number): string[] {
+    return pages.filter((page) => page.endOffset <= endOffset).map(({ name }) => this.#led.objects.keyOf(name, "page"));
+  }
+
+  #keysOf({ name }: RemoteSegment): string[] {
+    return [this.#led.objects.keyOf(name, "log"), this.#led.objects.keyOf(name, "index")];
   }
 }

@@ -1,16 +1,18 @@
 import { backoffMs, KafkaError } from "@moldau/base";
 import { bucketClaimOf } from "@moldau/metadata";
-import { bucketPartitionOf, type Claimant, emptied, type Loss, type Manifest, relationTo } from "@moldau/tiering";
+import { bucketPartitionOf, type Claimant, emptied, isCopyAhead, type Manifest, relationTo } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { continueFromBucket } from "./catch-up";
 import { Expiry } from "./expiry";
 import type { LedPartition } from "./led-partition";
-import { within } from "./limits";
+import { sleep, within } from "./limits";
 import { ManifestWriter } from "./manifest-writer";
-import { DamagedObject, PartitionObjects } from "./partition-objects";
+import { Fenced, PartitionObjects } from "./partition-objects";
 import { RemoteLog } from "./remote-log";
 import { RemoteSegments } from "./remote-segments";
+import { type Inventory, Repairs } from "./repairs";
 import type { SharedTiering } from "./shared";
+import { isFull, isUnavailable } from "./store";
 import { Uploader } from "./uploader";
 
 const BACKOFF = { firstMs: 100, maxMs: 10_000 };
@@ -18,6 +20,9 @@ const BACKOFF = { firstMs: 100, maxMs: 10_000 };
 const CHECKS_PER_INTERVAL = 10;
 /** A leader whose catch-up is optional waits this long for the manifest. */
 const OPTIONAL_CATCH_UP_MS = 5_000;
+/** A last upload may collide with the writes of another task or broker. */
+const LAST_ATTEMPTS = 6;
+const UPLOAD_REQUESTS_MAX = 8;
 
 export type TaskMode = "tiered" | "copy" | "disabled";
 
@@ -26,7 +31,15 @@ export interface TaskOptions {
   readonly mode: TaskMode;
   readonly leaderEpoch: number;
   /** Set if the replica must not lead before its log continues the bucket. See `CatchUp`. */
-  readonly catchUp?: { readonly isOptional: boolean; onDone(): void } | undefined;
+  readonly catchUp?: { readonly isOptional: boolean; readonly isOnlyReplica: boolean; onDone(): void } | undefined;
+  /** Set for a task that only runs `finish`, with the end of the manifest as far as it is known. */
+  readonly last?: { readonly uploadedEndOffset: number };
+}
+
+export interface UploadProgress {
+  readonly isRunning: boolean;
+  /** How many of the offsets that were committed at the time of the request are not in the bucket. */
+  readonly missingOffsets: number;
 }
 
 /**
@@ -44,6 +57,9 @@ export class LeaderTask {
   readonly #led: LedPartition;
   readonly #uploader: Uploader;
   readonly #expiry: Expiry;
+  readonly #repairs: Repairs;
+  readonly #last: TaskOptions["last"];
+  readonly #uploadRequests = new Map<string, { endOffset: number; isRunning: boolean }>();
   readonly #abort = new AbortController();
   readonly #catchUp: TaskOptions["catchUp"];
   #state: "catching-up" | "unchecked" | "active" | "stopped";
@@ -52,27 +68,36 @@ export class LeaderTask {
   #sweepDueMs = 0;
   #failures = 0;
   #problem: string | undefined;
-  /** What the last sweep has found missing. Without `loss`, it is the manifest or a page. */
-  #lost: { loss?: Loss; message: string | undefined } | undefined;
+  /** When a sweep next reads the remote segments that the local log could replace. */
+  #verifyDueMs: number;
+  #urgentOffset = 0;
+  #hasCaughtUp = false;
 
-  constructor(shared: SharedTiering, { hosted, mode, leaderEpoch, catchUp }: TaskOptions) {
+  constructor(shared: SharedTiering, { hosted, mode, leaderEpoch, catchUp, last }: TaskOptions) {
     this.hosted = hosted;
     this.mode = mode;
     this.leaderEpoch = leaderEpoch;
     this.#catchUp = catchUp;
+    this.#last = last;
     this.#state = catchUp ? "catching-up" : "unchecked";
     const partition = bucketPartitionOf(hosted);
     const objects = new PartitionObjects(shared.store, partition, this.#abort.signal);
     // Downloads are shared through the cache, so they must outlast this task.
     const forCache = new PartitionObjects(shared.store, partition, shared.signal);
     const segments = new RemoteSegments(shared, forCache, () => shared.counters.of(hosted.topic).fetchedBytes);
-    const writer = new ManifestWriter(shared, objects, () => this.#claimant());
-    const isLeading = () => this.#state !== "stopped" && hosted.replica.checkLeader(leaderEpoch) === KafkaError.NONE;
+    const writer = new ManifestWriter(shared, objects, {
+      claimant: () => this.#claimant(),
+      mayLackSuccessors: ({ endOffset }) => this.isCatchingUp || hosted.log.logStartOffset > endOffset,
+    });
+    const isLeading = () =>
+      this.#state !== "stopped" && (last !== undefined || hosted.replica.checkLeader(leaderEpoch) === KafkaError.NONE);
     const needsSweep = () => this.#sweepAfter("remote.log.manager.task.interval.ms");
     this.#led = { shared, hosted, leaderEpoch, objects, segments, writer, isLeading, needsSweep };
-    this.#uploader = new Uploader(this.#led);
-    this.#expiry = new Expiry(this.#led);
-    this.remote = new RemoteLog(shared, hosted, { writer, segments });
+    this.#repairs = new Repairs(this.#led);
+    this.#uploader = new Uploader(this.#led, this.#repairs);
+    this.#expiry = new Expiry(this.#led, this.#repairs);
+    this.remote = new RemoteLog(shared, hosted, { writer, segments, repairs: this.#repairs });
+    this.#verifyDueMs = this.#nextVerificationMs();
   }
 
   get isCatchingUp(): boolean {
@@ -83,7 +108,13 @@ export class LeaderTask {
   }
   /** Why the last round or a recent read failed, or which segments are lost. */
   get problem(): string | undefined {
-    return this.#problem ?? this.#lost?.message ?? this.remote.problem;
+    return this.#problem ?? this.#repairs.problem ?? this.remote.problem;
+  }
+  get hasLosses(): boolean {
+    return this.#repairs.problem !== undefined;
+  }
+  get uploadedEndOffset(): number {
+    return this.remote.manifest?.endOffset ?? this.#last?.uploadedEndOffset ?? 0;
   }
 
   /** Begins a round, unless one is running or it is too early. */
@@ -107,10 +138,59 @@ export class LeaderTask {
     return this.#running ?? Promise.resolve();
   }
 
+  /** Uploads all stable records and repairs the bucket, once for each `id`. The caller polls for the result. */
+  requestUpload({ id, verifies }: { id: string; verifies: boolean }): UploadProgress {
+    const requests = this.#uploadRequests;
+    if (!requests.has(id)) {
+      if (requests.size >= UPLOAD_REQUESTS_MAX) requests.delete(requests.keys().next().value!);
+      // A new leader does not know yet how much of its log is committed.
+      const { error, offset } = this.hosted.replica.latestOffset("uncommitted");
+      this.#urgentOffset = error === KafkaError.NONE ? offset : this.hosted.log.logEndOffset;
+      requests.set(id, { endOffset: this.#urgentOffset, isRunning: true });
+      if (verifies) this.#verifyDueMs = 0;
+    }
+    const { endOffset, isRunning } = requests.get(id)!;
+    const missingOffsets = Math.max(0, endOffset - this.uploadedEndOffset);
+    // A transaction may have ended since the last round.
+    if (isRunning || (missingOffsets > 0 && this.#failures === 0)) this.wake();
+    this.runIfDue();
+    return { isRunning, missingOffsets };
+  }
+
+  /** Uploads all stable records of a replica that no longer changes, and repairs the bucket. It deletes nothing. */
+  async finish(): Promise<void> {
+    for (let attempt = 0; attempt < LAST_ATTEMPTS && !this.isStopped; attempt++) {
+      try {
+        await this.hosted.whenIdle();
+        await this.#prepare();
+        while (await this.#uploader.uploadNext({ mayRoll: false, urgentOffset: this.hosted.replica.lastStableOffset }));
+        await this.#repair({ readsLocal: false });
+        this.#problem = undefined;
+        return;
+      } catch (error) {
+        this.#problem = this.#report(error, "upload to remote storage");
+        if (!(error instanceof Fenced)) return;
+        await sleep(backoffMs(BACKOFF, attempt, Math.random()));
+      }
+    }
+  }
+
+  /** A follower is about to read the index before the local log. Only the leader repairs it. */
+  async checkIndexForFollower(): Promise<void> {
+    const to = this.hosted.log.logStartOffset;
+    await this.#repairs
+      .intactUpTo({ from: to - 1, to }, () => "index")
+      .catch((error: unknown) => this.#report(error, "check an index in remote storage"));
+  }
+
   /** DeleteRecords: the manifest has the new log start offset when this resolves. */
   async raiseLogStart(offset: number): Promise<void> {
     try {
-      await this.#expiry.raiseLogStart(offset);
+      await this.#expiry.raiseLogStart(offset).catch(async (error: unknown) => {
+        if (!isFull(error)) throw error;
+        await this.#expiry.freeSpace(offset);
+        await this.#expiry.raiseLogStart(offset);
+      });
     } catch (error) {
       this.#led.needsSweep();
       this.#report(error, "delete records in remote storage");
@@ -121,12 +201,16 @@ export class LeaderTask {
   }
 
   async #round(): Promise<void> {
+    const requests = [...this.#uploadRequests.values()].filter(({ isRunning }) => isRunning);
+    if (requests.length > 0) this.#sweepDueMs = 0;
+    let isStoreFull = false;
     let problem: string | undefined;
     const attempt = async <T>(doing: string, work: () => Promise<T>): Promise<T | undefined> => {
       try {
         return this.isStopped ? undefined : await work();
       } catch (error) {
         this.#led.needsSweep();
+        isStoreFull ||= isFull(error);
         const message = this.#report(error, doing);
         this.#problem = problem ??= message;
         return undefined;
@@ -135,17 +219,23 @@ export class LeaderTask {
     await attempt("claim the partition in remote storage", () => this.#prepare());
     // Records with old timestamps expire as they arrive. One roll in a round keeps their segments from being tiny.
     let mayRoll = true;
+    const freshOffset = this.uploadedEndOffset;
     for (let hasUploaded = true; hasUploaded && this.#state === "active";) {
-      const { manifest } = this.#led.writer;
-      if (this.mode === "tiered") await attempt("delete local segments", () => this.#expiry.retainLocally(manifest!));
+      const retainLocally = () => this.#expiry.retainLocally(freshOffset);
+      if (this.mode === "tiered" && (await attempt("delete local segments", retainLocally))) this.wake();
       await attempt("apply retention in remote storage", () => this.#expiry.retain());
-      const uploaded = await attempt("upload to remote storage", () => this.#uploader.uploadNext({ mayRoll }));
+      const uploaded = await attempt("upload to remote storage", () =>
+        this.#uploader.uploadNext({ mayRoll, urgentOffset: this.#urgentOffset }),
+      );
       hasUploaded = uploaded !== undefined;
       if (uploaded === "roll") mayRoll = false;
       await attempt("check and delete objects in remote storage", () => this.#deleteObjects());
       this.#problem = problem;
       if (hasUploaded) problem = undefined;
     }
+    if (isStoreFull && this.#led.isLeading())
+      await attempt("free space in remote storage", () => this.#expiry.freeSpace());
+    for (const request of requests) request.isRunning = false;
     this.#problem = problem;
     if (problem !== undefined) this.#led.shared.counters.of(this.hosted.topic).copyErrors.value++;
     this.#failures = problem === undefined ? 0 : this.#failures + 1;
@@ -155,7 +245,12 @@ export class LeaderTask {
   async #prepare(): Promise<void> {
     const { writer, hosted } = this.#led;
     if (this.#state === "catching-up") {
-      const claim = writer.claim();
+      const claim = writer.claim().catch((error: unknown) => {
+        // The only replica has no former leader to fence, so it can continue from a store that rejects writes.
+        const isRejected = isFull(error) || !(isUnavailable(error) || error instanceof Fenced);
+        if (!isRejected || !this.#catchUp!.isOnlyReplica) throw error;
+        return this.#led.shared.requireCurrentDisks().then(() => writer.read());
+      });
       // The next claim reports the failure.
       const ifAvailable = () =>
         within(
@@ -164,7 +259,8 @@ export class LeaderTask {
           undefined,
         );
       const manifest = await (this.#catchUp!.isOptional ? ifAvailable() : claim);
-      if (manifest) await continueFromBucket(this.#led, manifest);
+      if (manifest) await this.#repairs.around(() => continueFromBucket(this.#led, writer.manifest!));
+      this.#hasCaughtUp = manifest !== undefined;
       if (this.isStopped) return;
       this.#state = "unchecked";
       this.#catchUp!.onDone();
@@ -181,11 +277,17 @@ export class LeaderTask {
     const { hosted, writer, shared } = this.#led;
     const { logStartOffset, logEndOffset } = hosted.log;
     if (relationTo(manifest, hosted.log) !== "continues" && this.mode !== "disabled") {
-      if (this.mode === "copy") return this.#replaceCopy();
+      // A downloaded log is shorter than its copy if the copy ends with offsets without batches.
+      if (this.mode === "copy" && (this.#hasCaughtUp || !isCopyAhead(manifest, hosted.log))) return this.#replaceCopy();
       throw new Error(
         `the log, which ends at ${logEndOffset}, does not continue the remote segments, which end at ` +
           `${manifest.endOffset}; to keep the remote records, stop the partition's brokers and remove its directories`,
       );
+    }
+    if (this.mode === "tiered" && manifest.revision === 1 && logStartOffset > 0) {
+      const message =
+        "the bucket has nothing before the local log; if the topic was tiered before, its history is lost";
+      shared.context.telemetry.log.warn({ partition: hosted.name, logStartOffset }, message);
     }
     if (this.mode !== "tiered" || logStartOffset <= manifest.endOffset) return;
     // The missing records may have expired, and then the remote segments before them have expired too.
@@ -208,28 +310,32 @@ export class LeaderTask {
 
   async #deleteObjects(): Promise<void> {
     await this.#expiry.deleteDropped();
-    if (this.#lost?.loss && !(await this.#expiry.isStillLost(this.#lost.loss))) this.#sweepDueMs = 0;
-    if (this.#nowMs() < this.#sweepDueMs) return;
+    if (this.#nowMs() < this.#sweepDueMs && !this.#repairs.isDue) return;
     this.#sweepDueMs = Infinity;
     this.#sweepAfter("moldau.remote.storage.sweep.interval.ms");
-    const loss = await this.#expiry.sweep().catch((error: unknown) => {
-      // The rounds until the next sweep may succeed.
-      if (error instanceof DamagedObject)
-        this.#lost = { message: this.#report(error, "find all segments in remote storage") };
+    const readsLocal = this.#nowMs() >= this.#verifyDueMs;
+    const inventory = await this.#repair({ readsLocal }).catch((error: unknown) => {
+      // Otherwise the next round would succeed, and health would not show that the partition is unchecked.
+      this.#sweepDueMs = 0;
       throw error;
     });
-    if (loss) await this.#handleLoss(loss);
-    else this.#lost = undefined;
+    if (readsLocal) this.#verifyDueMs = this.#nextVerificationMs();
+    // An unlisted object may be the last copy of lost records.
+    if (!this.hasLosses) await this.#expiry.deleteOrphans(inventory);
     if (this.mode === "disabled") void this.stop();
   }
 
-  /** Only a copy can be repaired, because the leader still has all of its records. */
-  async #handleLoss(loss: Loss): Promise<void> {
-    const { hosted, objects } = this.#led;
-    this.#lost = { loss, message: this.#report(await objects.damaged(loss), "find all segments in remote storage") };
-    if (this.mode !== "copy" || hosted.settings.tier.isCopyDisabled) return;
+  async #repair(options: { readsLocal: boolean }): Promise<Inventory> {
+    const inventory = await this.#repairs.check(options);
+    if (!this.hasLosses || this.mode !== "copy" || this.hosted.settings.tier.isCopyDisabled) return inventory;
     await this.#uploader.recopy();
-    this.#lost = undefined;
+    return this.#repairs.check();
+  }
+
+  /** No consumer reads a copy, so only this finds its corruption. Tiered segments are read before their local deletion. */
+  #nextVerificationMs(): number {
+    const intervalMs = this.#led.shared.context.config.number("moldau.remote.storage.sweep.interval.ms");
+    return this.mode === "copy" ? this.#nowMs() + intervalMs : Infinity;
   }
 
   #sweepAfter(intervalKey: string): void {
@@ -253,7 +359,17 @@ export class LeaderTask {
     const { mode, leaderEpoch } = this;
     const generation = bucketClaimOf(observer.image)?.generation ?? 0;
     const facts = { metadataOffset: observer.image.offset, logStartOffset: log.logStartOffset, nowMs: clock.nowMs() };
-    return { topic, partition, mode, generation, leaderEpoch, retentionMs: settings.tier.total.retentionMs, ...facts };
+    const partitionCount = observer.image.topicsById.get(this.hosted.topicId)?.partitions.length;
+    return {
+      topic,
+      partition,
+      partitionCount,
+      mode,
+      generation,
+      leaderEpoch,
+      retentionMs: settings.tier.total.retentionMs,
+      ...facts,
+    };
   }
 
   #nowMs(): number {

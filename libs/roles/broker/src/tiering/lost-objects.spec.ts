@@ -2,6 +2,7 @@
 import type { Uuid } from "@moldau/base";
 import { eventually } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
+import { ObjectStoreError } from "@moldau/object-store";
 import { noContext } from "../testing/test-cluster";
 import { tiered, TieredCluster, values } from "../testing/tiered-cluster";
 import { consumeCommitted } from "../testing/transactional";
@@ -77,7 +78,7 @@ describe("a tiered partition", () => {
     const topicId = await history();
     const keys = await logs();
     await cluster.stopBroker(1);
-    await cluster.bucket.deleteMany([keys[0]!, keys[2]!.replace(".log", ".index")]);
+    await cluster.bucket.deleteMany([keys[0]!, keys[2]!]);
     await cluster.startBroker(1);
     const problem = "is missing (the first of 2 lost segments within offsets 0 to 14)";
     await eventually(async () => expect(await problemOf(topicId)).toContain(problem));
@@ -90,14 +91,62 @@ describe("a tiered partition", () => {
     expect(await consume(1, topicId, 15)).toEqual(values(15, 28));
   });
 
-  it.each([[["manifests/"]], [["manifests/", "segments/"]]])("reports the loss of %j while idle", async (prefixes) => {
+  it("reports the loss of all its objects while idle", async () => {
     const topicId = await history();
     const objects = await cluster.objects();
-    for (const prefix of prefixes) await cluster.bucket.deleteMany(await cluster.keys(prefix));
-    await eventually(async () => expect(await problemOf(topicId)).toContain(".json in /bucket is missing"));
+    await cluster.bucket.deleteMany([...(await cluster.keys("manifests/")), ...(await logs())]);
+    await eventually(async () => expect(await problemOf(topicId)).toContain("4 lost segments within offsets 0 to 19"));
     expect(await cluster.offset(1, topicId, -2)).toBe(0);
     for (const [key, bytes] of objects) await cluster.bucket.put(key, bytes);
     await eventually(async () => expect(await problemOf(topicId)).toBeUndefined());
+  });
+
+  it.each([".index", ".page", ".json"])("rebuilds a corrupt or missing %s object for a reader", async (suffix) => {
+    await replaceCluster({});
+    const topicId = await history();
+    const key = (await cluster.keys("")).find((each) => each.endsWith(suffix) && !each.startsWith("cluster/"))!;
+    const corrupt = (await cluster.bucket.get(key))!.fill(7, 3, 4);
+    for (const damage of [() => cluster.bucket.put(key, corrupt), () => cluster.bucket.delete(key)]) {
+      await cluster.stopBroker(1);
+      await damage();
+      await cluster.startBroker(1);
+      expect(await consume(1, topicId)).toEqual(values(0, 23));
+      await eventually(async () => expect(String(await cluster.bucket.get(key))).toContain('{"format"'));
+    }
+  });
+
+  it("keeps a local segment until its corrupt remote one is replaced", async () => {
+    await replaceCluster({});
+    const topicId = cluster.createTopic("t", 1, [1], { ...tiered, "local.retention.bytes": "-2" });
+    await cluster.produce(1, topicId, 0, 13);
+    await eventually(async () => expect(await cluster.offset(1, topicId, -6)).toBe(10));
+    await cluster.stopBroker(1);
+    const key = (await logs())[1]!;
+    await cluster.bucket.put(key, (await cluster.bucket.get(key))!.fill(7, 65, 66));
+    cluster.intercept = (method) => (method === "put" ? Promise.reject(new Error("no writes")) : undefined);
+    cluster.configure("t", "local.retention.bytes", "1");
+    await cluster.startBroker(1);
+    await eventually(async () => expect(await problemOf(topicId)).toContain("no writes"));
+    expect(await cluster.offset(1, topicId, -4)).toBe(5);
+    cluster.intercept = () => undefined;
+    await cluster.untilLocalStart(1, topicId, 10);
+    expect(await consume(1, topicId)).toEqual(values(0, 13));
+  });
+
+  it.each<[string, (topicId: Uuid) => void]>([
+    ["retention", () => cluster.configure("t", "retention.ms", "1")],
+    ["turning tiering off", () => cluster.configure("t", "remote.storage.enable", "false")],
+    ["deleting the topic", (topicId) => cluster.apply([record("RemoveTopicRecord", { topicId })])],
+  ])("frees space in a full store by %s, also after a restart", async (_, remove) => {
+    const topicId = await history();
+    await cluster.stopBroker(1);
+    const full = new ObjectStoreError("rejected", "over quota", { reason: "full" });
+    cluster.intercept = (method) => (method === "put" || method === "swap" ? Promise.reject(full) : undefined);
+    await cluster.startBroker(1);
+    await eventually(async () => expect(await problemOf(topicId)).toContain("over quota"));
+    expect(await consume(1, topicId)).toEqual(values(0, 23));
+    remove(topicId);
+    await eventually(async () => expect(await logs()).toEqual([]));
   });
 
   it("keeps its later segments if an earlier version of the manifest is put back", async () => {
@@ -106,33 +155,13 @@ describe("a tiered partition", () => {
     const earlier = (await cluster.bucket.get(key))!;
     await cluster.produce(1, topicId, 23, 33);
     await cluster.untilLocalStart(1, topicId, 30);
-    const [latest, segments] = [(await cluster.bucket.get(key))!, await logs()];
+    const segments = await logs();
     await cluster.bucket.put(key, earlier);
     await cluster.produce(1, topicId, 33, 38);
     await untilManifestReads(3);
     expect(await logs()).toEqual(expect.arrayContaining(segments));
-    await eventually(async () => expect(await problemOf(topicId)).toContain("is outdated"));
-    await cluster.bucket.put(key, latest);
     await cluster.untilLocalStart(1, topicId, 35);
     expect(await consume(1, topicId)).toEqual(values(0, 38));
-  });
-
-  it("reports a lost page also between two sweeps", async () => {
-    // As with the default settings, a failed round is repeated sooner than its sweep.
-    await replaceCluster({ "remote.log.manager.task.interval.ms": "60000" });
-    const topicId = cluster.createTopic("t", 1, [1], tiered);
-    await cluster.produce(1, topicId, 0, 23);
-    // A change of the settings begins a round.
-    cluster.configure("t", "retention.ms", "-1");
-    await cluster.untilLocalStart(1, topicId, 20);
-    await cluster.stopBroker(1);
-    await cluster.bucket.deleteMany((await cluster.keys("segments/")).filter((key) => key.endsWith(".page")));
-    await cluster.startBroker(1);
-    await eventually(async () => expect(await problemOf(topicId)).toContain(".page in /bucket is missing"));
-    await cluster.produce(1, topicId, 23, 28);
-    cluster.configure("t", "retention.bytes", "-1");
-    await cluster.untilLocalStart(1, topicId, 25);
-    expect(await problemOf(topicId)).toContain(".page in /bucket is missing");
   });
 
   it("does not list all segments at each attempt to purge a corrupt manifest", async () => {

@@ -1,35 +1,64 @@
 import { Semaphore } from "@moldau/disk";
 import { type Claimant, claimed, fencingOf, type Manifest } from "@moldau/tiering";
-import { Fenced, type PartitionObjects, type VersionedManifest } from "./partition-objects";
+import { Fenced, type PartitionObjects, repairCode } from "./partition-objects";
 import type { SharedTiering } from "./shared";
+
+export interface ManifestOwner {
+  claimant(): Claimant;
+  /** Whether the local log may lack the records after this manifest, so that unlisted segments would be their last copy. */
+  mayLackSuccessors(manifest: Manifest): boolean;
+}
+
+interface Found {
+  readonly manifest?: Manifest | undefined;
+  readonly version: string | null;
+  /** Set if `manifest` was rebuilt. */
+  readonly defect?: string | undefined;
+}
 
 /**
  * A leader's access to its manifest. The leader first claims it, with a conditional write that makes all pending
  * writes of earlier leaders fail. Each later write is conditional on the previous one.
  *
  * A write that has failed may still take effect, at any later time. So any failure ends the claim: the next claim reads
- * the manifest again, and its own write settles the matter.
+ * the manifest again, and its own write settles the matter. A claim also replaces a manifest that is lost, corrupt or outdated.
  */
 export class ManifestWriter {
   readonly #shared: SharedTiering;
   readonly #objects: PartitionObjects;
-  readonly #claimant: () => Claimant;
+  readonly #owner: ManifestOwner;
   readonly #writes = new Semaphore(1);
   #manifest: Manifest | undefined;
   #reading: Promise<Manifest> | undefined;
   /** The version of `#manifest` while this leader has the claim. */
   #version: string | undefined;
   #hasWritten = false;
+  #deletedOffset = 0;
 
-  constructor(shared: SharedTiering, objects: PartitionObjects, claimant: () => Claimant) {
+  constructor(shared: SharedTiering, objects: PartitionObjects, owner: ManifestOwner) {
     this.#shared = shared;
     this.#objects = objects;
-    this.#claimant = claimant;
+    this.#owner = owner;
   }
 
   /** The newest manifest that this leader knows to be in the bucket. */
   get manifest(): Manifest | undefined {
     return this.#manifest;
+  }
+
+  /** The manifest's log start offset, or a later one that a full store has not accepted yet. */
+  get logStartOffset(): number {
+    return Math.max(this.#deletedOffset, this.#manifest?.logStartOffset ?? 0);
+  }
+
+  noteDeleted(offset: number): void {
+    this.#deletedOffset = Math.max(this.#deletedOffset, offset);
+  }
+
+  /** Checks that a claim would be permitted, without a write. @throws Fenced */
+  async requireUnfenced(): Promise<void> {
+    await this.#shared.requireOwnBucket();
+    this.#claimedFrom((await this.#objects.manifest())?.manifest);
   }
 
   /** The manifest for readers, who need no claim. They are served even if the store accepts no writes. */
@@ -64,31 +93,46 @@ export class ManifestWriter {
 
   async #readUnclaimed(): Promise<Manifest> {
     const found = await this.#find();
-    return (this.#manifest ??= this.#claimedFrom(found?.manifest));
+    return (this.#manifest ??= this.#claimedFrom(found.manifest));
   }
 
   async #claim(): Promise<Manifest> {
     if (this.#version !== undefined) return this.#manifest!;
     const { store, chores, signal } = this.#shared;
     await store.checked(signal);
+    await this.#shared.requireCurrentDisks();
     return chores.run(async () => {
-      const found = await this.#find();
-      const next = this.#claimedFrom(found?.manifest);
-      const defect = this.#hasWritten ? regressionOf(found?.manifest, { written: this.#manifest! }) : undefined;
-      if (defect !== undefined) throw await this.#objects.damagedManifest(defect);
-      return this.#write(next, found?.version ?? null);
+      const { manifest, version, defect } = await this.#find();
+      const written = await this.#write(this.#claimedFrom(manifest), version);
+      const key = this.#objects.manifestKey;
+      if (defect !== undefined) this.#shared.noteRepair(`${written.topic}-${written.partition}`, { key, defect });
+      return written;
     });
   }
 
-  /** A missing manifest means that the partition has no remote records, but only in the cluster's own bucket. */
-  async #find(): Promise<VersionedManifest | undefined> {
-    const found = await this.#objects.manifest();
-    if (!found) await this.#shared.requireOwnBucket();
-    return found;
+  async #find(): Promise<Found> {
+    const stored = await this.#objects.storedManifest();
+    const written = this.#hasWritten ? this.#manifest : undefined;
+    const isOutdated = stored.manifest && written && isEarlier(stored.manifest, { written });
+    const trusted = isOutdated ? undefined : stored.manifest;
+    if (trusted && (written || !this.#owner.mayLackSuccessors(trusted))) return stored;
+    // A missing manifest means that the partition has no remote records, but only in the cluster's own bucket.
+    if (!trusted) await this.#shared.requireOwnBucket();
+    const reader = await this.#objects.reader(this.#shared.fetchQuota);
+    await reader.list();
+    const { version, defect = "lacks later segments" } = stored;
+    const known = trusted ?? written;
+    if (!known && version === null && reader.segmentNames().length === 0) return { version };
+    const { extendManifest, rebuildManifest } = await repairCode();
+    if (!known)
+      return { manifest: await rebuildManifest(reader, claimed(undefined, this.#owner.claimant())), version, defect };
+    // The manifest in memory is not the latest one if another leader has taken over.
+    const extended = await extendManifest(reader, known);
+    return trusted && !extended ? stored : { manifest: extended ?? known, version, defect };
   }
 
   #claimedFrom(found: Manifest | undefined): Manifest {
-    const claimant = this.#claimant();
+    const claimant = this.#owner.claimant();
     const fencing = found && fencingOf(found, claimant);
     if (fencing !== undefined) throw new Fenced(fencing);
     return claimed(found, claimant);
@@ -105,10 +149,7 @@ export class ManifestWriter {
 }
 
 /** A leader that continued from an earlier manifest would hide the later segments, and then delete them as orphans. */
-function regressionOf(found: Manifest | undefined, { written }: { written: Manifest }): string | undefined {
-  const { logStartOffset, endOffset, revision } = written;
-  if (!found)
-    return endOffset > logStartOffset ? `is missing (offsets ${logStartOffset} to ${endOffset - 1})` : undefined;
-  if (found.revision >= revision) return undefined;
-  return `is outdated: it has revision ${found.revision}, but this broker has written revision ${revision}`;
+function isEarlier({ claim, revision }: Manifest, { written }: { written: Manifest }): boolean {
+  const order = claim.generation - written.claim.generation || claim.leaderEpoch - written.claim.leaderEpoch;
+  return order <= 0 && claim.number <= written.claim.number && revision < written.revision;
 }

@@ -1,6 +1,8 @@
-import type { ObjectEntry } from "@moldau/object-store";
+import type { PartitionReader } from "@moldau/cluster-bucket";
+import type { GetOptions, ObjectEntry, ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { crc32c } from "@moldau/record-batch";
 import {
+  ARCHIVED,
   type BucketPartition,
   type Chunk,
   type Decoded,
@@ -10,19 +12,28 @@ import {
   encodeManifest,
   type Manifest,
   manifestKey,
+  MISSING,
   objectKey,
   type ObjectKind,
   objectsPrefix,
   type RemoteSegment,
   type SegmentIndex,
 } from "@moldau/tiering";
+import type { ByteQuota } from "./limits";
 import type { Store } from "./store";
+
+/** The code that brokers share with `moldau bucket repair`. A broker without tiered storage never loads it. */
+export const repairCode = () => import("@moldau/cluster-bucket");
 
 /** An object is missing or corrupt. The message names it. */
 export class DamagedObject extends Error {
   override name = "DamagedObject";
 
-  constructor(location: string, key: string, defect: string) {
+  constructor(
+    location: string,
+    readonly key: string,
+    defect: string,
+  ) {
     super(`the object ${key} in ${location} ${defect}`);
   }
 }
@@ -37,6 +48,10 @@ export interface VersionedManifest {
   readonly version: string;
 }
 
+export type StoredManifest =
+  | (VersionedManifest & { readonly defect?: undefined })
+  | { readonly manifest?: undefined; readonly version: string | null; readonly defect: string };
+
 /** The objects of one partition. Each read checks what it has received. All calls end when `signal` is aborted. */
 export class PartitionObjects {
   readonly store: Store;
@@ -47,6 +62,10 @@ export class PartitionObjects {
     this.store = store;
     this.#partition = partition;
     this.signal = signal;
+  }
+
+  get manifestKey(): string {
+    return manifestKey(this.#partition);
   }
 
   keyOf(name: string, kind: ObjectKind): string {
@@ -60,25 +79,51 @@ export class PartitionObjects {
     // A manifest is written before all other objects, so it was either created just now, or lost.
     const created = await this.manifestIfAny();
     if (created) return created;
-    throw await this.damagedManifest("is missing, although the partition has segments");
-  }
-
-  damagedManifest(defect: string): Promise<DamagedObject> {
-    return this.damaged({ key: manifestKey(this.#partition), defect });
+    throw await this.damaged({ key: this.manifestKey, defect: "is missing, although the partition has segments" });
   }
 
   damaged({ key, defect }: { key: string; defect: string }): Promise<DamagedObject> {
     return this.store.call(this.signal, ({ location }) => Promise.resolve(new DamagedObject(location, key, defect)));
   }
 
-  manifestIfAny(): Promise<VersionedManifest | undefined> {
-    const key = manifestKey(this.#partition);
-    return this.store.call(this.signal, async (objects, { signal }) => {
-      const found = await objects.getVersioned(key, { signal });
-      if (!found) return undefined;
+  async manifestIfAny(): Promise<VersionedManifest | undefined> {
+    const stored = await this.storedManifest();
+    if (stored.manifest) return stored;
+    if (stored.version === null) return undefined;
+    throw await this.damaged({ key: this.manifestKey, defect: stored.defect });
+  }
+
+  /** Also returns the version of a corrupt manifest, so that it can be replaced. */
+  storedManifest(): Promise<StoredManifest> {
+    return this.store.call<StoredManifest>(this.signal, async (objects, { signal }) => {
+      const found = await objects.getVersioned(this.manifestKey, { signal });
+      if (!found) return { version: null, defect: MISSING };
       const decoded = decodeManifest(found.bytes);
-      if (!decoded.ok) throw new DamagedObject(objects.location, key, decoded.defect);
-      return { manifest: decoded.value, version: found.version };
+      if (decoded.ok) return { manifest: decoded.value, version: found.version };
+      if (decoded.isNewer) throw new DamagedObject(objects.location, this.manifestKey, decoded.defect);
+      return { version: found.version, defect: decoded.defect };
+    });
+  }
+
+  /** A reader for the repair code, with the deadlines of all other requests. */
+  async reader(quota: ByteQuota): Promise<PartitionReader> {
+    const { store, signal } = this;
+    const { PartitionReader } = await repairCode();
+    return new PartitionReader({
+      partition: this.#partition,
+      writes: true,
+      store: {
+        location: await store.call(signal, ({ location }) => Promise.resolve(location)),
+        async get(key, { range } = {}) {
+          if (range?.length) await quota.spend(range.length, signal);
+          return store.call(signal, (objects, deadline) => objects.get(key, { range, signal: deadline.signal }));
+        },
+        put: (key, body) =>
+          store.call(signal, (objects, deadline) => objects.put(key, body, { signal: deadline.signal })),
+        async *list(prefix) {
+          yield* await listObjects(store, { prefix, signal });
+        },
+      },
     });
   }
 
@@ -101,8 +146,7 @@ export class PartitionObjects {
   chunk(name: string, { position, sizeBytes, crc32c: checksum }: Chunk, into?: ArrayBuffer): Promise<Uint8Array> {
     const key = this.keyOf(name, "log");
     return this.store.call(this.signal, async (objects, { signal }) => {
-      const bytes = await objects.get(key, { range: { offset: position, length: sizeBytes }, into, signal });
-      if (!bytes) throw new DamagedObject(objects.location, key, "is missing");
+      const bytes = await getListed(objects, key, { range: { offset: position, length: sizeBytes }, into, signal });
       if (bytes.length === sizeBytes && crc32c(bytes) === checksum) return bytes;
       const defect = `is corrupt: the checksum of the ${sizeBytes} bytes at position ${position} does not match`;
       throw new DamagedObject(objects.location, key, defect);
@@ -134,9 +178,9 @@ export class PartitionObjects {
     });
   }
 
-  /** All objects except the manifest, or those of one name, including the temporary files of a directory. */
-  list({ limit = Infinity, name = "" } = {}): Promise<ObjectEntry[]> {
-    return listObjects(this.store, { prefix: objectsPrefix(this.#partition) + name, signal: this.signal, limit });
+  /** All objects except the manifest, including the temporary files of a directory. */
+  list({ limit = Infinity } = {}): Promise<ObjectEntry[]> {
+    return listObjects(this.store, { prefix: objectsPrefix(this.#partition), signal: this.signal, limit });
   }
 
   delete(keys: readonly string[]): Promise<void> {
@@ -154,14 +198,23 @@ export class PartitionObjects {
   ): Promise<T> {
     const key = this.keyOf(name, kind);
     return this.store.call(this.signal, async (objects, { signal }) => {
-      const bytes = await objects.get(key, { signal });
-      if (!bytes) throw new DamagedObject(objects.location, key, "is missing");
+      const bytes = await getListed(objects, key, { signal });
       const decoded = decode(bytes);
       if (!decoded.ok) throw new DamagedObject(objects.location, key, decoded.defect);
       if (decoded.value.name === name) return decoded.value;
       throw new DamagedObject(objects.location, key, `has the content of ${decoded.value.name}`);
     });
   }
+}
+
+/** Reads an object that a manifest lists. @throws DamagedObject */
+async function getListed(objects: ObjectStore, key: string, options: GetOptions): Promise<Buffer> {
+  const bytes = await objects.get(key, options).catch((error: unknown) => {
+    const isArchived = (error as Partial<ObjectStoreError>).reason === "archived";
+    throw isArchived ? new DamagedObject(objects.location, key, ARCHIVED) : error;
+  });
+  if (!bytes) throw new DamagedObject(objects.location, key, MISSING);
+  return bytes;
 }
 
 /** The deadline applies to each response of a list, not to the whole list. */

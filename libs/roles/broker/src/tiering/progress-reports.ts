@@ -75,6 +75,7 @@ export class ProgressReports {
         partition,
         leaderEpoch: image.leaderEpoch,
         endOffset,
+        uploadedOffset: this.#uploadedEndOf(hosted),
         dataEndOffset: lastOffset < 0 ? endOffset : lastOffset + 1,
         changedMs: endOffset === 0 ? 0 : Math.floor(lastFile.modifiedMs),
         earlier: samples.filter((sample) => sample.endOffset < endOffset),

@@ -46,12 +46,18 @@ interface LocalReplica {
   readonly remote: RemoteLog | undefined;
 }
 
+/** The part of `Repairs` that reads use. */
+interface ReadRepairs {
+  around<T>(read: () => Promise<T>): Promise<T>;
+}
+
 /** The leader's view of the records below its local log start offset. */
 export class RemoteLog {
   readonly #shared: SharedTiering;
   readonly #hosted: LocalReplica;
   readonly #writer: ManifestWriter;
   readonly #segments: RemoteSegments;
+  readonly #repairs: ReadRepairs;
   readonly #loads = new Map<number, Promise<void>>();
   /** Where recent reads ended. A read that begins there is sequential, and is prefetched for. */
   readonly #readEnds = new Set<number>();
@@ -60,12 +66,13 @@ export class RemoteLog {
   constructor(
     shared: SharedTiering,
     hosted: LocalReplica,
-    parts: { writer: ManifestWriter; segments: RemoteSegments },
+    parts: { writer: ManifestWriter; segments: RemoteSegments; repairs: ReadRepairs },
   ) {
     this.#shared = shared;
     this.#hosted = hosted;
     this.#writer = parts.writer;
     this.#segments = parts.segments;
+    this.#repairs = parts.repairs;
   }
 
   /** Undefined until it has been read from the bucket. */
@@ -78,7 +85,7 @@ export class RemoteLog {
     const { manifest } = this;
     const local = this.#hosted.log.logStartOffset;
     if (!manifest) return 0;
-    return manifest.endOffset < local && this.gap === undefined ? local : manifest.logStartOffset;
+    return manifest.endOffset < local && this.gap === undefined ? local : this.#writer.logStartOffset;
   }
 
   /** Describes the records that are in neither tier, if there are any. */
@@ -93,10 +100,12 @@ export class RemoteLog {
     );
   }
 
-  /** Why a recent read failed, unless its records have been deleted since. */
+  /** Why a recent read failed, unless its records have been deleted since. `Repairs` reports damaged objects. */
   get problem(): string | undefined {
     const failure = this.#failureWithin(PROBLEM_KEPT_MS);
-    return failure && (failure.offset < 0 || failure.offset >= this.logStartOffset) ? failure.message : undefined;
+    return failure && !failure.isDamage && (failure.offset < 0 || failure.offset >= this.logStartOffset)
+      ? failure.message
+      : undefined;
   }
 
   /** @throws StorageError if the store fails */
@@ -209,7 +218,7 @@ export class RemoteLog {
   async #reporting<T>(offset: number, work: () => Promise<T>): Promise<T> {
     const startBefore = this.manifest?.logStartOffset;
     try {
-      const result = await work();
+      const result = await this.#repairs.around(work);
       if (this.#failure?.offset === offset || !this.#failure?.isDamage) this.#failure = undefined;
       return result;
     } catch (error) {

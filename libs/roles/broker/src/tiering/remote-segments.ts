@@ -34,9 +34,10 @@ export class RemoteSegments {
     };
   }
 
-  index({ name }: RemoteSegment): Cacheable<ReadIndex> {
+  /** The keys include a size or a checksum, because a repair can change what a name stands for. */
+  index({ name, sizeBytes }: RemoteSegment): Cacheable<ReadIndex> {
     return {
-      key: this.#objects.keyOf(name, "index"),
+      key: `${this.#objects.keyOf(name, "index")}:${sizeBytes}`,
       download: async () => {
         const { chunks, aborted } = await this.#shared.downloads.run(() => this.#objects.index(name));
         return { chunks, aborted };
@@ -48,7 +49,7 @@ export class RemoteSegments {
   chunk({ name }: RemoteSegment, chunk: Chunk): Cacheable<CachedChunk> {
     const { chunkMemory, downloads, fetchQuota, signal } = this.#shared;
     return {
-      key: `${this.#objects.keyOf(name, "log")}@${chunk.position}`,
+      key: `${this.#objects.keyOf(name, "log")}@${chunk.position}:${chunk.crc32c}`,
       download: () =>
         downloads.run(async () => {
           await fetchQuota.spend(chunk.sizeBytes, signal);

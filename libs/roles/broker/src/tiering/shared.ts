@@ -38,11 +38,17 @@ export interface SharedTiering {
   readonly downloads: Slots;
   /** For claims and sweeps, of which thousands may be due at once. */
   readonly chores: Slots;
+  /** For reads of whole segments, which must not delay those of consumers. */
+  readonly verifications: Slots;
   readonly copyQuota: ByteQuota;
   readonly fetchQuota: ByteQuota;
   readonly counters: TieringCounters;
   /** Rejects unless the bucket belongs to this cluster. */
   requireOwnBucket(): Promise<void>;
+  /** Like `requireOwnBucket`, but only until its first success. A broker on older disks never passes it. */
+  requireCurrentDisks(): Promise<void>;
+  /** Logs and counts the replacement of a damaged object. */
+  noteRepair(partition: string, damage: { key: string; defect: string }): void;
   /** Logs a failure, unless one of its kind was logged just before, and returns its message. */
   report(failure: unknown, facts: { doing: string; partition?: string }): string;
 }
@@ -62,6 +68,16 @@ export function createSharedTiering(context: RoleContext, options: TieringOption
   const hasOverlay = config.string("moldau.remote.storage.overlay.url") !== "";
   const objection = () => overlayMismatch(context.observer.image, { hasOverlay });
   const store = new Store(() => openStore(context, counters.onRequest), sizes.requestTimeoutMs, objection);
+  let diskCheck: Promise<void> | undefined;
+  async function checkOwner({ checksState }: { checksState: boolean }): Promise<void> {
+    const problem = await ownershipProblem(store, { image: context.observer.image, signal, checksState });
+    if (problem) throw problem;
+  }
+  const requireCurrentDisks = () =>
+    (diskCheck ??= checkOwner({ checksState: true }).catch((error: unknown) => {
+      diskCheck = undefined;
+      throw error;
+    }));
   return {
     context,
     sizes,
@@ -73,11 +89,14 @@ export function createSharedTiering(context: RoleContext, options: TieringOption
     uploads: new Slots(current("remote.log.manager.copier.thread.pool.size")),
     downloads: new Slots(current("remote.log.reader.threads")),
     chores: new Slots(() => CHORES_AT_ONCE),
+    verifications: new Slots(current("remote.log.manager.copier.thread.pool.size")),
     copyQuota: new ByteQuota(clock, current("remote.log.manager.copy.max.bytes.per.second")),
     fetchQuota: new ByteQuota(clock, current("remote.log.manager.fetch.max.bytes.per.second")),
-    async requireOwnBucket() {
-      const problem = await ownershipProblem(store, { image: context.observer.image, signal });
-      if (problem) throw problem;
+    requireCurrentDisks,
+    requireOwnBucket: () => requireCurrentDisks().then(() => checkOwner({ checksState: false })),
+    noteRepair(partition, { key, defect }) {
+      counters.repairs.value++;
+      telemetry.log.warn({ partition, key, defect }, "replaced a damaged object in remote storage");
     },
     report(failure, { doing, partition }) {
       if (failure instanceof InvariantError) context.fatal(failure);

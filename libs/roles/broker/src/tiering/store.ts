@@ -32,6 +32,13 @@ export function isUnavailable(error: unknown): boolean {
   return (error as Partial<ObjectStoreError>).kind === "unavailable";
 }
 
+export function isFull(error: unknown): boolean {
+  return (error as Partial<ObjectStoreError>).reason === "full";
+}
+
+/** The store works, but cannot fence a former leader. */
+export class UnsafeStore extends Error {}
+
 /** A call's deadline, which an upload suspends while it prepares its next bytes. */
 export interface Deadline {
   readonly signal: AbortSignal;
@@ -104,7 +111,7 @@ export class Store {
   #check(signal: AbortSignal): Promise<void> {
     return this.call(signal, async ({ location }, deadline) => {
       if (await (await this.#opening!).enforcesConditions({ signal: deadline.signal })) return;
-      throw new Error(
+      throw new UnsafeStore(
         `${location} does not enforce conditional writes (If-Match and If-None-Match), without which a former ` +
           "leader could damage a partition; use a store that does, such as Amazon S3, MinIO or SeaweedFS",
       );

@@ -15,6 +15,7 @@ export interface RemoteFacts {
 
 export interface TieringCounters {
   of(topic: string): Record<"copiedBytes" | "fetchedBytes" | "copyErrors" | "fetchErrors", Cell>;
+  readonly repairs: Cell;
   onRequest: RequestListener;
 }
 
@@ -32,7 +33,13 @@ export function tieringCounters(metrics: Metrics): TieringCounters {
     "Requests to remote storage: get, put, list or delete, and ok or error.",
     ["operation", "outcome"],
   );
+  const repairs = metrics.counter(
+    "moldau_broker_remote_storage_repairs_total",
+    "Missing or corrupt objects that this broker has replaced.",
+    [],
+  );
   return {
+    repairs: repairs.cell(),
     of: (topic) => ({
       copiedBytes: copiedBytes.cell(topic),
       fetchedBytes: fetchedBytes.cell(topic),

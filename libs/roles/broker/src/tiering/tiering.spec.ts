@@ -113,9 +113,9 @@ it("keeps what is not uploaded while the store is down, serves new records, and 
   await eventually(async () => expect((await cluster.described(1, topicId)).remoteError).toBeUndefined());
 });
 
-it.each([".log", ".index", ".page", ".json"])("names a missing or corrupt %s object", async (suffix) => {
+it("names a missing or corrupt segment", async () => {
   const topicId = await history();
-  const key = (await cluster.keys("")).find((each) => each.endsWith(suffix))!;
+  const key = (await cluster.keys("")).find((each) => each.endsWith(".log"))!;
   const corrupt = (await cluster.bucket.get(key))!.fill(7, 3, 4);
   for (const damage of [() => cluster.bucket.put(key, corrupt), () => cluster.bucket.delete(key)]) {
     await cluster.stopBroker(1);

@@ -1,6 +1,13 @@
-import { InvariantError, timerMs, type Uuid } from "@moldau/base";
-import type { RoleContext } from "@moldau/host";
-import { bucketClaimOf, type PartitionImage, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
+import { InvariantError, NO_NODE, timerMs, type Uuid } from "@moldau/base";
+import { type RoleContext, stopTimes } from "@moldau/host";
+import {
+  bucketClaimOf,
+  isActive,
+  isRetainedTopic,
+  type PartitionImage,
+  SHARE_GROUP_STATE_TOPIC,
+  TRANSACTION_STATE_TOPIC,
+} from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
 import { bucketPartitionOf, remoteSizeOf, segmentCountOf, uploadDelayOf, uploadLagOf } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
@@ -8,13 +15,14 @@ import type { Partitions } from "../partitions/partitions";
 import { BucketSweep } from "./bucket-sweep";
 import { catchUpOf, restartAtRemoteEnd } from "./catch-up";
 import { DiskGrowth } from "./disk-growth";
-import { LeaderTask, type TaskMode, type TaskOptions } from "./leader-task";
-import { within } from "./limits";
-import { PartitionObjects } from "./partition-objects";
+import { isLastLeader, isStalled, uploadLast } from "./last-uploads";
+import { LeaderTask, type TaskMode, type TaskOptions, type UploadProgress } from "./leader-task";
+import { sleep, within } from "./limits";
+import { listObjects, PartitionObjects } from "./partition-objects";
 import { ProgressReports } from "./progress-reports";
 import { RemoteSegments } from "./remote-segments";
 import { createSharedTiering, type SharedTiering, type TieringOptions } from "./shared";
-import { isUnavailable, StoreTimeout } from "./store";
+import { isUnavailable, StoreTimeout, UnsafeStore } from "./store";
 import { type RemoteFacts, tieringGauges } from "./tiering-metrics";
 
 const TICK_MS = 1_000;
@@ -22,6 +30,12 @@ const TICK_MS = 1_000;
 const STARTUP_CHECK_MS = 10_000;
 /** A follower cannot change its role while it reads from the store. */
 const FOLLOWER_TIMEOUT_MS = 10_000;
+/** A new topic with the name of a deleted one waits for this upload. */
+const DELETED_TOPIC_UPLOAD_MS = 20_000;
+const HANDOVER_POLL_MS = 10;
+const HANDOVER_WAIT_MS = 500;
+/** Within this time, a new leader advances its high watermark, or turns out to be stopping too. */
+const SUCCESSOR_MS = 200;
 
 /** A broker's tiered storage: a task for each partition that it leads and that uses the bucket, and the sweep. */
 export class Tiering {
@@ -34,7 +48,12 @@ export class Tiering {
   readonly #sweep: BucketSweep;
   readonly #progress: ProgressReports;
   readonly #tasks = new Map<HostedPartition, LeaderTask>();
+  /** Where the manifest ended when this broker last led the partition. */
+  readonly #uploadedEnds = new WeakMap<HostedPartition, number>();
+  readonly #deletedTopicUploads = new Set<Promise<void>>();
   readonly #stopGauges: () => void;
+  /** Set from the start of a shutdown: the partitions that this broker has led since. */
+  #handedOver: Set<HostedPartition> | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(context: RoleContext, partitions: Partitions, options: TieringOptions) {
@@ -43,7 +62,8 @@ export class Tiering {
     this.#isEnabled = context.config.boolean("remote.log.storage.system.enable");
     this.#shared = createSharedTiering(context, options, this.#abort.signal);
     this.#sweep = new BucketSweep(this.#shared, (partition) => this.#emptyIfDisabled(partition));
-    const uploadedEndOf = (hosted: HostedPartition) => this.#tasks.get(hosted)?.remote.manifest?.endOffset ?? 0;
+    const uploadedEndOf = (hosted: HostedPartition) =>
+      this.#modeOf(hosted) ? (this.#tasks.get(hosted)?.uploadedEndOffset ?? this.#uploadedEnds.get(hosted) ?? 0) : 0;
     this.#progress = new ProgressReports(this.#shared, partitions, uploadedEndOf);
     this.#stopGauges = tieringGauges(context.telemetry.metrics, {
       facts: () => [...this.#tasks.keys()].flatMap((hosted) => this.factsOf(hosted) ?? []),
@@ -52,8 +72,8 @@ export class Tiering {
   }
 
   /**
-   * Rejects settings, credentials or a store that cannot work. A store that is only down does not prevent the start,
-   * because producers and readers of new data do not need it. It is checked before the first write.
+   * Rejects settings, credentials or a store that cannot work. A store that is down, full or read-only does not prevent the
+   * start, because producers and readers of new data do not need it. It is checked before the first write.
    */
   async check(): Promise<void> {
     const { config, telemetry } = this.#context;
@@ -66,7 +86,12 @@ export class Tiering {
     const slow = new StoreTimeout(`no response within ${STARTUP_CHECK_MS} ms`);
     const failure = await within(STARTUP_CHECK_MS, checked, slow);
     if (!failure) return;
-    if (isUnavailable(failure)) {
+    // A list needs the right bucket and credentials, but neither space nor the store's encryption key.
+    const listed = () => listObjects(store, { prefix: "cluster/", signal, limit: 1 }).then(() => true, isUnavailable);
+    if (
+      isUnavailable(failure) ||
+      (!(failure instanceof UnsafeStore) && (await within(STARTUP_CHECK_MS, listed(), true)))
+    ) {
       return telemetry.log.warn(`remote storage is unavailable, and uploads wait for it: ${failure.message}`);
     }
     await this.stop();
@@ -75,6 +100,48 @@ export class Tiering {
 
   start(): void {
     if (this.#isEnabled) this.#startTimer();
+  }
+
+  noteShutdown(): void {
+    this.#handedOver ??= new Set();
+  }
+
+  /** Uploads what the bucket lacks of the partitions that no other broker takes over. Roles must no longer change. */
+  async uploadBeforeStop(): Promise<void> {
+    const { config, observer, nodeId } = this.#context;
+    if (!this.#isEnabled || !config.boolean("moldau.remote.storage.upload.on.shutdown")) return;
+    // The controller's response to the shutdown can arrive before the metadata with the new leaders.
+    const awaitsHandover = () =>
+      config.boolean("controlled.shutdown.enable") && isActive(observer.image.brokers.get(nodeId));
+    for (let ms = 0; ms < HANDOVER_WAIT_MS && awaitsHandover(); ms += HANDOVER_POLL_MS) await sleep(HANDOVER_POLL_MS);
+    const imageOf = ({ topicId, partition }: HostedPartition) => observer.image.partition(topicId, partition);
+    const isAhead = (hosted: HostedPartition) =>
+      this.#handedOver?.has(hosted) === true && hosted.replica.lastStableOffset > this.#uploadedEnds.get(hosted)!;
+    const all = [...this.#partitions.all()];
+    if (all.some((hosted) => isAhead(hosted) && imageOf(hosted)?.leader !== NO_NODE)) await sleep(SUCCESSOR_MS);
+    const tasks = all.flatMap((hosted) => {
+      const image = imageOf(hosted);
+      if (!image) return [];
+      const isNeeded =
+        isLastLeader(nodeId, image) ||
+        (isAhead(hosted) && isStalled(image, hosted.settings.partition.minInsyncReplicas));
+      return isNeeded ? (this.#lastTask(hosted, image.leaderEpoch) ?? []) : [];
+    });
+    const timeoutMs = stopTimes(config).uploadMs;
+    const consequence = "keep the disks, or start the cluster and run moldau cluster upload";
+    const ofDeletedTopics = within(timeoutMs, Promise.all(this.#deletedTopicUploads), undefined);
+    await Promise.all([uploadLast(this.#shared, tasks, { timeoutMs, consequence }), ofDeletedTopics]);
+    for (const { hosted, uploadedEndOffset } of tasks) this.#uploadedEnds.set(hosted, uploadedEndOffset);
+  }
+
+  /** Undefined unless this broker leads the partition. Nothing is due if its uploads are turned off. */
+  requestUpload(hosted: HostedPartition, request: { id: string; verifies: boolean }): UploadProgress | undefined {
+    const task = this.#tasks.get(hosted);
+    return task && (this.#isUploaded(hosted) ? task.requestUpload(request) : { isRunning: false, missingOffsets: 0 });
+  }
+
+  noteRestartingFollower(hosted: HostedPartition): void {
+    void this.#tasks.get(hosted)?.checkIndexForFollower();
   }
 
   async stop(): Promise<void> {
@@ -102,7 +169,10 @@ export class Tiering {
     const continuesToLead = hosted.replica.isLeader && hosted.replica.leaderEpoch >= leaderEpoch - 1;
     const usesBucket = mode !== "disabled" && bucketClaimOf(this.#context.observer.image) !== undefined;
     const need = usesBucket && !continuesToLead ? catchUpOf(hosted, image) : "none";
-    const catchUp = need === "none" ? undefined : { isOptional: need === "optional", onDone: assignAgain };
+    const catchUp =
+      need === "none"
+        ? undefined
+        : { isOptional: need === "optional", isOnlyReplica: image.replicas.length === 1, onDone: assignAgain };
     this.#begin(hosted, { mode, leaderEpoch, catchUp });
     return !catchUp;
   }
@@ -120,9 +190,20 @@ export class Tiering {
     return task ? task.mode !== (mode ?? "disabled") : mode !== undefined && hosted.replica.isLeader;
   }
 
-  /** The replica was removed from this broker. */
-  forget(hosted: HostedPartition): void {
+  /** The replica was removed from this broker. If this returns a promise, the log is needed until it resolves. */
+  forget(hosted: HostedPartition): Promise<void> | undefined {
+    const led = this.#tasks.get(hosted);
+    const isRetained = isRetainedTopic(this.#context.observer.image, hosted.topicId);
+    const task = led && !led.isCatchingUp && isRetained ? this.#lastTask(hosted, led.leaderEpoch) : undefined;
     void this.#end(hosted);
+    if (!task) return undefined;
+    const options = {
+      timeoutMs: DELETED_TOPIC_UPLOAD_MS,
+      consequence: "moldau topic undelete will not bring them back",
+    };
+    const upload = uploadLast(this.#shared, [task], options).finally(() => this.#deletedTopicUploads.delete(upload));
+    this.#deletedTopicUploads.add(upload);
+    return upload;
   }
 
   noteDeletedTopic(): void {
@@ -188,6 +269,19 @@ export class Tiering {
     return this.#isEnabled && isState && topic !== TRANSACTION_STATE_TOPIC ? "copy" : undefined;
   }
 
+  #isUploaded(hosted: HostedPartition): boolean {
+    return this.#modeOf(hosted) !== undefined && !hosted.settings.tier.isCopyDisabled;
+  }
+
+  /** Ends the partition's task, and returns one for its last upload if it needs that. */
+  #lastTask(hosted: HostedPartition, leaderEpoch: number): LeaderTask | undefined {
+    void this.#end(hosted);
+    if (!this.#isUploaded(hosted) || hosted.log.logEndOffset === 0 || hosted.replica.state.role === "offline")
+      return undefined;
+    const last = { uploadedEndOffset: this.#uploadedEnds.get(hosted) ?? 0 };
+    return new LeaderTask(this.#shared, { hosted, mode: this.#modeOf(hosted)!, leaderEpoch, last });
+  }
+
   #begin(hosted: HostedPartition, options: Omit<TaskOptions, "hosted">): void {
     const task = new LeaderTask(this.#shared, { hosted, ...options });
     this.#tasks.set(hosted, task);
@@ -198,6 +292,8 @@ export class Tiering {
 
   async #end(hosted: HostedPartition): Promise<void> {
     const task = this.#tasks.get(hosted);
+    if (task) this.#uploadedEnds.set(hosted, task.uploadedEndOffset);
+    if (task) this.#handedOver?.add(hosted);
     this.#tasks.delete(hosted);
     hosted.remote = undefined;
     await task?.stop();

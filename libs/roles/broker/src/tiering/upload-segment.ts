@@ -1,7 +1,14 @@
 import type { Piece } from "@moldau/base";
 import type { Inspector, ObjectStore, ThreadedStore } from "@moldau/object-store";
 import type { ProducerSnapshotEntry } from "@moldau/partition";
-import { encodeIndex, type IndexedSegment, objectName, withoutExpired } from "@moldau/tiering";
+import {
+  encodeIndex,
+  type IndexedSegment,
+  type Manifest,
+  objectName,
+  withOrigin,
+  withoutExpired,
+} from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { type InspectedSegment, inspectSegment, type SegmentInspection } from "./inspect-segment";
 import type { PartitionObjects } from "./partition-objects";
@@ -14,18 +21,21 @@ const READ_BYTES = 4 * 1024 * 1024;
 export interface SegmentUpload {
   readonly hosted: HostedPartition;
   readonly objects: PartitionObjects;
-  readonly claimNumber: number;
+  /** The manifest that the segment continues. */
+  readonly before: Manifest;
+  /** The name of the damaged segment that this one replaces. */
+  readonly name?: string;
   readonly from: number;
   readonly to: number;
   /** The state of the producers at `from`. */
   readonly producers: readonly ProducerSnapshotEntry[];
 }
 
-/** Uploads the batches in [from, to) and their index, and verifies both. No manifest references them yet. */
+/** Uploads the batches in [from, to) and their index, and verifies both. */
 export async function uploadSegment(shared: SharedTiering, upload: SegmentUpload): Promise<IndexedSegment> {
-  const { hosted, objects, claimNumber, from, to, producers } = upload;
+  const { hosted, objects, before, from, to, producers } = upload;
   const { clock, random } = shared.context;
-  const name = objectName({ baseOffset: from, claimNumber, random: random.next() });
+  const name = upload.name ?? objectName({ baseOffset: from, claimNumber: before.claim.number, random: random.next() });
   const nowMs = clock.nowMs();
   // A power failure must not leave the log shorter than the bucket.
   await hosted.log.flushUpTo(to);
@@ -65,7 +75,7 @@ export async function uploadSegment(shared: SharedTiering, upload: SegmentUpload
   const { sizeBytes } = indexed.segment;
   if (sizeBytes > 0) await objects.verifyEnd(key, { position: sizeBytes - lastBytes.length, bytes: lastBytes });
   const index = withoutExpired(indexed.index, (producerId) => !hosted.replica.producers.has(producerId));
-  await objects.putDocument(name, "index", encodeIndex(index));
+  await objects.putDocument(name, "index", encodeIndex(withOrigin({ ...indexed, index }, before)));
   return { ...indexed, index };
 }
 

@@ -13,23 +13,32 @@ import {
 } from "@moldau/tiering";
 import { isPruned, type LedPartition, localLogOf } from "./led-partition";
 import { DamagedObject, Fenced } from "./partition-objects";
+import type { Repairs } from "./repairs";
 import { uploadSegment } from "./upload-segment";
 
 /** Carries out a leader's uploads, one at a time: first the objects, then the manifest. */
 export class Uploader {
   readonly #led: LedPartition;
+  readonly #repairs: Repairs;
   /** The state of the producers at the end of the last upload. */
   #last: { name: string; producers: readonly ProducerSnapshotEntry[] } | undefined;
 
-  constructor(led: LedPartition) {
+  constructor(led: LedPartition, repairs: Repairs) {
+    this.#repairs = repairs;
     this.#led = led;
   }
 
   /** Performs the upload that is due, and returns its kind. */
-  async uploadNext({ mayRoll }: { mayRoll: boolean }): Promise<Upload["kind"] | undefined> {
+  async uploadNext({
+    mayRoll,
+    urgentOffset,
+  }: {
+    mayRoll: boolean;
+    urgentOffset: number;
+  }): Promise<Upload["kind"] | undefined> {
     const { shared, hosted, writer } = this.#led;
     const manifest = await writer.claim();
-    const circumstances = { settings: hosted.settings.tier, nowMs: shared.context.clock.nowMs() };
+    const circumstances = { urgentOffset, settings: hosted.settings.tier, nowMs: shared.context.clock.nowMs() };
     const log = await localLogOf(hosted);
     const isOutdated =
       manifest.mode === "copy" &&
@@ -73,7 +82,9 @@ export class Uploader {
       if (!range) break;
       copy = await this.#extended(copy, await this.#upload(copy, range));
     }
-    if (copy.endOffset < cleanOffset) throw new Fenced("the high watermark is below the compacted records");
+    if (copy.endOffset < Math.max(cleanOffset, Math.min(before.endOffset, hosted.log.logEndOffset))) {
+      throw new Fenced("the high watermark is below the compacted or the copied records");
+    }
     await writer.commit((current) => {
       assertUnchanged(current, before);
       return copy;
@@ -84,7 +95,7 @@ export class Uploader {
   async #upload(manifest: Manifest, { from, to }: { from: number; to: number }): Promise<IndexedSegment> {
     const { shared, hosted, objects } = this.#led;
     const producers = await this.#producersAtEnd(manifest);
-    const upload = { hosted, objects, claimNumber: manifest.claim.number, from, to, producers };
+    const upload = { hosted, objects, before: manifest, from, to, producers };
     const uploaded = await shared.uploads.run(() => uploadSegment(shared, upload));
     shared.counters.of(hosted.topic).copiedBytes.value += uploaded.segment.sizeBytes;
     this.#last = { name: uploaded.segment.name, producers: uploaded.index.producers };
@@ -108,7 +119,9 @@ export class Uploader {
     try {
       if (endOffset > logStartOffset) {
         const { name } = await segments.segmentAt(manifest, endOffset - 1);
-        return this.#last?.name === name ? this.#last.producers : (await objects.index(name)).producers;
+        return this.#last?.name === name
+          ? this.#last.producers
+          : (await this.#repairs.around(() => objects.index(name))).producers;
       }
     } catch (error) {
       // One damaged object must not stop all later uploads, which would fill the disks.

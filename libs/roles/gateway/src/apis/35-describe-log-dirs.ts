@@ -1,6 +1,7 @@
 /**
  * DescribeLogDirs, versions 0–5. The body does not name a node: a client asks each one at its own address, so the port (or, under
  * `self`, this process) determines the broker that answers. No directory is cordoned (v5). KIPs: 113, 827, 1066.
+ * Moldau's tagged field `uploadId` makes the leaders upload to tiered storage, and needs Alter on the cluster.
  */
 import { KafkaError } from "@moldau/base";
 import type { LogDirReplica } from "@moldau/contracts";
@@ -18,11 +19,18 @@ import { unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
 
 const timeoutMs = 30_000;
+/** Each partition remembers the id. */
+const UPLOAD_ID_LENGTH_MAX = 64;
 
 export async function describeLogDirs(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readDescribeLogDirsRequest);
-  if (!mayUseCluster(call, gateway, AclOperation.DESCRIBE)) {
+  const { uploadId: id, verifiesUploads: verifies } = request;
+  const upload = id === null ? undefined : { id, verifies };
+  if (!mayUseCluster(call, gateway, upload ? AclOperation.ALTER : AclOperation.DESCRIBE)) {
     return encodeResponse(call, writeDescribeLogDirsResponse, { errorCode: CLUSTER_DENIED, results: [] });
+  }
+  if (upload && upload.id.length > UPLOAD_ID_LENGTH_MAX) {
+    return encodeResponse(call, writeDescribeLogDirsResponse, { errorCode: KafkaError.INVALID_REQUEST, results: [] });
   }
   const nodeId = call.targetNode ?? gateway.homeNode();
   const { image } = gateway;
@@ -34,7 +42,7 @@ export async function describeLogDirs(call: Call, gateway: Gateway): Promise<Res
   try {
     const reply = await gateway.context.peers
       .broker(nodeId)
-      .describeLogDirs({ topicIds: [...(wanted?.keys() ?? [])] }, callContext(call, gateway, timeoutMs));
+      .describeLogDirs({ topicIds: [...(wanted?.keys() ?? [])], upload }, callContext(call, gateway, timeoutMs));
     return encodeResponse(call, writeDescribeLogDirsResponse, {
       errorCode: 0,
       results: reply.dirs.map(({ errorCode, path, replicas, totalBytes, usableBytes, tieredGrowthBytesPerSecond }) => ({
@@ -83,6 +91,8 @@ function byTopic(replicas: readonly LogDirReplica[]): DescribeLogDirsResponseDes
       uploadLagBytes,
       uploadLagMs,
       remoteError,
+      isUploading: tiering.isUploading ?? false,
+      missingOffsets: tiering.missingOffsets ?? -1,
     });
   }
   return [...topics.values()];

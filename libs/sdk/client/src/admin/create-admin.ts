@@ -70,7 +70,7 @@ export const createAdmin: CreateAdmin = (options): Admin => {
     offsetsFor: (queries) => offsetsFor(cluster, queries),
     deleteRecords: (starts) => deleteRecords(cluster, starts),
     electLeaders: (type, partitions) => electLeaders(cluster, type, partitions),
-    describeLogDirs: (brokerIds) => describeLogDirs(cluster, brokerIds),
+    describeLogDirs: (brokerIds, options) => describeLogDirs(cluster, brokerIds, options),
     alterReplicaLogDirs: (moves) => alterReplicaLogDirs(cluster, moves),
     describeClientQuotas: (filter, options) => describeClientQuotas(cluster, filter, options),
     alterClientQuotas: (entity, changes, options) => alterClientQuotas(cluster, entity, changes, options),

@@ -12,7 +12,11 @@ const UNKNOWN_BYTES = -1;
 const VOLUME_SINCE_VERSION = 4;
 
 /** Each broker reports its own directories. Source: KIP-113, KIP-827. */
-export function describeLogDirs(cluster: Cluster, brokerIds?: readonly number[]): Promise<BrokerLogDirs[]> {
+export function describeLogDirs(
+  cluster: Cluster,
+  brokerIds?: readonly number[],
+  { upload }: Parameters<Admin["describeLogDirs"]>[1] = {},
+): Promise<BrokerLogDirs[]> {
   return cluster.retry(async () => {
     await cluster.metadata([]);
     const asked = brokerIds ?? cluster.nodes().map(({ nodeId }) => nodeId);
@@ -21,7 +25,7 @@ export function describeLogDirs(cluster: Cluster, brokerIds?: readonly number[])
         let asVersion = 0;
         const answer = await cluster.call(brokerId, calls.describeLogDirs, (version) => {
           asVersion = version;
-          return { topics: null };
+          return { topics: null, uploadId: upload?.id ?? null, verifiesUploads: upload?.verify ?? false };
         });
         check(`log directories of broker ${brokerId}`, answer.errorCode);
         return {
@@ -34,14 +38,25 @@ export function describeLogDirs(cluster: Cluster, brokerIds?: readonly number[])
               usableBytes: asVersion >= VOLUME_SINCE_VERSION ? usableBytes : UNKNOWN_BYTES,
               ...(tieredGrowthBytesPerSecond > 0 && { tieredGrowthBytesPerSecond }),
               replicas: topics.flatMap(({ name, partitions }) =>
-                partitions.map(({ partitionIndex, partitionSize, offsetLag, isFutureKey, ...tiering }) => ({
-                  topic: name,
-                  partition: partitionIndex,
-                  bytes: partitionSize,
-                  offsetLag,
-                  isFuture: isFutureKey,
-                  ...remoteLogOf(tiering),
-                })),
+                partitions.map(
+                  ({
+                    partitionIndex,
+                    partitionSize,
+                    offsetLag,
+                    isFutureKey,
+                    isUploading,
+                    missingOffsets,
+                    ...tiering
+                  }) => ({
+                    topic: name,
+                    partition: partitionIndex,
+                    bytes: partitionSize,
+                    offsetLag,
+                    isFuture: isFutureKey,
+                    ...remoteLogOf(tiering),
+                    ...(missingOffsets >= 0 && { upload: { isRunning: isUploading, missingOffsets } }),
+                  }),
+                ),
               ),
             }),
           ),

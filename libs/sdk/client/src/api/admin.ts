@@ -245,8 +245,14 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
     type: "preferred" | "unclean",
     partitions: readonly TopicPartitionName[] | null,
   ): Promise<PartitionOutcome[]>;
-  /** Lists the replicas in the log directories of these brokers, or of all brokers (KIP-113, KIP-827). */
-  describeLogDirs(brokerIds?: readonly number[]): Promise<BrokerLogDirs[]>;
+  /**
+   * Lists the replicas in the log directories of these brokers, or of all brokers (KIP-113, KIP-827). With `upload`, Moldau's
+   * leaders also upload what tiered storage lacks, as for `moldau cluster upload`; repeat the call with the same id for the progress.
+   */
+  describeLogDirs(
+    brokerIds?: readonly number[],
+    options?: { upload?: { id: string; verify?: boolean } },
+  ): Promise<BrokerLogDirs[]>;
   /** Starts moving replicas to other log directories of their brokers (KIP-113). */
   alterReplicaLogDirs(
     moves: readonly (TopicPartitionName & { brokerId: number; path: string })[],
@@ -445,6 +451,8 @@ export interface BrokerLogDirs {
       isFuture: boolean;
       /** Moldau only: present on the leader of a partition that uses tiered storage. */
       remote?: RemoteLog;
+      /** The progress of the requested upload: how many of the offsets that were committed at its start are not in the bucket. */
+      upload?: { isRunning: boolean; missingOffsets: number };
     }[];
   }[];
 }

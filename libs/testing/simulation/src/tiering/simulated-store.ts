@@ -1,4 +1,4 @@
-import type { SeededRandom } from "@moldau/base";
+import { offAbort, onAbort, type SeededRandom } from "@moldau/base";
 import { type Body, type CallOptions, type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { SIMULATION, type VirtualTime } from "../time/virtual-time";
 import { WALL_START_MS } from "../time/virtual-globals";
@@ -28,12 +28,15 @@ export interface StoredObject {
   readonly bytes: Buffer;
   readonly version: string;
   readonly modifiedMs: number;
+  readonly isArchived?: boolean;
 }
 
 /** An object store in virtual time. A request takes effect at one instant, even if its caller has died by then. */
 export class SimulatedStore {
   readonly objects = new Map<string, StoredObject>();
   conditions = calmStore;
+  /** A lasting failure. A full store has room again after the deletion of a segment. */
+  failure: "down" | "full" | "read-only" | "key-disabled" | undefined;
   /** Called before each change; `bytes` is undefined for a deletion. */
   onChange: (key: string, bytes: Buffer | undefined) => void = () => undefined;
   #writes = 0;
@@ -48,7 +51,7 @@ export class SimulatedStore {
     const get: ObjectStore["get"] = (key, { range, signal } = {}) =>
       this.#request({ signal }, (isCut) => {
         const { offset = 0, length = Infinity } = range ?? {};
-        const bytes = this.objects.get(key)?.bytes.subarray(offset, offset + length);
+        const bytes = this.#get(key)?.bytes.subarray(offset, offset + length);
         return bytes && Buffer.from(isCut && key.endsWith(".log") ? bytes.subarray(0, -1) : bytes);
       });
     const deleteMany: ObjectStore["deleteMany"] = (keys, options = {}) =>
@@ -60,7 +63,7 @@ export class SimulatedStore {
       get,
       deleteMany,
       delete: (key, options) => deleteMany([key], options),
-      getVersioned: (key, options = {}) => this.#request(options, () => this.objects.get(key)),
+      getVersioned: (key, options = {}) => this.#request(options, () => this.#get(key)),
       async *read(key, options) {
         const bytes = await get(key, options);
         if (!bytes) throw new ObjectStoreError("missing", `the simulated store has no object ${key}`);
@@ -82,15 +85,34 @@ export class SimulatedStore {
         });
       },
       async *list(prefix, options = {}) {
-        for (const [key, { bytes, modifiedMs }] of await list(prefix, options)) {
-          yield { key, sizeBytes: bytes.length, modifiedMs };
+        for (const [key, { bytes, modifiedMs, isArchived }] of await list(prefix, options)) {
+          yield { key, sizeBytes: bytes.length, modifiedMs, isArchived };
         }
       },
       close() {},
     };
   }
 
+  #get(key: string): StoredObject | undefined {
+    const found = this.objects.get(key);
+    if (found && this.failure === "key-disabled") throw new ObjectStoreError("rejected", "the store's key is disabled");
+    if (found?.isArchived) throw new ObjectStoreError("denied", `${key} is archived`, { reason: "archived" });
+    return found;
+  }
+
   #set(key: string, bytes: Buffer | undefined): void {
+    const { failure } = this;
+    if (failure === "read-only" || (bytes && failure !== undefined)) {
+      throw new ObjectStoreError("rejected", `the store is ${failure}`, {
+        reason: failure === "full" ? failure : undefined,
+      });
+    }
+    if (failure === "full" && key.endsWith(".log")) this.failure = undefined;
+    this.set(key, bytes);
+  }
+
+  /** Changes an object at once. */
+  set(key: string, bytes: Buffer | undefined): void {
     this.onChange(key, bytes);
     const modifiedMs = WALL_START_MS + this.time.nowMs;
     if (bytes) this.objects.set(key, { bytes, version: String(++this.#writes), modifiedMs });
@@ -100,18 +122,33 @@ export class SimulatedStore {
   #request<T>({ signal }: CallOptions, effect: (isCut: boolean) => T): Promise<T> {
     const { time, random } = this;
     const { latencyMaxMs, failChance } = this.conditions;
-    const failure = failChance === 1 ? "rejected" : random.chance(failChance) ? random.pick(FAILURES) : undefined;
+    const failure =
+      failChance === 1 || this.failure === "down"
+        ? "rejected"
+        : random.chance(failChance)
+          ? random.pick(FAILURES)
+          : undefined;
     const sendingMs = random.next() * latencyMaxMs + (failure === "late" ? STORE_TIMEOUT_MS + random.below(600) : 0);
     const totalMs = sendingMs + 0.1 + random.next() * latencyMaxMs;
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       const abort = () => reject(signal!.reason as Error);
-      signal?.addEventListener("abort", abort);
+      if (signal) onAbort(signal, abort);
       let result: T;
-      if (failure !== "rejected") time.after(sendingMs, () => void (result = effect(failure === "cut")), SIMULATION);
+      let rejection: ObjectStoreError | undefined;
+      const apply = () => {
+        try {
+          result = effect(failure === "cut");
+        } catch (error) {
+          if (!(error instanceof ObjectStoreError)) throw error;
+          rejection = error;
+        }
+      };
+      if (failure !== "rejected") time.after(sendingMs, apply, SIMULATION);
       time.after(totalMs, () => {
-        signal?.removeEventListener("abort", abort);
-        if (failure === undefined || failure === "cut") resolve(result);
+        if (signal) offAbort(signal, abort);
+        if (rejection) reject(rejection);
+        else if (failure === undefined || failure === "cut") resolve(result);
         else reject(new ObjectStoreError("unavailable", `the simulated store failed (${failure})`));
       });
     });

@@ -5,6 +5,8 @@ import type { Writer } from "../writer";
 
 export interface DescribeLogDirsRequest {
   topics: DescribeLogDirsRequestDescribableLogDirTopic[] | null;
+  uploadId: string | null;
+  verifiesUploads: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -28,12 +30,32 @@ export function readDescribeLogDirsRequest(reader: Reader, version: number): Des
     for (let i = 0; i < topicsLength; i++) list.push(readDescribeLogDirsRequestDescribableLogDirTopic(reader, version));
     topics = list;
   }
+  let uploadId: string | null = null;
+  let verifiesUploads: boolean = false;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
-    unknownTags = reader.unknownTags();
+    const tagCount = reader.uvarint();
+    if (tagCount > 0) reader.checkTags(tagCount);
+    let tag = -1;
+    for (let i = 0; i < tagCount; i++) {
+      tag = reader.tag(tag);
+      if (tag === 10000) {
+        const tagEnd = reader.beginTag();
+        uploadId = version >= 2 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string());
+        reader.endTag(tagEnd, "uploadId");
+      }
+      else if (tag === 10001) {
+        const tagEnd = reader.beginTag();
+        verifiesUploads = reader.bool();
+        reader.endTag(tagEnd, "verifiesUploads");
+      }
+      else (unknownTags ??= []).push(reader.unknownTag(tag));
+    }
   }
   const message: DescribeLogDirsRequest = {
     topics,
+    uploadId,
+    verifiesUploads,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -56,8 +78,32 @@ export function writeDescribeLogDirsRequest(writer: Writer, message: Draft<Descr
     else writer.arrayLength(topics.length);
     for (const item of topics) writeDescribeLogDirsRequestDescribableLogDirTopic(writer, item, version);
   }
+  const uploadId = message.uploadId;
+  const verifiesUploads = message.verifiesUploads;
   if (flexible) {
-    writer.unknownTags(message.unknownTags);
+    const kept = message.unknownTags;
+    let tagCount = kept === undefined ? 0 : kept.length;
+    const hasUploadId = uploadId !== undefined && uploadId !== null;
+    if (hasUploadId) tagCount++;
+    const hasVerifiesUploads = verifiesUploads !== undefined && verifiesUploads !== false;
+    if (hasVerifiesUploads) tagCount++;
+    writer.uvarint(tagCount);
+    let keptAt = 0;
+    if (hasUploadId) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+      const mark = writer.beginTag(10000);
+      if (!(version >= 2) && (uploadId === undefined || uploadId === null)) throw nullIn("DescribeLogDirsRequest.uploadId", version);
+      if (flexible) writer.compactNullableString(uploadId ?? null);
+      else writer.nullableString(uploadId ?? null);
+      writer.endTag(mark);
+    }
+    if (hasVerifiesUploads) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+      const mark = writer.beginTag(10001);
+      writer.bool(verifiesUploads ?? false);
+      writer.endTag(mark);
+    }
+    if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
   }
   else if (message.unknownTags !== undefined && message.unknownTags.length > 0) throw notInVersion("DescribeLogDirsRequest.unknownTags", version);
 }
@@ -139,6 +185,8 @@ export interface DescribeLogDirsResponseDescribeLogDirsPartition {
   uploadLagBytes: number;
   uploadLagMs: number;
   remoteError: string | null;
+  isUploading: boolean;
+  missingOffsets: number;
   unknownTags?: TaggedField[];
 }
 
@@ -290,7 +338,7 @@ function readDescribeLogDirsResponseDescribeLogDirsTopic(reader: Reader, version
   const flexible = version >= 2;
   const name: string = flexible ? reader.compactString() : reader.string();
   let partitions: DescribeLogDirsResponseDescribeLogDirsPartition[];
-  const partitionsLength = flexible ? reader.compactArrayLength(21, 216) : reader.arrayLength(21, 216);
+  const partitionsLength = flexible ? reader.compactArrayLength(21, 248) : reader.arrayLength(21, 248);
   if (partitionsLength < 0) throw reader.nullError("partitions");
   {
     const list: DescribeLogDirsResponseDescribeLogDirsPartition[] = [];
@@ -340,6 +388,8 @@ function readDescribeLogDirsResponseDescribeLogDirsPartition(reader: Reader, ver
   let uploadLagBytes: number = -1;
   let uploadLagMs: number = -1;
   let remoteError: string | null = null;
+  let isUploading: boolean = false;
+  let missingOffsets: number = -1;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     const tagCount = reader.uvarint();
@@ -367,6 +417,16 @@ function readDescribeLogDirsResponseDescribeLogDirsPartition(reader: Reader, ver
         remoteError = version >= 2 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string());
         reader.endTag(tagEnd, "remoteError");
       }
+      else if (tag === 10004) {
+        const tagEnd = reader.beginTag();
+        isUploading = reader.bool();
+        reader.endTag(tagEnd, "isUploading");
+      }
+      else if (tag === 10005) {
+        const tagEnd = reader.beginTag();
+        missingOffsets = reader.int64();
+        reader.endTag(tagEnd, "missingOffsets");
+      }
       else (unknownTags ??= []).push(reader.unknownTag(tag));
     }
   }
@@ -379,6 +439,8 @@ function readDescribeLogDirsResponseDescribeLogDirsPartition(reader: Reader, ver
     uploadLagBytes,
     uploadLagMs,
     remoteError,
+    isUploading,
+    missingOffsets,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -398,6 +460,8 @@ function writeDescribeLogDirsResponseDescribeLogDirsPartition(writer: Writer, me
   const uploadLagBytes = message.uploadLagBytes;
   const uploadLagMs = message.uploadLagMs;
   const remoteError = message.remoteError;
+  const isUploading = message.isUploading;
+  const missingOffsets = message.missingOffsets;
   if (flexible) {
     const kept = message.unknownTags;
     let tagCount = kept === undefined ? 0 : kept.length;
@@ -409,6 +473,10 @@ function writeDescribeLogDirsResponseDescribeLogDirsPartition(writer: Writer, me
     if (hasUploadLagMs) tagCount++;
     const hasRemoteError = remoteError !== undefined && remoteError !== null;
     if (hasRemoteError) tagCount++;
+    const hasIsUploading = isUploading !== undefined && isUploading !== false;
+    if (hasIsUploading) tagCount++;
+    const hasMissingOffsets = missingOffsets !== undefined && missingOffsets !== -1;
+    if (hasMissingOffsets) tagCount++;
     writer.uvarint(tagCount);
     let keptAt = 0;
     if (hasRemoteSizeBytes) {
@@ -435,6 +503,18 @@ function writeDescribeLogDirsResponseDescribeLogDirsPartition(writer: Writer, me
       if (!(version >= 2) && (remoteError === undefined || remoteError === null)) throw nullIn("DescribeLogDirsResponseDescribeLogDirsPartition.remoteError", version);
       if (flexible) writer.compactNullableString(remoteError ?? null);
       else writer.nullableString(remoteError ?? null);
+      writer.endTag(mark);
+    }
+    if (hasIsUploading) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10004);
+      const mark = writer.beginTag(10004);
+      writer.bool(isUploading ?? false);
+      writer.endTag(mark);
+    }
+    if (hasMissingOffsets) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10005);
+      const mark = writer.beginTag(10005);
+      writer.int64(missingOffsets ?? -1);
       writer.endTag(mark);
     }
     if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);

@@ -210,6 +210,14 @@ export interface DeleteRecordsResult {
 export interface DescribeLogDirsRequest {
   /** Empty: all topics. */
   topicIds: string[];
+  upload?: UploadRequest | undefined;
+}
+
+/** Makes leaders upload what the bucket lacks. A repetition with the same id only reports the progress. */
+export interface UploadRequest {
+  id: string;
+  /** Also reads the remote segments that the local log could replace. */
+  verifies: boolean;
 }
 
 export interface DescribeLogDirsReply {
@@ -243,7 +251,12 @@ export interface LogDirReplica {
     | number
     | undefined;
   /** Why the last upload, deletion or read failed. */
-  remoteError?: string | undefined;
+  remoteError?:
+    | string
+    | undefined;
+  /** The progress of the requested upload. */
+  isUploading?: boolean | undefined;
+  missingOffsets?: number | undefined;
 }
 
 export interface AlterReplicaLogDirsRequest {
@@ -2215,13 +2228,16 @@ export const DeleteRecordsResult: MessageFns<DeleteRecordsResult> = {
 };
 
 function createBaseDescribeLogDirsRequest(): DescribeLogDirsRequest {
-  return { topicIds: [] };
+  return { topicIds: [], upload: undefined };
 }
 
 export const DescribeLogDirsRequest: MessageFns<DescribeLogDirsRequest> = {
   encode(message: DescribeLogDirsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.topicIds) {
       writer.uint32(10).string(v!);
+    }
+    if (message.upload !== undefined) {
+      UploadRequest.encode(message.upload, writer.uint32(322).fork()).join();
     }
     return writer;
   },
@@ -2245,6 +2261,71 @@ export const DescribeLogDirsRequest: MessageFns<DescribeLogDirsRequest> = {
             }
 
             message.topicIds.push(reader.string());
+            continue;
+          }
+          case 40: {
+            if (tag !== 322) {
+              break;
+            }
+
+            message.upload = UploadRequest.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseUploadRequest(): UploadRequest {
+  return { id: "", verifies: false };
+}
+
+export const UploadRequest: MessageFns<UploadRequest> = {
+  encode(message: UploadRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.verifies !== false) {
+      writer.uint32(16).bool(message.verifies);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UploadRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUploadRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.verifies = reader.bool();
             continue;
           }
         }
@@ -2419,6 +2500,8 @@ function createBaseLogDirReplica(): LogDirReplica {
     uploadLagBytes: undefined,
     uploadLagMs: undefined,
     remoteError: undefined,
+    isUploading: undefined,
+    missingOffsets: undefined,
   };
 }
 
@@ -2453,6 +2536,12 @@ export const LogDirReplica: MessageFns<LogDirReplica> = {
     }
     if (message.remoteError !== undefined) {
       writer.uint32(346).string(message.remoteError);
+    }
+    if (message.isUploading !== undefined) {
+      writer.uint32(352).bool(message.isUploading);
+    }
+    if (message.missingOffsets !== undefined) {
+      writer.uint32(360).int64(message.missingOffsets);
     }
     return writer;
   },
@@ -2548,6 +2637,22 @@ export const LogDirReplica: MessageFns<LogDirReplica> = {
             }
 
             message.remoteError = reader.string();
+            continue;
+          }
+          case 44: {
+            if (tag !== 352) {
+              break;
+            }
+
+            message.isUploading = reader.bool();
+            continue;
+          }
+          case 45: {
+            if (tag !== 360) {
+              break;
+            }
+
+            message.missingOffsets = longToNumber(reader.int64());
             continue;
           }
         }

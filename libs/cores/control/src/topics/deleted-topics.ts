@@ -1,0 +1,122 @@
+/** The grace period of a deleted topic in tiered storage. Its start, its end and an undeletion are decisions, so they cannot race. */
+import { KafkaError, type Random } from "@moldau/base";
+import {
+  bucketClaimOf,
+  ConfigResourceType,
+  LeaderRecoveryState,
+  type MetadataImage,
+  type MetadataRecord,
+  record,
+  releaseTopicRecords,
+  type RetainedTopic,
+  retainedTopicsOf,
+  retainTopicRecords,
+} from "@moldau/metadata";
+import type { ControlSettings } from "../configuration/settings";
+import { type ApiError, apiError, type Decision, RECORDS_PER_REQUEST_MAX } from "../decision";
+import { isActiveBroker, onlyDirectory } from "../replicas/leadership";
+import { placeReplicas } from "./placement";
+
+const RETENTION_KEY = "moldau.remote.storage.deleted.topic.retention.ms";
+/** In CreateTopics, this setting brings back a deleted topic. Its value is the topic's id, or `true` if there is only one. */
+export const UNDELETE_KEY = "moldau.undelete";
+
+function retentionMsOf(image: MetadataImage, { deletedTopicRetentionMs = 0 }: ControlSettings): number {
+  return Number(image.configs(ConfigResourceType.BROKER, "").get(RETENTION_KEY) ?? deletedTopicRetentionMs);
+}
+
+/** The records that keep those topics in the bucket which `removals` delete, and which are tiered or compacted. */
+export function retainDeletedTopics(
+  image: MetadataImage,
+  removals: readonly MetadataRecord[],
+  { settings, nowMs }: { settings: ControlSettings; nowMs: number },
+): MetadataRecord[] {
+  if (bucketClaimOf(image) === undefined || retentionMsOf(image, settings) === 0) return [];
+  const defaultPolicy =
+    image.configs(ConfigResourceType.BROKER, "").get("log.cleanup.policy") ??
+    settings.topicDefaults.get("cleanup.policy");
+  return removals.flatMap((removal) => {
+    if (removal.name !== "RemoveTopicRecord") return [];
+    const { id, name, partitions, internal } = image.topicsById.get(removal.value.topicId)!;
+    const configs = image.configs(ConfigResourceType.TOPIC, name);
+    const isTiered = configs.get("remote.storage.enable")?.toLowerCase() === "true";
+    if (internal || !(isTiered || (configs.get("cleanup.policy") ?? defaultPolicy)?.includes("compact"))) return [];
+    return retainTopicRecords({
+      id,
+      name,
+      configs,
+      deletedMs: nowMs,
+      leaderEpoch: partitions.reduce((max, { leaderEpoch }) => Math.max(max, leaderEpoch), 0),
+      leaders: partitions.map(({ leader }) => leader),
+      replicas: partitions.map(({ replicas, adding }) => replicas.filter((each) => !adding.includes(each))),
+    });
+  });
+}
+
+/** Returns the names of the topics whose objects the brokers now delete. */
+export function expireDeletedTopics(
+  image: MetadataImage,
+  settings: ControlSettings,
+  nowMs: number,
+): Decision<string[]> {
+  const [records, reply]: [MetadataRecord[], string[]] = [[], []];
+  for (const { id, name, deletedMs } of retainedTopicsOf(image)) {
+    if (nowMs - deletedMs < retentionMsOf(image, settings) || records.length > RECORDS_PER_REQUEST_MAX) continue;
+    for (const each of releaseTopicRecords(image, id)) records.push(each);
+    reply.push(name);
+  }
+  return { records, reply };
+}
+
+/** Creates a deleted topic again with its former id, so that its leaders continue from the bucket as after a restore. */
+export function undeleteTopic(
+  { image, random }: { image: MetadataImage; random: Random },
+  { name, id }: { name: string; id: string },
+): { error: ApiError } | { topic: RetainedTopic; records: MetadataRecord[] } {
+  const found = retainedTopicsOf(image).filter((each) => each.name === name && (id === "true" || each.id === id));
+  const [topic, other] = found.sort((a, b) => a.deletedMs - b.deletedMs);
+  if (!topic || other) {
+    const message = topic
+      ? `Several deleted topics are named '${name}'. Choose one by its id, oldest first: ${found.map((each) => each.id).join(", ")}.`
+      : `The bucket has no such deleted topic '${name}'. Only tiered and compacted topics are kept, for ${RETENTION_KEY}.`;
+    return { error: apiError(KafkaError.INVALID_REQUEST, message) };
+  }
+  const isActive = (nodeId: number) => isActiveBroker(image, nodeId);
+  const keepsBrokers = topic.replicas.every(
+    (replicas) => replicas.some(isActive) && replicas.every((each) => image.brokers.has(each)),
+  );
+  const replicationFactor = Math.min(topic.replicas[0]!.length, [...image.brokers.keys()].filter(isActive).length || 1);
+  const placed = keepsBrokers
+    ? { assignments: topic.replicas }
+    : placeReplicas(image, { partitions: topic.replicas.length, replicationFactor }, random);
+  if ("error" in placed) return placed;
+  const partitions = placed.assignments.map((replicas, partitionId) => {
+    // The former leader may still be uploading the last records, and another leader would fence it.
+    const active = replicas.filter(isActive);
+    const leader = active.find((each) => each === topic.leaders[partitionId]) ?? active[0]!;
+    return record("PartitionRecord", {
+      topicId: topic.id,
+      partitionId,
+      replicas,
+      leader,
+      isr: [leader],
+      removingReplicas: [],
+      addingReplicas: [],
+      leaderRecoveryState: LeaderRecoveryState.RECOVERING,
+      leaderEpoch: topic.leaderEpoch + 1,
+      partitionEpoch: 0,
+      directories: replicas.map((nodeId) => onlyDirectory(image, nodeId)),
+    });
+  });
+  const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: name };
+  const configs = [...topic.configs].map(([key, value]) => record("ConfigRecord", { ...resource, name: key, value }));
+  return {
+    topic: { ...topic, replicas: placed.assignments },
+    records: [
+      record("TopicRecord", { name, topicId: topic.id }),
+      ...partitions,
+      ...configs,
+      ...releaseTopicRecords(image, topic.id),
+    ],
+  };
+}

@@ -1,0 +1,54 @@
+/**
+ * Recognizes metadata that is older than the bucket, as on a file-level backup. Offsets alone cannot, because the older
+ * log grows again. So each active controller records a random id for its term, and the bucket stores the latest one.
+ */
+import { BUCKET_RESOURCE_TYPE, bucketClaimOf, bucketRecord } from "./bucket-claim";
+import type { MetadataImage } from "./image";
+import type { MetadataRecord } from "./records";
+
+/** The metadata that a state in the bucket was made of. Earlier releases store no term. */
+export interface BucketPosition {
+  readonly generation: number;
+  readonly offset: number;
+  readonly term?: string | undefined;
+}
+
+type Image = Pick<MetadataImage, "configs" | "offset">;
+/** The id of a term, and the last offset before it. */
+type Term = readonly [id: string, previousOffset: number];
+
+const TERMS_KEPT = 32;
+
+function termsOf(image: Image): Term[] {
+  return JSON.parse(image.configs(BUCKET_RESOURCE_TYPE, "").get("terms") ?? "[]") as Term[];
+}
+
+export function bucketTermOf(image: Image): string | undefined {
+  return termsOf(image).at(-1)?.[0];
+}
+
+export function bucketTermRecord(image: Image, id: string): MetadataRecord {
+  return bucketRecord("terms", JSON.stringify([...termsOf(image), [id, image.offset]].slice(-TERMS_KEPT)));
+}
+
+/** The offset at which a controller found the bucket ahead. It keeps repeated starts from outgrowing the bucket. */
+export function outdatedAtOf(image: Image): number | undefined {
+  const value = image.configs(BUCKET_RESOURCE_TYPE, "").get("outdatedAt");
+  return value === undefined ? undefined : Number(value);
+}
+
+export function outdatedAtRecord(offset: number | undefined): MetadataRecord {
+  return bucketRecord("outdatedAt", offset === undefined ? null : String(offset));
+}
+
+/** Whether the bucket has metadata changes that `image` lacks. */
+export function isBucketAhead(stored: BucketPosition | undefined, image: Image): boolean {
+  if (stored === undefined || stored.generation !== bucketClaimOf(image)?.generation) return false;
+  if (stored.offset > (outdatedAtOf(image) ?? image.offset)) return true;
+  if (stored.term === undefined) return false;
+  const terms = termsOf(image);
+  const at = terms.findIndex(([id]) => id === stored.term);
+  if (at >= 0) return stored.offset > (terms[at + 1]?.[1] ?? Infinity);
+  const mayBeForgotten = terms.length === TERMS_KEPT && stored.offset <= terms[0]![1];
+  return !mayBeForgotten;
+}

@@ -1,0 +1,144 @@
+// Verifies and repairs one partition with nothing but the bucket. The cluster may be running.
+import type { ObjectStoreError } from "@moldau/object-store";
+import {
+  ARCHIVED,
+  type BucketPartition,
+  claimed,
+  decodeManifest,
+  encodeManifest,
+  type Loss,
+  type Manifest,
+  manifestKey,
+  MISSING,
+  type RemoteSegment,
+  summaryOf,
+} from "@moldau/tiering";
+import { abandonSegment, assumeAborted } from "./abandon";
+import { type CheckOptions, type Finding, rebuiltOutcome } from "./finding";
+import { PartitionReader } from "./partition-reader";
+import { rebuildIndex } from "./rebuild-index";
+import { extendManifest, rebuildManifest, segmentsOf } from "./rebuild-manifest";
+
+export interface PartitionCheck extends CheckOptions {
+  readonly partition: BucketPartition;
+  /** What a rebuilt manifest needs to know. */
+  readonly topic: string;
+  readonly isCompacted: boolean;
+  readonly generation: number;
+  /** Without it, only the manifest, its pages, the last index and the list of objects are read. */
+  readonly readsRecords: boolean;
+}
+
+export interface CheckedPartition {
+  readonly findings: readonly Finding[];
+  /** The segments that remain unreadable. */
+  readonly losses: readonly Loss[];
+  /** The manifest after the repair, and a reader that has the rebuilt objects, even if nothing was written. */
+  readonly manifest: Manifest | undefined;
+  readonly version: string | null;
+  readonly reader: PartitionReader;
+}
+
+/** A leader may change the manifest, and delete objects, during a check. */
+const ATTEMPTS = 3;
+
+export async function checkPartition(check: PartitionCheck): Promise<CheckedPartition> {
+  const done: Finding[] = [];
+  for (let attempt = 1; ; attempt++) {
+    const checked = await checkOnce(check);
+    const isCertain = checked.findings.length === 0 || (await readManifest(check)).version === checked.version;
+    if (isCertain || attempt === ATTEMPTS) {
+      const partition = `${check.topic}-${check.partition.partition}`;
+      return { ...checked, findings: [...done, ...checked.findings].map((each) => ({ partition, ...each })) };
+    }
+    done.push(...checked.findings.filter(({ outcome }) => outcome === "repaired" || outcome === "abandoned"));
+  }
+}
+
+async function checkOnce(check: PartitionCheck): Promise<CheckedPartition> {
+  const key = manifestKey(check.partition);
+  const reader = new PartitionReader({ ...check, writes: check.action !== "verify" });
+  const stored = await readManifest(check);
+  let { version } = stored;
+  const nothing = { findings: [], losses: [], manifest: undefined, version, reader };
+  if (stored.isUnreadable) return { ...nothing, findings: [{ key, defect: stored.defect!, outcome: "lost" }] };
+  await reader.list();
+  if (stored.defect === MISSING && reader.segmentNames().length === 0) return nothing;
+
+  const rebuilt = await (stored.manifest
+    ? extendManifest(reader, stored.manifest)
+    : rebuildManifest(reader, blankOf(check)));
+  let manifest = rebuilt ?? stored.manifest!;
+  const { findings, losses, replaced } = await checkSegments(reader, manifest, check);
+  if (replaced) manifest = { ...manifest, pages: [], segments: replaced };
+  let written: string | undefined;
+  if ((rebuilt || replaced) && check.action !== "verify") {
+    // With a later claim, a running leader continues from this manifest, and not from the one in its memory.
+    manifest = claimed(manifest, { ...manifest, ...manifest.claim, nowMs: manifest.uploadedMs });
+    written = await check.store.swap(key, encodeManifest(manifest), { expected: version, signal: check.signal });
+    version = written ?? version;
+  }
+  if (rebuilt) {
+    const defect = stored.defect ?? `lacks later segments, which end at offset ${rebuilt.endOffset}`;
+    findings.unshift({ key, defect, outcome: written === undefined ? "repairable" : "repaired" });
+  }
+  return { findings, losses, manifest, version, reader };
+}
+
+/** `replaced` has all entries of the manifest if one of them has changed. */
+async function checkSegments(
+  reader: PartitionReader,
+  manifest: Manifest,
+  check: PartitionCheck,
+): Promise<{ findings: Finding[]; losses: Loss[]; replaced: RemoteSegment[] | undefined }> {
+  const { segments, rebuilt } = await segmentsOf(reader, manifest);
+  const findings: Finding[] = rebuilt.map((page) => ({ ...page, outcome: rebuiltOutcome(check) }));
+  const losses: Loss[] = [];
+  let replaced: RemoteSegment[] | undefined;
+  for (const [at, segment] of segments.entries()) {
+    // A restore needs the last index of a tiered partition, and all of a copy.
+    const needsIndex = manifest.mode === "copy" || at === segments.length - 1;
+    let loss = await reader.lossOf(segment, check.readsRecords ? "records" : needsIndex ? "index" : "list");
+    if (!loss) continue;
+    const place = { manifest, segments, at };
+    const logKey = reader.keyOf(segment.name, "log");
+    const index = loss.key === logKey ? undefined : await rebuildIndex(reader, place);
+    if (index === "corrupt" && loss.defect !== ARCHIVED)
+      loss = { segment, key: logKey, defect: "is corrupt, and has no index" };
+    const mayAbandon = check.action === "accept-loss" && loss.defect !== ARCHIVED;
+    if (index === "undecided") loss = { ...loss, defect: `${loss.defect}, and had the outcome of a transaction` };
+    const outcome = index === "rebuilt" ? rebuiltOutcome(check) : mayAbandon ? "abandoned" : "lost";
+    findings.push({ key: loss.key, defect: summaryOf([loss])!.defect, outcome });
+    if (outcome === "lost") losses.push(loss);
+    if (outcome !== "abandoned") continue;
+    if (index === "undecided") await rebuildIndex(reader, { ...place, outcomesAt: assumeAborted });
+    else (replaced ??= [...segments])[at] = await abandonSegment(reader, place);
+  }
+  return { findings, losses, replaced };
+}
+
+/** A manifest that `isUnreadable` is intact, and must not be replaced. */
+async function readManifest({ store, partition, signal }: PartitionCheck): Promise<{
+  version: string | null;
+  manifest?: Manifest;
+  defect?: string;
+  isUnreadable?: boolean;
+}> {
+  try {
+    const found = await store.getVersioned(manifestKey(partition), { signal });
+    if (!found) return { version: null, defect: MISSING };
+    const { version } = found;
+    const decoded = decodeManifest(found.bytes);
+    return decoded.ok
+      ? { version, manifest: decoded.value }
+      : { version, defect: decoded.defect, isUnreadable: decoded.isNewer };
+  } catch (error) {
+    if ((error as Partial<ObjectStoreError>).reason !== "archived") throw error;
+    return { version: null, defect: ARCHIVED, isUnreadable: true };
+  }
+}
+
+function blankOf({ topic, partition: { partition }, isCompacted, generation }: PartitionCheck): Manifest {
+  const claim = { generation, leaderEpoch: -1, metadataOffset: 0, logStartOffset: 0, nowMs: 0 };
+  return claimed(undefined, { topic, partition, mode: isCompacted ? "copy" : "tiered", ...claim });
+}

@@ -1,0 +1,57 @@
+/** The uploads of replicas that no longer accept records: at a clean shutdown, and when a topic is deleted with a grace period. */
+import { NO_NODE, type NodeId } from "@moldau/base";
+import { LeaderRecoveryState, type PartitionImage } from "@moldau/metadata";
+import type { LeaderTask } from "./leader-task";
+import { within } from "./limits";
+import type { SharedTiering } from "./shared";
+
+const NAMED_PARTITIONS_MAX = 10;
+
+/** Whether the broker has led the partition last, so that no other broker uploads its records. */
+export function isLastLeader(
+  nodeId: NodeId,
+  { leader, isr, lastKnownElr, leaderRecoveryState }: PartitionImage,
+): boolean {
+  if (leaderRecoveryState === LeaderRecoveryState.RECOVERING) return false;
+  return (leader === NO_NODE ? (isr[0] ?? lastKnownElr[0]) : leader) === nodeId;
+}
+
+/**
+ * Whether the next leader may never learn the last high watermark of its predecessor: it stops too, or has too few in-sync
+ * replicas to advance its own. The predecessor then uploads too. Conditional writes keep two writers of one epoch apart.
+ */
+export function isStalled({ leader, isr, leaderRecoveryState }: PartitionImage, minInSync: number): boolean {
+  return leaderRecoveryState !== LeaderRecoveryState.RECOVERING && (leader === NO_NODE || isr.length < minInSync);
+}
+
+/** Uploads the records that the bucket lacks, repairs it in the remaining time, and logs what it still lacks. */
+export async function uploadLast(
+  { context }: SharedTiering,
+  tasks: readonly LeaderTask[],
+  { timeoutMs, consequence }: { timeoutMs: number; consequence: string },
+): Promise<void> {
+  const isLacking = ({ uploadedEndOffset, hosted }: LeaderTask) => uploadedEndOffset < hosted.log.logEndOffset;
+  const finish = (some: readonly LeaderTask[]) => Promise.all(some.map((task) => task.finish()));
+  const complete = tasks.filter((task) => !isLacking(task));
+  await within(
+    timeoutMs,
+    finish(tasks.filter(isLacking)).then(() => finish(complete)),
+    undefined,
+  );
+  const lacking = tasks.filter((task) => isLacking(task) || task.hasLosses);
+  const [first] = lacking;
+  if (first) {
+    const isUndecided = first.uploadedEndOffset >= first.hosted.replica.lastStableOffset;
+    const cause =
+      first.problem ??
+      (isUndecided
+        ? "a transaction is open, or records are not replicated"
+        : `the upload took more than ${timeoutMs} ms`);
+    const partitions = lacking.slice(0, NAMED_PARTITIONS_MAX).map(({ hosted }) => hosted.name);
+    context.telemetry.log.warn(
+      { partitions, count: lacking.length },
+      `the bucket lacks records (${cause}); ${consequence}`,
+    );
+  }
+  await Promise.all(tasks.map((task) => task.stop()));
+}

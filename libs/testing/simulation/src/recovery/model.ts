@@ -1,0 +1,59 @@
+/** What the clients were promised. It shares no code with the product. */
+
+export type RecoveryInvariant = "wrong-records" | "unavailable" | "unrepaired" | "unreported" | "bucket-changed";
+
+export class Violation extends Error {
+  constructor(
+    readonly invariant: RecoveryInvariant,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+export function check(isKept: boolean, invariant: RecoveryInvariant, message: string): void {
+  if (!isKept) throw new Violation(invariant, message);
+}
+
+export interface Entry {
+  readonly offset: number;
+  readonly key: string;
+  readonly value: string | null;
+}
+
+export const TOPICS = ["plain", "transactional", "compacted", "local"] as const;
+export type Topic = (typeof TOPICS)[number];
+
+/** The acknowledged and committed records of a topic's only partition. */
+export class ModelLog {
+  entries: Entry[] = [];
+  startOffset = 0;
+  /** The records below it must survive the loss of all disks. */
+  safeOffset = 0;
+
+  constructor(readonly topic: Topic) {}
+
+  get endOffset(): number {
+    return Math.max(this.startOffset, ...this.entries.map(({ offset }) => offset + 1));
+  }
+
+  drop(from: number, to = Infinity): void {
+    this.entries = this.entries.filter(({ offset }) => offset < from || offset >= to);
+  }
+
+  /** Compaction may remove any record that the table does not need. */
+  compare(read: readonly Entry[]): void {
+    const all = this.entries.toSorted((a, b) => a.offset - b.offset);
+    const [expected, actual] = [all, read].map((each) => textOf(this.topic === "compacted" ? tableOf(each) : each));
+    check(expected === actual, "wrong-records", `${this.topic}: expected ${expected}, but read ${actual}`);
+  }
+}
+
+function tableOf(entries: readonly Entry[]): Entry[] {
+  const latest = new Map(entries.map((each) => [each.key, each]));
+  return entries.filter((each) => each.value !== null && latest.get(each.key) === each);
+}
+
+function textOf(entries: readonly Entry[]): string {
+  return entries.map(({ offset, key, value }) => `${offset}:${key}=${value}`).join(" ");
+}

@@ -1,0 +1,165 @@
+import { SeededRandom } from "@moldau/base";
+import { checkBucket } from "@moldau/cluster-bucket";
+import { GROUP_METADATA_TOPIC } from "@moldau/metadata";
+import { buildBatch } from "@moldau/record-batch";
+import { Cluster, type Disks, type Site } from "./cluster";
+import { BucketDamage } from "./damage";
+import { check, type Entry, ModelLog, type Topic, TOPICS } from "./model";
+import { append, commitOffset, committedOffset, endTransaction, readAll, remoteLogs, upload } from "./requests";
+
+const SMALL = { "internal.segment.bytes": "300", "file.delete.delay.ms": "0" };
+const TIERED = { ...SMALL, "remote.storage.enable": "true" };
+const COMPACTED = {
+  ...SMALL,
+  "cleanup.policy": "compact",
+  "min.cleanable.dirty.ratio": "0.01",
+  "delete.retention.ms": "500",
+};
+const CONFIGS = {
+  plain: TIERED,
+  transactional: TIERED,
+  compacted: COMPACTED,
+  local: {},
+  [GROUP_METADATA_TOPIC]: COMPACTED,
+};
+
+/** The current cluster, its workload, and the model that it is compared with. */
+export class Scene {
+  readonly logs = Object.fromEntries(TOPICS.map((topic) => [topic, new ModelLog(topic)])) as Record<Topic, ModelLog>;
+  readonly damage: BucketDamage;
+  cluster: Cluster;
+  random: SeededRandom;
+  /** The group's commits, from the last one that must survive the loss of all disks. */
+  commits = [-1];
+  acked = 0;
+  polled = 0;
+  /** How often the last copy of a segment was damaged, which is the only reason for another outcome than the model's. */
+  reportedLosses = 0;
+  #serial = 0;
+
+  constructor(readonly site: Site) {
+    this.damage = new BucketDamage(site.store);
+    this.random = new SeededRandom(site.seed);
+    this.cluster = new Cluster(site);
+  }
+
+  async createTopics(): Promise<void> {
+    await this.cluster.until("the start", () => this.cluster.isReady);
+    const size = { partitions: 1, replicationFactor: this.site.brokers.length };
+    await this.cluster.admin.createTopics(
+      Object.entries(CONFIGS).map(([name, configs]) => ({ name, ...size, configs: Object.entries(configs) })),
+    );
+    await this.write();
+    await this.upload();
+    // The metadata is uploaded a second after its change.
+    await this.cluster.sleep(1_100);
+  }
+
+  async start(options: { disks?: Disks; config?: Record<string, string> }): Promise<void> {
+    this.cluster = new Cluster(this.site, options);
+    await this.cluster.until("the start", () => this.cluster.isReady);
+  }
+
+  async stop(): Promise<Disks> {
+    const disks = await this.cluster.stop({ isRolling: this.random.chance(0.5) });
+    if (this.site.store.failure === undefined) this.#noteSafe();
+    return disks;
+  }
+
+  async upload(options?: { verifies: boolean }): Promise<void> {
+    await upload(this.cluster, options);
+    this.#noteSafe();
+  }
+
+  idOf(topic: string): string {
+    return this.cluster.admin.client.imageOf({ topic, partition: 0 })!.topicId;
+  }
+
+  async write(): Promise<void> {
+    const { random, logs } = this;
+    for (const topic of ["plain", "compacted", "local"] as const) {
+      for (let left = topic === "local" ? 1 : 1 + random.below(8); left > 0; left--)
+        logs[topic].entries.push(...(await this.#append(topic)));
+    }
+    // Transactions overlap each other and the ends of segments.
+    const open = Array.from({ length: 1 + random.below(3) }, () => ({
+      producerId: ++this.#serial,
+      entries: [] as Entry[],
+    }));
+    while (open.length > 0) {
+      const at = random.below(open.length);
+      const { producerId, entries } = open[at]!;
+      entries.push(...(await this.#append("transactional", { producerId, baseSequence: entries.length })));
+      if (random.chance(0.5)) continue;
+      const commit = random.chance(0.5);
+      await endTransaction(this.cluster, "transactional", { producerId, commit });
+      if (commit) logs.transactional.entries.push(...entries);
+      open.splice(at, 1);
+    }
+    this.commits.push(logs.plain.endOffset - random.below(2));
+    await commitOffset(this.cluster, this.commits.at(-1)!);
+  }
+
+  async compare(topics: readonly Topic[] = TOPICS): Promise<void> {
+    for (const topic of topics) {
+      const read = await readAll(this.cluster, topic, this.logs[topic].startOffset);
+      check(read !== undefined, "unrepaired", `${topic} has a damaged object, although its records are not lost`);
+      this.logs[topic].compare(read!);
+      this.polled += read!.length;
+    }
+    const offset = await committedOffset(this.cluster);
+    check(
+      offset === this.commits.at(-1),
+      "wrong-records",
+      `the group is at ${offset} instead of ${this.commits.at(-1)}`,
+    );
+  }
+
+  /** `moldau bucket verify` or `repair`. */
+  async checkBucket(action: "verify" | "repair" | "accept-loss") {
+    const { findings } = await checkBucket({
+      store: this.site.store.connect(),
+      action,
+      readsRecords: true,
+      nowMs: Date.now(),
+    });
+    for (const finding of findings) this.site.note(`${action}: ${JSON.stringify(finding)}`);
+    return findings;
+  }
+
+  /** Health and the bucket must become flawless, so that the next event begins without damage. */
+  async heal(): Promise<void> {
+    await this.checkBucket("repair");
+    await this.upload({ verifies: true });
+    const [left] = await this.checkBucket("verify");
+    check(left === undefined, "unrepaired", JSON.stringify(left));
+    await this.cluster.until("health", async () =>
+      (await remoteLogs(this.cluster)).every(({ remoteError }) => remoteError === undefined),
+    );
+  }
+
+  async #append(topic: Topic, transaction?: { producerId: number; baseSequence: number }): Promise<Entry[]> {
+    const { random } = this;
+    const drafts = Array.from({ length: 1 + random.below(2) }, () => ({
+      key: `k${random.below(6)}`,
+      value: topic === "compacted" && random.chance(0.2) ? null : `v${++this.#serial}`,
+    }));
+    const records = drafts.map(({ key, value }) => ({
+      key: Buffer.from(key),
+      value: value === null ? null : Buffer.from(value),
+      timestamp: Date.now(),
+    }));
+    const batch = buildBatch({
+      records,
+      ...(transaction && { ...transaction, producerEpoch: 0, transactional: true }),
+    });
+    const baseOffset = await append(this.cluster, topic, batch);
+    this.acked += drafts.length;
+    return drafts.map((each, at) => ({ ...each, offset: baseOffset + at }));
+  }
+
+  #noteSafe(): void {
+    for (const log of Object.values(this.logs)) if (log.topic !== "local") log.safeOffset = log.endOffset;
+    this.commits = this.commits.slice(-1);
+  }
+}

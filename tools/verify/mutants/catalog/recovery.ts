@@ -1,0 +1,108 @@
+import type { Mutant } from "../mutant";
+
+const broker = "libs/roles/broker/src/tiering";
+const bucket = "libs/drivers/cluster-bucket/src";
+const recovery = { arena: "cluster", profile: "recovery" } as const;
+
+/** Faults in the repair of a bucket, and in the procedures for a bad day. */
+export const recoveryMutants: readonly Mutant[] = [
+  {
+    name: "older-disks-not-noticed",
+    ...recovery,
+    file: "libs/cores/metadata/src/bucket-lineage.ts",
+    find: "if (stored === undefined ||",
+    replace: "if (stored === undefined || stored.offset >= 0 ||",
+    breaks: ["unavailable", "bucket-changed"],
+    why: "a cluster on a file-level backup would reuse the offsets of records in the bucket",
+  },
+  {
+    name: "older-broker-claims-manifest",
+    ...recovery,
+    file: `${broker}/manifest-writer.ts`,
+    find: "    await this.#shared.requireCurrentDisks();\n",
+    replace: "",
+    breaks: ["bucket-changed"],
+    why: "if the store was down at the start, a broker would reach it before the controller has stopped",
+  },
+  {
+    name: "local-deletion-unverified",
+    ...recovery,
+    file: `${broker}/expiry.ts`,
+    find: "readsRecords && baseOffset < freshOffset",
+    replace: "readsRecords && baseOffset < -freshOffset",
+    breaks: ["unrepaired"],
+    why: "local retention would delete the last intact copy of a corrupt segment",
+  },
+  {
+    name: "no-upload-at-shutdown",
+    ...recovery,
+    file: `${broker}/last-uploads.ts`,
+    find: "(isr[0] ?? lastKnownElr[0])",
+    replace: "(isr[0] ?? lastKnownElr[1])",
+    breaks: ["wrong-records"],
+    why: "the last replica has already left the ISR when it stops",
+  },
+  {
+    name: "outdated-manifest-trusted",
+    ...recovery,
+    file: `${broker}/leader-task.ts`,
+    find: "this.isCatchingUp || hosted.log.logStartOffset > endOffset",
+    replace: "endOffset < 0",
+    breaks: ["wrong-records", "unrepaired", "unavailable"],
+    why: "the segments after an earlier version of the manifest would be hidden, and deleted as orphans",
+  },
+  {
+    name: "rebuilt-index-forgets-later-aborts",
+    ...recovery,
+    file: `${bucket}/repair/rebuild-index.ts`,
+    find: "[...scanned.index.aborted, ...later]",
+    replace: "scanned.index.aborted",
+    breaks: ["wrong-records"],
+    why: "records whose abort marker is in a later segment would become visible",
+  },
+  {
+    name: "new-cluster-takes-ownerless-bucket",
+    ...recovery,
+    file: `${bucket}/bucket-keeper.ts`,
+    find: "if (!isUsed) return;",
+    replace: "if (!isUsed || version === null) return;",
+    breaks: ["unavailable"],
+    why: "an empty cluster would start on a bucket that has only lost one object",
+  },
+  {
+    name: "spare-state-not-read",
+    ...recovery,
+    file: `${bucket}/state/state-document.ts`,
+    find: "return spare.ok ? spare : first;",
+    replace: "return first.ok ? spare : first;",
+    breaks: ["unavailable", "unrepaired"],
+    why: "one lost object would prevent every restore",
+  },
+  {
+    name: "grace-period-ignored",
+    ...recovery,
+    file: `${broker}/bucket-sweep.ts`,
+    find: "found && retained.has(found.topicKey)",
+    replace: "found && retained.has(key)",
+    breaks: ["wrong-records", "unavailable"],
+    why: "an undeleted topic would be empty",
+  },
+  {
+    name: "full-store-frees-nothing",
+    ...recovery,
+    file: `${broker}/leader-task.ts`,
+    find: "        await this.#expiry.freeSpace(offset);\n",
+    replace: "",
+    breaks: ["unavailable"],
+    why: "a deletion would wait for a manifest that the store has no room for",
+  },
+  {
+    name: "crashed-copy-waits-for-store",
+    ...recovery,
+    file: `${broker}/download-marker.ts`,
+    find: "!isMissing(error)",
+    replace: "isMissing(error)",
+    breaks: ["unavailable"],
+    why: "after a crash, group offsets would be unavailable for as long as the store fails",
+  },
+];
