@@ -12,7 +12,9 @@ import { COPY_BYTES_MAX, GLOBAL_INPUT, topologyOf, type Value } from "./topology
 
 export const APPLICATION = "app";
 export const DEAD_LETTERS = "dead";
-const WAIT_MS_MAX = 90_000;
+const WAIT_MS_MAX = 60_000;
+/** After all input is committed, only watermarks remain to be passed on. */
+const RESULT_WAIT_MS_MAX = 20_000;
 /** Small batches let small fetches end anywhere. */
 const BACKLOG_BATCH_ROWS = 40;
 
@@ -172,7 +174,7 @@ export class Deployment {
       const found = await problem();
       if (found === undefined) return;
       const waitedMs = performance.now() - startedMs;
-      if (waitedMs > WAIT_MS_MAX) throw new Verdict(kind, found);
+      if (waitedMs > (kind === "stuck" ? WAIT_MS_MAX : RESULT_WAIT_MS_MAX)) throw new Verdict(kind, found);
       await delay(100 + waitedMs / 5);
     }
   }
