@@ -21,7 +21,7 @@ const BACKLOG_BATCH_ROWS = 40;
 /** Ends a run early. */
 export class Verdict extends Error {
   constructor(
-    /** "reported" is a right outcome: the application has stopped after an event that justifies it. */
+    /** "reported" is a right outcome: the application has reported a problem after an event that justifies it. */
     readonly kind: "reported" | "stopped" | "stuck" | "wrong-result" | "false-late",
     message: string,
   ) {
@@ -215,6 +215,8 @@ export class Deployment {
   }
 
   private supervise(): void {
+    if (this.lateWarnings.length > 0 && this.justified.final.has("LATE_RECORD"))
+      throw new Verdict("reported", "LATE_RECORD");
     for (const instance of [...this.instances].filter(({ streams }) => streams.state === "ERROR")) {
       const { code = "", message } = instance.streams.status().error as Error & { code?: string };
       if (this.justified.passing.has(code)) this.start(this.kill(instance));

@@ -135,7 +135,10 @@ export const events: Readonly<Record<EventKind, Event>> = {
       await app.admin.createPartitions("a", ++app.spread);
       await app.reconnect();
     };
-    await (random.chance(0.5) ? app.whileStopped(extend) : extend());
+    if (random.chance(0.5)) return app.whileStopped(extend);
+    // Time goes on until the application finds the new partition.
+    app.justified.final.add("LATE_RECORD");
+    await extend();
   },
 
   newSchema: (app) => app.evolveSchema(),

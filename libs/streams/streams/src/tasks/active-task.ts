@@ -1,4 +1,5 @@
 // Joins a task of the topology core to its readers, its stores and the producer.
+import { setTimeout as delay } from "node:timers/promises";
 import { assert } from "@moldau/base";
 import { isTracingEnabled, type OffsetToCommit } from "@moldau/client";
 import {
@@ -12,11 +13,12 @@ import {
   type TaskPosition,
 } from "@moldau/topology";
 import type { TaskStatus } from "../api/status";
+import { asError } from "../errors";
 import { isOfEarlierTopic, withFacts } from "../topics/store-manifest";
 import { CommitQuota } from "./commit-quota";
 import { InputCursor } from "./input-cursor";
 import { type EndObserver, inputsOf, LocalTask } from "./local-task";
-import type { TaskContext } from "./task-context";
+import { outlastOutage, type TaskContext } from "./task-context";
 import type { TaskStores } from "./task-stores";
 import { TaskWriter } from "./task-writer";
 import { traceRecord } from "./trace-record";
@@ -24,6 +26,8 @@ import { traceRecord } from "./trace-record";
 /** A step ends after the record with which it has taken this long, however slow the application's functions are. */
 const STEP_MS = 4;
 const RECORDS_PER_STEP_MAX = 1024;
+/** Records that a producer sends together reach their partitions a few milliseconds apart. */
+const WRITE_SPREAD_MS = 20;
 
 export class ActiveTask extends LocalTask {
   readonly role = "active";
@@ -214,6 +218,7 @@ export class ActiveTask extends LocalTask {
       })),
       onFailure: (failure) => this.handle(failure),
       writers: context.watermarks.writers,
+      lookUpEnds: context.options.streamTime === "java" ? undefined : (onEnds) => this.lookUpEnds(onEnds),
       mergedBytesMax: context.mergedBytesMax,
       ...context.untimely.taskOptions((topic, failure) =>
         this.sendDeadLetter(deadLetterRecord(topic, failure, Date.now())),
@@ -240,6 +245,20 @@ export class ActiveTask extends LocalTask {
     this.hasWork = true;
     this.enter("running");
     context.wake();
+  }
+
+  private lookUpEnds(onEnds: (ends: ReadonlyMap<string, number>) => void): void {
+    const { offsets, warn } = this.context;
+    const { signal } = this.attempt;
+    const lookUp = () => Promise.all(this.cursors.map(async (at) => [at.topic, await offsets.lastStable(at)] as const));
+    delay(WRITE_SPREAD_MS, undefined, { signal })
+      .then(() => outlastOutage(lookUp, signal, warn))
+      .then(
+        (ends) => onEnds(new Map(ends)),
+        (error: unknown) => {
+          if (!signal.aborted) this.fail(asError(error));
+        },
+      );
   }
 
   private createHost(): TaskHost {

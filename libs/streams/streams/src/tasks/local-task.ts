@@ -39,7 +39,7 @@ export abstract class LocalTask {
   missingSchema: SchemaNotLoaded | undefined;
   /** An error from outside the processing loop, which the loop handles next. */
   failure: Error | undefined;
-  private attempt = new AbortController();
+  protected attempt = new AbortController();
 
   constructor(
     readonly stores: TaskStores,

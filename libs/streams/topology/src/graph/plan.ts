@@ -127,9 +127,10 @@ function subtopologyPlan(
   time: TimePlan,
 ): SubtopologyPlan {
   const stores = [...usersOfStores(nodes).keys()];
-  const graceMsMax = time.timed.has(nodes) ? time.graceMsMax : undefined;
+  const isTimed = time.timed.has(nodes);
+  const graceMsMax = isTimed ? time.graceMsMax : undefined;
   const followers = followersByTopic(application, nodes, time);
-  const template = { id, application, nodes, stores, graceMsMax, followers, stages: stagesOf(nodes) };
+  const template = { id, application, nodes, stores, isTimed, graceMsMax, followers, stages: stagesOf(nodes) };
   const namesOf = (topics: TopicRef[]) => [
     ...new Set(topics.map((topic) => checkedTopic(application.topicName(topic)))),
   ];

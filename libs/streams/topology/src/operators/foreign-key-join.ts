@@ -83,7 +83,8 @@ export function storeSubscriptions({ subscriptions, formats }: ForeignKeyJoin): 
 /** Source: SubscriptionJoinProcessorSupplier. */
 export function respondToSubscriptions({ right, formats }: ForeignKeyJoin): Operator {
   return ({ task, forward }) => {
-    const lookup = right.view.open(task);
+    // A row that is created and deleted between two flushes is never forwarded, so nothing would retract a response with its value.
+    const lookup = right.view.open(task, true);
     const primaryKeys = task.codec(formats.primaryKey);
     const values = task.codec(formats.rightValue);
     return (foreignKey, value, timestampMs, headers) => {
@@ -126,7 +127,7 @@ export function notifySubscribers({ right, subscriptions, formats }: ForeignKeyJ
 /** Source: ResponseJoinProcessorSupplier. */
 export function resolveResponses({ left, joiner, isLeft, formats }: ForeignKeyJoin): Operator {
   return ({ task, forward }) => {
-    const lookup = left.view.open(task);
+    const lookup = left.view.open(task, true);
     const leftValues = task.codec(formats.leftValue);
     const rightValues = task.codec(formats.rightValue);
     return (key, value, timestampMs, headers) => {

@@ -63,6 +63,11 @@ export interface TaskOptions {
   readonly mergedBytesMax?: number | undefined;
   /** A timestamp that is further in the future does not advance stream time. No limit by default, as in Java. */
   readonly futureMsMax?: number | undefined;
+  /**
+   * Requests the current last stable offsets of the task's inputs, by topic. Without it, a task takes an input for empty on the word of
+   * its last fetch, as in Java, although that may be older than the records of its other inputs.
+   */
+  readonly lookUpEnds?: ((onEnds: (ends: ReadonlyMap<string, number>) => void) => void) | undefined;
   readonly onLate?: ((late: UntimelyRecord) => void) | undefined;
   readonly onAhead?: ((ahead: UntimelyRecord) => void) | undefined;
   /** From the metadata of the committed offsets. */

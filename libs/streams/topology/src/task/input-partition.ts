@@ -38,6 +38,10 @@ export class InputPartition {
   highestSentMs = -1;
   /** When the task stops waiting for this partition while it is empty. */
   idleDeadlineMs: number | undefined;
+  /** Records before this offset existed when the ends of the task's inputs were last looked up. */
+  settledOffset = 0;
+  /** The result of that lookup. */
+  lookedUpEnd = 0;
   private endOffset = Infinity;
   /** The highest offset that the reader has reached. */
   private furthestOffset = 0;
@@ -70,7 +74,12 @@ export class InputPartition {
 
   /** Whether all records that the cluster is known to have were read. */
   get isAtEnd(): boolean {
-    return this.furthestOffset >= this.endOffset;
+    return this.furthestOffset >= this.endOffset && this.furthestOffset >= this.lookedUpEnd;
+  }
+
+  /** All records before this offset are known to exist. */
+  get knownEnd(): number {
+    return Math.max(this.furthestOffset, this.lookedUpEnd, this.endOffset === Infinity ? 0 : this.endOffset);
   }
 
   /** The offset of the next record to process in each queue; empty if it is unknown. */

@@ -40,6 +40,7 @@ interface QueueOwner {
   readonly topic: string;
   readonly queues: readonly InputQueue[];
   readonly merging: { readonly writers: number } | undefined;
+  readonly settledOffset: number;
   readonly isAtEnd: boolean;
   timeMs: number;
   request(queue: InputQueue): boolean;

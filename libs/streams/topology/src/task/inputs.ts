@@ -1,4 +1,4 @@
-import type { InputRecord } from "../ports";
+import type { InputRecord, TaskOptions } from "../ports";
 import { Fifo, Heap } from "./collections";
 import type { InputPartition } from "./input-partition";
 import type { InputQueue } from "./input-queue";
@@ -23,11 +23,13 @@ export class Inputs {
   private readonly undecoded = new Fifo<InputQueue>();
   private readonly byTopic: ReadonlyMap<string, InputPartition>;
   private readonly isMerging: boolean;
+  private isLookingUp = false;
 
   constructor(
     readonly partitions: readonly InputPartition[],
     private readonly idleMsMax: number,
     private readonly wake: () => void,
+    private readonly lookUpEnds: TaskOptions["lookUpEnds"],
   ) {
     this.byTopic = new Map(partitions.map((partition) => [partition.topic, partition]));
     this.isMerging = partitions.some(({ merging }) => merging !== undefined);
@@ -120,15 +122,34 @@ export class Inputs {
   private mustWait(nowMs: number): boolean {
     if (this.idleMsMax < 0) return false;
     let untilMs = nowMs;
+    let hasEmpty = false;
     for (const partition of this.partitions) {
       if (partition.merging?.writers || partition.bytes > 0) continue;
       if (!partition.isAtEnd) {
         partition.idleDeadlineMs = undefined;
         return true;
       }
+      hasEmpty = true;
       untilMs = Math.max(untilMs, (partition.idleDeadlineMs ??= nowMs + this.idleMsMax));
     }
     if (untilMs > nowMs) this.deadlineMs = untilMs;
-    return untilMs > nowMs;
+    return untilMs > nowMs || (hasEmpty && !this.isSettled(this.ready.peek()!));
+  }
+
+  /** Whether everything that was written before a record is known. One lookup settles a whole backlog. */
+  private isSettled({ position, partition }: InputQueue): boolean {
+    if (this.lookUpEnds === undefined || position < partition.settledOffset) return true;
+    if (this.isLookingUp) return false;
+    this.isLookingUp = true;
+    const known = this.partitions.map(({ knownEnd }) => knownEnd);
+    this.lookUpEnds((ends) => {
+      this.partitions.forEach((each, index) => {
+        each.settledOffset = known[index]!;
+        each.lookedUpEnd = ends.get(each.topic) ?? 0;
+      });
+      this.isLookingUp = false;
+      this.wake();
+    });
+    return false;
   }
 }

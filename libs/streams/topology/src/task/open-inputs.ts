@@ -9,10 +9,18 @@ import type { TaskScope } from "./task-scope";
 
 const MERGED_BYTES_MAX = 4 * 1024 * 1024;
 
-/** The inputs of a task at their committed positions. `graceMsMax` is undefined unless its timestamps can close windows. */
+export interface InputTemplate {
+  readonly nodes: readonly Node[];
+  /** Whether results depend on the order in which these tasks take their records. */
+  readonly isTimed: boolean;
+  /** The longest grace period of the topology; undefined if no window depends on these tasks. */
+  readonly graceMsMax: number | undefined;
+}
+
+/** The inputs of a task at their committed positions. */
 export function openInputs(
   task: TaskScope,
-  { nodes, graceMsMax }: { readonly nodes: readonly Node[]; readonly graceMsMax: number | undefined },
+  { nodes, isTimed, graceMsMax }: InputTemplate,
   options: TaskOptions,
 ): Inputs {
   const { futureMsMax = Infinity, mergedBytesMax: bytesMax = MERGED_BYTES_MAX } = options;
@@ -38,5 +46,5 @@ export function openInputs(
     const createQueue = (partition: InputPartition, writer: number) => new InputQueue(task, source, partition, writer);
     return new InputPartition(topic, createQueue, metadata.partitionTimeMs, merging);
   });
-  return new Inputs(partitions, options.idleMsMax, () => task.wake());
+  return new Inputs(partitions, options.idleMsMax, () => task.wake(), isTimed ? options.lookUpEnds : undefined);
 }

@@ -15,7 +15,7 @@ import type { OpenStore, StoreDefinition } from "../stores/definition";
 import type { InputPartition } from "./input-partition";
 import type { InputQueue } from "./input-queue";
 import type { Inputs } from "./inputs";
-import { openInputs } from "./open-inputs";
+import { type InputTemplate, openInputs } from "./open-inputs";
 import {
   decodePositionMetadata,
   encodePositionMetadata,
@@ -26,15 +26,12 @@ import { Steps } from "./steps";
 import { type Application, TaskScope } from "./task-scope";
 
 /** What the tasks of one subtopology share. */
-export interface TaskTemplate {
+export interface TaskTemplate extends InputTemplate {
   readonly id: number;
   readonly application: Application;
-  readonly nodes: readonly Node[];
   readonly stages: ReadonlyMap<Node, number>;
   /** In the order of their first steps, so that one pass over the caches reaches the sinks. */
   readonly stores: readonly StoreDefinition[];
-  /** The longest grace period of the topology; undefined if no window depends on these tasks. */
-  readonly graceMsMax: number | undefined;
   /** By topic, the steps whose time advances with the watermark. */
   readonly followers: ReadonlyMap<string, readonly Node[]>;
 }
