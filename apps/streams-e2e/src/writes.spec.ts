@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { createTransactionalProducer, typedProducer } from "@moldau/client";
+import { createProducer, createTransactionalProducer, typedProducer } from "@moldau/client";
 import { eventually, Fixture, text, topologyOf } from "./testing/fixture";
 
 const fixture = new Fixture();
@@ -139,4 +139,32 @@ test.each([1, 20_000])("the client's producers copy values of %d bytes before se
     async () => (await records()).map(({ key, value }) => String(key)[0]! + String(value).at(-1)),
     ["aa", "bb", "cd", "ef"],
   );
+});
+
+test("enqueued records keep their order and their listeners when their batch is split or partly rejected", async () => {
+  const topic = "enqueued";
+  await fixture.admin.createTopic({ name: topic, partitions: 1, configs: { ...small, "cleanup.policy": "compact" } });
+  const producer = fixture.closeLater(createProducer({ bootstrap: fixture.cluster.bootstrap }));
+  await producer.send({ topic, key: "0", value: "" });
+  const outcomes = ["0"];
+  for (const keys of [
+    ["1", "2"],
+    ["3", null, "4"],
+    ["5", "6", "7", "8", "9"],
+  ]) {
+    for (const key of keys) {
+      const index = outcomes.push("pending") - 1;
+      producer.enqueue(
+        { topic, key, value: "x".repeat(500), timestampMs: 1, headers: [] },
+        {
+          onAcknowledged: ({ offset }) => void (outcomes[index] = String(offset)),
+          onFailed: () => void (outcomes[index] = "-"),
+        },
+      );
+    }
+    await Promise.allSettled([producer.flush()]);
+  }
+  expect([outcomes.join(""), producer.pendingBytes]).toEqual(["0123-456789", 0]);
+  const records = await fixture.follow(topic);
+  await eventually(async () => (await records()).map(({ key }) => String(key)).join(""), "0123456789");
 });

@@ -51,7 +51,12 @@ export function rowSerde(
     return new RegistrySerde(format, columns, subjectOf(source.topic, role), requireRegistry(registry, format));
   }
   const { read, write } = rowCodec(format, columns);
-  return { serialize: write as RowSerde["serialize"], deserialize: read as RowSerde["deserialize"] };
+  // Queries never change bytes in place, so Streams need not copy them.
+  return {
+    serialize: write as RowSerde["serialize"],
+    deserialize: read as RowSerde["deserialize"],
+    sharesBytes: false,
+  };
 }
 
 interface Reader {
@@ -62,6 +67,7 @@ interface Reader {
 }
 
 class RegistrySerde implements RowSerde {
+  readonly sharesBytes = false;
   private readonly readers = new BoundedMap<number | string, Reader>(READERS_MAX);
   private writer: { readonly prefix: Uint8Array; readonly codec: RowCodec } | undefined;
 

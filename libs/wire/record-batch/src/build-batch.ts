@@ -55,7 +55,6 @@ const VARINT_ROOM = 5;
 export function buildBatch(draft: BatchDraft): Uint8Array {
   const { records } = draft;
   if (records.length === 0 && draft.lastOffsetDelta === undefined) throw new RangeError("a batch without records");
-  const codec = draft.codec ?? Codec.none;
   const baseTimestamp = records[0]?.timestamp ?? NO_TIMESTAMP;
 
   // Header keys are encoded once, and all sizes are computed first, so that each record is written once.
@@ -71,7 +70,7 @@ export function buildBatch(draft: BatchDraft): Uint8Array {
   let maxTimestamp = baseTimestamp;
   for (const { timestamp = NO_TIMESTAMP } of records) if (timestamp > maxTimestamp) maxTimestamp = timestamp;
 
-  let batch = draft.allocate?.(HEADER_BYTES + bodyBytes) ?? new Uint8Array(HEADER_BYTES + bodyBytes);
+  const batch = draft.allocate?.(HEADER_BYTES + bodyBytes) ?? new Uint8Array(HEADER_BYTES + bodyBytes);
   let at = HEADER_BYTES as number;
   let headerKey = 0;
   for (let i = 0; i < records.length; i++) {
@@ -91,7 +90,23 @@ export function buildBatch(draft: BatchDraft): Uint8Array {
     }
   }
 
-  if (codec !== Codec.none && records.length > 0) {
+  const last = records.length > 0 ? (records[records.length - 1]!.offsetDelta ?? records.length - 1) : 0;
+  return finishBatch(batch, draft, { count: records.length, last, baseTimestamp, maxTimestamp });
+}
+
+/** Compresses the records that follow the space for the header, and writes the header. `last` is the last record's offset delta. */
+export function finishBatch(
+  batch: Uint8Array,
+  draft: Omit<BatchDraft, "records">,
+  {
+    count,
+    last,
+    baseTimestamp,
+    maxTimestamp,
+  }: { count: number; last: number; baseTimestamp: number; maxTimestamp: number },
+): Uint8Array {
+  const codec = draft.codec ?? Codec.none;
+  if (codec !== Codec.none && count > 0) {
     if (!draft.compress) throw new RangeError(`codec ${codec} without a compressor`);
     const compressed = draft.compress(codec, batch.subarray(HEADER_BYTES));
     const whole = new Uint8Array(HEADER_BYTES + compressed.length);
@@ -99,7 +114,6 @@ export function buildBatch(draft: BatchDraft): Uint8Array {
     batch = whole;
   }
 
-  const last = records.length > 0 ? (records[records.length - 1]!.offsetDelta ?? records.length - 1) : 0;
   writeInt64(batch, Layout.baseOffset, draft.baseOffset ?? 0);
   writeInt32(batch, Layout.batchLength, batch.length - LOG_OVERHEAD_BYTES);
   writeInt32(batch, Layout.partitionLeaderEpoch, draft.partitionLeaderEpoch ?? -1);
@@ -120,7 +134,7 @@ export function buildBatch(draft: BatchDraft): Uint8Array {
   writeInt64(batch, Layout.producerId, draft.producerId ?? NO_PRODUCER_ID);
   writeInt16(batch, Layout.producerEpoch, draft.producerEpoch ?? NO_PRODUCER_EPOCH);
   writeInt32(batch, Layout.baseSequence, draft.baseSequence ?? NO_SEQUENCE);
-  writeInt32(batch, Layout.recordCount, records.length);
+  writeInt32(batch, Layout.recordCount, count);
   writeInt32(batch, Layout.crc, crc32c(batch, Layout.attributes));
   return batch;
 }

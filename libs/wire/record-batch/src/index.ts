@@ -9,4 +9,4 @@ export * from "./read-records";
 export * from "./rewrite-batch";
 export * from "./record-cursor";
 export * from "./validate-for-append";
-export { readInt32, readInt64, writeInt32, writeInt64 } from "./integers";
+export { readInt32, readInt64, varintSize, writeInt32, writeInt64, writeVarint } from "./integers";

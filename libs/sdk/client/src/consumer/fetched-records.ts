@@ -14,6 +14,11 @@ import {
 } from "@moldau/record-batch";
 import type { IncomingRecord } from "../api";
 
+type ViewConstructor = new (memory: ArrayBufferLike, offset: number, length: number) => Buffer;
+
+/** The constructor with which typed arrays derive one Buffer from another. `Buffer.from` would first check its arguments. */
+const BufferView = (Buffer as unknown as Record<typeof Symbol.species, ViewConstructor>)[Symbol.species];
+
 export interface FetchedOptions {
   topic: string;
   partition: number;
@@ -45,6 +50,9 @@ export class FetchedRecords {
   private readonly abortedProducers = new Set<number>();
   private next = 0;
   private cursor: RecordCursor | undefined;
+  /** Where the bytes of `cursor` are. `subarray` would look them up with a native call for each key and value. */
+  private memory: ArrayBufferLike | undefined;
+  private memoryOffset = 0;
 
   private readonly options: FetchedOptions;
 
@@ -93,11 +101,15 @@ export class FetchedRecords {
         timestampMs: cursor.timestamp,
         timestampType: isLogAppendTime(cursor.header.attributes) ? "LogAppendTime" : "CreateTime",
         leaderEpoch: this.leaderEpoch,
-        key: cursor.key(),
-        value: cursor.value(),
-        headers: cursor.headers().map(({ key, value }) => ({ name: key, value })),
+        key: this.view(cursor.keyStart, cursor.keyLength),
+        value: this.view(cursor.valueStart, cursor.valueLength),
+        headers: cursor.headerCount === 0 ? [] : cursor.headers().map(({ key, value }) => ({ name: key, value })),
       };
     }
+  }
+
+  private view(start: number, length: number): Buffer | null {
+    return length < 0 ? null : new BufferView(this.memory!, this.memoryOffset + start, length);
   }
 
   /** Opens the next batch with records to return; false if there is none. */
@@ -113,6 +125,8 @@ export class FetchedRecords {
       try {
         const { bytes, decompressedBytesMax: maxBytes } = this.options;
         this.cursor = cursorOf(bytes, position, { decompress: decompressToBuffer, maxBytes }, header);
+        this.memory = this.cursor.bytes.buffer;
+        this.memoryOffset = this.cursor.bytes.byteOffset;
       } catch (error) {
         this.next--;
         throw error;

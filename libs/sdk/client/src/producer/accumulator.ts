@@ -1,5 +1,6 @@
 // Records by partition, in batches, in the order they were sent. No clock and no I/O.
 import type { RecordDraft } from "@moldau/record-batch";
+import { PackedRecords } from "./packed-records";
 
 export interface PendingRecord {
   draft: RecordDraft;
@@ -27,8 +28,10 @@ export interface Encoded {
   baseSequence: number;
 }
 
+type Entry = PendingRecord | PackedRecords;
+
 export interface Batch {
-  records: PendingRecord[];
+  records: Entry[];
   bytes: number;
   /** By the sender's clock, in ms, like all times here. */
   createdMs: number;
@@ -92,14 +95,15 @@ export class Accumulator {
   }
 
   /** Adds a record to its partition; true if the sender should check for work: a batch is new, or full. */
-  append(topic: string, partition: number, record: PendingRecord, nowMs: number): boolean {
+  append(topic: string, partition: number, record: Entry, nowMs: number): boolean {
     const queue = this.queue(topic, partition);
     const batchBytesMax = this.batchBytesMaxFor(record.bytes);
     const isAlone = this.bytes === 0 && !this.options.lingersAlone;
     this.bytes += record.bytes;
     this.active.add(queue);
     const last = queue.batches.at(-1);
-    if (last !== undefined && !last.sealed && last.bytes + record.bytes <= batchBytesMax) {
+    const mayJoin = last !== undefined && !last.sealed && !packedOf(last) && !(record instanceof PackedRecords);
+    if (mayJoin && last.bytes + record.bytes <= batchBytesMax) {
       last.records.push(record);
       last.bytes += record.bytes;
       return last.bytes >= this.lingerBytesMax;
@@ -107,6 +111,19 @@ export class Accumulator {
     if (last !== undefined) last.sealed = true;
     queue.batches.push({ ...newBatch([record], nowMs), isAlone });
     return true;
+  }
+
+  /** The batch that the partition's next record would join. */
+  openBatch(topic: string, partition: number): Batch | undefined {
+    const { batches } = this.queue(topic, partition);
+    const last = batches.length === 0 ? undefined : batches[batches.length - 1];
+    return last?.sealed ? undefined : last;
+  }
+
+  /** A record was added to the batch's packed records. The result is as for `append`. */
+  grow(batch: Batch, bytes: number): boolean {
+    this.bytes += bytes;
+    return (batch.bytes += bytes) >= this.lingerBytesMax;
   }
 
   /** How large a batch may become with a record of this size. */
@@ -193,7 +210,20 @@ export class Accumulator {
   }
 }
 
-function newBatch(records: PendingRecord[], createdMs: number): Batch {
+export function packedOf({ records }: Batch): PackedRecords | undefined {
+  return records[0] instanceof PackedRecords ? records[0] : undefined;
+}
+
+/** A batch of packed records must be replaced by the result. */
+export function recordsOf(batch: Batch): PendingRecord[] {
+  return packedOf(batch)?.unpack() ?? (batch.records as PendingRecord[]);
+}
+
+export function countOf(batch: Batch): number {
+  return packedOf(batch)?.listeners.length ?? batch.records.length;
+}
+
+function newBatch(records: Entry[], createdMs: number): Batch {
   const bytes = records.reduce((sum, record) => sum + record.bytes, 0);
   return {
     records,

@@ -15,9 +15,10 @@ import { closedError, type Cluster } from "../cluster";
 import { timedOut, within } from "../retry";
 import { SendSpan, withTrace } from "../spans";
 import type { TopicInfo } from "../topic-info";
-import { Accumulator } from "./accumulator";
+import { Accumulator, packedOf } from "./accumulator";
 import { BatchMemory } from "./batch-memory";
 import { Outstanding } from "./outstanding";
+import { isPlain, type PackedLedger, PackedRecords, partitionOfPlainKey, type PlainRecord } from "./packed-records";
 import { ProducerRecord, type RecordLedger } from "./producer-record";
 import { type ReadRecord, readRecord, severalOf } from "./read-record";
 import { Sender, type SenderTransaction } from "./sender";
@@ -30,6 +31,8 @@ const LARGE_BATCH_BYTES_MAX = 512 * 1024;
 const BUFFER_BYTES_MAX = 32 * 1024 * 1024;
 /** The heap that the objects of a pending record occupy, which for small records is far more than their bytes. */
 const RECORD_OBJECTS_BYTES = 400;
+/** The same for a packed record that shares its listener with the one before it. */
+const PACKED_RECORD_BYTES = 32;
 /** How often the numbers of partitions are refreshed, of the topics that records are sent to. */
 const METADATA_AGE_MS = 2_000;
 /** Attempts for a topic that a node does not know: it may just have been created. */
@@ -45,7 +48,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   pendingBytes = 0;
   private readonly accumulator: Accumulator;
   private readonly sender: Sender;
-  private readonly values = new BatchMemory();
+  private readonly memory = new BatchMemory();
   private readonly outstanding = new Outstanding();
   private readonly topics = new Map<string, TopicState>();
   /** Topics that got records since the last refresh. */
@@ -65,8 +68,8 @@ export class BufferedProducer implements Producer, ProducerQueue {
   private failed = 0;
   private readonly ledger: RecordLedger = {
     acknowledged: ({ bytes, epoch, draft: { value } }) => {
-      // Only the values that were copied into `values` are not Buffers.
-      if (value && !(value instanceof Buffer)) this.values.giveBack(value);
+      // Only the values that were copied into `memory` are not Buffers.
+      if (value && !(value instanceof Buffer)) this.memory.giveBack(value);
       this.acknowledged++;
       this.pendingBytes -= bytes + RECORD_OBJECTS_BYTES;
       this.outstanding.end(epoch);
@@ -76,6 +79,28 @@ export class BufferedProducer implements Producer, ProducerQueue {
       this.pendingBytes -= bytes + RECORD_OBJECTS_BYTES;
       this.transaction?.recordFailed(error);
       this.outstanding.end(epoch, error);
+    },
+  };
+  private readonly packedLedger: PackedLedger = {
+    acknowledged: ({ listeners, pendingBytes, epoch }) => {
+      this.acknowledged += listeners.length;
+      this.pendingBytes -= pendingBytes;
+      this.outstanding.end(epoch);
+    },
+    unpacked: ({ topic, listeners, pendingBytes, deadlineMs, epoch }, drafts) => {
+      this.outstanding.split(epoch, drafts.length);
+      this.pendingBytes -= pendingBytes;
+      return drafts.map((draft, i) => {
+        const record = new ProducerRecord(
+          { topic, partition: undefined, draft },
+          deadlineMs,
+          epoch,
+          listeners[i]!,
+          this.ledger,
+        );
+        this.pendingBytes += record.bytes + RECORD_OBJECTS_BYTES;
+        return record;
+      });
     },
   };
 
@@ -124,7 +149,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   private sendOne(record: RecordToSend): Promise<RecordPlace> {
     if (this.closed !== undefined) return Promise.reject(closedError());
     return new Promise((resolve, reject) => {
-      const read = readRecord(record, this.values);
+      const read = readRecord(record, this.memory);
       const span = SendSpan.open(read.topic, read.draft.headers);
       if (span?.traceparent !== undefined) read.draft.headers = withTrace(read.draft.headers, span.traceparent);
       const listener: DeliveryListener = {
@@ -145,7 +170,8 @@ export class BufferedProducer implements Producer, ProducerQueue {
 
   enqueue(record: RecordToSend, listener: DeliveryListener): void {
     if (this.closed !== undefined) throw closedError();
-    this.accept(readRecord(record, this.values), listener, undefined);
+    if (isPlain(record) && this.pack(record, listener)) return;
+    this.accept(readRecord(record, this.memory), listener, undefined);
   }
 
   guard(objection: () => Error | undefined): void {
@@ -197,6 +223,43 @@ export class BufferedProducer implements Producer, ProducerQueue {
       await this.cluster.close();
     });
     return this.closed;
+  }
+
+  /** Returns false if the record must wait for anything, or can join a batch that is not packed. */
+  private pack(record: PlainRecord, listener: DeliveryListener): boolean {
+    const { accumulator, batchBytesMax } = this;
+    const { topic, key, value } = record;
+    const state = this.topics.get(topic);
+    const info = this.cluster.topic(topic);
+    if (state === undefined || state.waiting !== undefined || !info?.partitions.length) return false;
+    if (this.queued.length > 0 || accumulator.bytes + batchBytesMax > this.bufferBytesMax) return false;
+    const partition =
+      record.partition ??
+      (key === null
+        ? state.sticky.next(info, PACKED_RECORD_BYTES + (value?.length ?? 0), batchBytesMax)
+        : partitionOfPlainKey(key, info.partitions.length));
+    if (partition < 0 || partition >= info.partitions.length) return false;
+    const batch = accumulator.openBatch(topic, partition);
+    let packed = batch && packedOf(batch);
+    if (batch !== undefined && packed === undefined) return false;
+    const sharesListener = packed?.listeners[packed.listeners.length - 1] === listener;
+    let bytes = packed?.add(record, listener, batchBytesMax) ?? 0;
+    if (packed === undefined || bytes === 0) {
+      const nowMs = performance.now();
+      packed = new PackedRecords(
+        topic,
+        nowMs + this.cluster.timeoutMs,
+        this.outstanding.begin(),
+        this.memory,
+        this.packedLedger,
+      );
+      bytes = packed.add(record, listener, batchBytesMax);
+      this.append(packed, partition, nowMs);
+    } else if (accumulator.grow(batch!, bytes)) this.sender.wake();
+    bytes += sharesListener ? PACKED_RECORD_BYTES : RECORD_OBJECTS_BYTES;
+    packed.pendingBytes += bytes;
+    this.pendingBytes += bytes;
+    return true;
   }
 
   private accept(read: ReadRecord, listener: DeliveryListener, traceparent: string | undefined): void {
@@ -262,6 +325,10 @@ export class BufferedProducer implements Producer, ProducerQueue {
       record.reject(refused(what, KafkaError.UNKNOWN_TOPIC_OR_PARTITION));
       return;
     }
+    this.append(record, partition, nowMs);
+  }
+
+  private append(record: ProducerRecord | PackedRecords, partition: number, nowMs: number): void {
     this.used.add(record.topic);
     if (nowMs - this.refreshedMs > METADATA_AGE_MS) this.refresh(nowMs);
     if (this.accumulator.append(record.topic, partition, record, nowMs)) this.sender.wake();

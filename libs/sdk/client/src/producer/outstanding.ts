@@ -11,6 +11,11 @@ export class Outstanding {
     return this.epoch;
   }
 
+  /** What has begun as one record ends as `records`. */
+  split(epoch: number, records: number): void {
+    this.counts.get(epoch)!.records += records - 1;
+  }
+
   end(epoch: number, failure?: Error): void {
     const count = this.counts.get(epoch)!;
     count.failure ??= failure;

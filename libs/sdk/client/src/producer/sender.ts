@@ -15,7 +15,9 @@ import {
   type Accumulator,
   type Batch,
   type PartitionQueue,
-  type PendingRecord,
+  countOf,
+  packedOf,
+  recordsOf,
   type ProducerIdentity,
   sequenceAfter,
 } from "./accumulator";
@@ -251,14 +253,15 @@ export class Sender {
     if (errorCode === KafkaError.DUPLICATE_SEQUENCE_NUMBER) return this.acknowledge(queue, -1);
     const batch = queue.batches[0]!;
     const error = refused(`produce to ${partitionName(queue)}`, errorCode, errorMessage);
-    if (tooLarge.includes(errorCode) && batch.records.length > 1) {
-      const half = Math.ceil(batch.records.length / 2);
-      this.accumulator.replaceFirst(queue, [batch.records.slice(0, half), batch.records.slice(half)]);
+    if (tooLarge.includes(errorCode) && countOf(batch) > 1) {
+      const records = recordsOf(batch);
+      const half = Math.ceil(records.length / 2);
+      this.accumulator.replaceFirst(queue, [records.slice(0, half), records.slice(half)]);
     } else if (errorCode === KafkaError.INVALID_RECORD && recordErrors.length > 0) {
       const bad = new Map(
         recordErrors.map(({ batchIndex, batchIndexErrorMessage }) => [batchIndex, batchIndexErrorMessage]),
       );
-      const good = batch.records.filter((record, index) => {
+      const good = recordsOf(batch).filter((record, index) => {
         const why = bad.get(index);
         if (why === undefined) return true;
         const error = refused(`produce to ${partitionName(queue)}`, errorCode, why ?? errorMessage);
@@ -266,7 +269,7 @@ export class Sender {
         record.reject(error);
         return false;
       });
-      this.accumulator.replaceFirst(queue, [good.length < batch.records.length ? good : []]);
+      this.accumulator.replaceFirst(queue, [good.length < countOf(batch) ? good : []]);
     } else {
       this.broken(queue, error, this.leaderEpochOf(queue) > sentInEpoch);
     }
@@ -298,8 +301,8 @@ export class Sender {
   private acknowledge(queue: PartitionQueue, baseOffset: number): void {
     const batch = this.accumulator.remove(queue);
     // No socket reads it any more: each attempt was answered, or has lost its connection. Not so for one that fails (CVE-2026-35554).
-    if (this.options.codec === Codec.none) this.memory.giveBack(batch.encoded!.bytes);
-    queue.nextSequence = sequenceAfter(queue.nextSequence, batch.records.length);
+    if (this.options.codec === Codec.none && !packedOf(batch)) this.memory.giveBack(batch.encoded!.bytes);
+    queue.nextSequence = sequenceAfter(queue.nextSequence, countOf(batch));
     batch.records.forEach((record, index) =>
       record.resolve({ partition: queue.partition, offset: baseOffset < 0 ? -1 : baseOffset + index }),
     );
@@ -364,11 +367,13 @@ export class Sender {
     }
     try {
       const baseSequence = identity === undefined ? -1 : queue.nextSequence;
-      const records = batch.records.map(({ draft }: PendingRecord) => draft);
       const { codec } = this.options;
       const transactional = this.options.transaction !== undefined;
       const allocate = codec === Codec.none ? this.memory.take : undefined;
-      const bytes = buildBatch({ records, codec, compress, allocate, transactional, baseSequence, ...identity });
+      const fields = { codec, compress, allocate, transactional, baseSequence, ...identity };
+      const bytes =
+        packedOf(batch)?.encode(fields) ??
+        buildBatch({ records: recordsOf(batch).map(({ draft }) => draft), ...fields });
       batch.encoded = { bytes, identity, baseSequence };
       return true;
     } catch (error) {

@@ -1,7 +1,10 @@
 // Conversions between text, bytes and store keys. Short ASCII text, which most keys are, takes no call into the runtime.
 import type { StoreKey } from "../ports";
 
-declare const TextEncoder: new () => { encode(text: string): Uint8Array };
+declare const TextEncoder: new () => {
+  encode(text: string): Uint8Array;
+  encodeInto(text: string, bytes: Uint8Array): { written: number };
+};
 declare const TextDecoder: new (
   label: string,
   options: { ignoreBOM: boolean },
@@ -10,8 +13,10 @@ declare const TextDecoder: new (
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** Up to this length, a loop is faster than TextDecoder, and concatenation gives a flat string. */
-const SHORT_TEXT_MAX = 12;
+/** Up to this length, a loop is faster than TextDecoder. */
+const SHORT_TEXT_MAX = 24;
+/** An array of character codes for each length, so that decoding allocates only its result. */
+const codesByLength = Array.from({ length: SHORT_TEXT_MAX + 1 }, (_, length) => Array.from({ length }, () => 0));
 /** Above this length, TextEncoder is faster than a loop. */
 const COPIED_TEXT_MAX = 256;
 const ARGUMENTS_MAX = 4096;
@@ -30,14 +35,19 @@ export function encodeUtf8(text: string): Uint8Array {
   return isShortAscii(text) ? bytesOfKey(text) : encoder.encode(text);
 }
 
+/** Returns the number of bytes, which is at most three times the length of the text. */
+export function encodeUtf8Into(text: string, bytes: Uint8Array): number {
+  return encoder.encodeInto(text, bytes).written;
+}
+
 export function decodeUtf8(bytes: Uint8Array): string {
   if (bytes.length > SHORT_TEXT_MAX) return decoder.decode(bytes);
-  let text = "";
+  const codes = codesByLength[bytes.length]!;
   for (let i = 0; i < bytes.length; i++) {
     if (bytes[i]! > 0x7f) return decoder.decode(bytes);
-    text += String.fromCharCode(bytes[i]!);
+    codes[i] = bytes[i]!;
   }
-  return text;
+  return String.fromCharCode.apply(null, codes);
 }
 
 export function toBytes(data: Uint8Array | string): Uint8Array {

@@ -63,3 +63,24 @@ test.each([true, false])(
     expect(harness.table()).toEqual({ k: "2" });
   },
 );
+
+test("a step that changes its input in place does not change it for other topologies", () => {
+  const builder = new StreamsBuilder();
+  builder
+    .stream("in")
+    .peek((_key, value) => void value!.fill(0x21))
+    .to("out");
+  const harness = new Harness(builder);
+  const record = {
+    topic: "in",
+    partition: 0,
+    offset: 0,
+    timestampMs: 0,
+    key: null,
+    value: Buffer.from("a"),
+    headers: [],
+  };
+  harness.task.add("in", [record], true);
+  harness.commit();
+  expect([harness.output(), String(record.value)]).toEqual([["null=!@0"], "a"]);
+});

@@ -10,6 +10,7 @@ import {
   triggerOf,
 } from "./definition";
 import { AHEAD, type Layout, stamp, timestampOf, valueOf } from "./layout";
+import type { ValueSlabs } from "./value-slabs";
 
 /** An update of a store by a record. */
 export interface Update {
@@ -70,6 +71,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   protected readonly scope: RecordScope;
   protected readonly log: Changelog;
   readonly admit: Changelog | undefined;
+  protected slabs: ValueSlabs | undefined;
   private readonly entries = new Map<StoreKey, CacheEntry>();
   private dirty: CacheEntry[] = [];
   private unwritten: CacheEntry[] = [];
@@ -168,7 +170,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   putBytes(id: StoreKey, data: Uint8Array | string | null, timestampMs: number, headers: readonly Header[]): void {
     this.admit?.(id, data, timestampMs, headers);
     const isInTime = this.layout.observe(id, this.scope.horizonMs);
-    this.layout.write(id, stamp(timestampMs, data));
+    this.layout.write(id, this.slabs ? this.slabs.stamp(timestampMs, data) : stamp(timestampMs, data));
     this.log(id, data, timestampMs, isInTime ? headers : [...headers, AHEAD]);
   }
 

@@ -8,6 +8,7 @@ import { ByteReader, ByteWriter, delimited, int64Key, int64OfKey, undelimited } 
 import type { ByteStore, ChangelogEntry, KeyRange, StoreKey } from "../ports";
 import { AHEAD, dumpOf, type Layout, type StoredEntry } from "./layout";
 import { RECENT_ENTRIES_MAX, RecentKeys } from "./recent-keys";
+import { SegmentFilters } from "./segment-filters";
 
 const META = "\0";
 const DATA = "\x01";
@@ -39,6 +40,7 @@ export class SegmentedLayout implements Layout {
   /** All earlier segments have been deleted. */
   private firstSegment = 0;
   private writes = 0;
+  private filters: SegmentFilters | undefined;
   /** The last result of `prefixOf`. The windows of a record share it, and so do consecutive records of a key. */
   private located = { key: "", segment: -1, prefix: "" };
 
@@ -59,6 +61,11 @@ export class SegmentedLayout implements Layout {
   /** Reads do not return entries with an earlier time. */
   get firstLiveMs(): number {
     return Math.max(0, this.observedMs - this.options.retentionMs + 1);
+  }
+
+  /** Speeds up the searches in segments that are still empty. All writes must then pass through this object. */
+  filterKeys(): void {
+    this.filters = new SegmentFilters(this.segmentOf(this.latestMs) + 1);
   }
 
   keyOf(id: StoreKey): StoreKey {
@@ -89,11 +96,13 @@ export class SegmentedLayout implements Layout {
     if (stored) this.firstSegment = Math.min(this.firstSegment, this.segmentOf(timeMs));
     if (timeMs > this.latestMs) this.latestMs = timeMs;
     this.writes++;
-    this.recent.update(this.keyOf(id), timeMs, id, stored);
+    const key = this.keyOf(id);
+    if (stored) this.filters?.add(this.segmentOf(timeMs), key);
+    this.recent.update(key, timeMs, id, stored);
     if (stored) this.bytes.put(this.locate(id, timeMs), stored);
     else this.bytes.delete(this.locate(id, timeMs));
     if (!this.options.isIndexed) return;
-    const indexKey = INDEX + id.slice(-this.tailLength) + this.keyOf(id);
+    const indexKey = INDEX + id.slice(-this.tailLength) + key;
     if (stored) this.bytes.put(indexKey, NOTHING);
     else this.bytes.delete(indexKey);
   }
@@ -111,14 +120,13 @@ export class SegmentedLayout implements Layout {
     const firstMs = Math.max(fromMs, 0);
     const lastMs = Math.min(toMs, this.latestMs);
     if (firstMs > lastMs) return found;
-    const fromPart = int64Key(firstMs);
-    const toPart = int64Key(lastMs + 1);
     const last = this.segmentOf(lastMs);
     for (let segment = this.segmentOf(firstMs); segment <= last; segment++) {
       if (last - segment >= SEGMENTS_TRIED_MAX) segment = this.existingSegment(segment);
       if (segment > last) break;
+      if (this.filters?.mayHave(segment, key) === false) continue;
       const prefix = this.prefixOf(key, segment);
-      const range = { from: prefix + fromPart, to: prefix + toPart };
+      const range = { from: prefix + int64Key(firstMs), to: prefix + int64Key(lastMs + 1) };
       for (const [location, stored] of this.bytes.range(range)) {
         if (found.push([key + location.slice(prefix.length), stored]) === countMax) return found;
       }
@@ -178,6 +186,7 @@ export class SegmentedLayout implements Layout {
     this.writes = 0;
     const firstLive = this.segmentOf(this.observedMs - this.options.retentionMs);
     if (firstLive <= this.firstSegment) return;
+    this.filters?.dropBefore(firstLive);
     const isDataGone = this.deleteSome({ from: DATA, to: DATA + int64Key(firstLive) }, count);
     const isIndexGone = this.deleteSome({ from: INDEX, to: INDEX + int64Key(firstLive * this.segmentMs) }, count);
     if (isDataGone && isIndexGone) this.firstSegment = firstLive;

@@ -8,6 +8,7 @@ import { type Mark, NO_HEADERS, type StoreContext } from "./definition";
 import type { StoredEntry } from "./layout";
 import { RecordStore } from "./record-store";
 import { SegmentedLayout } from "./segmented-layout";
+import { ValueSlabs } from "./value-slabs";
 
 type Entry = WindowEntry<unknown, unknown>;
 
@@ -98,6 +99,9 @@ export class WindowRecords extends SegmentedRecords {
     super(context, formats, windowLayout(context.bytes, shape), isCached && !shape.retainsDuplicates);
     this.sizeMs = shape.sizeMs;
     this.sequence = shape.retainsDuplicates ? context.scope.mark(`${shape.name}#sequence`, 0) : undefined;
+    if (!shape.retainsDuplicates) return;
+    this.slabs = new ValueSlabs();
+    this.layout.filterKeys();
   }
 
   startId(key: StoreKey, startMs: number): StoreKey {
@@ -154,6 +158,7 @@ export class SessionRecords extends SegmentedRecords {
 
   constructor(context: StoreContext, formats: Formats, shape: SessionStoreShape, isCached: boolean) {
     super(context, formats, sessionLayout(context.bytes, shape), isCached && !shape.isIndexed);
+    this.layout.filterKeys();
     if (isCached && shape.isIndexed) this.deferred = new DeferredWrites(this.layout, this.log, this.scope.cache);
   }
 

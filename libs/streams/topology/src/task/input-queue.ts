@@ -1,3 +1,4 @@
+import { copyOf } from "../bytes/text";
 import { abandon, isPromise, synchronous } from "../errors";
 import type { Node } from "../graph/graph";
 import type { Receiver, TaskContext } from "../graph/step";
@@ -21,6 +22,10 @@ export function bytesOfRecord({ key, value, headers }: InputRecord): number {
 
 function deserialize({ serde, context }: Codec, bytes: Uint8Array | null, { headers }: InputRecord): unknown {
   return bytes === null ? null : serde.deserialize(bytes, { topic: context.topic, isKey: context.isKey, headers });
+}
+
+function ownBytes({ serde }: Codec, bytes: Uint8Array | null): Uint8Array | null {
+  return bytes === null || serde.sharesBytes === false ? bytes : copyOf(bytes);
 }
 
 /** What the queues of one topic share. */
@@ -190,13 +195,14 @@ export class InputQueue {
   }
 
   /**
-   * Steps may change the list of headers, so a record that other tasks also have is copied. That happens just before
+   * Steps may change bytes and the list of headers, so a record that other tasks also have is copied. That happens just before
    * its use: copies that waited in the queues of hundreds of tasks would outlive the young generation of the heap.
    */
   private own(index: number): InputRecord {
     const record = this.records.at(index)!;
     if (!this.hasSharedRecords) return record;
-    const copy = { ...record, headers: record.headers.slice() };
+    const [key, value] = [ownBytes(this.source.keys, record.key), ownBytes(this.source.values, record.value)];
+    const copy = { ...record, key, value, headers: record.headers.slice() };
     this.records.set(index, copy);
     return copy;
   }

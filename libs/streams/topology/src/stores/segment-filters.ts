@@ -1,0 +1,72 @@
+import type { StoreKey } from "../ports";
+
+const FIRST_WORDS = 256;
+const GROWTH = 8;
+/** 512 KiB. A filter of this size takes all further keys, and excludes fewer and fewer. */
+const WORDS_MAX = FIRST_WORDS * GROWTH ** 3;
+const KEYS_PER_WORD = 2;
+/** A store has three live segments, unless timestamps are scattered. */
+const SEGMENTS_MAX = 8;
+
+interface Filter {
+  readonly words: Int32Array;
+  keys: number;
+  readonly smaller: Filter | undefined;
+}
+
+/** Bloom filters of the keys in each segment. Most searches of a join find nothing, and a range scan is costly even then. */
+export class SegmentFilters {
+  private readonly filters = new Map<number, Filter>();
+
+  /** All keys of the segments from `firstSegment` on are passed to `add`. */
+  constructor(private firstSegment: number) {}
+
+  add(segment: number, key: StoreKey): void {
+    const hash = hashOf(key);
+    let filter = this.filters.get(segment);
+    if (segment < this.firstSegment || contains(filter, hash)) return;
+    if (
+      filter === undefined ||
+      (filter.keys >= KEYS_PER_WORD * filter.words.length && filter.words.length < WORDS_MAX)
+    ) {
+      filter = { words: new Int32Array(filter ? GROWTH * filter.words.length : FIRST_WORDS), keys: 0, smaller: filter };
+      this.filters.set(segment, filter);
+    }
+    filter.words[indexOf(filter, hash)]! |= bitsOf(hash);
+    filter.keys++;
+    if (this.filters.size > SEGMENTS_MAX) this.dropBefore(Math.min(...this.filters.keys()) + 1);
+  }
+
+  mayHave(segment: number, key: StoreKey): boolean {
+    return segment < this.firstSegment || contains(this.filters.get(segment), hashOf(key));
+  }
+
+  dropBefore(segment: number): void {
+    this.firstSegment = Math.max(this.firstSegment, segment);
+    for (const each of this.filters.keys()) if (each < segment) this.filters.delete(each);
+  }
+}
+
+function contains(largest: Filter | undefined, hash: number): boolean {
+  const bits = bitsOf(hash);
+  for (let filter = largest; filter; filter = filter.smaller)
+    if ((filter.words[indexOf(filter, hash)]! & bits) === bits) return true;
+  return false;
+}
+
+/** The low 15 bits of a hash choose three bits of a word, and the others choose the word. */
+function bitsOf(hash: number): number {
+  return (1 << hash) | (1 << (hash >>> 5)) | (1 << (hash >>> 10));
+}
+
+function indexOf({ words }: Filter, hash: number): number {
+  return (hash >>> 15) & (words.length - 1);
+}
+
+/** FNV-1a, with a final mix. */
+function hashOf(key: StoreKey): number {
+  let hash = 0x811c9dc5 | 0;
+  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  return hash ^ (hash >>> 13);
+}
