@@ -24,6 +24,7 @@ export function internalSerde(types: readonly DataType[], environment: Environme
   const serde = {
     serialize: (row: Row | null) => (isNumeric && printIntegers(row!)) || JSON.stringify(write(row!)),
     deserialize: (bytes: Uint8Array | null) => read((isNumeric && parseIntegers(bytes!)) || parse(bytes!)),
+    sharesBytes: false,
     isExact: (row: Row | null) => row !== null && isSmall(row),
   };
   return serde;

@@ -33,7 +33,12 @@ type Data = Uint8Array | string | null;
 function serialize(serde: BuiltInSerde<unknown>, value: unknown, context: SerdeContext): Data | Promise<Data> {
   if (value === null) return null;
   const data = serde.serialize(defined(value, context), context);
-  return isPromise(data) ? data.then((later) => kept(serde, later)) : data;
+  return isPromise(data) ? keptLater(serde, data) : data;
+}
+
+/** A closure in `serialize` would cost every record an allocation. */
+async function keptLater(serde: BuiltInSerde<unknown>, data: PromiseLike<Data>): Promise<Data> {
+  return kept(serde, await data);
 }
 
 function checkedData(data: Data): Data {

@@ -91,7 +91,11 @@ export function bytesNow<T>(serde: Serde<T>, value: T | null, context: SerdeCont
 export function deserializeNow<T>(serde: Serde<T>, bytes: Uint8Array | null, context: SerdeContext): T | null {
   if (bytes === null) return null;
   const result = serde.deserialize(serde.sharesBytes === false ? bytes : copyOf(bytes), context);
-  const loading = isPromise(result) && serde.load?.(bytes, context);
+  return isPromise(result) ? rejectPromise(serde, bytes, context, result) : result;
+}
+
+function rejectPromise<T>(serde: Serde<T>, bytes: Uint8Array, context: SerdeContext, result: T | Promise<T>): T {
+  const loading = serde.load?.(bytes, context);
   if (!loading) return now(result, context);
   abandon(Promise.all([result, loading]));
   throw new SchemaNotLoaded(context.topic, () => serde.load!(bytes, context));

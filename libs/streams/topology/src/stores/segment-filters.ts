@@ -19,7 +19,7 @@ export class SegmentFilters {
   private readonly filters = new Map<number, Filter>();
 
   /** All keys of the segments from `firstSegment` on are passed to `add`. */
-  constructor(private firstSegment: number) {}
+  constructor(public firstSegment: number) {}
 
   add(segment: number, key: StoreKey): void {
     const hash = hashOf(key);
@@ -39,6 +39,13 @@ export class SegmentFilters {
 
   mayHave(segment: number, key: StoreKey): boolean {
     return segment < this.firstSegment || contains(this.filters.get(segment), hashOf(key));
+  }
+
+  /** Whether no segment from `firstSegment` on has the key. */
+  lacks(key: StoreKey): boolean {
+    const hash = hashOf(key);
+    for (const filter of this.filters.values()) if (contains(filter, hash)) return false;
+    return true;
   }
 
   dropBefore(segment: number): void {

@@ -68,6 +68,16 @@ export class SegmentedLayout implements Layout {
     this.filters = new SegmentFilters(this.segmentOf(this.latestMs) + 1);
   }
 
+  /** Whether the key is known to have no entry from this time on. */
+  lacks(key: StoreKey, fromMs: number): boolean {
+    return this.filters !== undefined && this.segmentOf(fromMs) >= this.filters.firstSegment && this.filters.lacks(key);
+  }
+
+  /** Call it before a write that a search is likely to follow. If the key is new, that search needs no scan. */
+  expectSearch(key: StoreKey): void {
+    if (this.filters?.lacks(key)) this.recent.add(key, this.filters.firstSegment * this.segmentMs, []);
+  }
+
   keyOf(id: StoreKey): StoreKey {
     return id.slice(0, -this.tailLength);
   }

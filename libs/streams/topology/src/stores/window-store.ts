@@ -117,12 +117,17 @@ export class WindowRecords extends SegmentedRecords {
     return { startMs, endMs: startMs + this.sizeMs };
   }
 
+  override search(key: StoreKey, fromMs: number, toMs: number): StoredEntry[] {
+    return this.layout.lacks(key, Math.max(fromMs, this.layout.firstLiveMs)) ? [] : super.search(key, fromMs, toMs);
+  }
+
   /** Adds a value to a store that retains duplicates. */
   append(key: StoreKey, value: unknown, startMs: number, timestampMs: number, headers: readonly Header[]): void {
     const data = this.values.data(value);
     const sequence = this.sequence!;
     sequence.value = (sequence.value + 1) & 0x7fff_ffff;
     const id = key + int64Key(startMs) + int32Key(sequence.value);
+    this.layout.expectSearch(key);
     if (data !== null) this.putBytes(id, data, timestampMs, headers);
     else if (startMs <= this.scope.horizonMs) this.log(id, null, timestampMs, headers);
   }
