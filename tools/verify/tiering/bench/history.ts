@@ -9,7 +9,7 @@ import { finished } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { createAdmin, createConsumer } from "@moldau/client";
 import { AwsClient } from "aws4fetch";
-import { free, intoOneBuffer } from "../../../../libs/drivers/object-store/src/http/response-memory";
+import { free, intoOneBuffer } from "../../../../libs/drivers/http-client/src/response-memory";
 import { type LocalCluster, Program } from "../../../support/cluster";
 import type { MinioServer } from "../../../support/minio/minio-server";
 import { Bucket, isBrief, TIERED } from "../tiered-cluster";
