@@ -78,7 +78,7 @@ export async function restorePartition(
       }
       advance(records.length);
     }
-    await awaitUploads?.(file);
+    await awaitUploads?.(file, { isLast: file === files.at(-1) });
   }
   await verify();
   for (const position of waiting) position.offset = next;

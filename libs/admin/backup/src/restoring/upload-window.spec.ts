@@ -11,7 +11,7 @@ it("lets a restore get at most two segments ahead of the uploads", async () => {
   } as unknown as Admin;
   const add = await openUploadWindow(admin, { topic: "orders", partition: 0 }, new AbortController().signal);
   for (const responsesLeft of [2, 2, 0]) {
-    await add({ bytes: SEGMENT_BYTES, records: 10 });
+    await add({ bytes: SEGMENT_BYTES, records: 10 }, { isLast: false });
     expect(uploaded).toHaveLength(responsesLeft);
   }
 });

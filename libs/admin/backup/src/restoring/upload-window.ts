@@ -14,7 +14,7 @@ const POLL_MS = 500;
 const STALL_MS = 10 * 60_000;
 
 /** Call it with each file that the partition has received. It resolves when few enough bytes wait for their upload. */
-export type UploadWindow = (file: Pick<RecordFile, "bytes" | "records">) => Promise<void>;
+export type UploadWindow = (file: Pick<RecordFile, "bytes" | "records">, place: { isLast: boolean }) => Promise<void>;
 
 export async function openUploadWindow(
   admin: Pick<Admin, "describeConfigs" | "offsetsFor">,
@@ -24,7 +24,7 @@ export async function openUploadWindow(
   const config = valuesOf(await admin.describeConfigs({ type: "topic", name: at.topic }));
   // The active segment is not uploaded, and it holds more of the backup's bytes if the broker compresses them again.
   const segments = /gzip|zstd/.test(config["compression.type"] ?? "") ? 8 : 2;
-  const windowBytes = Math.max(WINDOW_BYTES_MIN, segments * Number(config["segment.bytes"]));
+  const segmentsBytes = segments * Number(config["segment.bytes"]);
   const waiting: { bytes: number; endOffset: number }[] = [];
   let [waitingBytes, endOffset, uploadedEnd] = [0, 0, 0];
 
@@ -36,9 +36,15 @@ export async function openUploadWindow(
     return found.error ? uploadedEnd : found.offset + 1;
   }
 
-  return async ({ bytes, records }) => {
+  return async ({ bytes, records }, { isLast }) => {
+    // Otherwise each of many partitions could leave a whole window on the disks.
+    const windowBytes = isLast ? segmentsBytes : Math.max(WINDOW_BYTES_MIN, segmentsBytes);
     waiting.push({ bytes, endOffset: (endOffset += records) });
-    for (waitingBytes += bytes; waitingBytes > windowBytes; waitingBytes -= waiting.shift()!.bytes) {
+    for (
+      waitingBytes += bytes;
+      waitingBytes - waiting[0]!.bytes >= windowBytes;
+      waitingBytes -= waiting.shift()!.bytes
+    ) {
       const deadlineMs = performance.now() + STALL_MS;
       const wanted = waiting[0]!.endOffset;
       while (uploadedEnd < wanted && (uploadedEnd = await readUploadedEnd()) < wanted) {
