@@ -310,3 +310,31 @@ test.concurrent("a record's trace starts at the source and ends at the sink", as
   const { traceId, spanId } = spans.find(({ name }) => name === "send traced")!;
   expect(spans.find(({ name }) => name === "process traced")).toMatchObject({ traceId, parentSpanId: spanId });
 });
+
+test("the HTTP sink writes responses to its default report topics, and never reads them", async () => {
+  const server = createServer((request, response) => {
+    void json(request).then((body) => response.writeHead((body as { n: number }).n === 1 ? 422 : 200).end("seen"));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const config = {
+    name: "hook",
+    "connector.class": "HttpSinkConnector",
+    topics: "hook",
+    "http.api.url": `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    "behavior.on.error": "log",
+    "reporter.bootstrap.servers": "unused",
+  };
+  await fixture.send("hook", range(3));
+  fixture.start(runtime, config);
+  await eventually(async () => expect(await committed("hook")).toBe(3));
+  server.close();
+  expect((await fixture.read("hook-success")).map(headersOf)).toMatchObject([
+    { input_record_offset: "0" },
+    { input_record_offset: "2" },
+  ]);
+  expect((await fixture.read("hook-error")).map(headersOf)).toMatchObject([
+    { input_record_topic: "hook", status_code: "422" },
+  ]);
+  const looping = fixture.start(runtime, { ...config, name: "loop", "reporter.result.topic.name": "hook" });
+  expect(await looping.failure()).toContain("would read its own reports");
+});

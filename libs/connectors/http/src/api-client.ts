@@ -133,11 +133,12 @@ export class ApiClient {
   }
 
   /** For the last response. A server may quote the credentials that it was sent. */
+  withoutCredentials(text: string): string {
+    return this.credentials.reduce((rest, secret) => rest.replaceAll(secret, "[hidden]"), text);
+  }
+
   statusMessage({ status, body }: HttpResponse, url: URL): string {
-    const text = this.credentials.reduce(
-      (text, secret) => text.replaceAll(secret, "[hidden]"),
-      body.toString("utf8", 0, SCANNED_BYTES),
-    );
+    const text = this.withoutCredentials(body.toString("utf8", 0, SCANNED_BYTES));
     const excerpt = text.slice(0, EXCERPT_LENGTH).replace(/\s+/g, " ").trim();
     const redirect = status >= 300 && status < 400 ? " Redirects are not followed; set the final URL." : "";
     return `${url.origin} responded with status ${status}${excerpt ? `: ${excerpt}` : "."}${redirect}`;

@@ -11,7 +11,9 @@ import {
   type Value,
 } from "@moldau/connect";
 import { ApiClient, apiKeys, ignoredApiKeys, unsupportedApiKeys } from "./api-client";
-import { checkUrlTemplate, expandUrl, parseHeaders } from "./templates";
+import { replacementKeys, replacementsOf, withKeyAndTopic } from "./replacements";
+import { checkReporter, openReporter, reporterKeys } from "./reporter";
+import { checkUrlTemplate, expandUrl, parseHeaders, textOf } from "./templates";
 
 const keys = {
   "http.api.url": {
@@ -41,6 +43,12 @@ const keys = {
     importance: "low",
     documentation: "If false and `batch.max.size` is 1, `json` sends no array.",
   },
+  "batch.key.pattern": {
+    type: "string",
+    default: "",
+    importance: "low",
+    documentation: "Records share a request only if this text, with `${key}` and `${topic}`, is the same for them.",
+  },
   "batch.prefix": {
     type: "string",
     default: "",
@@ -56,6 +64,7 @@ const keys = {
   "batch.separator": {
     type: "string",
     default: ",",
+    aliases: ["batch.seperator"],
     importance: "low",
     documentation: "For `string`, the text between records.",
   },
@@ -72,6 +81,8 @@ const keys = {
     documentation:
       "What a rejected record does. With `fail`, `errors.tolerance` decides. The others skip it with a warning.",
   },
+  ...replacementKeys,
+  ...reporterKeys,
   ...apiKeys,
 } as const;
 
@@ -84,11 +95,15 @@ export const httpSink = defineSink({
   name: "io.confluent.connect.http.HttpSinkConnector",
   documentation: "Sends records to an HTTP API.",
   config: keys,
-  ignoredKeys: [...ignoredApiKeys, "retry.on.status.codes", "reporter.*", "report.errors.as"],
-  unsupportedKeys: { ...unsupportedApiKeys, "regex.*": [], "batch.key.pattern": [], "reporter.result.topic.name": [] },
+  ignoredKeys: [...ignoredApiKeys, "retry.on.status.codes", "reporter.*"],
+  unsupportedKeys: unsupportedApiKeys,
 
   async validate(context) {
     headersOf(context.config);
+    checkReporter(context);
+    if (replacementsOf(context.config) && context.config["request.body.format"] === "json") {
+      context.log.warn("regex.patterns has no effect with request.body.format=json.");
+    }
     const api = await ApiClient.open(context);
     try {
       await api.probe(new URL("/", context.config["http.api.url"]), "http.api.url");
@@ -101,6 +116,9 @@ export const httpSink = defineSink({
     const { config } = context;
     const api = await ApiClient.open(context);
     const headers = headersOf(config);
+    const replace = replacementsOf(config);
+    const reportResult = await openReporter("result", context);
+    const reportError = await openReporter("error", context);
     // A batch can need several requests. When it comes again, those that succeeded must not be repeated.
     const sent = new WeakSet<SinkRecord>();
     return {
@@ -109,14 +127,23 @@ export const httpSink = defineSink({
       async put(records) {
         const unsent = records.filter((record) => !sent.has(record));
         for (const { url, method, records: batch } of requestsOf(unsent, context)) {
-          const body = method === "DELETE" ? undefined : bodyOf(batch, config);
+          const body = method === "DELETE" ? undefined : bodyOf(batch, config, replace);
           const response = await api.request({ method, url, headers, body });
           if (response.status >= 300 && !(method === "DELETE" && response.status === 404)) {
             const message = api.statusMessage(response, url);
             if (!STATUSES_OF_RECORDS.includes(response.status)) throw new ConfigError(message);
             // The worker splits the batch, so that only the record at fault is skipped.
-            if (config["behavior.on.error"] === "fail" || batch.length > 1) throw new DataError(message);
+            if (batch.length > 1) throw new DataError(message);
+            const isDescribed = config["report.errors.as"] === "error_string";
+            await reportError?.(
+              batch,
+              response.status,
+              isDescribed ? message : api.withoutCredentials(response.body.toString()),
+            );
+            if (config["behavior.on.error"] === "fail") throw new DataError(message);
             context.log.warn(`The record at ${positionOf(batch[0]!)} is skipped. ${message}`);
+          } else {
+            await reportResult?.(batch, response.status, response.body.toString());
           }
           for (const record of batch) sent.add(record);
         }
@@ -135,7 +162,7 @@ function headersOf(config: Settings): Record<string, string> {
 
 /** Neighbouring records with the same URL share a request. */
 function requestsOf(records: readonly SinkRecord[], { config, log }: Context<Settings>) {
-  const requests: { url: URL; method: string; records: SinkRecord[] }[] = [];
+  const requests: { url: URL; method: string; batchKey: string; records: SinkRecord[] }[] = [];
   const onNull = config["behavior.on.null.values"];
   for (const record of records) {
     if (record.value === null && onNull !== "delete") {
@@ -145,9 +172,10 @@ function requestsOf(records: readonly SinkRecord[], { config, log }: Context<Set
     }
     const url = expandUrl(config["http.api.url"], (name) => variableOf(record, name));
     const method = record.value === null ? "DELETE" : config["request.method"];
+    const batchKey = withKeyAndTopic(config["batch.key.pattern"], record);
     const last = requests.at(-1);
-    if (last?.url.href === url.href && last.method === method) last.records.push(record);
-    else requests.push({ url, method, records: [record] });
+    if (last?.url.href === url.href && last.method === method && last.batchKey === batchKey) last.records.push(record);
+    else requests.push({ url, method, batchKey, records: [record] });
   }
   return requests;
 }
@@ -157,23 +185,23 @@ function variableOf({ topic, key, value }: SinkRecord, name: string): string {
     name.split(".").reduce((parent, each) => (isStruct(parent) ? fieldOf(parent, each) : null), value);
   const found = name === "topic" ? topic : name === "key" ? key : field();
   if (found === null) throw new DataError(`The record has no value for \${${name}} in http.api.url.`);
-  return typeof found === "string"
-    ? found
-    : ArrayBuffer.isView(found)
-      ? Buffer.from(found).toString()
-      : formatJson(found);
+  return textOf(found);
 }
 
-function bodyOf(records: readonly SinkRecord[], config: Settings): string | Uint8Array {
+function bodyOf(
+  records: readonly SinkRecord[],
+  config: Settings,
+  replace: ReturnType<typeof replacementsOf>,
+): string | Uint8Array {
   const jsonOf = ({ value, valueSchema }: SinkRecord): string => formatJson(value, valueSchema);
   if (config["request.body.format"] === "json") {
     const isArray = config["batch.json.as.array"] || config["batch.max.size"] > 1;
     return isArray ? `[${records.map(jsonOf).join(",")}]` : jsonOf(records[0]!);
   }
-  const parts = records.flatMap((record, i) => [
-    i === 0 ? config["batch.prefix"] : config["batch.separator"],
-    typeof record.value === "string" || ArrayBuffer.isView(record.value) ? record.value : jsonOf(record),
-  ]);
+  const parts = records.flatMap((record, i) => {
+    const value = typeof record.value === "string" || ArrayBuffer.isView(record.value) ? record.value : jsonOf(record);
+    return [config[i === 0 ? "batch.prefix" : "batch.separator"], replace ? replace(textOf(value), record) : value];
+  });
   return Buffer.concat([...parts, config["batch.suffix"]].map((part) => Buffer.from(part)));
 }
 

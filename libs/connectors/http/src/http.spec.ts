@@ -200,3 +200,43 @@ describe("the sink", () => {
     await expect(testSink(httpSink, options)).rejects.toThrow("not allowed");
   });
 });
+
+describe("the sink's reports and replacements", () => {
+  const open = (config: Record<string, string>) =>
+    testSink(httpSink, { config: { "http.api.url": origin, "batch.max.size": 10, ...config }, tolerateErrors: true });
+
+  it("reports each record once, although a rejected batch is split", async () => {
+    respond = ({ body, headers }) => (body === "bad" ? { status: 400, body: [headers.authorization] } : { body: 1 });
+    const sink = await open({
+      "reporter.result.topic.name": "ok",
+      "reporter.error.topic.name": "no",
+      "reporter.error.topic.value.format": "string",
+      "report.errors.as": "http_response",
+      "batch.key.pattern": "${key}",
+      headers: "Authorization: Bearer s3cret",
+    });
+    await sink.put(["a", "bad", "c"].map((value) => ({ key: value, value })));
+    expect(
+      sink.reports.map(({ topic, key, value, headers }) => [topic, key, value, headers.input_record_offset]),
+    ).toEqual([
+      ["ok", '"a"', '"1"', "0"],
+      ["no", '"bad"', '["Bearer [hidden]"]', "1"],
+      ["ok", '"c"', '"1"', "2"],
+    ]);
+    expect(sink.rejected).toHaveLength(1);
+  });
+
+  it("marks a report that is cut", async () => {
+    respond = () => ({ body: "x".repeat(200_000) });
+    const sink = await open({ "reporter.result.topic.name": "ok" });
+    await sink.put([{ value: "a" }]);
+    expect(sink.reports).toMatchObject([{ headers: { truncated: "true" } }]);
+  });
+
+  it("replaces patterns, and inserts a key as plain text", async () => {
+    const sink = await open({ "regex.patterns": "(\\d)~^", "regex.replacements": "<$1>~${topic}/${key}=" });
+    await sink.put([{ key: "$1\\", value: "a1b2" }]);
+    expect(requests[0]!.body).toBe("test/$1\\=a<1>b<2>");
+    await expect(open({ "regex.patterns": "a", "regex.replacements": "$1" })).rejects.toThrow(ConfigError);
+  });
+});

@@ -1,6 +1,6 @@
 // URLs and headers with `${name}` variables. A variable's value is data: it cannot change the host or the structure.
 import { validateHeaderName, validateHeaderValue } from "node:http";
-import { ConfigError, DataError } from "@moldau/connect";
+import { ConfigError, DataError, formatJson, type Value } from "@moldau/connect";
 import { checkHttpUrl } from "@moldau/connectors-kit";
 
 export type Variables = (name: string) => string;
@@ -43,4 +43,13 @@ export function parseHeaders(text: string, separator: string, key: string): [nam
       }
       return [name.toLowerCase(), value];
     });
+}
+
+/** Strings and bytes as they are, and other values as JSON. */
+export function textOf(value: Value): string {
+  return typeof value === "string"
+    ? value
+    : ArrayBuffer.isView(value)
+      ? Buffer.from(value).toString()
+      : formatJson(value);
 }

@@ -1,12 +1,13 @@
 // The path of a sink's records: converters, transforms, `put`. After an error the writer keeps what is left, so `drain` can be repeated.
 import { timerMs } from "@moldau/base";
 import type { IncomingRecord } from "@moldau/client";
-import { errorKindOf, type SinkConnector, type SinkRecord, type SinkTask } from "@moldau/connect";
+import { errorKindOf, type ReportTopic, type SinkConnector, type SinkRecord, type SinkTask } from "@moldau/connect";
 import type { Connector } from "../connector/connector";
 import { BadRecord, messageOf, placeOfIncoming, type Step } from "../connector/failures";
 import { isPromise } from "../connector/record-codec";
 import type { Task } from "../connector/task";
 import type { Span } from "../connector/tracer";
+import { openReportTopic } from "./reports";
 
 interface Entry {
   readonly incoming: IncomingRecord;
@@ -75,7 +76,8 @@ export class SinkWriter {
         return (this.sink as SinkTask | undefined)?.close?.();
       },
     });
-    const context = { ...connector.context, ...place, signal: closing.signal, reject, isReplay };
+    const openReports = (topic: ReportTopic) => openReportTopic(connector, topic);
+    const context = { ...connector.context, ...place, signal: closing.signal, reject, openReports, isReplay };
     this.sink = await this.call("start", () => connector.plugin.start(context));
   }
 

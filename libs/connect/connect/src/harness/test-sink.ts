@@ -1,6 +1,6 @@
 import type { ConfigDefinition } from "../config/definition";
 import type { SinkRecord } from "../data/record";
-import type { PartitionOffset, SinkConnector } from "../plugins/sink";
+import type { PartitionOffset, Report, ReportTopic, SinkConnector } from "../plugins/sink";
 import { putIsolating } from "../plugins/put-isolating";
 import { type HarnessOptions, testContext } from "./test-context";
 
@@ -10,6 +10,8 @@ export interface SinkHarness {
   /** The offsets that the worker would commit. */
   flush(options?: { readonly isFinal: boolean }): Promise<readonly PartitionOffset[]>;
   readonly rejected: readonly { readonly record: SinkRecord; readonly error: Error }[];
+  /** What the task has written through `openReports`. */
+  readonly reports: readonly (Report & { readonly topic: string })[];
   /** Stops the task as the worker does, after a final flush. */
   close(): Promise<void>;
 }
@@ -27,13 +29,20 @@ export async function testSink<D extends ConfigDefinition>(
     if (!options.tolerateErrors) throw error;
     rejected.push({ record, error });
   };
-  const task = await sink.start({ ...context, reject });
+  const reports: SinkHarness["reports"][number][] = [];
+  const openReports =
+    async ({ name: topic }: ReportTopic) =>
+    async (written: readonly Report[]) => {
+      reports.push(...written.map((report) => ({ ...report, topic })));
+    };
+  const task = await sink.start({ ...context, openReports, reject });
   const positions = new Map<string, PartitionOffset>();
   const flush: SinkHarness["flush"] = async ({ isFinal } = { isFinal: false }) =>
     task.flush ? task.flush({ isFinal }) : [...positions.values()];
 
   return {
     rejected,
+    reports,
     flush,
     async put(records) {
       const batch: SinkRecord[] = [];

@@ -7,12 +7,31 @@ export interface PartitionOffset extends TopicPartition {
   readonly offset: number;
 }
 
+/** A topic to which a sink reports its results. Without the numbers, the cluster's defaults apply. */
+export interface ReportTopic {
+  readonly name: string;
+  readonly partitions?: number | undefined;
+  readonly replicationFactor?: number | undefined;
+}
+
+/** It is written as it is, without transforms or converters. */
+export interface Report {
+  readonly key: string | null;
+  readonly value: string;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
 export interface SinkContext<C> extends TaskContext<C> {
   /**
    * During `put`, sends one of its records to the dead-letter topic, for targets that report each record's result.
    * It throws `error` unless `errors.tolerance` is `all`.
    */
   reject(record: SinkRecord, error: Error): void;
+  /**
+   * Creates a topic if necessary, and returns a function that writes to it with the connector's credentials. Await that function
+   * in `put`, so that no record is committed before its report. The worker and `testSink` provide it.
+   */
+  openReports?(topic: ReportTopic): Promise<(reports: readonly Report[]) => Promise<void>>;
   /** The task receives dead letters at their original offsets, in any order, while the connector's other tasks run. */
   readonly isReplay?: boolean;
 }
