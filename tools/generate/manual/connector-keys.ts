@@ -49,11 +49,15 @@ function pluginOf(name: string): Plugin {
 
 function transformSections(): string {
   const sections = transforms
-    .filter(({ name }) => !name.endsWith("$Key"))
+    .filter(({ name }) => !/\$(Key|Header)$/.test(name))
     .map((plugin) => {
       const [name] = plugin.name.split("$") as [string];
       const classes = name === plugin.name ? code(name) : `${code(`${name}$Key`)} or ${code("$Value")}`;
-      return [`### ${name.split(".").at(-1)}`, `${classes}. ${plugin.documentation}`, keysOf(plugin)]
+      return [
+        `### ${name.split(".").at(-1)}${name.startsWith("io.confluent.") ? " (Confluent)" : ""}`,
+        `${classes}. ${plugin.documentation}`,
+        keysOf(plugin),
+      ]
         .join("\n\n")
         .trim();
     });

@@ -20,7 +20,11 @@ export class Catalog<P extends Named> {
   matching(name: string, kinds?: readonly PluginKind[]): P[] {
     const plugins = this.ofKinds(kinds);
     const exact = plugins.filter((plugin) => classNamesOf(plugin).includes(name));
-    return exact.length > 0 ? exact : plugins.filter((plugin) => shortNamesOf(plugin).includes(name));
+    if (exact.length > 0) return exact;
+    const short = plugins.filter((plugin) => shortNamesOf(plugin).includes(name));
+    // An operator's plug-in keeps its short name when a later release includes a transform of that name.
+    const others = short.filter((plugin) => !/^io\.(confluent\.connect|debezium)\.transforms\./.test(plugin.name));
+    return others.length > 0 ? others : short;
   }
 
   /** @throws ConfigError */

@@ -1,7 +1,11 @@
 import type { Predicate, Transform } from "@moldau/connect";
+import { drop, filterByContent, gzipDecompress, tombstoneHandler } from "./confluent/contents";
+import { extractTopic, messageTimestampRouter } from "./confluent/routing";
 import { byLogicalTableRouter } from "./debezium/by-logical-table-router";
 import { eventRouter } from "./debezium/event-router";
 import { extractNewRecordState } from "./debezium/extract-new-record-state";
+import { extractChangedRecordState, headerToValue } from "./debezium/headers";
+import { timezoneConverter } from "./debezium/timezone-converter";
 import { cast } from "./kafka/cast";
 import { insertField, maskField } from "./kafka/field-values";
 import { dropHeaders, headerFrom, insertHeader } from "./kafka/headers";
@@ -29,5 +33,14 @@ export const plugins: readonly (Transform | Predicate)[] = [
   byLogicalTableRouter,
   eventRouter,
   extractNewRecordState,
+  extractChangedRecordState,
+  headerToValue,
+  timezoneConverter,
+  ...drop,
+  ...extractTopic,
+  ...filterByContent,
+  ...gzipDecompress,
+  messageTimestampRouter,
+  tombstoneHandler,
   ...predicates,
 ];

@@ -18,6 +18,7 @@ import {
 } from "@moldau/connect";
 
 export const KAFKA_PACKAGE = "org.apache.kafka.connect.transforms";
+export const CONFLUENT_PACKAGE = "io.confluent.connect.transforms";
 
 /** A key or a value. */
 export interface Datum {
@@ -45,6 +46,7 @@ export const sides: readonly Side[] = [
 ];
 
 export function onKeyOrValue<const D extends ConfigDefinition>(transform: {
+  readonly javaPackage?: string;
   readonly name: string;
   readonly documentation: string;
   readonly config: D;
@@ -52,7 +54,7 @@ export function onKeyOrValue<const D extends ConfigDefinition>(transform: {
 }): Transform<D>[] {
   return sides.map((side) =>
     defineTransform({
-      name: `${KAFKA_PACKAGE}.${transform.name}$${side.name}`,
+      name: `${transform.javaPackage ?? KAFKA_PACKAGE}.${transform.name}$${side.name}`,
       documentation: transform.documentation,
       config: transform.config,
       create(config) {

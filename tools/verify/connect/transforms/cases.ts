@@ -98,6 +98,9 @@ const DEBEZIUM: readonly [string, Record<string, string>][] = [
   ["ExtractNewRecordState", { "delete.tombstone.handling.mode": "rewrite-with-tombstone", "add.headers": "op" }],
   ["ByLogicalTableRouter", { "topic.regex": "(.*)\\.public\\.(.*)", "topic.replacement": "$1.all" }],
   ["ByLogicalTableRouter", { "topic.regex": "(.*)", "topic.replacement": "all", "key.enforce.uniqueness": "false" }],
+  ["ExtractChangedRecordState", { "header.changed.name": "changed", "header.unchanged.name": "same" }],
+  ["HeaderToValue", { headers: "origin", fields: "from", operation: "move" }],
+  ["HeaderToValue", { headers: "origin", fields: "source.from", operation: "copy" }],
 ];
 
 const outboxRow = {
@@ -120,6 +123,23 @@ const OUTBOX: readonly Record<string, string>[] = [
   { "table.fields.additional.placement": "type:header:kind,type:envelope" },
 ];
 
+/** The numbers are 02:30 on the day on which Prague's summer time of 2023 began, and times in the following summer. */
+const timesRow = {
+  ZonedTimestamp: "2023-07-01T23:00:00.123400Z",
+  ZonedTime: "23:15:00Z",
+  Timestamp: 1679797800000,
+  MicroTimestamp: 1688252400123456,
+};
+const timeFields = Object.entries(timesRow).map(([name, value]) =>
+  field(name, typeof value === "string" ? "string" : "int64", { name: `io.debezium.time.${name}` }),
+);
+const ZONES: readonly Record<string, string>[] = [
+  { "converted.timezone": "+05:30" },
+  { "converted.timezone": "Europe/Prague", "exclude.list": "topic:shop.public.orders:ZonedTime" },
+  { "converted.timezone": "-03:00", "include.list": "source:orders:ZonedTimestamp" },
+  { "converted.timezone": "-03:00", "include.list": "source:other" },
+];
+
 export const cases: readonly Case[] = [
   ...KAFKA.flatMap(([name, config]) => {
     const type = `org.apache.kafka.connect.transforms.${name}`;
@@ -140,6 +160,12 @@ export const cases: readonly Case[] = [
   ...DEBEZIUM.flatMap(([name, config]) =>
     changes.map((value) => ({ type: `io.debezium.transforms.${name}`, config, key, value })),
   ),
+  ...ZONES.map((config) => ({
+    type: "io.debezium.transforms.TimezoneConverter",
+    config,
+    key,
+    value: event("u", timeFields, timesRow, timesRow),
+  })),
   ...OUTBOX.flatMap((config) =>
     ["c", "u"].map((op) => ({ type: "io.debezium.transforms.outbox.EventRouter", config, key, value: outbox(op) })),
   ),

@@ -1,6 +1,6 @@
 // Transforms that choose a record's topic or drop it, and the predicates that select records (KIP-585).
 import { checkPattern } from "@moldau/base";
-import { DataError, definePredicate, defineTransform } from "@moldau/connect";
+import { type ConnectRecord, DataError, definePredicate, defineTransform } from "@moldau/connect";
 import { KAFKA_PACKAGE } from "../key-or-value";
 import { topicMatcher, topicRenamer } from "../patterns";
 import { checkDatePattern, dateFormatter } from "./timestamp-converter";
@@ -35,13 +35,15 @@ export const timestampRouter = defineTransform({
     return (record) => {
       const { timestampMs } = record;
       if (timestampMs === undefined) throw new DataError("TimestampRouter needs a record with a timestamp.");
-      const topic = config["topic.format"].replace(/\$\{(topic|timestamp)\}/g, (_, name) =>
-        name === "topic" ? record.topic : format(timestampMs),
-      );
-      return { ...record, topic };
+      return datedTopic(record, config["topic.format"], format(timestampMs));
     };
   },
 });
+
+export function datedTopic(record: ConnectRecord, template: string, time: string): ConnectRecord {
+  const topic = template.replace(/\$\{(topic|timestamp)\}/g, (_, name) => (name === "topic" ? record.topic : time));
+  return { ...record, topic };
+}
 
 export const filter = defineTransform({
   name: `${KAFKA_PACKAGE}.Filter`,
