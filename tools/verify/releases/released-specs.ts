@@ -7,7 +7,7 @@ import type { Comparison } from "./comparison";
 import { root, type Tree } from "./releases";
 
 /** Specs also take Kafka's error codes from `base`, and record metrics with `telemetry`. */
-const publicImport = /^(node:.*|kafkajs|\.\/(start-cluster|index)|@moldau\/(client|serdes|base|telemetry))$/;
+const publicImport = /^(node:.*|kafkajs|\.\/(start-cluster|index)|@moldau\/(client|serdes|testkit|base|telemetry))$/;
 
 interface JestReport {
   testResults: {
@@ -19,7 +19,7 @@ interface JestReport {
 
 /** With `brief`, only the main specs of the client run. */
 export function runReleasedSpecs(release: Tree, current: Tree, scratch: string, brief: boolean): Comparison {
-  const from = join(release.packages.get("@moldau/testkit")!, "src");
+  const from = join(release.packages.get("@moldau/app-client-e2e") ?? release.packages.get("@moldau/testkit")!, "src");
   // Below `scratch`, packages resolve to those of this checkout.
   const directory = mkdtempSync(join(scratch, "specs-"));
   for (const name of ["start-cluster.ts", "index.ts"])
