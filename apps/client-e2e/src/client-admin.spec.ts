@@ -9,7 +9,11 @@ let admin: Admin;
 let kafka: Kafka;
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: 2, coordinators: 2 });
+  cluster = await startCluster({
+    brokers: 2,
+    coordinators: 2,
+    config: { "transaction.state.log.num.partitions": "4" },
+  });
   admin = createAdmin({ bootstrap: cluster.bootstrap });
   kafka = new Kafka({ brokers: [...cluster.bootstrap], clientId: "spec", logLevel: logLevel.NOTHING });
 });

@@ -13,7 +13,9 @@ import { startCluster, type TestCluster } from "@moldau/testkit";
 // Records handled one by one, with commits that follow.
 
 let cluster: TestCluster;
-beforeAll(async () => (cluster = await startCluster({ brokers: 1 })));
+beforeAll(
+  async () => (cluster = await startCluster({ brokers: 1, config: { "transaction.state.log.num.partitions": "4" } })),
+);
 afterAll(() => cluster.stop());
 
 async function fill(topic: string, count: number, partitions = 1): Promise<void> {

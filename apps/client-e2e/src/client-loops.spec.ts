@@ -15,7 +15,10 @@ import { startCluster, type TestCluster } from "@moldau/testkit";
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: 1, config: { "group.min.session.timeout.ms": "1000" } });
+  cluster = await startCluster({
+    brokers: 1,
+    config: { "group.min.session.timeout.ms": "1000", "transaction.state.log.num.partitions": "4" },
+  });
 });
 afterAll(() => cluster.stop());
 

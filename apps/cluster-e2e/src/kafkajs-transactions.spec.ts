@@ -8,7 +8,11 @@ let cluster: TestCluster;
 let kafka: Kafka;
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: 2, coordinators: 2 });
+  cluster = await startCluster({
+    brokers: 2,
+    coordinators: 2,
+    config: { "transaction.state.log.num.partitions": "4" },
+  });
   kafka = new Kafka({ brokers: [...cluster.bootstrap], clientId: "spec", logLevel: logLevel.NOTHING });
 });
 afterAll(() => cluster.stop());
