@@ -5,7 +5,8 @@ const { TestEnvironment } = require("jest-environment-node");
 require("./no-cloud-credentials.cjs");
 
 /** Globals of hot loops that no test replaces. */
-const constantGlobals = "Array, BigInt, Buffer, DataView, Map, Math, Number, Object, Set, String, Symbol, Uint8Array";
+const constantGlobals = `Array, ArrayBuffer, BigInt, Boolean, Buffer, DataView, Error, Float64Array, Int32Array, JSON, Map, Math, Number,
+  Object, Reflect, RegExp, Set, String, Symbol, Uint8Array, Uint32Array, WeakMap`;
 
 const usedStorages = new Set();
 const { run } = AsyncLocalStorage.prototype;

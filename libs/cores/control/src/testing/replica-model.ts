@@ -1,3 +1,4 @@
+import { assert } from "@moldau/base";
 import { isActive, type PartitionImage, record } from "@moldau/metadata";
 import { alterPartition } from "../replicas/alter-partition";
 import { electLeaders } from "../replicas/elect-leaders";
@@ -132,8 +133,8 @@ export class ReplicaModel {
     const { leader, isr, elr, replicas, adding, removing } = is;
     const minIsr = Math.min(MIN_ISR, replicas.length);
     for (const each of was.replicas) if (!replicas.includes(each)) this.holders.delete(each);
-    for (const each of [...adding, ...removing]) expect(replicas).toContain(each);
-    expect(is.directories).toHaveLength(replicas.length);
+    for (const each of [...adding, ...removing]) assert(replicas.includes(each), "moving replicas are assigned");
+    assert(is.directories.length === replicas.length, "each replica has a directory");
     if (adding.length + removing.length > 0) {
       // The reassignment has not completed, so a replica that stays is not in sync.
       const stay = replicas.filter((each) => !removing.includes(each));
@@ -141,16 +142,16 @@ export class ReplicaModel {
     }
     // Late requests of a removed replica have an older epoch.
     if (!was.replicas.every((each) => replicas.includes(each))) expect(is.leaderEpoch).toBeGreaterThan(was.leaderEpoch);
-    expect(new Set([...isr, ...elr]).size).toBe(isr.length + elr.length);
-    for (const each of [...isr, ...elr]) expect(replicas).toContain(each);
+    assert(new Set([...isr, ...elr]).size === isr.length + elr.length, "the ISR and the ELR are disjoint");
+    for (const each of [...isr, ...elr]) assert(replicas.includes(each), "the ISR and the ELR are assigned");
     if (leader >= 0) {
-      expect(isr).toContain(leader);
-      expect(isActive(world.image.brokers.get(leader))).toBe(true);
+      assert(isr.includes(leader), "the leader is in sync");
+      assert(isActive(world.image.brokers.get(leader)), "the leader is active");
     }
-    for (const each of isr) expect(isActive(world.image.brokers.get(each))).toBe(true);
-    if (isr.length >= minIsr) expect(elr).toEqual([]);
-    expect(is.partitionEpoch).toBeGreaterThanOrEqual(was.partitionEpoch);
-    expect(is.leaderEpoch).toBeGreaterThanOrEqual(was.leaderEpoch);
+    for (const each of isr) assert(isActive(world.image.brokers.get(each)), "the ISR is active");
+    if (isr.length >= minIsr) assert(elr.length === 0, "a sufficient ISR has no ELR");
+    assert(is.partitionEpoch >= was.partitionEpoch, "the partition epoch never decreases");
+    assert(is.leaderEpoch >= was.leaderEpoch, "the leader epoch never decreases");
     if (is.leader !== was.leader) expect(is.leaderEpoch).toBeGreaterThan(was.leaderEpoch);
     this.was = is;
 
@@ -161,7 +162,7 @@ export class ReplicaModel {
       this.uncleanEpoch = is.leaderEpoch;
       this.holders = new Set([leader]);
     }
-    expect(this.holders).toContain(leader);
+    assert(this.holders.has(leader), "the leader has every acknowledged record");
     if (isr.some((each) => crashed.has(each))) return;
     if (isr.length >= minIsr) this.holders = new Set(isr);
     else for (const each of isr) this.holders.add(each);
