@@ -28,6 +28,7 @@ const steps = [
   ["project graph", bin("nx"), ["show", "projects", "--json"], { stdio: ["ignore", "ignore", "inherit"] }],
   ["eslint and module boundaries", bin("eslint"), ["--max-warnings", "0", "libs", "apps", "tools"]],
   ["promises and exhaustive switches", bin("oxlint"), ["--type-aware", "libs", "apps", "tools"]],
+  ["no unused file, export or dependency", bin("knip"), ["--no-progress", "--no-config-hints"]],
   ["no file imports itself through others", process.execPath, ["tools/build/workspace/import-circles.mjs"]],
   [
     "format",
