@@ -56,6 +56,8 @@ export interface Failure {
   readonly key?: string | undefined;
   readonly kafkaCode?: number | undefined;
   readonly record?: TaskError["record"];
+  /** A restart would write records that are already in Kafka. */
+  readonly repeatsRecords?: boolean;
 }
 
 export const COUNTERS = ["records", "bytes", "filtered", "skipped", "deadLetters", "retries"] as const;

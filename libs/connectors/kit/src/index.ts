@@ -3,3 +3,4 @@ export * from "./for-each-limited";
 export * from "./connector-http";
 export * from "./sockets";
 export * from "./tls";
+export * from "./unavailable-values";

@@ -1,6 +1,6 @@
 // Source: the configuration references of Confluent's Elasticsearch sink and of Aiven's OpenSearch sink.
 import type { ConfigOf } from "@moldau/connect";
-import { checkHttpUrl, proxyKeys, tlsKeys } from "@moldau/connectors-kit";
+import { checkHttpUrl, placeholderKey, proxyKeys, tlsKeys } from "@moldau/connectors-kit";
 
 export const TLS_PREFIX = "elastic.https.";
 
@@ -97,6 +97,7 @@ const documentKeys = {
     group: "Documents",
     documentation: "Whether a map with string keys becomes an object, instead of a list of `key` and `value`.",
   },
+  ...placeholderKey,
   "write.method": {
     type: "string",
     values: ["INSERT", "UPSERT"],

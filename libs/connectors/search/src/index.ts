@@ -10,6 +10,7 @@ export const searchSink = defineSink({
     "io.aiven.kafka.connect.opensearch.OpenSearchSinkConnector",
   ],
   documentation: "Writes records as documents to Elasticsearch or OpenSearch.",
+  keepsNulls: true,
   config: searchKeys,
   ignoredKeys: ignoredSearchKeys,
   unsupportedKeys: unsupportedSearchKeys,

@@ -1,6 +1,7 @@
 // A record as an action of the bulk API. Source: Elasticsearch's reference, "Bulk API".
 import { ConfigError, DataError, fieldOf, formatJson, isDecimal, isMap, isStruct } from "@moldau/connect";
 import type { Schema, SinkRecord, Struct, Value } from "@moldau/connect";
+import { isSuperseded, lacksField, Placeholder } from "@moldau/connectors-kit";
 import type { SearchConfig } from "./config";
 import { documentOf, type DocumentOptions } from "./documents";
 import { type Target, targetsOf } from "./targets";
@@ -33,6 +34,7 @@ export function operationsOf(config: SearchConfig): (record: SinkRecord) => Oper
     throw new ConfigError(message, { key: "external.version.header" });
   }
   const compactsMaps = config["compact.map.entries"];
+  const placeholder = new Placeholder(config["unavailable.value.placeholder"]);
 
   return (record) => {
     const { topic, value, valueSchema } = record;
@@ -55,13 +57,31 @@ export function operationsOf(config: SearchConfig): (record: SinkRecord) => Oper
     const options = { compactsMaps, isMapped: !ignoresSchema };
     let lines = `{"${action}":{${parameters}}}\n`;
     if (value !== null) {
-      const object = objectOf(documentOf(value, valueSchema, options));
+      const whole = objectOf(documentOf(value, valueSchema, options));
+      const object = withoutUnavailable(whole, record, placeholder);
+      if (object !== whole && action === "index" && !ignoresKey && !isSuperseded(record)) {
+        throw new DataError(
+          "The record lacks a large value that its update did not change, and would erase it from the document. " +
+            "Set write.method=UPSERT, or set the source table's REPLICA IDENTITY to FULL.",
+        );
+      }
       const source = formatJson(action === "create" ? withTimestamp(object, record, config) : object);
       lines += action === "update" ? `{"doc":${source},"doc_as_upsert":true}\n` : `${source}\n`;
     }
     const mapped = !ignoresSchema && valueSchema?.type === "struct" ? { schema: valueSchema, options } : undefined;
     return { record, action, target, document: `${target.name}/${id}`, hasOwnId: ignoresKey, lines, mapped };
   };
+}
+
+/** Returns `row` itself if it has all its values. In a change event, the row is the field `after`. */
+function withoutUnavailable(row: Struct, record: SinkRecord, placeholder: Placeholder): Struct {
+  if (typeof row.op === "string" && isStruct(row.after)) {
+    const after = withoutUnavailable(row.after, record, placeholder);
+    return after === row.after ? row : { ...row, after };
+  }
+  const isAvailable = (name: string) => !lacksField(record, name) && !placeholder.matches(fieldOf(row, name));
+  if (Object.keys(row).every(isAvailable)) return row;
+  return Object.fromEntries(Object.entries(row).filter(([name]) => isAvailable(name)));
 }
 
 function deletes({ key }: SinkRecord, config: SearchConfig, ignoresKey: boolean): boolean {

@@ -38,6 +38,7 @@ export interface Assembly {
 
 const SECTIONS = /^(?:transforms|predicates|(?:key|value|header)\.converter|(?:producer|consumer|admin)\.override)\./;
 const IGNORED_KEYS = ["tasks.max.enforce", "config.action.reload", "connector.plugin.version"];
+const KEEPING_NULLS = { "replace.null.with.default": "false", "ignore.default.for.nullables": "true" };
 
 export function isSource(connector: Connector): connector is Connector<SourceConnector> {
   return connector.plugin.kind === "source";
@@ -71,6 +72,7 @@ export async function assemble(properties: Properties, scope: Scope): Promise<As
   // An invalid key has no value.
   if (parsed.errors.some(({ key }) => key !== "name")) return { findings, plugin };
   const common = parsed.config;
+  if (plugin.keepsNulls) findings.defaults = KEEPING_NULLS;
 
   const transform = await createTransformChain(common, properties, scope, findings);
   const codec = await createRecordCodec(properties, scope, findings);

@@ -6,6 +6,8 @@ import { messageOf } from "./failures";
 
 /** Collects all problems of a configuration, so that validation reports them together. */
 export class Findings {
+  /** Replaces the defaults of these keys in the sections that are parsed from now on. */
+  defaults: Properties = {};
   readonly errors: ConfigProblem[] = [];
   readonly warnings: ConfigProblem[] = [];
   /** The keys that apply to this configuration. Those of transforms depend on their types. */
@@ -21,7 +23,9 @@ export class Findings {
       isForeign,
     }: { prefix?: string; isListed?: boolean; isForeign?: (key: string) => boolean },
   ): ConfigOf<D> | undefined {
-    const { config, errors, warnings } = parseSection(plugin, properties, prefix, isForeign);
+    const defaults = Object.entries(this.defaults).filter(([key]) => Object.hasOwn(plugin.config ?? {}, key));
+    const given = { ...Object.fromEntries(defaults.map(([key, value]) => [prefix + key, value])), ...properties };
+    const { config, errors, warnings } = parseSection(plugin, given, prefix, isForeign);
     this.errors.push(...errors);
     this.warnings.push(...warnings);
     if (isListed) this.keys.push(...keysOf(plugin.config, prefix));

@@ -58,7 +58,11 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
 
   const items = plugin.read(context)[Symbol.asyncIterator]();
   await pump(items, commits, scope).catch((error: unknown) => scope.fail(error));
-  await commits.finish().catch((error: unknown) => scope.fail(error));
+  await commits.finish().catch((error: unknown) => {
+    // The rejected record may have been the only one.
+    scope.repeatsRecords = commits.writer.hasWritten;
+    scope.fail(error);
+  });
   await closeItems(items, scope);
 }
 
@@ -89,6 +93,7 @@ async function pump(items: Items, commits: Commits, scope: Scope): Promise<void>
       else if (!item.sourceOffset)
         throw new Error("The connector yielded an item that has neither a topic nor a sourceOffset.");
       if (waiting) await waiting;
+      scope.repeatsRecords = !item.sourceOffset;
       waiting = commits.after(item, i === lastWithOffset || i === batch.length - 1);
       if (waiting) await waiting;
       if (writer.isFull) await scope.until(() => !writer.isFull);

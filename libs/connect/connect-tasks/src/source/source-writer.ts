@@ -70,6 +70,8 @@ class Delivery implements DeliveryListener {
 
 /** Its methods return a promise only if they must wait, for a new topic or for a registry. The caller must await it. */
 export class SourceWriter {
+  /** Whether Kafka has acknowledged a record. */
+  hasWritten = false;
   private readonly topics = new Map<string, Topic>();
   /** A record is neither in Kafka nor among the dead letters, so no later offset may be stored. */
   private loss: { readonly error: unknown } | undefined;
@@ -118,6 +120,7 @@ export class SourceWriter {
 
   acknowledged(delivery: Delivery): void {
     const { counters, connector } = this.task;
+    this.hasWritten = true;
     counters.records++;
     counters.bytes += delivery.bytes;
     connector.scope.wake();

@@ -9,6 +9,7 @@ import type { ResolvedConfig, RunningTask, RuntimeOptions, TaskError, TaskOption
 import type { RuntimeConfig } from "../keys/runtime-keys";
 import { type Failure, type JobEvent, REPORT_MS, type Report } from "../messages";
 import { type Redact, redactor } from "../secrets";
+import { mustStayFailed } from "./restart-policy";
 import { TaskTotals } from "./task-totals";
 import { outOfMemory, type Thread } from "./thread";
 import type { ThreadPool } from "./thread-pool";
@@ -92,6 +93,7 @@ export class SupervisedTask implements RunningTask {
     const { config } = this.supervision;
     const pauses = { firstMs: config["task.restart.backoff.ms"], maxMs: config["task.restart.backoff.max.ms"] };
     let failures = 0;
+    let previous: Failure | undefined;
     while (!this.isStopping) {
       const run: Run = { redact: (text) => text, isEnding: false, silentMs: 0, reportsOverLimit: 0 };
       const startMs = performance.now();
@@ -100,7 +102,10 @@ export class SupervisedTask implements RunningTask {
       this.run = undefined;
       if (run.isEnding || performance.now() - startMs > pauses.maxMs) failures = 0;
       if (failure !== undefined && run.isEnding) this.log("warn", run.redact(failure.message));
+      else if (failure !== undefined && mustStayFailed(failure, previous))
+        await this.pauseAfter(failure, run, Infinity);
       else if (failure !== undefined) await this.pauseAfter(failure, run, backoffMs(pauses, failures++, Math.random()));
+      previous = failure;
       if (!this.isStopping) this.totals.restarts++;
     }
   }
@@ -132,10 +137,13 @@ export class SupervisedTask implements RunningTask {
   private pauseAfter({ message, stack, record }: Failure, { redact }: Run, pauseMs: number): Promise<void> {
     const cause = redact(message).replace(/\s*\n\s*/g, " ");
     this.totals.lastError = redactError({ message: cause, atMs: Date.now(), record }, redact);
-    const restart = `The task will be restarted in ${pauseMs} ms.`;
+    const restart =
+      pauseMs === Infinity
+        ? `Each restart would repeat records. Fix the cause, and run moldau connect restart ${this.options.connectorName}.`
+        : `The task will be restarted in ${pauseMs} ms.`;
     this.log("warn", `${cause} ${restart}`);
     return new Promise((resolve) => {
-      const timer = setTimeout(resolve, timerMs(pauseMs));
+      const timer = pauseMs === Infinity ? undefined : setTimeout(resolve, timerMs(pauseMs));
       this.endPause = () => resolve(clearTimeout(timer));
       this.options.onStatus({ state: "FAILED", trace: [cause, restart, redact(stack ?? "")].join("\n").trimEnd() });
     });

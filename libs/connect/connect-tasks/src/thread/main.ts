@@ -47,7 +47,7 @@ async function run(job: Job): Promise<void> {
   try {
     post({ type: "done", result: await runJob(job, own).finally(() => own.close()) });
   } catch (error) {
-    post({ type: "failed", failure: failureOf(error) });
+    post({ type: "failed", failure: { ...failureOf(error), repeatsRecords: own.repeatsRecords } });
   }
 }
 

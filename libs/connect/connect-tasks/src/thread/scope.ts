@@ -26,6 +26,8 @@ export class Scope {
   isPaused = false;
   /** Like `signal.aborted`, but cheap enough for each record. */
   isStopping = false;
+  /** A source has written records after its last offset, which a restart would write again. */
+  repeatsRecords = false;
   private failure: { readonly error: unknown } | undefined;
   private hasStarted = false;
   private readonly stopping = new AbortController();

@@ -35,11 +35,20 @@ export interface ColumnType {
   readonly scale?: number | undefined;
   readonly precision?: number | undefined;
   readonly items?: ColumnType;
+  /** The database's name for the type of an existing column, such as `hstore`. */
+  readonly nativeName?: string;
 }
 
 export interface Column extends ColumnType {
   readonly name: string;
   readonly isNullable: boolean;
+  /** The database computes the value, and rejects any other. */
+  readonly isGenerated?: boolean;
+  /** GENERATED ALWAYS AS IDENTITY: an insert can override the value, and an update cannot. */
+  readonly isAlwaysIdentity?: boolean;
+  readonly isAutoIncremented?: boolean;
+  /** Part of a deferrable primary key, which ON CONFLICT cannot use. */
+  readonly isDeferrableKey?: boolean;
 }
 
 /** A value in the database's text format. Times are in UTC. */
@@ -56,7 +65,8 @@ export interface Database {
   readonly name: string;
   quote(name: string): string;
   literal(cell: Cell, type: ColumnType): string;
-  typeName(type: ColumnType, isKey: boolean): string;
+  /** For a column of the primary key, `key` has the types of all its columns. */
+  typeName(type: ColumnType, key?: readonly ColumnType[]): string;
   /** The clause that turns an INSERT into an upsert. The names are quoted. */
   onConflict(keys: readonly string[], others: readonly string[]): string;
   /** Returns the number of rows that the statement matched. */

@@ -2,6 +2,8 @@ import type { FieldPacket } from "mysql2";
 import type { Column, ColumnKind, ColumnType } from "./database";
 
 const SCALE_MAX = 30;
+/** InnoDB's limit for an index entry, and the most that a key column of a fixed size takes of it. */
+const KEY_BYTES = { max: 3072, fixed: 144 };
 const NOT_NULL = 1;
 const UNSIGNED = 32;
 const BINARY_CHARSET = 63;
@@ -31,20 +33,35 @@ const NAMES: Readonly<Record<Exclude<ColumnKind, "decimal">, string>> = {
 
 export function typeNameOf(
   { kind, scale }: ColumnType,
-  { isKey, isMariadb }: { isKey: boolean; isMariadb: boolean },
+  { key, isMariadb }: { key: readonly ColumnType[] | undefined; isMariadb: boolean },
 ): string {
   if (kind === "decimal") return `DECIMAL(65, ${Math.max(0, Math.min(scale ?? SCALE_MAX, SCALE_MAX))})`;
-  if (isKey && kind === "bytes") return "VARBINARY(255)";
+  if (!key || (kind !== "bytes" && kind !== "string")) return NAMES[kind];
+  if (kind === "bytes") return "VARBINARY(255)";
+  const others = key.filter((each) => each.kind !== "string");
+  const freeBytes = others.reduce(
+    (free, each) => free - (each.kind === "bytes" ? 255 : KEY_BYTES.fixed),
+    KEY_BYTES.max,
+  );
+  const length = Math.min(255, Math.floor(freeBytes / 4 / (key.length - others.length)));
   // With the default collation, keys that differ in case or in final spaces would overwrite each other.
-  if (isKey && kind === "string") return `VARCHAR(255) COLLATE ${isMariadb ? "utf8mb4_nopad_bin" : "utf8mb4_0900_bin"}`;
-  return NAMES[kind];
+  return `VARCHAR(${length}) COLLATE ${isMariadb ? "utf8mb4_nopad_bin" : "utf8mb4_0900_bin"}`;
 }
 
 /** For `data_type` of `information_schema.columns`. It distinguishes only what the sink writes differently. */
 export function typeOfName(name: string, scale: number): ColumnType {
-  if (/^(tiny|small|medium|big)?int$/.test(name)) return { kind: "int64", scale: 0 };
+  // As a string, the year 0 would mean 2000.
+  if (/^((tiny|small|medium|big)?int|year)$/.test(name)) return { kind: "int64", scale: 0 };
   if (name === "decimal") return { kind: "decimal", scale };
-  const kinds: Record<string, ColumnKind> = { bit: "bits", timestamp: "instant", datetime: "timestamp", json: "json" };
+  if (/(blob|binary)$/.test(name)) return { kind: "bytes" };
+  const kinds: Record<string, ColumnKind> = {
+    bit: "bits",
+    date: "date",
+    time: "time",
+    timestamp: "instant",
+    datetime: "timestamp",
+    json: "json",
+  };
   return { kind: kinds[name] ?? "string" };
 }
 

@@ -35,6 +35,8 @@ export async function connectMysql(login: Login, usesTls = login.tlsMode !== "di
     maxPreparedStatements: 8,
     disableEval: true,
     rowsAsArray: true,
+    // The driver would turn a shape into objects without its SRID.
+    typeCast: (field, next) => (field.type === "GEOMETRY" ? field.buffer() : next()),
     dateStrings: true,
     jsonStrings: true,
     supportBigNumbers: true,
@@ -90,8 +92,8 @@ class Mysql implements Database {
     return (scale !== undefined || kind === "bits") && NUMBER.test(cell) ? cell : mysql.escape(cell);
   }
 
-  typeName(type: ColumnType, isKey: boolean): string {
-    return typeNameOf(type, { isKey, isMariadb: this.isMariadb });
+  typeName(type: ColumnType, key?: readonly ColumnType[]): string {
+    return typeNameOf(type, { key, isMariadb: this.isMariadb });
   }
 
   onConflict(keys: readonly string[], others: readonly string[]): string {
@@ -126,10 +128,13 @@ class Mysql implements Database {
 
   async describe({ namespace = this.name, name }: TableName): Promise<Column[]> {
     const rows = await this.query<(string | number | null)[][]>(`
-      SELECT column_name, is_nullable, data_type, numeric_scale FROM information_schema.columns
+      SELECT column_name, is_nullable, data_type, numeric_scale, extra FROM information_schema.columns
       WHERE table_schema = ${mysql.escape(namespace)} AND table_name = ${mysql.escape(name)} ORDER BY ordinal_position`);
-    return rows.map(([name, isNullable, type, scale]) => ({
+    return rows.map(([name, isNullable, type, scale, extra]) => ({
       name: String(name),
+      nativeName: String(type),
+      isGenerated: /(VIRTUAL|STORED) GENERATED/.test(String(extra)),
+      isAutoIncremented: String(extra).includes("auto_increment"),
       isNullable: isNullable === "YES",
       ...typeOfName(String(type), Number(scale)),
     }));

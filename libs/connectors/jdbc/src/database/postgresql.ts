@@ -145,18 +145,28 @@ class Postgresql implements Database {
 
   async describe(table: TableName): Promise<Column[]> {
     const { rows } = await this.query(`
-      SELECT attname, attnotnull, coalesce(nullif(t.typbasetype, 0), t.oid), greatest(atttypmod, t.typtypmod),
-             CASE WHEN t.typcategory = 'A' THEN t.typelem END
-      FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
+      SELECT attname, attnotnull, coalesce(e.oid, b.oid), greatest(atttypmod, t.typtypmod), e.oid IS NOT NULL,
+        coalesce(e.typname, b.typname), to_json(a)->>'attgenerated', attidentity,
+        pg_get_serial_sequence(attrelid::regclass::text, attname),
+        EXISTS (SELECT FROM pg_index WHERE indrelid = attrelid AND indisprimary AND NOT indimmediate AND attnum = ANY (indkey))
+      FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid JOIN pg_type b ON b.oid = coalesce(nullif(t.typbasetype, 0), t.oid)
+        LEFT JOIN pg_type e ON e.oid = b.typelem AND b.typcategory = 'A'
       WHERE attrelid = to_regclass(${this.literal(quoteTable(this, table))}) AND attnum > 0 AND NOT attisdropped
       ORDER BY attnum`);
-    return rows.map(([name, isRequired, oid, modifier, element]) => ({
-      name: name!,
-      isNullable: isRequired === "f",
-      ...(element
-        ? { kind: "array", items: typeOf(Number(element), Number(modifier)) }
-        : typeOf(Number(oid), Number(modifier))),
-    }));
+    return rows.map(
+      ([name, isRequired, oid, modifier, isArray, nativeName, generated, identity, sequence, isDeferrable]) => {
+        const type = { ...typeOf(Number(oid), Number(modifier)), nativeName: nativeName! };
+        return {
+          name: name!,
+          isNullable: isRequired === "f",
+          isGenerated: Boolean(generated),
+          isAlwaysIdentity: identity === "a",
+          isAutoIncremented: sequence !== null,
+          isDeferrableKey: isDeferrable === "t",
+          ...(isArray === "t" ? { kind: "array", items: type } : type),
+        };
+      },
+    );
   }
 
   async tables(): ReturnType<Database["tables"]> {
@@ -196,7 +206,8 @@ function classify(cause: unknown, { host, port }: Login): Error {
   const state = cause.code ?? "";
   const message = `PostgreSQL reports: ${cause.message} (${state}).`;
   if (/^(21|22|23|44|54|P0001)/.test(state)) return new DataError(message, { cause });
-  if (/^(08|25|40|53|55|57|58|XX)/.test(state)) return new RetriableError(message, { cause });
+  // The other errors of the classes 25 and 55, and internal errors (XX), recur with each attempt.
+  if (/^(08|25006|25P0[34]|40|53|55006|55P03|57|58)/.test(state)) return new RetriableError(message, { cause });
   if (state.startsWith("28")) return new ConfigError(message, { cause, key: "connection.user" });
   const remedy = state === "42P10" ? " An upsert needs a primary key or a unique index on the key's columns." : "";
   return new ConfigError(message + remedy, { cause });

@@ -5,6 +5,7 @@ import {
   Decimal,
   formatJson,
   isDecimal,
+  isStruct,
   LogicalNames,
   type Schema,
   type Struct,
@@ -13,6 +14,7 @@ import {
 import { formatMicros, fromTwosComplement, type Zone } from "@moldau/rows";
 import type { Cell, ColumnKind, ColumnType, Database } from "../database/database";
 import { formatDate, formatTimestamp, type Instant, microsOf, parseTimestamp } from "../database/times";
+import { nativeFormats, quoteElement } from "./native-cells";
 
 export interface Target {
   /** The type of the existing column. */
@@ -28,7 +30,16 @@ interface FieldType extends ColumnType {
 /** Debezium writes PostgreSQL's infinite timestamps as values near the ends of int64. */
 const INFINITE = 9.2e18;
 
-const date: FieldType = { kind: "date", format: (days: number) => formatDate(days) };
+/** Its infinite dates are near the ends of int32, beyond the last date that PostgreSQL has. */
+const INFINITE_DAYS = 2.146e9;
+const TEMPORAL_KINDS = new Set<ColumnKind>(["date", "time", "zonedTime", "timestamp", "instant", "interval"]);
+const SPECIAL_NUMBERS = new Map(Object.entries({ POSITIVE_INFINITY: "Infinity", NEGATIVE_INFINITY: "-Infinity" }));
+const VARIABLE_SCALE = "io.debezium.data.VariableScaleDecimal";
+
+const date: FieldType = {
+  kind: "date",
+  format: (days: number) => (Math.abs(days) < INFINITE_DAYS ? formatDate(days) : days < 0 ? "-infinity" : "infinity"),
+};
 const time = (toMicros: (value: number) => number): FieldType => ({
   kind: "time",
   format: (value: number) => formatMicros(toMicros(value)),
@@ -85,7 +96,7 @@ const LOGICAL_TYPES = new Map<string, FieldType>([
     },
   ],
   [
-    "io.debezium.data.VariableScaleDecimal",
+    VARIABLE_SCALE,
     {
       kind: "decimal",
       format({ scale, value }: Struct, target) {
@@ -130,10 +141,25 @@ export function columnTypeOf(value: Value, schema: Schema | undefined, isKey: bo
 /** @throws DataError */
 export function cellOf(value: Value, schema: Schema | undefined, target: Target): Cell {
   if (value === null) return null;
+  const { kind, scale, items, nativeName } = target.type;
+  const native = nativeFormats[target.dialect].get(nativeName)?.(value);
+  if (native !== undefined) return native;
   const format = schema && fieldTypeOf(schema).format;
   if (format) return format(value as never, target, schema);
-  const { kind, scale, items } = target.type;
-  if (typeof value === "string" || ArrayBuffer.isView(value)) return value;
+  // MySQL rejects the final Z of ISO 8601.
+  if (typeof value === "string" && TEMPORAL_KINDS.has(kind) && target.dialect === "mysql")
+    return value.replace(/Z$/, "");
+  if (typeof value === "string") return kind === "decimal" ? (SPECIAL_NUMBERS.get(value) ?? value) : value;
+  if (ArrayBuffer.isView(value)) return isUnmapped(target) ? Buffer.from(value).toString() : value;
+  if (TEMPORAL_KINDS.has(kind) && !(kind === "date" && isCalendarNumber(value))) {
+    throw new DataError(
+      "The column holds a date or a time, and no schema gives the unit of the number. Use a converter with schemas, " +
+        "the TimestampConverter transform, or time.precision.mode=isostring in the source.",
+    );
+  }
+  // Protobuf does not keep the qualified name of a struct.
+  if (kind === "decimal" && isStruct(value) && ArrayBuffer.isView(value.value))
+    return LOGICAL_TYPES.get(VARIABLE_SCALE)!.format!(value as never, target, schema!);
   if (typeof value === "boolean") return String(scale !== undefined || kind === "bits" ? Number(value) : value);
   if (typeof value === "bigint") return String(value);
   if (typeof value === "number") {
@@ -151,16 +177,28 @@ export function cellOf(value: Value, schema: Schema | undefined, target: Target)
   }
   if (!items || !Array.isArray(value)) return formatJson(value, schema);
   const itemSchema = schema?.type === "array" ? schema.items : undefined;
-  return `{${(value as Value[]).map((item) => elementOf(cellOf(item, itemSchema, { ...target, type: items }))).join(",")}}`;
+  const elements = (value as Value[]).map((item) => elementOf(cellOf(item, itemSchema, { ...target, type: items })));
+  return `{${elements.join(items.nativeName === "box" ? ";" : ",")}}`;
 }
 
 /** An element of PostgreSQL's array syntax. */
 function elementOf(cell: Cell): string {
   if (cell === null) return "NULL";
-  const element = typeof cell === "string" ? cell : `\\x${Buffer.from(cell).toString("hex")}`;
-  return `"${element.replace(/["\\]/g, "\\$&")}"`;
+  return quoteElement(typeof cell === "string" ? cell : `\\x${Buffer.from(cell).toString("hex")}`);
 }
 
 function formatInstant({ ms, nanos }: Instant, { type, zone }: Target): string {
   return formatTimestamp({ ms: type.kind === "instant" ? ms : ms + zone.offsetMs(ms), nanos });
+}
+
+/** With `include.unknown.datatypes`, a value of such a type is the bytes of its text. */
+function isUnmapped({ dialect, type }: Target): boolean {
+  return (
+    dialect === "postgresql" && type.kind === "string" && !/^(text|varchar|bpchar)$/.test(type.nativeName ?? "text")
+  );
+}
+
+/** Such as 20250113, which is too large for a number of days. */
+function isCalendarNumber(value: Value): boolean {
+  return typeof value === "number" && /^[12]\d{7}$/.test(String(value));
 }

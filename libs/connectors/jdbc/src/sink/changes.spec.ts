@@ -1,4 +1,5 @@
 import { requireConfig } from "@moldau/connect";
+import { Placeholder } from "@moldau/connectors-kit";
 import { changeOf } from "./changes";
 import { sinkKeys } from "./config";
 
@@ -10,7 +11,19 @@ it.each([
     ...requireConfig({ config: sinkKeys }, { "connection.url": "unused", ...keys }),
     isDebezium: false,
   };
-  const value = { title: "new", text: placeholder, bytes: Buffer.from(placeholder), list: [placeholder] };
-  const change = changeOf({ topic: "t", originalTopic: "t", partition: 0, offset: 0, key: null, value }, settings);
+  const value = {
+    title: "new",
+    text: placeholder,
+    bytes: Buffer.from(placeholder),
+    list: [placeholder],
+    numbers: [...Buffer.from(placeholder)],
+    map: new Map([[placeholder, placeholder]]),
+    base64: btoa(placeholder),
+  };
+  const change = changeOf(
+    { topic: "t", originalTopic: "t", partition: 0, offset: 0, key: null, value },
+    settings,
+    new Placeholder(placeholder),
+  );
   expect(change).toMatchObject({ others: [{ name: "title" }] });
 });

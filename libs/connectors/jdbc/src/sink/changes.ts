@@ -11,6 +11,7 @@ import {
   type Struct,
   type Value,
 } from "@moldau/connect";
+import { isSuperseded, lacksField, type Placeholder } from "@moldau/connectors-kit";
 import type { SinkSettings } from "./config";
 
 export interface FieldValue {
@@ -25,6 +26,9 @@ export interface Change {
   readonly kind: "write" | "delete" | "truncate";
   readonly keys: readonly FieldValue[];
   readonly others: readonly FieldValue[];
+  readonly isEvent?: boolean;
+  /** Set if the record lacks values, which the existing row keeps. After `superseded`, another record deletes the row. */
+  readonly partial?: "current" | "superseded" | undefined;
 }
 
 const COORDINATES = [
@@ -34,7 +38,7 @@ const COORDINATES = [
 ];
 
 /** A string is the reason why the record changes nothing. @throws DataError */
-export function changeOf(record: SinkRecord, settings: SinkSettings): Change | string {
+export function changeOf(record: SinkRecord, settings: SinkSettings, placeholder: Placeholder): Change | string {
   const event = isChangeEvent(record) ? (record.value as Struct) : undefined;
   if (event?.op === "m") return "logical decoding messages belong to no table";
   if (event?.op === "t") {
@@ -58,13 +62,19 @@ export function changeOf(record: SinkRecord, settings: SinkSettings): Change | s
     : fieldsOf(record.value, record.valueSchema);
   if (!fields) throw new DataError("The value has no fields. Check value.converter, or use the HoistField transform.");
   const keys = keysOf(record, fields, settings);
-  const others = fields.filter(
-    ({ name, value }) =>
-      !keys.some((key) => key.name === name) &&
-      isSelected(name, record.topic, settings) &&
-      !isUnavailable(value, settings["unavailable.value.placeholder"]),
+  const selected = fields.filter(
+    ({ name }) => !keys.some((key) => key.name === name) && isSelected(name, record.topic, settings),
   );
-  return { table: tableOf(record, event, settings), kind: "write", keys, others };
+  const others = selected.filter(({ name, value }) => !lacksField(record, name) && !placeholder.matches(value));
+  const partial = others.length === selected.length ? undefined : isSuperseded(record) ? "superseded" : "current";
+  return {
+    table: tableOf(record, event, settings),
+    kind: "write",
+    keys,
+    others,
+    isEvent: event !== undefined,
+    partial,
+  };
 }
 
 function isChangeEvent({ value, valueSchema }: SinkRecord): boolean {
@@ -120,11 +130,6 @@ function isSelected(name: string, topic: string, settings: SinkSettings): boolea
   const matches = (entry: string): boolean => entry === name || entry === `${topic}:${name}`;
   const applies = (entry: string): boolean => !entry.includes(":") || entry.startsWith(`${topic}:`);
   return (!included.some(applies) || included.some(matches)) && !excluded.some(matches);
-}
-
-function isUnavailable(value: Value, placeholder: string): boolean {
-  if (Array.isArray(value)) return value.length === 1 && isUnavailable(value[0] as Value, placeholder);
-  return value === placeholder || (ArrayBuffer.isView(value) && Buffer.from(placeholder).equals(value));
 }
 
 function tableOf({ topic }: SinkRecord, event: Struct | undefined, settings: SinkSettings): string {

@@ -1,5 +1,6 @@
 // Confluent's and Debezium's sinks have the same settings under different names.
 import type { ConfigOf } from "@moldau/connect";
+import { placeholderKey } from "@moldau/connectors-kit";
 import { connectionKeys } from "../database/connect";
 
 export const sinkKeys = {
@@ -60,14 +61,7 @@ export const sinkKeys = {
     documentation: "The fields of the value to write, each as `FIELD` or `TOPIC:FIELD`. The default is all.",
   },
   "field.exclude.list": { type: "list", default: [], importance: "low", documentation: "The fields not to write." },
-  "unavailable.value.placeholder": {
-    type: "string",
-    default: "__debezium_unavailable_value",
-    importance: "low",
-    documentation: "The source's text for a TOAST value that an update did not change. Such a field is not written.",
-    check: (text: string) =>
-      text === "" || text.startsWith("hex:") ? "The value must be plain text, and not empty." : undefined,
-  },
+  ...placeholderKey,
   "quote.sql.identifiers": {
     type: "string",
     values: ["always", "never"],

@@ -10,6 +10,7 @@ export const jdbcSink = defineSink({
   aliases: ["io.aiven.connect.jdbc.JdbcSinkConnector"],
   documentation: "Writes records to tables of PostgreSQL, MySQL or MariaDB.",
   config: sinkKeys,
+  keepsNulls: true,
   ignoredKeys: [...ignoredKeys, "mssql.use.merge.holdlock"],
   unsupportedKeys: {
     "timestamp.fields.list": [],
@@ -37,6 +38,7 @@ export const debeziumSink = defineSink({
   name: "io.debezium.connector.jdbc.JdbcSinkConnector",
   documentation: "Writes change events to tables of PostgreSQL, MySQL or MariaDB.",
   config: debeziumKeys,
+  keepsNulls: true,
   ignoredKeys: [...ignoredKeys, "hibernate.*", "flush.max.retries", "flush.retry.delay.ms", "use.reduction.buffer"],
   unsupportedKeys: { "collection.naming.strategy": [], "table.naming.strategy": [], "column.naming.strategy": [] },
   validate: (context) => validate(context, debeziumSettings(context.config)),

@@ -1,10 +1,11 @@
 import { errorKindOf, type SinkRecord, type SinkTask } from "@moldau/connect";
+import { Placeholder } from "@moldau/connectors-kit";
 import { type Zone, zoneOf } from "@moldau/rows";
 import { connect, type ConnectionContext } from "../database/connect";
 import type { Database } from "../database/database";
 import { type Change, changeOf } from "./changes";
 import type { SinkSettings } from "./config";
-import { statementsOf } from "./statements";
+import { type Statement, statementsOf } from "./statements";
 import { TargetTable } from "./target-table";
 
 const CACHED_TABLES_MAX = 10_000;
@@ -13,6 +14,7 @@ const CACHED_TABLES_MAX = 10_000;
 export class JdbcSinkTask implements SinkTask {
   readonly batchSizeMax: number;
   private readonly zone: Zone;
+  private readonly placeholder: Placeholder;
   private database: Database | undefined;
   private readonly tables = new Map<string, TargetTable>();
   private readonly warnings = new Set<string>();
@@ -22,6 +24,7 @@ export class JdbcSinkTask implements SinkTask {
     private readonly settings: SinkSettings,
   ) {
     this.batchSizeMax = settings["batch.size"];
+    this.placeholder = new Placeholder(settings["unavailable.value.placeholder"]);
     this.zone = zoneOf(settings["db.timezone"]);
   }
 
@@ -31,13 +34,13 @@ export class JdbcSinkTask implements SinkTask {
     if (this.tables.size > CACHED_TABLES_MAX) this.tables.clear();
     const database = (this.database ??= await connect(this.context));
     try {
-      const statements: string[][] = [];
+      const statements: Statement[][] = [];
       for (const [name, ofTable] of changes) statements.push(await this.prepare(database, name, ofTable));
       await database.execute("BEGIN");
-      for (const statement of statements.flat()) {
-        const matched = await database.execute(statement);
-        if (matched === 0 && statement.startsWith("UPDATE"))
-          this.warnOnce("An update matched no row. Use insert.mode=upsert to add rows.");
+      for (const { sql, unmatched } of statements.flat()) {
+        if ((await database.execute(sql)) > 0) continue;
+        if (unmatched?.warning) this.warnOnce(unmatched.warning);
+        if (unmatched?.sql) await database.execute(unmatched.sql);
       }
       await database.execute("COMMIT");
     } catch (error) {
@@ -57,7 +60,7 @@ export class JdbcSinkTask implements SinkTask {
   private changesByTable(records: readonly SinkRecord[]): Map<string, Change[]> {
     const changes = new Map<string, Change[]>();
     for (const record of records) {
-      const change = changeOf(record, this.settings);
+      const change = changeOf(record, this.settings, this.placeholder);
       if (typeof change === "string") this.warnOnce(`Some records are skipped, because ${change}.`);
       else if (changes.has(change.table)) changes.get(change.table)!.push(change);
       else changes.set(change.table, [change]);
@@ -65,7 +68,7 @@ export class JdbcSinkTask implements SinkTask {
     return changes;
   }
 
-  private async prepare(database: Database, name: string, changes: readonly Change[]): Promise<string[]> {
+  private async prepare(database: Database, name: string, changes: readonly Change[]): Promise<Statement[]> {
     const table = this.tables.get(name) ?? new TargetTable(database, name, this.settings, this.context.log);
     this.tables.set(name, table);
     for (const change of changes) if (!table.fits(change)) await table.adapt(change);

@@ -1,9 +1,21 @@
 // A table of the sink: its columns, and the statements that create and extend it.
 import { ConfigError, DataError, type Log } from "@moldau/connect";
-import { type Column, type Database, displayName, findColumn, quoteTable, type TableName } from "../database/database";
-import { columnTypeOf } from "./cells";
+import { zoneOf } from "@moldau/rows";
+import {
+  type Column,
+  type ColumnType,
+  type Database,
+  displayName,
+  findColumn,
+  quoteTable,
+  type TableName,
+} from "../database/database";
+import { cellOf, columnTypeOf } from "./cells";
 import type { Change, FieldValue } from "./changes";
 import type { SinkSettings } from "./config";
+
+/** A schema has such a default where the source computes one, as with `now()`. No row has that value. */
+const COMPUTED_DEFAULT = /^(1970-01-01( 00:00:00\.0+)?|0{8}(-0{4}){3}-0{12})$/;
 
 export interface TargetColumn extends Column {
   readonly quoted: string;
@@ -81,9 +93,10 @@ export class TargetTable {
     if (!this.settings["auto.create"] && this.settings["schema.evolution"] === "none") {
       throw new ConfigError(`The table ${displayName(this.name)} does not exist. Create it, or set auto.create.`);
     }
+    const key = keys.map(({ value, schema }) => columnTypeOf(value, schema, true));
     const parts = [
-      ...keys.map((field) => `${this.definitionOf(field, true)} NOT NULL`),
-      ...others.filter((field) => this.isMissing(field)).map((field) => this.definitionOf(field, false)),
+      ...keys.map((field) => `${this.definitionOf(field, key)} NOT NULL`),
+      ...others.filter((field) => this.isMissing(field)).map((field) => this.definitionOf(field)),
     ];
     if (parts.length === 0) throw new DataError("The record has no field with a value, so it cannot define a table.");
     if (keys.length > 0)
@@ -99,11 +112,29 @@ export class TargetTable {
     if (!this.settings["auto.evolve"] && this.settings["schema.evolution"] === "none") {
       throw new DataError(`The table ${table} has no column ${missing[0]!.name}. Add it, or set auto.evolve.`);
     }
-    return `ALTER TABLE ${this.quoted} ${missing.map((field) => `ADD ${this.definitionOf(field, false)}`).join(", ")}`;
+    const additions = missing.map((field) => `ADD ${this.definitionOf(field)}${this.defaultOf(field)}`);
+    return `ALTER TABLE ${this.quoted} ${additions.join(", ")}`;
   }
 
-  private definitionOf({ name, schema, value }: FieldValue, isKey: boolean): string {
-    return `${this.database.quote(this.fold(name))} ${this.database.typeName(columnTypeOf(value, schema, isKey), isKey)}`;
+  private definitionOf({ name, schema, value }: FieldValue, key?: readonly ColumnType[]): string {
+    const type = columnTypeOf(value, schema, key !== undefined);
+    return `${this.database.quote(this.fold(name))} ${this.database.typeName(type, key)}`;
+  }
+
+  /** The source's existing rows have received the default without an event, so the table's rows need it too. */
+  private defaultOf({ schema }: FieldValue): string {
+    if (schema?.defaultValue === undefined || schema.parameters?.masked) return "";
+    const { database } = this;
+    const type = columnTypeOf(null, schema, false);
+    const cell = cellOf(schema.defaultValue, schema, {
+      type,
+      dialect: database.dialect,
+      zone: zoneOf(this.settings["db.timezone"]),
+    });
+    if (type.kind !== "string" && typeof cell === "string" && COMPUTED_DEFAULT.test(cell)) return "";
+    const literal = type.kind === "boolean" ? String(cell === "true") : database.literal(cell, type);
+    // For its long types, MySQL accepts only an expression.
+    return /^(LONG|JSON)/.test(database.typeName(type)) ? ` DEFAULT (${literal})` : ` DEFAULT ${literal}`;
   }
 
   private fold(name: string): string {

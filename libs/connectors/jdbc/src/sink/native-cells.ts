@@ -1,0 +1,94 @@
+// Values for columns whose types have a syntax of their own: shapes, and the types of PostgreSQL's extensions.
+import { DataError, formatJson, isMap, isStruct, parseJson, type Struct, type Value } from "@moldau/connect";
+import type { Cell, Database } from "../database/database";
+
+/** Undefined if the value needs no special form, as with text that is already in the column's syntax. */
+type Format = (value: NonNullable<Value>) => Cell | undefined;
+
+const EWKB_HAS_SRID = 0x2000_0000;
+const ofStruct =
+  (format: (struct: Struct) => Cell): Format =>
+  (value) =>
+    isStruct(value) ? format(value) : undefined;
+const vector: Format = (value) => (Array.isArray(value) ? `[${value.join()}]` : undefined);
+const point = ({ x, y }: Struct): string => `(${x as number},${y as number})`;
+
+const postgis = ofStruct((shape) => {
+  const wkb = wkbOf(shape);
+  const hasSrid = (wkb[0] === 1 ? wkb.readUInt32LE(1) : wkb.readUInt32BE(1)) & EWKB_HAS_SRID;
+  return `${shape.srid && !hasSrid ? `SRID=${Number(shape.srid)};` : ""}${wkb.toString("hex")}`;
+});
+
+/** The server's own format is the SRID and then plain WKB. */
+const mysqlShape = ofStruct((shape) => {
+  const wkb = wkbOf(shape);
+  const hasSrid = wkb[0] === 1 && wkb.readUInt32LE(1) & EWKB_HAS_SRID;
+  const bytes = Buffer.concat([Buffer.alloc(4), wkb.subarray(0, 5), wkb.subarray(hasSrid ? 9 : 5)]);
+  bytes.writeUInt32LE(Number(shape.srid ?? 0));
+  if (hasSrid) bytes.writeUInt32LE(wkb.readUInt32LE(1) & ~EWKB_HAS_SRID, 5);
+  return bytes;
+});
+
+const MYSQL_SHAPES =
+  "geometry point linestring polygon multipoint multilinestring multipolygon geometrycollection geomcollection";
+
+/** By the name of the column's type. */
+export const nativeFormats: Readonly<Record<Database["dialect"], ReadonlyMap<string | undefined, Format>>> = {
+  mysql: new Map(MYSQL_SHAPES.split(" ").map((name) => [name, mysqlShape])),
+  postgresql: new Map(
+    Object.entries({
+      hstore,
+      vector,
+      halfvec: vector,
+      geometry: postgis,
+      geography: postgis,
+      point: ofStruct(point),
+      line: ofStruct(({ a, b, c }) => `{${[a, b, c].map(Number).join()}}`),
+      circle: ofStruct(({ center, radius }) => `<${point(center as Struct)},${radius as number}>`),
+      box: ofStruct((shape) =>
+        pointsOf(shape)
+          .filter((_, index) => index === 0 || index === 2)
+          .join(),
+      ),
+      lseg: ofStruct((shape) => `[${pointsOf(shape).join()}]`),
+      // A ring repeats its first point.
+      polygon: ofStruct((shape) => `(${pointsOf(shape).slice(0, -1).join()})`),
+      path: ofStruct((shape) => {
+        const isClosed = new Map(entriesOf(shape.extensions ?? null)).get("closed") === "true";
+        return isClosed ? `(${pointsOf(shape).join()})` : `[${pointsOf(shape).join()}]`;
+      }),
+    }),
+  ),
+};
+
+/** For an element of an array or of an hstore. */
+export function quoteElement(text: string): string {
+  return `"${text.replace(/["\\]/g, "\\$&")}"`;
+}
+
+function hstore(value: NonNullable<Value>): Cell | undefined {
+  const entries = entriesOf(typeof value === "string" && value.startsWith("{") ? parseJson(value) : value);
+  const quote = (each: Value): string =>
+    each === null ? "NULL" : quoteElement(typeof each === "string" ? each : formatJson(each));
+  return entries?.map((entry) => entry.map(quote).join("=>")).join();
+}
+
+function entriesOf(value: Value): [Value, Value][] | undefined {
+  return isMap(value) ? [...value] : isStruct(value) ? (Object.entries(value) as [Value, Value][]) : undefined;
+}
+
+/** JSON without a schema has bytes in Base64. */
+function wkbOf({ wkb }: Struct): Buffer {
+  return typeof wkb === "string" ? Buffer.from(wkb, "base64") : Buffer.from(wkb as Uint8Array);
+}
+
+function pointsOf(shape: Struct): string[] {
+  const wkb = wkbOf(shape);
+  // The byte order and the type, and for a polygon the number of rings.
+  const header = ["0102000000", "010300000001000000"].find((hex) => wkb.toString("hex", 0, hex.length / 2) === hex);
+  if (header === undefined) throw new DataError("The shape is neither a line string nor a polygon without holes.");
+  const points: string[] = [];
+  for (let at = header.length / 2 + 4; at < wkb.length; at += 16)
+    points.push(point({ x: wkb.readDoubleLE(at), y: wkb.readDoubleLE(at + 8) }));
+  return points;
+}
