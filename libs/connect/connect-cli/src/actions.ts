@@ -12,6 +12,8 @@ import {
   type RecordError,
   showText,
   type Status,
+  type Verification,
+  verificationText,
 } from "./views";
 import { pathOf, ResponseError, type WorkerApi } from "./worker-api";
 
@@ -26,6 +28,8 @@ export interface Options {
   readonly task?: string;
   readonly set?: string;
   readonly reset?: boolean;
+  readonly stop?: boolean;
+  readonly sink?: string;
 }
 
 interface Invocation {
@@ -34,9 +38,11 @@ interface Invocation {
   readonly options: Options;
   /** A file, a connector or a class; empty if none was given. */
   readonly argument: string;
+  readonly tables: readonly string[];
 }
 
 const POLL_MS = 100;
+const PROGRESS_MS = 1000;
 
 export async function create(call: Invocation): Promise<void> {
   const { session, api, options } = call;
@@ -206,6 +212,33 @@ export async function replay({ session, api, argument }: Invocation): Promise<vo
     data,
     text: () => `Replayed ${plural(data.replayed, "record")}; ${data.failed} failed again.${causes}`,
   });
+}
+
+export async function snapshot({ session, api, argument, tables, options }: Invocation): Promise<void> {
+  const data = await api.call<object>("POST", `${pathOf(argument)}/snapshot`, { tables, stop: options.stop });
+  const text = options.stop
+    ? `Stopping the snapshot of ${tables.join(", ")}.`
+    : `Requested a snapshot of ${tables.join(", ")}. It runs while ${argument} streams, and the worker logs its progress.`;
+  await session.print({ data, text: () => text });
+}
+
+export async function verify({ session, api, argument, tables: [table], options }: Invocation): Promise<void> {
+  type View = { id: string } & (
+    | { state: "RUNNING"; progress: string }
+    | { state: "FAILED"; message: string }
+    | ({ state: "COMPLETE" } & Verification)
+  );
+  const { terminal } = session;
+  const path = `${pathOf(argument)}/verifications`;
+  let view = await api.call<View>("POST", path, { table, sink: options.sink });
+  for (let shown = ""; view.state === "RUNNING"; view = await api.call<View>("GET", `${path}/${view.id}`)) {
+    if (view.progress !== shown) await terminal.notes.write(`${printable((shown = view.progress))}\n`);
+    await terminal.sleep(PROGRESS_MS, new AbortController().signal);
+  }
+  if (view.state === "FAILED") throw new CliError(printable(view.message));
+  const data = view;
+  if (data.differences.length > 0) session.exitCode = 1;
+  await session.print({ data, text: () => verificationText(data, { connector: argument, name: table! }) });
 }
 
 async function configOf({ session, argument: path, options }: Invocation): Promise<ConnectorFile> {

@@ -24,7 +24,7 @@ export function connectCommands(program: Command, session: Session): Command {
       .action(async function (this: Command) {
         const options = this.opts<actions.Options>();
         const api = await WorkerApi.of(session, options.url);
-        await actions[action]({ session, api, options, argument: this.args[0] ?? "" });
+        await actions[action]({ session, api, options, argument: this.args[0] ?? "", tables: this.args.slice(1) });
       });
   const withConfig = (command: Command): Command =>
     command
@@ -89,5 +89,13 @@ export function connectCommands(program: Command, session: Session): Command {
   add("replay <name>", "replay", "process a connector's dead letters again", [
     ["replay orders", "after the cause is fixed"],
   ]);
+  add("snapshot <name> <tables...>", "snapshot", "read the rows of captured tables again, while streaming goes on", [
+    ["snapshot shop public.orders", "fills or repairs the topic and its copies"],
+    ["snapshot shop public.orders --stop", "cancels it"],
+  ]).option("--stop", "cancel the snapshots of these tables");
+  add("verify <name> <table>", "verify", "compare a captured table with its topic or its JDBC copy, row by row", [
+    ["verify shop public.orders", "exit status 1 if the topic differs"],
+    ["verify shop public.orders --sink reports", "the table that the connector reports writes"],
+  ]).option("--sink <name>", "compare with the table of this JDBC sink, instead of the topic");
   return connect;
 }

@@ -18,3 +18,10 @@ it.each([
   ['{"a": {"b": 1}}', /the value of a must be text/],
   ["[]", /must contain the keys of a connector/],
 ])("rejects %s", (text, message) => expect(parseConnectorFile("c.json", text)).rejects.toThrow(message));
+
+it("accepts repeated comment keys and CR, and names what does not belong in a file", async () => {
+  const parse = (text: string) => parseConnectorFile("c.json", text);
+  expect((await parse('{\r"_comment": "1",\r"_comment": "2",\r"a": 1\r}')).config).toMatchObject({ a: "1" });
+  await expect(parse('{"a": 1, "a": 2}')).rejects.toThrow("unique");
+  await expect(parse('```json\n{"a": 1}\n```')).rejects.toThrow("remove the lines");
+});

@@ -14,7 +14,7 @@ const textOf = (value: unknown): string | undefined => (typeof value === "string
 
 /** Reads a .properties file, the keys as JSON or YAML, a body for POST /connectors, or Strimzi's KafkaConnector. */
 export async function parseConnectorFile(path: string, content: string): Promise<ConnectorFile> {
-  const text = content.replace(/^\uFEFF/, "");
+  const text = content.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
   const looksLikeProperties = !/\.(?:json|ya?ml)$/i.test(path) && /^\s*[\w.-]+\s*=/m.test(text);
   if (/\.properties$/i.test(path) || looksLikeProperties) {
     return { config: Object.fromEntries([...parseProperties(text)].map(([key, value]) => [key, value.trim()])) };
@@ -40,8 +40,12 @@ export async function parseConnectorFile(path: string, content: string): Promise
 /** JSON is YAML. The failsafe schema reads every value as text, so `007` and `1.10` stay as they are. */
 async function parseYaml(path: string, text: string): Promise<unknown> {
   const { parseDocument } = await import("yaml");
-  const document = parseDocument(text, { schema: "failsafe", customTags: ["null"] });
+  // JSON has no comments, so people repeat a key such as `_comment`.
+  const uniqueKeys = (a: unknown, b: unknown): boolean => String(a) === String(b) && !/^(_|\/\/|#)/.test(String(a));
+  const document = parseDocument(text, { uniqueKeys, schema: "failsafe", customTags: ["null"] });
   const [error] = document.errors;
+  const stray = error && /^[ \t]*(```|\/\/|\/\*)/m.exec(text)?.[1];
+  if (stray) throw usageError(`${path}: remove the lines that start with ${stray}, which neither JSON nor YAML allows`);
   // The later lines of the message quote the file, which may contain a password.
   if (error !== undefined) throw usageError(`${path}: ${error.message.split("\n")[0]!.replace(/:$/, "")}`);
   return document.toJS();

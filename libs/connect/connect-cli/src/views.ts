@@ -35,6 +35,13 @@ export interface Overview {
   readonly statistics?: Figures & { readonly last_error: RecordError | null; readonly tasks: readonly Figures[] };
 }
 
+export interface Verification {
+  readonly copy: string;
+  readonly columns: readonly string[];
+  readonly rows: Readonly<Record<"equal" | "changing" | "missing" | "extra" | "different", number>>;
+  readonly differences: readonly { readonly kind: string; readonly key: string; readonly columns: readonly string[] }[];
+}
+
 const rounded = (value: number | null | undefined): number | undefined =>
   typeof value === "number" ? Math.round(value * 10) / 10 : undefined;
 
@@ -96,4 +103,25 @@ export function errorText({ message, timestamp, record }: RecordError): string {
   );
   const where = record ? ` (record ${position.join("/")}${record.excerpt ? `: ${record.excerpt}` : ""})` : "";
   return printable(`${new Date(timestamp).toISOString()} ${message}${where}`);
+}
+
+export async function verificationText(
+  { copy, columns, rows, differences }: Verification,
+  { connector, name }: { connector: string; name: string },
+): Promise<string> {
+  const { equal, changing, missing, extra, different } = rows;
+  const summary = [
+    `Compared ${name} with ${copy}, in the columns ${columns.join(", ") || "of the key"}.`,
+    `Rows: ${equal} equal, ${different} different, ${missing} missing, ${extra} extra.`,
+    ...(changing > 0 ? [`Rows that changed meanwhile, and were not compared: ${changing}.`] : []),
+    ...(missing + different > 0
+      ? [`To write the table's rows again, run: moldau connect snapshot ${connector} ${name}`]
+      : []),
+    ...(extra > 0 ? ["A snapshot does not remove extra rows. Delete them from the copy."] : []),
+  ]
+    .map(printable)
+    .join("\n");
+  if (differences.length === 0) return summary;
+  const lines = differences.map(({ kind, key, columns }) => [kind, key, columns.join(", ")].map(printable));
+  return `${await table(["ROW", "KEY", "COLUMNS"], lines)}\n\n${summary}`;
 }

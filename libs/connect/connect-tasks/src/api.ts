@@ -148,6 +148,38 @@ export interface ConnectorOffset {
   readonly offset: Position | null;
 }
 
+export interface SnapshotRequest {
+  /** Qualified names, such as `public.orders`. */
+  readonly tables: readonly string[];
+  readonly stop: boolean;
+}
+
+export interface VerifyRequest {
+  readonly table: string;
+  /** The connector whose table is the copy. Without it, the topic is. */
+  readonly sink?: ResolvedConfig | undefined;
+  readonly signal: AbortSignal;
+  onProgress(this: void, text: string): void;
+}
+
+export interface RowDifference {
+  /** `missing` and `extra` describe the copy. */
+  readonly kind: "missing" | "extra" | "different";
+  readonly key: string;
+  readonly columns: readonly string[];
+}
+
+export interface Verification {
+  /** Such as "the topic shop.public.orders". */
+  readonly copy: string;
+  /** The columns that were compared. */
+  readonly columns: readonly string[];
+  /** `changing` rows had an event during the comparison, which explains their difference. */
+  readonly rows: Readonly<Record<"equal" | "changing" | RowDifference["kind"], number>>;
+  /** At most 100. */
+  readonly differences: readonly RowDifference[];
+}
+
 export interface Replay {
   readonly replayed: number;
   /** Records that failed again. They are in the dead-letter topic once more, or still. */
@@ -180,6 +212,10 @@ export interface TaskRuntime {
   resetOffsets(config: ResolvedConfig): Promise<void>;
   /** Processes the connector's dead letters that have not been replayed. Any worker can do so, while the tasks run. */
   replay(config: ResolvedConfig): Promise<Replay>;
+  /** Sends a signal that starts or stops incremental snapshots. */
+  snapshot(config: ResolvedConfig, request: SnapshotRequest): Promise<void>;
+  /** Compares a table of a source with its copy, while both connectors run. */
+  verify(config: ResolvedConfig, request: VerifyRequest): Promise<Verification>;
   /** Stops all tasks and threads. */
   close(): Promise<void>;
 }

@@ -1,7 +1,17 @@
 // What the main thread and a thread for plug-ins send to each other. A thread runs one job at a time, and a task is a job too.
 import type { ClientOptions, SaslOptions } from "@moldau/client";
 import type { ErrorKind, Properties } from "@moldau/connect";
-import type { ConnectorOffset, DryRun, LogLevel, PluginInfo, Replay, TaskError, Validation } from "./api";
+import type {
+  ConnectorOffset,
+  DryRun,
+  LogLevel,
+  PluginInfo,
+  Replay,
+  SnapshotRequest,
+  TaskError,
+  Validation,
+  Verification,
+} from "./api";
 import type { RuntimeConfig } from "./keys/runtime-keys";
 
 type TokenSasl = Extract<SaslOptions, { mechanism: "OAUTHBEARER" }>;
@@ -33,6 +43,9 @@ export interface Jobs {
   alterOffsets(offsets: unknown): void;
   resetOffsets(input: null): void;
   replay(input: null): Replay;
+  snapshot(request: SnapshotRequest): void;
+  /** The caller removes the directory. */
+  verify(input: { table: string; sink: Properties | undefined; directory: string }): Verification;
   task(input: TaskPlace & { isPaused: boolean }): void;
 }
 
@@ -93,6 +106,7 @@ export type JobEvent =
   | { readonly type: "log"; readonly level: LogLevel; readonly message: string }
   | { readonly type: "state"; readonly state: "RUNNING" | "PAUSED" }
   | { readonly type: "topic"; readonly topic: string }
+  | { readonly type: "progress"; readonly text: string }
   | { readonly type: "report"; readonly report: Report };
 
 export type Outcome<T = unknown> =

@@ -1,7 +1,20 @@
 // The runtime's side in the main thread. It loads no plug-in: every job runs in a thread, and its secrets are removed on return.
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { KafkaClientError } from "@moldau/client";
 import { ConfigError, type Properties } from "@moldau/connect";
-import type { ConnectorOffset, DryRun, PluginInfo, Replay, ResolvedConfig, RunningTask } from "./api";
+import type {
+  ConnectorOffset,
+  DryRun,
+  PluginInfo,
+  Replay,
+  ResolvedConfig,
+  RunningTask,
+  SnapshotRequest,
+  Verification,
+  VerifyRequest,
+} from "./api";
 import type { RuntimeOptions, TaskOptions, TaskRuntime, Validation } from "./api";
 import { Catalog } from "./catalog";
 import { readRuntimeConfig, type RuntimeConfig } from "./keys/runtime-keys";
@@ -124,6 +137,29 @@ class Runtime implements TaskRuntime {
 
   replay(config: ResolvedConfig): Promise<Replay> {
     return this.run("replay", config, null);
+  }
+
+  snapshot(config: ResolvedConfig, request: SnapshotRequest): Promise<void> {
+    return this.run("snapshot", config, request);
+  }
+
+  /** It can take hours, so it has a thread outside the pool's limits. */
+  async verify(config: ResolvedConfig, { table, sink, signal, onProgress }: VerifyRequest): Promise<Verification> {
+    const secrets = [...(await this.secretsOf(config)), ...(sink ? await this.secretsOf(sink) : [])];
+    const directory = await mkdtemp(join(tmpdir(), "moldau-verify-"));
+    try {
+      const thread = this.pool.take();
+      signal.addEventListener("abort", () => void thread.end("The verification was canceled."));
+      const outcome = await thread.run(
+        { name: "verify", properties: config.properties, secrets, input: { table, sink: sink?.properties, directory } },
+        { onEvent: (event) => (event.type === "progress" ? onProgress(event.text) : undefined) },
+      );
+      await thread.end();
+      if (outcome.type === "failed") throw errorOf(outcome.failure, redactor(secrets));
+      return outcome.result;
+    } finally {
+      await rm(directory, { recursive: true, force: true });
+    }
   }
 
   async close(): Promise<void> {

@@ -21,6 +21,7 @@ import { offsetRoutes } from "./routes/offsets";
 import { pluginRoutes } from "./routes/plugins";
 import { recordRoutes } from "./routes/records";
 import { statisticsRoutes } from "./routes/statistics";
+import { tableRoutes } from "./routes/tables";
 import type { WorkerConfig, WorkerSettings } from "./settings/worker-settings";
 
 export interface OpenOptions extends WorkerConfig, Pick<WorkerSettings, "url" | "log" | "onWork"> {
@@ -73,6 +74,7 @@ export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
     ...offsetRoutes,
     ...pluginRoutes,
     ...recordRoutes,
+    ...tableRoutes(),
     ...statisticsRoutes,
     ...(options.servesLoggers ? loggerRoutes : []),
   ];

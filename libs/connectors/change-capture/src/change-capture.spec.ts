@@ -3,10 +3,10 @@ import { ChangeCapture } from "./change-capture";
 import { changeCaptureConfig } from "./config";
 import { sourceSchema } from "./source-info";
 
-function create(own: Properties = {}): Promise<ChangeCapture> {
+function create(own: Properties = {}): ChangeCapture {
   const properties = { "topic.prefix": "shop", ...own };
   const config = requireConfig({ config: changeCaptureConfig }, properties);
-  return ChangeCapture.create({
+  return new ChangeCapture({
     config,
     properties,
     sourceSchema: sourceSchema("Source", {}),
@@ -19,15 +19,17 @@ function tableWith(...names: string[]) {
   return { namespace: "public", name: "my table", columns, primaryKey: names.slice(0, 1) };
 }
 
-async function rowOf(properties: Properties, row: Record<string, string>): Promise<unknown> {
+function rowOf(properties: Properties, row: Record<string, string>): unknown {
   const out: SourceRecord[] = [];
-  (await create(properties)).table(tableWith(...Object.keys(row))).create(out, Object.values(row), {});
+  create(properties)
+    .table(tableWith(...Object.keys(row)))
+    .create(out, Object.values(row), {});
   return (out[0]!.value as Struct).after;
 }
 
 describe("ChangeCapture", () => {
-  it("matches whole names, and ignores case", async () => {
-    const capture = await create({ "table.include.list": "public.order.,x\\,y.*" });
+  it("matches whole names, and ignores case", () => {
+    const capture = create({ "table.include.list": "public.order.,x\\,y.*" });
     const captures = (namespace: string, name: string) => capture.captures({ namespace, name });
     expect([captures("public", "ORDERS"), captures("public", "orders_old"), captures("x,y", "z")]).toEqual([
       true,
@@ -36,9 +38,9 @@ describe("ChangeCapture", () => {
     ]);
   });
 
-  it("turns a change of the key into a delete, a tombstone and a create, with one offset", async () => {
+  it("turns a change of the key into a delete, a tombstone and a create, with one offset", () => {
     const out: SourceRecord[] = [];
-    (await create()).table(tableWith("id")).update(out, ["a"], ["b"], {}, { at: 1 });
+    create().table(tableWith("id")).update(out, ["a"], ["b"], {}, { at: 1 });
     expect(
       out.map(({ topic, key, value, sourceOffset }) => [topic, key, (value as Struct | null)?.op, sourceOffset]),
     ).toEqual([
@@ -48,38 +50,36 @@ describe("ChangeCapture", () => {
     ]);
   });
 
-  it("leaves out updates that change only excluded columns", async () => {
-    const capture = await create({ "column.exclude.list": ".*seen", "skip.messages.without.change": "true" });
+  it("leaves out updates that change only excluded columns", () => {
+    const capture = create({ "column.exclude.list": ".*seen", "skip.messages.without.change": "true" });
     const out: SourceRecord[] = [];
     capture.table(tableWith("id", "seen")).update(out, ["a", "1"], ["a", "2"], {});
     expect(out).toEqual([]);
   });
 
-  it("masks before it truncates", async () => {
+  it("masks before it truncates", () => {
     const properties = { "column.truncate.to.2.chars": ".*(card|note)", "column.mask.with.3.chars": ".*card" };
-    expect(await rowOf(properties, { id: "abc", card: "4111", note: "long" })).toEqual({
+    expect(rowOf(properties, { id: "abc", card: "4111", note: "long" })).toEqual({
       id: "abc",
       card: "***",
       note: "lo",
     });
   });
 
-  it("treats column names as data", async () => {
+  it("treats column names as data", () => {
     const row = JSON.parse('{ "__proto__": "a", "\\"}); throw 1; //": "b" }') as Record<string, string>;
-    expect(Object.entries((await rowOf({}, row)) as object)).toEqual(Object.entries(row));
+    expect(Object.entries(rowOf({}, row) as object)).toEqual(Object.entries(row));
   });
 
-  it("adjusts names for Avro, and rejects a collision", async () => {
-    expect(await rowOf({ "field.name.adjustment.mode": "avro_unicode" }, { "2nd name": "a" })).toEqual({
+  it("adjusts names for Avro, and rejects a collision", () => {
+    expect(rowOf({ "field.name.adjustment.mode": "avro_unicode" }, { "2nd name": "a" })).toEqual({
       _u0032nd_u0020name: "a",
     });
-    await expect(rowOf({ "field.name.adjustment.mode": "avro" }, { "a b": "", a_b: "" })).rejects.toThrow(
-      /same field name/,
-    );
+    expect(() => rowOf({ "field.name.adjustment.mode": "avro" }, { "a b": "", a_b: "" })).toThrow(/same field name/);
   });
 
-  it("writes at most one heartbeat in an interval", async () => {
-    const capture = await create({ "heartbeat.interval.ms": "600000" });
+  it("writes at most one heartbeat in an interval", () => {
+    const capture = create({ "heartbeat.interval.ms": "600000" });
     const out: SourceRecord[] = [];
     expect([capture.heartbeat(out), capture.heartbeat(out)]).toEqual([true, false]);
     expect(out).toMatchObject([{ topic: "__debezium-heartbeat.shop", key: { serverName: "shop" } }]);
@@ -91,7 +91,7 @@ describe("ChangeCapture", () => {
     [{ "column.mask.with.chars": "a" }, /must have the form/],
     [{ "message.key.columns": "t" }, /TABLE:COLUMN/],
     [{ "snapshot.select.statement.overrides": "a.b" }, /overrides.a.b to a SELECT/],
-  ])("rejects %j", async (properties, message) => {
-    await expect(create(properties)).rejects.toThrow(message);
+  ])("rejects %j", (properties, message) => {
+    expect(() => create(properties)).toThrow(message);
   });
 });

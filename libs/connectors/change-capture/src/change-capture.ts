@@ -10,7 +10,7 @@ import {
 import { columnMappers } from "./column-mappers";
 import type { ChangeCaptureConfig } from "./config";
 import { anyOf, includedNames, keyColumnFilters, type NameFilter, snapshotOverrides } from "./filters";
-import { adjustFieldName, adjustSchemaName, topicName } from "./names";
+import { adjustFieldName, adjustSchemaName, tableTopic, topicName } from "./names";
 import { eventTime } from "./source-info";
 import { qualifiedName, type Table, type TableId } from "./table";
 import { type ColumnField, TableEvents } from "./table-events";
@@ -39,11 +39,6 @@ const heartbeatValueSchema = Schemas.struct(
  * become.
  */
 export class ChangeCapture {
-  /** @throws ConfigError, so `validate` calls it too */
-  static async create(options: ChangeCaptureOptions): Promise<ChangeCapture> {
-    return new ChangeCapture(options);
-  }
-
   readonly sourcePartition: Position;
   /** Set between `begin` and `end`, if `provide.transaction.metadata` is on. */
   transaction: Transaction | undefined;
@@ -56,7 +51,8 @@ export class ChangeCapture {
   private time = eventTime(0);
   private heartbeatDueMs = 0;
 
-  private constructor(private readonly options: ChangeCaptureOptions) {
+  /** @throws ConfigError, so `validate` calls it too */
+  constructor(private readonly options: ChangeCaptureOptions) {
     const { config, properties, namespaceKind } = options;
     const snapshotKey = "snapshot.include.collection.list";
     this.config = config;
@@ -74,16 +70,60 @@ export class ChangeCapture {
 
   /** It runs regular expressions, so keep the result for each table. */
   captures(table: TableId): boolean {
+    if (this.isSignalTable(table)) return true;
     return this.includes.namespace(table.namespace) && this.includes.table(qualifiedName(table));
   }
 
   /** Whether the column is part of values. A column of the key is part of keys in any case. */
   capturesColumn(table: TableId, column: string): boolean {
-    return this.includes.column(`${qualifiedName(table)}.${column}`);
+    return this.isSignalTable(table) || this.includes.column(`${qualifiedName(table)}.${column}`);
   }
 
   snapshots(table: TableId): boolean {
     return this.captures(table) && this.includes.snapshot(qualifiedName(table));
+  }
+
+  isSignalTable(table: TableId): boolean {
+    return (
+      this.config["signal.enabled.channels"].includes("source") &&
+      qualifiedName(table) === this.config["signal.data.collection"]
+    );
+  }
+
+  /** The names of the columns of record keys. */
+  keyOf(
+    table: TableId & Pick<Table, "primaryKey"> & { readonly columns: readonly { name: string }[] },
+  ): readonly string[] {
+    const names = table.columns.map(({ name }) => name);
+    const chosen = new Set(this.keyColumns(qualifiedName(table)).flatMap((matches) => names.filter(matches)));
+    return chosen.size > 0 ? [...chosen] : table.primaryKey;
+  }
+
+  /** What is wrong with the captured tables as a whole. */
+  warningsFor(tables: readonly TableId[]): string[] {
+    const byTopic = new Map<string, TableId>();
+    const warnings = tables.flatMap((table) => {
+      const topic = tableTopic(this.config, table);
+      const other = byTopic.get(topic);
+      byTopic.set(topic, table);
+      return other
+        ? `${qualifiedName(other)} and ${qualifiedName(table)} share the topic ${topic}, where equal keys replace each other. ` +
+            "Set topic.naming.strategy to io.debezium.schema.SchemaUnicodeTopicNamingStrategy."
+        : [];
+    });
+    const signals = this.config["signal.data.collection"];
+    if (signals && !tables.some((table) => this.isSignalTable(table))) {
+      warnings.push(
+        `No signals are read from ${signals}. The table must exist, and signal.enabled.channels must include source.`,
+      );
+    }
+    return warnings.slice(-10);
+  }
+
+  /** For a TRUNCATE. Undefined if it has an event, or if the user has chosen to skip it. */
+  truncationWarning(table: TableId): string | undefined {
+    if (this.options.properties["skipped.operations"] !== undefined) return undefined;
+    return `${qualifiedName(table)} was truncated, but its copies keep their rows. For truncate events, set skipped.operations to none.`;
   }
 
   /** The statement that the user has configured for the table's snapshot. */
@@ -107,7 +147,12 @@ export class ChangeCapture {
       throw new ConfigError(`Two columns of ${name} get the same field name. Set ${key} to avro_unicode.`, { key });
     }
 
-    const topic = topicName(config, config["topic.prefix"], table.namespace, table.name);
+    const topic = tableTopic(config, table);
+    const rowIdFields = valueFields
+      .filter(
+        ({ index }) => table.primaryKey.includes(table.columns[index]!.name) && !keyFields.includes(fields[index]!),
+      )
+      .map((field) => field.name);
     const schemaName = (suffix: string): string =>
       adjustSchemaName(config["schema.name.adjustment.mode"], `${topic}.${suffix}`);
     const plain = (fields: readonly ColumnField[]) => fields.map(({ name, schema }) => ({ name, schema }));
@@ -128,7 +173,7 @@ export class ChangeCapture {
       { name: schemaName("Envelope"), version: 2 },
     );
     return new TableEvents(
-      { topic, keyFields, valueFields, keySchema, envelopeSchema },
+      { topic, keyFields, valueFields, rowIdFields, keySchema, envelopeSchema },
       {
         sourcePartition: this.sourcePartition,
         skipped: new Set(config["skipped.operations"]),
@@ -183,9 +228,9 @@ export class ChangeCapture {
 
   private keyIndexes(table: Table): number[] {
     const names = table.columns.map(({ name }) => name);
-    const chosen = new Set(this.keyColumns(qualifiedName(table)).flatMap((matches) => names.filter(matches)));
-    const key = chosen.size > 0 ? [...chosen] : table.primaryKey;
-    return key.map((name) => names.indexOf(name)).filter((index) => index >= 0);
+    return this.keyOf(table)
+      .map((name) => names.indexOf(name))
+      .filter((index) => index >= 0);
   }
 
   private now() {

@@ -71,21 +71,23 @@ function mask(replacement: string): Mapper {
 }
 
 function hash(digest: (text: string) => string): Mapper {
-  return ({ schema, length }) => {
+  return ({ schema, length, placeholder }) => {
     if (schema.type !== "string") return undefined;
     return {
       schema: withParameters(schema, { masked: "true" }),
-      map: (value) => (value === null ? null : digest(value as string).slice(0, length || undefined)),
+      map: (value) =>
+        value === null || value === placeholder ? value : digest(value as string).slice(0, length || undefined),
     };
   };
 }
 
 function truncate(length: number): Mapper {
-  return ({ schema }) => {
+  return ({ schema, placeholder }) => {
     if (schema.type !== "string" && (schema.type !== "bytes" || schema.name !== undefined)) return undefined;
     return {
       schema: withParameters(schema, { truncateLength: String(length) }),
-      map: (value) => (value === null ? null : (value as string | Uint8Array).slice(0, length)),
+      map: (value) =>
+        value === null || value === placeholder ? value : (value as string | Uint8Array).slice(0, length),
     };
   };
 }

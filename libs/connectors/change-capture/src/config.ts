@@ -150,6 +150,40 @@ export const changeCaptureConfig = {
     type: "list",
     documentation: "The tables whose snapshot runs the statement in `snapshot.select.statement.overrides.TABLE`.",
   },
+  "topic.naming.strategy": {
+    type: "string",
+    values: ["Schema", "Default", "SchemaUnicode", "DefaultUnicode"].map(
+      (name) => `io.debezium.schema.${name}TopicNamingStrategy`,
+    ),
+    importance: "low",
+    documentation:
+      "A character that topics do not allow becomes `_`. With a Unicode strategy, it and `_` become `_uXXXX`.",
+  },
+  "signal.enabled.channels": {
+    type: "list",
+    values: ["source", "kafka"],
+    default: ["source"],
+    documentation:
+      "Where signals are read: in `signal.data.collection`, in `signal.kafka.topic`, or both. `moldau connect snapshot` needs neither.",
+  },
+  "signal.data.collection": {
+    type: "string",
+    documentation:
+      "The qualified name of a table whose new rows are signals. Its columns are the id, the type and the data.",
+  },
+  "signal.kafka.topic": {
+    type: "string",
+    check: checkTopicName,
+    documentation:
+      "A topic with one partition, whose records with the key `topic.prefix` are signals. The default is `PREFIX-signal`.",
+  },
+  "incremental.snapshot.chunk.size": {
+    type: "int",
+    default: 1024,
+    min: 1,
+    importance: "low",
+    documentation: "The most rows that an incremental snapshot reads at once.",
+  },
 } as const satisfies ConfigDefinition;
 
 export type ChangeCaptureConfig = Omit<ConfigOf<typeof changeCaptureConfig>, "snapshot.mode">;
@@ -168,7 +202,8 @@ export const changeCaptureKeys = {
     "executor.shutdown.timeout.ms",
     "extended.headers.enabled",
     "guardrail.*",
-    "incremental.snapshot.*",
+    "incremental.snapshot.allow.schema.changes",
+    "incremental.snapshot.watermarking.strategy",
     "max.batch.size",
     "max.queue.size",
     "max.queue.size.in.bytes",
@@ -179,6 +214,11 @@ export const changeCaptureKeys = {
     "retriable.restart.connector.wait.ms",
     "schema.history.internal*",
     "database.history*",
+    "signal.consumer.*",
+    "signal.kafka.bootstrap.servers",
+    "signal.kafka.groupId",
+    "signal.kafka.poll.timeout.ms",
+    "signal.poll.interval.ms",
     "snapshot.delay.ms",
     "snapshot.fetch.size",
     "snapshot.lock.timeout.ms",
@@ -192,16 +232,11 @@ export const changeCaptureKeys = {
     "event.processing.failure.handling.mode": ["fail"],
     "post.processors": [],
     "sanitize.field.names": ["false"],
-    "signal.data.collection": [],
-    "signal.enabled.channels": ["source"],
-    "signal.kafka.topic": [],
+
     "sourceinfo.struct.maker": [],
     "table.ignore.builtin": ["true"],
     "topic.heartbeat.name": [],
-    "topic.naming.strategy": [
-      "io.debezium.schema.SchemaTopicNamingStrategy",
-      "io.debezium.schema.DefaultTopicNamingStrategy",
-    ],
+
     "transaction.metadata.factory": ["io.debezium.pipeline.txmetadata.DefaultTransactionMetadataFactory"],
   },
 } as const satisfies Configurable;

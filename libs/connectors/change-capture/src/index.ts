@@ -1,6 +1,8 @@
 export * from "./change-capture";
 export * from "./config";
 export { includedNames } from "./filters";
+export * from "./incremental/chunks";
+export * from "./incremental/incremental-snapshots";
 export * from "./semantic-types";
 export * from "./source-info";
 export * from "./table";

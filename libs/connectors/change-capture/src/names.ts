@@ -1,9 +1,16 @@
 import type { ChangeCaptureConfig } from "./config";
+import type { TableId } from "./table";
 
 type AdjustmentMode = ChangeCaptureConfig["schema.name.adjustment.mode"];
 
 export function topicName(config: ChangeCaptureConfig, ...parts: string[]): string {
   return parts.join(config["topic.delimiter"]).replace(/[^\w.-]/g, "_");
+}
+
+export function tableTopic(config: ChangeCaptureConfig, { namespace, name }: TableId): string {
+  const parts = [config["topic.prefix"], namespace, name];
+  if (!config["topic.naming.strategy"]?.includes("Unicode")) return topicName(config, ...parts);
+  return parts.join(config["topic.delimiter"]).replace(/[^A-Za-z\d.-]/g, escape);
 }
 
 export function adjustSchemaName(mode: AdjustmentMode, name: string): string {

@@ -14,6 +14,8 @@ export interface TableLayout {
   readonly topic: string;
   readonly keyFields: readonly ColumnField[];
   readonly valueFields: readonly ColumnField[];
+  /** The fields of the primary key that only values have, because `message.key.columns` replaces it. */
+  readonly rowIdFields: readonly string[];
   readonly keySchema: StructSchema | undefined;
   readonly envelopeSchema: StructSchema;
 }

@@ -15,6 +15,8 @@ export interface Column {
   /** The declared length or precision. */
   readonly length?: number | undefined;
   readonly scale?: number | undefined;
+  /** The very value that a row has in place of one that the server did not send. */
+  readonly placeholder?: Value;
 }
 
 export interface Table extends TableId {

@@ -1,3 +1,4 @@
+export * from "./compact-json";
 export * from "./database-tls";
 export * from "./for-each-limited";
 export * from "./connector-http";

@@ -135,11 +135,11 @@ export const mysqlKeys = {
     ...["binlog.net.*", "connect.keep.alive", "database.jdbc.driver", "database.protocol", "ddl.parser.type"],
     ...["database.connectionTimeZone", "database.serverTimezone", "driver.connectionTimeZone"],
     ...["database.server.id.offset", "gtid.source.filter.dml.events", "min.row.count.to.stream.results", "read.only"],
-    ...["resolve.create.table.like.schema", "use.nongraceful.disconnect"],
+    ...["binlog.buffer.size", "resolve.create.table.like.schema", "use.nongraceful.disconnect"],
   ],
   unsupportedKeys: {
     ...changeCaptureKeys.unsupportedKeys,
-    "binlog.buffer.size": ["0"],
+
     "connector.adapter": ["mysql", "mariadb"],
     "database.initial.statements": [],
     "event.deserialization.failure.handling.mode": ["fail"],

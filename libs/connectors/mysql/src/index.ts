@@ -9,12 +9,16 @@ function defineConnector(flavor: Flavor, name: string, product: string): SourceC
     config: mysqlConfig,
     ...mysqlKeys,
     definesTransactions: true,
+    keepsNulls: true,
     exactlyOnce: (config) => config["snapshot.mode"] !== "always" && config["snapshot.locking.mode"] !== "none",
     async validate(context) {
       await (await import("./validate.js")).validate(context, flavor);
     },
     async alterOffsets(context, offsets) {
       (await import("./capture/offset.js")).checkOffsets(context.config["topic.prefix"], offsets);
+    },
+    async openTable(context, name) {
+      return (await import("./snapshot/table-chunks.js")).openTable(context, flavor, name);
     },
     async *read(context) {
       yield* (await import("./read-changes.js")).readChanges(context, flavor);

@@ -1,26 +1,34 @@
 // A task: a snapshot if the mode and the offset call for one, and then the binlog.
 import type { SourceItem } from "@moldau/connect";
-import { dumpBinlog, PositionLostError } from "./binlog/dump";
+import { IncrementalSnapshots } from "@moldau/connectors-change-capture";
+import { dumpTransactions, PositionLostError } from "./binlog/dump";
 import { ChangeStream } from "./capture/change-stream";
 import { formatOffset, type Offset, parseOffset } from "./capture/offset";
 import { createSelection } from "./capture/selection";
 import type { Task } from "./capture/task";
 import { type Flavor, type ReadContext, takesSnapshot } from "./config";
+import { openHistory } from "./history/open-history";
 import { Catalog } from "./server/catalog";
 import { connect } from "./server/connect";
 import { endOfBinlog, startOfBinlog } from "./server/positions";
 import { checkSettings, readSettings } from "./server/server-settings";
+import { unloggedChanges } from "./server/unlogged-changes";
 import { describeTables, readSnapshot } from "./snapshot/read-snapshot";
+import { TableChunks } from "./snapshot/table-chunks";
 
 export async function* readChanges(context: ReadContext, connector: Flavor): AsyncGenerator<SourceItem[]> {
-  const selection = await createSelection(context, connector);
+  const selection = createSelection(context, connector);
   const stored = context.offset(selection.capture.sourcePartition);
   const offset = stored && parseOffset(stored);
   const connection = await connect(context);
   try {
     const settings = await readSettings(connection);
     checkSettings(settings);
-    const task = { context, selection, settings, connection, catalog: new Catalog(connection, settings.flavor) };
+    const server = { context, selection, settings, connection, catalog: new Catalog(connection, settings.flavor) };
+    const chunks = new TableChunks({ ...server, isInStream: true });
+    for (const warning of await unloggedChanges(server, await chunks.tables())) context.log.warn(warning);
+    const task = { ...server, snapshots: new IncrementalSnapshots(context, selection.capture, chunks) };
+    await task.snapshots.listen();
     try {
       yield* readFrom(task, offset);
     } catch (error) {
@@ -48,13 +56,17 @@ async function* readFrom(task: Task, offset: Offset | undefined): AsyncGenerator
   context.log.info(`Reading the binlog from ${start.file}:${start.pos}.`);
   // A dry run must not displace the running task.
   const serverId = context.isDryRun ? undefined : config["database.server.id"];
-  yield* new ChangeStream({ ...task, start }).read(dumpBinlog(context, { start, settings, follows: true, serverId }));
+  const history = await openHistory(task, start);
+  yield* new ChangeStream({ ...task, start, history }).read(
+    dumpTransactions(context, { start, settings, follows: true, serverId }),
+  );
 }
 
 async function* startWithoutRows(task: Task): AsyncGenerator<SourceItem[], Offset> {
   const { context, selection, settings, connection, catalog } = task;
   if (context.config["snapshot.mode"] === "never") return startOfBinlog(connection, settings);
-  const position = await endOfBinlog(connection, settings);
+  const end = await endOfBinlog(connection, settings);
+  const position = { ...end, schemaVersion: (await openHistory(task, end)).mark };
   yield* describeTables(task, { position, tables: (await catalog.tables()).filter((id) => selection.hasTable(id)) });
   const { sourcePartition } = selection.capture;
   yield [{ sourcePartition, sourceOffset: formatOffset(position), endsTransaction: true }];

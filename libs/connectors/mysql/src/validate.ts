@@ -10,6 +10,7 @@ import { Errno, hasErrno } from "./server/packets";
 import { endOfBinlog } from "./server/positions";
 import { checkSettings, readSettings } from "./server/server-settings";
 import { quoteTable } from "./server/sql";
+import { unloggedChanges } from "./server/unlogged-changes";
 import { missingSelectPrivilege } from "./snapshot/read-snapshot";
 import { missingLockPrivilege } from "./snapshot/read-view";
 
@@ -19,7 +20,7 @@ const CHECKED_TABLES_MAX = 100;
 /** @throws ConfigError */
 export async function validate(context: ConnectorContext, connector: Flavor): Promise<void> {
   const { config } = context;
-  const selection = await createSelection(context, connector);
+  const selection = createSelection(context, connector);
   const connection = await connect(context).catch((cause: unknown) => {
     if (!(cause instanceof UnreachableError)) throw cause;
     const message = `${cause.message} Check database.hostname and database.port, and that the server is running.`;
@@ -43,6 +44,7 @@ export async function validate(context: ConnectorContext, connector: Flavor): Pr
     if (tables.length === 0) {
       context.log.warn("No table is captured yet. Check the include lists, and the account's SELECT privilege.");
     }
+    for (const warning of await unloggedChanges({ connection, settings, selection }, tables)) context.log.warn(warning);
     if (!takesSnapshot(config)) return;
     for (const table of tables.filter((id) => selection.capture.snapshots(id)).slice(0, CHECKED_TABLES_MAX)) {
       await connection.query(`SELECT 1 FROM ${quoteTable(table)} LIMIT 0`).catch((cause: unknown) => {

@@ -72,7 +72,7 @@ export const postgresConfig = {
     values: ["all_tables", "filtered", "no_tables", "disabled"],
     default: "all_tables",
     documentation:
-      "How a missing publication is created. `filtered` publishes the captured tables, and updates the list at every start.",
+      "How a missing publication is created. `filtered` publishes the captured tables, and keeps the list up to date.",
   },
   "publish.via.partition.root": {
     type: "boolean",
@@ -124,6 +124,13 @@ export const postgresConfig = {
     default: false,
     documentation:
       "Whether columns of other types are included, as the bytes of their text. Otherwise a warning names them.",
+  },
+  "unavailable.value.handling.mode": {
+    type: "string",
+    values: ["reselect", "placeholder"],
+    default: "reselect",
+    documentation:
+      "Whether a large (TOAST) value that an update did not change is read from the table, or replaced as in Debezium.",
   },
   "unavailable.value.placeholder": {
     type: "string",

@@ -8,6 +8,7 @@ export const postgresConnector = defineSource({
   config: postgresConfig,
   ...postgresKeys,
   definesTransactions: true,
+  keepsNulls: true,
   exactlyOnce: () => true,
 
   async validate(context) {
@@ -20,6 +21,10 @@ export const postgresConnector = defineSource({
     yield* read(context);
   },
 
+  async openTable(context, name) {
+    const { openTable } = await import("./snapshot/table-chunks.js");
+    return openTable(context, name);
+  },
   alterOffsets(_context, offsets) {
     for (const { offset } of offsets) if (offset) parseOffset(offset);
   },

@@ -1,19 +1,21 @@
 // The life of a task: publication, slot, catch-up, snapshot and stream.
 import { ConfigError, type SourceContext, type SourceItem } from "@moldau/connect";
-import { ensurePublication, publicationWarnings } from "./catalog/publication";
+import { IncrementalSnapshots } from "@moldau/connectors-change-capture";
+import { ensurePublication, readAddedTables } from "./catalog/publication-review";
 import { checkServer } from "./catalog/server";
 import { createSlot, createTemporarySlot, dropSlot, findSlot, slotConflict } from "./catalog/slot";
-import { listTables } from "./catalog/tables";
 import type { PostgresConfig } from "./config";
 import { Connection } from "./connection/connection";
 import { taskError } from "./connection/remedies";
-import { createCapture } from "./events/capture";
+import { createScope } from "./events/capture";
 import type { TaskScope } from "./events/task-scope";
 import { formatLsn, type Lsn } from "./lsn";
 import { type Offset, parseOffset } from "./offsets";
 import { catchUpFilter } from "./snapshot/catch-up";
 import { Snapshot } from "./snapshot/snapshot";
+import { TableChunks } from "./snapshot/table-chunks";
 import { planStart } from "./start-plan";
+import { SideConnection } from "./stream/side-connection";
 import { streamChanges } from "./stream/stream-changes";
 
 type Batches<Result = void> = AsyncGenerator<SourceItem[], Result>;
@@ -25,17 +27,7 @@ export async function* read(context: SourceContext<PostgresConfig>): Batches {
   const usesSlot = !isDryRun && config["snapshot.mode"] !== "initial_only";
   try {
     const server = await Connection.use(context, "sql", (connection) => checkServer(connection, config));
-    const warned = new Set<string>();
-    const scope: TaskScope = {
-      context,
-      config,
-      moneyScale: server.moneyScale,
-      ...(await createCapture(context)),
-      warnOnce(message) {
-        if (!warned.has(message)) context.log.warn(message);
-        warned.add(message);
-      },
-    };
+    const scope: TaskScope = createScope(context, server);
     const position = isDryRun ? undefined : context.offset(scope.capture.sourcePartition);
     const stored = position && parseOffset(position);
     yield* usesSlot ? readWithSlot(scope, stored, server.lsn) : readSnapshotOnly(scope, stored, server.lsn);
@@ -50,18 +42,20 @@ export async function* read(context: SourceContext<PostgresConfig>): Batches {
   }
 }
 
-async function* readWithSlot(scope: TaskScope, stored: Offset | undefined, serverLsn: Lsn): Batches {
-  const { context, config, capture } = scope;
+async function* readWithSlot(task: TaskScope, stored: Offset | undefined, serverLsn: Lsn): Batches {
+  const { context, config, capture } = task;
+  const side = new SideConnection(context);
+  const snapshots = new IncrementalSnapshots(context, capture, new TableChunks(task, side, { isInStream: true }));
+  const scope = { ...task, side, snapshots };
+  await snapshots.listen();
   const { slot, plan } = await Connection.use(context, "sql", async (connection) => {
     const slot = await findSlot(connection, config);
     // A new connector must not change the publication of the connector that owns the slot.
     const conflict = stored === undefined ? await slotConflict(connection, config) : undefined;
     if (conflict) throw new ConfigError(conflict, { key: "slot.name" });
     const plan = planStart({ config, stored, slot, serverLsn });
-    const tables = await listTables(connection);
-    const captures = capture.captures.bind(capture);
-    const publication = await ensurePublication(connection, config, tables, captures);
-    for (const warning of publicationWarnings(config, publication, tables, captures)) scope.warnOnce(warning);
+    const added = await ensurePublication(scope, connection);
+    if (stored && (stored.snapshot || !plan.takesSnapshot)) readAddedTables(scope, added, snapshots);
     return { slot, plan };
   });
   if (plan.warning) context.log.warn(plan.warning);

@@ -1,32 +1,33 @@
 import { ConfigError, type Context, errorKindOf } from "@moldau/connect";
 import {
+  capturedTables,
   expectedPublication,
   findPublication,
   listOf,
   publicationDenied,
   publicationStatement,
-  publicationWarnings,
-  reportedTables,
 } from "./catalog/publication";
+import { publicationWarnings } from "./catalog/publication-review";
 import { checkServer } from "./catalog/server";
 import { findSlot, slotConflict } from "./catalog/slot";
 import { type ListedTable, listTables } from "./catalog/tables";
 import type { PostgresConfig } from "./config";
 import { Connection } from "./connection/connection";
-import { createCapture } from "./events/capture";
+import { createScope } from "./events/capture";
 
 /** Tests everything that a task needs from the server, and changes nothing. @throws ConfigError */
 export async function validate(context: Context<PostgresConfig>): Promise<void> {
   const { config, log } = context;
-  const { capture } = await createCapture(context);
+
   const mode = config["snapshot.mode"];
   try {
     await Connection.use(context, "sql", async (connection) => {
       const server = await checkServer(connection, config);
       const publication = await findPublication(connection, config);
       const all = await listTables(connection);
-      const captures = capture.captures.bind(capture);
-      const tables = reportedTables(all, publication, config).filter(captures);
+      const scope = createScope(context, server);
+      const { capture } = scope;
+      const tables = capturedTables(scope, publication, all);
 
       if (mode !== "initial_only") {
         await Connection.use(context, "replication", (replication) => replication.query("IDENTIFY_SYSTEM"));
@@ -35,14 +36,14 @@ export async function validate(context: Context<PostgresConfig>): Promise<void> 
           const remedy = "Drop an unused one with pg_drop_replication_slot, or raise max_replication_slots.";
           throw new ConfigError(`All replication slots of the server are taken. ${remedy}`, { key: "slot.name" });
         }
-        const statement = publicationStatement(config, publication, tables);
+        const statement = publicationStatement(scope, publication, all);
         if (statement && !(await mayPublish(connection, config, tables))) throw publicationDenied(statement);
 
         // It is no error, because a configuration is validated while the connector that it replaces still runs.
         const conflict = await slotConflict(connection, config);
         if (conflict) log.warn(conflict);
-        const expected = expectedPublication(config, publication, { all, captured: tables });
-        for (const warning of publicationWarnings(config, expected, all, captures)) log.warn(warning);
+        const expected = expectedPublication(scope, publication, all);
+        for (const warning of publicationWarnings(scope, expected, all)) log.warn(warning);
       }
 
       const unreadable = tables.filter(

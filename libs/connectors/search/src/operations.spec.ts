@@ -101,3 +101,12 @@ it.each([
 ])("status %d with %s (%s) is a matter of: %s", (status, type, reason, verdict) => {
   expect(verdictOf(failureOf(status, { type, reason }))).toBe(verdict);
 });
+
+it("never stores the placeholder of an unchanged large value", () => {
+  const value = { a: 1, body: "__debezium_unavailable_value" };
+  expect(linesOf({ "write.method": "upsert" }, { value })![1]).toBe('{"doc":{"a":1},"doc_as_upsert":true}');
+  expect(linesOf({ "key.ignore": "true" }, { value: { op: "u", after: value } })![1]).toBe(
+    '{"op":"u","after":{"a":1}}',
+  );
+  expect(() => linesOf({}, { value })).toThrow("would erase it");
+});

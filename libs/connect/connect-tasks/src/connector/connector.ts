@@ -80,6 +80,7 @@ export async function assemble(properties: Properties, scope: Scope): Promise<As
   const topicGroups =
     plugin.kind === "source" ? readTopicGroups(common["topic.creation.groups"], properties, findings) : [];
   checkDeadLetters(common, findings);
+  if (plugin.kind === "source" && plugin.keepsNulls && codec) warnOfProtobuf(codec, findings);
   await findings.attempt({ key: "connector.class" }, () =>
     plugin.kind === "sink" ? checkTopics(common) : config && checkExactlyOnce(plugin, config, common, scope),
   );
@@ -97,6 +98,14 @@ function checkDeadLetters(common: CommonConfig, findings: Findings): void {
   const key = "errors.deadletterqueue.topic.name";
   if (common[key] === "" || common["errors.tolerance"] === "all") return;
   findings.warnings.push({ key, message: `${key} receives no records unless errors.tolerance is all.` });
+}
+
+function warnOfProtobuf({ steps }: RecordCodec, findings: Findings): void {
+  if (!steps.value.className.endsWith("ProtobufConverter")) return;
+  const message =
+    "Protobuf loses the defaults of columns and the names of Debezium's types, and writes a NULL array as an empty one. " +
+    "Other NULLs need value.converter.optional.for.nullables=true. For an exact copy, use Avro or JSON with schemas.";
+  findings.warnings.push({ key: "value.converter", message });
 }
 
 export function readsTopic({ topics, "topics.regex": pattern }: CommonConfig, topic: string): boolean {

@@ -10,7 +10,7 @@ import {
 } from "@moldau/connect";
 import type { ConnectorOffset } from "../api";
 import { type Connector, isSource } from "../connector/connector";
-import { OffsetStore } from "../source/offset-store";
+import { isState, OffsetStore } from "../source/offset-store";
 import { withinTimeLimit } from "./task-configs";
 
 const GROUP_IN_USE = [KafkaError.UNKNOWN_MEMBER_ID, KafkaError.NON_EMPTY_GROUP, KafkaError.GROUP_SUBSCRIBED_TO_TOPIC];
@@ -18,7 +18,7 @@ const GROUP_IN_USE = [KafkaError.UNKNOWN_MEMBER_ID, KafkaError.NON_EMPTY_GROUP, 
 const LEAVE_WAIT = { attempts: 30, pauseMs: 500 };
 
 export async function listOffsets(connector: Connector): Promise<ConnectorOffset[]> {
-  if (isSource(connector)) return (await new OffsetStore(connector).load()).list();
+  if (isSource(connector)) return (await new OffsetStore(connector).load()).list().filter((each) => !isState(each));
   const committed = await connector.admin.committedOffsets(connector.clients.consumer.groupId);
   return committed
     .filter(({ offset }) => offset >= 0)
@@ -56,7 +56,10 @@ export async function resetOffsets(connector: Connector): Promise<void> {
   await alterSource(
     connector,
     store,
-    store.list().map(({ partition }) => ({ partition, offset: null })),
+    store
+      .list()
+      .filter((each) => !isState(each))
+      .map(({ partition }) => ({ partition, offset: null })),
   );
 }
 
@@ -66,7 +69,12 @@ async function alterSource(
   offsets: readonly ConnectorOffset[],
 ) {
   await withinTimeLimit(connector.scope, () => connector.plugin.alterOffsets?.(connector.context, offsets));
-  await store.alter(offsets);
+  // The state describes the source at its old offsets.
+  const state = store
+    .list()
+    .filter(isState)
+    .map(({ partition }) => ({ partition, offset: null }));
+  await store.alter([...state, ...offsets]);
 }
 
 async function informSink(

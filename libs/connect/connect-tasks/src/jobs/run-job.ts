@@ -9,9 +9,11 @@ import { transactionalIdOf } from "../source/commits";
 import { runSource } from "../source/source-loop";
 import { describePlugin } from "../thread/plugins";
 import type { Scope } from "../thread/scope";
+import { verify } from "../verify/verify";
 import { dryRun } from "./dry-run";
 import { alterOffsets, listOffsets, resetOffsets } from "./offsets";
 import { replay } from "./replay";
+import { snapshot } from "./snapshot";
 import { taskConfigs } from "./task-configs";
 import { validate } from "./validate";
 
@@ -33,6 +35,8 @@ const runners: { readonly [N in JobName]: Runner<N> } = {
   offsets: withConnector(listOffsets),
   alterOffsets: withConnector(alterOffsets),
   resetOffsets: withConnector(resetOffsets),
+  snapshot: withConnector(snapshot),
+  verify: withConnector(verify),
   replay,
   fence: withConnector(async (connector, taskCount: number) => {
     const ids = Array.from({ length: taskCount }, (_, taskId) => transactionalIdOf(connector, taskId));

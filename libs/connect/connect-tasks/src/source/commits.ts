@@ -1,15 +1,16 @@
 // The two ways in which a source's offsets are stored: after its records, or in one transaction with them (KIP-618).
 import { timerMs } from "@moldau/base";
 import { createProducer, createTransactionalProducer } from "@moldau/client";
-import { formatJson, type Position, type SourceConnector, type SourceItem } from "@moldau/connect";
+import { formatJson, type OffsetState, type Position, type SourceConnector, type SourceItem } from "@moldau/connect";
 import { boundaryIntervalMs, type Connector } from "../connector/connector";
 import type { Task } from "../connector/task";
-import { type OffsetStore, partitionId } from "./offset-store";
+import { isState, type OffsetStore, partitionId } from "./offset-store";
 import { SourceWriter } from "./source-writer";
 
 export interface SourceOffset {
   readonly partition: Position;
-  readonly offset: Position;
+  /** Null deletes an entry of the source's state. */
+  readonly offset: Position | null;
 }
 
 /** The caller awaits a promise that a method returns, before it writes another record. */
@@ -33,11 +34,15 @@ const NO_PARTITION: Position = {};
 
 /** The last offset of each source partition since the previous commit. */
 class PendingOffsets {
-  private offsets = new Map<string, { readonly partition: Position; offset: Position }>();
+  private offsets = new Map<string, SourceOffset>();
   private last: { readonly partition: Position; offset: Position } | undefined;
+
+  constructor(private readonly state: OffsetState) {}
 
   add({ sourcePartition: partition = NO_PARTITION, sourceOffset: offset }: SourceItem): void {
     if (!offset) return;
+    if (this.state.hasChanges)
+      for (const change of this.state.takeChanges()) this.offsets.set(partitionId(change.partition), change);
     if (this.last?.partition === partition) this.last.offset = offset;
     else this.offsets.set(partitionId(partition), (this.last = { partition, offset }));
   }
@@ -54,7 +59,7 @@ class PendingOffsets {
 export class PeriodicCommits implements Commits {
   readonly writer: SourceWriter;
   readonly canRest = true;
-  private readonly pending = new PendingOffsets();
+  private readonly pending;
   private readonly written = new Map<string, string>();
   private readonly producer;
   private loop: Promise<void> | undefined;
@@ -66,6 +71,7 @@ export class PeriodicCommits implements Commits {
   ) {
     const { scope, clients } = task.connector;
     const onEvent = task.onClientEvent;
+    this.pending = new PendingOffsets(store.state);
     this.writer = new SourceWriter(task, scope.own(createProducer({ ...clients.producer, onEvent })), false);
     this.producer = scope.own(createProducer({ ...store.writer, timeoutMs: clients.producer.timeoutMs, onEvent }));
   }
@@ -99,7 +105,12 @@ export class PeriodicCommits implements Commits {
     const offsets = this.pending.take();
     await this.writer.flush();
     if (offsets.length === 0) return;
-    await this.producer.sendAll(offsets.filter((each) => this.isNew(each)).map((each) => this.store.recordOf(each)));
+    // An offset, or the deletion of a signal, relies on the entries of the state before it.
+    const changed = offsets.filter((each) => this.isNew(each));
+    const isEntry = (each: SourceOffset): boolean => isState(each) && each.offset !== null;
+    for (const part of [changed.filter(isEntry), changed.filter((each) => !isEntry(each))]) {
+      if (part.length > 0) await this.producer.sendAll(part.map((each) => this.store.recordOf(each)));
+    }
     this.onCommitted(offsets);
   }
 
@@ -127,7 +138,7 @@ const POLL_INTERVAL_MS = 100;
  */
 export class TransactionalCommits implements Commits {
   readonly writer: SourceWriter;
-  private readonly pending = new PendingOffsets();
+  private readonly pending;
   private readonly producer;
   private readonly intervalMs: number;
   private readonly needsOffset: boolean;
@@ -158,6 +169,7 @@ export class TransactionalCommits implements Commits {
       }),
     );
     this.writer = new SourceWriter(task, this.producer, true);
+    this.pending = new PendingOffsets(store.state);
     const boundary = common["transaction.boundary"];
     this.intervalMs = boundary === "interval" ? boundaryIntervalMs(common, scope) : POLL_INTERVAL_MS;
     this.needsEnd = boundary === "connector";

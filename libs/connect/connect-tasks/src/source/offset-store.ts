@@ -1,6 +1,6 @@
 // Source offsets in Kafka's format: the key `["connector",{partition}]` has the value `{offset}`, and null deletes it.
 import { type ClientOptions, createAdmin, createProducer, type OutgoingRecord } from "@moldau/client";
-import { formatJson, isStruct, parseJson, type Position, type Value } from "@moldau/connect";
+import { formatJson, isStruct, OffsetState, parseJson, type Position, type Value } from "@moldau/connect";
 import type { ConnectorOffset } from "../api";
 import { type Connector, isExactlyOnce } from "../connector/connector";
 import { messageOf } from "../connector/failures";
@@ -26,8 +26,24 @@ export function partitionId(partition: Position): string {
   return formatJson(Object.entries(partition).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
+/** Whether the offset is an entry of the source's state, which the offsets API does not show. */
+export function isState({ partition }: ConnectorOffset): boolean {
+  return OffsetState.nameOf(partition) !== undefined;
+}
+
+/** The start of the name of a state entry that holds a signal. */
+export const SIGNAL_PREFIX = "signal:";
+
+/** Signals are in the first partition of the topic, so that a task has only one to follow. */
+function placeOf(partition: Position): { partition?: number } {
+  return OffsetState.nameOf(partition)?.startsWith(SIGNAL_PREFIX) ? { partition: 0 } : {};
+}
+
 /** One connector's offsets. Its own topic, if it has one, takes precedence over the worker's (KIP-618). */
 export class OffsetStore {
+  readonly state = new OffsetState((partition) => this.get(partition));
+  /** Where the signals after `load` appear. */
+  signalsStart: (Location & { readonly offset: number }) | undefined;
   private readonly shared: Location;
   private readonly own: Location | undefined;
   private readonly stored = new Map<string, Stored>();
@@ -73,7 +89,7 @@ export class OffsetStore {
 
   recordOf({ partition, offset }: ConnectorOffset): OutgoingRecord {
     const key = this.stored.get(partitionId(partition))?.key ?? formatJson([this.connector.name, partition]);
-    return { topic: (this.own ?? this.shared).topic, key, value: offset && formatJson(offset) };
+    return { topic: (this.own ?? this.shared).topic, key, value: offset && formatJson(offset), ...placeOf(partition) };
   }
 
   /**
@@ -110,11 +126,17 @@ export class OffsetStore {
   /** Writes offsets that a user has edited. It covers both topics, so that no older offset reappears. */
   async alter(offsets: readonly ConnectorOffset[]): Promise<void> {
     await this.createTopic();
-    const deletedKeys = offsets.flatMap(({ partition, offset }) =>
-      offset ? [] : [...(this.keys.get(partitionId(partition)) ?? [])],
+    const deletions = offsets.flatMap(({ partition, offset }) =>
+      offset
+        ? []
+        : [...(this.keys.get(partitionId(partition)) ?? [])].map((key) => ({
+            key,
+            value: null,
+            ...placeOf(partition),
+          })),
     );
     const changes = [
-      ...deletedKeys.map((key) => ({ key, value: null })),
+      ...deletions,
       ...offsets.filter(({ offset }) => offset !== null).map((each) => this.recordOf(each)),
     ];
     const locations = this.own ? [this.shared, this.own] : [this.shared];
@@ -131,6 +153,7 @@ export class OffsetStore {
     const ranges = await partitionsOf(admin, location.topic)
       .then((partitions) => rangesOf(admin, partitions, "read_uncommitted"))
       .finally(() => admin.close());
+    this.signalsStart = { ...location, offset: ranges.find(({ partition }) => partition === 0)?.end ?? 0 };
     // An exactly-once task writes its key ten times a second, so only the last value is parsed.
     const latest = new Map<string, { value: string | null; timestampMs: number }>();
     for await (const records of readRanges(location.reader, ranges, this.connector.scope.signal)) {
@@ -154,7 +177,7 @@ export class OffsetStore {
   }
 
   /** Undefined for the key of another connector. */
-  private partitionOf(key: string): Position | undefined {
+  partitionOf(key: string): Position | undefined {
     const parsed = tryParse(key);
     if (!Array.isArray(parsed) || parsed[0] !== this.connector.name) return undefined;
     const partition = (parsed[1] as Value) ?? {};

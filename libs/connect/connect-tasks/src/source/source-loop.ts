@@ -6,7 +6,8 @@ import { BadRecord, messageOf, placeOfSource, type Step } from "../connector/fai
 import type { Task } from "../connector/task";
 import { briefly, type Scope } from "../thread/scope";
 import { type Commits, PeriodicCommits, type SourceOffset, TransactionalCommits } from "./commits";
-import { OffsetStore } from "./offset-store";
+import { isState, OffsetStore } from "./offset-store";
+import { openSignals } from "./signals";
 
 export type Items = AsyncIterator<SourceItem | readonly SourceItem[]>;
 
@@ -29,7 +30,8 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
   const mirror = store.createMirror();
   const onCommitted = (offsets: readonly SourceOffset[]): void => {
     mirror?.(offsets);
-    for (const { offset, partition } of offsets) for (const listener of listeners) listener(offset, partition);
+    for (const each of offsets)
+      if (!isState(each)) for (const listener of listeners) listener(each.offset!, each.partition);
   };
   const commits = new (isExactlyOnce(scope) ? TransactionalCommits : PeriodicCommits)(task, store, onCommitted);
   await store.createTopic();
@@ -42,6 +44,8 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
     ...task.connector.context,
     ...task.place,
     isDryRun: false,
+    state: store.state,
+    openSignals: (options) => openSignals(task.connector, store, options),
     isExactlyOnce: isExactlyOnce(scope),
     offset: (partition = {}) => store.get(partition),
     onCommitted: (listener) => void listeners.push(listener),

@@ -4,6 +4,7 @@ import type { ConfigDefinition } from "../config/definition";
 import { formatJson } from "../data/json";
 import type { Position, SourceRecord } from "../data/record";
 import type { SourceConnector, SourceItem } from "../plugins/source";
+import { OffsetState } from "../plugins/source-state";
 import { type HarnessOptions, propertiesOf, testContext } from "./test-context";
 
 export interface StoredOffset {
@@ -16,6 +17,8 @@ export interface SourceHarness {
   take(count: number): Promise<SourceRecord[]>;
   /** Commits the offsets of the records taken so far. Pass the result to another `testSource` to test a restart. */
   commit(): StoredOffset[];
+  /** Sends a signal, as the worker would. */
+  signal(signal: object): void;
   readonly rejected: readonly { readonly value: string | Uint8Array; readonly error: Error }[];
   close(): Promise<void>;
 }
@@ -35,10 +38,18 @@ export async function testSource<D extends ConfigDefinition>(
   const taken = new Map(stored);
   const listeners: ((offset: Position, partition: Position) => void)[] = [];
   const rejected: SourceHarness["rejected"][number][] = [];
+  const state = new OffsetState((partition) => stored.get(keyOf(partition))?.offset);
+  const signals: string[] = [];
+  let onSignal = (): void => undefined;
   const iterator = source
     .read({
       ...testContext(source, { ...options, config }, stop.signal),
       isDryRun: false,
+      state,
+      openSignals(receiver) {
+        onSignal = receiver.onSignal;
+        return Promise.resolve(() => signals.splice(0));
+      },
       isExactlyOnce: options.isExactlyOnce,
       offset: (partition = {}) => stored.get(keyOf(partition))?.offset,
       onCommitted: (listener) => void listeners.push(listener),
@@ -66,13 +77,21 @@ export async function testSource<D extends ConfigDefinition>(
         }
         const item = batch[index++]!;
         const { sourcePartition: partition = {}, sourceOffset: offset } = item;
-        if (offset) taken.set(keyOf(partition), { partition, offset });
+        for (const each of offset ? [{ partition, offset }, ...state.takeChanges()] : []) {
+          if (each.offset) taken.set(keyOf(each.partition), { ...each, offset: each.offset });
+          else taken.delete(keyOf(each.partition));
+        }
         if (item.topic !== undefined) records.push(item);
       }
       return records;
     },
+    signal(signal) {
+      signals.push(JSON.stringify(signal));
+      onSignal();
+    },
     commit() {
-      for (const { offset, partition } of taken.values()) for (const listener of listeners) listener(offset, partition);
+      const offsets = [...taken.values()].filter(({ partition }) => OffsetState.nameOf(partition) === undefined);
+      for (const { offset, partition } of offsets) for (const listener of listeners) listener(offset, partition);
       return [...taken.values()];
     },
     async close() {

@@ -1,6 +1,7 @@
 import type { ConfigDefinition, ConfigOf } from "../config/definition";
 import type { SinkRecord, TopicPartition } from "../data/record";
 import type { ConnectorDescription, Context, TaskContext } from "./context";
+import type { CopyReader } from "./tables";
 
 /** The offset of the next record to read. The topic is the `originalTopic` of the records. */
 export interface PartitionOffset extends TopicPartition {
@@ -62,6 +63,8 @@ export interface SinkConnector<D extends ConfigDefinition = ConfigDefinition> ex
   readonly kind: "sink";
   /** Starts a task. A sink without `tasks` has `tasks.max` of them. */
   start(context: SinkContext<ConfigOf<D>>): Promise<SinkTask> | SinkTask;
+  /** For a sink of tables. It opens the table for `sample`, to compare those of `fields` that it writes. @throws ConfigError */
+  openCopy?(context: Context<ConfigOf<D>>, sample: SinkRecord, fields: readonly string[]): Promise<CopyReader>;
   /**
    * For a sink that keeps offsets in the target (KIP-875). It is called while the connector is stopped, before the
    * offsets of these partitions are changed. Without `partitions`, all offsets are reset.

@@ -1,6 +1,8 @@
 import type { ConfigDefinition, ConfigOf } from "../config/definition";
 import type { Checkpoint, Position, SourceRecord } from "../data/record";
 import type { ConnectorDescription, Context, TaskContext } from "./context";
+import type { SourceState } from "./source-state";
+import type { TableReader } from "./tables";
 
 export interface SourceContext<C> extends TaskContext<C> {
   /** The offset that was stored for a source partition when the task started. The default partition is `{}`. */
@@ -17,6 +19,19 @@ export interface SourceContext<C> extends TaskContext<C> {
   readonly isDryRun: boolean;
   /** Whether records and offsets are written in one transaction. Otherwise, records after the stored offset may be in Kafka. */
   readonly isExactlyOnce?: boolean | undefined;
+  /** Absent in a dry run. */
+  readonly state?: SourceState;
+  /**
+   * Starts to receive signals, and returns a function that takes the JSON of those that have arrived. A signal is
+   * delivered again unless a later offset is stored. Absent in a dry run.
+   */
+  openSignals?(options: SignalOptions): Promise<() => string[]>;
+}
+
+export interface SignalOptions {
+  /** Besides the worker's signals, receives the records with this key from the first partition of the topic. */
+  readonly kafka?: { readonly topic: string; readonly key: string } | undefined;
+  onSignal(this: void): void;
 }
 
 export type SourceItem = SourceRecord | Checkpoint;
@@ -32,6 +47,11 @@ export interface SourceConnector<D extends ConfigDefinition = ConfigDefinition> 
   exactlyOnce?(config: ConfigOf<D>): boolean;
   /** Whether the source sets `endsTransaction`. */
   readonly definesTransactions?: boolean;
+  /**
+   * For a source of tables, which must then accept Debezium's signals `execute-snapshot` and `stop-snapshot`.
+   * @throws ConfigError if the table is not captured, or cannot be read in parts
+   */
+  openTable?(context: Context<ConfigOf<D>>, name: string): Promise<TableReader>;
   /**
    * Checks offsets that a user has edited (KIP-875). A null offset is deleted.
    * @throws ConfigError

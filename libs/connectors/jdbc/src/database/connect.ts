@@ -1,4 +1,4 @@
-import { ConfigError, type ConfigOf, type Context, errorKindOf } from "@moldau/connect";
+import { ConfigError, type ConfigOf, type Context, errorKindOf, RetriableError } from "@moldau/connect";
 import { databaseTls } from "@moldau/connectors-kit";
 import { zoneOf } from "@moldau/rows";
 import type { Database } from "./database";
@@ -50,25 +50,52 @@ export const ignoredConnectionKeys = [
   "dialect.name",
 ];
 
+/** Each matches a row on a replica. */
+const READ_ONLY = {
+  postgresql: "SELECT WHERE current_setting('transaction_read_only')::bool",
+  mysql: "SELECT 1 FROM DUAL WHERE @@read_only",
+};
+
 export type ConnectionContext = Context<ConfigOf<typeof connectionKeys>>;
 
-/** Loads the driver on first use. */
-export async function connect({ config, access, signal, log }: ConnectionContext): Promise<Database> {
+/** Loads the driver on first use. Of several hosts, one that `writes` takes the first that is not read-only. */
+export async function connect(
+  { config, access, signal, log }: ConnectionContext,
+  { writes = false } = {},
+): Promise<Database> {
   const url = parseJdbcUrl(config["connection.url"]);
   for (const name of url.unusedParameters) log.warn(`The parameter ${name} of connection.url has no effect in Moldau.`);
   const user = config["connection.user"] || url.user;
   if (!user) throw new ConfigError("Set connection.user.", { key: "connection.user" });
-  const login: Login = {
+  const login: Omit<Login, "host" | "port"> = {
     ...url,
+    database: url.database || (url.dialect === "postgresql" ? user : ""),
     user,
     password: config["connection.password"] ?? url.password ?? "",
     tls: await databaseTls(access, url.tlsMode, url.tlsFiles),
     access,
     signal,
   };
-  return url.dialect === "postgresql"
-    ? (await import("./postgresql.js")).connectPostgresql(login)
-    : (await import("./mysql.js")).connectMysql(login);
+  const open =
+    url.dialect === "postgresql"
+      ? (await import("./postgresql.js")).connectPostgresql
+      : (await import("./mysql.js")).connectMysql;
+  const needsPrimary = url.needsPrimary || (writes && url.servers.length > 1);
+  const outages: Error[] = [];
+  for (const server of url.servers) {
+    let database: Database | undefined;
+    try {
+      database = await open({ ...login, ...server });
+      if (needsPrimary && (await database.execute(READ_ONLY[url.dialect])) > 0)
+        throw new RetriableError(`${server.host}:${server.port} is read-only.`);
+      return database;
+    } catch (error) {
+      database?.close();
+      if (errorKindOf(error) !== "retriable" || signal.aborted) throw error;
+      outages.push(error as Error);
+    }
+  }
+  throw new RetriableError(outages.map(({ message }) => message).join(" "), { cause: outages[0] });
 }
 
 /** For validation, where an unreachable database is an error of the configuration. */

@@ -47,6 +47,8 @@ export interface Column extends ColumnType {
   /** GENERATED ALWAYS AS IDENTITY: an insert can override the value, and an update cannot. */
   readonly isAlwaysIdentity?: boolean;
   readonly isAutoIncremented?: boolean;
+  /** Although the column may be NOT NULL, its zero dates are read as null. */
+  readonly mayReadAsNull?: boolean;
   /** Part of a deferrable primary key, which ON CONFLICT cannot use. */
   readonly isDeferrableKey?: boolean;
 }
@@ -75,7 +77,7 @@ export interface Database {
   select(sql: string, batchSize: number): AsyncIterable<Rows>;
   /** Empty if the table does not exist. */
   describe(table: TableName): Promise<Column[]>;
-  tables(): Promise<(Required<TableName> & { readonly isView: boolean })[]>;
+  tables(): Promise<(Required<TableName> & { readonly isView: boolean; readonly isPartitioned?: boolean })[]>;
   close(): void;
 }
 

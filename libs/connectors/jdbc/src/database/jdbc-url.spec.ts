@@ -3,15 +3,15 @@ import { parseJdbcUrl } from "./jdbc-url";
 it.each([
   [
     "jdbc:postgresql://db/shop?user=a&password=p%26w",
-    { host: "db", port: 5432, user: "a", password: "p&w", tlsMode: "prefer" },
+    { servers: [{ host: "db", port: 5432 }], user: "a", password: "p&w", tlsMode: "prefer" },
   ],
   [
     "jdbc:postgresql://[::1]:1/shop?ssl=true&currentSchema=s",
-    { host: "::1", tlsMode: "verify-full", currentSchema: "s" },
+    { servers: [{ host: "::1", port: 1 }], tlsMode: "verify-full", currentSchema: "s" },
   ],
   [
     "jdbc:mysql://db/shop?useSSL=false&useUnicode=true",
-    { port: 3306, tlsMode: "disable", unusedParameters: ["useUnicode"] },
+    { servers: [{ port: 3306 }], tlsMode: "disable", unusedParameters: ["useUnicode"] },
   ],
   ["jdbc:mysql://db/shop?serverTimezone=UTC", { unusedParameters: ["serverTimezone"] }],
   ["jdbc:mysql://db/shop?sslMode=VERIFY_IDENTITY", { tlsMode: "verify-full" }],
@@ -23,16 +23,37 @@ it.each([
     "jdbc:mysql://db/shop?clientCertificateKeyStoreUrl=file:own.jks&clientCertificateKeyStorePassword=p",
     { tlsFiles: { keyStore: { path: "own.jks", password: "p" } }, unusedParameters: [] },
   ],
+  ["jdbc:postgresql://db:1/", { database: "" }],
+  ["jdbc:postgresql:shop", { servers: [{ host: "localhost" }], database: "shop" }],
+  [
+    "jdbc:postgresql://a:1,b/shop?targetServerType=primary",
+    { servers: [{ port: 1 }, { host: "b" }], needsPrimary: true },
+  ],
+  ["jdbc:aws-wrapper:postgresql://db/shop?options=-c%20search_path=s", { currentSchema: "s" }],
+  [
+    "jdbc:mysql://db?password=a#b@c&zeroDateTimeBehavior=convertToNull",
+    { database: "", password: "a#b@c", readsZeroDatesAsNull: true },
+  ],
+  [
+    "jdbc:mysql:loadbalance://u:p%3A:@(host=a,port=1),address=(host=b)(port=2)/shop",
+    {
+      user: "u",
+      password: "p::",
+      servers: [
+        { host: "a", port: 1 },
+        { host: "b", port: 2 },
+      ],
+    },
+  ],
 ])("parses %s", (url, expected) => {
   expect(parseJdbcUrl(url)).toMatchObject(expected);
 });
 
 it.each([
   ["jdbc:oracle:thin:a/secret@db", "must start with"],
-  ["jdbc:postgresql://a:1,b:2/shop?password=secret", "one host"],
-  ["jdbc:mysql://db?password=secret", "must name a database"],
+  ["jdbc:postgresql://a:port/shop?password=secret", "must have the form"],
   ["jdbc:mysql://db/shop?sslfactoryarg=secret", "not supported"],
-  ["jdbc:postgresql://db/shop?options=-c%20search_path=other&password=secret", "would change the data"],
+  ["jdbc:postgresql://db/shop?options=-c%20role=other&password=secret", "would change the data"],
   ["jdbc:mysql://db/shop?serverTimezone=Asia/Shanghai", "Set db.timezone"],
 ])("rejects %s without repeating the password", (url, message) => {
   expect(() => parseJdbcUrl(url)).toThrow(message);

@@ -1,13 +1,19 @@
 // JDBC URLs, with the parameters of pgJDBC, Connector/J and MariaDB Connector/J.
+import { unescape } from "node:querystring";
 import { fileURLToPath } from "node:url";
 import { ConfigError } from "@moldau/connect";
 import { type TlsFiles, type TlsMode, tlsModeNamed } from "@moldau/connectors-kit";
 
 export interface JdbcUrl {
   readonly dialect: "postgresql" | "mysql";
-  readonly host: string;
-  readonly port: number;
+  /** They are tried in this order. */
+  readonly servers: readonly { readonly host: string; readonly port: number }[];
+  /** Empty if the URL names none. */
   readonly database: string;
+  /** pgJDBC's `targetServerType=primary`. */
+  readonly needsPrimary: boolean;
+  /** Connector/J's `zeroDateTimeBehavior=CONVERT_TO_NULL`. */
+  readonly readsZeroDatesAsNull: boolean;
   readonly user: string | undefined;
   readonly password: string | undefined;
   readonly currentSchema: string | undefined;
@@ -17,20 +23,30 @@ export interface JdbcUrl {
   readonly unusedParameters: readonly string[];
 }
 
+/** The scheme, a mode for several hosts, the account, the hosts, the database and the parameters. */
+const URL_PARTS =
+  /^(?:jdbc:)?(?:aws-wrapper:)?(postgres(?:ql)?|mysql|mariadb):(?:(?:(?:loadbalance|replication|sequential|failover|aurora|aws):)?\/\/(?:([^/?]*)@)?([^/?]*))?\/?([^?]*)(?:\?(.*))?$/s;
+
 /** No message repeats the URL, which may contain a password. @throws ConfigError */
 export function parseJdbcUrl(text: string): JdbcUrl {
   const invalid = (problem: string): Error => new ConfigError(`connection.url ${problem}`, { key: "connection.url" });
-  const bare = text.replace(/^jdbc:/, "");
-  const scheme = /^(postgres(?:ql)?|mysql|mariadb):\/\//.exec(bare)?.[1];
+  const [, scheme, account = "", hosts, database = "", query] = URL_PARTS.exec(text) ?? [];
   if (!scheme) throw invalid("must start with jdbc:postgresql://, jdbc:mysql:// or jdbc:mariadb://.");
-  if (!URL.canParse(bare) || bare.includes("#")) {
-    throw invalid("must have the form jdbc:KIND://HOST:PORT/DATABASE, with one host. Write # as %23.");
-  }
-  const url = new URL(bare);
   const dialect = scheme.startsWith("postgres") ? "postgresql" : "mysql";
-  if (url.pathname.length < 2) throw invalid("must name a database after the host.");
+  const servers = (hosts ?? "")
+    .split(/,(?![^(]*\))/)
+    .map((each) => serverOf(each, dialect === "postgresql" ? 5432 : 3306));
+  if (
+    !servers.every((each) => each !== undefined) ||
+    (hosts === undefined && (dialect === "mysql" || database.includes(":")))
+  ) {
+    throw invalid("must have the form jdbc:KIND://HOST:PORT/DATABASE, with commas between several hosts.");
+  }
+  const [user, password] = account.split(/:(.*)/s).map((each) => unescape(each) || undefined);
 
-  const parameters = new Map([...url.searchParams].map(([name, value]) => [name.toLowerCase(), { name, value }]));
+  const parameters = new Map(
+    [...new URLSearchParams(query)].map(([name, value]) => [name.toLowerCase(), { name, value }]),
+  );
   const take = (name: string): string | undefined => {
     const value = parameters.get(name)?.value;
     parameters.delete(name);
@@ -38,14 +54,19 @@ export function parseJdbcUrl(text: string): JdbcUrl {
   };
   const tlsMode = tlsModeOf(scheme, take);
   if (!tlsMode) throw invalid("has an unknown sslmode. Use disable, prefer, require, verify-ca or verify-full.");
+  const searchPath = /^(?:-c ?|--)search_path=(\S+)$/.exec(parameters.get("options")?.value ?? "")?.[1];
+  if (searchPath) take("options");
+  const takeIf = (name: string, pattern: RegExp): boolean =>
+    pattern.test(parameters.get(name)?.value ?? "") && parameters.delete(name);
   const parsed = {
     dialect,
-    host: url.hostname.replace(/^\[|\]$/g, "") || "localhost",
-    port: Number(url.port || (dialect === "postgresql" ? 5432 : 3306)),
-    database: decodeURIComponent(url.pathname.slice(1)),
-    user: take("user") ?? (decodeURIComponent(url.username) || undefined),
-    password: take("password") ?? (decodeURIComponent(url.password) || undefined),
-    currentSchema: dialect === "postgresql" ? take("currentschema") : undefined,
+    servers,
+    database: unescape(database),
+    user: take("user") ?? user,
+    password: take("password") ?? password,
+    needsPrimary: takeIf("targetservertype", /^(primary|master)$/i),
+    readsZeroDatesAsNull: takeIf("zerodatetimebehavior", /^convert_?to_?null$/i),
+    currentSchema: dialect === "postgresql" ? (take("currentschema") ?? searchPath) : undefined,
     allowPublicKeyRetrieval: take("allowpublickeyretrieval") === "true",
     tlsMode,
     tlsFiles: tlsFilesOf(take),
@@ -68,6 +89,15 @@ export function parseJdbcUrl(text: string): JdbcUrl {
     }
   }
   return { ...parsed, unusedParameters };
+}
+
+/** `HOST:PORT`, or Connector/J's `(host=HOST,port=PORT)` and `address=(host=HOST)(port=PORT)`. */
+function serverOf(text: string, defaultPort: number): JdbcUrl["servers"][number] | undefined {
+  const parts =
+    /^(?:address=)?\(host=([\w.:-]+)(?:(?:,|\)\()port=(\d+))?\)$/i.exec(text) ??
+    /^(\[[\w:.%]+\]|[\w.-]*)(?::(\d*))?$/.exec(text.trim());
+  const port = Number(parts?.[2] || defaultPort);
+  return parts && port < 65_536 ? { host: parts[1]!.replace(/^\[|\]$/g, "") || "localhost", port } : undefined;
 }
 
 function tlsModeOf(scheme: string, take: (name: string) => string | undefined): TlsMode | undefined {

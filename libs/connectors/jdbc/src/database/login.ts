@@ -6,6 +6,8 @@ export const CONNECT_TIMEOUT_MS = 10_000;
 export const KEEP_ALIVE_MS = 30_000;
 
 export interface Login extends JdbcUrl {
+  readonly host: string;
+  readonly port: number;
   readonly user: string;
   readonly password: string;
   readonly tls: DatabaseTls;

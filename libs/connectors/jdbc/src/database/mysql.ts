@@ -13,6 +13,7 @@ import { columnOfField, typeNameOf, typeOfName } from "./mysql-types";
 const SESSION =
   "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO', net_write_timeout = 2147483";
 const NUMBER = /^-?\d+(\.\d+)?$/;
+const DATE_KINDS = new Set(["date", "timestamp", "instant"]);
 
 /** Errors of values that have no SQLSTATE of class 22 or 23: wrong text, no default, a check, a name, a signal. */
 const DATA_ERRORS = new Set([1265, 1364, 1366, 1300, 3819, 4025, 1059, 1166, 1644, 1153, 3988]);
@@ -102,7 +103,8 @@ class Mysql implements Database {
   }
 
   async execute(sql: string): Promise<number> {
-    return (await this.query<mysql.ResultSetHeader>(sql)).affectedRows;
+    const result = await this.query<mysql.ResultSetHeader | unknown[]>(sql);
+    return Array.isArray(result) ? result.length : result.affectedRows;
   }
 
   async *select(sql: string, batchSize: number): AsyncIterable<Rows> {
@@ -112,10 +114,15 @@ class Mysql implements Database {
     this.interrupt = (error) => stream.destroy(error);
     let columns: Column[] = [];
     let rows: Cell[][] = [];
+    const cellOf = (cell: Cell | number, index: number): Cell => {
+      if (typeof cell === "number") return String(cell);
+      const isDate = this.login.readsZeroDatesAsNull && DATE_KINDS.has(columns[index]!.kind);
+      return isDate && String(cell).startsWith("0000-00-00") ? null : cell;
+    };
     stream.on("fields", (fields: mysql.FieldPacket[]) => (columns = fields.map(columnOfField)));
     try {
       for await (const row of stream as AsyncIterable<(Cell | number)[]>) {
-        if (rows.push(row.map((cell) => (typeof cell === "number" ? String(cell) : cell))) < batchSize) continue;
+        if (rows.push(row.map(cellOf)) < batchSize) continue;
         yield { columns, rows };
         rows = [];
       }
@@ -136,13 +143,21 @@ class Mysql implements Database {
       isGenerated: /(VIRTUAL|STORED) GENERATED/.test(String(extra)),
       isAutoIncremented: String(extra).includes("auto_increment"),
       isNullable: isNullable === "YES",
+      mayReadAsNull: this.login.readsZeroDatesAsNull && DATE_KINDS.has(typeOfName(String(type), 0).kind),
       ...typeOfName(String(type), Number(scale)),
     }));
   }
 
   async tables(): ReturnType<Database["tables"]> {
-    const rows = await this.query<string[][]>("SHOW FULL TABLES");
-    return rows.map(([name, type]) => ({ namespace: this.name, name: name!, isView: type === "VIEW" }));
+    const schemas = this.name ? "= database()" : "NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')";
+    const rows = await this.query<string[][]>(
+      `SELECT table_schema, table_name, table_type FROM information_schema.tables WHERE table_schema ${schemas} ORDER BY 1, 2`,
+    );
+    return rows.map(([namespace, name, type]) => ({
+      namespace: this.name || namespace!,
+      name: name!,
+      isView: type === "VIEW",
+    }));
   }
 
   private query<Result>(sql: string): Promise<Result> {

@@ -171,11 +171,16 @@ class Postgresql implements Database {
 
   async tables(): ReturnType<Database["tables"]> {
     const { rows } = await this.query(`
-      SELECT nspname, relname, relkind IN ('v', 'm') FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+      SELECT nspname, relname, relkind IN ('v', 'm'), relkind FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
       WHERE relkind IN ('r', 'p', 'v', 'm') AND NOT relispartition AND nspname !~ '^(pg_|information_schema$)'
         AND has_table_privilege(c.oid, 'SELECT')
       ORDER BY 1, 2`);
-    return rows.map(([namespace, name, isView]) => ({ namespace: namespace!, name: name!, isView: isView === "t" }));
+    return rows.map(([namespace, name, isView, kind]) => ({
+      namespace: namespace!,
+      name: name!,
+      isView: isView === "t",
+      isPartitioned: kind === "p",
+    }));
   }
 
   private async query(text: string): Promise<pg.QueryArrayResult<(string | null)[]>> {

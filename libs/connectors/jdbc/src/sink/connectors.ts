@@ -1,6 +1,7 @@
 import { ConfigError, type ConfigOf, defineSink } from "@moldau/connect";
 import { type ConnectionContext, ignoredConnectionKeys, withDatabase } from "../database/connect";
 import { sinkKeys, type SinkSettings } from "./config";
+import { openCopy } from "./copy-reader";
 import { JdbcSinkTask } from "./sink-task";
 
 const ignoredKeys = [...ignoredConnectionKeys, "max.retries", "retry.backoff.ms", "table.types"];
@@ -22,6 +23,7 @@ export const jdbcSink = defineSink({
   },
   validate: (context) => validate(context, { ...context.config, isDebezium: false }),
   start: (context) => new JdbcSinkTask(context, { ...context.config, isDebezium: false }),
+  openCopy: (context, ...table) => openCopy(context, { ...context.config, isDebezium: false }, ...table),
 });
 
 const debeziumKeys = {
@@ -43,6 +45,7 @@ export const debeziumSink = defineSink({
   unsupportedKeys: { "collection.naming.strategy": [], "table.naming.strategy": [], "column.naming.strategy": [] },
   validate: (context) => validate(context, debeziumSettings(context.config)),
   start: (context) => new JdbcSinkTask(context, debeziumSettings(context.config)),
+  openCopy: (context, ...table) => openCopy(context, debeziumSettings(context.config), ...table),
 });
 
 function debeziumSettings(config: ConfigOf<typeof debeziumKeys>): SinkSettings {

@@ -32,7 +32,7 @@ export class JdbcSinkTask implements SinkTask {
     const changes = this.changesByTable(records);
     if (changes.size === 0) return;
     if (this.tables.size > CACHED_TABLES_MAX) this.tables.clear();
-    const database = (this.database ??= await connect(this.context));
+    const database = (this.database ??= await connect(this.context, { writes: true }));
     try {
       const statements: Statement[][] = [];
       for (const [name, ofTable] of changes) statements.push(await this.prepare(database, name, ofTable));

@@ -26,7 +26,7 @@ async function statementsFor(column: Partial<Column>, ...records: Partial<SinkRe
       { ...plain, name: "c", ...column },
       ...ddl.map(() => ({ ...plain, name: "d" })),
     ],
-  } satisfies Partial<Database> as Database;
+  } as Partial<Database> as Database;
   const table = new TargetTable(database, "t", settings, { debug() {}, info() {}, warn() {} });
   const common = { topic: "t", originalTopic: "t", partition: 0, offset: 0, key: { id: 1 }, value: null };
   const changes = records.map((each) => changeOf({ ...common, ...each }, settings, new Placeholder("?")) as Change);

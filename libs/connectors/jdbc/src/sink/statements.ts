@@ -11,9 +11,11 @@ const ROWS_MAX = 1000;
 /** A character has up to three bytes, and the smallest default of max_allowed_packet is 4 MiB. */
 const CHARACTERS_MAX = 1 << 20;
 
+type Table = Pick<TargetTable, "quoted" | "columnOf">;
+
 export interface StatementOptions {
   readonly database: Database;
-  readonly table: TargetTable;
+  readonly table: Table;
   readonly mode: SinkSettings["insert.mode"];
   readonly zone: Zone;
 }
@@ -38,7 +40,7 @@ interface Group extends Part {
   characters: number;
 }
 
-export interface Assignment {
+interface Assignment {
   readonly column: TargetColumn;
   readonly literal: string;
 }
@@ -106,21 +108,21 @@ function partOf(change: Change, options: StatementOptions): Part | Statement {
   return { head, row, id, tail: ` ${database.onConflict(namesOf(keys), namesOf(others))}` };
 }
 
-function deletion(table: TargetTable, keys: readonly Assignment[]): Part {
+function deletion(table: Table, keys: readonly Assignment[]): Part {
   const head = `DELETE FROM ${table.quoted} WHERE `;
   // For `(a, b) IN ((1, 2))`, MariaDB reads the whole table.
   if (keys.length > 1) return { head, row: `(${pairsOf(keys).join(" AND ")})`, separator: " OR " };
   return { head: `${head}${keys[0]!.column.quoted} IN (`, row: keys[0]!.literal, tail: ")" };
 }
 
-function insertion(table: TargetTable, all: readonly Assignment[]): Part {
+function insertion(table: Table, all: readonly Assignment[]): Part {
   if (all.length === 0) throw new DataError("The record has no field to write.");
   const overriding = all.some(isIdentity) ? " OVERRIDING SYSTEM VALUE" : "";
   return { head: `INSERT INTO ${table.quoted} (${namesOf(all).join(", ")})${overriding} VALUES `, row: rowOf(all) };
 }
 
 /** An identity column cannot be updated. It is part of the condition, so that a different value does not go unnoticed. */
-function update(table: TargetTable, keys: readonly Assignment[], others: readonly Assignment[]): string {
+function update(table: Table, keys: readonly Assignment[], others: readonly Assignment[]): string {
   const where = `WHERE ${pairsOf([...keys, ...others.filter(isIdentity)]).join(" AND ")}`;
   const changed = (others.length > 0 ? others : keys).filter((each) => !isIdentity(each));
   return changed.length > 0
@@ -129,7 +131,7 @@ function update(table: TargetTable, keys: readonly Assignment[], others: readonl
 }
 
 /** @throws DataError */
-export function assignmentsOf(
+function assignmentsOf(
   change: Change,
   part: "keys" | "others",
   { database, table, zone }: StatementOptions,
@@ -141,16 +143,14 @@ export function assignmentsOf(
     if (assignments.some((each) => each.column.quoted === column.quoted))
       throw new DataError(`Two fields belong to the column ${column.name}. Rename one.`);
     try {
-      if (
-        change.isEvent &&
-        !schema &&
-        typeof value === "string" &&
-        (column.kind === "bytes" || column.kind === "bits")
-      ) {
+      const isEncoded =
+        column.kind === "bits"
+          ? !schema?.name && value !== null && typeof value !== "boolean" && typeof value !== "number"
+          : column.kind === "bytes" && !schema && typeof value === "string";
+      if (change.isEvent && isEncoded)
         throw new DataError(
-          "The column is binary, and no schema gives the encoding of the text. Use a converter with schemas.",
+          "The column is binary, and no schema gives the encoding of the value. Use Avro, or JSON with schemas.",
         );
-      }
       const cell = cellOf(value, schema, { type: column, dialect: database.dialect, zone });
       assignments.push({ column, literal: database.literal(cell, column) });
     } catch (cause) {

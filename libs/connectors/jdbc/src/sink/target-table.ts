@@ -79,7 +79,7 @@ export class TargetTable {
     await this.adapt(change);
   }
 
-  private async describe(): Promise<void> {
+  async describe(): Promise<void> {
     this.columns = await this.database.describe(this.name);
     this.columnsByField.clear();
   }

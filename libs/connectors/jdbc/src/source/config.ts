@@ -22,9 +22,16 @@ export const sourceKeys = {
     documentation: "The tables to read, as `TABLE` or `SCHEMA.TABLE`. The default is all.",
   },
   "table.blacklist": { type: "list", default: [], documentation: "The tables not to read." },
+  "table.include.list": { type: "list", default: [], documentation: "As `table.whitelist`, with regular expressions." },
+  "table.exclude.list": { type: "list", default: [], documentation: "As `table.blacklist`, with regular expressions." },
+  "catalog.pattern": {
+    type: "string",
+    importance: "low",
+    documentation: "The database to read from, if a URL for MySQL names none.",
+  },
   "table.types": {
     type: "list",
-    values: ["TABLE", "VIEW"],
+    values: ["TABLE", "PARTITIONED TABLE", "VIEW"],
     default: ["TABLE"],
     importance: "low",
     documentation: "The kinds of tables to read.",
@@ -35,11 +42,27 @@ export const sourceKeys = {
     documentation: "The schema to read from. The default is all.",
   },
   query: { type: "string", documentation: "A SELECT statement to read instead of tables. It may have a WHERE clause." },
-  "incrementing.column.name": { type: "string", documentation: "An integer column that grows with each new row." },
+  "incrementing.column.name": {
+    type: "string",
+    documentation:
+      "An integer column that grows with each new row. The default is the table's auto-incremented column.",
+  },
   "timestamp.column.name": {
     type: "list",
     default: [],
     documentation: "A timestamp column that grows with each change. Of several, the first that is not null counts.",
+  },
+  "incrementing.column.mapping": {
+    type: "list",
+    default: [],
+    importance: "low",
+    documentation: "The incrementing column for each table, as `REGEX:COLUMN`.",
+  },
+  "timestamp.columns.mapping": {
+    type: "list",
+    default: [],
+    importance: "low",
+    documentation: "The timestamp columns for each table, as `REGEX:[COLUMN|COLUMN]`.",
   },
   "timestamp.initial": {
     type: "long",

@@ -5,6 +5,8 @@ import { sourceKeys, type SourceSettings } from "./config";
 import { columnsOf, cursorOf, type Origin, originsOf } from "./origins";
 import { Poller } from "./poller";
 
+const TABLE_LISTS = ["table.whitelist", "table.blacklist", "table.include.list", "table.exclude.list"] as const;
+
 export const jdbcSource = defineSource({
   name: "io.confluent.connect.jdbc.JdbcSourceConnector",
   aliases: ["io.aiven.connect.jdbc.JdbcSourceConnector"],
@@ -19,11 +21,7 @@ export const jdbcSource = defineSource({
   ],
   unsupportedKeys: {
     "query.suffix": [],
-    "catalog.pattern": [],
-    "table.include.list": [],
-    "table.exclude.list": [],
-    "timestamp.columns.mapping": [],
-    "incrementing.column.mapping": [],
+
     "incrementing.initial": ["-1"],
     "numeric.precision.mapping": ["false"],
     "transaction.isolation.mode": ["DEFAULT", "READ_COMMITTED", "REPEATABLE_READ"],
@@ -34,7 +32,7 @@ export const jdbcSource = defineSource({
     const { config } = context;
     if (config.query && !config["topic.prefix"])
       throw new ConfigError("With query, topic.prefix names the topic.", { key: "topic.prefix" });
-    if (config.query && config["table.whitelist"].length + config["table.blacklist"].length > 0) {
+    if (config.query && TABLE_LISTS.some((key) => config[key].length > 0)) {
       throw new ConfigError("Set either query or a list of tables.", { key: "query" });
     }
     await withDatabase(context, async (database) => {

@@ -1,5 +1,5 @@
 // The tables, or the query, that a source reads.
-import { nearestName } from "@moldau/base";
+import { JavaPattern, nearestName } from "@moldau/base";
 import { ConfigError, type Position } from "@moldau/connect";
 import { type Column, type Database, displayName, findColumn, quoteTable, type TableName } from "../database/database";
 import type { SourceSettings } from "./config";
@@ -8,6 +8,8 @@ export interface Origin {
   readonly name: string;
   /** Undefined for the query. */
   readonly table: TableName | undefined;
+  /** The table's name, with and without its qualifiers. */
+  readonly names: readonly string[];
   readonly topic: string;
   /** What follows FROM. */
   readonly from: string;
@@ -25,23 +27,33 @@ export async function originsOf(database: Database, settings: SourceSettings): P
   const { query, "topic.prefix": prefix, "table.whitelist": included, "table.blacklist": excluded } = settings;
   if (query) {
     const from = `(${query.replace(/;\s*$/, "")}\n) AS query`;
-    return [{ name: "the query", table: undefined, topic: prefix, from, partitions: [{ query: "query" }] }];
+    return [{ name: "the query", table: undefined, names: [], topic: prefix, from, partitions: [{ query: "query" }] }];
   }
   const namesOf = (table: TableName): string[] => [
     displayName(table),
     `${database.name}.${displayName(table)}`,
     table.name,
   ];
+  const { "table.types": types, "catalog.pattern": catalog } = settings;
+  const [includes, excludes] = (["table.include.list", "table.exclude.list"] as const).map((key) =>
+    matcherOf(key, settings[key]),
+  );
   const tables = (await database.tables()).filter(
-    ({ namespace, isView }) =>
-      settings["table.types"].includes(isView ? "VIEW" : "TABLE") &&
+    ({ namespace, isView, isPartitioned }) =>
+      (types.includes(isView ? "VIEW" : "TABLE") || (isPartitioned && types.includes("PARTITIONED TABLE"))) &&
+      (!catalog || catalog === (database.dialect === "mysql" ? namespace : database.name)) &&
       (settings["schema.pattern"] || namespace) === namespace,
   );
   return tables
     .filter((table) => included.length === 0 || namesOf(table).some((name) => included.includes(name)))
     .filter((table) => !namesOf(table).some((name) => excluded.includes(name)))
+    .filter(
+      (table) =>
+        (settings["table.include.list"].length === 0 || includes!(namesOf(table))) && !excludes!(namesOf(table)),
+    )
     .map((table) => ({
       name: displayName(table),
+      names: namesOf(table),
       table,
       topic: prefix + table.name,
       from: quoteTable(database, table),
@@ -57,7 +69,10 @@ export async function columnsOf(database: Database, { from, table }: Origin): Pr
     throw new ConfigError(`The query has two columns ${repeated.name}. Rename one with AS.`, { key: "query" });
   // PostgreSQL's results do not say whether a column allows null.
   const declared = table ? await database.describe(table) : [];
-  return columns.map((column) => ({ ...column, isNullable: findColumn(declared, column.name)?.isNullable ?? true }));
+  return columns.map((column) => {
+    const { isNullable = true, isAutoIncremented, mayReadAsNull } = findColumn(declared, column.name) ?? {};
+    return { ...column, isNullable, isAutoIncremented, mayReadAsNull };
+  });
 }
 
 /** @throws ConfigError */
@@ -90,7 +105,20 @@ export function cursorOf(origin: Origin, columns: readonly Column[], settings: S
     }
     return found;
   };
-  const { mode, "incrementing.column.name": id, "timestamp.column.name": times } = settings;
+  const mapped = (key: "incrementing.column.mapping" | "timestamp.columns.mapping"): string[] | undefined => {
+    for (const entry of settings[key]) {
+      const [, pattern, names] = /^(.+):\[?([^:[\]]+)\]?$/.exec(entry) ?? [];
+      if (names === undefined) throw new ConfigError(`The entry ${entry} must have the form REGEX:COLUMN.`, { key });
+      if (matcherOf(key, [pattern!])(origin.names)) return names.split("|");
+    }
+    return undefined;
+  };
+  const { mode } = settings;
+  const id =
+    mapped("incrementing.column.mapping")?.[0] ||
+    settings["incrementing.column.name"] ||
+    columns.find((each) => each.isAutoIncremented)?.name;
+  const times = mapped("timestamp.columns.mapping") ?? settings["timestamp.column.name"];
   const isTime = ({ kind }: Column): boolean => ["timestamp", "instant", "date"].includes(kind);
   return {
     incrementing: mode.endsWith("incrementing")
@@ -98,4 +126,13 @@ export function cursorOf(origin: Origin, columns: readonly Column[], settings: S
       : undefined,
     timestamps: mode.startsWith("timestamp") ? resolve("timestamp.column.name", times, "timestamp", isTime) : [],
   };
+}
+
+function matcherOf(key: string, sources: readonly string[]): (names: readonly string[]) => boolean {
+  try {
+    const patterns = sources.map((source) => new JavaPattern(source));
+    return (names) => patterns.some((pattern) => names.some((name) => pattern.matches(name)));
+  } catch (cause) {
+    throw new ConfigError(`${key} has an invalid regular expression: ${(cause as Error).message}`, { key, cause });
+  }
 }

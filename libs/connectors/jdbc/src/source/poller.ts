@@ -95,9 +95,9 @@ export class Poller {
       );
     };
     const readers = columns.map((column) => readerOf(column, { settings: context.config, zone, onTruncated }));
-    const fields = columns.map(({ name, isNullable }, i) => ({
+    const fields = columns.map(({ name, isNullable, mayReadAsNull = false }, i) => ({
       name,
-      schema: { ...readers[i]!.schema, optional: isNullable },
+      schema: { ...readers[i]!.schema, optional: isNullable || mayReadAsNull },
     }));
     const schema = Schemas.struct(fields, origin.table && { name: origin.table.name });
     return (this.layout = { ...cursorOf(origin, columns, context.config), columns, readers, schema });

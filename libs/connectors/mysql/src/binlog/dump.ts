@@ -1,13 +1,14 @@
 // Reads the binlog as a replica does.
 import { randomInt } from "node:crypto";
 import { ConfigError } from "@moldau/connect";
-import type { ConnectorContext } from "../config";
+import type { ConnectorContext, ReadContext } from "../config";
 import { connect } from "../server/connect";
 import type { Connection } from "../server/connection";
 import { COM_BINLOG_DUMP, COM_BINLOG_DUMP_GTID, commandPacket, Errno, hasErrno, isEnd } from "../server/packets";
 import type { ServerSettings } from "../server/server-settings";
 import { type BinlogEvent, type BinlogPosition, EventDecoder, EventType, payloadEvents } from "./events";
 import { MysqlGtidSet, parseGtidSet } from "./gtids";
+import { markRollbacks } from "./rollbacks";
 
 export interface DumpStart extends BinlogPosition {
   /** If the server has GTIDs, they take precedence, because they are valid on every server of a replica set. */
@@ -29,6 +30,29 @@ export class PositionLostError extends ConfigError {}
 const HEARTBEAT_NANOS = 1e9;
 const Flag = { nonBlocking: 1, annotateRows: 2, throughGtids: 4 };
 const MARIADB_CAPABILITY_GTID = 4;
+const WARNING_INTERVAL_MS = 60_000;
+
+/** As `dumpBinlog`, but the changes that were rolled back have `isUndone`. */
+export function dumpTransactions(context: ReadContext, options: DumpOptions): AsyncIterable<BinlogEvent[]> {
+  let warnedMs = 0;
+  return markRollbacks(dumpBinlog(context, options), {
+    readAhead: (start) => dumpBinlog(context, { start, settings: options.settings, follows: true }),
+    onUnseenCommit(xid) {
+      context.log.warn(
+        `The XA transaction ${xid} was prepared before this task's position. If that was before the snapshot, its changes ` +
+          "have no events. moldau connect verify finds such rows.",
+      );
+    },
+    onWaiting(xid, prepared) {
+      context.reportLag(Date.now() - prepared.seconds * 1000);
+      if (Date.now() - warnedMs < WARNING_INTERVAL_MS) return;
+      warnedMs = Date.now();
+      context.log.warn(
+        `Capture waits for the prepared XA transaction ${xid}. If it is abandoned, end it with XA COMMIT or XA ROLLBACK.`,
+      );
+    },
+  });
+}
 
 /** Yields the events that have arrived. They are decoded while the caller iterates, so it must finish each batch. */
 export async function* dumpBinlog(

@@ -35,6 +35,8 @@ export interface BinlogEvent extends BinlogPosition {
   readonly nextPos: number;
   /** Without header and checksum. */
   readonly body: Buffer;
+  /** Its transaction was rolled back, completely or to a savepoint before it. */
+  readonly isUndone?: boolean;
 }
 
 const HEADER_BYTES = 19;
@@ -71,6 +73,9 @@ export class EventDecoder {
       const ahead = (stated - this.pos) >>> 0;
       this.pos = ahead < 2 ** 31 ? this.pos + ahead : stated;
       pos = this.pos - size;
+    } else if (type === EventType.heartbeat && body.toString() === this.file) {
+      // The server does not send the transactions that the reader's GTIDs include.
+      this.pos = pos = Math.max(this.pos, stated);
     } else if (stated === 0 && isInTransaction(type)) {
       // From MariaDB 11.4, these events state no position.
       this.pos += size;
@@ -109,6 +114,10 @@ export interface QueryEvent {
   /** The session's default database, or the empty string. */
   readonly database: string;
   readonly sql: string;
+}
+
+export function isQuery({ type }: BinlogEvent): boolean {
+  return type === EventType.query || type === EventType.compressedQuery;
 }
 
 export function parseQuery({ type, body }: BinlogEvent): QueryEvent {

@@ -1,10 +1,15 @@
-// Recognizes what a logged statement does, and to which tables. Column definitions are not parsed: table maps have them.
+// Recognizes what a logged statement does, and to which tables.
 import type { TableId } from "@moldau/connectors-change-capture";
+import { parseAlteration, parseCreation, type TableEdit } from "./table-edits";
+import { Tokens } from "./tokens";
 
 export interface TableChange {
   readonly type: "CREATE" | "ALTER" | "DROP";
   readonly table: TableId;
   readonly renamedFrom?: TableId;
+  readonly edits?: readonly TableEdit[];
+  /** CREATE TABLE IF NOT EXISTS, which MySQL also logs if the table exists. */
+  readonly isConditional?: boolean;
 }
 
 export type Statement =
@@ -14,17 +19,8 @@ export type Statement =
   /** A change that was logged as a statement instead of rows. */
   | { readonly kind: "data" }
   | { readonly kind: "truncate"; readonly table: TableId }
-  | { readonly kind: "database"; readonly database: string }
+  | { readonly kind: "database"; readonly database: string; readonly dropsTables: boolean }
   | { readonly kind: "tables"; readonly changes: readonly TableChange[] };
-
-/** Spaces and comments, the start and end of a versioned comment (its content counts), or one token. */
-const TOKEN = new RegExp(
-  [
-    String.raw`\s+|/\*M?!\d*|\*/|/\*.*?\*/|(?:#|--\s)[^\n]*`,
-    "(`[^`]*(?:``[^`]*)*`" + String.raw`|"[^"]*(?:""[^"]*)*"|'[^'\\]*(?:\\.[^'\\]*)*'|[\w$\u0080-\uffff]+|.)`,
-  ].join("|"),
-  "sy",
-);
 
 /** `database` is the session's default. With `lowersNames`, names are returned in lower case. */
 export function parseStatement(sql: string, options: { database: string; lowersNames: boolean }): Statement {
@@ -63,27 +59,38 @@ export function parseStatement(sql: string, options: { database: string; lowersN
 }
 
 function parseDefinition(type: TableChange["type"], tokens: Tokens): Statement {
-  tokens.skipAll("OR", "REPLACE", "ONLINE", "IGNORE", "UNIQUE", "FULLTEXT", "SPATIAL");
+  const dropsTables = tokens.accept("OR") || type === "DROP";
+  tokens.skipAll("REPLACE", "ONLINE", "IGNORE", "UNIQUE", "FULLTEXT", "SPATIAL");
   if (tokens.accept("INDEX")) {
+    const isKey = tokens.accept("`PRIMARY`");
     tokens.skipPast("ON");
-    return { kind: "tables", changes: [{ type: "ALTER", table: tokens.table() }] };
+    return {
+      kind: "tables",
+      changes: [{ type: "ALTER", table: tokens.table(), edits: isKey ? [{ kind: "key", columns: [] }] : [] }],
+    };
   }
   if (tokens.accept("DATABASE", "SCHEMA")) {
     tokens.skipAll("IF", "NOT", "EXISTS");
     const isUnnamed = tokens.accept("DEFAULT", "CHARACTER", "CHARSET", "COLLATE");
-    return { kind: "database", database: isUnnamed ? tokens.options.database : tokens.name() };
+    return { kind: "database", dropsTables, database: isUnnamed ? tokens.options.database : tokens.name() };
   }
   if (!tokens.accept("TABLE", "TABLES")) return { kind: "other" };
 
-  tokens.skipAll("IF", "NOT", "EXISTS");
+  const isConditional = tokens.accept("IF");
+  tokens.skipAll("NOT", "EXISTS");
   const table = tokens.table();
-  const changes: TableChange[] = [{ type, table }];
-  while (type === "DROP" && tokens.accept(",")) changes.push({ type, table: tokens.table() });
-  while (type === "ALTER" && tokens.skipPast("RENAME")) {
-    if (tokens.accept("COLUMN", "INDEX", "KEY")) continue;
-    tokens.accept("TO", "AS");
-    changes[0] = { type, table: tokens.table(), renamedFrom: table };
+  if (type === "CREATE")
+    return { kind: "tables", changes: [{ type, table, isConditional, edits: parseCreation(tokens) }] };
+  if (type === "ALTER") {
+    const edits = parseAlteration(tokens);
+    const target = edits.flatMap((edit) => (edit.kind === "move" ? edit.table : [])).at(-1);
+    return {
+      kind: "tables",
+      changes: [target ? { type, table: target, renamedFrom: table, edits } : { type, table, edits }],
+    };
   }
+  const changes: TableChange[] = [{ type, table }];
+  while (tokens.accept(",")) changes.push({ type, table: tokens.table() });
   return { kind: "tables", changes };
 }
 
@@ -96,55 +103,4 @@ function parseRename(tokens: Tokens): Statement {
     changes.push({ type: "ALTER", table: tokens.table(), renamedFrom });
   } while (tokens.accept(","));
   return { kind: "tables", changes };
-}
-
-class Tokens {
-  private offset = 0;
-  private next: string | undefined;
-
-  constructor(
-    private readonly sql: string,
-    readonly options: { readonly database: string; readonly lowersNames: boolean },
-  ) {
-    this.take();
-  }
-
-  take(): string | undefined {
-    const taken = this.next;
-    for (this.next = undefined; this.next === undefined && this.offset < this.sql.length;) {
-      TOKEN.lastIndex = this.offset;
-      this.next = TOKEN.exec(this.sql)![1];
-      this.offset = TOKEN.lastIndex;
-    }
-    return taken;
-  }
-
-  /** Takes the next token if it is one of the keywords. */
-  accept(...keywords: string[]): boolean {
-    return this.next !== undefined && keywords.includes(this.next.toUpperCase()) && this.take() !== undefined;
-  }
-
-  skipAll(...keywords: string[]): void {
-    while (this.accept(...keywords));
-  }
-
-  /** Returns whether the keyword was found. */
-  skipPast(keyword: string): boolean {
-    while (!this.accept(keyword)) if (this.take() === undefined) return false;
-    return true;
-  }
-
-  name(): string {
-    const token = this.take() ?? "";
-    const quote = token.charAt(0);
-    const name = quote === "`" || quote === '"' ? token.slice(1, -1).replaceAll(quote + quote, quote) : token;
-    return this.options.lowersNames ? name.toLowerCase() : name;
-  }
-
-  table(): TableId {
-    const first = this.name();
-    return this.accept(".")
-      ? { namespace: first, name: this.name() }
-      : { namespace: this.options.database, name: first };
-  }
 }

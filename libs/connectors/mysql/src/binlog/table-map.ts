@@ -137,6 +137,13 @@ export function parseTableMap(body: Buffer, flavor: Flavor): TableMap {
   return { columns, primaryKey };
 }
 
+/** MariaDB's binlog_row_metadata=NO_LOG leaves out even the signs and the character sets. */
+export function hasTypeDetails({ columns }: TableMap): boolean {
+  return columns.every(({ type, unsigned, collationId }) =>
+    NUMERIC.includes(type) ? unsigned !== undefined : !CHARACTER.includes(type) || collationId !== undefined,
+  );
+}
+
 function readMetadata(type: number, reader: ByteReader): Partial<MappedColumn> {
   if (WITH_SIZE_BYTE.includes(type)) return { size: reader.byte() };
   if (type === T.varchar || type === T.compressedVarchar) return { size: reader.uint(2) };

@@ -62,7 +62,8 @@ export class BinlogProgress {
     return event.type === EventType.xid && written.id === undefined ? Infinity : written.rows;
   }
 
-  rotate(event: BinlogEvent): void {
+  /** For a rotation or a heartbeat, which state where the binlog continues. */
+  moveTo(event: BinlogEvent): void {
     if (this.group === undefined) this.position = event;
   }
 

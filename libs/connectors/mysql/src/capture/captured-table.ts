@@ -16,7 +16,11 @@ export class CapturedTable {
     readonly definition: TableDefinition,
     { capture, modes, origin }: { capture: ChangeCapture; modes: Modes; origin: Origin },
   ) {
-    const representations = definition.columns.map((column) => representationOf(column, modes, origin));
+    // A key must be the same in a snapshot and in the binlog.
+    const key = capture.keyOf(definition);
+    const representations = definition.columns.map((column) =>
+      representationOf(column, modes, key.includes(column.name) ? "binlog" : origin),
+    );
     const columns = definition.columns.map((column, index) => {
       const { name, length, scale } = column;
       return { name, length, scale, schema: representations[index]!.schema, typeName: typeNameOf(column) };
@@ -50,8 +54,12 @@ export class CapturedTable {
    * Reports a row that cannot become an event. The dead letter locates the row by its source and its key: the other columns
    * may be masked. @throws `error`, unless it is a DataError that the connector tolerates
    */
-  reject(context: Pick<ReadContext, "reject">, error: unknown, at: { source: Struct; row?: RawRow | null }): void {
-    if (errorKindOf(error) !== "data") throw error;
+  reject(
+    context: Partial<Pick<ReadContext, "reject">>,
+    error: unknown,
+    at: { source: Struct; row?: RawRow | null },
+  ): void {
+    if (errorKindOf(error) !== "data" || !context.reject) throw error;
     const { topic, keyFields } = this.events.layout;
     const key = at.row ? keyFields.map(({ index }) => at.row![index] as Value) : null;
     context.reject({ topic, value: formatJson({ source: at.source, key }) }, error as Error);

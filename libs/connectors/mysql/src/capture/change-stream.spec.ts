@@ -12,6 +12,7 @@ import {
 } from "@moldau/connect";
 import { type BinlogEvent, EventDecoder, EventType, payloadEvents } from "../binlog/events";
 import { type Flavor, mysqlConfig } from "../config";
+import { SchemaHistory } from "../history/schema-history";
 import { KeyOrder } from "../snapshot/key-order";
 import { ReadRowsFilter } from "../snapshot/read-rows-filter";
 import { ChangeStream, type StreamOptions } from "./change-stream";
@@ -46,11 +47,24 @@ async function read(
   const properties = { "database.hostname": "h", "database.user": "u", "topic.prefix": "p", ...options.config };
   const config = requireConfig({ config: mysqlConfig }, properties);
   const start = parseOffset(options.offset ?? { file: "binlog.000002", pos: 4, gtids: "" })!;
+  const selection = createSelection({ config, properties }, flavor);
+  const catalog = { table: () => Promise.resolve(undefined), charsets: () => Promise.resolve(charsets) };
   const stream = new ChangeStream({
     ...options,
-    context: { config, properties, log, reportLag() {}, reject: (_input, error) => expect(error).toBeUndefined() },
-    selection: await createSelection({ config, properties }, flavor),
-    catalog: { table: () => Promise.resolve(undefined), charsets: () => Promise.resolve(charsets) },
+    context: {
+      connectorName: "c",
+      config,
+      properties,
+      log,
+      reportLag() {},
+      reject: (_input, error) => expect(error).toBeUndefined(),
+    },
+    selection,
+    catalog,
+    history: new SchemaHistory(
+      { state: undefined, selection, catalog: { settledTable: catalog.table }, async *statementsAfter() {} },
+      undefined,
+    ),
     settings: { flavor, usesGtids: true, lowersNames: false },
     start,
   });
@@ -126,7 +140,7 @@ describe.each(["mysql", "mariadb"] as const)("the binlog of %s", (flavor) => {
     })!;
     const progress = { table, key: { order: order.description, values: ["2"] } };
     const connection = { query: () => Promise.reject(new Error("Integers need no query.")) };
-    const filter = new ReadRowsFilter({ progress, order, connection, log, includes: () => true });
+    const filter = new ReadRowsFilter({ progress, order, connection, includes: () => true });
     const end = parseOffset((await read(flavor)).findLast((item) => item.sourceOffset?.in_transaction)!.sourceOffset!)!;
     const records = recordsOf(await read(flavor, { filter, end, config: { "include.schema.changes": "false" } }));
     expect(records.map(summaryOf)).toEqual(["c 1", "c 2", "u 1", "d 2", "tombstone 2"]);

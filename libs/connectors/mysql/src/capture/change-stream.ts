@@ -1,6 +1,6 @@
 // Turns binlog events into batches of records. Each batch ends with a checkpoint, so records carry no offsets.
-import { ConfigError, type SourceItem } from "@moldau/connect";
-import { eventTime, type TableId } from "@moldau/connectors-change-capture";
+import { type Checkpoint, ConfigError, type SourceItem } from "@moldau/connect";
+import { eventTime, type IncrementalSnapshots, type TableId } from "@moldau/connectors-change-capture";
 import {
   type BinlogEvent,
   type BinlogPosition,
@@ -13,11 +13,13 @@ import {
 import { parseGtidEvent } from "../binlog/gtids";
 import { parseStatement, type TableChange } from "../binlog/statements";
 import type { ReadContext } from "../config";
-import type { TableCatalog } from "../server/catalog";
+import type { SchemaHistory } from "../history/schema-history";
+import { compareTables, type TableCatalog } from "../server/catalog";
 import type { ServerSettings } from "../server/server-settings";
 import { BinlogProgress } from "./binlog-progress";
 import type { CapturedTable } from "./captured-table";
 import { MappedTables } from "./mapped-tables";
+import { migrationWarning } from "./migrations";
 import { formatOffset, type Offset } from "./offset";
 import { appendChange, decodeChanges, type RowChange } from "./row-changes";
 import type { Selection } from "./selection";
@@ -28,11 +30,15 @@ export interface ChangeFilter {
   passes(table: TableId): "all" | "some" | "none";
   /** For a table of which some changes pass. The result has one element for each change. */
   apply(table: CapturedTable, changes: readonly RowChange[]): Promise<RowChange[]>;
-  onRename(change: TableChange): void;
 }
 
 export interface StreamOptions {
-  readonly context: Pick<ReadContext, "config" | "properties" | "log" | "reject" | "reportLag">;
+  readonly context: Pick<
+    ReadContext,
+    "config" | "properties" | "log" | "reject" | "reportLag" | "connectorName" | "state"
+  >;
+  readonly history: SchemaHistory;
+  readonly snapshots?: IncrementalSnapshots<BinlogPosition>;
   readonly selection: Selection;
   readonly catalog: TableCatalog;
   readonly settings: Omit<ServerSettings, "variables">;
@@ -54,17 +60,20 @@ export class ChangeStream {
   private checkpoint = { json: "", atMs: 0 };
   /** Whether a record has been produced since the last checkpoint that ended a transaction. */
   private hasUncommitted = false;
+  /** As of the start of the current group, like the offset's position. */
+  private schemaVersion: string | undefined;
   private readonly warnedAtMs = new Map<string, number>();
 
   constructor(private readonly options: StreamOptions) {
-    const { context, selection, catalog, settings, start } = options;
+    const { context, selection, catalog, settings, start, history } = options;
+    this.schemaVersion = history.mark;
     this.progress = new BinlogProgress(start, settings);
-    this.tables = new MappedTables({ selection, catalog, flavor: settings.flavor, log: context.log });
+    this.tables = new MappedTables({ selection, catalog, flavor: settings.flavor, history });
     this.endsTransactions = context.properties["transaction.boundary"]?.toLowerCase() === "connector";
   }
 
   async *read(batches: AsyncIterable<Iterable<BinlogEvent>>): AsyncGenerator<SourceItem[]> {
-    const { end, context } = this.options;
+    const { end, context, snapshots } = this.options;
     for await (const events of batches) {
       let lagMs: number | undefined;
       let complete = this.out.length;
@@ -77,25 +86,29 @@ export class ChangeStream {
           this.progress.count(event);
           if (event.type === EventType.heartbeat) lagMs = 0;
           else if (this.progress.group) lagMs = Math.max(0, Date.now() - event.seconds * 1000);
-          if (this.out.length >= BATCH_RECORDS) yield this.takeBatch();
+          if (this.out.length >= BATCH_RECORDS) yield await this.takeBatch();
           complete = this.out.length;
         }
       } catch (error) {
         // The changes before the failing event are still delivered.
         this.out.length = Math.min(complete, this.out.length);
-        if (this.out.length > 0) yield this.takeBatch();
+        if (this.out.length > 0) yield await this.takeBatch();
         throw error;
       }
       if (lagMs !== undefined) context.reportLag(lagMs);
-      const batch = this.takeBatch();
+      const batch = await this.takeBatch();
       if (batch.length > 0) yield batch;
       if (hasEnded) return;
+      const offset = end || this.progress.group ? undefined : this.progress.offset();
+      if (offset && snapshots)
+        yield* snapshots.advance(this.checkpointAt(offset), (until) => comparePositions(offset, until) >= 0);
     }
   }
 
-  private takeBatch(): SourceItem[] {
+  private async takeBatch(): Promise<SourceItem[]> {
     const { out } = this;
     this.out = [];
+    await this.options.snapshots?.observe(out);
     const offset = this.progress.offset();
     if (offset === undefined) return out;
     this.options.selection.capture.heartbeat(out);
@@ -108,11 +121,18 @@ export class ChangeStream {
   }
 
   private appendCheckpoint(out: SourceItem[], offset: Offset): void {
+    this.hasUncommitted = offset.transaction !== undefined;
+    out.push(this.checkpointAt(offset));
+  }
+
+  private checkpointAt(offset: Offset): Checkpoint {
     const { selection, start } = this.options;
-    const endsTransaction = offset.transaction === undefined;
-    const sourceOffset = formatOffset({ ...offset, snapshot: start.snapshot });
-    this.hasUncommitted = !endsTransaction;
-    out.push({ sourcePartition: selection.capture.sourcePartition, sourceOffset, endsTransaction });
+    const sourceOffset = formatOffset({ ...offset, snapshot: start.snapshot, schemaVersion: this.schemaVersion });
+    return {
+      sourcePartition: selection.capture.sourcePartition,
+      sourceOffset,
+      endsTransaction: offset.transaction === undefined,
+    };
   }
 
   /** Returns a promise only if it has to query the server. */
@@ -142,7 +162,8 @@ export class ChangeStream {
         }
         return;
       case EventType.rotate:
-        return progress.rotate(event);
+      case EventType.heartbeat:
+        return progress.moveTo(event);
       case EventType.executeLoadQuery:
         return this.warnOfStatement(event);
       case EventType.incident:
@@ -152,7 +173,7 @@ export class ChangeStream {
         );
       default: {
         const type = rowsEventTypes.get(event.type);
-        return type && this.handleRows(event, type);
+        return type && !event.isUndone ? this.handleRows(event, type) : undefined;
       }
     }
   }
@@ -166,6 +187,7 @@ export class ChangeStream {
     const { capture } = this.options.selection;
     if (capture.transaction) capture.end(this.outFor(event), this.timeOf(event).ts_ms);
     this.progress.end(event);
+    this.schemaVersion = this.options.history.mark;
     this.tables.endTransaction();
     if (this.endsTransactions && (this.hasUncommitted || this.out.at(-1)?.topic !== undefined)) {
       this.appendCheckpoint(this.out, this.progress.offset()!);
@@ -184,7 +206,6 @@ export class ChangeStream {
       case "commit":
         return this.end(event);
       case "rollback":
-        this.warn(event, "has a rollback. Events for the changes that it undid, if any, have been written.");
         if (statement.endsTransaction) return this.end(event);
         break;
       case "data":
@@ -194,6 +215,7 @@ export class ChangeStream {
         if (!selection.hasTable(statement.table) || filter?.passes(statement.table) === "none") break;
         return this.truncate(out, statement.table, event).then(endIfAlone);
       case "database":
+        if (statement.dropsTables) this.options.history.dropDatabase(statement.database);
         if (!selection.schemaChanges || !selection.hasDatabase(statement.database)) break;
         out.push(selection.schemaChanges.ofDatabase(statement.database, sql, this.provenanceOfDdl(event)));
         break;
@@ -206,17 +228,24 @@ export class ChangeStream {
 
   private async truncate(out: SourceItem[], id: TableId, event: BinlogEvent): Promise<void> {
     const { selection, catalog, context } = this.options;
+    const warning = selection.capture.truncationWarning(id);
+    if (warning) context.log.warn(warning);
     if (context.config["skipped.operations"].includes("t")) return;
     const definition = (await catalog.table(id)) ?? { ...id, columns: [], primaryKey: [] };
     selection.table(definition, "binlog").events.truncate(out, selection.source.of(id, this.provenanceOfDdl(event)));
   }
 
   private async alter(out: SourceItem[], changes: readonly TableChange[], by: { sql: string; event: BinlogEvent }) {
-    const { selection, catalog, filter } = this.options;
+    const { context, selection, catalog, history, snapshots, start } = this.options;
+    await history.apply(changes, by.event);
     for (const change of changes) {
       if (![change.table, change.renamedFrom].some((id) => id && selection.hasTable(id))) continue;
       this.tables.forgetDefinitions();
-      if (change.renamedFrom) filter?.onRename(change);
+      const warning = migrationWarning(context, selection, change);
+      if (warning) context.log.warn(warning);
+      // The snapshot reads tables in the order of their names, so it would never come back to this one.
+      const isPassed = start.snapshot && change.renamedFrom && compareTables(change.table, start.snapshot.table) <= 0;
+      if (isPassed && selection.capture.snapshots(change.table)) snapshots?.request(change.table);
       if (selection.schemaChanges === undefined) continue;
       const definition = change.type === "DROP" ? undefined : await catalog.table(change.table);
       out.push(selection.schemaChanges.ofTable({ ...change, definition }, by.sql, this.provenanceOfDdl(by.event)));

@@ -1,11 +1,11 @@
-import type { Log } from "@moldau/connect";
-import { qualifiedName } from "@moldau/connectors-change-capture";
+import type { TableId } from "@moldau/connectors-change-capture";
 import { describeTable, hasColumnNames } from "../binlog/describe-table";
 import { type BinlogEvent, tableNumberOf } from "../binlog/events";
 import { rowReader } from "../binlog/row-reader";
-import { NAMES_START, namesEnd, parseTableId, parseTableMap } from "../binlog/table-map";
-import type { RawRow } from "../columns/definition";
+import { hasTypeDetails, NAMES_START, namesEnd, parseTableId, parseTableMap, type TableMap } from "../binlog/table-map";
+import type { RawRow, TableDefinition } from "../columns/definition";
 import type { Flavor } from "../config";
+import type { SchemaHistory } from "../history/schema-history";
 import type { ByteReader } from "../server/byte-reader";
 import type { TableCatalog } from "../server/catalog";
 import type { CapturedTable } from "./captured-table";
@@ -31,7 +31,9 @@ export class MappedTables {
   private readonly byName = new Map<string, Known>();
   private readonly byNumber = new Map<number, MappedTable | null>();
 
-  constructor(private readonly options: { selection: Selection; catalog: TableCatalog; flavor: Flavor; log: Log }) {}
+  constructor(
+    private readonly options: { selection: Selection; catalog: TableCatalog; flavor: Flavor; history: SchemaHistory },
+  ) {}
 
   /** Returns a promise only if it has to query the catalog. */
   add(event: BinlogEvent): Promise<void> | undefined {
@@ -57,24 +59,27 @@ export class MappedTables {
     this.byName.clear();
   }
 
+  private async describe(id: TableId, map: TableMap, event: BinlogEvent): Promise<TableDefinition> {
+    const { catalog, history } = this.options;
+    const [current, charsets] = [await catalog.table(id), await catalog.charsets()];
+    if (hasColumnNames(map)) return describeTable(id, { map, current, charsets });
+    if (!hasTypeDetails(map)) return describeTable(id, { map, current: await history.unaltered(id, event), charsets });
+    const definition = describeTable(id, { map: await history.complete(id, map, event), current, charsets });
+    // Without a primary key, the server chooses a unique index, and the history does not follow those.
+    const isRequired = (name: string) => definition.columns.some((column) => column.name === name && !column.nullable);
+    return definition.primaryKey.length === 0 && current?.primaryKey.every(isRequired)
+      ? { ...definition, primaryKey: current.primaryKey }
+      : definition;
+  }
+
   private async load(name: string, event: BinlogEvent): Promise<void> {
-    const { selection, catalog, flavor, log } = this.options;
+    const { selection, flavor } = this.options;
     const description = Buffer.from(event.body.subarray(NAMES_START));
     const id = parseTableId(event.body);
     let mapped: MappedTable | null = null;
     if (selection.hasTable(id)) {
       const map = parseTableMap(event.body, flavor);
-      const definition = describeTable(id, {
-        map,
-        current: await catalog.table(id),
-        charsets: await catalog.charsets(),
-      });
-      if (!hasColumnNames(map)) {
-        log.warn(
-          `Changes of ${qualifiedName(id)} from ${event.file}:${event.pos} were logged without binlog_row_metadata=FULL. ` +
-            "They get the column names that the table has at present.",
-        );
-      }
+      const definition = await this.describe(id, map, event);
       const table = selection.table(definition, "binlog");
       const needed = definition.columns.map((column, index) => (table.needed.includes(index) ? column : undefined));
       mapped = { table, readRow: rowReader(map.columns, needed) };

@@ -31,17 +31,20 @@ export interface Offset extends DumpStart {
   readonly seconds?: number | undefined;
   readonly transaction?: TransactionProgress | undefined;
   readonly snapshot?: SnapshotProgress | undefined;
+  /** The mark of the schema history, if there is one. */
+  readonly schemaVersion?: string | undefined;
 }
 
 /** Its table sorts before all others. */
 export const NOTHING_READ: SnapshotProgress = { table: { namespace: "", name: "" } };
 
-export function formatOffset({ seconds, file, pos, gtids, transaction, snapshot }: Offset): Position {
+export function formatOffset({ seconds, file, pos, gtids, transaction, snapshot, schemaVersion }: Offset): Position {
   return {
     ...(seconds !== undefined && { ts_sec: seconds }),
     file,
     pos,
     ...(gtids !== undefined && { gtids }),
+    ...(schemaVersion !== undefined && { schema_version: schemaVersion }),
     ...(transaction && { event: transaction.events, in_transaction: transaction.id ?? null }),
     ...(snapshot && {
       snapshot: "INITIAL",
@@ -73,7 +76,13 @@ export function parseOffset(stored: Position): Offset | undefined {
   if (gtids) parseGtidSet(gtids, gtids.includes(":") ? "mysql" : "mariadb");
   const events = count("event");
   const transaction = events > 0 ? { events, rows: count("row"), id: text("in_transaction") } : undefined;
-  const offset = { file, pos: Math.max(pos, 4), gtids, transaction };
+  const offset = {
+    file,
+    pos: Math.max(pos, 4),
+    gtids,
+    transaction,
+    schemaVersion: /^\w+:\d+$/.exec(text("schema_version") ?? "")?.[0],
+  };
   if (String(stored.snapshot ?? false) === "false" || String(stored.snapshot_completed) === "true") return offset;
 
   const [namespace, name, order] = [text("snapshot_db"), text("snapshot_table"), text("snapshot_order")];

@@ -19,13 +19,13 @@ export interface Selection {
 }
 
 /** @throws ConfigError */
-export async function createSelection(
+export function createSelection(
   { config, properties }: Pick<ConnectorContext, "config" | "properties">,
   connector: Flavor,
-): Promise<Selection> {
+): Selection {
   const topic = config["topic.prefix"];
   const source = new SourceInfo(connector, topic);
-  const capture = await ChangeCapture.create({
+  const capture = new ChangeCapture({
     config,
     properties,
     sourceSchema: source.schema,

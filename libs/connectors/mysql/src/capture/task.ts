@@ -1,3 +1,5 @@
+import type { IncrementalSnapshots } from "@moldau/connectors-change-capture";
+import type { BinlogPosition } from "../binlog/events";
 import type { ReadContext } from "../config";
 import type { Catalog } from "../server/catalog";
 import type { Connection } from "../server/connection";
@@ -12,4 +14,5 @@ export interface Task {
   /** For short queries. The snapshot and the binlog have connections of their own. */
   readonly connection: Connection;
   readonly catalog: Catalog;
+  readonly snapshots: IncrementalSnapshots<BinlogPosition>;
 }

@@ -24,6 +24,8 @@ export interface ColumnDefinition {
 export interface TableDefinition extends TableId {
   readonly columns: readonly ColumnDefinition[];
   readonly primaryKey: readonly string[];
+  /** How many columns the server has added for indexes. Only the binlog shows them. */
+  readonly hiddenColumns?: number | undefined;
   readonly charset?: string | undefined;
 }
 

@@ -4,6 +4,7 @@ import { type CatalogColumn, parseColumn } from "../columns/parse-column";
 import type { TableDefinition } from "../columns/definition";
 import type { Flavor } from "../config";
 import type { Connection } from "./connection";
+import { isRejection } from "./packets";
 import { quoteTable } from "./sql";
 
 export interface ListedTable extends TableId {
@@ -60,17 +61,21 @@ export class Catalog implements TableCatalog {
          CHARACTER_SET_NAME AS charset, COLLATION_NAME AS collation, EXTRA AS extra, COLUMN_KEY AS \`key\`
        FROM information_schema.COLUMNS WHERE ${OF_TABLE} ORDER BY ORDINAL_POSITION`,
     );
-    const [table] = await select<{ collation: string | null }>(
-      `SELECT TABLE_COLLATION AS collation FROM information_schema.TABLES WHERE ${OF_TABLE}`,
+    const [table] = await select<{ collation: string | null; engine: string }>(
+      `SELECT TABLE_COLLATION AS collation, ENGINE AS engine FROM information_schema.TABLES WHERE ${OF_TABLE}`,
     );
     if (table === undefined || columns.length === 0) return undefined;
 
     const indexes = new Map<string, string[]>([["PRIMARY", []]]);
-    const parts = await select<{ id: string; name: string }>(
-      `SELECT INDEX_NAME AS id, COLUMN_NAME AS name FROM information_schema.STATISTICS
-       WHERE ${OF_TABLE} AND NON_UNIQUE = 0 ORDER BY SEQ_IN_INDEX`,
+    const parts = await select<{ id: string; name: string | null; isUnique: number; type: string }>(
+      `SELECT INDEX_NAME AS id, COLUMN_NAME AS name, NON_UNIQUE = 0 AS isUnique, INDEX_TYPE AS type
+       FROM information_schema.STATISTICS WHERE ${OF_TABLE} ORDER BY SEQ_IN_INDEX`,
     );
-    for (const part of parts) indexes.set(part.id, [...(indexes.get(part.id) ?? []), part.name]);
+    const unique = parts.filter(({ isUnique }) => Number(isUnique) === 1);
+    for (const part of unique) indexes.set(part.id, [...(indexes.get(part.id) ?? []), part.name ?? ""]);
+    const hashes = new Set(
+      unique.filter(({ type }) => type === "HASH" && table.engine !== "MEMORY").map(({ id }) => id),
+    );
     // Without a primary key, the server marks the columns of the first unique index that allows no nulls.
     const marked = columns.filter(({ key }) => key === "PRI").map((column) => column.name);
     const isKey = (index: string[]) => index.length === marked.length && index.every((each) => marked.includes(each));
@@ -79,8 +84,17 @@ export class Catalog implements TableCatalog {
       name,
       columns: columns.map((column) => parseColumn(column, this.flavor)),
       primaryKey: [...indexes.values()].find(isKey) ?? marked,
+      hiddenColumns: hashes.size + parts.filter((part) => part.name === null).length,
       charset: table.collation?.split("_")[0],
     };
+  }
+
+  /** A DDL statement is in the binlog before the catalog shows its effect. This waits for the statement's lock. */
+  async settledTable(id: TableId): Promise<TableDefinition | undefined> {
+    await this.connection.query(`SELECT 1 FROM ${quoteTable(id)} LIMIT 0`).catch((error: unknown) => {
+      if (!isRejection(error)) throw error;
+    });
+    return this.table(id);
   }
 
   async createStatement(table: TableId): Promise<string> {

@@ -51,7 +51,10 @@ export class PacketSplitter {
 export function isEnd(payload: Buffer): boolean {
   if (payload[0] === 0xff) {
     const message = payload.toString("utf8", payload[3] === 0x23 ? 9 : 3);
-    throw Object.assign(new Error(message), { errno: payload.readUInt16LE(1) });
+    throw Object.assign(new Error(message), {
+      errno: payload.readUInt16LE(1),
+      sqlState: payload.toString("latin1", 4, 9),
+    });
   }
   return payload[0] === 0xfe && payload.length < PART_BYTES;
 }
@@ -65,6 +68,7 @@ export const Errno = {
   columnAccessDenied: 1143,
   noSuchTable: 1146,
   lockWaitTimeout: 1205,
+  deadlock: 1213,
   specificAccessDenied: 1227,
   binlogRead: 1236,
   secureTransportRequired: 3159,
@@ -73,4 +77,9 @@ export const Errno = {
 
 export function hasErrno(error: unknown, ...codes: number[]): boolean {
   return codes.includes((error as { errno?: number }).errno ?? 0);
+}
+
+/** By SQLSTATE: the statement is invalid, is not permitted, or names something that does not exist. */
+export function isRejection(error: unknown): boolean {
+  return /^(2[125]|42)/.test((error as { sqlState?: string }).sqlState ?? "");
 }

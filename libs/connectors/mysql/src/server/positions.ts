@@ -5,14 +5,19 @@ import type { Connection } from "./connection";
 import { Errno, hasErrno } from "./packets";
 import type { ServerSettings } from "./server-settings";
 
-export async function endOfBinlog(connection: Connection, settings: ServerSettings): Promise<DumpStart> {
+export async function binlogStatus(connection: Connection, settings: ServerSettings): Promise<Record<string, string>> {
   // MySQL 8.2 renamed the statement.
   const [major = 0, minor = 0] = settings.variables.version!.split(".").map(Number);
   const isRenamed = settings.flavor === "mysql" && (major > 8 || minor >= 2);
   const [status] = await show(connection, isRenamed ? "BINARY LOG STATUS" : "MASTER STATUS");
-  const position = { file: status!.File!, pos: Number(status!.Position) };
+  return status!;
+}
+
+export async function endOfBinlog(connection: Connection, settings: ServerSettings): Promise<DumpStart> {
+  const status = await binlogStatus(connection, settings);
+  const position = { file: status.File!, pos: Number(status.Position) };
   if (settings.flavor === "mariadb") return withMariadbGtids(connection, position);
-  return { ...position, gtids: settings.usesGtids ? status!.Executed_Gtid_Set!.replace(/\s/g, "") : undefined };
+  return { ...position, gtids: settings.usesGtids ? status.Executed_Gtid_Set!.replace(/\s/g, "") : undefined };
 }
 
 export async function startOfBinlog(connection: Connection, settings: ServerSettings): Promise<DumpStart> {

@@ -11,9 +11,10 @@ export interface ServerSettings {
   readonly variables: Readonly<Record<string, string | undefined>>;
 }
 
-const REQUIRED = { binlog_format: "ROW", binlog_row_image: "FULL", binlog_row_metadata: "FULL" };
+const REQUIRED = { binlog_format: "ROW", binlog_row_image: "FULL" };
 const VARIABLES = [
   ...Object.keys(REQUIRED),
+  ...["binlog_row_metadata", "log_slave_updates", "log_replica_updates"],
   ...["version", "log_bin", "binlog_row_value_options", "gtid_mode", "lower_case_table_names", "server_id"],
 ];
 
@@ -31,7 +32,11 @@ export function checkSettings({ flavor, variables }: ServerSettings): void {
   if (variables.binlog_row_metadata === undefined) {
     throw invalid(`The server has version ${variables.version}. The connector needs MySQL 8.0 or MariaDB 10.5.`);
   }
-  const required = { ...REQUIRED, ...(flavor === "mysql" && { binlog_row_value_options: "" }) };
+  const required = {
+    ...REQUIRED,
+    ...(variables.binlog_row_metadata === "NO_LOG" && { binlog_row_metadata: "FULL" }),
+    ...(flavor === "mysql" && { binlog_row_value_options: "" }),
+  };
   const wrong = Object.entries(required).filter(([name, value]) => (variables[name] ?? "") !== value);
   const problems: string[] = [];
   if (variables.log_bin !== "ON") problems.push("The server writes no binlog. Restart it with the option log-bin.");

@@ -1,6 +1,4 @@
-import type { Log } from "@moldau/connect";
-import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
-import type { TableChange } from "../binlog/statements";
+import type { TableId } from "@moldau/connectors-change-capture";
 import { kindOf } from "../columns/definition";
 import type { CapturedTable } from "../capture/captured-table";
 import type { ChangeFilter } from "../capture/change-stream";
@@ -15,7 +13,6 @@ export interface FilterOptions {
   /** The order of the table that is partly read. Without it, all changes of that table pass. */
   readonly order: KeyOrder | undefined;
   readonly connection: Pick<Connection, "query">;
-  readonly log: Log;
   /** Whether the snapshot includes the table. */
   includes(table: TableId): boolean;
 }
@@ -51,14 +48,6 @@ export class ReadRowsFilter implements ChangeFilter {
       before: before && read.has(before) ? before : null,
       after: after && read.has(after) ? after : null,
     }));
-  }
-
-  onRename({ table, renamedFrom }: TableChange): void {
-    if (renamedFrom === undefined || this.passes(renamedFrom) === "all" || this.passes(table) === "none") return;
-    this.options.log.warn(
-      `${qualifiedName(renamedFrom)} was renamed to ${qualifiedName(table)} before the snapshot had read it, and the ` +
-        "snapshot is past the new name. Its existing rows are missing. Delete the connector's offsets to read them.",
-    );
   }
 
   /** Only the server knows how its collations compare. */

@@ -4,10 +4,12 @@
 // the new view's position with the binlog, and then reads the remaining rows from that view.
 import { ConfigError, type SourceItem } from "@moldau/connect";
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
-import { type DumpStart, dumpBinlog } from "../binlog/dump";
+import { dumpTransactions } from "../binlog/dump";
 import { ChangeStream } from "../capture/change-stream";
 import { NOTHING_READ, type Offset, type SnapshotProgress } from "../capture/offset";
 import type { Task } from "../capture/task";
+import { openHistory } from "../history/open-history";
+import type { SchemaHistory } from "../history/schema-history";
 import { compareTables } from "../server/catalog";
 import { connect } from "../server/connect";
 import type { Connection } from "../server/connection";
@@ -22,19 +24,22 @@ import { selectStatement, tableRows } from "./table-rows";
 const BATCH_RECORDS = 500;
 
 /** `interrupted` is the offset of an unfinished snapshot. Returns the position from which the binlog continues. */
-export async function* readSnapshot(task: Task, interrupted?: Offset): AsyncGenerator<SourceItem[], DumpStart> {
+export async function* readSnapshot(task: Task, interrupted?: Offset): AsyncGenerator<SourceItem[], Offset> {
   const { context, settings, catalog, selection } = task;
   const connection = await connect(context);
   try {
     const listTables = async () => (await catalog.tables()).filter((id) => selection.hasTable(id));
     const view = await openReadView(connection, { context, settings, listTables });
-    const { position } = view;
+    const history = await openHistory(task, interrupted ?? view.position);
     const progress = interrupted?.snapshot ?? NOTHING_READ;
-    const records = new SnapshotRecords({ context, selection, position, isFirst: progress.table.name === "" });
     const continuedOrder = await orderToContinue(task, progress);
-    context.log.info(`The snapshot ${interrupted ? "continues" : "starts"} at ${position.file}:${position.pos}.`);
-    if (interrupted) yield* catchUp(task, { start: interrupted, view, order: continuedOrder });
+    context.log.info(
+      `The snapshot ${interrupted ? "continues" : "starts"} at ${view.position.file}:${view.position.pos}.`,
+    );
+    if (interrupted) yield* catchUp(task, { start: interrupted, view, order: continuedOrder, history });
     else if (!context.isDryRun) yield* describeTables(task, view);
+    const position = { ...view.position, schemaVersion: history.mark };
+    const records = new SnapshotRecords({ context, selection, position, isFirst: progress.table.name === "" });
     records.checkpoint(progress);
     yield records.take();
 
@@ -82,15 +87,23 @@ async function orderToContinue({ context, catalog, selection }: Task, { table, k
   return undefined;
 }
 
-function catchUp(task: Task, { start, view, order }: { start: Offset; view: ReadView; order: KeyOrder | undefined }) {
+function catchUp(
+  task: Task,
+  {
+    start,
+    view,
+    order,
+    history,
+  }: { start: Offset; history: SchemaHistory; view: ReadView; order: KeyOrder | undefined },
+) {
   const { context, settings, selection, connection } = task;
   const includes = (table: TableId): boolean => selection.capture.snapshots(table);
   // Without transactions, the topic can have rows after the stored key. Their deletes would be missing with a filter.
   const filter = context.isExactlyOnce
-    ? new ReadRowsFilter({ progress: start.snapshot!, order, connection, includes, log: context.log })
+    ? new ReadRowsFilter({ progress: start.snapshot!, order, connection, includes })
     : undefined;
-  const stream = new ChangeStream({ ...task, start, end: view.position, filter });
-  return stream.read(dumpBinlog(context, { start, settings, follows: false }));
+  const stream = new ChangeStream({ ...task, start, end: view.position, filter, history });
+  return stream.read(dumpTransactions(context, { start, settings, follows: false }));
 }
 
 async function* readTable(

@@ -2,7 +2,7 @@ import type { SourceItem, Struct } from "@moldau/connect";
 import { eventTime, type SnapshotMarker } from "@moldau/connectors-change-capture";
 import type { DumpStart } from "../binlog/dump";
 import type { CapturedTable } from "../capture/captured-table";
-import { formatOffset, type SnapshotProgress } from "../capture/offset";
+import { formatOffset, type Offset, type SnapshotProgress } from "../capture/offset";
 import type { Selection } from "../capture/selection";
 import type { Provenance } from "../capture/source-info";
 import type { RawRow } from "../columns/definition";
@@ -45,7 +45,7 @@ export class SnapshotRecords {
     private readonly options: {
       readonly context: Pick<ReadContext, "reject">;
       readonly selection: Selection;
-      readonly position: DumpStart;
+      readonly position: Offset;
       /** Whether no earlier task has written a row of this snapshot. */
       readonly isFirst: boolean;
     },

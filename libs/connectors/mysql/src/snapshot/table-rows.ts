@@ -14,6 +14,7 @@ export function selectStatement(
   { definition, needed }: CapturedTable,
   order?: KeyOrder,
   after?: readonly string[],
+  filter?: string,
 ): string {
   const columns = needed.map((index) => {
     const column = definition.columns[index]!;
@@ -21,7 +22,8 @@ export function selectStatement(
     // The server prints only six digits of a FLOAT, but all digits of a DOUBLE.
     return kindOf(column) === "float" ? `${name} * 1e0 AS ${name}` : name;
   });
-  const where = order && after ? ` WHERE ${order.after(after)}` : "";
+  const conditions = [after && order?.after(after), filter].flatMap((each) => (each ? `(${each})` : []));
+  const where = conditions.length > 0 ? ` WHERE ${conditions.join(" AND ")}` : "";
   const orderBy = order ? ` ORDER BY ${order.columnList}` : "";
   return `SELECT ${columns.join(", ") || "NULL"} FROM ${quoteTable(definition)}${where}${orderBy}`;
 }

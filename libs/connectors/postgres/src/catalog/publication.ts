@@ -3,8 +3,8 @@ import { ConfigError } from "@moldau/connect";
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import type { PostgresConfig } from "../config";
 import type { Connection } from "../connection/connection";
-import { codeOf } from "../connection/remedies";
 import { identifier, tableIdentifier } from "../connection/sql";
+import type { TableScope } from "../events/task-scope";
 import type { ListedTable } from "./tables";
 
 export interface Publication {
@@ -12,6 +12,13 @@ export interface Publication {
   /** Whether changes of partitions are reported as changes of the partitioned table. */
   readonly isViaRoot: boolean;
   readonly tableOids: readonly number[];
+  /** The tables that it names. A partitioned table stands for its partitions, also for future ones. */
+  readonly memberOids: readonly number[];
+  /** The operations that it leaves out, as in `skipped.operations`. */
+  readonly skipped: readonly string[];
+  readonly hasGeneratedColumns: boolean;
+  /** The database has another logical slot, whose reader may use this publication too. */
+  readonly mayBeShared: boolean;
 }
 
 export async function findPublication(
@@ -20,9 +27,14 @@ export async function findPublication(
 ): Promise<Publication | undefined> {
   const [publication] = await connection.query<Publication>(
     `SELECT puballtables AS "hasAllTables", pubviaroot AS "isViaRoot",
-       ARRAY(SELECT relid FROM pg_get_publication_tables(pubname::text)) AS "tableOids"
-     FROM pg_publication WHERE pubname = $1`,
-    [config["publication.name"]],
+       ARRAY(SELECT relid FROM pg_get_publication_tables(pubname::text)) AS "tableOids",
+       ARRAY(SELECT prrelid FROM pg_publication_rel WHERE prpubid = p.oid) AS "memberOids",
+       ARRAY(SELECT op FROM (VALUES ('c', pubinsert), ('u', pubupdate), ('d', pubdelete), ('t', pubtruncate)) o(op, sent)
+         WHERE NOT sent) AS skipped,
+       (to_json(p)->>'pubgencols' = 's') IS TRUE AS "hasGeneratedColumns",
+       EXISTS (SELECT FROM pg_replication_slots WHERE database = current_database() AND slot_name <> $2) AS "mayBeShared"
+     FROM pg_publication p WHERE pubname = $1`,
+    [config["publication.name"], config["slot.name"]],
   );
   return publication;
 }
@@ -39,34 +51,84 @@ export function reportedTables(
   return tables.filter((table) => !table.isPartition || published.has(table.oid));
 }
 
+export function capturedTables(
+  { config, capture }: TableScope,
+  publication: Publication | undefined,
+  all: readonly ListedTable[],
+): ListedTable[] {
+  return reportedTables(all, publication, config).filter((table) => capture.captures(table));
+}
+
+/** What a filtered publication names. A partitioned table replaces its partitions if all of them are captured. */
+function wantedMembers(
+  scope: TableScope,
+  existing: Publication | undefined,
+  all: readonly ListedTable[],
+): ListedTable[] {
+  const captured = new Set(capturedTables(scope, existing, all).filter(({ isLogged }) => isLogged));
+  if (existing?.isViaRoot ?? scope.config["publish.via.partition.root"]) return [...captured];
+  const ancestorsOf = (tables: readonly ListedTable[]) => new Set(tables.flatMap(({ ancestorOids }) => ancestorOids));
+  const [used, excluded] = [
+    ancestorsOf([...captured]),
+    ancestorsOf(all.filter((table) => !table.isPartitioned && !captured.has(table))),
+  ];
+  const parents = new Set(
+    all.filter(({ oid, isOwned }) => isOwned && used.has(oid) && !excluded.has(oid)).map(({ oid }) => oid),
+  );
+  return all.filter(
+    (table) => (captured.has(table) || parents.has(table.oid)) && !table.ancestorOids.some((oid) => parents.has(oid)),
+  );
+}
+
+function tableList(tables: readonly ListedTable[]): string {
+  return tables.map((table) => `${table.isPartitioned ? "" : "ONLY "}${tableIdentifier(table)}`).join(", ");
+}
+
+export function alteration(config: PostgresConfig, action: "ADD" | "DROP", tables: readonly ListedTable[]): string {
+  return `ALTER PUBLICATION ${identifier(config["publication.name"])} ${action} TABLE ${tableList(tables)}`;
+}
+
 /**
  * The statement that `publication.autocreate.mode` requires, if any.
  * @throws ConfigError if the publication is missing and cannot be created
  */
 export function publicationStatement(
-  config: PostgresConfig,
+  scope: TableScope,
   existing: Publication | undefined,
-  captured: readonly ListedTable[],
+  all: readonly ListedTable[],
 ): string | undefined {
+  const { config } = scope;
   const mode = config["publication.autocreate.mode"];
   const name = identifier(config["publication.name"]);
-  const tables = captured.filter(({ isLogged }) => isLogged);
-  const list = tables.map((table) => `${table.isPartitioned ? "" : "ONLY "}${tableIdentifier(table)}`).join(", ");
+  const tables = mode === "filtered" ? wantedMembers(scope, existing, all) : [];
   if (existing) {
-    if (mode !== "filtered" || existing.hasAllTables || tables.length === 0) return undefined;
-    const published = new Set(existing.tableOids);
-    const isCurrent = published.size === tables.length && tables.every(({ oid }) => published.has(oid));
-    return isCurrent ? undefined : `ALTER PUBLICATION ${name} SET TABLE ${list}`;
-  }
+    if (existing.hasAllTables || tables.length === 0) return undefined;
+    // SET TABLE would discard column lists and row filters, and the tables of other readers.
+    const [members, published] = [new Set(existing.memberOids), new Set(existing.tableOids)];
+    const needed = new Set(
+      capturedTables(scope, existing, all).flatMap(({ oid, ancestorOids }) => [oid, ...ancestorOids]),
+    );
+    const added = tables.filter(({ oid }) => !members.has(oid) && !published.has(oid));
 
-  const options = config["publish.via.partition.root"] ? " WITH (publish_via_partition_root = true)" : "";
+    const dropped = existing.mayBeShared ? [] : all.filter(({ oid }) => members.has(oid) && !needed.has(oid));
+    const statements = [
+      added.length > 0 && alteration(config, "ADD", added),
+      dropped.length > 0 && alteration(config, "DROP", dropped),
+    ];
+    return statements.filter(Boolean).join("; ") || undefined;
+  }
+  const settings = [
+    ...(config["publish.via.partition.root"] ? ["publish_via_partition_root = true"] : []),
+    ...(scope.serverVersion >= 180_000 ? ["publish_generated_columns = stored"] : []),
+  ];
+  const options = settings.length > 0 ? ` WITH (${settings.join(", ")})` : "";
   switch (mode) {
     case "all_tables":
       return `CREATE PUBLICATION ${name} FOR ALL TABLES${options}`;
     case "no_tables":
       return `CREATE PUBLICATION ${name}${options}`;
     case "filtered":
-      if (tables.length > 0) return `CREATE PUBLICATION ${name} FOR TABLE ${list}${options}`;
+      if (tables.length > 0) return `CREATE PUBLICATION ${name} FOR TABLE ${tableList(tables)}${options}`;
       throw new ConfigError(
         "No table matches the filters, so the publication would be empty. Check table.include.list.",
         {
@@ -83,15 +145,25 @@ export function publicationStatement(
 
 /** The publication as `publicationStatement` will leave it. */
 export function expectedPublication(
-  config: PostgresConfig,
+  scope: TableScope,
   existing: Publication | undefined,
-  { all, captured }: { all: readonly ListedTable[]; captured: readonly ListedTable[] },
+  all: readonly ListedTable[],
 ): Publication {
+  const { config } = scope;
   const mode = config["publication.autocreate.mode"];
   if (existing && (mode !== "filtered" || existing.hasAllTables)) return existing;
   const hasAllTables = mode === "all_tables";
-  const tables = hasAllTables ? reportedTables(all, existing, config) : mode === "filtered" ? captured : [];
+  const tables = hasAllTables
+    ? reportedTables(all, existing, config)
+    : mode === "filtered"
+      ? capturedTables(scope, existing, all)
+      : [];
   return {
+    memberOids: [],
+    skipped: [],
+    mayBeShared: false,
+    hasGeneratedColumns: scope.serverVersion >= 180_000,
+    ...existing,
     hasAllTables,
     isViaRoot: existing?.isViaRoot ?? config["publish.via.partition.root"],
     tableOids: tables.filter(({ isLogged }) => isLogged).map(({ oid }) => oid),
@@ -105,58 +177,6 @@ export function publicationDenied(statement: string, cause?: unknown): ConfigErr
     key: "publication.autocreate.mode",
     cause,
   });
-}
-
-/** The server decodes changes with the catalog of their time, so the publication must be older than the slot. */
-export async function ensurePublication(
-  connection: Connection,
-  config: PostgresConfig,
-  tables: readonly ListedTable[],
-  captures: (table: TableId) => boolean,
-): Promise<Publication> {
-  const existing = await findPublication(connection, config);
-  const statement = publicationStatement(config, existing, reportedTables(tables, existing, config).filter(captures));
-  if (statement === undefined) return existing!;
-  try {
-    await connection.query(statement);
-  } catch (error) {
-    if (codeOf(error) === "42501") throw publicationDenied(statement, error);
-    // Another connector may have created it in the meantime.
-    if (codeOf(error) !== "42710" && codeOf(error) !== "23505") throw error;
-  }
-  return (await findPublication(connection, config))!;
-}
-
-/** What a user would otherwise notice only through missing events or failing statements. */
-export function publicationWarnings(
-  config: PostgresConfig,
-  publication: Publication,
-  tables: readonly ListedTable[],
-  captures: (table: TableId) => boolean,
-): string[] {
-  const published = new Set(publication.tableOids);
-  const reported = reportedTables(tables, publication, config);
-  const name = config["publication.name"];
-  const about = (affected: readonly TableId[], text: string) =>
-    affected.length > 0 ? [`${text}: ${listOf(affected)}.`] : [];
-  const isFiltered = Boolean(config["table.include.list"]?.length);
-  return [
-    ...(tables.some(captures)
-      ? []
-      : ["No table matches the filters. table.include.list takes names such as public.orders."]),
-    ...about(
-      reported.filter((table) => captures(table) && !published.has(table.oid)),
-      `The publication ${name} lacks these tables, so their changes are not captured until ALTER PUBLICATION adds them`,
-    ),
-    ...about(
-      tables.filter((table) => isFiltered && table.isPartitioned && !publication.isViaRoot && captures(table)),
-      "These tables are captured only through their partitions. Include those, or use publish.via.partition.root",
-    ),
-    ...about(
-      tables.filter((table) => published.has(table.oid) && !table.hasReplicaIdentity),
-      "PostgreSQL rejects UPDATE and DELETE on these published tables until they have a primary key or REPLICA IDENTITY FULL",
-    ),
-  ];
 }
 
 /** Names the first ten tables. */

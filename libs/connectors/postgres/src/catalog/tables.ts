@@ -1,6 +1,8 @@
 // Reads the definitions of tables from the system catalogs.
 import type { TableId } from "@moldau/connectors-change-capture";
 import type { Connection } from "../connection/connection";
+import { tableIdentifier } from "../connection/sql";
+import type { TableScope } from "../events/task-scope";
 
 export interface ListedTable extends TableId {
   readonly oid: number;
@@ -12,6 +14,11 @@ export interface ListedTable extends TableId {
   readonly isOwned: boolean;
   /** Without one, the server rejects UPDATE and DELETE on a published table. */
   readonly hasReplicaIdentity: boolean;
+  /** Its replica identity is an index that lacks a column of its primary key. */
+  readonly hasOtherIdentity: boolean;
+  readonly generatedColumns: readonly string[];
+  /** The partitioned tables above a partition, from the nearest to the root. */
+  readonly ancestorOids: readonly number[];
 }
 
 export interface CatalogColumn {
@@ -20,6 +27,11 @@ export interface CatalogColumn {
   readonly typeModifier: number;
   readonly isRequired: boolean;
   readonly defaultExpression: string | null;
+  /** `attnum`, which stays when the column is renamed. */
+  readonly number: number;
+  readonly isGenerated: boolean;
+  /** An array with the value that the existing rows received when the column was added. A rewrite clears it. */
+  readonly initialValues: string | null;
   /**
    * SQL that follows a text value to give it the column's type and collation. Null if its operators are not
    * visible.
@@ -27,8 +39,18 @@ export interface CatalogColumn {
   readonly cast: string | null;
 }
 
+/** A table as the publication shows it, so that snapshots have the rows and columns that the stream has. */
 export interface TableDefinition {
+  /** Undefined if the table has been dropped. A rewrite changes `fileNumber`. */
+  readonly location: (TableId & { readonly isPartitioned: boolean; readonly fileNumber: number }) | undefined;
   readonly columns: readonly CatalogColumn[];
+  readonly unpublished: readonly CatalogColumn[];
+  /** An SQL condition. */
+  readonly rowFilter: string | null;
+  /** Two rows can have the same key until the end of a statement or a transaction. */
+  readonly isKeyDeferrable: boolean;
+  /** The server does not send all columns of the key, so `key` is empty. */
+  readonly isKeyUnpublished: boolean;
   /** The columns of the primary key, or else those of a unique index. */
   readonly key: readonly string[];
   /** Unique columns that every change contains, even a deletion. Empty if there are none. */
@@ -43,17 +65,29 @@ export function listTables(connection: Connection): Promise<ListedTable[]> {
       has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT')
         AND NOT row_security_active(c.oid) AS "isReadable",
       relreplident = 'f' OR EXISTS (
-        SELECT FROM pg_index WHERE indrelid = c.oid AND (indisreplident OR indisprimary AND relreplident = 'd')
-      ) AS "hasReplicaIdentity"
+        SELECT FROM pg_index WHERE indrelid = c.oid AND indimmediate AND (indisreplident OR indisprimary AND relreplident = 'd')
+      ) AS "hasReplicaIdentity",
+      relreplident = 'i' AND EXISTS (
+        SELECT FROM pg_index p JOIN pg_index i USING (indrelid)
+        WHERE indrelid = c.oid AND p.indisprimary AND i.indisreplident AND NOT p.indkey::int2[] <@ i.indkey::int2[]
+      ) AS "hasOtherIdentity",
+      ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attgenerated <> '') AS "generatedColumns",
+      ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid) WHERE relid <> c.oid) AS "ancestorOids"
     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
     WHERE relkind IN ('r', 'p') AND nspname !~ '^pg_' AND nspname <> 'information_schema' AND relname <> 'spatial_ref_sys'
     ORDER BY c.oid`);
 }
 
 /** A table that has been dropped has no columns. */
-export async function describeTable(connection: Connection, oid: number): Promise<TableDefinition> {
-  const columns = await connection.query<CatalogColumn>(
-    `SELECT attname AS name, atttypid AS "typeOid", atttypmod AS "typeModifier", attnotnull AS "isRequired",
+export async function describeTable(scope: TableScope, connection: Connection, oid: number): Promise<TableDefinition> {
+  const [location] = await connection.query<TableDefinition["location"]>(
+    `SELECT nspname AS namespace, relname AS name, relkind = 'p' AS "isPartitioned", relfilenode AS "fileNumber"
+     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = $1`,
+    [oid],
+  );
+  const all = await connection.query<CatalogColumn & { isStored: boolean }>(
+    `SELECT attname AS name, atttypid AS "typeOid", atttypmod AS "typeModifier", attnotnull AS "isRequired", attnum AS number,
+       attgenerated <> '' AS "isGenerated", attgenerated = 's' AS "isStored", attmissingval::text AS "initialValues",
        CASE WHEN attgenerated = '' THEN pg_get_expr(adbin, adrelid) END AS "defaultExpression",
        CASE WHEN pg_type_is_visible(atttypid) THEN '::' || format_type(atttypid, atttypmod)
          || CASE WHEN attcollation = 0 THEN '' ELSE ' COLLATE ' || attcollation::regcollation::text END END AS cast
@@ -61,8 +95,13 @@ export async function describeTable(connection: Connection, oid: number): Promis
      WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped ORDER BY attnum`,
     [oid],
   );
-  const indexes = await connection.query<{ isPrimary: boolean; isIdentity: boolean; columns: string[] }>(
-    `SELECT indisprimary AS "isPrimary", indisreplident AS "isIdentity", ARRAY(
+  const indexes = await connection.query<{
+    isPrimary: boolean;
+    isIdentity: boolean;
+    isDeferrable: boolean;
+    columns: string[];
+  }>(
+    `SELECT indisprimary AS "isPrimary", NOT indimmediate AS "isDeferrable", indisreplident AS "isIdentity", ARRAY(
        SELECT attname::text FROM unnest(indkey) WITH ORDINALITY k(number, place)
        JOIN pg_attribute ON attrelid = indrelid AND attnum = number WHERE place <= indnkeyatts ORDER BY place
      ) AS columns
@@ -72,5 +111,46 @@ export async function describeTable(connection: Connection, oid: number): Promis
     [oid],
   );
   const identity = indexes.find(({ isIdentity }) => isIdentity) ?? indexes.find(({ isPrimary }) => isPrimary);
-  return { columns, key: indexes[0]?.columns ?? [], identity: identity?.columns ?? [] };
+  const isStreamed = scope.config["snapshot.mode"] !== "initial_only";
+  const { numbers, rowFilter = null, hasStored } = isStreamed ? await publishedPart(scope, connection, oid) : {};
+  const columns = all.filter(
+    ({ number, isGenerated, isStored }) =>
+      numbers?.includes(number) ?? (!isStreamed || !isGenerated || (isStored && hasStored)),
+  );
+  // A part of a key would not be unique.
+  const ifPublished = (names: string[] = []) =>
+    names.every((name) => columns.some((each) => each.name === name)) ? names : [];
+  const key = ifPublished(indexes[0]?.columns);
+  return {
+    location,
+    columns,
+    unpublished: all.filter((column) => !columns.includes(column)),
+    rowFilter,
+    key,
+    identity: ifPublished(identity?.columns),
+    isKeyDeferrable: indexes[0]?.isDeferrable ?? false,
+    isKeyUnpublished: indexes.length > 0 && key.length === 0,
+  };
+}
+
+/** The FROM and WHERE clauses for the published rows that meet the conditions. The table must exist. */
+export function publishedRows({ location, rowFilter }: TableDefinition, ...conditions: (string | undefined)[]): string {
+  const where = [rowFilter, ...conditions].flatMap((each) => (each ? `(${each})` : [])).join(" AND ");
+  // The tables that inherit from this one are captured on their own.
+  return `FROM ${location!.isPartitioned ? "" : "ONLY "}${tableIdentifier(location!)}${where && ` WHERE ${where}`}`;
+}
+
+/** Column lists and row filters exist since PostgreSQL 15, and `publish_generated_columns` since 18. */
+async function publishedPart({ config, serverVersion }: TableScope, connection: Connection, oid: number) {
+  type Part = { numbers?: number[] | null; rowFilter?: string | null; hasStored?: boolean };
+  if (serverVersion < 150_000) return {};
+  // A row filter does not apply if the table's schema is published too.
+  const [part] = await connection.query<Part>(
+    `SELECT to_json(prattrs::int2[]) AS numbers, to_json(p)->>'pubgencols' = 's' AS "hasStored", CASE WHEN NOT EXISTS (
+       SELECT FROM pg_publication_namespace JOIN pg_class c ON relnamespace = pnnspid WHERE pnpubid = p.oid AND c.oid = $2
+     ) THEN pg_get_expr(prqual, prrelid) END AS "rowFilter"
+     FROM pg_publication p LEFT JOIN pg_publication_rel ON prpubid = p.oid AND prrelid = $2 WHERE pubname = $1`,
+    [config["publication.name"], oid],
+  );
+  return part ?? { hasStored: serverVersion >= 180_000 };
 }

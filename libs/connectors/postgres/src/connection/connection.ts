@@ -19,6 +19,7 @@ const SESSION_SETTINGS = [
   "extra_float_digits=3",
   "standard_conforming_strings=on",
   "statement_timeout=0",
+  "client_min_messages=warning",
   "idle_in_transaction_session_timeout=0",
   // A policy that would hide rows from the snapshot causes an error instead.
   "row_security=off",
@@ -96,6 +97,13 @@ export class Connection {
   /** A replication connection takes no parameters. */
   async query<Row>(sql: string, parameters?: unknown[]): Promise<Row[]> {
     return (await this.client.query(sql, parameters)).rows as Row[];
+  }
+
+  /** Sends the statements at once, and returns the rows of each, in the text that the stream would have. */
+  async texts(statements: readonly string[]): Promise<(string | null)[][][]> {
+    const types = { getTypeParser: () => (text: string) => text };
+    const results = await this.client.query<(string | null)[]>({ text: statements.join(";"), rowMode: "array", types });
+    return [results].flat().map(({ rows }) => rows);
   }
 
   /** It does not wait for the server, which may be unreachable. */

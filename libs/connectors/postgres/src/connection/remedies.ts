@@ -58,8 +58,12 @@ export function taskError(cause: unknown, config: PostgresConfig): unknown {
   if (code === "42501")
     return new ConfigError(`${problem} Grant the permission to ${config["database.user"]}.`, { cause });
   if (code === "42704" && message.includes(config["publication.name"])) {
-    const remedy = "A publication must be older than its slot. Drop the slot, and reset the connector's offsets.";
-    return new ConfigError(`${problem} ${remedy}`, { cause });
+    return missingPublication(problem, cause);
   }
   return new Error(problem, { cause });
+}
+
+export function missingPublication(problem: string, cause?: unknown): ConfigError {
+  const remedy = "A publication must be older than its slot. Drop the slot, and reset the connector's offsets.";
+  return new ConfigError(`${problem} ${remedy}`, { cause });
 }

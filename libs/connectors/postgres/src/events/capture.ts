@@ -1,4 +1,4 @@
-import { type Context, Schemas, type Struct } from "@moldau/connect";
+import { Schemas, type Struct } from "@moldau/connect";
 import {
   ChangeCapture,
   EVENT_VERSION,
@@ -8,9 +8,10 @@ import {
   sourceSchema,
   type TableId,
 } from "@moldau/connectors-change-capture";
+import type { Server } from "../catalog/server";
 import type { PostgresConfig } from "../config";
 import type { Lsn } from "../lsn";
-import type { TaskScope } from "./task-scope";
+import type { TableScope } from "./task-scope";
 
 const optional = true;
 
@@ -40,7 +41,7 @@ export function sourceOf(
   { time, txId, previousCommitLsn, origin }: Provenance,
   table: TableId,
   lsn: Lsn,
-  snapshot: SnapshotMarker | null = null,
+  snapshot: SnapshotMarker = "false",
 ): Struct {
   return {
     version: EVENT_VERSION,
@@ -63,12 +64,22 @@ export function sourceOf(
 }
 
 /** Compiles the filters of a configuration. @throws ConfigError */
-export async function createCapture({
-  config,
-  properties,
-}: Context<PostgresConfig>): Promise<Pick<TaskScope, "capture" | "capturesMessage">> {
+export function createScope<C extends TableScope["context"]>(
+  context: C,
+  server: Pick<Server, "version" | "moneyScale">,
+): TableScope & { readonly context: C } {
+  const { config, properties } = context;
+  const warned = new Set<string>();
   return {
-    capture: await ChangeCapture.create({
+    context,
+    config,
+    moneyScale: server.moneyScale,
+    serverVersion: server.version,
+    warnOnce(message) {
+      if (!warned.has(message)) context.log.warn(message);
+      warned.add(message);
+    },
+    capture: new ChangeCapture({
       config,
       properties,
       sourceSchema: postgresSourceSchema,

@@ -1,26 +1,34 @@
 // Converts the rows of one version of a table from text to values.
 import { DataError, errorKindOf, formatJson, type Schema, type Value } from "@moldau/connect";
 import { qualifiedName, type Row, type TableEvents, type TableId } from "@moldau/connectors-change-capture";
-import type { CatalogColumn } from "../catalog/tables";
+import { Placeholder } from "@moldau/connectors-kit";
+import type { CatalogColumn, TableDefinition } from "../catalog/tables";
 import type { CatalogTypes } from "../catalog/types";
 import { type ColumnType, columnType, unknownType } from "../types/column-type";
-import { defaultValue, emptyValue, toastPlaceholder } from "../types/substitutes";
-import type { TaskScope } from "./task-scope";
+import { defaultValue, emptyValue } from "../types/substitutes";
+import type { TableScope } from "./task-scope";
 
 /** The text of each column. Undefined stands for a TOAST value that an update did not change. */
 export type Tuple = readonly (string | null | undefined)[];
 
 export interface TableVersion extends TableId {
-  readonly columns: readonly Omit<CatalogColumn, "cast">[];
+  readonly oid: number;
+  readonly columns: readonly Pick<
+    CatalogColumn,
+    "name" | "typeOid" | "typeModifier" | "isRequired" | "defaultExpression"
+  >[];
   readonly key: readonly string[];
+  /** The catalog when this version was first needed, which can be later than its time. */
+  readonly current: TableDefinition;
 }
 
-interface MappedColumn {
+export interface MappedColumn {
   readonly name: string;
   readonly typeName: string;
   readonly type: ColumnType;
   /** The position in a tuple. */
   readonly index: number;
+  readonly placeholder: Value;
   schema: Schema;
 }
 
@@ -32,10 +40,10 @@ export class CapturedTable {
   /** The positions in a tuple of the columns of record keys, and of all columns that records contain. */
   readonly keyIndexes: readonly number[];
   readonly usedIndexes: ReadonlySet<number>;
-  private readonly columns: readonly MappedColumn[];
+  readonly columns: readonly MappedColumn[];
 
   constructor(
-    private readonly scope: TaskScope,
+    private readonly scope: TableScope,
     readonly table: TableVersion,
     types: CatalogTypes,
   ) {
@@ -47,6 +55,7 @@ export class CapturedTable {
     // An excluded column is not converted, so its values cannot cause errors.
     this.columns = this.columns.filter(({ index }) => this.usedIndexes.has(index));
     this.events = this.createEvents();
+    this.warnOfLosses();
   }
 
   /**
@@ -70,24 +79,46 @@ export class CapturedTable {
     return row;
   }
 
+  /** The names of the fields for which a tuple has no value. */
+  unavailableFields(tuple: Tuple): string[] {
+    return this.events.layout.valueFields
+      .filter(({ index }) => tuple[this.columns[index]!.index] === undefined)
+      .map(({ name }) => name);
+  }
+
   /** Sends the text of a row that `row` could not convert to the dead-letter topic, without its masked columns. */
   reject(tuple: Tuple, error: unknown): void {
-    if (errorKindOf(error) !== "data") throw error;
+    if (errorKindOf(error) !== "data" || !this.scope.context.reject) throw error;
     const { topic, valueFields } = this.events.layout;
     const shown = valueFields.filter(({ map }) => map === undefined).map(({ index }) => this.columns[index]!);
     const value = formatJson(new Map(shown.map(({ name, index }) => [name, tuple[index] ?? null])));
     this.scope.context.reject({ topic, value }, error as Error);
   }
 
-  private substitute(column: MappedColumn, text: null | undefined, isKeyOnly: boolean): Value {
-    if (text === undefined) {
-      const placeholder = toastPlaceholder(column.schema, this.scope.config["unavailable.value.placeholder"]);
-      if (placeholder !== null) return placeholder;
-      this.scope.warnOnce(
-        `An update did not change a large value in the column ${column.name} of ${qualifiedName(this.table)}, whose type ` +
-          "has no placeholder, so the event contains null. Set the table's REPLICA IDENTITY to FULL.",
+  private warnOfLosses(): void {
+    const { scope, table } = this;
+    const name = qualifiedName(table);
+    if (table.current.isKeyUnpublished && this.keyIndexes.length === 0) {
+      scope.warnOnce(
+        `The records of ${name} have no key, because the server does not send a column of it: a generated column, or one ` +
+          "that the publication leaves out. Name other unique columns in message.key.columns, and set REPLICA IDENTITY FULL.",
       );
     }
+    for (const column of table.current.unpublished) {
+      if (column.isGenerated && scope.capture.capturesColumn(table, column.name))
+        scope.warnOnce(
+          `The generated column ${column.name} of ${name} is left out, because the server does not send it.`,
+        );
+    }
+    for (const column of this.columns.filter(({ type }) => type.kind === "varbit")) {
+      scope.warnOnce(
+        `The values of the column ${column.name} of ${name} lose their leading zeros, because Debezium's type Bits has no length for each value.`,
+      );
+    }
+  }
+
+  private substitute(column: MappedColumn, text: null | undefined, isKeyOnly: boolean): Value {
+    if (text === undefined && column.placeholder !== null) return column.placeholder;
     if (column.schema.optional) return null;
     if (isKeyOnly) return column.schema.defaultValue ?? emptyValue(column.type);
     // The catalog describes the present. The column may have become NOT NULL after this change was made.
@@ -124,13 +155,14 @@ export class CapturedTable {
       optional: !column.isRequired,
       ...(fallback !== undefined && { defaultValue: fallback }),
     };
-    return { name, typeName, type, index, schema };
+    const placeholder = new Placeholder(config["unavailable.value.placeholder"]).in(schema);
+    return { name, typeName, type, index, schema, placeholder };
   }
 
   private createEvents(): TableEvents {
     const { namespace, name, key } = this.table;
-    const columns = this.columns.map(({ name, schema, typeName, type: { length, scale } }) => {
-      return { name, schema, typeName, length, scale };
+    const columns = this.columns.map(({ name, schema, typeName, placeholder, type: { length, scale } }) => {
+      return { name, schema, typeName, placeholder, length, scale };
     });
     return this.scope.capture.table({ namespace, name, columns, primaryKey: key });
   }

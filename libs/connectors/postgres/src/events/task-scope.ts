@@ -1,10 +1,17 @@
-import type { SourceContext } from "@moldau/connect";
+import type { Context, SourceContext } from "@moldau/connect";
 import type { ChangeCapture } from "@moldau/connectors-change-capture";
 import type { PostgresConfig } from "../config";
 
 /** What the snapshot and the stream of a task share. */
-export interface TaskScope {
+export interface TaskScope extends TableScope {
   readonly context: SourceContext<PostgresConfig>;
+}
+
+/** What is needed to read a table, also outside a task. */
+export interface TableScope {
+  readonly context: Context<PostgresConfig> & Partial<Pick<SourceContext<PostgresConfig>, "reject" | "state">>;
+  /** As `server_version_num`. */
+  readonly serverVersion: number;
   readonly config: PostgresConfig;
   readonly capture: ChangeCapture;
   readonly moneyScale: number;

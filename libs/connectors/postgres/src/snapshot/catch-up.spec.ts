@@ -4,9 +4,9 @@ import { type CatchUp, catchUpFilter } from "./catch-up";
 const order = [{ name: "id", index: 0, cast: "::integer" }];
 const [COMPLETE, PARTIAL, UNREAD, OVERRIDDEN] = [1, 2, 3, 4];
 const scans = [
-  { oid: PARTIAL, order, lastKey: "'10'::integer", isOverridden: false },
-  { oid: UNREAD, order, lastKey: undefined, isOverridden: false },
-  { oid: OVERRIDDEN, order: [], lastKey: undefined, isOverridden: true },
+  { oid: PARTIAL, order, lastKey: "'10'::integer", keepsChanges: false },
+  { oid: UNREAD, order, lastKey: undefined, keepsChanges: false },
+  { oid: OVERRIDDEN, order: [], lastKey: undefined, keepsChanges: true },
 ];
 /** Responds as the server does for the last key 10. */
 const connection = {

@@ -8,7 +8,7 @@ import type { TableScan } from "./table-scan";
 
 export interface CatchUp {
   /** The tables that the snapshot has not completed. */
-  readonly scans: readonly Pick<TableScan, "oid" | "order" | "lastKey" | "isOverridden">[];
+  readonly scans: readonly Pick<TableScan, "oid" | "order" | "lastKey" | "keepsChanges">[];
   readonly connection: Pick<Connection, "query">;
   /** Without exactly-once delivery, rows after the stored offset may be in Kafka too, so every deletion must follow. */
   readonly keepsDeletions: boolean;
@@ -17,8 +17,7 @@ export interface CatchUp {
 type Scan = CatchUp["scans"][number];
 
 export function catchUpFilter({ scans, connection, keepsDeletions }: CatchUp) {
-  // The user's statement may not select a changed row, so these tables keep all their changes.
-  const unread = new Map(scans.filter(({ isOverridden }) => !isOverridden).map((scan) => [scan.oid, scan]));
+  const unread = new Map(scans.filter(({ keepsChanges }) => !keepsChanges).map((scan) => [scan.oid, scan]));
   const partial = scans.find(({ lastKey }) => lastKey !== undefined);
 
   return async (messages: readonly WalMessage[]): Promise<WalMessage[]> => {

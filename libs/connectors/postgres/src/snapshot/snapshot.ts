@@ -8,6 +8,7 @@ import { CopyStream } from "../connection/copy-stream";
 import { literal } from "../connection/sql";
 import { type Provenance, sourceOf } from "../events/capture";
 import type { Tuple } from "../events/captured-table";
+import { noteVersion } from "../events/migrations";
 import type { TaskScope } from "../events/task-scope";
 import type { Lsn } from "../lsn";
 import { commitOffset, type SnapshotProgress } from "../offsets";
@@ -93,6 +94,7 @@ export class Snapshot {
   private async *readTable(scan: TableScan): AsyncGenerator<SourceItem[]> {
     const { context, config } = this.scope;
     const { table } = scan;
+    noteVersion(this.scope, table);
     context.log.info(`The snapshot ${scan.lastKey ? "continues" : "starts"} reading ${qualifiedName(table.table)}.`);
     const sourceWith = (marker: SnapshotMarker) => sourceOf(config, this.provenance, table.table, this.lsn, marker);
     const append = (out: SourceItem[], tuple: Tuple, source: ReturnType<typeof sourceWith>): void => {

@@ -1,12 +1,11 @@
 // The statement that reads the remaining rows of one table.
-import { ConfigError } from "@moldau/connect";
-import { qualifiedName } from "@moldau/connectors-change-capture";
-import { describeTable, type ListedTable } from "../catalog/tables";
+import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
+import { describeTable, publishedRows } from "../catalog/tables";
 import { describeTypes } from "../catalog/types";
 import type { Connection } from "../connection/connection";
-import { identifier, literal, tableIdentifier } from "../connection/sql";
+import { identifier, literal } from "../connection/sql";
 import { CapturedTable } from "../events/captured-table";
-import type { TaskScope } from "../events/task-scope";
+import type { TableScope } from "../events/task-scope";
 import type { SnapshotProgress } from "../offsets";
 
 export interface OrderColumn {
@@ -25,53 +24,66 @@ export interface TableScan {
   readonly order: readonly OrderColumn[];
   /** SQL for the key of the last row that an earlier task read. */
   readonly lastKey: string | undefined;
-  /** Whether the user's statement selects the rows. */
-  readonly isOverridden: boolean;
+  /** Whether a catch-up needs all changes of the table, because the rows that have been read cannot be told apart. */
+  readonly keepsChanges: boolean;
 }
 
-/** @throws ConfigError if the table's key has changed since `lastKey` was stored */
-export async function planScan(
-  scope: TaskScope,
+/** A table with its current columns, and the order in which its rows are read. */
+export async function describeScan(
+  scope: TableScope,
   connection: Connection,
-  listed: ListedTable,
-  lastKey: SnapshotProgress["lastKey"],
-): Promise<TableScan> {
-  const { oid, namespace, name } = listed;
-  const { columns, key, identity } = await describeTable(connection, oid);
+  { oid, namespace, name }: TableId & { readonly oid: number },
+) {
+  const current = await describeTable(scope, connection, oid);
+  const { columns, key, identity } = current;
   const types = await describeTypes(
     connection,
     columns.map(({ typeOid }) => typeOid),
   );
-  const table = new CapturedTable(scope, { namespace, name, columns, key }, types);
-  const selectList = (isSelected: (name: string, index: number) => boolean): string =>
-    columns.map(({ name }, index) => (isSelected(name, index) ? identifier(name) : "NULL")).join(", ");
-
-  const override = scope.capture.snapshotOverride(listed);
-  if (override !== undefined) {
-    const from = `FROM (${override}\n) AS selected`;
-    const { fields } = await connection.client.query(`SELECT * ${from} LIMIT 0`);
-    const select = `SELECT ${selectList((name) => fields.some((field) => field.name === name))} ${from}`;
-    return { oid, table, select, order: [], lastKey: undefined, isOverridden: true };
-  }
-
+  const table = new CapturedTable(scope, { oid, namespace, name, columns, key, current }, types);
   const candidates = identity.map((name) => {
     const index = columns.findIndex((column) => column.name === name);
     return { name, index, cast: columns[index]!.cast };
   });
   const order = candidates.every((column): column is OrderColumn => column.cast !== null) ? candidates : [];
-  if (lastKey && (lastKey.length !== order.length || lastKey.some(([name], index) => name !== order[index]!.name))) {
-    throw new ConfigError(
-      `The key of ${qualifiedName(listed)} changed while its snapshot was interrupted. Reset the connector's offsets.`,
-    );
-  }
   const keySql = order.map(({ name }) => identifier(name)).join(", ");
-  const lastKeySql = lastKey?.map(([, text], index) => literal(text) + order[index]!.cast).join(", ");
-  const select = [
-    `SELECT ${selectList((name, index) => table.usedIndexes.has(index) || identity.includes(name))}`,
-    // The tables that inherit from this one have their own scans.
-    `FROM ${listed.isPartitioned ? "" : "ONLY "}${tableIdentifier(listed)}`,
-    ...(lastKeySql ? [`WHERE (${keySql}) > (${lastKeySql})`] : []),
-    ...(keySql ? [`ORDER BY ${keySql}`] : []),
-  ].join(" ");
-  return { oid, table, select, order, lastKey: lastKeySql, isOverridden: false };
+  const selectList = (isSelected: (name: string, index: number) => boolean): string =>
+    columns.map(({ name }, index) => (isSelected(name, index) ? identifier(name) : "NULL")).join(", ");
+  return {
+    table,
+    order,
+    selectList,
+    literalOf: (values: readonly string[]): string =>
+      values.map((text, index) => literal(text) + order[index]!.cast).join(", "),
+    /** `after` is a result of `literalOf`. */
+    select: ({ after, filter }: { after: string | undefined; filter?: string | undefined }): string =>
+      [
+        `SELECT ${selectList((name, index) => table.usedIndexes.has(index) || identity.includes(name))}`,
+        publishedRows(current, after && `(${keySql}) > (${after})`, filter),
+        keySql && `ORDER BY ${keySql}`,
+      ].join(" "),
+  };
+}
+
+export async function planScan(
+  scope: TableScope,
+  connection: Connection,
+  listed: TableId & { readonly oid: number },
+  lastKey: SnapshotProgress["lastKey"],
+): Promise<TableScan> {
+  const { oid } = listed;
+  const { table, order, selectList, literalOf, select } = await describeScan(scope, connection, listed);
+  const override = scope.capture.snapshotOverride(listed);
+  if (override !== undefined) {
+    const from = `FROM (${override}\n) AS selected`;
+    const { fields } = await connection.client.query(`SELECT * ${from} LIMIT 0`);
+    const select = `SELECT ${selectList((name) => fields.some((field) => field.name === name))} ${from}`;
+    return { oid, table, select, order: [], lastKey: undefined, keepsChanges: true };
+  }
+  if (lastKey && (lastKey.length !== order.length || lastKey.some(([name], index) => name !== order[index]!.name))) {
+    scope.warnOnce(`The key of ${qualifiedName(listed)} has changed, so its snapshot starts again.`);
+    return { oid, table, select: select({ after: undefined }), order, lastKey: undefined, keepsChanges: true };
+  }
+  const after = lastKey && literalOf(lastKey.map(([, text]) => text));
+  return { oid, table, select: select({ after }), order, lastKey: after, keepsChanges: false };
 }

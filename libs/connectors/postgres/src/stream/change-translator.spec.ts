@@ -1,19 +1,23 @@
 import type { SourceItem, Struct } from "@moldau/connect";
 import { type Offset, parseOffset } from "../offsets";
 import { recordedTransaction } from "../testing/recorded-transaction";
-import { testScope, testTypes } from "../testing/test-scope";
+import { testDefinition, testScope, testTypes } from "../testing/test-scope";
 import { ChangeTranslator } from "./change-translator";
 import type { WalMessage } from "./pgoutput";
 import { tableOfRelation } from "./relation-table";
 
 const types = testTypes({ 23: { name: "int4" }, 25: { name: "text" } });
-const required = { typeModifier: -1, isRequired: true, defaultExpression: null, cast: null };
-// In the catalog, `body` has since become NOT NULL.
-const columns = Object.entries({ id: 23, body: 25, n: 23 }).map(([name, typeOid]) => ({ name, typeOid, ...required }));
 
-async function translate(from: Offset, messages: WalMessage[] = recordedTransaction()) {
-  const scope = await testScope({ "skipped.operations": "none", "provide.transaction.metadata": "true" });
-  const definition = { columns, key: ["id"], identity: ["id"] };
+// In the catalog, `body` has since become NOT NULL.
+const columns = Object.entries({ id: 23, body: 25, n: 23 }).map(([name, typeOid]) => ({
+  name,
+  typeOid,
+  isRequired: true,
+}));
+
+function translate(from: Offset, messages: WalMessage[] = recordedTransaction()) {
+  const scope = testScope({ "skipped.operations": "none", "provide.transaction.metadata": "true" });
+  const definition = testDefinition(...columns);
   const translator = new ChangeTranslator(scope, from, (relation) =>
     tableOfRelation(scope, relation, definition, types),
   );
@@ -30,8 +34,8 @@ function summary(item: SourceItem): unknown {
 }
 
 describe("ChangeTranslator", () => {
-  it("turns a transaction into Debezium's events", async () => {
-    expect((await translate({ lsn: 1 })).items.map(summary)).toEqual([
+  it("turns a transaction into Debezium's events", () => {
+    expect(translate({ lsn: 1 }).items.map(summary)).toEqual([
       "BEGIN",
       ["c", { id: 1, body: "Ž", n: 5 }, 1],
       ["c", { id: 2, body: null, n: 6 }, 2],
@@ -48,25 +52,25 @@ describe("ChangeTranslator", () => {
     ]);
   });
 
-  it("continues exactly after each offset within the transaction", async () => {
-    const { items } = await translate({ lsn: 1 });
+  it("continues exactly after each offset within the transaction", () => {
+    const { items } = translate({ lsn: 1 });
     const resumable = [...items.slice(0, -1).entries()].filter(([, item]) => item.sourceOffset);
     expect(resumable).toHaveLength(7);
     for (const [index, { sourceOffset }] of resumable) {
-      const resumed = await translate(parseOffset(sourceOffset!));
+      const resumed = translate(parseOffset(sourceOffset!));
       expect(resumed.items.map(summary)).toEqual(items.slice(index + 1).map(summary));
     }
   });
 
-  it("keeps the position within a transaction when a keepalive precedes it", async () => {
+  it("keeps the position within a transaction when a keepalive precedes it", () => {
     const change = { txId: 726, lsn: 0x152a068, ordinal: 2 };
-    const { translator } = await translate({ lsn: 1, change }, [{ kind: "KEEPALIVE", lsn: 500 }]);
+    const { translator } = translate({ lsn: 1, change }, [{ kind: "KEEPALIVE", lsn: 500 }]);
     expect(parseOffset(translator.idleOffset!)).toEqual({ lsn: 500, change });
   });
 
-  it("does not follow keepalives within a transaction, or backwards", async () => {
+  it("does not follow keepalives within a transaction, or backwards", () => {
     const keepalive = (lsn: number): WalMessage => ({ kind: "KEEPALIVE", lsn });
-    const { translator } = await translate({ lsn: 100 }, [keepalive(50), recordedTransaction()[0]!, keepalive(500)]);
+    const { translator } = translate({ lsn: 100 }, [keepalive(50), recordedTransaction()[0]!, keepalive(500)]);
     expect([translator.lsn, translator.idleOffset]).toEqual([100, undefined]);
   });
 });

@@ -1,6 +1,7 @@
 // Turns the messages of the replication stream into records and offsets.
-import type { Position, SourceItem } from "@moldau/connect";
-import { eventTime } from "@moldau/connectors-change-capture";
+import { DataError, type Position, type SourceItem, type SourceRecord } from "@moldau/connect";
+import { eventTime, qualifiedName } from "@moldau/connectors-change-capture";
+import { unavailableHeaders } from "@moldau/connectors-kit";
 import { type Provenance, sourceOf } from "../events/capture";
 import type { CapturedTable, Tuple } from "../events/captured-table";
 import { messageEvents } from "../events/message-events";
@@ -108,14 +109,42 @@ export class ChangeTranslator {
     const source = sourceOf(this.scope.config, this.transaction!, change.relation, change.lsn);
     const after = change.after && table.row(change.after);
     const before = change.before && table.row(withRecordKey(table, change), change.isKeyOnly);
-    if (after === undefined) table.events.delete(out, before!, source, offset);
-    else if (change.kind === "INSERT") table.events.create(out, after, source, offset);
-    else table.events.update(out, before ?? null, after, source, offset);
+    const successor = change.successor && table.row(change.successor);
+    const ownOffset = successor ? undefined : offset;
+    const start = out.length;
+    if (after === undefined) {
+      if (!this.scope.config["skipped.operations"].includes("d")) requireKey(table, change);
+      table.events.delete(out, before!, source, ownOffset);
+    } else if (change.kind === "INSERT") table.events.create(out, after, source, ownOffset);
+    else table.events.update(out, before ?? null, after, source, ownOffset);
+    if (out.length === start) return;
+    if (change.after?.includes(undefined)) this.markUnavailable(out, table, change);
+    if (successor === undefined) return;
+    table.events.create(out, successor, source, offset);
+    this.markUnavailable(out, table, { after: change.successor });
+  }
+
+  /** Adds headers to the last record. */
+  private markUnavailable(
+    out: SourceItem[],
+    table: CapturedTable,
+    { after, isSuperseded = false }: Pick<RowChange, "after" | "isSuperseded">,
+  ): void {
+    const fields = table.unavailableFields(after!);
+    if (fields.length === 0) return;
+    const record = out.pop() as SourceRecord;
+    out.push({ ...record, headers: [...(record.headers ?? []), ...unavailableHeaders(fields, isSuperseded)] });
+    this.scope.warnOnce(
+      `Some events of ${qualifiedName(table.table)} have a placeholder or null for a large value that an update did not change. ` +
+        "If every event must be complete, set the table's REPLICA IDENTITY to FULL.",
+    );
   }
 
   private appendTruncation(out: SourceItem[], { relations, lsn }: Truncation, offset: Position): void {
     const tables = relations.flatMap((relation) => this.tableOf(relation) ?? []);
     for (const table of tables) {
+      const warning = this.scope.capture.truncationWarning(table.table);
+      if (warning) this.scope.warnOnce(warning);
       const source = sourceOf(this.scope.config, this.transaction!, table.table, lsn);
       table.events.truncate(out, source, table === tables.at(-1) ? offset : undefined);
     }
@@ -152,4 +181,14 @@ export class ChangeTranslator {
 function withRecordKey({ keyIndexes }: CapturedTable, { before, after, isKeyOnly }: RowChange): Tuple {
   if (!isKeyOnly || after === undefined) return before!;
   return before!.map((text, index) => text ?? (keyIndexes.includes(index) ? after[index] : null));
+}
+
+/** A required column that the replica identity lacks would get an invented value, which can be the key of another row. */
+function requireKey({ table, keyIndexes }: CapturedTable, { before, isKeyOnly }: RowChange): void {
+  const missing = keyIndexes.find((index) => isKeyOnly && before![index] === null && table.columns[index]!.isRequired);
+  if (missing === undefined) return;
+  throw new DataError(
+    `A delete in ${qualifiedName(table)} lacks the key column ${table.columns[missing]!.name}, which is not in the table's replica identity. ` +
+      "Name the identity's columns in message.key.columns, or set REPLICA IDENTITY FULL for later deletes.",
+  );
 }

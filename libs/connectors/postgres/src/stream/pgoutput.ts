@@ -27,6 +27,10 @@ export interface RowChange {
   /** Whether `before` has only the columns of the replica identity. */
   readonly isKeyOnly: boolean;
   readonly after: Tuple | undefined;
+  /** Set by `reselect`: the row no longer has this key, so its unchanged large values could not be read. */
+  readonly isSuperseded?: boolean;
+  /** Set by `reselect`: the row that has the deferrable key which this change gave up. */
+  readonly successor?: Tuple | undefined;
 }
 
 export interface Truncation {

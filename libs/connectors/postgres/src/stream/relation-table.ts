@@ -1,5 +1,5 @@
 import { qualifiedName } from "@moldau/connectors-change-capture";
-import type { TableDefinition } from "../catalog/tables";
+import type { CatalogColumn, TableDefinition } from "../catalog/tables";
 import type { CatalogTypes } from "../catalog/types";
 import { CapturedTable } from "../events/captured-table";
 import type { TaskScope } from "../events/task-scope";
@@ -21,20 +21,36 @@ export function tableOfRelation(
     const isRequired = same?.isRequired ?? (isIdentity && relation.replicaIdentity !== "full");
     return { name, typeOid, typeModifier, isRequired, defaultExpression: same?.defaultExpression ?? null };
   });
-  const { namespace, name } = relation;
-  const table = new CapturedTable(
-    scope,
-    { namespace, name, columns, key: keyOf(relation, identity, current.key) },
-    types,
+  const { oid, namespace, name } = relation;
+  const counterparts = currentColumns(relation, current);
+  const currentKey = current.key.map(
+    (key) => relation.columns[counterparts.findIndex((each) => each?.name === key)]?.name ?? key,
   );
+  const key = current.isKeyUnpublished ? [] : keyOf(relation, identity, currentKey);
+  const table = new CapturedTable(scope, { oid, namespace, name, columns, key, current }, types);
 
   if (identity.length > 0 && table.keyIndexes.some((index) => !relation.columns[index]!.isIdentity)) {
     scope.warnOnce(
-      `The replica identity of ${qualifiedName(relation)} lacks a column of the record key, so delete events have ` +
-        "incomplete keys. Set the table's REPLICA IDENTITY to FULL.",
+      `The replica identity of ${qualifiedName(relation)} lacks a column of the record key, so the old key of a ` +
+        "deleted or changed row is unknown. Set the table's REPLICA IDENTITY to FULL.",
     );
   }
   return table;
+}
+
+/** For each column of the stream, the column that it is at present. Undefined if it was dropped, or if that is uncertain. */
+export function currentColumns(relation: Relation, current: TableDefinition): (CatalogColumn | undefined)[] {
+  const names = new Set(relation.columns.map(({ name }) => name));
+  let next = 1;
+  return relation.columns.map(({ name }) => {
+    while (current.unpublished.some(({ number }) => number === next)) next++;
+    // A renamed column still follows its predecessor.
+    const column =
+      current.columns.find((each) => each.name === name) ??
+      current.columns.find((each) => each.number === next && !names.has(each.name));
+    next = column ? column.number + 1 : NaN;
+    return column;
+  });
 }
 
 function keyOf(relation: Relation, identity: readonly string[], currentKey: readonly string[]): readonly string[] {

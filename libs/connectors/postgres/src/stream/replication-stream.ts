@@ -4,6 +4,7 @@ import type { Context } from "@moldau/connect";
 import type { PostgresConfig } from "../config";
 import { Connection } from "../connection/connection";
 import { CopyStream } from "../connection/copy-stream";
+import { missingPublication } from "../connection/remedies";
 import { identifier, literal } from "../connection/sql";
 import { formatLsn, type Lsn, readLsn } from "../lsn";
 import { EPOCH_MICROS, PgoutputDecoder, type WalMessage } from "./pgoutput";
@@ -24,7 +25,7 @@ export class ReplicationStream {
       const [setting] = await connection.query<{ ms: number }>(
         "SELECT setting::int AS ms FROM pg_settings WHERE name = 'wal_sender_timeout'",
       );
-      return new ReplicationStream(connection, context.config, { lsn, serverTimeoutMs: setting!.ms });
+      return new ReplicationStream(connection, context, { lsn, serverTimeoutMs: setting!.ms });
     } catch (error) {
       await connection.close();
       throw error;
@@ -40,7 +41,7 @@ export class ReplicationStream {
 
   private constructor(
     private readonly connection: Connection,
-    config: PostgresConfig,
+    { config, log }: Context<PostgresConfig>,
     { lsn, serverTimeoutMs }: { lsn: Lsn; serverTimeoutMs: number },
   ) {
     const publication = literal(identifier(config["publication.name"]));
@@ -48,6 +49,12 @@ export class ReplicationStream {
     const command = `START_REPLICATION SLOT ${identifier(config["slot.name"])} LOGICAL ${formatLsn(lsn)} (${options})`;
     this.copy = connection.client.query(new CopyStream(command, (message) => this.receive(message)));
 
+    connection.client.on("notice", ({ message, routine }) => {
+      // Where earlier versions raise an error, PostgreSQL 18 warns and skips the changes.
+      if (routine === "LoadPublications")
+        this.copy.fail(missingPublication(`PostgreSQL would skip changes: ${message}.`));
+      else log.warn(`PostgreSQL warns: ${message}.`);
+    });
     const intervalMs = Math.min(
       config["status.update.interval.ms"],
       config["heartbeat.interval.ms"] || Infinity,
@@ -59,7 +66,7 @@ export class ReplicationStream {
       if (this.silentIntervals * intervalMs > silenceMsMax) {
         this.copy.fail(new Error(`PostgreSQL has not responded for ${silenceMsMax / 1000} s.`));
       }
-      this.sendStatus(this.confirmedLsn, { requestsResponse: true });
+      this.requestKeepalive();
     }, timerMs(intervalMs));
   }
 
@@ -69,6 +76,10 @@ export class ReplicationStream {
     if (messages === undefined)
       throw new Error("The connection to PostgreSQL has ended, because the server is shutting down.");
     return messages;
+  }
+
+  requestKeepalive(): void {
+    this.sendStatus(this.confirmedLsn, { requestsResponse: true });
   }
 
   /** Allows the server to delete the WAL before `lsn`. */

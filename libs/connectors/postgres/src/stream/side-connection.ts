@@ -1,12 +1,10 @@
-import { describeTable } from "../catalog/tables";
-import { describeTypes } from "../catalog/types";
+import { setTimeout } from "node:timers/promises";
 import { Connection } from "../connection/connection";
-import type { CapturedTable } from "../events/captured-table";
-import type { TaskScope } from "../events/task-scope";
-import type { Relation } from "./pgoutput";
-import { tableOfRelation } from "./relation-table";
+import type { TableScope } from "../events/task-scope";
 
 const VISIBILITY_PAUSE_MS_MAX = 1024;
+/** Transactions become visible nearly in the order of their commits, and each invisible one occupies a session. */
+const RECENT_TRANSACTIONS = 4096;
 
 /**
  * The connection for SQL beside the stream. It is idle for long periods, so it is reopened if the server has
@@ -14,44 +12,39 @@ const VISIBILITY_PAUSE_MS_MAX = 1024;
  */
 export class SideConnection {
   private connection: Connection | undefined;
+  /** The transactions that the stream has received, and that this connection may not see yet. */
+  private txIds: number[] = [];
 
-  constructor(private readonly scope: TaskScope) {}
+  constructor(private readonly context: TableScope["context"]) {}
 
-  /** Null for a table that is not captured. */
-  async describe(relation: Relation, txId: number): Promise<CapturedTable | null> {
-    if (!this.scope.capture.captures(relation)) return null;
-    const connection = await this.open();
-    await this.untilVisible(connection, txId);
-    const types = await describeTypes(
-      connection,
-      relation.columns.map(({ typeOid }) => typeOid),
-    );
-    return tableOfRelation(this.scope, relation, await describeTable(connection, relation.oid), types);
+  async open(): Promise<Connection> {
+    if (this.connection?.isOpen) return this.connection;
+    await this.close();
+    return (this.connection = await Connection.open(this.context));
   }
 
-  async run(sql: string): Promise<void> {
-    await (await this.open()).client.query(sql);
-  }
-
-  async close(): Promise<void> {
-    await this.connection?.close();
+  received(txId: number): void {
+    if (this.txIds.push(txId) > 2 * RECENT_TRANSACTIONS) this.txIds.splice(0, RECENT_TRANSACTIONS);
   }
 
   /**
-   * The server can stream a transaction just before other sessions see its DDL. The wait is limited, because the commit
-   * may itself be waiting for a synchronous standby.
+   * The server can stream a transaction just before other sessions see it. The wait is limited, because the commit may
+   * itself be waiting for a synchronous standby. Returns whether all received transactions are visible.
    */
-  private async untilVisible(connection: Connection, txId: number): Promise<void> {
-    for (let pauseMs = 1; pauseMs <= VISIBILITY_PAUSE_MS_MAX; pauseMs *= 2) {
-      const locks = await connection.query("SELECT FROM pg_locks WHERE transactionid = $1::xid", [txId]);
-      if (locks.length === 0) return;
-      await this.scope.context.sleep(pauseMs);
+  async untilVisible(): Promise<boolean> {
+    for (let pauseMs = 1; this.txIds.length > 0 && pauseMs <= VISIBILITY_PAUSE_MS_MAX; pauseMs *= 2) {
+      const locks = await (
+        await this.open()
+      ).query("SELECT FROM pg_locks WHERE transactionid = ANY ($1::xid[])", [this.txIds]);
+      if (locks.length === 0) this.txIds = [];
+      else await setTimeout(pauseMs, undefined, { signal: this.context.signal });
     }
+    return this.txIds.length === 0;
   }
 
-  private async open(): Promise<Connection> {
-    if (this.connection?.isOpen) return this.connection;
-    await this.close();
-    return (this.connection = await Connection.open(this.scope.context));
+  async close(): Promise<void> {
+    const { connection } = this;
+    this.connection = undefined;
+    await connection?.close();
   }
 }

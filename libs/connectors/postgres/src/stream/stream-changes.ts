@@ -1,13 +1,20 @@
 import type { SourceItem } from "@moldau/connect";
+import type { IncrementalSnapshots } from "@moldau/connectors-change-capture";
+import { readAddedTables, reviewPublication } from "../catalog/publication-review";
 import { codeOf } from "../connection/remedies";
-import type { CapturedTable } from "../events/captured-table";
 import type { TaskScope } from "../events/task-scope";
 import type { Lsn } from "../lsn";
 import { type Offset, parseOffset } from "../offsets";
 import { ChangeTranslator } from "./change-translator";
-import type { Relation, WalMessage } from "./pgoutput";
+import type { WalMessage } from "./pgoutput";
 import { ReplicationStream } from "./replication-stream";
-import { SideConnection } from "./side-connection";
+import type { SideConnection } from "./side-connection";
+import { StreamTables } from "./stream-tables";
+
+export interface StreamScope extends TaskScope {
+  readonly side: SideConnection;
+  readonly snapshots: IncrementalSnapshots<Lsn>;
+}
 
 export interface StreamOptions {
   readonly from: Offset & { readonly previousCommitLsn?: Lsn | undefined };
@@ -20,38 +27,36 @@ export interface StreamOptions {
 const OBJECT_IN_USE = "55006";
 const SLOT_ATTEMPTS = 25;
 const SLOT_PAUSE_MS = 200;
+/** The publication is reviewed after this many times `status.update.interval.ms`. */
+const REVIEW_INTERVALS = 3;
 
 /**
  * Yields the records for the changes in the slot, and confirms each position to the server once Kafka has stored
  * it.
  */
-export async function* streamChanges(scope: TaskScope, options: StreamOptions): AsyncGenerator<SourceItem[]> {
-  const { context, config, capture } = scope;
+export async function* streamChanges(scope: StreamScope, options: StreamOptions): AsyncGenerator<SourceItem[]> {
+  const { context, config, capture, side, snapshots } = scope;
   const { from, untilLsn = Infinity } = options;
-  const tables = new WeakMap<Relation, CapturedTable | null>();
-  const translator = new ChangeTranslator(scope, from, (relation) => tables.get(relation)!);
-  const side = new SideConnection(scope);
-  const describe = (relation: Relation) => side.describe(relation, translator.transaction!.txId);
+  const tables = new StreamTables(scope, side);
+  const translator = new ChangeTranslator(scope, from, (relation) => tables.of(relation));
+  const filter = async (messages: WalMessage[]) => options.filter?.(messages) ?? messages;
   const { stream, first } = await openStream(scope, from.lsn);
+  snapshots.onSignal = () => stream.requestKeepalive();
   // The server forgets recent confirmations when it restarts.
   const stored = context.offset(capture.sourcePartition);
   if (stored) stream.confirm(Math.min(parseOffset(stored).lsn, from.lsn));
   context.onCommitted((offset) => stream.confirm(offset.lsn_commit as Lsn));
 
   let checkpoint = { lsn: -1, dueMs: 0 };
+  let reviewedMs = Date.now();
   try {
-    for (let received = first; ; received = await stream.next()) {
+    for (let waiting = await filter(first); ;) {
+      if (waiting.length === 0) waiting = await filter(await stream.next());
       const out: SourceItem[] = [];
       let isComplete = false;
-      for (const message of options.filter ? await options.filter(received) : received) {
+      for (const message of await tables.prepare(waiting)) {
         isComplete = translator.transaction === undefined && isBeyond(message, untilLsn);
         if (isComplete) break;
-        if ("relation" in message) {
-          if (!tables.has(message.relation)) tables.set(message.relation, await describe(message.relation));
-        } else if (message.kind === "TRUNCATE") {
-          for (const relation of message.relations)
-            if (!tables.has(relation)) tables.set(relation, await describe(relation));
-        }
         translator.translate(out, message);
       }
       const isIdle = out.length === 0 && translator.transaction === undefined;
@@ -66,12 +71,24 @@ export async function* streamChanges(scope: TaskScope, options: StreamOptions): 
           out.push({ sourcePartition: capture.sourcePartition, sourceOffset, endsTransaction: true });
           checkpoint = { lsn: translator.lsn, dueMs: Date.now() + config["status.update.interval.ms"] / 2 };
         }
-        if (hasHeartbeat && config["heartbeat.action.query"]) await side.run(config["heartbeat.action.query"]);
+        if (hasHeartbeat && config["heartbeat.action.query"])
+          await (await side.open()).query(config["heartbeat.action.query"]);
       }
+      await snapshots.observe(out);
       if (out.length > 0) yield out;
       if (isComplete) return;
+      if (!sourceOffset || untilLsn < Infinity) continue;
+      if (Date.now() - reviewedMs >= REVIEW_INTERVALS * config["status.update.interval.ms"]) {
+        readAddedTables(scope, await reviewPublication(scope, await side.open()), snapshots);
+        reviewedMs = Date.now();
+      }
+      yield* snapshots.advance(
+        { sourcePartition: capture.sourcePartition, sourceOffset, endsTransaction: true },
+        (lsn) => translator.lsn >= lsn,
+      );
     }
   } finally {
+    snapshots.onSignal = () => undefined;
     await Promise.all([stream.close(), side.close()]);
   }
 }

@@ -1,8 +1,9 @@
 import { Decimal, type Properties, type Value } from "@moldau/connect";
+import { Placeholder } from "@moldau/connectors-kit";
 import fc from "fast-check";
 import { testConfig, testTypes } from "../testing/test-scope";
 import { columnType } from "./column-type";
-import { defaultValue, toastPlaceholder } from "./substitutes";
+import { defaultValue } from "./substitutes";
 
 /** A name that ends with [] is an array. */
 function typeOf(name: string, properties?: Properties, modifier = -1) {
@@ -87,7 +88,7 @@ describe("substitutes", () => {
   });
 
   it("represents the TOAST placeholder in the column's schema", () => {
-    const placeholder = (name: string) => toastPlaceholder(typeOf(name).schema, "hex:6869");
+    const placeholder = (name: string) => new Placeholder("hex:6869").in(typeOf(name).schema);
     const expected = ["hi", Buffer.from("hi"), ["hi"], [104, 105], null];
     expect(["text", "bytea", "text[]", "int4[]", "float8[]"].map(placeholder)).toEqual(expected);
   });

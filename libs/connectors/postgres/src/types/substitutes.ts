@@ -1,7 +1,5 @@
-// The values that Debezium uses where the server sends none: defaults, empty values and TOAST placeholders.
-import { createHash } from "node:crypto";
+// The values that Debezium uses where the server sends none: defaults and empty values.
 import type { Schema, Value } from "@moldau/connect";
-import { SemanticSchemas } from "@moldau/connectors-change-capture";
 import type { ColumnType } from "./column-type";
 
 const each = (kinds: string[], text: string) => kinds.map((kind) => [kind, text] as const);
@@ -61,28 +59,4 @@ function emptyOf(schema: Schema): Value {
   if (schema.type === "map") return new Map();
   if (schema.type === "bytes") return Buffer.alloc(0);
   return schema.type === "string" ? "" : 0;
-}
-
-/** Represents `unavailable.value.placeholder` in a schema (UnchangedToastedPlaceholder). Null if it cannot hold one. */
-export function toastPlaceholder(schema: Schema, setting: string): Value {
-  const bytes = setting.startsWith("hex:") ? Buffer.from(setting.slice("hex:".length), "hex") : Buffer.from(setting);
-  const text = bytes.toString();
-  if (schema.type === "string") return text;
-  if (schema.type === "bytes") return schema.name === undefined ? bytes : null;
-  if (schema.type === "map") return new Map([[text, text]]);
-  if (schema.type !== "array") return null;
-
-  const { items } = schema;
-  if (items.name === SemanticSchemas.uuid.name) return [nameUuid(bytes)];
-  if (items.type === "int32" || items.type === "int64") return [...Int8Array.from(bytes)];
-  const item = toastPlaceholder(items, setting);
-  return item === null ? null : [item];
-}
-
-/** A UUID of version 3, as Java's `UUID.nameUUIDFromBytes`. */
-function nameUuid(name: Buffer): string {
-  const bytes = createHash("md5").update(name).digest();
-  bytes[6] = (bytes[6]! & 0x0f) | 0x30;
-  bytes[8] = (bytes[8]! & 0x3f) | 0x80;
-  return bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 }

@@ -1,0 +1,102 @@
+// Incremental snapshots, and comparisons of tables with their copies. Kafka has neither.
+import { randomUUID } from "node:crypto";
+import type { ResolvedConfig, Verification } from "@moldau/connect-tasks";
+import { HttpError } from "@moldau/services-kit";
+import { type Call, connectorOf, type WorkerRoute } from "../http/call";
+import { settingsBody } from "../http/request-bodies";
+import { rejectErrors, submit } from "../http/submitted-config";
+import { configView } from "../http/views";
+
+interface Run {
+  readonly connector: string;
+  readonly lease: NodeJS.Timeout;
+  view:
+    | { state: "RUNNING"; progress: string }
+    | { state: "FAILED"; message: string }
+    | ({ state: "COMPLETE" } & Verification);
+}
+
+const RUNNING_MAX = 2;
+/** A verification is canceled and forgotten when its state has not been requested for this long. */
+const LEASE_MS = 60_000;
+
+export function tableRoutes(): WorkerRoute[] {
+  const runs = new Map<string, Run>();
+  const path = "/connectors/:connector/verifications";
+  return [
+    { method: "POST", path: "/connectors/:connector/snapshot", needs: "alter", handle: snapshot },
+    { method: "POST", path, needs: "alter", handle: (call) => startVerification(call, runs) },
+    { method: "GET", path: `${path}/:id`, needs: "alter", handle: (call) => showVerification(call, runs) },
+  ];
+}
+
+async function snapshot(call: Call): Promise<unknown> {
+  const { herder } = call;
+  const { config } = connectorOf(call);
+  const { tables, stop = false } = settingsBody(call.body);
+  if (
+    !Array.isArray(tables) ||
+    tables.length === 0 ||
+    !tables.every((each) => typeof each === "string") ||
+    typeof stop !== "boolean"
+  ) {
+    throw new HttpError(400, 'The request must have the form {"tables": ["public.orders"], "stop": false}.');
+  }
+  await herder.runtime.snapshot(herder.resolve(config), { tables, stop });
+  return { tables, stop };
+}
+
+/** Verifications run on the leader, where the requests to any worker find them. */
+async function startVerification(call: Call, runs: Map<string, Run>): Promise<unknown> {
+  const { name } = connectorOf(call);
+  const { table, sink: sinkName } = settingsBody(call.body);
+  if (typeof table !== "string" || (sinkName !== undefined && typeof sinkName !== "string")) {
+    throw new HttpError(
+      400,
+      'The request must have the form {"table": "public.orders"}, and may name a connector in "sink".',
+    );
+  }
+  await call.herder.leadership.confirm();
+  const [source, sink] = [
+    await usableConfig(call, name),
+    sinkName === undefined ? undefined : await usableConfig(call, sinkName),
+  ];
+  if ([...runs.values()].filter(({ view }) => view.state === "RUNNING").length >= RUNNING_MAX) {
+    throw new HttpError(
+      429,
+      `${RUNNING_MAX} verifications are running. Wait for one to end; an abandoned one ends within a minute.`,
+    );
+  }
+  const [id, cancel] = [randomUUID(), new AbortController()];
+  const lease = setTimeout(() => {
+    runs.delete(id);
+    cancel.abort();
+  }, LEASE_MS).unref();
+  const run: Run = { connector: name, lease, view: { state: "RUNNING", progress: "Connecting" } };
+  runs.set(id, run);
+  const onProgress = (progress: string): void => void (run.view = { state: "RUNNING", progress });
+  call.herder.runtime.verify(source, { table, sink, signal: cancel.signal, onProgress }).then(
+    (result) => (run.view = { state: "COMPLETE", ...result }),
+    ({ message }: Error) => (run.view = { state: "FAILED", message }),
+  );
+  return { id, ...run.view };
+}
+
+async function showVerification({ herder, params }: Call, runs: Map<string, Run>): Promise<unknown> {
+  const run = runs.get(params.id!);
+  if (run === undefined || run.connector !== params.connector) {
+    await herder.leadership.confirm();
+    throw new HttpError(404, "The verification has expired, or its worker is no longer the leader. Start it again.");
+  }
+  run.lease.refresh();
+  return { id: params.id, ...run.view };
+}
+
+/** The result shows keys of rows, so the checks are those of a dry run. */
+async function usableConfig(call: Call, connector: string): Promise<ResolvedConfig> {
+  await call.permissions.require("alter", connector);
+  const { config } = connectorOf({ ...call, params: { connector } });
+  const { resolved, problems } = await submit(call, { ...(await configView(call.herder, config)), name: connector });
+  rejectErrors(problems.map(({ message }) => message));
+  return resolved;
+}

@@ -1,0 +1,30 @@
+// What `moldau connect snapshot` and `moldau connect verify` need from the connectors of databases.
+import type { Position, SinkRecord, SourceRecord } from "../data/record";
+
+/** Reads one table beside the running task, and changes nothing. */
+export interface TableReader {
+  /** The current rows, as the records of a snapshot. */
+  records(): AsyncIterable<readonly SourceRecord[]>;
+  /** Returns a test for whether a stored offset includes all changes that have been made so far. */
+  mark(): Promise<(offset: Position) => boolean>;
+  close(): Promise<void> | void;
+}
+
+/** A row in a form in which equal values have equal texts. */
+export interface ComparableRow {
+  readonly key: string;
+  readonly cells: readonly (string | null)[];
+}
+
+/** Reads the table that a sink writes, and does not change it. */
+export interface CopyReader {
+  readonly name: string;
+  /** The names of the cells. */
+  readonly columns: readonly string[];
+  rows(): AsyncIterable<readonly ComparableRow[]>;
+  /** The rows that the table would have for these records. */
+  rowsOf(records: readonly SinkRecord[]): Promise<readonly ComparableRow[]>;
+  /** The keys of the rows that these records write or delete. */
+  keysOf(records: readonly SinkRecord[]): Promise<readonly string[]>;
+  close(): Promise<void> | void;
+}

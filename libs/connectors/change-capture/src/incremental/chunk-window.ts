@@ -1,0 +1,53 @@
+import { fieldOf, formatJson, type SourceRecord, type Struct } from "@moldau/connect";
+import { lacksField } from "@moldau/connectors-kit";
+import type { Chunk } from "./chunks";
+
+/** Holds a chunk until the stream has reached the time of its reading. A row must not follow an event that is newer. */
+export class ChunkWindow {
+  /** The table's key has changed, so events cannot be matched with rows. */
+  isOutdated = false;
+  private readonly rows = new Map<string, SourceRecord[]>();
+
+  constructor(readonly chunk: Chunk) {
+    for (const record of chunk.records) {
+      const id = this.idOf(record);
+      this.rows.set(id, [...(this.rows.get(id) ?? []), record]);
+    }
+  }
+
+  get records(): SourceRecord[] {
+    return [...this.rows.values()].flat();
+  }
+
+  observe(event: SourceRecord): void {
+    const { topic, keyFields } = this.chunk.layout;
+    if (event.topic !== topic || event.value === null) return;
+    if ((event.value as Struct).op === "t") return this.rows.clear();
+    const key = event.keySchema?.type === "struct" ? event.keySchema.fields : [];
+    this.isOutdated ||=
+      key.length !== keyFields.length || key.some(({ name }, index) => name !== keyFields[index]!.name);
+    const id = this.idOf(event);
+    const held = this.rows.get(id);
+    if (held === undefined) return;
+    const fields = Object.entries(rowOf(event));
+    const known = fields.filter(([name]) => !lacksField(event, name));
+    if (known.length === fields.length) return void this.rows.delete(id);
+    // Only the chunk has the large values that the event lacks.
+    const merge = (record: SourceRecord): SourceRecord => ({
+      ...record,
+      value: { ...(record.value as Struct), after: { ...rowOf(record), ...Object.fromEntries(known) } },
+    });
+    this.rows.set(id, held.map(merge));
+  }
+
+  private idOf(record: SourceRecord): string {
+    return formatJson([
+      record.key ?? null,
+      ...this.chunk.layout.rowIdFields.map((name) => fieldOf(rowOf(record), name)),
+    ]);
+  }
+}
+
+function rowOf({ value }: SourceRecord): Struct {
+  return ((value as Struct).after ?? (value as Struct).before) as Struct;
+}

@@ -1,0 +1,74 @@
+// Reading a table in parts, in the order of its key. Each part is one short statement, so no transaction stays open.
+import { nearestName } from "@moldau/base";
+import { ConfigError, type SourceRecord } from "@moldau/connect";
+import { qualifiedName, type TableId } from "../table";
+import type { TableLayout } from "../table-events";
+
+/** A chunk ends after the row that exceeds this size. */
+export const CHUNK_BYTES_MAX = 8 << 20;
+
+export interface ChunkKey {
+  /** Describes the order of the rows. If that has changed, reading starts at the first row again. */
+  readonly order: string;
+  readonly values: readonly string[];
+}
+
+export interface ChunkRequest {
+  readonly table: TableId;
+  readonly after?: ChunkKey | undefined;
+  /** An SQL condition. */
+  readonly filter?: string | undefined;
+  readonly rowsMax: number;
+}
+
+export interface Chunk {
+  readonly layout: TableLayout;
+  readonly records: readonly SourceRecord[];
+  /** Undefined at the end of the table. */
+  readonly next: ChunkKey | undefined;
+}
+
+/** `P` is a position in the database's log. */
+export interface ChunkSource<P> {
+  /** The captured tables. */
+  tables(): Promise<TableId[]>;
+  /**
+   * The rows must include every change that the stream has delivered. Undefined if that is not possible yet.
+   * @throws ConfigError or DataError if the table cannot be read
+   */
+  read(request: ChunkRequest): Promise<Chunk | undefined>;
+  endOfLog(): Promise<P>;
+}
+
+/** After a chunk of large rows, the server need not produce rows that would be discarded. */
+export function rowsAfter({ records }: Chunk, rowsMax: number): number {
+  return Math.min(rowsMax, 2 * records.length + 1);
+}
+
+/** Returns `TableReader.records`, for a source that has no stream to wait for. @throws ConfigError */
+export async function tableRecords(source: ChunkSource<unknown>, name: string, rowsMax: number) {
+  const tables = await source.tables();
+  const table = tables.find((each) => qualifiedName(each) === name);
+  if (table === undefined) {
+    const unqualified = tables.find((each) => each.name === name);
+    const nearest = unqualified ? qualifiedName(unqualified) : nearestName(name, tables.map(qualifiedName));
+    throw new ConfigError(
+      `The connector captures no table ${name}. ${nearest ? `Did you mean ${nearest}?` : "Check its table.include.list."}`,
+    );
+  }
+  await source.read({ table, rowsMax: 0 });
+  return async function* (): AsyncGenerator<readonly SourceRecord[]> {
+    for (let request: ChunkRequest = { table, rowsMax }; ;) {
+      const chunk = (await source.read(request))!;
+      yield chunk.records;
+      if (chunk.next === undefined) return;
+      request = { table, after: chunk.next, rowsMax: rowsAfter(chunk, rowsMax) };
+    }
+  };
+}
+
+export function notReadableInChunks(table: TableId): ConfigError {
+  return new ConfigError(
+    `${qualifiedName(table)} has no primary key by which it can be read in parts. Add one, or restart the connector once with snapshot.mode=always.`,
+  );
+}

@@ -1,0 +1,211 @@
+// Reads tables while the stream goes on. It follows DBLog (Andreakis and Papapanagiotou, 2020), with positions of the log
+// as watermarks, so it writes nothing to the database.
+//
+//   idle → catching-up       a table is requested
+//   catching-up → ready      the stream has passed the time of the request, and with it the events of older schemas
+//   ready → holding          a chunk has been read
+//   holding → ready, idle    the stream has passed the time of the reading; the rows without an event are written
+//   any → idle               the current table is stopped, or requested again
+import {
+  type Checkpoint,
+  errorKindOf,
+  isStruct,
+  type SourceContext,
+  type SourceItem,
+  type Struct,
+} from "@moldau/connect";
+import type { ChangeCapture } from "../change-capture";
+import type { ChangeCaptureConfig } from "../config";
+import { qualifiedName, type TableId } from "../table";
+import { ChunkWindow } from "./chunk-window";
+import { type ChunkRequest, type ChunkSource, rowsAfter } from "./chunks";
+import { parseSignal, type Signal } from "./signal";
+
+type Phase<P> =
+  | { readonly name: "idle" | "ready" }
+  | { readonly name: "catching-up"; readonly until: P }
+  | { readonly name: "holding"; readonly until: P; readonly window: ChunkWindow };
+
+type Request = Pick<ChunkRequest, "table" | "filter">;
+type Progress = Partial<Pick<ChunkRequest, "after" | "rowsMax">> & { readonly rows: number };
+type SnapshotContext = Pick<
+  SourceContext<ChangeCaptureConfig>,
+  "connectorName" | "config" | "log" | "state" | "openSignals"
+>;
+
+const STATE = "incremental-snapshots";
+const PROGRESS_EVERY_MS = 10_000;
+
+/** For a change of a table's rows that has no events. */
+export function staleRowsWarning(connectorName: string, table: TableId, cause: string): string {
+  return `${cause}. No events describe that, so in the topic and its copies, older rows are missing or outdated. To read them again, run: moldau connect snapshot ${connectorName} ${qualifiedName(table)}`;
+}
+
+export class IncrementalSnapshots<P> {
+  /** A stream that waits for its server sets this, so that a signal takes effect at once. */
+  onSignal = (): void => undefined;
+  private takeSignals = (): string[] => [];
+  private phase: Phase<P> = { name: "idle" };
+  /** `progress` belongs to the first request. */
+  private readonly work: { requests: Request[]; progress: Progress; isPaused: boolean };
+  private reportedMs = Date.now();
+
+  constructor(
+    private readonly context: SnapshotContext,
+    private readonly capture: ChangeCapture,
+    private readonly source: ChunkSource<P>,
+  ) {
+    const stored = context.state?.get(STATE);
+    this.work = stored
+      ? (JSON.parse(stored) as typeof this.work)
+      : { requests: [], progress: { rows: 0 }, isPaused: false };
+  }
+
+  async listen(): Promise<void> {
+    const { config } = this.context;
+    const key = config["topic.prefix"];
+    const kafka = config["signal.enabled.channels"].includes("kafka")
+      ? { topic: config["signal.kafka.topic"] ?? `${key}-signal`, key }
+      : undefined;
+    this.takeSignals =
+      (await this.context.openSignals?.({ kafka, onSignal: () => this.onSignal() })) ?? this.takeSignals;
+  }
+
+  request({ namespace, name }: TableId, filter?: string): void {
+    const table = { namespace, name };
+    this.remove((each) => qualifiedName(each.table) === qualifiedName(table) && each.filter === filter);
+    this.work.requests.push({ table, filter });
+    this.save();
+    this.context.log.info(`An incremental snapshot of ${qualifiedName(table)} is requested.`);
+  }
+
+  /** Call it with each batch of the stream, before the batch is yielded. */
+  async observe(batch: readonly SourceItem[]): Promise<void> {
+    const hasSignalTable = this.context.config["signal.data.collection"] !== undefined;
+    if (this.phase.name !== "holding" && !hasSignalTable) return;
+    for (const item of batch) {
+      if (item.topic === undefined) continue;
+      if (this.phase.name === "holding") this.phase.window.observe(item);
+      if (!hasSignalTable || !isStruct(item.value) || item.value.op !== "c") continue;
+      const { schema, db, table } = item.value.source as Record<string, string>;
+      if (!this.capture.isSignalTable({ namespace: schema ?? db!, name: table! })) continue;
+      const [, type, data] = Object.values(item.value.after as Struct);
+      await this.handle(JSON.stringify({ type, data }));
+    }
+  }
+
+  /** Call it between transactions, when all batches so far have been yielded. It returns when it needs the stream. */
+  async *advance(checkpoint: Checkpoint, hasReached: (position: P) => boolean): AsyncGenerator<SourceItem[]> {
+    const { work, source } = this;
+    for (;;) {
+      const signals = this.takeSignals();
+      for (const json of signals) await this.handle(json);
+      if (signals.length > 0) yield [checkpoint];
+      const { phase } = this;
+      const [request] = work.requests;
+      if (request === undefined || work.isPaused || ("until" in phase && !hasReached(phase.until))) return;
+      switch (phase.name) {
+        case "idle":
+          this.phase = { name: "catching-up", until: await source.endOfLog() };
+          yield [checkpoint];
+          break;
+        case "catching-up":
+          this.phase = { name: "ready" };
+          break;
+        case "ready":
+          if (!(await this.readChunk(request))) return;
+          break;
+        case "holding":
+          this.phase = { name: "ready" };
+          if (phase.window.isOutdated) break;
+          this.recordProgress(request, phase.window);
+          yield [...phase.window.records, checkpoint];
+      }
+    }
+  }
+
+  /** False if it must be tried again later. */
+  private async readChunk(request: Request): Promise<boolean> {
+    const { source, context, work } = this;
+    try {
+      const chunk = await source.read({
+        rowsMax: context.config["incremental.snapshot.chunk.size"],
+        ...request,
+        ...work.progress,
+      });
+      if (chunk === undefined) return false;
+      this.phase = { name: "holding", window: new ChunkWindow(chunk), until: await source.endOfLog() };
+    } catch (error) {
+      // A table that cannot be read must not stop the stream of the others.
+      if (errorKindOf(error) !== "config" && errorKindOf(error) !== "data") throw error;
+      context.log.warn(
+        `The incremental snapshot of ${qualifiedName(request.table)} has failed after ${work.progress.rows} rows. ${(error as Error).message}`,
+      );
+      this.remove((each) => each === request);
+      this.save();
+    }
+    return true;
+  }
+
+  private recordProgress(request: Request, { chunk }: ChunkWindow): void {
+    const { config, log } = this.context;
+    const rows = this.work.progress.rows + chunk.records.length;
+    this.work.progress = {
+      rows,
+      after: chunk.next,
+      rowsMax: rowsAfter(chunk, config["incremental.snapshot.chunk.size"]),
+    };
+    if (chunk.next === undefined) this.remove((each) => each === request);
+    this.save();
+    if (chunk.next && Date.now() - this.reportedMs < PROGRESS_EVERY_MS) return;
+    this.reportedMs = Date.now();
+    log.info(
+      `The incremental snapshot of ${qualifiedName(request.table)} ${chunk.next ? "has read" : "is complete, with"} ${rows} rows.`,
+    );
+  }
+
+  private async handle(json: string): Promise<void> {
+    const { log } = this.context;
+    let signal: Signal;
+    try {
+      signal = parseSignal(json);
+    } catch (error) {
+      return log.warn(`A signal is ignored. ${(error as Error).message}`);
+    }
+    switch (signal.type) {
+      case "execute-snapshot": {
+        const tables = (await this.source.tables()).filter((table) => signal.matches(qualifiedName(table)));
+        if (tables.length === 0) log.warn("A signal is ignored. Its data-collections match no captured table.");
+        for (const table of tables) this.request(table, signal.filterOf(qualifiedName(table)));
+        return;
+      }
+      case "stop-snapshot":
+        this.remove(({ table }) => signal.matches(qualifiedName(table)));
+        break;
+      case "pause-snapshot":
+      case "resume-snapshot":
+        this.work.isPaused = signal.type === "pause-snapshot";
+        break;
+      case "log":
+        return log.info(`A signal has the message ${signal.message}.`);
+      // Debezium writes its watermarks to the signal table.
+      case "snapshot-window-open":
+      case "snapshot-window-close":
+        return;
+    }
+    this.save();
+    log.info(`After the signal ${signal.type}, ${this.work.requests.length} incremental snapshots remain.`);
+  }
+
+  private remove(isRemoved: (request: Request) => boolean): void {
+    const [first] = this.work.requests;
+    this.work.requests = this.work.requests.filter((each) => !isRemoved(each));
+    if (this.work.requests[0] === first) return;
+    this.work.progress = { rows: 0 };
+    this.phase = { name: "idle" };
+  }
+
+  private save(): void {
+    this.context.state?.set(STATE, JSON.stringify(this.work));
+  }
+}

@@ -1,0 +1,67 @@
+// DDL can change or rename all rows of a table without an event.
+import { qualifiedName, staleRowsWarning } from "@moldau/connectors-change-capture";
+import type { TableChange } from "../binlog/statements";
+import type { TableEdit } from "../binlog/table-edits";
+import type { ReadContext } from "../config";
+import type { Selection } from "./selection";
+
+const REMEMBERED_COLUMNS_MAX = 100;
+/** In strict mode, the server rejects a conversion to these types that would change a value. */
+const KEEPS_VALUES = /^(VARCHAR|VARBINARY|ENUM|\w*TEXT|\w*BLOB)$/;
+
+/** For a table that is captured before or after the change. Undefined if its events still describe its rows. */
+export function migrationWarning(
+  { connectorName, state }: Pick<ReadContext, "connectorName" | "state">,
+  selection: Pick<Selection, "hasTable">,
+  { type, table, renamedFrom, edits = [] }: TableChange,
+): string | undefined {
+  const name = qualifiedName(table);
+  if (type === "CREATE") return undefined;
+  if (type === "DROP") return `${name} was dropped, but its topic and its copies keep their rows.`;
+  if (renamedFrom) {
+    const cause = `${qualifiedName(renamedFrom)} was renamed to ${name}`;
+    return selection.hasTable(table)
+      ? staleRowsWarning(connectorName, table, cause)
+      : `${cause}, which the filters leave out, so its changes are no longer captured.`;
+  }
+  // Copies keep the values of a dropped column, and fill an added one with the default that its next event has.
+  const entry = `columns:${name}`;
+  const remembered = JSON.parse(state?.get(entry) ?? "[]") as string[];
+  const dropped = edits.flatMap((edit) => (edit.kind === "drop" ? edit.from : []));
+  const added = edits.flatMap((edit) => (edit.kind === "column" && edit.from === undefined ? edit.name : []));
+  if (dropped.length + added.length > 0)
+    state?.set(entry, JSON.stringify([...remembered, ...dropped, ...added].slice(-REMEMBERED_COLUMNS_MAX)));
+  const cause = edits.map((edit) => causeOf(edit, [...remembered, ...dropped])).find(Boolean);
+  return cause && staleRowsWarning(connectorName, table, `In ${name}, ${cause}`);
+}
+
+function causeOf(edit: TableEdit, remembered: readonly string[]): string | undefined {
+  switch (edit.kind) {
+    case "rename":
+      return `the column ${edit.from} was renamed to ${edit.name}`;
+    case "column": {
+      const { name, from, type, fill } = edit;
+      if (edit.isKey) return causeOf({ kind: "key", columns: [name] }, remembered);
+      if (from !== undefined && from !== name) return causeOf({ kind: "rename", from, name }, remembered);
+      if (remembered.includes(name) || (from !== undefined && !KEEPS_VALUES.test(type)))
+        return `the column ${name} was redefined, which may have changed its values`;
+      return from === undefined && fill === "computed"
+        ? `the column ${name} was added with values that are not a constant default`
+        : undefined;
+    }
+    case "default":
+      return remembered.includes(edit.name)
+        ? `the column ${edit.name} no longer has the default that it was added with`
+        : undefined;
+    case "key":
+      return "the primary key has changed";
+    case "rows":
+      return "the rows of a partition or a tablespace were removed or replaced";
+    case "unknown":
+      return "the columns have changed";
+    case "drop":
+    case "like":
+    case "move":
+      return undefined;
+  }
+}

@@ -1,0 +1,64 @@
+// The changes of captured tables that the server's binlog will lack, although the snapshot has their rows.
+import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
+import type { Selection } from "../capture/selection";
+import type { Connection } from "./connection";
+import { isRejection } from "./packets";
+import { binlogStatus } from "./positions";
+import type { ServerSettings } from "./server-settings";
+
+const NAMES_MAX = 10;
+
+/** Returns warnings. `tables` are the captured ones. */
+export async function unloggedChanges(
+  { connection, settings, selection }: { connection: Connection; settings: ServerSettings; selection: Selection },
+  tables: readonly TableId[],
+): Promise<string[]> {
+  const warnings = selection.capture.warningsFor(tables);
+  const about = (names: readonly string[], text: string): void => {
+    if (names.length > 0) warnings.push(`${text}: ${[...new Set(names)].slice(0, NAMES_MAX).join(", ")}.`);
+  };
+
+  const { Binlog_Do_DB: included, Binlog_Ignore_DB: ignored = "" } = await binlogStatus(connection, settings);
+  const isLogged = (name: string): boolean =>
+    included ? included.split(",").includes(name) : !ignored.split(",").includes(name);
+  about(
+    tables.map(({ namespace }) => namespace).filter((name) => !isLogged(name)),
+    `Because of the server's option ${included ? "binlog-do-db" : "binlog-ignore-db"}, no change of these databases is captured`,
+  );
+
+  const option = settings.variables.log_replica_updates ? "log_replica_updates" : "log_slave_updates";
+  if (settings.variables[option] === "OFF" && (await isReplica(connection, settings))) {
+    warnings.push(
+      `The server is a replica with ${option}=OFF, so no replicated change is captured. Restart it with ${option}=ON, or connect to its source.`,
+    );
+  }
+
+  // From MySQL 9.6, the server logs the cascading actions of foreign keys.
+  const [major = 0, minor = 0] = settings.variables.version!.split(".").map(Number);
+  if (settings.flavor === "mysql" && major * 100 + minor >= 906) return warnings;
+  for (const namespace of [...new Set(tables.map((table) => table.namespace))].slice(0, NAMES_MAX)) {
+    const children = await connection.query<TableId>(
+      `SELECT CONSTRAINT_SCHEMA AS namespace, TABLE_NAME AS name FROM information_schema.REFERENTIAL_CONSTRAINTS
+       WHERE CONSTRAINT_SCHEMA = ? AND CONCAT(UPDATE_RULE, DELETE_RULE) RLIKE 'CASCADE|SET'`,
+      [namespace],
+    );
+    about(
+      children.filter((id) => selection.hasTable(id)).map(qualifiedName),
+      "The server does not log the cascading actions of foreign keys, so copies of these tables need the same foreign keys",
+    );
+  }
+  return warnings;
+}
+
+async function isReplica(connection: Connection, { flavor }: ServerSettings): Promise<boolean> {
+  // MariaDB needs a further privilege for the first statement, and MySQL before 8.0.22 has only the second.
+  const statements =
+    flavor === "mariadb"
+      ? ["SHOW ALL REPLICAS STATUS", "SHOW GLOBAL STATUS WHERE Variable_name = 'Slaves_running' AND Value > 0"]
+      : ["SHOW REPLICA STATUS", "SHOW SLAVE STATUS"];
+  const rows = await connection.query(statements[0]!).catch((error: unknown) => {
+    if (isRejection(error)) return connection.query(statements[1]!);
+    throw error;
+  });
+  return rows.length > 0;
+}

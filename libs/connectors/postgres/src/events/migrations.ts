@@ -1,0 +1,106 @@
+// DDL can change or rename all rows of a table without an event. PostgreSQL does not send DDL, so the task compares each
+// version of a table with the previous one, which it keeps in its state.
+import { isDeepStrictEqual } from "node:util";
+import { qualifiedName, staleRowsWarning, type TableId } from "@moldau/connectors-change-capture";
+import { parseArray } from "../types/literals";
+import type { CapturedTable, MappedColumn } from "./captured-table";
+import type { TableScope } from "./task-scope";
+
+type KnownColumn = readonly [name: string, typeOid: number, typeModifier: number, number: number | null];
+
+interface KnownTable {
+  readonly name: string;
+  readonly key: string;
+  readonly fileNumber: number | undefined;
+  readonly columns: readonly KnownColumn[];
+  /** Copies keep a dropped column, and its values. */
+  readonly dropped: readonly string[];
+}
+
+/** By OID: from smallint to integer and bigint, from integer to bigint, and between varchar and text. */
+const SAME_VALUES = new Set(["21>23", "21>20", "23>20", "1043>25", "25>1043", "1043>1043"]);
+const DROPPED_MAX = 100;
+
+/** Call it before the first record of each version. With `isReadAgain`, all rows follow, so there is nothing to report. */
+export function noteVersion({ context }: TableScope, captured: CapturedTable, { isReadAgain = false } = {}): void {
+  const { table } = captured;
+  const name = qualifiedName(table);
+  const known = knownTable(context, table.oid);
+  const columns = captured.columns.map(({ name, index }): KnownColumn => {
+    const { typeOid, typeModifier } = table.columns[index]!;
+    const number = table.current.columns.find((each) => each.name === name)?.number;
+    return [name, typeOid, typeModifier, number ?? known?.columns.find(([each]) => each === name)?.[3] ?? null];
+  });
+  const earlier = known ? [...known.dropped, ...known.columns.map(([each]) => each)] : [];
+  const now: KnownTable = {
+    name,
+    columns,
+    key: captured.keyIndexes.map((index) => table.columns[index]!.name).join(", "),
+    fileNumber: table.current.location?.fileNumber,
+    dropped: earlier.filter((each) => !columns.some(([name]) => name === each)).slice(-DROPPED_MAX),
+  };
+  const isReplaced = Number(context.state?.get(`name:${name}`) ?? table.oid) !== table.oid;
+  const cause = isReplaced
+    ? `${name} was replaced by another table`
+    : known && causeOfStaleRows(captured, { known, now });
+  if (cause && !isReadAgain) context.log.warn(staleRowsWarning(context.connectorName, table, cause));
+  context.state?.set(`table:${table.oid}`, JSON.stringify(now));
+  context.state?.set(`name:${name}`, String(table.oid));
+}
+
+/** Call it for the changes of a table that the filters leave out. */
+export function noteUncaptured({ context }: TableScope, table: TableId & { readonly oid: number }): void {
+  const known = knownTable(context, table.oid);
+  const name = qualifiedName(table);
+  if (known === undefined || known.name === name) return;
+  context.log.warn(
+    `${known.name} was renamed to ${name}, which the filters leave out, so its changes are no longer captured.`,
+  );
+  context.state?.set(`table:${table.oid}`, JSON.stringify({ ...known, name }));
+}
+
+function knownTable({ state }: TableScope["context"], oid: number): KnownTable | undefined {
+  const stored = state?.get(`table:${oid}`);
+  return stored === undefined ? undefined : (JSON.parse(stored) as KnownTable);
+}
+
+function causeOfStaleRows(
+  captured: CapturedTable,
+  { known, now }: Record<"known" | "now", KnownTable>,
+): string | undefined {
+  if (known.name !== now.name) return `${known.name} was renamed to ${now.name}`;
+  if (known.key !== now.key) return `The key of ${now.name} has changed from (${known.key}) to (${now.key})`;
+  const hasLostColumn = known.columns.some(([name]) => now.dropped.includes(name));
+  for (const [index, [name, type, modifier, number]] of now.columns.entries()) {
+    const subject = `The column ${name} of ${now.name}`;
+    const old = known.columns.find(([each]) => each === name);
+    if (old) {
+      const [, oldType, oldModifier, oldNumber] = old;
+      if (oldNumber !== number) return `${subject} was replaced`;
+      if ((oldType !== type || oldModifier !== modifier) && !SAME_VALUES.has(`${oldType}>${type}`))
+        return `${subject} has a new type`;
+    } else if (hasLostColumn || known.dropped.includes(name)) {
+      return `${subject} was renamed, or has replaced another column`;
+    } else if (
+      known.fileNumber !== now.fileNumber ||
+      known.columns.some(([, , , each]) => each! > number!) ||
+      !startedWithDefault(captured, captured.columns[index]!)
+    ) {
+      return `${subject} was added, and older rows may have other values than its default`;
+    }
+  }
+  return undefined;
+}
+
+/** Whether the existing rows received the default of the column's schema, which is what readers assume. */
+function startedWithDefault({ table }: CapturedTable, { name, type, schema }: MappedColumn): boolean {
+  const column = table.current.columns.find((each) => each.name === name);
+  if (column === undefined || column.isGenerated) return false;
+  if (column.initialValues === null) return column.defaultExpression === null && !column.isRequired;
+  try {
+    return isDeepStrictEqual(type.convert(parseArray(column.initialValues)[0]!), schema.defaultValue);
+  } catch {
+    // A value that the schema cannot hold is not its default.
+    return false;
+  }
+}

@@ -1,0 +1,80 @@
+// The queries that messages need before they can be translated: the definitions of their tables, and missing values.
+import { describeTable } from "../catalog/tables";
+import { describeTypes } from "../catalog/types";
+import type { CapturedTable } from "../events/captured-table";
+import { noteUncaptured, noteVersion } from "../events/migrations";
+import type { TaskScope } from "../events/task-scope";
+import type { Relation, RowChange, WalMessage } from "./pgoutput";
+import { tableOfRelation } from "./relation-table";
+import { LOOKUPS_MAX, needsLookup, reselect, vacatesDeferrableKey } from "./reselect";
+import type { SideConnection } from "./side-connection";
+
+export class StreamTables {
+  private readonly tables = new WeakMap<Relation, CapturedTable | null>();
+
+  constructor(
+    private readonly scope: TaskScope,
+    private readonly side: SideConnection,
+  ) {}
+
+  /** For a relation of a prepared message. Null if the table is not captured. */
+  of(relation: Relation): CapturedTable | null {
+    return this.tables.get(relation)!;
+  }
+
+  /** Removes the first messages from `waiting`, and returns them ready for translation. */
+  async prepare(waiting: WalMessage[]): Promise<WalMessage[]> {
+    const incomplete: RowChange[] = [];
+    let count = 0;
+    while (count < waiting.length && incomplete.length < LOOKUPS_MAX) {
+      const message = waiting[count++]!;
+      if ("relation" in message) {
+        const table = this.tables.has(message.relation)
+          ? this.of(message.relation)
+          : await this.describe(message.relation);
+        if (table && needsLookup(this.scope, table, message)) incomplete.push(message);
+      } else if (message.kind === "BEGIN") this.side.received(message.txId);
+      else if (message.kind === "TRUNCATE")
+        for (const relation of message.relations) if (!this.tables.has(relation)) await this.describe(relation);
+    }
+    const messages = waiting.splice(0, count);
+    if (incomplete.length === 0) return messages;
+    const completed = await this.complete(incomplete);
+    return messages.map((message) => completed.get(message) ?? message);
+  }
+
+  private async complete(changes: readonly RowChange[]): Promise<Map<WalMessage, RowChange>> {
+    const { scope, side } = this;
+    const completed = new Map<WalMessage, RowChange>();
+    if (!(await side.untilVisible())) {
+      // A placeholder is better than a value from before the change. A deferrable key has no such substitute.
+      if (!changes.some((change) => vacatesDeferrableKey(this.of(change.relation)!, change))) return completed;
+      throw new Error(
+        "A transaction that changed a deferrable key is not visible yet. Check the synchronous standby servers.",
+      );
+    }
+    for (const relation of new Set(changes.map((change) => change.relation))) {
+      const ofTable = changes.filter((change) => change.relation === relation);
+      const results = await reselect(scope, await side.open(), this.of(relation)!, ofTable);
+      ofTable.forEach((change, index) => completed.set(change, results[index]!));
+    }
+    return completed;
+  }
+
+  private async describe(relation: Relation): Promise<CapturedTable | null> {
+    const { scope, side } = this;
+    let table: CapturedTable | null = null;
+    if (scope.capture.captures(relation)) {
+      await side.untilVisible();
+      const connection = await side.open();
+      const types = await describeTypes(
+        connection,
+        relation.columns.map(({ typeOid }) => typeOid),
+      );
+      table = tableOfRelation(scope, relation, await describeTable(scope, connection, relation.oid), types);
+      noteVersion(scope, table);
+    } else noteUncaptured(scope, relation);
+    this.tables.set(relation, table);
+    return table;
+  }
+}
