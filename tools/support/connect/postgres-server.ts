@@ -33,8 +33,10 @@ export class PostgresServer {
   private process: ChildProcess | undefined;
 
   /** `settings` are added to postgresql.conf. */
-  static async start(settings: Readonly<Record<string, string | number>> = {}): Promise<PostgresServer> {
-    const programs = findPostgres();
+  static async start(
+    settings: Readonly<Record<string, string | number>> = {},
+    programs = findPostgres(),
+  ): Promise<PostgresServer> {
     if (programs === undefined) throw new Error("PostgreSQL is not installed.");
     const server = new PostgresServer(programs, await freePort());
     await server.initialize(settings);

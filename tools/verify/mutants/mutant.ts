@@ -39,8 +39,11 @@ export interface Mutant extends Edit {
   why: string;
 }
 
+/** What is needed to plant a mutant, whichever test looks for it. */
+export type Fault = Pick<Mutant, "name" | "file" | "find" | "replace" | "also">;
+
 /** Returns the source with the fault. @throws Error if an edit does not match exactly once */
-export function plant(mutant: Mutant, source: string): string {
+export function plant(mutant: Fault, source: string): string {
   let text = source;
   for (const { find, replace } of [mutant, ...(mutant.also ?? [])]) {
     const count = text.split(find).length - 1;

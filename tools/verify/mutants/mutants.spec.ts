@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { transformSync } from "esbuild";
 import { mutants } from "./catalog";
+import { captureMutants } from "./change-capture";
 import { fileOf, scenarioFiles } from "./direct";
 import { bundleScenario, runScenario } from "./hunt";
 import { plant } from "./mutant";
@@ -14,7 +15,7 @@ it("has at least 24 mutants with unique names", () => {
   expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
 });
 
-it.each(mutants)("$name still applies, changes the file and compiles", (mutant) => {
+it.each([...mutants, ...captureMutants])("$name still applies, changes the file and compiles", (mutant) => {
   const source = readFileSync(join(root, mutant.file), "utf8");
   const planted = plant(mutant, source);
   const compiled = (text: string): string => transformSync(text, { loader: "ts", minify: true }).code;

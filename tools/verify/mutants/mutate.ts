@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
-import { plant, type Mutant } from "./mutant";
+import { type Fault, plant } from "./mutant";
 
 const root = join(__dirname, "../../..");
 
 /** An esbuild plugin that plants the fault while its file is loaded, and then calls `onPlanted`. */
-export function mutate(mutant: Mutant, onPlanted: () => void = () => undefined): Plugin {
+export function mutate(mutant: Fault, onPlanted: () => void = () => undefined): Plugin {
   const path = join(root, mutant.file);
   return {
     name: `mutant ${mutant.name}`,

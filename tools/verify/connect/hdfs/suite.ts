@@ -4,11 +4,12 @@ import { spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { type SinkConnector, testSink } from "@moldau/connect";
+import { type SinkConnector, sinkContract, testSink } from "@moldau/connect";
 import { hdfsSink } from "@moldau/connectors-object-store";
 import { fetchJars } from "../../../support/apache-kafka/maven.mjs";
 import { Program } from "../../../support/cluster";
 import { describeUnless, includesLong } from "../../../support/suites";
+import { describeContract, storeContract } from "../contract/contracts";
 import { checkFencing, checkFormats, checkKills, checkOutage, checkPartitions, type Store } from "../s3/checks";
 import { filesIn, hasReaders, NO_READERS } from "../s3/read-back";
 
@@ -64,7 +65,14 @@ describeUnless(missing)("HDFS", () => {
   if (!includesLong) return;
   test("partitions", () => checkPartitions(hdfs));
   test("names", () => checkNamesAndPermissions(hdfs));
-  test("outage", () =>
-    checkOutage(hdfs, () => command("safe-mode", "ENTER").then(() => () => command("safe-mode", "LEAVE"))));
+  const outage = () => command("safe-mode", "ENTER").then(() => () => command("safe-mode", "LEAVE"));
+  test("outage", () => checkOutage(hdfs, outage));
+  describeContract(
+    "sink",
+    sinkContract(
+      hdfsSink,
+      storeContract(() => hdfs, outage),
+    ),
+  );
   test("kills", () => checkKills(hdfs));
 });

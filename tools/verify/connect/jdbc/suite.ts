@@ -2,6 +2,7 @@
 import { findMysql, MysqlServer } from "../../../support/connect/mysql-server";
 import { findPostgres, PostgresServer } from "../../../support/connect/postgres-server";
 import { checkEach, describeUnless } from "../../../support/suites";
+import { formChecks } from "./form-checks";
 import { sinkChecks } from "./sink-checks";
 import { sourceChecks } from "./source-checks";
 import type { Subject } from "./subject";
@@ -15,7 +16,7 @@ for (const kind of ["postgresql", "mysql", "mariadb"] as const) {
     beforeAll(async () => (server = isPostgres ? await PostgresServer.start() : await MysqlServer.start(kind)));
     afterAll(() => server.stop());
 
-    checkEach<Subject>({ ...sourceChecks, ...sinkChecks }, () => ({
+    checkEach<Subject>({ ...formChecks, ...sourceChecks, ...sinkChecks }, () => ({
       isPostgres,
       config: {
         "connection.url": `jdbc:${kind}://${server.host}:${server.port}/${isPostgres ? "postgres" : "test"}`,

@@ -65,9 +65,9 @@ export async function checkAccess(server: MysqlServer, certificates: string): Pr
   }
   await reads({ "database.ssl.mode": "disabled" });
   await fails({ "database.server.id": 1 }, /the server's own id/);
-  await server.query("SET GLOBAL binlog_row_metadata = MINIMAL");
-  await fails({}, /Run: SET (PERSIST|GLOBAL) binlog_row_metadata = 'FULL';/);
-  await server.query("SET GLOBAL binlog_row_metadata = FULL");
+  await server.query("SET GLOBAL binlog_row_image = MINIMAL");
+  await fails({}, /Run: SET (PERSIST|GLOBAL) binlog_row_image = 'FULL';/);
+  await server.query("SET GLOBAL binlog_row_image = FULL");
 
   const tls = (mode: string, ca = "ca.pem") => ({
     "database.ssl.mode": mode,

@@ -36,7 +36,11 @@ export async function checkBesideDebezium(servers: readonly MysqlServer[], boots
   const moldau = await startMoldauWorker({ bootstrap: bootstrap.join(), properties: { "group.id": "moldau" } });
   let debezium: JavaWorker | undefined;
   try {
-    debezium = await startJavaWorker({ bootstrap: bootstrap.join(), debezium: true });
+    debezium = await startJavaWorker({
+      bootstrap: bootstrap.join(),
+      debezium: true,
+      properties: { "value.converter.replace.null.with.default": false },
+    });
     const setup = { bootstrap, workers: { debezium, moldau } };
     const lines = [`Debezium ${debeziumVersion}`, ...(await compare(setup, { servers, cases }))];
     return [...lines, await takeOver(setup, { servers, cases })].join("\n        ");

@@ -9,7 +9,14 @@ import { checkBesideDebezium } from "./debezium";
 import { checkKills } from "./kills";
 import { checkRestarts } from "./restarts";
 import { serverOptions } from "./scenario";
-import { checkLostPosition, checkSchemaChanges, checkSnapshotOptions, checkTransactions } from "./situations";
+import {
+  checkLostPosition,
+  checkMinimalMetadata,
+  checkRollbacks,
+  checkSchemaChanges,
+  checkSnapshotOptions,
+  checkTransactions,
+} from "./situations";
 import { checkLargeTransaction, checkValues } from "./values";
 
 const flavors = ["mysql", "mariadb"] as const;
@@ -22,7 +29,14 @@ beforeAll(async () => {
     const program = findMysql(flavor);
     if (program === undefined) continue;
     console.log(`${flavor} ${program.version}`);
-    servers.set(flavor, await MysqlServer.start(flavor, [...serverOptions[flavor], ...tlsServerOptions(certificates)]));
+    servers.set(
+      flavor,
+      await MysqlServer.start(flavor, [
+        ...serverOptions[flavor],
+        "--binlog-ignore-db=unlogged",
+        ...tlsServerOptions(certificates),
+      ]),
+    );
   }
 });
 afterAll(async () => {
@@ -36,6 +50,8 @@ for (const flavor of flavors) {
     check("values", () => checkValues(server()));
     check("schema changes", () => checkSchemaChanges(server()));
     check("transactions", () => checkTransactions(server()));
+    check("rollbacks", () => checkRollbacks(server()));
+    check("minimal metadata", () => checkMinimalMetadata(server()));
     check("snapshot options", () => checkSnapshotOptions(server()));
     check("restarts, exactly once", () => checkRestarts(server(), {}));
     if (!includesLong) return;

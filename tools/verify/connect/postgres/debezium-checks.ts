@@ -23,6 +23,10 @@ const SNAPSHOT_FIELDS = ["ts_ms", "ts_us", "ts_ns", "lsn", "txId", "sequence"].m
 /** The manual lists these differences. */
 const KNOWN_DIFFERENCES = [
   /headers\.__debezium\.context\./,
+  /headers\.__moldau\.unavailable/,
+  /source\.snapshot: expected null, but got 'false'/,
+  // Debezium's snapshot has a generated column that its stream lacks.
+  /^\w+ snapshot: .*\btwice\b/,
   // Debezium names a Java object as the collection of a logical decoding message.
   /data_collection: expected 'io\.debezium\.connector\.postgresql\.LogicalDecodingMessageMonitor/,
   // In these two cases, Debezium's schema changes after the snapshot, although the table does not.
@@ -71,6 +75,7 @@ async function compareVariants({ server, cluster, apis }: Bench): Promise<string
         "topic.prefix": variant,
         "slot.name": name,
         "publication.name": name,
+        "unavailable.value.handling.mode": "placeholder",
       });
       runs.push({ variant, name, api, topic });
     }

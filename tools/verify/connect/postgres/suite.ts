@@ -4,6 +4,7 @@ import { findPostgres, PostgresServer } from "../../../support/connect/postgres-
 import { checkEach, describeUnless, includesLong } from "../../../support/suites";
 import { debeziumChecks } from "./debezium-checks";
 import { killChecks } from "./kill-checks";
+import { schemaChecks } from "./schema-checks";
 import { snapshotChecks } from "./snapshot-checks";
 import { streamChecks } from "./stream-checks";
 import { validationChecks } from "./validation-checks";
@@ -18,7 +19,7 @@ describeUnless(!findPostgres() && "the server is not installed")("PostgreSQL", (
   });
   afterAll(() => server.stop());
 
-  checkEach({ ...snapshotChecks, ...streamChecks }, () => server);
+  checkEach({ ...snapshotChecks, ...streamChecks, ...schemaChecks }, () => server);
   if (includesLong) {
     checkEach(killChecks, () => server);
     describeUnless(prepareJavaWorker({ debezium: true }))("beside Debezium", () =>

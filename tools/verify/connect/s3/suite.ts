@@ -4,10 +4,11 @@ import { createHash, randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type SinkConnector, testSink } from "@moldau/connect";
+import { type SinkConnector, sinkContract, testSink } from "@moldau/connect";
 import { directorySink, s3Sink } from "@moldau/connectors-object-store";
 import { hasMinio, MinioServer } from "../../../support/minio/minio-server";
 import { describeUnless, includesLong, isBrief } from "../../../support/suites";
+import { describeContract, storeContract } from "../contract/contracts";
 import { checkFencing, checkFormats, checkKills, checkOutage, checkPartitions, type Store } from "./checks";
 import { download, filesIn, hasReaders, NO_READERS } from "./read-back";
 
@@ -64,6 +65,16 @@ describeUnless(hasReaders ? !hasMinio() && "minio is not on PATH" : NO_READERS)(
   test("partitions", () => checkPartitions(s3));
   test("fencing", () => checkFencing(s3));
   if (!includesLong) return;
+  describeContract(
+    "sink",
+    sinkContract(
+      s3Sink,
+      storeContract(
+        () => s3,
+        () => minio.kill().then(() => () => minio.restart()),
+      ),
+    ),
+  );
   test("validation", () => checkValidation(s3));
   test("multipart", () => checkMultipart(s3));
   test("outage", () => checkOutage(s3, () => minio.kill().then(() => () => minio.restart())));

@@ -1,11 +1,20 @@
 // The search sink against OpenSearch. `--only=PART,…` selects parts. See ../README.md.
 import assert from "node:assert/strict";
-import { Decimal, errorKindOf, type HarnessOptions, Schemas, testSink } from "@moldau/connect";
+import {
+  type ContractRow,
+  Decimal,
+  errorKindOf,
+  type HarnessOptions,
+  Schemas,
+  sinkContract,
+  testSink,
+} from "@moldau/connect";
 import { searchSink } from "@moldau/connectors-search";
 import { eventually } from "../../../support/cluster";
 import { findOpenSearch, OpenSearchServer } from "../../../support/connect/opensearch-server";
 import { runUnderKills } from "../../../support/connect/sink-under-kills";
 import { describeUnless, includesLong } from "../../../support/suites";
+import { describeContract } from "../contract/contracts";
 
 let server: OpenSearchServer;
 
@@ -185,5 +194,17 @@ describeUnless(!findOpenSearch() && "opensearch is not on PATH")("OpenSearch", (
   if (!includesLong) return;
   test("data streams", checkDataStreams);
   test("outages", checkOutages);
+  describeContract(
+    "sink",
+    sinkContract(searchSink, {
+      badRecord: { key: "bad", value: { id: "text" } },
+      outage: () =>
+        server.call("POST", "/contract_outage/_close").then(() => () => server.call("POST", "/contract_outage/_open")),
+      open: async (name) => ({
+        config: { "connection.url": server.url },
+        rows: async () => [...(await server.documents(name)).values()] as unknown as ContractRow[],
+      }),
+    }),
+  );
   test("kills", checkKills);
 });

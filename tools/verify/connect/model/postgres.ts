@@ -1,0 +1,125 @@
+import { PostgresServer } from "../../../support/connect/postgres-server";
+import { until } from "@moldau/e2e-support";
+import type { ColumnType, Dialect, Row } from "./schema";
+
+/** Two values that do not compress, so that the server stores them outside their rows. */
+const large = (aggregate: string, count: number): string[] =>
+  [1, 2].map((first) => `(SELECT ${aggregate} FROM generate_series(${first}, ${count}) g)`);
+
+const key: ColumnType[] = [
+  ["text", "'a'", "'Ž''\\'", "''"],
+  ["bigint", "9007199254740993", "-1"],
+  ["uuid", "'123e4567-e89b-12d3-a456-426614174000'"],
+  ["timestamptz(3)", "'2024-02-29 12:00:00.12+02'", "'1969-12-31 23:59:59+00'"],
+  ["date", "'2025-01-13'", "'0044-03-15 BC'"],
+  ["numeric(12,3)", "1.5", "-999999999.999"],
+];
+const added: ColumnType[] = [...key, ["boolean", "true", "false"], ["int", "7", "0"], ["float8", "0.1", "-1e300"]];
+const toasted: ColumnType[] = [
+  ["text", "'short'", ...large("string_agg(md5(g::text), '')", 100)],
+  ["bytea", "'\\x00ff'", ...large("decode(string_agg(md5(g::text), ''), 'hex')", 200)],
+  ["jsonb", "'null'", ...large("jsonb_agg(md5(g::text))", 100)],
+  ["int[]", "'{1,NULL}'", ...large("array_agg(hashint4(g))", 600)],
+  ["float8[]", "'{}'", ...large("array_agg(sin(g))", 300)],
+  ["uuid[]", ...large("array_agg(md5(g::text)::uuid)", 150)],
+  ["hstore", `'a=>NULL, "b\\""=>"c,d"'`, ...large("hstore(array_agg(md5(g::text)), array_agg(g::text))", 100)],
+];
+const all: ColumnType[] = [
+  ...added,
+  ...toasted,
+  ...toasted,
+  ["smallint", "-32768"],
+  ["real", "0.1", "3e38"],
+  ["numeric", "0", "-1234567890123456789012.000001"],
+  ["money", "'-12.34'"],
+  ["char(4)", "'ab'"],
+  ["text[]", `'{"a,b","NULL",NULL,"\\\\"}'`],
+  ["json", `'{"a":  1}'`],
+  ["xml", "'<a/>'"],
+  ["date", "'infinity'", "'-infinity'"],
+  ["timestamp", "'infinity'", "'1900-01-01 01:02:03.000004'"],
+  ["time", "'23:59:59.999999'"],
+  ["timetz", "'01:02:03+00'"],
+  ["interval", "'1 month -2 days 3.5 seconds'"],
+  ["bit(1)", "'1'", "'0'"],
+  ["bit(10)", "'0010000001'"],
+  ["inet", "'192.0.2.0/24'"],
+  ["int4range", "'[1,5)'", "'empty'"],
+  ["int4multirange", "'{[1,2),[4,6)}'"],
+  ["tsvector", "'a:1 b'"],
+  ["mood", "'sad'", "'ok'"],
+  ["positive", "1"],
+  ["point", "'(1.5,-2)'"],
+  ["box", "'(3,4),(1,2)'"],
+  ["lseg", "'[(1,2),(3,4)]'"],
+  ["line", "'{1,2,3}'"],
+  ["circle", "'<(1,2),3>'"],
+  ["path", "'[(1,2),(3,4)]'", "'((0,0),(1,1),(2,0))'"],
+  ["polygon", "'((0,0),(1,1),(2,0))'"],
+];
+
+export async function startPostgres(programs?: string): Promise<Dialect> {
+  const server = await PostgresServer.start({ timezone: "UTC", autovacuum: "off", jit: "off" }, programs);
+  const open = async (name: string) => {
+    await server.query(`CREATE DATABASE ${name}`);
+    const client = await server.connect(name);
+    await client.query(
+      "CREATE EXTENSION hstore; CREATE TYPE mood AS ENUM ('sad', 'ok'); CREATE DOMAIN positive AS int CHECK (VALUE > 0)",
+    );
+    return client;
+  };
+  const clients = { shop: await open("shop"), copy: await open("copy") };
+  const query: Dialect["query"] = async (database, text) =>
+    [await clients[database].query<Row>({ text, types: { getTypeParser: () => String } })].flat().at(-1)!.rows;
+  const disconnect = async (): Promise<void> => {
+    const sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name LIKE 'moldau %'";
+    await until("the connector's sessions end", async () => (await query("shop", sql)).length === 0);
+  };
+  const hasGeneratedKeys = Number((await query("shop", "SHOW server_version_num"))[0]!.server_version_num) >= 180_000;
+  const { host, port, user, password } = server;
+  return {
+    isPostgres: true,
+    namespace: "public",
+    sourceConfig: {
+      "database.hostname": host,
+      "database.port": port,
+      "database.user": user,
+      "database.password": password,
+      "database.dbname": "shop",
+      "database.sslmode": "disable",
+      "include.unknown.datatypes": true,
+      "interval.handling.mode": "string",
+    },
+    sinkConfig: {
+      "connection.url": `jdbc:postgresql://${host}:${port}/copy?sslmode=disable`,
+      "connection.user": user,
+      "connection.password": password,
+    },
+    traits: [
+      "plain",
+      "plain",
+      "full",
+      "index",
+      "identity",
+      "generated",
+      "deferrable",
+      "partitioned",
+      ...(hasGeneratedKeys ? ["generated key"] : []),
+    ],
+    types: { all, key, added },
+    query,
+    disconnect,
+    async reset() {
+      await disconnect();
+      await query(
+        "shop",
+        "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots; DROP PUBLICATION IF EXISTS dbz_publication",
+      );
+      for (const database of ["shop", "copy"] as const) {
+        const tables = await query(database, "SELECT tablename FROM pg_tables WHERE schemaname = 'public'");
+        if (tables.length > 0) await query(database, `DROP TABLE ${tables.map(({ tablename }) => tablename).join()}`);
+      }
+    },
+    stop: () => server.stop(),
+  };
+}

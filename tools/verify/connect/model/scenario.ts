@@ -1,0 +1,267 @@
+// One seed. Each table must equal its copy, unless the connector has named the table after a migration. The operator then
+// takes an incremental snapshot into an empty copy, which must equal the table too.
+import assert from "node:assert/strict";
+import { formatJson, type SourceConnector, type SourceRecord, type Struct, testSink } from "@moldau/connect";
+import { CaptureTask, tableOf } from "./capture-task";
+import { FORMATS, throughConverter } from "./converters";
+import type { Subject } from "./load-subject";
+import { type ColumnType, type Config, createTable, type Dialect, Dice, type Row, type Table } from "./schema";
+import { Workload } from "./workload";
+
+const STEPS = 24;
+const SINK = {
+  "insert.mode": "upsert",
+  "pk.mode": "record_key",
+  "delete.enabled": true,
+  "truncate.enabled": true,
+  "auto.evolve": true,
+};
+
+export interface Options {
+  readonly dialect: Dialect;
+  readonly subject: Subject;
+  /** It starts the capture, and `subject` continues from its offsets. */
+  readonly release?: Subject | undefined;
+}
+
+export class Scenario {
+  readonly trace: string[] = [];
+  readonly totals = { equal: 0, reported: 0, rows: 0 };
+  private readonly dialect: Dialect;
+  private readonly dice: Dice;
+  private readonly workload: Workload;
+  private readonly config: Config;
+  private readonly task: CaptureTask;
+  private readonly format: (typeof FORMATS)[number];
+  /** PostgreSQL's publication, or MySQL's binlog_row_metadata. `partial` has a column list and a row filter. */
+  private readonly setting: "all_tables" | "filtered" | "partial" | "MINIMAL" | "FULL";
+  private marks = 0;
+
+  constructor(
+    private readonly options: Options,
+    seed: number,
+  ) {
+    const { dialect, subject, release } = options;
+    const dice = (this.dice = new Dice(seed));
+    this.dialect = dialect;
+    this.format = dice.pick(FORMATS);
+    const settings = dialect.isPostgres
+      ? (["all_tables", "all_tables", "filtered", "filtered", "partial"] as const)
+      : (["FULL", "MINIMAL", "MINIMAL"] as const);
+    this.setting = release ? settings[0] : dice.pick(settings);
+    // Validation warns that Protobuf has no null arrays, no defaults, and no names for the types of times and bits.
+    const isProtobuf = this.format === "Protobuf";
+    const usable = (types: readonly ColumnType[]) =>
+      types.filter(([sql]) => !isProtobuf || !/^(date|time|bit)|\]$/.test(sql));
+    // The keys that the release wrote for a timestamp differ between its snapshot and its stream.
+    const key = usable(dialect.types.key).filter(([sql]) => !release || sql !== "timestamp(3)");
+    const traits = this.setting === "partial" || release ? ["plain"] : dialect.traits;
+    this.workload = new Workload(
+      {
+        ...dialect,
+        traits,
+        addsDefaults: !isProtobuf,
+        types: { all: usable(dialect.types.all), added: usable(dialect.types.added), key },
+      },
+      dice,
+    );
+    this.config = {
+      ...dialect.sourceConfig,
+      "topic.prefix": "p",
+      "table.exclude.list": ".*ghost.*",
+      "skipped.operations": "none",
+      "incremental.snapshot.chunk.size": 4,
+      ...(this.setting === "filtered" && { "publication.autocreate.mode": "filtered" }),
+    };
+    const isExactlyOnce = dice.oneIn(2);
+    this.task = new CaptureTask(this.sourceOf(release ?? subject), this.config, isExactlyOnce);
+    this.trace.push(`-- ${this.format}, ${this.setting}, ${isExactlyOnce ? "exactly" : "at least"} once`);
+  }
+
+  async run(): Promise<void> {
+    const { task, workload, totals } = this;
+    try {
+      await this.setUp();
+      for (let step = 0; step < STEPS; step++) await this.step();
+      // A start publishes new tables at once.
+      if (this.setting === "filtered" || task.isDisconnected) await this.crash();
+      await this.catchUp();
+      const named = task.warnings.map((warning) => /connect snapshot \S+ \w+\.([a-z\d]+)/.exec(warning)?.[1]);
+      const reported = workload.tables.filter(({ name }) => named.includes(name));
+      for (const table of workload.tables) {
+        if (reported.includes(table)) assert.ok(table.mayBeStale, `${table.name} was reported without a reason`);
+        else await this.compare(table, task.records);
+      }
+      totals.reported = reported.length;
+      totals.equal = workload.tables.length - reported.length;
+      await this.repair(reported.length > 0 ? reported : workload.tables.slice(0, 1));
+    } finally {
+      this.trace.push(...new Set(task.warnings.map((warning) => `-- warning: ${warning}`)));
+      await task.crash();
+    }
+  }
+
+  private sourceOf(subject: Subject): SourceConnector {
+    return this.dialect.isPostgres ? subject.postgresConnector : subject.mysqlSource;
+  }
+
+  private async setUp(): Promise<void> {
+    const { dialect, workload, task, options } = this;
+    await dialect.reset();
+    if (!dialect.isPostgres) await this.execute([`SET GLOBAL binlog_row_metadata = ${this.setting}`]);
+    await this.execute([
+      "CREATE TABLE marks (id int PRIMARY KEY)",
+      ...workload.newTable(),
+      ...workload.newTable(),
+      ...workload.newTable(),
+    ]);
+    if (this.setting === "partial") {
+      const parts = workload.tables.map(
+        (table) =>
+          `${table.name} (${workload
+            .namesOf(table)
+            .filter((name) => name !== "secret")
+            .join()}) WHERE (id % 3 <> 0)`,
+      );
+      await this.execute([`CREATE PUBLICATION dbz_publication FOR TABLE marks, ${parts.join()}`]);
+    }
+    await task.step({ stores: true });
+    if (!options.release) return;
+    for (let rounds = this.dice.below(4); rounds > 0; rounds--) await this.read();
+    await this.crash();
+    task.source = this.sourceOf(options.subject);
+  }
+
+  private async step(): Promise<void> {
+    const { dice, workload, task, dialect } = this;
+    const kind = dice.below(20);
+    if (kind < 5) return this.read();
+    if (kind === 5) return this.crash();
+    if (kind === 6 && dice.oneIn(2)) {
+      this.trace.push("-- disconnect");
+      task.isDisconnected = true;
+      return dialect.disconnect();
+    }
+    if (kind === 7 && !dialect.isPostgres)
+      return this.execute([dice.oneIn(4) ? "SET GLOBAL binlog_row_metadata = FULL" : "FLUSH BINARY LOGS"]);
+    if (kind === 7 && this.setting === "filtered") return this.startSecondConnector();
+    if (kind === 8 && dice.oneIn(2) && this.setting !== "filtered" && this.setting !== "partial")
+      return this.execute(workload.newTable());
+    if (kind < 16 || this.setting === "partial" || this.options.release) return this.execute(workload.transaction());
+    // The snapshot's locks would block the migration for ever, because nothing takes its records meanwhile.
+    if (task.isInSnapshot || task.holdsSnapshot) await this.crash();
+    await this.execute(workload.migration());
+  }
+
+  /** It shares the publication, and captures fewer tables. */
+  private async startSecondConnector(): Promise<void> {
+    this.trace.push("-- second connector");
+    const other = new CaptureTask(
+      this.task.source,
+      { ...this.config, "slot.name": `other${this.trace.length}`, "table.exclude.list": "public.t.*" },
+      false,
+    );
+    await other.step({ stores: false }).finally(() => other.crash());
+  }
+
+  private async repair(tables: readonly Table[]): Promise<void> {
+    const { task, dice } = this;
+    const start = task.records.length;
+    this.trace.push(`-- incremental snapshot of ${tables.map(({ name }) => name).join()}`);
+    await task.signal({
+      type: "execute-snapshot",
+      data: { "data-collections": tables.map(({ name }) => `${this.dialect.namespace}.${name}(_p.*)?`) },
+    });
+    await this.mark();
+    while (!task.hasIncrementalWork) await task.step({ stores: true });
+    for (let rounds = 0; rounds < 5; rounds++) {
+      await this.execute(this.workload.transaction());
+      await this.read();
+      if (dice.oneIn(8)) await this.crash();
+    }
+    await this.catchUp();
+    for (const table of tables)
+      await this.compare(
+        { ...table, columns: table.columns.map((each) => ({ ...each, isAdded: false })) },
+        task.records.slice(start),
+      );
+  }
+
+  private async compare(table: Table, all: readonly SourceRecord[]): Promise<void> {
+    const { dialect } = this;
+    const { name } = table;
+    const records = all.filter((record) => tableOf(record) === name);
+    await dialect.query(
+      "copy",
+      `DROP TABLE IF EXISTS ${name}; ${createTable({ ...table, columns: table.columns.filter(({ isAdded }) => !isAdded) })}`,
+    );
+    const sink = await testSink(this.options.subject.debeziumSink, {
+      config: { ...dialect.sinkConfig, ...SINK, "table.name.format": name },
+    });
+    await sink.put(await throughConverter(this.format, records)).finally(() => sink.close());
+
+    const isPartial = this.setting === "partial";
+    const rows = await dialect.query(
+      "shop",
+      `SELECT * FROM ${name}${isPartial ? " WHERE id % 3 <> 0" : ""} ORDER BY ${table.id}`,
+    );
+    const copied = await dialect.query("copy", `SELECT * FROM ${name} ORDER BY ${table.id}`);
+    const idsOf = (list: Row[]): string => list.map((row) => row[table.id]).join();
+    assert.ok(idsOf(copied) === idsOf(rows), `${name} has the rows ${idsOf(rows)}, and its copy ${idsOf(copied)}`);
+    for (const [index, row] of rows.entries()) {
+      for (const [column, value] of Object.entries(isPartial ? { ...row, secret: null } : row)) {
+        const other = copied[index]![column];
+        assert.ok(
+          value === other,
+          `${name}.${column} of row ${row[table.id]} is ${String(value).slice(0, 60)}, and in the copy ${String(other).slice(0, 60)}`,
+        );
+      }
+    }
+    assert.equal(compactedKeys(records), rows.length, `the compacted topic of ${name} has other keys than the table`);
+    this.totals.rows += rows.length;
+  }
+
+  /** Takes some records. The mark ensures that there are any. */
+  private async read(): Promise<void> {
+    const [id, count, stored] = [
+      await this.mark(),
+      1 + this.dice.below(this.dice.oneIn(3) ? 60 : 5),
+      this.dice.below(60),
+    ];
+    this.trace.push(`-- read ${count} offsets, store ${stored}`);
+    for (let index = 0; index < count && !this.task.hasMark(id); index++)
+      await this.task.step({ stores: index < stored && stored % 4 > 0 });
+  }
+
+  private async catchUp(): Promise<void> {
+    const { task } = this;
+    while (task.isInSnapshot) await task.step({ stores: true });
+    const id = await this.mark();
+    while (!task.hasMark(id) || task.hasIncrementalWork) await task.step({ stores: true });
+  }
+
+  private async mark(): Promise<number> {
+    await this.dialect.query("shop", `INSERT INTO marks VALUES (${++this.marks})`);
+    return this.marks;
+  }
+
+  private crash(): Promise<void> {
+    this.trace.push("-- crash");
+    return this.task.crash();
+  }
+
+  private async execute(statements: readonly string[]): Promise<void> {
+    this.trace.push(...statements);
+    for (const statement of statements) await this.dialect.query("shop", statement);
+  }
+}
+
+function compactedKeys(records: readonly SourceRecord[]): number {
+  const keys = new Set<string>();
+  for (const { key, value } of records) {
+    if (value === null) keys.delete(formatJson(key));
+    else if ((value as Struct).op === "t") keys.clear();
+    else keys.add(formatJson(key));
+  }
+  return keys.size;
+}

@@ -1,0 +1,82 @@
+// What a seed knows of its tables. The rows are only in the database, which is the model.
+import { createHash } from "node:crypto";
+
+export class Dice {
+  private draws = 0;
+
+  constructor(private readonly seed: number) {}
+
+  below(limit: number): number {
+    return createHash("md5").update(`${this.seed} ${this.draws++}`).digest().readUInt32LE() % limit;
+  }
+
+  oneIn(count: number): boolean {
+    return this.below(count) === 0;
+  }
+
+  pick<T>(items: readonly T[]): T {
+    return items[this.below(items.length)]!;
+  }
+}
+
+/** The SQL of a type, and of some of its values. */
+export type ColumnType = readonly [sql: string, ...values: string[]];
+
+export interface Column {
+  name: string;
+  type: ColumnType;
+  /** Such as NOT NULL or a default. */
+  options: string;
+  /** The copy starts without it, so the sink has to add it. */
+  isAdded?: boolean;
+}
+
+/** Besides its columns, each table has the integers `n` and `secret`. */
+export interface Table {
+  name: string;
+  /** An integer, and the first column of the key. */
+  id: string;
+  /** The type of the key's second column, `k`. */
+  secondKey: ColumnType | undefined;
+  readonly columns: Column[];
+  /** One of the dialect's. */
+  readonly trait: string;
+  /** A migration may have changed its rows without events, so the connector may say that its copy is outdated. */
+  mayBeStale: boolean;
+}
+
+export type Row = Record<string, string | null>;
+export type Config = Record<string, string | number | boolean>;
+
+/** A running server with the databases `shop` and `copy`. */
+export interface Dialect {
+  readonly isPostgres: boolean;
+  readonly namespace: string;
+  readonly sourceConfig: Config;
+  readonly sinkConfig: Config;
+  readonly traits: readonly string[];
+  /** `added` are the types for which the sink creates a column with the same text. */
+  readonly types: Readonly<Record<"all" | "key" | "added", readonly ColumnType[]>>;
+  query(database: "shop" | "copy", sql: string): Promise<Row[]>;
+  /** Empties both databases. */
+  reset(): Promise<void>;
+  /** Ends the connections of the connector. */
+  disconnect(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+export function createTable({ name, id, secondKey, columns, trait }: Table): string {
+  const parts = [
+    `${id} int NOT NULL${trait === "identity" ? " GENERATED ALWAYS AS IDENTITY" : ""}`,
+    ...(secondKey ? [`k ${secondKey[0]} NOT NULL`] : []),
+    "n int, secret int",
+    ...(trait.startsWith("generated") ? ["twice int GENERATED ALWAYS AS (n * 2) STORED"] : []),
+    ...columns.map(definitionOf),
+    `PRIMARY KEY (${id}${secondKey ? ", k" : ""}${trait === "generated key" ? ", twice" : ""})${trait === "deferrable" ? " DEFERRABLE" : ""}`,
+  ];
+  return `CREATE TABLE ${name} (${parts.join(", ")})`;
+}
+
+export function definitionOf({ name, type, options }: Column): string {
+  return `${name} ${type[0]} ${options}`;
+}

@@ -1,0 +1,67 @@
+// Tables and publications for which the server sends less than a copy needs.
+import assert from "node:assert/strict";
+import { RunningTask } from "./running-task";
+import { type Check, prepare } from "./setup";
+
+export const schemaChecks: Record<string, Check> = {
+  async "what the server does not send is reported, and no key is invented"(server) {
+    const { config, sql, database } = await prepare(
+      server,
+      `CREATE TABLE generated (a int, b int GENERATED ALWAYS AS (a * 2) STORED, PRIMARY KEY (a, b));
+       CREATE TABLE indexed (id int PRIMARY KEY, code int NOT NULL UNIQUE);
+       ALTER TABLE indexed REPLICA IDENTITY USING INDEX indexed_code_key;
+       CREATE TABLE "订单" (id int PRIMARY KEY); CREATE TABLE "客户" (id int PRIMARY KEY); INSERT INTO generated VALUES (1)`,
+    );
+    await sql(`CREATE PUBLICATION ${database} FOR ALL TABLES WITH (publish = 'insert, delete')`);
+    const task = await RunningTask.start({ config });
+    await sql("INSERT INTO generated VALUES (2); INSERT INTO indexed VALUES (1, 1)");
+    await task.untilEvents(3);
+    await sql("DELETE FROM indexed");
+    await assert.rejects(task.untilEvents(4), /lacks the key column id/);
+    await task.stop();
+    assert.deepEqual(
+      task.records.map(({ key }) => key),
+      [null, null, { id: 1 }],
+    );
+    for (const warning of [
+      /leaves out every update/,
+      /share the topic/,
+      /generated have no key/,
+      /lacks their primary key.*indexed/,
+    ])
+      assert.match(task.log.join("\n"), warning);
+  },
+
+  async "a mask applies to a large value that is read again, and not to its placeholder"(server) {
+    const { config, sql } = await prepare(
+      server,
+      `CREATE TABLE t (id int PRIMARY KEY, body text); ALTER TABLE t ALTER body SET STORAGE EXTERNAL;
+       INSERT INTO t VALUES (1, repeat('x', 3000))`,
+    );
+    const task = await RunningTask.start({ config: { ...config, "column.truncate.to.3.chars": ".*body" } });
+    await sql("UPDATE t SET id = 2; UPDATE t SET id = 3");
+    const events = await task.untilEvents(5);
+    await task.stop();
+    assert.deepEqual(
+      events.flatMap(({ after }) => after ?? []),
+      [
+        { id: 1, body: "xxx" },
+        { id: 2, body: "__debezium_unavailable_value" },
+        { id: 3, body: "xxx" },
+      ],
+    );
+  },
+
+  async "a filtered publication receives a new table, and must not be dropped"(server) {
+    const { config, sql, database } = await prepare(server, "CREATE TABLE t (id int PRIMARY KEY)");
+    const task = await RunningTask.start({
+      config: { ...config, "publication.autocreate.mode": "filtered", "status.update.interval.ms": 100 },
+    });
+    await sql("CREATE TABLE later (id int PRIMARY KEY); INSERT INTO later VALUES (7)");
+    assert.deepEqual((await task.untilEvents(1))[0]!.after, { id: 7 });
+    await sql(`DROP PUBLICATION ${database}`);
+    await sql("INSERT INTO t VALUES (1)");
+    await assert.rejects(task.untilEvents(2), /must be older than its slot/);
+    await task.stop();
+  },
+};

@@ -1,0 +1,43 @@
+// Faults in the connectors for databases, which `npm run capture-model -- --mutants` must find.
+import type { Fault } from "./mutant";
+
+type Row = readonly [name: string, file: string, find: string, replace: string];
+
+const faults: Readonly<Record<string, readonly Row[]>> = {
+  postgresql: [
+    ["large-values-are-not-read-again", "postgres/src/stream/reselect.ts", '=== "reselect"', '=== "placeholder"'],
+    ["deferrable-key-is-deleted", "postgres/src/stream/reselect.ts", "table.current.isKeyDeferrable", "false"],
+    ["snapshot-ignores-row-filter", "postgres/src/catalog/tables.ts", "[rowFilter, ...conditions]", "conditions"],
+    ["snapshot-ignores-column-list", "postgres/src/catalog/tables.ts", "numbers?.includes(number) ??", ""],
+    ["only-partitions-are-published", "postgres/src/catalog/publication.ts", "used.has(oid)", "false"],
+    ["shared-publication-is-narrowed", "postgres/src/catalog/publication.ts", "existing.mayBeShared", "false"],
+    ["migration-is-not-reported", "postgres/src/events/migrations.ts", "cause && !isReadAgain", "false"],
+    ["snapshot-ends-after-one-chunk", "postgres/src/snapshot/table-chunks.ts", "tuples.length === rowsMax", "false"],
+    ["added-column-has-no-default", "jdbc/src/sink/target-table.ts", "${this.defaultOf(field)}", ""],
+    ["superseded-row-is-inserted", "jdbc/src/sink/statements.ts", 'change.partial === "superseded"', "false"],
+  ],
+  mariadb: [
+    ["rollback-is-published", "mysql/src/binlog/rollbacks.ts", "this.undo(0)", "void 0"],
+    ["savepoint-undoes-everything", "mysql/src/binlog/rollbacks.ts", "this.savepoints?.get(savepoint) ?? 0", "0"],
+    ["prepared-counts-as-committed", "mysql/src/binlog/rollbacks.ts", "event.body[0] ?", "true ?"],
+    ["column-position-is-ignored", "mysql/src/history/outline.ts", "if (after === undefined) continue;", "continue;"],
+    [
+      "offset-lacks-schema-version",
+      "mysql/src/capture/change-stream.ts",
+      "this.schemaVersion = this.options.history.mark;",
+      "",
+    ],
+    ["snapshot-key-has-other-digits", "mysql/src/capture/captured-table.ts", "key.includes(column.name)", "false"],
+    ["chunk-overwrites-newer-event", "change-capture/src/incremental/chunk-window.ts", "void this.rows.delete(id)", ""],
+  ],
+};
+
+export const captureMutants = Object.entries(faults).flatMap(([server, list]) =>
+  list.map(([name, file, find, replace]): Fault & { server: string } => ({
+    server,
+    name,
+    file: `libs/connectors/${file}`,
+    find,
+    replace,
+  })),
+);
