@@ -9,6 +9,7 @@ import { type ColumnType, type Config, createTable, type Dialect, Dice, type Row
 import { Workload } from "./workload";
 
 const STEPS = 24;
+const RACING_UPDATES = 25;
 const SINK = {
   "insert.mode": "upsert",
   "pk.mode": "record_key",
@@ -174,7 +175,8 @@ export class Scenario {
     });
     await this.mark();
     while (!task.hasIncrementalWork) await task.step({ stores: true });
-    for (let rounds = 0; rounds < 5; rounds++) {
+    if (dice.oneIn(2)) await this.race(tables);
+    for (let rounds = 0; rounds < 3; rounds++) {
       await this.execute(this.workload.transaction());
       await this.read();
       if (dice.oneIn(8)) await this.crash();
@@ -185,6 +187,24 @@ export class Scenario {
         { ...table, columns: table.columns.map((each) => ({ ...each, isAdded: false })) },
         task.records.slice(start),
       );
+  }
+
+  /** Counts `n` up while chunks are read. No record of a key may be older than the one before it. */
+  private async race(tables: readonly Table[]): Promise<void> {
+    const { task } = this;
+    const [start, end] = [task.records.length, this.marks + 1];
+    const updates = tables.map(({ name, id }) => `UPDATE ${name} SET n = n + 1 WHERE ${id} % 3 = 1`).join(";");
+    const reading = async (): Promise<void> => {
+      while (!task.hasMark(end)) await task.step({ stores: true });
+    };
+    await Promise.all([reading(), this.execute(Array<string>(RACING_UPDATES).fill(updates)).then(() => this.mark())]);
+    const latest = new Map<string, number>();
+    for (const { topic, key, value } of task.records.slice(start)) {
+      const [row, n] = [topic + formatJson(key), (value as { after?: { n?: number } } | null)?.after?.n];
+      if (n === undefined) continue;
+      assert.ok(n >= (latest.get(row) ?? 0), `${row} went back to an older state`);
+      latest.set(row, n);
+    }
   }
 
   private async compare(table: Table, all: readonly SourceRecord[]): Promise<void> {

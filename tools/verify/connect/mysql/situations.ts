@@ -135,10 +135,7 @@ export async function checkSnapshotOptions(server: MysqlServer): Promise<string>
 }
 
 export async function checkRollbacks(server: MysqlServer): Promise<string> {
-  const offsets = await startWith(server, [
-    "CREATE TABLE t (id INT PRIMARY KEY, body LONGBLOB)",
-    "CREATE TABLE test.log (i INT) ENGINE=MyISAM",
-  ]);
+  const offsets = await startWith(server, ["CREATE TABLE t (id INT PRIMARY KEY, body LONGBLOB)"]);
   const large = Array.from({ length: 10 }, (_, id) => `INSERT INTO t VALUES (${10 + id}, repeat('x', 1 << 20))`);
   await run(server, [
     ...[
@@ -147,7 +144,7 @@ export async function checkRollbacks(server: MysqlServer): Promise<string> {
       "INSERT INTO t VALUES (1, NULL)",
       "SAVEPOINT s",
       ...large,
-      "INSERT INTO test.log VALUES (1)",
+      "CREATE TEMPORARY TABLE scratch (i INT)",
       "ROLLBACK TO s",
       "COMMIT",
     ],

@@ -40,8 +40,8 @@ export function describeTable(id: TableId, { map, current, charsets }: Sources):
   }
 
   const known = new Map(current?.columns.map((column) => [column.name, column]));
-  // MariaDB adds columns for unique indexes on long values, and MySQL for indexes on expressions.
-  while (/^(DB_ROW_HASH_\d+$|!hidden!)/.test(logged.at(-1)!.name) && !known.has(logged.at(-1)!.name)) logged.pop();
+  // MariaDB adds these columns for unique indexes on long values.
+  while (/^DB_ROW_HASH_\d+$/.test(logged.at(-1)!.name) && !known.has(logged.at(-1)!.name)) logged.pop();
   const columns = logged.map((column) => {
     const now = known.get(column.name);
     if (now === undefined || !isSameType(now, column)) return column;

@@ -24,7 +24,7 @@ export interface ColumnDefinition {
 export interface TableDefinition extends TableId {
   readonly columns: readonly ColumnDefinition[];
   readonly primaryKey: readonly string[];
-  /** How many columns the server has added for indexes. Only the binlog shows them. */
+  /** How many columns MariaDB has added for unique indexes on long values. Only the binlog shows them. */
   readonly hiddenColumns?: number | undefined;
   readonly charset?: string | undefined;
 }

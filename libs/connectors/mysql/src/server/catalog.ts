@@ -84,7 +84,7 @@ export class Catalog implements TableCatalog {
       name,
       columns: columns.map((column) => parseColumn(column, this.flavor)),
       primaryKey: [...indexes.values()].find(isKey) ?? marked,
-      hiddenColumns: hashes.size + parts.filter((part) => part.name === null).length,
+      hiddenColumns: hashes.size,
       charset: table.collation?.split("_")[0],
     };
   }
