@@ -48,6 +48,7 @@ export class Deployment {
   /** The errors that events have justified: those that end the run, and those after which the instance is started again. */
   readonly justified = { final: new Set<string>(), passing: new Set<string>() };
   readonly lateWarnings: string[] = [];
+  hasWarnedOfCycle = false;
   mayRepeat: boolean;
   topologyVersion = 0;
   /** Over how many partitions the rows of stream "a" are spread. */
@@ -137,6 +138,7 @@ export class Deployment {
       onError: ({ message }) => this.log(`${name} has stopped: ${message}`),
       onWarning: ({ code, message }) => {
         this.log(`${name} warns ${code}: ${message}`);
+        this.hasWarnedOfCycle ||= message.includes("cannot be merged by time");
         if (code === "LATE_RECORD") this.lateWarnings.push(message);
       },
     });

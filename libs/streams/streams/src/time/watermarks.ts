@@ -53,6 +53,14 @@ function writerOf({ subtopologies }: TopologyPlan, topic: string): SubtopologyPl
 function countWriters({ plan, options, topics, warn }: WatermarkServices): Map<string, number> {
   const writers = new Map<string, number>();
   if (options.streamTime === "java" || options.taskIdleMsMax === -1) return writers;
+  const cyclic = plan.repartitionTopics.filter(({ isCyclic }) => isCyclic).map(({ name }) => name);
+  if (cyclic.length > 0) {
+    warn(
+      "TOPICS",
+      `The records of ${cyclic.join(", ")} return to the subtopology that has written them, and cannot be merged by time. ` +
+        "The windows and joins after them need a grace period or a versioned table that covers a backlog.",
+    );
+  }
   for (const { name } of plan.repartitionTopics.filter(({ isOrdered }) => isOrdered)) {
     const count = taskCount(writerOf(plan, name), partitionCountsOf(topics));
     if (count <= WRITERS_MAX) writers.set(name, count);

@@ -119,7 +119,7 @@ export function joinTable(
           store: internalStore({ name: `${name}-Buffer`, ...requireSerdes(name, serdes, stream) }, "joinBuffer"),
         };
   const stores = buffer ? [buffer.store, ...view.stores] : view.stores;
-  const time = { graceMs, holdsResults: buffer !== undefined };
+  const time = { graceMs, holdsResults: buffer !== undefined, looksUp: true };
   const node = addStep(stream, name, streamTableJoin({ table: view, joiner, isLeft, buffer }), { stores, time });
   if (isLeft) graph.keepNullKeys(node);
   return { graph, node, key, topics: copartition(graph, stream, table), needsRepartition: false };

@@ -35,7 +35,8 @@ export interface NodeOptions {
   readonly isAsync?: boolean;
   readonly isProcessor?: boolean;
   /** Set if its results depend on the order of time. With `holdsResults`, it forwards some of them only when stream time has advanced. */
-  readonly time?: { readonly graceMs?: number | undefined; readonly holdsResults: boolean } | undefined;
+  readonly time?:
+    { readonly graceMs?: number | undefined; readonly holdsResults: boolean; readonly looksUp?: boolean } | undefined;
   readonly source?: Source;
   /** `topic` is undefined if it is chosen for each record. */
   readonly sink?: { readonly topic: TopicRef | undefined };

@@ -130,7 +130,18 @@ function subtopologyPlan(
   const isTimed = time.timed.has(nodes);
   const graceMsMax = isTimed ? time.graceMsMax : undefined;
   const followers = followersByTopic(application, nodes, time);
-  const template = { id, application, nodes, stores, isTimed, graceMsMax, followers, stages: stagesOf(nodes) };
+  const joinFeeders = stores.filter((store) => time.joinFeeders.has(store));
+  const template = {
+    id,
+    application,
+    nodes,
+    stores,
+    isTimed,
+    graceMsMax,
+    followers,
+    joinFeeders,
+    stages: stagesOf(nodes),
+  };
   const namesOf = (topics: TopicRef[]) => [
     ...new Set(topics.map((topic) => checkedTopic(application.topicName(topic)))),
   ];
@@ -165,6 +176,7 @@ export function planOf(graph: Graph, applicationId: string, singleTask: boolean)
       partitions,
       subtracts: graph.subtractingTopics.has(name),
       isOrdered: [...time.ordered].some((topic) => topic.name === name),
+      isCyclic: [...time.cyclic].some((topic) => topic.name === name),
       releasesResults: followers.has(application.topicName({ name, isInternal: true })),
     })),
     copartitionGroups: connectedGroups(groups).filter((topics) => topics.length > 1),

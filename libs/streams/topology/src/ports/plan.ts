@@ -45,6 +45,8 @@ export interface RepartitionTopic extends InternalTopic {
   readonly subtracts?: boolean | undefined;
   /** Whether later steps depend on time, so that its readers should merge the records of the upstream tasks by timestamp. */
   readonly isOrdered?: boolean;
+  /** Whether it would be ordered if it did not lead back to the subtopology that writes it. */
+  readonly isCyclic?: boolean;
   /** Whether its watermark releases results that its readers hold back, such as those of windows that close. */
   readonly releasesResults?: boolean;
 }

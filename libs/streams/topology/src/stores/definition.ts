@@ -71,6 +71,8 @@ export interface OpenStore {
   readonly api: StoreView | undefined;
   /** Writes and forwards the cached updates. Returns whether there were any. */
   flushCache(): boolean;
+  /** From now on, the cache delays no update. */
+  forwardAtOnce?(): void;
   /** Drops clean cache entries until this fraction of the cache's size is left. */
   shrinkCache(fraction: number): void;
   /** Called before each commit, after the caches are flushed. */

@@ -81,6 +81,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   private cachedBytes = 0;
   private listener: FlushListener | undefined;
   private sendsOldValues = false;
+  private forwardsAtOnce = false;
 
   constructor(
     context: StoreContext,
@@ -107,6 +108,10 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   /** The timestamp with which an update is forwarded. */
   forwardedTime(_id: StoreKey, timestampMs: number): number {
     return timestampMs;
+  }
+
+  forwardAtOnce(): void {
+    this.forwardsAtOnce = true;
   }
 
   onFlush(listener: FlushListener, sendsOldValues: boolean): void {
@@ -162,7 +167,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
     if (entry.isWritten) this.unwritten.push(entry);
     entry.isWritten = false;
     this.measure(entry);
-    if (this.scope.cache.bytesMax === 0) this.flushCache();
+    if (this.forwardsAtOnce || this.scope.cache.bytesMax === 0) this.flushCache();
     return "latest";
   }
 

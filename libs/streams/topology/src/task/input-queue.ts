@@ -11,8 +11,9 @@ import { Fifo } from "./collections";
 const RECORD_BYTES = 128;
 /** How many records an asynchronous deserializer decodes at the same time. */
 const DECODED_AHEAD = 256;
-/** Fewer records after a jump in time could as well be late ones. */
+/** A jump in time is not believed if the majority of the next records stay behind. Fewer could as well be late ones. */
 const SUCCESSORS_COMPARED = 5;
+const MAJORITY = 3;
 
 export function bytesOfRecord({ key, value, headers }: InputRecord): number {
   let bytes = RECORD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
@@ -32,6 +33,7 @@ function ownBytes({ serde }: Codec, bytes: Uint8Array | null): Uint8Array | null
 export interface QueueSource {
   readonly node: Node;
   readonly isInternal: boolean;
+  readonly hasWindows: boolean;
   readonly keys: Codec;
   readonly values: Codec;
   /** Among equal timestamps, the lower rank goes first. */
@@ -62,8 +64,9 @@ export class InputQueue {
   key: unknown;
   value: unknown;
   timestampMs = -1;
-  /** The head's place among the queues: its timestamp, or -1 if it is ahead of time and must not delay the records after it. */
+  /** The head's place among the queues: its timestamp, unless it is ahead of time. */
   orderMs = -1;
+  isAhead = false;
   /** Whether the task waits for the upstream task that writes this queue. */
   readonly hasKnownWriter: boolean;
   /** none → (decoding → none) → decoded → ready → none. The head stays "decoded" while it must be compared with unread records. */
@@ -150,13 +153,14 @@ export class InputQueue {
     if (this.head !== "decoded") return;
     const isAhead = this.isHeadAhead();
     if (isAhead === undefined) return;
-    this.orderMs = isAhead ? -1 : this.timestampMs;
+    this.isAhead = isAhead;
+    this.orderMs = isAhead ? this.orderOfAhead() : this.timestampMs;
     this.head = "ready";
   }
 
   take(): InputRecord {
     this.head = "none";
-    if (this.orderMs > this.partition.timeMs) this.partition.timeMs = this.orderMs;
+    if (!this.isAhead && this.orderMs > this.partition.timeMs) this.partition.timeMs = this.orderMs;
     return this.remove();
   }
 
@@ -169,13 +173,23 @@ export class InputQueue {
     // In a backlog, the clock no longer shows that a timestamp was in the future. The records after it do, if they continue the old time.
     const limitMs = timestampMs - source.jumpMsMax;
     if (limitMs <= partition.timeMs) return false;
-    let highestMs = -1;
-    for (let index = 1; index <= SUCCESSORS_COMPARED; index++) {
-      if (index === records.length) return partition.isAtEnd ? false : undefined;
-      highestMs = Math.max(highestMs, this.peekTimestamp(index));
-      if (highestMs >= limitMs) return false;
+    let behind = 0;
+    for (let index = 1; index < records.length; index++) {
+      if (this.peekTimestamp(index) < limitMs) behind++;
+      if (behind === MAJORITY || index - behind === MAJORITY) return behind === MAJORITY;
     }
-    return highestMs > partition.timeMs;
+    return partition.isAtEnd ? false : undefined;
+  }
+
+  /** A head that is ahead of time goes as late as it can without delaying the records after it. */
+  private orderOfAhead(): number {
+    const { records, source, partition, task } = this;
+    if (records.length === 1) return !source.isInternal && !source.hasWindows && partition.isAtEnd ? task.nowMs : -1;
+    let lowestMs = Infinity;
+    for (let index = 1; index < records.length && index <= SUCCESSORS_COMPARED; index++) {
+      lowestMs = Math.min(lowestMs, this.peekTimestamp(index));
+    }
+    return lowestMs < this.timestampMs && !task.isFuture(lowestMs) ? lowestMs : -1;
   }
 
   /** Infinity for a record that cannot be decoded now. Its failure is reported when it is the head. */

@@ -18,3 +18,21 @@ it("a join does not trust a fetch that is older than its next record", () => {
   expect(harness.output()).toEqual(["k=9@2"]);
   expect(lookups).toEqual([]);
 });
+
+it("a join sees each update of a derived table in a backlog", () => {
+  const builder = new StreamsBuilder();
+  const prices = builder
+    .table("prices", { name: "prices", ...strings })
+    .mapValues((price) => `${price} EUR`, { store: { name: "labels", ...strings } });
+  builder
+    .stream("in", strings)
+    .leftJoin(prices, (_order, price) => price)
+    .to("out", strings);
+  const harness = new Harness(builder, { feedsJoinsAtOnce: true });
+  for (const timeMs of [1, 3]) {
+    harness.add("prices", "k", String(timeMs), timeMs);
+    harness.add("in", "k", "order", timeMs + 1);
+  }
+  harness.commit();
+  expect(harness.output()).toEqual(["k=1 EUR@2", "k=3 EUR@4"]);
+});

@@ -31,6 +31,7 @@ export function openInputs(
     const source = {
       node,
       isInternal,
+      hasWindows: graceMsMax !== undefined,
       keys: task.codec(formats.key),
       values: task.codec(formats.value),
       rank: onlyFillsTables(node) ? index - sources.length : index,

@@ -32,6 +32,8 @@ export interface TaskTemplate extends InputTemplate {
   readonly stages: ReadonlyMap<Node, number>;
   /** In the order of their first steps, so that one pass over the caches reaches the sinks. */
   readonly stores: readonly StoreDefinition[];
+  /** The stores from whose updates a table is derived that a stream is joined with. */
+  readonly joinFeeders: readonly StoreDefinition[];
   /** By topic, the steps whose time advances with the watermark. */
   readonly followers: ReadonlyMap<string, readonly Node[]>;
 }
@@ -68,6 +70,7 @@ export class StreamTask implements Task {
     this.inputs = openInputs(scope, template, options);
     this.steps = new Steps(scope, template.stages);
     this.stores = template.stores.map((store) => scope.store(store));
+    if (options.feedsJoinsAtOnce) for (const store of template.joinFeeders) scope.store(store).forwardAtOnce?.();
   }
 
   get counters(): TaskCounters {
@@ -110,8 +113,8 @@ export class StreamTask implements Task {
       const queue = inputs.next(nowMs);
       if (!queue) break;
       const record = (scope.record = inputs.take(queue));
-      if (queue.orderMs > scope.streamTimeMs) scope.advanceTo(queue.orderMs);
-      else if (queue.orderMs < 0 && !queue.source.isInternal && this.template.graceMsMax !== undefined) {
+      if (!queue.isAhead) scope.advanceTo(queue.orderMs);
+      else if (!queue.source.isInternal && this.template.isTimed) {
         scope.reportAhead(queue.source.node.label, queue.timestampMs);
       }
       queue.receiver ??= steps.receiverOf(queue.source.node);

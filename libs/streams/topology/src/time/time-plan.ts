@@ -1,12 +1,17 @@
 // Finds the parts of a topology whose results depend on the order of time. The other parts never wait, and write no extra header.
 import type { Node } from "../graph/graph";
+import { usersOfStores } from "../graph/subtopologies";
 import type { TopicRef } from "../serdes/codec";
+import type { StoreDefinition } from "../stores/definition";
 
 type Part = readonly Node[];
 
 export interface TimePlan {
   /** The repartition topics whose readers merge the records of the upstream tasks by timestamp. */
   readonly ordered: ReadonlySet<TopicRef>;
+  /** Those that would need to be ordered, but lead back to their writers. */
+  readonly cyclic: ReadonlySet<TopicRef>;
+  readonly joinFeeders: ReadonlySet<StoreDefinition>;
   /** The subtopologies that use time, or that write to an ordered topic. */
   readonly timed: ReadonlySet<Part>;
   /** The longest grace period; undefined without windows. */
@@ -15,6 +20,20 @@ export interface TimePlan {
 
 function usesTime({ time, isProcessor, stores }: Node): boolean {
   return time !== undefined || stores.some(({ kind }) => isProcessor === true || kind === "versioned");
+}
+
+/** A lookup sees the cache of its own table, but not the updates that wait in the caches of the tables before it. */
+function joinFeedersOf(nodes: readonly Node[]): Set<StoreDefinition> {
+  const earlier = new Set<Node>();
+  for (const [writer, ...others] of usersOfStores(nodes).values()) {
+    if (!others.some(({ time }) => time?.looksUp)) continue;
+    // The steps of a cogroup share their label.
+    const writers = [writer!, ...others.filter(({ label }) => label === writer!.label)];
+    for (const parent of writers.flatMap(({ parents }) => parents)) earlier.add(parent);
+  }
+  for (const { parents, source } of earlier)
+    for (const parent of source?.writer ? [source.writer] : parents) earlier.add(parent);
+  return new Set([...earlier].flatMap(({ stores }) => stores));
 }
 
 export function timePlanOf(parts: readonly Part[]): TimePlan {
@@ -28,16 +47,23 @@ export function timePlanOf(parts: readonly Part[]): TimePlan {
     return found;
   };
   const ordered = new Set<TopicRef>();
+  const cyclic = new Set<TopicRef>();
   const timed = new Set(parts.filter((part) => part.some(usesTime)));
   for (const part of timed) {
     for (const { topic, from } of inputsOf(part)) {
       timed.add(from);
       // On a cycle, such as that of a foreign-key join, a task would wait for itself.
-      if (!withUpstream(from).has(part)) ordered.add(topic);
+      (withUpstream(from).has(part) ? cyclic : ordered).add(topic);
     }
   }
   const graces = parts.flat().flatMap(({ time }) => time?.graceMs ?? []);
-  return { ordered, timed, graceMsMax: graces.length > 0 ? Math.max(...graces) : undefined };
+  return {
+    ordered,
+    cyclic,
+    timed,
+    joinFeeders: joinFeedersOf(parts.flat()),
+    graceMsMax: graces.length > 0 ? Math.max(...graces) : undefined,
+  };
 }
 
 /**

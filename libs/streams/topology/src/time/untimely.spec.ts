@@ -49,6 +49,32 @@ describe("a timestamp in the future", () => {
     expect(harness.task.counters.droppedLate).toBe(1);
   });
 
+  it.each(
+    [
+      [5, FAR_MS, 5, 5, 5],
+      [5, FAR_MS, 3, FAR_MS, 4, 4, 4],
+    ].map((times) => [times]),
+  )("is recognized in the backlog %j", (times) => {
+    const harness = counting({ futureMsMax: 100, idleMsMax: 0 });
+    harness.nowMs = 3 * FAR_MS;
+    pipe(harness, ...times);
+    expect(harness.task.counters).toMatchObject({ processed: times.length, droppedLate: 0 });
+  });
+
+  it("does not overtake the older rows of a table", () => {
+    const builder = new StreamsBuilder();
+    builder
+      .stream("in", strings)
+      .leftJoin(builder.table("prices", { name: "prices", ...strings }), (_order, price) => price)
+      .to("out", strings);
+    const harness = new Harness(builder, { futureMsMax: 100 });
+    harness.nowMs = 50;
+    harness.add("in", "k", "order", FAR_MS);
+    harness.task.advance("in", { position: 1, lag: 0 });
+    harness.pipe("prices", "k", "9", 1);
+    expect(harness.table()).toEqual({ k: "9" });
+  });
+
   it("leaves the history of a versioned table, also after a restore", () => {
     const builder = new StreamsBuilder();
     const prices = builder.table("prices", { name: "prices", historyRetentionMs: 50, ...strings });
