@@ -219,7 +219,7 @@ export class ActiveTask extends LocalTask {
       onFailure: (failure) => this.handle(failure),
       writers: context.watermarks.writers,
       lookUpEnds: context.options.streamTime === "java" ? undefined : (onEnds) => this.lookUpEnds(onEnds),
-      feedsJoinsAtOnce: context.options.streamTime !== "java",
+      forwardsEagerly: context.options.streamTime !== "java",
       mergedBytesMax: context.mergedBytesMax,
       ...context.untimely.taskOptions((topic, failure) =>
         this.sendDeadLetter(deadLetterRecord(topic, failure, Date.now())),

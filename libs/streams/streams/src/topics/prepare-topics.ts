@@ -74,6 +74,10 @@ export async function prepareTopics(
     wanted.map((topic) => (state.topics.has(topic.name) ? fitConfigs(topic, services) : create(admin, topic, options))),
   );
   const topics = await describeWhenVisible(admin, [...inputs, ...outputs, ...wanted.map(({ name }) => name)]);
+  // The checks above do not hold for an input that was extended meanwhile.
+  if ([...sources].some(([name, { partitions }]) => topics.get(name)!.partitions > partitions)) {
+    return prepareTopics(plan, options, services);
+  }
   // Another instance, with another topology, may have created a topic first.
   checkStateFit(applicationId, wanted, { topics, manifest: [], committedTopics: new Set() });
   return topics;

@@ -130,7 +130,7 @@ function subtopologyPlan(
   const isTimed = time.timed.has(nodes);
   const graceMsMax = isTimed ? time.graceMsMax : undefined;
   const followers = followersByTopic(application, nodes, time);
-  const joinFeeders = stores.filter((store) => time.joinFeeders.has(store));
+  const eagerStores = stores.filter((store) => time.eagerStores.has(store));
   const template = {
     id,
     application,
@@ -139,7 +139,7 @@ function subtopologyPlan(
     isTimed,
     graceMsMax,
     followers,
-    joinFeeders,
+    eagerStores,
     stages: stagesOf(nodes),
   };
   const namesOf = (topics: TopicRef[]) => [

@@ -68,8 +68,8 @@ export interface TaskOptions {
    * its last fetch, as in Java, although that may be older than the records of its other inputs.
    */
   readonly lookUpEnds?: ((onEnds: (ends: ReadonlyMap<string, number>) => void) => void) | undefined;
-  /** Whether the tables from which the table of a stream's join is derived forward every update, instead of caching it as in Java. */
-  readonly feedsJoinsAtOnce?: boolean | undefined;
+  /** Whether the tables before a window, or before the table of a stream's join, forward every update, instead of caching it as in Java. */
+  readonly forwardsEagerly?: boolean | undefined;
   readonly onLate?: ((late: UntimelyRecord) => void) | undefined;
   readonly onAhead?: ((ahead: UntimelyRecord) => void) | undefined;
   /** From the metadata of the committed offsets. */

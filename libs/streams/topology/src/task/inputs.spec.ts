@@ -1,4 +1,5 @@
 import { StreamsBuilder } from "../dsl/streams-builder";
+import { TimeWindows } from "../operators/windows";
 import { Harness, strings } from "../testing/harness";
 
 it("a join does not trust a fetch that is older than its next record", () => {
@@ -28,11 +29,28 @@ it("a join sees each update of a derived table in a backlog", () => {
     .stream("in", strings)
     .leftJoin(prices, (_order, price) => price)
     .to("out", strings);
-  const harness = new Harness(builder, { feedsJoinsAtOnce: true });
+  const harness = new Harness(builder, { forwardsEagerly: true });
   for (const timeMs of [1, 3]) {
     harness.add("prices", "k", String(timeMs), timeMs);
     harness.add("in", "k", "order", timeMs + 1);
   }
   harness.commit();
   expect(harness.output()).toEqual(["k=1 EUR@2", "k=3 EUR@4"]);
+});
+
+it("a window sees each update of a table in a backlog", () => {
+  const builder = new StreamsBuilder();
+  builder
+    .table("in", { name: "latest", ...strings })
+    .toStream()
+    .groupByKey()
+    .windowedBy(TimeWindows.of({ sizeMs: 10 }))
+    .count({ name: "updates" })
+    .toStream()
+    .map(({ window }, count) => [String(window.startMs), String(count)])
+    .to("out", strings);
+  const harness = new Harness(builder, { forwardsEagerly: true });
+  for (const timeMs of [1, 2, 11]) harness.add("in", "k", "v", timeMs);
+  harness.commit();
+  expect(harness.table()).toEqual({ 0: "2", 10: "1" });
 });

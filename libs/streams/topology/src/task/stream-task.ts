@@ -32,8 +32,8 @@ export interface TaskTemplate extends InputTemplate {
   readonly stages: ReadonlyMap<Node, number>;
   /** In the order of their first steps, so that one pass over the caches reaches the sinks. */
   readonly stores: readonly StoreDefinition[];
-  /** The stores from whose updates a table is derived that a stream is joined with. */
-  readonly joinFeeders: readonly StoreDefinition[];
+  /** The stores of which a window or join needs every update. */
+  readonly eagerStores: readonly StoreDefinition[];
   /** By topic, the steps whose time advances with the watermark. */
   readonly followers: ReadonlyMap<string, readonly Node[]>;
 }
@@ -70,7 +70,7 @@ export class StreamTask implements Task {
     this.inputs = openInputs(scope, template, options);
     this.steps = new Steps(scope, template.stages);
     this.stores = template.stores.map((store) => scope.store(store));
-    if (options.feedsJoinsAtOnce) for (const store of template.joinFeeders) scope.store(store).forwardAtOnce?.();
+    if (options.forwardsEagerly) for (const store of template.eagerStores) scope.store(store).forwardAtOnce?.();
   }
 
   get counters(): TaskCounters {

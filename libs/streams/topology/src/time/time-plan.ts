@@ -11,7 +11,7 @@ export interface TimePlan {
   readonly ordered: ReadonlySet<TopicRef>;
   /** Those that would need to be ordered, but lead back to their writers. */
   readonly cyclic: ReadonlySet<TopicRef>;
-  readonly joinFeeders: ReadonlySet<StoreDefinition>;
+  readonly eagerStores: ReadonlySet<StoreDefinition>;
   /** The subtopologies that use time, or that write to an ordered topic. */
   readonly timed: ReadonlySet<Part>;
   /** The longest grace period; undefined without windows. */
@@ -22,18 +22,22 @@ function usesTime({ time, isProcessor, stores }: Node): boolean {
   return time !== undefined || stores.some(({ kind }) => isProcessor === true || kind === "versioned");
 }
 
-/** A lookup sees the cache of its own table, but not the updates that wait in the caches of the tables before it. */
-function joinFeedersOf(nodes: readonly Node[]): Set<StoreDefinition> {
-  const earlier = new Set<Node>();
+/**
+ * The stores whose caches would make results depend on the moments of commits: those before a window, and those before the table of a
+ * lookup, which sees only that table's own cache.
+ */
+function eagerStoresOf(nodes: readonly Node[]): Set<StoreDefinition> {
+  const earlier = new Set(nodes.flatMap(({ time, parents }) => (time?.graceMs === undefined ? [] : parents)));
   for (const [writer, ...others] of usersOfStores(nodes).values()) {
     if (!others.some(({ time }) => time?.looksUp)) continue;
     // The steps of a cogroup share their label.
     const writers = [writer!, ...others.filter(({ label }) => label === writer!.label)];
     for (const parent of writers.flatMap(({ parents }) => parents)) earlier.add(parent);
   }
-  for (const { parents, source } of earlier)
-    for (const parent of source?.writer ? [source.writer] : parents) earlier.add(parent);
-  return new Set([...earlier].flatMap(({ stores }) => stores));
+  for (const { parents, source, time } of earlier) {
+    if (!time?.holdsResults) for (const parent of source?.writer ? [source.writer] : parents) earlier.add(parent);
+  }
+  return new Set([...earlier].flatMap(({ stores, time }) => (time?.holdsResults || time?.looksUp ? [] : stores)));
 }
 
 export function timePlanOf(parts: readonly Part[]): TimePlan {
@@ -61,7 +65,7 @@ export function timePlanOf(parts: readonly Part[]): TimePlan {
     ordered,
     cyclic,
     timed,
-    joinFeeders: joinFeedersOf(parts.flat()),
+    eagerStores: eagerStoresOf(parts.flat()),
     graceMsMax: graces.length > 0 ? Math.max(...graces) : undefined,
   };
 }
