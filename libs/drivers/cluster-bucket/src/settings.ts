@@ -26,9 +26,13 @@ export interface BucketSettings {
   /** Whether the store is a copy-on-write view of the bucket. */
   readonly hasOverlay: boolean;
   readonly taskIntervalMs: number;
+  /** What the topics of a restored cluster inherit, as far as this node's configuration shows. */
+  readonly topicDefaults: ReadonlyMap<string, string>;
 }
 
-export function bucketSettingsOf(config: Pick<Config, "string" | "boolean" | "list" | "number">): BucketSettings {
+export function bucketSettingsOf(
+  config: Pick<Config, "string" | "boolean" | "list" | "number" | "topicDefaults">,
+): BucketSettings {
   const restore = config.string(RESTORE_KEY);
   return {
     encryptionKey: config.string(ENCRYPTION_KEY).trim() || undefined,
@@ -38,6 +42,7 @@ export function bucketSettingsOf(config: Pick<Config, "string" | "boolean" | "li
     skipsCredentials: restore === "without-credentials",
     brokers: config.list(BROKERS_KEY).map(Number),
     hasAuthorizer: config.string("authorizer.class.name") !== "",
+    topicDefaults: config.topicDefaults(),
     isForced: config.boolean(FORCE_KEY),
     hasOverlay: config.string(OVERLAY_KEY) !== "",
     taskIntervalMs: config.number("remote.log.manager.task.interval.ms"),

@@ -137,7 +137,14 @@ describeWithMinio("a platform", (minio) => {
 
   test("after a clean stop of separate processes, everything agrees", async () => {
     const site = siteOf(new Bucket(minio(), "stop"));
-    const production = await Platform.start(site, ["--split", "--brokers", "2"]);
+    // The last uploads have a time limit, which must not depend on the speed of this machine.
+    const production = await Platform.start(site, [
+      "--split",
+      "--brokers",
+      "2",
+      "-o",
+      "moldau.shutdown.timeout.ms=55000",
+    ]);
     await production.fill().finally(() => production.cluster.stop());
     await using restored = await Platform.start(site, ["--restore"]);
     const report = await reportOf(restored, "bucket report", site);

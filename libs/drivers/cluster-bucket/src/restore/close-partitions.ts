@@ -16,6 +16,7 @@ import {
   maxTimestampOf,
   objectsPrefix,
   openTransactionsOf,
+  remoteSizeOf,
   type SegmentIndex,
 } from "@moldau/tiering";
 import { forEachAtOnce } from "../at-once";
@@ -207,6 +208,8 @@ function describe(
       isTiered: source === "tiered",
       isCopied: source === "copy",
       retentionMs: log?.retentionMs ?? 0,
+      sizeBytes: log ? remoteSizeOf(log) : 0,
+      oldestMs: (log?.pages[0] ?? log?.segments[0])?.maxTimestamp ?? -1,
       hasRecords: log !== undefined && log.endOffset > 0,
       leaderEpoch: manifest?.claim.leaderEpoch ?? -1,
       ownerEpoch: producers.find(({ producerId }) => producerId === CLAIM_ENTRY_ID)?.coordinatorEpoch ?? -1,

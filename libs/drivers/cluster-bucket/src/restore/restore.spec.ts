@@ -164,6 +164,24 @@ it.each([
   },
 );
 
+it.each([
+  ["retention.ms", "86400000", "604800000"],
+  ["retention.ms", "-1", undefined],
+  ["retention.bytes", "10", "-1"],
+  ["retention.bytes", "1000000", undefined],
+  ["cleanup.policy", "compact", "delete"],
+])("protects the history if the new cluster's default is %s=%s", async (key, value, expected) => {
+  const cluster = newCluster("new");
+  const { notes } = await restore(cluster, optionsOf(await formerBucket(), { topicDefaults: new Map([[key, value]]) }));
+  expect(cluster.image().configs(2, "orders").get(key)).toBe(expected);
+  expect(notes.some((note) => note.includes(key))).toBe(expected !== undefined);
+});
+
+it("warns of records that have expired since the loss", async () => {
+  const { notes } = await previewRestore({ ...optionsOf(await formerBucket()), nowMs: () => 700_000_000 });
+  expect(notes).toContainEqual(expect.stringContaining("Records of orders are older than its retention.ms"));
+});
+
 it("changes nothing in a preview, or with a wrong key", async () => {
   const store = await formerBucket(SETTINGS.encryptionKey);
   const forbidden = () => Promise.reject(new Error("a write"));

@@ -127,6 +127,8 @@ async function planRestore(
   const findings = await settleWorkloads(image, { byTopic, reports }, closing);
   const { records, brokers, notes } = restoredMetadata(image, {
     brokers: settings.brokers,
+    topicDefaults: settings.topicDefaults,
+    nowMs: closing.nowMs,
     foundOf(topicId, partition) {
       const { found, report } = byTopic.get(topicId)![partition]!;
       return partition === 0 && findings.appends.has(report.topic) ? { ...found, hasRecords: true } : found;

@@ -11,6 +11,7 @@ import {
   recordsOf,
 } from "@moldau/metadata";
 import { BucketError } from "../bucket-error";
+import { protectRetention, type RetainedPartition, type RetentionTarget } from "./restored-retention";
 
 /**
  * The former cluster may have used later epochs and ids than the bucket shows. Clients ignore metadata with an earlier leader
@@ -21,19 +22,14 @@ const PRODUCER_ID_MARGIN = 1_000_000_000;
 
 const TIERING = "remote.storage.enable";
 const POLICY = "cleanup.policy";
-const RETENTION = "retention.ms";
-const DEFAULT_RETENTION_MS = 7 * 24 * 3_600_000;
 /** The quorum determines its own version. */
 const KRAFT_VERSION = "kraft.version";
 /** These belong to reassignments, which a restore does not resume. */
 const THROTTLED_REPLICAS = /^(leader|follower)\.replication\.throttled\.replicas$/;
 
 /** What the bucket has of a partition. */
-export interface FoundPartition {
-  readonly isTiered: boolean;
+export interface FoundPartition extends RetainedPartition {
   readonly isCopied: boolean;
-  /** The retention that its leader applied; -1 for no limit, and 0 if it is unknown. */
-  readonly retentionMs: number;
   readonly hasRecords: boolean;
   /** The highest values that its objects contain; -1 for none. */
   readonly leaderEpoch: number;
@@ -41,7 +37,7 @@ export interface FoundPartition {
   readonly producerId: number;
 }
 
-export interface RestoredMetadataOptions {
+export interface RestoredMetadataOptions extends RetentionTarget {
   /** Empty: the replicas stay on brokers with the same ids. */
   readonly brokers: readonly NodeId[];
   foundOf(this: void, topicId: Uuid, partition: number): FoundPartition;
@@ -60,7 +56,7 @@ export function checkFeatures(former: MetadataImage): void {
 /** The records have no cluster id and no nodes. A partition gets its leader when the broker of its first replica registers. */
 export function restoredMetadata(
   former: MetadataImage,
-  { brokers, foundOf }: RestoredMetadataOptions,
+  { brokers, foundOf, ...target }: RestoredMetadataOptions,
 ): { records: MetadataRecord[]; brokers: NodeId[]; notes: string[] } {
   const formerBrokers = brokersOf(former);
   const keepsPlacement = brokers.length === 0 || formerBrokers.every((id) => brokers.includes(id));
@@ -113,16 +109,9 @@ export function restoredMetadata(
     const configs = former.configs(ConfigResourceType.TOPIC, resourceName);
     const found = partitions.map(({ partition }) => foundOf(id, partition));
     const resource = { resourceType: ConfigResourceType.TOPIC, resourceName };
-    const hasRetention =
-      configs.has(RETENTION) || former.configs(ConfigResourceType.BROKER, "").has(`log.${RETENTION}`);
-    const retentionMs =
-      internal || hasRetention || configs.get(POLICY) === "compact" ? undefined : retentionAboveDefault(found);
-    if (retentionMs !== undefined) {
-      records.push(record("ConfigRecord", { ...resource, name: RETENTION, value: String(retentionMs) }));
-      notes.add(
-        `Topics that inherited ${RETENTION}=${retentionMs} from their brokers now have it as their own setting.`,
-      );
-    }
+    const retention = protectRetention(former, { name: resourceName, partitions: internal ? [] : found }, target);
+    for (const [name, value] of retention.configs) records.push(record("ConfigRecord", { ...resource, name, value }));
+    for (const note of retention.notes) notes.add(note);
     if (/true/i.test(configs.get(TIERING) ?? "")) continue;
     if (found.some(({ isTiered }) => isTiered)) {
       records.push(record("ConfigRecord", { ...resource, name: TIERING, value: "true" }));
@@ -136,12 +125,6 @@ export function restoredMetadata(
   nextProducerId += PRODUCER_ID_MARGIN;
   records.push(record("ProducerIdsRecord", { brokerId: -1, brokerEpoch: -1, nextProducerId }));
   return { records, brokers: keepsPlacement ? formerBrokers : [...brokers], notes: [...notes] };
-}
-
-function retentionAboveDefault(found: readonly FoundPartition[]): number | undefined {
-  if (found.some(({ retentionMs }) => retentionMs < 0)) return -1;
-  const longestMs = found.reduce((max, { retentionMs }) => Math.max(max, retentionMs), 0);
-  return longestMs > DEFAULT_RETENTION_MS ? longestMs : undefined;
 }
 
 /** Only the first replica is in sync, so that no follower can be elected before it has copied the leader's log. */

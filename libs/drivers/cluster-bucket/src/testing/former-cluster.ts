@@ -38,6 +38,7 @@ export const SETTINGS: BucketSettings = {
   brokers: [],
   hasAuthorizer: true,
   isForced: true,
+  topicDefaults: new Map(),
   hasOverlay: false,
   taskIntervalMs: 30_000,
 };

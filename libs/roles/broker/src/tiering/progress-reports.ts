@@ -1,4 +1,5 @@
 import { NO_NODE } from "@moldau/base";
+import { stopTimes } from "@moldau/host";
 import { bucketClaimOf } from "@moldau/metadata";
 import { encodeProgress, type EndSample, type PartitionProgress, progressPrefix, usefulSamples } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
@@ -7,7 +8,6 @@ import { within } from "./limits";
 import type { SharedTiering } from "./shared";
 
 const INTERVAL_MS_MIN = 1000;
-const FINAL_REPORT_MS = 1000;
 
 /** Writes this broker's `ProgressReport`. A failed write only makes a restore more cautious, so it is not retried. */
 export class ProgressReports {
@@ -34,7 +34,7 @@ export class ProgressReports {
   /** Call this when the logs no longer change. */
   async finish(): Promise<void> {
     const written = Promise.resolve(this.#running).then(() => this.#write({ isFinal: true }));
-    await within(FINAL_REPORT_MS, written, undefined);
+    await within(stopTimes(this.#shared.context.config).uploadMs / 4, written, undefined);
   }
 
   async #write({ isFinal }: { isFinal: boolean }): Promise<void> {

@@ -1,0 +1,68 @@
+// Keeps the new cluster's defaults from deleting restored records, of which the bucket has the only copy. No I/O.
+import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
+
+const BUILT_IN_MS = 7 * 24 * 3_600_000;
+
+export interface RetainedPartition {
+  readonly isTiered: boolean;
+  /** The retention that its leader applied; -1 for no limit, and 0 if it is unknown. */
+  readonly retentionMs: number;
+  readonly sizeBytes: number;
+  /** The highest timestamp of its oldest page or segment; -1 for none. */
+  readonly oldestMs: number;
+}
+
+export interface RetentionTarget {
+  readonly topicDefaults: ReadonlyMap<string, string>;
+  readonly nowMs: number;
+}
+
+const limitOf = (value: string | number): number => (Number(value) < 0 ? Infinity : Number(value));
+
+/** The settings that a topic needs as its own, and the notes for the report. */
+export function protectRetention(
+  former: MetadataImage,
+  { name, partitions }: { name: string; partitions: readonly RetainedPartition[] },
+  { topicDefaults, nowMs }: RetentionTarget,
+): { configs: Map<string, string>; notes: string[] } {
+  const restored = (key: string) =>
+    former.configs(ConfigResourceType.TOPIC, name).get(key) ??
+    former.configs(ConfigResourceType.BROKER, "").get(`log.${key}`);
+  const configs = new Map<string, string>();
+  const notes: string[] = [];
+  if (restored("cleanup.policy") === "compact") return { configs, notes };
+
+  const defaultMs = limitOf(topicDefaults.get("retention.ms") ?? BUILT_IN_MS);
+  const formerMs = partitions.reduce((max, { retentionMs }) => Math.max(max, limitOf(retentionMs)), 0);
+  // A separate broker may have the built-in default although the controller has a longer one.
+  if (restored("retention.ms") === undefined && formerMs > Math.min(defaultMs, BUILT_IN_MS)) {
+    const keptMs = Math.max(formerMs, defaultMs);
+    const value = String(keptMs === Infinity ? -1 : keptMs);
+    configs.set("retention.ms", value);
+    notes.push(`Topics that inherited retention.ms=${value} from their brokers now have it as their own setting.`);
+  }
+
+  const largestBytes = partitions.reduce((max, { sizeBytes }) => Math.max(max, sizeBytes), 0);
+  if (restored("retention.bytes") === undefined && largestBytes > limitOf(topicDefaults.get("retention.bytes") ?? -1)) {
+    configs.set("retention.bytes", "-1");
+    notes.push(`The topic ${name} gets retention.bytes=-1, because it is larger than this cluster's default allows.`);
+  }
+
+  const isTiered = partitions.some((each) => each.isTiered);
+  if (
+    isTiered &&
+    restored("cleanup.policy") === undefined &&
+    topicDefaults.get("cleanup.policy")?.includes("compact")
+  ) {
+    configs.set("cleanup.policy", "delete");
+    notes.push(`The topic ${name} gets cleanup.policy=delete, because this cluster's default would compact it.`);
+  }
+
+  const retentionMs = limitOf(configs.get("retention.ms") ?? restored("retention.ms") ?? defaultMs);
+  if (partitions.some(({ oldestMs }) => oldestMs >= 0 && nowMs - oldestMs > retentionMs)) {
+    notes.push(
+      `Records of ${name} are older than its retention.ms, so a restored cluster deletes them at once. To keep them, copy the bucket before the restore.`,
+    );
+  }
+  return { configs, notes };
+}
