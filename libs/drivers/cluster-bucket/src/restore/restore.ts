@@ -11,7 +11,7 @@
  * A read-only restore takes the same steps, on a store that diverts all writes to an overlay.
  */
 import { setMaxListeners } from "node:events";
-import { type BucketClaim, bucketClaimOf, type MetadataRecord } from "@moldau/metadata";
+import { type BucketClaim, bucketClaimOf, type MetadataRecord, retainedTopicsOf } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { noteOf } from "@moldau/workloads";
 import { BucketError } from "../bucket-error";
@@ -142,7 +142,13 @@ async function planRestore(
     const effect = source === "damaged" ? "cannot be restored" : "lacks records";
     if (problem !== undefined) notes.push(`${topic}-${partition} ${effect}, because ${problem}.`);
   }
-  const unknown = await unknownFolders(store, topics, { signal });
+  const deleted = retainedTopicsOf(image).map(({ id, name, replicas }) => ({ id, name, partitions: replicas }));
+  for (const { name } of deleted) {
+    notes.push(
+      `The deleted topic ${name} is in its grace period. To bring it back, run \`moldau topic undelete ${name}\`.`,
+    );
+  }
+  const unknown = await unknownFolders(store, [...topics, ...deleted], { signal });
   if (unknown.length > 0) {
     notes.push(
       `The uploaded metadata lacks these topics or partitions. Their objects stay in manifests/ and segments/: ${unknown.join(", ")}.`,

@@ -36,8 +36,7 @@ export function protectRetention(
   const formerMs = partitions.reduce((max, { retentionMs }) => Math.max(max, limitOf(retentionMs)), 0);
   // A separate broker may have the built-in default although the controller has a longer one.
   if (restored("retention.ms") === undefined && formerMs > Math.min(defaultMs, BUILT_IN_MS)) {
-    const keptMs = Math.max(formerMs, defaultMs);
-    const value = String(keptMs === Infinity ? -1 : keptMs);
+    const value = String(formerMs === Infinity ? -1 : formerMs);
     configs.set("retention.ms", value);
     notes.push(`Topics that inherited retention.ms=${value} from their brokers now have it as their own setting.`);
   }

@@ -209,7 +209,7 @@ export class StoredPartition {
 /** The folders of the topics, and of single partitions, that have manifests but are not among `topics`. */
 export async function unknownFolders(
   store: ObjectStore,
-  topics: readonly TopicImage[],
+  topics: readonly { id: TopicImage["id"]; partitions: readonly unknown[] }[],
   options: CallOptions,
 ): Promise<string[]> {
   const known = new Map(topics.map(({ id, partitions }) => [topicKeyOf(id), partitions.length]));
