@@ -5,12 +5,14 @@ import { Harness, strings } from "../testing/harness";
 it("rejects a context or store that is used after its call", () => {
   const seen = Stores.keyValue({ name: "seen", ...strings });
   const uses: (() => unknown)[] = [];
+  let scan!: Iterable<unknown>;
   const builder = new StreamsBuilder();
   builder
     .stream("in", strings)
     .processValues(
       (context) => {
         const store = context.getStore(seen);
+        scan = store.all();
         uses.push(
           () => store.put("k", "v"),
           () => context.forward({ value: store.get("k")! }),
@@ -25,6 +27,7 @@ it("rejects a context or store that is used after its call", () => {
   const harness = new Harness(builder);
   harness.pipe("in", "a", "x", 1);
   for (const use of uses) expect(use).toThrow(/^Step step used .* outside of/);
+  expect(() => [...scan]).toThrow("used store seen outside of");
   harness.task.close();
   expect(harness.output()).toEqual(["a=v@1", "a=w@1"]);
 });

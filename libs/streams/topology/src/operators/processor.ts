@@ -58,6 +58,10 @@ export type ProcessorSupplier<KIn, VIn, KOut, VOut> = (context: ProcessorContext
 
 const NO_RECORD = Symbol("no record");
 
+function isGenerator(value: unknown): value is Generator {
+  return (value as { [Symbol.toStringTag]?: string } | null | undefined)?.[Symbol.toStringTag] === "Generator";
+}
+
 class Context implements ProcessorContext<unknown, unknown> {
   readonly applicationId: string;
   readonly taskId: string;
@@ -165,13 +169,23 @@ class Context implements ProcessorContext<unknown, unknown> {
       (method: (...args: unknown[]) => unknown) =>
       (...args: unknown[]) => {
         this.checkInCall(subject);
-        return method(...args);
+        const result = method(...args);
+        return isGenerator(result) ? this.guardedScan(subject, result) : result;
       };
     const members = Object.entries(api).map(([key, member]) => [
       key,
       typeof member === "function" ? guard(member) : member,
     ]);
     return Object.fromEntries(members) as StoreView;
+  }
+
+  /** A scan reads its store while it is iterated. */
+  private *guardedScan(subject: string, entries: Iterable<unknown>): Iterable<unknown> {
+    this.checkInCall(subject);
+    for (const entry of entries) {
+      yield entry;
+      this.checkInCall(subject);
+    }
   }
 
   private enter(key: unknown, timestampMs: number, headers: readonly Header[]): void {
