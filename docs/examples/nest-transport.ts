@@ -1,5 +1,6 @@
 // A transport for NestJS's microservices. A pattern is a topic, and records with the same key are handled in order. @MessagePattern
 // replies as Nest's ClientKafka expects. An event whose handler fails goes to the topic PATTERN.dead-letters.
+// @Ctx() is the record without its value.
 import { type CustomTransportStrategy, KafkaHeaders, KafkaParser, Server } from "@nestjs/microservices";
 import {
   type Consumer,
@@ -61,13 +62,18 @@ export class MoldauTransport extends Server implements CustomTransportStrategy {
       return void (await lastValueFrom(results, { defaultValue: undefined }));
     if (this.messageHandlers.has(topic)) throw new Error(`the reply topic ${topic} is an input of this service`);
 
-    const reply = (result: unknown, headers: Record<string, string> = {}) =>
-      this.producer.send({
+    const reply = (result: unknown, headers: Record<string, string> = {}) => {
+      // As in Nest's own transport, a result with a key or a value describes the whole record.
+      const isRecord = typeof result === "object" && result !== null && ("key" in result || "value" in result);
+      const parts: { key?: unknown; value?: unknown; headers?: object } = isRecord ? result : { value: result };
+      return this.producer.send({
         topic,
         partition: partition === undefined ? undefined : Number(partition),
-        value: result instanceof Uint8Array ? result : textOf(result),
-        headers: { [KafkaHeaders.CORRELATION_ID]: id, ...headers },
+        key: parts.key instanceof Uint8Array ? parts.key : textOf(parts.key),
+        value: parts.value instanceof Uint8Array ? parts.value : textOf(parts.value),
+        headers: { ...parts.headers, [KafkaHeaders.CORRELATION_ID]: id, ...headers },
       });
+    };
     // The last result carries the header that ends the stream, so each result waits for the notification after it.
     const held: unknown[] = [];
     const replies = results.pipe(
@@ -75,11 +81,13 @@ export class MoldauTransport extends Server implements CustomTransportStrategy {
       concatMap(async (next) => {
         if (next.kind !== "C" && held.length > 0) await reply(held.pop());
         if (next.kind === "N") held.push(next.value);
-        else if (next.kind === "E") await reply(null, { [KafkaHeaders.NEST_ERR]: textOf(next.error) ?? "failed" });
+        else if (next.kind === "E") throw next.error;
         else await reply(held.pop(), { [KafkaHeaders.NEST_IS_DISPOSED]: "1" });
       }),
     );
-    await lastValueFrom(replies);
+    await lastValueFrom(replies).catch((error: unknown) =>
+      reply(null, { [KafkaHeaders.NEST_ERR]: textOf(error) ?? "failed" }),
+    );
   }
 
   async close(): Promise<void> {
