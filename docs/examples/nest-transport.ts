@@ -63,9 +63,13 @@ export class MoldauTransport extends Server implements CustomTransportStrategy {
     if (this.messageHandlers.has(topic)) throw new Error(`the reply topic ${topic} is an input of this service`);
 
     const reply = (result: unknown, headers: Record<string, string> = {}) => {
-      // As in Nest's own transport, a result with a key or a value describes the whole record.
-      const isRecord = typeof result === "object" && result !== null && ("key" in result || "value" in result);
-      const parts: { key?: unknown; value?: unknown; headers?: object } = isRecord ? result : { value: result };
+      // As in Nest's own transport, a result with only these fields describes the whole record.
+      const names = typeof result === "object" ? Object.keys(result ?? {}) : [];
+      const isRecord =
+        names.some((name) => name !== "headers") && names.every((name) => /^(key|value|headers)$/.test(name));
+      const parts: { key?: unknown; value?: unknown; headers?: object } = isRecord
+        ? (result as object)
+        : { value: result };
       return this.producer.send({
         topic,
         partition: partition === undefined ? undefined : Number(partition),
