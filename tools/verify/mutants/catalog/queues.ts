@@ -31,7 +31,7 @@ export const queueMutants: readonly Mutant[] = [
     file: `${CLIENT}/deserialize-job.ts`,
     find: "retriable === true || ",
     replace: "",
-    breaks: ["queue-attempt-without-failure"],
+    breaks: ["queue-attempt-without-failure", "queue-idle-worker"],
     why: "an outage of the registry says nothing about a job",
   },
   {

@@ -156,6 +156,7 @@ export class ScriptedWorker {
 
   /** A blocked worker can neither return the jobs that it has fetched, nor follow a change of leader. */
   #block(forMs: number): Promise<void> {
+    for (const { history } of this.#runs) history.wasBlocked = true;
     this.process.owner.pausedUntilMs = performance.now() + forMs;
     this.around.model.excuseWaiting(forMs);
     return sleep(forMs);
