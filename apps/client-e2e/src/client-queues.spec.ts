@@ -250,6 +250,8 @@ it.concurrent("a created queue counts its jobs before the first worker, and keep
   await admin.resumeQueue("created");
   expect(deliveries(await receive(consumer, 1))).toEqual([[0, 1]]);
   await expect(admin.pauseQueue("misspelled")).rejects.toThrow("there is no share group misspelled");
+  await admin.createTopic({ name: "compacted", configs: { "cleanup.policy": "compact" } });
+  await expect(admin.createQueue({ name: "compacted" })).rejects.toThrow("compacted, which deletes jobs");
 });
 
 it.concurrent("a delay header works in a compressed batch, and a timeout ends a handler that ignores it", async () => {
@@ -267,4 +269,13 @@ it.concurrent("a delay header works in a compressed batch, and a timeout ends a 
     error: "JobTimeoutError: the handler has not finished within jobTimeoutMs (20)",
   });
   expect(await readQueue(admin, "timed", Date.now())).toMatchObject({ delayed: 1, waiting: 0 });
+});
+
+it.concurrent("a slow deserializer does not use up the time limit of the handler", async () => {
+  await queue("patient", 1);
+  const value = { serialize: () => null, deserialize: () => delay(100, 7) };
+  const failures: unknown[] = [];
+  const worker = workerOf("patient", { value, jobTimeoutMs: 10, onFailure: (_, error) => failures.push(error) });
+  await worker.run(() => void worker.close());
+  expect([failures, await lagOf("patient")]).toEqual([[], 0]);
 });

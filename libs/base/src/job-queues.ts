@@ -11,7 +11,7 @@ export function readJobDelayMs(value: Uint8Array | null): number | undefined {
 
 /**
  * A job is interrupted when its worker crashes or freezes, which any job of that worker may have caused. After `suspect`
- * interruptions, a job runs beside no other suspect. After `alone`, it runs beside no other job, and a further one is its own failure.
+ * interruptions, such jobs start only gradually. After `alone`, it runs beside no other job, and a further one is its own failure.
  */
 export const JobInterruptions = { suspect: 2, alone: 3 } as const;
 

@@ -297,6 +297,14 @@ export class SharePartition {
     if (order !== undefined) order.knownOffset = Math.max(order.knownOffset, lastOffset + 1);
   }
 
+  /** Finishes the markers and aborted batches that come next, so that they do not count as jobs while no member fetches. */
+  skipUndeliverable({ firstOffset, batches }: LogPage): void {
+    for (const { isDeliverable, lastOffset } of batches) {
+      if (isDeliverable || this.#window.unfinished > 0 || firstOffset > this.endOffset) return;
+      if (lastOffset >= this.endOffset) this.#skip(this.endOffset, lastOffset);
+    }
+  }
+
   /**
    * Retention or DeleteRecords has removed the records below the offset. Call it before `nextOffset`. Returns the number
    * of offsets that the group has lost unfinished.

@@ -45,6 +45,7 @@ export async function describeSharePartition(
   const { records, config, deadLetterProblem } = led;
   const endOffset = readableOffset(led.hosted, config.readCommitted);
   if (records === undefined) return { ...description, endOffset };
+  const oldestTimestampMs = records.startOffset < endOffset ? await timestampAt(led, records.startOffset) : -1;
   const { counts, startOffset, isDelaying } = records;
   const unseen = Math.max(0, endOffset - records.endOffset);
   const figures = {
@@ -56,9 +57,9 @@ export async function describeSharePartition(
     delayed: counts.delayed + (isDelaying ? unseen : 0),
     deadLettersPending: counts.archiving,
     deadLetterProblem,
-    oldestTimestampMs: startOffset < endOffset ? await timestampAt(led, startOffset) : -1,
+    oldestTimestampMs,
   };
-  const ageMs = figures.oldestTimestampMs < 0 ? 0 : partitions.host.core.clock.nowMs() - figures.oldestTimestampMs;
+  const ageMs = oldestTimestampMs < 0 ? 0 : partitions.host.core.clock.nowMs() - oldestTimestampMs;
   const used = retentionUsed(led, { ageMs, offsets: endOffset - startOffset });
   return { ...figures, retentionUsedPermille: Math.floor(1000 * Math.min(used, 1000)) };
 }
@@ -72,12 +73,13 @@ function retentionUsed({ hosted }: LedSharePartition, backlog: { ageMs: number; 
   return Math.max(0, shareOf(backlog.ageMs, settings.log.retentionMs), shareOf(bytes, settings.log.retentionBytes));
 }
 
-async function timestampAt({ hosted, config }: LedSharePartition, startOffset: number): Promise<number> {
+async function timestampAt({ hosted, config, records }: LedSharePartition, startOffset: number): Promise<number> {
   const offset = Math.max(startOffset, hosted.logStartOffset);
   try {
     const { readCommitted } = config;
     const page = await readPage(hosted, { offset, maxBytes: OLDEST_BYTES, readCommitted, withKeys: false });
     page?.release();
+    if (page !== undefined) records?.skipUndeliverable(page);
     const header = page?.batches.find(({ isDeliverable }) => isDeliverable)?.header;
     if (header === undefined) return -1;
     const { attributes } = header;

@@ -148,6 +148,9 @@ async function ensureTopic(cluster: Cluster, topic: Parameters<typeof createTopi
   const resource = { type: "topic", name: topic.name } as const;
   const entries = await cluster.retry(() => describeConfigs(cluster, resource));
   const values = new Map(entries.map(({ name, value }) => [name, value]));
+  if (values.get("cleanup.policy")?.includes("compact")) {
+    throw invalid(`createQueue: ${topic.name} is compacted, which deletes jobs; set its cleanup.policy to delete`);
+  }
   if (Object.keys(required).some((key) => values.get(key) !== required[key]))
     await alterConfigs(cluster, resource, required);
   return values;

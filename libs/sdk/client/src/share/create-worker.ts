@@ -5,7 +5,6 @@ import type { JobHandler, Worker, WorkerOptions } from "../api";
 import { Waker } from "../consumer/waker";
 import { isTracingEnabled } from "../opentelemetry";
 import { timedOut, within } from "../retry";
-import { withDeserializers } from "./deserialize-job";
 import { JobRunner } from "./job-runner";
 import type { Lease } from "./lease";
 import { LoopWatch, TICK_MS } from "./loop-watch";
@@ -107,7 +106,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
     if (typeof handle !== "function")
       throw invalid(`run: expected a function that handles a job, not ${typeof handle}`);
     if (this.state !== "new") throw invalid("run: a worker runs only once; create another one");
-    this.runner.handle = withDeserializers(this.options, handle);
+    this.runner.setHandler(this.options, handle);
     this.state = "running";
     this.ended = this.work();
     await this.ended;
@@ -242,6 +241,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
   private onEnded(job: RunningJob, isAccepted: boolean): void {
     const { taken } = job;
     const nowMs = performance.now();
+    this.loop.noteJobEnded(nowMs);
     if (isAccepted) this.quickJobs.add(job.startedMs);
     if (taken.lease.lostBy !== undefined || taken.lease.isExpired(nowMs)) {
       if (isAccepted && !job.hasSeenAbort) this.lostJobs.noteSuccess(taken);

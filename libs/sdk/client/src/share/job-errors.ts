@@ -3,6 +3,7 @@ import { inspect } from "node:util";
 import { JOB_FAILURE_LENGTH_MAX } from "@moldau/base";
 
 const DELAY_MS_MAX = 0x7fff_ffff;
+const CAUSES_MAX = 3;
 
 /** Thrown by a handler to reject its job, which then gets no further attempt. */
 export class RejectedJobError extends Error {
@@ -23,6 +24,12 @@ export class RetryLaterError extends Error {
   }
 }
 
+/** An application may have an error of its own with this name. */
+export function isRetryLater(error: unknown): error is RetryLaterError {
+  const { name, delayMs = NaN } = (error ?? {}) as Partial<RetryLaterError>;
+  return name === "RetryLaterError" && Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= DELAY_MS_MAX;
+}
+
 /** The failure of an attempt that has exceeded the worker's `jobTimeoutMs`, and the reason of its aborted signal. */
 export class JobTimeoutError extends Error {
   override readonly name = "JobTimeoutError";
@@ -30,13 +37,14 @@ export class JobTimeoutError extends Error {
 
 /** What a dead letter says about a thrown value. */
 export function failureText(error: unknown): string {
-  const { cause } = (error ?? {}) as Partial<Error>;
-  const text = cause === undefined ? textOf(error) : `${textOf(error)}; caused by ${textOf(cause)}`;
+  const { cause, errors } = (error ?? {}) as Partial<AggregateError>;
+  const causes: unknown[] = Array.isArray(errors) ? errors.slice(0, CAUSES_MAX) : [];
+  const text = [error, ...causes, ...(cause === undefined ? [] : [cause])].map(textOf).join("; caused by ");
   return text.slice(0, JOB_FAILURE_LENGTH_MAX);
 }
 
 function textOf(error: unknown): string {
   const { name, message } = (error ?? {}) as Partial<Error>;
-  if (typeof name === "string" && typeof message === "string") return `${name}: ${message}`;
+  if (typeof name === "string" && typeof message === "string") return message === "" ? name : `${name}: ${message}`;
   return typeof error === "string" ? error : inspect(error, { breakLength: Infinity });
 }

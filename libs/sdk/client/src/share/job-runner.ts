@@ -1,12 +1,12 @@
 // Calls the handler, and turns each way in which a call can end into an acknowledgement.
 import { setMaxListeners } from "node:events";
 import { JOB_DELAY_HEADER, KafkaError, readJobDelayMs, timerMs } from "@moldau/base";
-import type { JobContext, ShareRecord, WorkerOptions } from "../api";
+import type { JobContext, JobHandler, Serdes, ShareRecord, WorkerOptions } from "../api";
 import { KafkaClientError } from "../client-error";
 import { inTraceOf } from "../spans";
 import { partitionName } from "../topic-partition";
-import { DeserializerUnavailableError, isThenable } from "./deserialize-job";
-import { failureText, JobTimeoutError, type RetryLaterError } from "./job-errors";
+import { DeserializerUnavailableError, isThenable, withDeserializers } from "./deserialize-job";
+import { failureText, isRetryLater, JobTimeoutError } from "./job-errors";
 import { type LoopWatch, TICK_MS } from "./loop-watch";
 import { giveBack } from "./quarantine";
 import { HandlerContext, RunningJob } from "./running-job";
@@ -14,8 +14,10 @@ import type { ShareMember, TakenRecord } from "./share-member";
 
 const OUTAGE_RETRY_MS = 1_000;
 const WARNING_INTERVAL_MS = 60_000;
-/** A job gets back the time for which the event loop was blocked only this often, since it may be the cause itself. */
+/** A job gets back the time of blocks that no other job explains only this often, since it may be the cause itself. */
 const EXTENSIONS_MAX = 3;
+/** It gets back the time for which other jobs have computed, until it has taken this many times its limit. */
+const STRETCH_MAX = 100;
 const NEEDS_MOLDAU = "requires a current release of Moldau, and this broker is Apache Kafka or an earlier release";
 
 export interface RunnerHost {
@@ -26,7 +28,7 @@ export interface RunnerHost {
 }
 
 export class JobRunner {
-  handle: (record: ShareRecord, context: JobContext) => unknown = () => undefined;
+  private handle: (record: ShareRecord, context: JobContext) => unknown = () => undefined;
   isTracing = false;
   /** The jobs that take a slot. A handler that returns no promise never does. */
   readonly running = new Set<RunningJob>();
@@ -40,6 +42,15 @@ export class JobRunner {
     private readonly host: RunnerHost,
   ) {
     setMaxListeners(0, this.stopping.signal);
+  }
+
+  setHandler<K, V>(serdes: Serdes<K, V>, handle: JobHandler<K, V>): void {
+    const { jobTimeoutMs } = this.options;
+    // The time limit starts with the handler, because a deserializer may wait for the schema registry.
+    this.handle = withDeserializers(serdes, (job, context) => {
+      if (jobTimeoutMs !== undefined) this.limit(HandlerContext.jobOf(context), jobTimeoutMs, EXTENSIONS_MAX);
+      return handle(job, context);
+    });
   }
 
   start(taken: TakenRecord, nowMs: number): void {
@@ -72,7 +83,6 @@ export class JobRunner {
     }
     if (!isThenable(result)) return this.accept(job);
     this.running.add(job);
-    if (this.options.jobTimeoutMs !== undefined) this.limit(job, this.options.jobTimeoutMs, EXTENSIONS_MAX);
     // After a timeout, the job is no longer running.
     result.then(
       () => this.running.has(job) && this.accept(job),
@@ -84,7 +94,12 @@ export class JobRunner {
     const { loop } = this.host;
     const { jobTimeoutMs, concurrency = 1 } = this.options;
     const blockedBeforeMs = loop.totalMs(performance.now());
+    const ofOthersBeforeMs = loop.ofEndedJobsMs;
+    const armedAtMs = performance.now();
     job.timer = setTimeout(() => {
+      const ownMs = performance.now() - armedAtMs - (loop.ofEndedJobsMs - ofOthersBeforeMs);
+      const mayStretch = performance.now() - job.startedMs < STRETCH_MAX * jobTimeoutMs!;
+      if (ownMs < leftMs && mayStretch) return this.limit(job, Math.ceil(leftMs - Math.max(0, ownMs)), extensions);
       const blockedMs = loop.totalMs(performance.now()) - blockedBeforeMs;
       const mayBeVictim = concurrency > 1 && blockedMs >= Math.max(TICK_MS, leftMs / 10) && extensions > 0;
       if (mayBeVictim) return this.limit(job, Math.min(leftMs, blockedMs + TICK_MS), extensions - 1);
@@ -108,8 +123,8 @@ export class JobRunner {
       this.warnRarely(`jobs wait until they can be deserialized: ${error.message}`);
       return this.postpone(job, OUTAGE_RETRY_MS);
     }
-    if (name !== "RetryLaterError") return this.fail(job, "release", error);
-    if (job.taken.lease.extensions !== undefined) return this.postpone(job, (error as RetryLaterError).delayMs);
+    if (!isRetryLater(error)) return this.fail(job, "release", error);
+    if (job.taken.lease.extensions !== undefined) return this.postpone(job, error.delayMs);
     const what = `RetryLaterError ${NEEDS_MOLDAU}; the attempt counts as failed`;
     this.fail(job, "release", new KafkaClientError(what, KafkaError.UNSUPPORTED_VERSION));
   }

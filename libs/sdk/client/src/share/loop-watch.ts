@@ -5,6 +5,9 @@ export const TICK_MS = 100;
 export class LoopWatch {
   /** The longest block so far. */
   longestMs = 0;
+  /** The sum of the blocks at whose end a job has finished, and which were therefore probably its work. */
+  ofEndedJobsMs = 0;
+  #chargedAtMs = 0;
   #earlierMs = 0;
   #aliveAtMs = Infinity;
 
@@ -13,6 +16,12 @@ export class LoopWatch {
     this.longestMs = Math.max(this.longestMs, this.blockedMs(nowMs));
     this.#earlierMs = this.totalMs(nowMs);
     this.#aliveAtMs = nowMs;
+  }
+
+  noteJobEnded(nowMs: number): void {
+    if (this.blockedMs(nowMs) === 0) return;
+    this.ofEndedJobsMs += nowMs - Math.max(this.#aliveAtMs, this.#chargedAtMs);
+    this.#chargedAtMs = nowMs;
   }
 
   /** The least duration of the present block. */

@@ -1,6 +1,5 @@
 // Finds out which job crashes or freezes workers, so that only its attempts are used up (see `JobInterruptions`).
-// A worker has at most one suspect. States:
-//   empty -> beside -> empty                                   the suspect runs beside ordinary jobs
+// Suspects start gradually, so that a crash hits few of them. States for a suspect that has to run alone:
 //   empty -> draining -> announcing -> alone -> empty          the suspect runs after the other jobs have ended
 //   draining -> empty                                          they take too long, so another worker gets the suspect
 import { JobInterruptions } from "@moldau/base";
@@ -11,6 +10,8 @@ import type { TakenRecord } from "./share-member";
 const FIRST_PATIENCE_MS = 500;
 /** After waiting in vain, a busy worker declines suspects for this many times as long. */
 const DECLINE_FACTOR = 4;
+/** The number of suspects that may run together starts at one, and doubles in this time while the worker survives. */
+const DOUBLING_MS = 1_000;
 
 export interface QuarantineHost {
   runningCount(): number;
@@ -25,28 +26,32 @@ export interface QuarantineHost {
 type State =
   | { name: "empty" }
   | { name: "draining"; taken: TakenRecord; untilMs: number }
-  | { name: "beside" | "announcing" | "alone"; taken: TakenRecord };
+  | { name: "announcing" | "alone"; taken: TakenRecord };
 
 export class Quarantine {
   #state: State = { name: "empty" };
   #patienceMs = FIRST_PATIENCE_MS;
   #declinesUntilMs = 0;
+  /** The suspects that run beside other jobs, and since when there have been any. */
+  readonly #beside = new Set<TakenRecord>();
+  #besideSinceMs = 0;
 
   constructor(private readonly host: QuarantineHost) {}
 
   /** No other job may start. */
   get isExclusive(): boolean {
-    return this.#state.name !== "empty" && this.#state.name !== "beside";
+    return this.#state.name !== "empty";
   }
 
   hasRoom(nowMs: number): boolean {
+    if (this.#beside.size >= 2 ** Math.floor(Math.max(0, nowMs - this.#besideSinceMs) / DOUBLING_MS)) return false;
     return this.#state.name === "empty" && (nowMs >= this.#declinesUntilMs || this.host.runningCount() === 0);
   }
 
   admit(taken: TakenRecord, nowMs: number): void {
     if (!this.hasRoom(nowMs)) return giveBack(taken);
     if (taken.interruptions < JobInterruptions.alone) {
-      this.#state = { name: "beside", taken };
+      if (this.#beside.add(taken).size === 1) this.#besideSinceMs = nowMs;
       return this.host.start(taken);
     }
     this.#state = { name: "draining", taken, untilMs: nowMs + this.#patienceMs };
@@ -67,9 +72,8 @@ export class Quarantine {
 
   /** Call it after the job's acknowledgement. */
   onEnded(taken: TakenRecord): void {
-    if (this.#state.name === "empty" || this.#state.taken !== taken) return;
-    if (this.#state.name === "beside") this.#state = { name: "empty" };
-    else void this.#open();
+    if (taken.interruptions > 0) this.#beside.delete(taken);
+    if (this.#state.name === "alone" && this.#state.taken === taken) void this.#open();
   }
 
   async #runAlone(taken: TakenRecord): Promise<void> {

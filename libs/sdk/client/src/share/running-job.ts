@@ -40,6 +40,10 @@ export class HandlerContext implements JobContext {
     this.#job = job;
   }
 
+  static jobOf(context: JobContext): RunningJob {
+    return (context as HandlerContext).#job;
+  }
+
   get signal(): AbortSignal {
     return this.#job.signal;
   }
