@@ -86,12 +86,12 @@ export const streamsMutants: readonly Mutant[] = [
   {
     name: "streams-restore-skips-deletions",
     arena: "streams",
-    profile: "tableGroups kill",
+    profile: "suppressed memory newTopology exactly_once_v2",
     file: "libs/streams/topology/src/stores/layout.ts",
     find: "if (key === null) continue;",
     replace: "if (key === null || value === null) continue;",
     breaks: ["wrong-result"],
-    why: "Deleted rows would return after a failover.",
+    why: "Deleted entries would return after a failover, and a buffer would emit its results again.",
   },
   {
     name: "streams-serializer-buffer-shared",

@@ -12,7 +12,7 @@ interface Write {
   /** Whether the layout and the changelog may hold a value for the id. */
   isInLayout: boolean;
   readonly isInChangelog: boolean;
-  /** Java logs the deletion of a session also if one with the same bounds replaces it. */
+  /** Java logs the deletion of a session also if another write with the same bounds follows. */
   wasDeleted?: boolean;
 }
 
@@ -41,6 +41,7 @@ export class DeferredWrites {
     layout.observe(id);
     const mayExist = layout.recent.update(key, layout.timeOf(id), id, stored);
     let write = this.writes.get(id);
+    const replacesDeletion = write !== undefined && write.stored === undefined;
     if (write) this.account(-sizeOf(id, write));
     else this.writes.set(id, (write = { stored, timestampMs, isInLayout: mayExist, isInChangelog: mayExist }));
     if (stored === undefined && !write.isInLayout && !write.isInChangelog) {
@@ -48,7 +49,7 @@ export class DeferredWrites {
       this.unwritten.delete(id);
       return;
     }
-    write.wasDeleted ||= stored === undefined && write.isInChangelog;
+    write.wasDeleted ||= replacesDeletion && write.isInChangelog;
     write.stored = stored;
     write.timestampMs = timestampMs;
     this.unwritten.set(id, write);
@@ -79,7 +80,7 @@ export class DeferredWrites {
     this.writeLayout();
     if (this.writes.size === 0) return false;
     for (const [id, { stored, timestampMs, wasDeleted }] of this.writes) {
-      if (stored && wasDeleted) this.log(id, null, timestampMs, NO_HEADERS);
+      if (wasDeleted) this.log(id, null, timestampMs, NO_HEADERS);
       this.log(id, stored ? valueOf(stored) : null, timestampMs, NO_HEADERS);
     }
     this.writes.clear();
