@@ -30,6 +30,24 @@ test("an application with state and without offsets stops on any instance, until
   expect(fixture.warningCodes()).toEqual(["OFFSET_RESET", "STATE_REBUILT"]);
 });
 
+test("a new instance tells deleted offsets from a recreated input by the commits that remain", async () => {
+  await fixture.createTopics(1, "partial.lines", "partial.counts");
+  const counts = await fixture.table("partial.counts");
+  const start = (instance: string) =>
+    fixture.start("partial", wordCount("partial"), { offsetReset: "latest", instance });
+  const first = await start("a");
+  await write("partial.lines", 0, "a");
+  await eventually(counts, { a: "1" });
+  await first.close();
+  await fixture.admin.commitOffsets("partial", [{ topic: "partial.lines", partition: 0, offset: -1 }]);
+  await expect(start("b")).rejects.toMatchObject({ code: "NO_OFFSET" });
+  await fixture.admin.deleteTopic("partial.lines");
+  await fixture.createTopics(1, "partial.lines");
+  await write("partial.lines", 0, "a");
+  await start("c");
+  await eventually(counts, { a: "2" });
+});
+
 test("a runtime commits the offsets of a topology again when their group is deleted", async () => {
   await fixture.createTopics(1, "hosted.in");
   await fixture.send("hosted.in", "x");

@@ -119,7 +119,7 @@ export const streamsMutants: readonly Mutant[] = [
     arena: "streams",
     profile: "copy large",
     file: "libs/streams/streams/src/runtime/prepare-tasks.ts",
-    find: "(options.deadLetterTopic ?? options.onFailure) !== undefined",
+    find: "(options.deadLetterTopic ?? options.lateRecordTopic ?? options.onFailure) !== undefined",
     replace: "false",
     breaks: ["stopped"],
     why: "One record that is too large would stop the application despite its dead-letter topic.",

@@ -57,7 +57,7 @@ export interface TopologyOptions {
   /**
    * Compares the records of sinks and stores with their topic's limits for size and timestamp, and with its need for a key. A record that the
    * broker would reject then fails like one that cannot be serialized, instead of stopping the topology.
-   * Default: true with `deadLetterTopic` or `onFailure`.
+   * Default: true with `deadLetterTopic`, `lateRecordTopic` or `onFailure`.
    */
   checksOutput?: boolean | undefined;
   /**

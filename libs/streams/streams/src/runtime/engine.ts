@@ -23,13 +23,7 @@ import { Output } from "../tasks/output";
 import { outlastOutage, type TaskContext } from "../tasks/task-context";
 import type { TopologyTasks } from "../tasks/topology-tasks";
 import { emitWarning, type HostedTopology } from "./hosted-topology";
-import {
-  findChangedTopics,
-  findTasksWithoutOffsets,
-  observeEnds,
-  purgeRepartitionTopics,
-  repeat,
-} from "./housekeeping";
+import { findChangedTopics, findTasksToRecommit, observeEnds, purgeRepartitionTopics, repeat } from "./housekeeping";
 import { prepareTasks } from "./prepare-tasks";
 import { Processor } from "./processor";
 import { Alarm, Mutex } from "./scheduling";
@@ -375,12 +369,13 @@ export class Engine {
     );
   }
 
-  /** Offsets that were deleted become part of the next commit. */
+  /** Offsets that are deleted or outdated become part of the next commit. */
   private async restoreOffsets(topologies: readonly HostedTopology[]): Promise<void> {
     const exposed = topologies.filter(
-      ({ plan, error }) => plan.applicationId !== this.settings.groupId && error === undefined,
+      ({ plan, error, history }) =>
+        (plan.applicationId !== this.settings.groupId || !history?.isComplete) && error === undefined,
     );
-    const tasks = (await Promise.all(exposed.map((topology) => findTasksWithoutOffsets(this.admin, topology)))).flat();
+    const tasks = (await Promise.all(exposed.map((topology) => findTasksToRecommit(this.admin, topology)))).flat();
     if (tasks.length > 0) await this.exclusively(() => Promise.resolve(tasks.forEach((task) => task.requestCommit())));
   }
 

@@ -72,15 +72,20 @@ export async function observeEnds(admin: Admin, topologies: readonly HostedTopol
   }
 }
 
-/** The group that holds the offsets of a runtime's topology has no members, so it can be deleted while the topology runs. */
-export async function findTasksWithoutOffsets(admin: Admin, topology: HostedTopology): Promise<ActiveTask[]> {
+/**
+ * The tasks whose last commit lacks an input that another instance has begun to read, or has been deleted. The group that holds the
+ * offsets of a runtime's topology has no members, so it can be deleted while the topology runs.
+ */
+export async function findTasksToRecommit(admin: Admin, topology: HostedTopology): Promise<ActiveTask[]> {
   const tasks = topology.tasks?.active() ?? [];
   if (tasks.length === 0) return [];
-  const isCommitted = presenceIn(
-    (await admin.committedOffsets(topology.plan.applicationId)).filter(({ offset }) => offset >= 0),
-  );
-  const lost = tasks.filter(({ committed, partition }) =>
-    committed.some(({ topic }) => !isCommitted({ topic, partition })),
+  const { history } = topology.tasks!.context.inputs;
+  const offsets = (await admin.committedOffsets(topology.plan.applicationId)).filter(({ offset }) => offset >= 0);
+  if (!history.isComplete) history.learn(offsets);
+  const isCommitted = presenceIn(offsets);
+  const lost = tasks.filter(
+    ({ committed, partition, hasNewSources }) =>
+      hasNewSources || committed.some(({ topic }) => !isCommitted({ topic, partition })),
   );
   // Offsets also disappear with their topic.
   return lost.length > 0 && (await findChangedTopics(admin, [topology])).length === 0 ? lost : [];

@@ -40,7 +40,8 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   });
   await inputs.check();
 
-  const checksOutput = options.checksOutput ?? (options.deadLetterTopic ?? options.onFailure) !== undefined;
+  const checksOutput =
+    options.checksOutput ?? (options.deadLetterTopic ?? options.lateRecordTopic ?? options.onFailure) !== undefined;
   const configs = await configsOf(admin, topology, checksOutput ? [...topics.keys()] : []);
   const outputChecks = checksOutput ? new OutputChecks(configs, settings.compression) : undefined;
   const tombstoneMs = new Map([...configs].map(([topic, each]) => [topic, tombstoneMsOf(each)]));

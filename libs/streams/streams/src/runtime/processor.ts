@@ -103,7 +103,7 @@ export class Processor {
   async settle(): Promise<void> {
     try {
       // A commit that has not ended has stopped the engine.
-      if (this.state === "open" && this.hasUncommittedWork) await this.commit();
+      while (this.state === "open" && this.hasUncommittedWork) await this.commit();
     } catch (error) {
       await this.recover(error);
     }
@@ -191,6 +191,7 @@ export class Processor {
     const endedMs = performance.now();
     this.state = "open";
     timeouts.onCommitted(endedMs);
+    for (const task of this.active) if (task.hasNewSources) task.requestCommit();
     this.lastCommit = { endedMs, tookMs: endedMs - startedMs };
   }
 

@@ -14,7 +14,7 @@ import {
 } from "@moldau/topology";
 import type { TaskStatus } from "../api/status";
 import { asError } from "../errors";
-import { isOfEarlierTopic, withFacts } from "../topics/store-manifest";
+import { isOfEarlierTopic, type SourceEntry, withFacts } from "../topics/store-manifest";
 import { CommitQuota } from "./commit-quota";
 import { InputCursor } from "./input-cursor";
 import { type EndObserver, inputsOf, LocalTask } from "./local-task";
@@ -41,6 +41,7 @@ export class ActiveTask extends LocalTask {
   private task: Task | undefined;
   private cursors: InputCursor[] = [];
   private unfollowWatermarks: (() => void) | undefined;
+  private namedSources: readonly SourceEntry[] | undefined;
   private hasWork = false;
   private nextDeadlineMs = Infinity;
   private stepEndsMs = 0;
@@ -68,6 +69,11 @@ export class ActiveTask extends LocalTask {
   /** Whether the last fetches have left records behind. */
   get hasBacklog(): boolean {
     return this.cursors.some(({ lag }) => lag > 0);
+  }
+
+  /** Whether inputs have been committed for the first time since this task's last commit, which should name them. */
+  get hasNewSources(): boolean {
+    return this.namedSources !== undefined && this.namedSources !== this.context.inputs.history.sources;
   }
 
   override endObservers(): EndObserver[] {
@@ -110,6 +116,7 @@ export class ActiveTask extends LocalTask {
     const moved = this.task!.positions();
     assert(this.writer?.isComplete, `task ${this.id} commits before its records are acknowledged`);
     const facts = this.stores.prepareCommit(this.task!.counters.processed > 0);
+    const sources = facts.stores.length === 0 ? [] : (this.namedSources = this.context.inputs.history.sources);
     return this.committed.map((before) => {
       const { topic, offset, metadata } = moved.find((at) => at.topic === before.topic) ?? before;
       assert(offset >= before.offset, `the offset of task ${this.id} in ${topic} has moved back`);
@@ -118,7 +125,7 @@ export class ActiveTask extends LocalTask {
         topic,
         partition: this.partition,
         offset,
-        metadata: withFacts({ offset, metadata }, { input, ...facts }),
+        metadata: withFacts({ offset, metadata }, { input, sources, ...facts }),
       };
     });
   }

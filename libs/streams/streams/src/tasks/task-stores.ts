@@ -14,7 +14,7 @@ import type { TaskContext } from "./task-context";
 export const GLOBAL = "global";
 
 /** What the last commit of the task has recorded about its stores. */
-export type StoreFacts = Omit<CommitFacts, "input">;
+export type StoreFacts = Omit<CommitFacts, "input" | "sources">;
 
 export interface ChangelogRange extends LogRange {
   /** The offset up to which the store is restored before it is used. */

@@ -1,9 +1,10 @@
 // Tells why an input partition has no committed offset. Brokers delete offsets together with their topic, and also when they expire, so
 // the cluster alone cannot tell a recreated topic from one whose records are already part of the state.
+import { createHash } from "node:crypto";
 import type { CommittedOffset, TopicPartitionName } from "@moldau/client";
 import type { StorePlan, SubtopologyPlan, TopologyPlan } from "@moldau/topology";
 import type { Topics } from "./prepare-topics";
-import { type InputIdentity, readFacts, readManifest } from "./store-manifest";
+import { type InputIdentity, readFacts, readManifest, type SourceEntry } from "./store-manifest";
 
 interface InputNotes {
   readonly topicId: string;
@@ -29,6 +30,9 @@ export interface Suspect extends TopicPartitionName {
 export class InputHistory {
   private readonly inputs = new Map<string, InputNotes>();
   private changelogIds: readonly string[];
+  /** By topic: the number of partitions that the commits of the current state name as its input. */
+  private readonly attested = new Map<string, number>();
+  private knownSources: readonly SourceEntry[] | undefined;
 
   constructor(
     private readonly plan: TopologyPlan,
@@ -50,6 +54,20 @@ export class InputHistory {
 
   get notes(): HistoryNotes {
     return { clusterId: this.clusterId, inputs: [...this.inputs], changelogIds: this.changelogIds };
+  }
+
+  /** For the commits of tasks with state. It is the same array until there is news. */
+  get sources(): readonly SourceEntry[] {
+    return (this.knownSources ??= [...this.inputs].flatMap(([topic, { topicId, committed }]) => {
+      if (committed.length === 0 || this.plan.repartitionTopics.some(({ name }) => name === topic)) return [];
+      const partitions = committed.toSorted((a, b) => a - b).filter((partition, i) => partition === i).length;
+      return [{ nameHash: hashOf(topic), idHash: hashOf(topicId), partitions }];
+    }));
+  }
+
+  /** Whether every partition is known to have had an offset. */
+  get isComplete(): boolean {
+    return [...this.inputs].every(([topic, { committed }]) => committed.length >= this.topics.get(topic)!.partitions);
   }
 
   identityOf(topic: string): InputIdentity {
@@ -76,11 +94,15 @@ export class InputHistory {
   /** Returns whether that is news. */
   noteCommit({ topic, partition }: TopicPartitionName): boolean {
     const { committed } = this.inputs.get(topic)!;
-    return !committed.includes(partition) && committed.push(partition) > 0;
+    if (committed.includes(partition)) return false;
+    committed.push(partition);
+    this.knownSources = undefined;
+    return true;
   }
 
   /** `offsets` are all offsets of the group. */
   learn(offsets: readonly CommittedOffset[]): void {
+    this.learnSources(offsets);
     for (const [topic, input] of this.inputs) {
       const ofTopic = offsets.filter((at) => at.topic === topic);
       const seenPartitions = Math.max(...ofTopic.map(({ partition }) => partition + 1));
@@ -113,7 +135,8 @@ export class InputHistory {
           if (store.changelog === undefined) return [];
           const { name } = store.changelog;
           const hasContributed = wasCommitted && this.changelogIds.includes(this.topics.get(name)!.topicId);
-          if (offsets.length === 0 || hasContributed) return this.partitionsOf(name);
+          if (offsets.length === 0 || hasContributed || partition < (this.attested.get(topic) ?? 0))
+            return this.partitionsOf(name);
           return !hasTaskCommit && own.includes(store) ? [{ topic: name, partition }] : [];
         });
         return {
@@ -131,6 +154,7 @@ export class InputHistory {
     const lost = suspects.filter((at) => this.wasCommitted(at));
     for (const { topic, partition } of lost) {
       const input = this.inputs.get(topic)!;
+      this.knownSources = undefined;
       input.committed = input.committed.filter((each) => each !== partition);
       input.initialPartitions = Math.max(input.initialPartitions, partition + 1);
     }
@@ -139,9 +163,34 @@ export class InputHistory {
     return [...new Set(lost.map(({ topic }) => topic))];
   }
 
+  /** Only the commits of state that still exists count. */
+  private learnSources(offsets: readonly CommittedOffset[]): void {
+    this.attested.clear();
+    const existing = new Set([...this.topics.values()].map(({ topicId }) => topicId));
+    const byHash = new Map(
+      [...this.inputs].map(([topic, input]) => [hashOf(topic), { topic, input, idHash: hashOf(input.topicId) }]),
+    );
+    for (const { stores, sources } of offsets.flatMap((at) => readFacts(at) ?? [])) {
+      const changelogIds = stores.map(({ topicId }) => topicId).filter((id) => existing.has(id));
+      if (changelogIds.length === 0) continue;
+      for (const { nameHash, idHash, partitions } of sources) {
+        const known = byHash.get(nameHash);
+        if (known === undefined) continue;
+        if (known.idHash !== idHash) known.input.initialPartitions = 0;
+        else this.attested.set(known.topic, Math.max(partitions, this.attested.get(known.topic) ?? 0));
+      }
+    }
+    for (const [topic, count] of this.attested)
+      for (const at of this.partitionsOf(topic).slice(0, count)) this.noteCommit(at);
+  }
+
   private partitionsOf(topic: string): TopicPartitionName[] {
     return Array.from({ length: this.topics.get(topic)!.partitions }, (_, partition) => ({ topic, partition }));
   }
+}
+
+function hashOf(text: string): string {
+  return createHash("sha256").update(text).digest("base64url").slice(0, 8);
 }
 
 export function presenceIn(list: readonly TopicPartitionName[]): (at: TopicPartitionName) => boolean {

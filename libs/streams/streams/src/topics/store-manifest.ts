@@ -5,6 +5,7 @@
 //   moldau.input CLUSTER TOPIC-ID INITIAL-PARTITIONS -> the offset with which the entries were committed
 //   moldau.writer                                    -> see CommitFacts
 //   moldau.store NAME TOPIC-ID LAYOUT                -> the end of the changelog plus 1, or 0 if it is unknown
+//   moldau.source NAME-HASH ID-HASH                  -> see SourceEntry
 
 export interface StoreEntry {
   readonly store: string;
@@ -22,7 +23,16 @@ export interface InputIdentity {
   readonly initialPartitions: number;
 }
 
+/** An input of the application that has had offsets. The entry remains when they are deleted, because other offsets carry it. */
+export interface SourceEntry {
+  readonly nameHash: string;
+  readonly idHash: string;
+  /** All partitions below this number have been committed. */
+  readonly partitions: number;
+}
+
 export interface CommitFacts {
+  readonly sources: readonly SourceEntry[];
   readonly input: InputIdentity;
   /** For stores without a changelog: a hash of the id of the process that has last processed a record. */
   readonly writer: number | undefined;
@@ -36,6 +46,7 @@ interface Position {
 
 const STORE = "moldau.store ";
 const INPUT = "moldau.input ";
+const SOURCE = "moldau.source ";
 const WRITER = "moldau.writer";
 /** A version byte and the partition time. */
 const HEAD_BYTES = 9;
@@ -68,6 +79,10 @@ export function readFacts({ offset, metadata }: Position): CommitFacts | undefin
     input: { clusterId, topicId, initialPartitions: Number(partitions) },
     writer: writer && numberOf(writer.value),
     stores: readManifest(metadata),
+    sources: entries.flatMap(({ key, value }) => {
+      const [, nameHash = "", idHash = ""] = key.split(" ");
+      return key.startsWith(SOURCE) ? [{ nameHash, idHash, partitions: numberOf(value) }] : [];
+    }),
   };
 }
 
@@ -79,7 +94,9 @@ export function isOfEarlierTopic(position: Position, { topicId }: { readonly top
 /** Replaces or removes the facts in a task's metadata. Entries that exceed the size limit are left out, and are then not checked. */
 export function withFacts({ offset, metadata }: Position, facts: CommitFacts | undefined): string {
   const { head, entries } = decode(metadata);
-  const foreign = entries.filter(({ key }) => !key.startsWith(STORE) && !key.startsWith(INPUT) && key !== WRITER);
+  const foreign = entries.filter(
+    ({ key }) => ![STORE, INPUT, SOURCE].some((own) => key.startsWith(own)) && key !== WRITER,
+  );
   if (facts === undefined && foreign.length === entries.length) return metadata;
   const parts = foreign.map(({ key, value }) => encodeEntry(key, value));
   let bytes = parts.reduce((sum, part) => sum + part.length, HEAD_BYTES + 4);
@@ -88,10 +105,11 @@ export function withFacts({ offset, metadata }: Position, facts: CommitFacts | u
     if ((bytes += part.length) <= BYTES_MAX) parts.push(part);
   };
   if (facts !== undefined) {
-    const { input, writer, stores } = facts;
+    const { input, writer, stores, sources } = facts;
     add(`${INPUT}${input.clusterId} ${input.topicId} ${input.initialPartitions}`, offset);
     if (writer !== undefined) add(WRITER, writer);
     for (const { store, topicId, layout, end = -1 } of stores) add(`${STORE}${store} ${topicId} ${layout}`, end + 1);
+    for (const { nameHash, idHash, partitions } of sources) add(`${SOURCE}${nameHash} ${idHash}`, partitions);
   }
   const count = parts.length === 0 ? [] : [int32(parts.length)];
   return Buffer.concat([Buffer.of(2), head.subarray(1), ...count, ...parts]).toString("base64");

@@ -31,8 +31,9 @@ describe("partitions of repartition topics", () => {
 
 describe("the store manifest", () => {
   const input = { clusterId: "c", topicId: "t", initialPartitions: 2 };
+  const sources = [{ nameHash: "n", idHash: "i", partitions: 2 }];
   const withManifest = (metadata: string, stores: StoreEntry[]) =>
-    withFacts({ offset: 7, metadata }, { input, writer: 3, stores });
+    withFacts({ offset: 7, metadata }, { input, writer: 3, stores, sources });
   const entry = { store: "counts", topicId: "id", layout: "window(size=1, duplicates)" };
   // Version 2, the partition time 5, and the processor's entry "n" = 9.
   const metadata = Buffer.from(
@@ -43,7 +44,7 @@ describe("the store manifest", () => {
   test("is added to a task's metadata and removed without a trace", () => {
     const extended = withManifest(metadata, [entry]);
     expect(readManifest(extended)).toEqual([entry]);
-    expect(readFacts({ offset: 7, metadata: extended })).toEqual({ input, writer: 3, stores: [entry] });
+    expect(readFacts({ offset: 7, metadata: extended })).toEqual({ input, writer: 3, sources, stores: [entry] });
     expect(readFacts({ offset: 8, metadata: extended })).toBeUndefined();
     expect(withFacts({ offset: 7, metadata: extended }, undefined)).toBe(metadata);
   });
