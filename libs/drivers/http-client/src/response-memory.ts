@@ -46,7 +46,7 @@ export class ResponseBody {
 let closedPort: MessagePort | undefined;
 
 /** Frees a chunk at once, by transferring its memory to a closed port. Node 20 has no `ArrayBuffer.transfer`. */
-function free(chunk: Buffer): void {
+export function free(chunk: Buffer): void {
   if (chunk.length !== chunk.buffer.byteLength) return;
   if (!closedPort) (closedPort = new MessageChannel().port1).close();
   closedPort.postMessage(undefined, [chunk.buffer as ArrayBuffer]);

@@ -90,7 +90,8 @@ async function withEmptyGroup({ scope, clients }: Connector, change: () => Promi
       return await change();
     } catch (cause) {
       if (hasCode(cause, KafkaError.GROUP_ID_NOT_FOUND)) return;
-      if (hasCode(cause, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) throw new ConfigError(cause.message, { cause });
+      if (hasCode(cause, KafkaError.UNKNOWN_TOPIC_OR_PARTITION))
+        throw new ConfigError((cause as Error).message, { cause });
       if (!hasCode(cause, ...GROUP_IN_USE)) throw cause;
       if (attempt === LEAVE_WAIT.attempts) {
         throw new ConfigError(`The group ${clients.consumer.groupId} still has members. Stop them, and try again.`, {
