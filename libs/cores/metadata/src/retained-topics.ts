@@ -11,6 +11,8 @@ export interface RetainedTopic {
   readonly id: Uuid;
   readonly name: string;
   readonly deletedMs: number;
+  /** The grace period at that time. It applies if none is configured, as after a restore without the former settings. */
+  readonly retentionMs: number;
   /** The highest leader epoch of its partitions. */
   readonly leaderEpoch: number;
   /** By partition. */
@@ -40,6 +42,7 @@ export function retainedTopicsOf(image: MetadataImage): RetainedTopic[] {
       id,
       name: values.get("name")!,
       deletedMs: Number(values.get("deletedMs")),
+      retentionMs: Number(values.get("retentionMs")),
       leaderEpoch: Number(values.get("leaderEpoch")),
       replicas: partitions.map(({ replicas }) => replicas),
       leaders: partitions.map(({ leader }) => leader),
@@ -53,6 +56,7 @@ export function retainTopicRecords(topic: RetainedTopic): MetadataRecord[] {
   const { id, leaders } = topic;
   return [
     valueRecord(id, "name", topic.name),
+    valueRecord(id, "retentionMs", String(topic.retentionMs)),
     valueRecord(id, "leaderEpoch", String(topic.leaderEpoch)),
     valueRecord(id, "partitions", String(leaders.length)),
     ...topic.replicas.map((replicas, at) =>

@@ -47,6 +47,8 @@ export function relationTo(manifest: Manifest, log: LogHistory): "continues" | "
   const { logStartOffset, endOffset } = manifest;
   if (log.logEndOffset < endOffset) return "behind";
   if (log.logStartOffset >= endOffset || logStartOffset === endOffset) return "continues";
+  // A rebuilt manifest does not know the epoch of a lost segment.
+  if (manifest.segments.at(-1)?.sizeBytes === 0) return "continues";
   return log.epochForOffset(endOffset - 1) === epochAt(manifest, endOffset - 1) ? "continues" : "diverged";
 }
 
@@ -56,4 +58,12 @@ export function relationTo(manifest: Manifest, log: LogHistory): "continues" | "
  */
 export function hasGap(manifest: Manifest, localStartOffset: number, { deletesOnDisable }: TierSettings): boolean {
   return manifest.logStartOffset < manifest.endOffset && manifest.endOffset < localStartOffset && !deletesOnDisable;
+}
+
+/** Whether a later leader has written to the log at offsets for which the bucket has the records of an earlier one. */
+export function hasReusedOffsets(manifest: Manifest, log: LogHistory): boolean {
+  const last = Math.min(manifest.endOffset, log.logEndOffset) - 1;
+  if (last < Math.max(manifest.cleanOffset, log.logStartOffset) || relationTo(manifest, log) === "continues")
+    return false;
+  return (log.epochForOffset(last) ?? -1) > (epochAt(manifest, last) ?? Infinity);
 }

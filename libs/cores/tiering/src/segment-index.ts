@@ -163,3 +163,10 @@ export function openTransactionsOf({ producers, aborted }: SegmentIndex): OpenTr
       return { producer, outcome: isAborted ? "abort" : "commit" };
     });
 }
+
+/** The open transactions of these producers, as if markers at `offset` had aborted them. */
+export function asAborted(producers: readonly ProducerSnapshotEntry[], offset: number): AbortedTransaction[] {
+  return producers.flatMap(({ producerId, currentTxnFirstOffset: firstOffset }) =>
+    firstOffset < 0 ? [] : { producerId, firstOffset, lastOffset: offset, lastStableOffset: 0 },
+  );
+}

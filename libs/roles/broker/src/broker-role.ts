@@ -67,7 +67,10 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
   const timers = new TimerWheel(clock);
   const partitions = new Partitions(observer, timers);
   const metrics = brokerMetrics(telemetry.metrics);
-  const tiering = new Tiering(context, partitions, tieringOptions);
+  const tiering = new Tiering(context, partitions, {
+    wasKilled: facts.previousIncarnationIds.length > 0,
+    ...tieringOptions,
+  });
   await tiering.check();
 
   // Set when the logs are open; a directory may fail before.

@@ -2,6 +2,8 @@ import { type Config, definitionsOf, resourceProblem } from "@moldau/config";
 import { apiError, type ConfigRules, type ControlSettings } from "@moldau/control";
 import { ConfigResourceType } from "@moldau/metadata";
 
+const GRACE_KEY = "moldau.remote.storage.deleted.topic.retention.ms";
+
 /** The part of the controller's configuration that `libs/cores/control` needs. */
 export function controlSettingsOf(config: Config): ControlSettings {
   const topicDefaults = config.topicDefaults();
@@ -9,7 +11,7 @@ export function controlSettingsOf(config: Config): ControlSettings {
     defaultPartitions: config.number("num.partitions"),
     defaultReplicationFactor: config.number("default.replication.factor"),
     deleteTopicEnabled: config.boolean("delete.topic.enable"),
-    deletedTopicRetentionMs: config.number("moldau.remote.storage.deleted.topic.retention.ms"),
+    ...(config.isSet(GRACE_KEY) && { deletedTopicRetentionMs: config.number(GRACE_KEY) }),
     sessionTimeoutMs: config.number("broker.session.timeout.ms"),
     topicDefaults,
     configRules: configRulesOf(config, topicDefaults),

@@ -10,7 +10,7 @@ export interface ControlSettings {
   readonly defaultReplicationFactor: number;
   /** delete.topic.enable */
   readonly deleteTopicEnabled: boolean;
-  /** How long a deleted topic stays in the bucket, unless a dynamic setting overrides it. Default: 0. */
+  /** How long a deleted topic stays in the bucket, unless a dynamic setting overrides it. Absent if it is not configured. */
   readonly deletedTopicRetentionMs?: number;
   /** broker.session.timeout.ms */
   readonly sessionTimeoutMs: number;

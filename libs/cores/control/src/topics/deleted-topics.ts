@@ -21,8 +21,10 @@ const RETENTION_KEY = "moldau.remote.storage.deleted.topic.retention.ms";
 /** In CreateTopics, this setting brings back a deleted topic. Its value is the topic's id, or `true` if there is only one. */
 export const UNDELETE_KEY = "moldau.undelete";
 
-function retentionMsOf(image: MetadataImage, { deletedTopicRetentionMs = 0 }: ControlSettings): number {
-  return Number(image.configs(ConfigResourceType.BROKER, "").get(RETENTION_KEY) ?? deletedTopicRetentionMs);
+function retentionMsOf(image: MetadataImage, { deletedTopicRetentionMs }: ControlSettings, otherwise = 0): number {
+  return Number(
+    image.configs(ConfigResourceType.BROKER, "").get(RETENTION_KEY) ?? deletedTopicRetentionMs ?? otherwise,
+  );
 }
 
 /** The records that keep those topics in the bucket which `removals` delete, and which are tiered or compacted. */
@@ -46,6 +48,7 @@ export function retainDeletedTopics(
       name,
       configs,
       deletedMs: nowMs,
+      retentionMs: retentionMsOf(image, settings),
       leaderEpoch: partitions.reduce((max, { leaderEpoch }) => Math.max(max, leaderEpoch), 0),
       leaders: partitions.map(({ leader }) => leader),
       replicas: partitions.map(({ replicas, adding }) => replicas.filter((each) => !adding.includes(each))),
@@ -60,8 +63,9 @@ export function expireDeletedTopics(
   nowMs: number,
 ): Decision<string[]> {
   const [records, reply]: [MetadataRecord[], string[]] = [[], []];
-  for (const { id, name, deletedMs } of retainedTopicsOf(image)) {
-    if (nowMs - deletedMs < retentionMsOf(image, settings) || records.length > RECORDS_PER_REQUEST_MAX) continue;
+  for (const { id, name, deletedMs, retentionMs } of retainedTopicsOf(image)) {
+    if (nowMs - deletedMs < retentionMsOf(image, settings, retentionMs) || records.length > RECORDS_PER_REQUEST_MAX)
+      continue;
     for (const each of releaseTopicRecords(image, id)) records.push(each);
     reply.push(name);
   }

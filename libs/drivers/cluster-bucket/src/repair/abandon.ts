@@ -1,16 +1,13 @@
 // Makes a partition usable without a lost segment, once the operator has accepted the loss.
 import type { AbortedTransaction, ProducerSnapshotEntry } from "@moldau/partition";
-import { encodeIndex, type RemoteSegment, SegmentIndexer, withOrigin } from "@moldau/tiering";
+import { asAborted, encodeIndex, type RemoteSegment, SegmentIndexer, withOrigin } from "@moldau/tiering";
 import { markersAfter } from "../restore/closing-segment";
 import type { PartitionReader } from "./partition-reader";
 import type { IndexPlace } from "./rebuild-index";
 
 /** Hiding committed records is a loss, whereas showing aborted ones would be a wrong result. */
 export function assumeAborted(offset: number, open: readonly ProducerSnapshotEntry[]): Promise<AbortedTransaction[]> {
-  const marker = { lastOffset: offset, lastStableOffset: 0 };
-  return Promise.resolve(
-    open.map(({ producerId, currentTxnFirstOffset: firstOffset }) => ({ producerId, firstOffset, ...marker })),
-  );
+  return Promise.resolve(asAborted(open, offset));
 }
 
 /**

@@ -4,6 +4,7 @@ import {
   ConfigResourceType,
   GROUP_METADATA_TOPIC,
   type MetadataImage,
+  retainedTopicsOf,
   SHARE_GROUP_STATE_TOPIC,
   type TopicImage,
   TRANSACTION_STATE_TOPIC,
@@ -151,6 +152,15 @@ export async function closePartitions(
     );
   await forEachAtOnce(placesOf(false), PARTITIONS_AT_ONCE, close);
   await forEachAtOnce(placesOf(true), SHARDS_AT_ONCE, close);
+  // Brokers delete only the topics of their own generation when a grace period ends.
+  const deleted = retainedTopicsOf(image).flatMap((topic) =>
+    topic.leaders.map((_, partition) => ({ store, topic, partition, signal })),
+  );
+  await forEachAtOnce(options.generation === undefined ? [] : deleted, PARTITIONS_AT_ONCE, async (place) => {
+    await open(place, options).catch((error: unknown) => {
+      if (!(error instanceof DamagedPartition)) throw error;
+    });
+  });
   return {
     byTopic,
     groups: new Set(positions.flatMap(({ groups }) => [...groups])).size,

@@ -37,7 +37,7 @@ export class DamagedPartition extends Error {
 
 export interface PartitionPlace extends CallOptions {
   readonly store: ObjectStore;
-  readonly topic: TopicImage;
+  readonly topic: Pick<TopicImage, "id" | "name">;
   readonly partition: number;
   /** Needed only to rebuild a manifest from the segments of an earlier release. */
   readonly isCompacted?: boolean;

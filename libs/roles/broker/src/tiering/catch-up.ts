@@ -21,7 +21,7 @@ import type { RemoteSegments } from "./remote-segments";
  * - none: after a clean election it has all committed records, so it does not wait for a store that may be down.
  * - optional: it is the only replica, and still has its log, which it flushed before each upload. So it leads even if
  *   the store fails. The controller reports an unclean election after each crash of such a replica. The same applies
- *   to a log that was already empty before a clean restart.
+ *   to a log that was already empty before a clean restart, and after a kill, which looks like a snapshot of the disk.
  * - required: another replica may have uploaded records that it lacks, or it has lost its log.
  */
 export type CatchUp = "none" | "optional" | "required";
@@ -29,6 +29,7 @@ export type CatchUp = "none" | "optional" | "required";
 export function catchUpOf(
   { log, replica, settings, isNew, mayBePartial }: HostedPartition,
   image: PartitionImage,
+  { mayBeSnapshot }: { mayBeSnapshot: boolean },
 ): CatchUp {
   const { leaderRecoveryState, leaderEpoch, isr, replicas } = image;
   const isUnclean = leaderRecoveryState === LeaderRecoveryState.RECOVERING;
@@ -39,7 +40,7 @@ export function catchUpOf(
     ? log.logEndOffset > log.logStartOffset || (log.logEndOffset > 0 && !hasOpenTransaction(replica))
     : replica.highWatermark > log.logStartOffset || (log.logEndOffset > 0 && !mayBePartial);
   if (!hasLog) return "required";
-  if (!isUnclean) return "none";
+  if (!isUnclean) return mayBeSnapshot ? "optional" : "none";
   return replicas.length === 1 ? "optional" : "required";
 }
 

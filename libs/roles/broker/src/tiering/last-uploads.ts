@@ -1,5 +1,5 @@
 /** The uploads of replicas that no longer accept records: at a clean shutdown, and when a topic is deleted with a grace period. */
-import { NO_NODE, type NodeId } from "@moldau/base";
+import { NO_NODE, type NodeId, offAbort, onAbort } from "@moldau/base";
 import { LeaderRecoveryState, type PartitionImage } from "@moldau/metadata";
 import type { LeaderTask } from "./leader-task";
 import { within } from "./limits";
@@ -26,18 +26,18 @@ export function isStalled({ leader, isr, leaderRecoveryState }: PartitionImage, 
 
 /** Uploads the records that the bucket lacks, repairs it in the remaining time, and logs what it still lacks. */
 export async function uploadLast(
-  { context }: SharedTiering,
+  { context, signal }: SharedTiering,
   tasks: readonly LeaderTask[],
-  { timeoutMs, consequence }: { timeoutMs: number; consequence: string },
+  { timeoutMs, consequence, mayContinue }: { mayContinue?: () => boolean; timeoutMs: number; consequence: string },
 ): Promise<void> {
   const isLacking = ({ uploadedEndOffset, hosted }: LeaderTask) => uploadedEndOffset < hosted.log.logEndOffset;
   const finish = (some: readonly LeaderTask[]) => Promise.all(some.map((task) => task.finish()));
   const complete = tasks.filter((task) => !isLacking(task));
-  await within(
-    timeoutMs,
-    finish(tasks.filter(isLacking)).then(() => finish(complete)),
-    undefined,
-  );
+  const stop = () => tasks.forEach((task) => void task.stop());
+  onAbort(signal, stop);
+  const finished = finish(tasks.filter(isLacking)).then(() => finish(complete));
+  while (!(await within(timeoutMs, finished, undefined)) && mayContinue?.());
+  offAbort(signal, stop);
   const lacking = tasks.filter((task) => isLacking(task) || task.hasLosses);
   const [first] = lacking;
   if (first) {
@@ -53,5 +53,5 @@ export async function uploadLast(
       `the bucket lacks records (${cause}); ${consequence}`,
     );
   }
-  await Promise.all(tasks.map((task) => task.stop()));
+  stop();
 }

@@ -1,6 +1,14 @@
 import { backoffMs, KafkaError } from "@moldau/base";
 import { bucketClaimOf } from "@moldau/metadata";
-import { bucketPartitionOf, type Claimant, emptied, isCopyAhead, type Manifest, relationTo } from "@moldau/tiering";
+import {
+  bucketPartitionOf,
+  type Claimant,
+  emptied,
+  hasReusedOffsets,
+  isCopyAhead,
+  type Manifest,
+  relationTo,
+} from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { continueFromBucket } from "./catch-up";
 import { Expiry } from "./expiry";
@@ -20,8 +28,7 @@ const BACKOFF = { firstMs: 100, maxMs: 10_000 };
 const CHECKS_PER_INTERVAL = 10;
 /** A leader whose catch-up is optional waits this long for the manifest. */
 const OPTIONAL_CATCH_UP_MS = 5_000;
-/** A last upload may collide with the writes of another task or broker. */
-const LAST_ATTEMPTS = 6;
+const LAST_UPLOAD_BACKOFF = { firstMs: 100, maxMs: 1_000 };
 const UPLOAD_REQUESTS_MAX = 8;
 
 export type TaskMode = "tiered" | "copy" | "disabled";
@@ -31,9 +38,13 @@ export interface TaskOptions {
   readonly mode: TaskMode;
   readonly leaderEpoch: number;
   /** Set if the replica must not lead before its log continues the bucket. See `CatchUp`. */
-  readonly catchUp?: { readonly isOptional: boolean; readonly isOnlyReplica: boolean; onDone(): void } | undefined;
+  readonly catchUp?:
+    | { readonly isOptional: boolean; readonly isOnlyReplica: boolean; readonly isUnclean: boolean; onDone(): void }
+    | undefined;
+  /** Called when the replica must stop leading. */
+  readonly onOutdated?: () => void;
   /** Set for a task that only runs `finish`, with the end of the manifest as far as it is known. */
-  readonly last?: { readonly uploadedEndOffset: number };
+  readonly last?: { readonly uploadedEndOffset: number; readonly isDeleted: boolean };
 }
 
 export interface UploadProgress {
@@ -46,6 +57,8 @@ export interface UploadProgress {
  * A leader's work for the bucket, in rounds. Its states:
  * - catching-up: the replica does not lead yet. → unchecked, when its log continues the bucket's records.
  * - unchecked: it leads. → active, when it has claimed the manifest and compared it with the log.
+ * - outdated: from either, if the bucket has records that the log lacks. The replica no longer leads, because it would
+ *   give their offsets to other records.
  * - active: each round applies retention, uploads, and deletes objects.
  * - stopped, from any state: the leadership or the topic's mode has changed, or a disabled partition has been emptied.
  */
@@ -58,11 +71,12 @@ export class LeaderTask {
   readonly #uploader: Uploader;
   readonly #expiry: Expiry;
   readonly #repairs: Repairs;
+  readonly #onOutdated: TaskOptions["onOutdated"];
   readonly #last: TaskOptions["last"];
   readonly #uploadRequests = new Map<string, { endOffset: number; isRunning: boolean }>();
   readonly #abort = new AbortController();
   readonly #catchUp: TaskOptions["catchUp"];
-  #state: "catching-up" | "unchecked" | "active" | "stopped";
+  #state: "catching-up" | "unchecked" | "outdated" | "active" | "stopped";
   #running: Promise<void> | undefined;
   #dueMs = 0;
   #sweepDueMs = 0;
@@ -73,12 +87,13 @@ export class LeaderTask {
   #urgentOffset = 0;
   #hasCaughtUp = false;
 
-  constructor(shared: SharedTiering, { hosted, mode, leaderEpoch, catchUp, last }: TaskOptions) {
+  constructor(shared: SharedTiering, { hosted, mode, leaderEpoch, catchUp, last, onOutdated }: TaskOptions) {
     this.hosted = hosted;
     this.mode = mode;
     this.leaderEpoch = leaderEpoch;
     this.#catchUp = catchUp;
     this.#last = last;
+    this.#onOutdated = onOutdated;
     this.#state = catchUp ? "catching-up" : "unchecked";
     const partition = bucketPartitionOf(hosted);
     const objects = new PartitionObjects(shared.store, partition, this.#abort.signal);
@@ -94,7 +109,7 @@ export class LeaderTask {
     const needsSweep = () => this.#sweepAfter("remote.log.manager.task.interval.ms");
     this.#led = { shared, hosted, leaderEpoch, objects, segments, writer, isLeading, needsSweep };
     this.#repairs = new Repairs(this.#led);
-    this.#uploader = new Uploader(this.#led, this.#repairs);
+    this.#uploader = new Uploader(this.#led, this.#repairs, { abortsOpen: last?.isDeleted ?? false });
     this.#expiry = new Expiry(this.#led, this.#repairs);
     this.remote = new RemoteLog(shared, hosted, { writer, segments, repairs: this.#repairs });
     this.#verifyDueMs = this.#nextVerificationMs();
@@ -102,6 +117,9 @@ export class LeaderTask {
 
   get isCatchingUp(): boolean {
     return this.#state === "catching-up";
+  }
+  get mayLead(): boolean {
+    return !this.isCatchingUp && this.#state !== "outdated";
   }
   get isStopped(): boolean {
     return this.#state === "stopped";
@@ -119,7 +137,7 @@ export class LeaderTask {
 
   /** Begins a round, unless one is running or it is too early. */
   runIfDue(): void {
-    if (this.#running || this.isStopped || this.#nowMs() < this.#dueMs) return;
+    if (this.#running || this.isStopped || this.#state === "outdated" || this.#nowMs() < this.#dueMs) return;
     this.#dueMs = Infinity;
     // The caller may be about to make the replica the leader.
     this.#running = Promise.resolve()
@@ -154,23 +172,23 @@ export class LeaderTask {
     // A transaction may have ended since the last round.
     if (isRunning || (missingOffsets > 0 && this.#failures === 0)) this.wake();
     this.runIfDue();
-    return { isRunning, missingOffsets };
+    return { isRunning: isRunning && this.#state !== "outdated", missingOffsets };
   }
 
-  /** Uploads all stable records of a replica that no longer changes, and repairs the bucket. It deletes nothing. */
+  /** Uploads all stable records of a replica that no longer changes, and repairs the bucket. It retries until `stop`. */
   async finish(): Promise<void> {
-    for (let attempt = 0; attempt < LAST_ATTEMPTS && !this.isStopped; attempt++) {
+    for (let attempt = 0; !this.isStopped; attempt++) {
       try {
         await this.hosted.whenIdle();
         await this.#prepare();
-        while (await this.#uploader.uploadNext({ mayRoll: false, urgentOffset: this.hosted.replica.lastStableOffset }));
+        while (await this.#uploader.uploadNext({ mayRoll: false, urgentOffset: this.#uploader.decidedOffset }));
         await this.#repair({ readsLocal: false });
         this.#problem = undefined;
         return;
       } catch (error) {
         this.#problem = this.#report(error, "upload to remote storage");
-        if (!(error instanceof Fenced)) return;
-        await sleep(backoffMs(BACKOFF, attempt, Math.random()));
+        if (!this.mayLead || this.uploadedEndOffset >= this.#uploader.decidedOffset) return;
+        await sleep(backoffMs(LAST_UPLOAD_BACKOFF, attempt, Math.random()));
       }
     }
   }
@@ -259,6 +277,9 @@ export class LeaderTask {
           undefined,
         );
       const manifest = await (this.#catchUp!.isOptional ? ifAvailable() : claim);
+      // Only an unclean election may discard acknowledged records.
+      if (manifest && !this.#catchUp!.isUnclean && hasReusedOffsets(manifest, hosted.log))
+        this.#stopPartition(manifest);
       if (manifest) await this.#repairs.around(() => continueFromBucket(this.#led, writer.manifest!));
       this.#hasCaughtUp = manifest !== undefined;
       if (this.isStopped) return;
@@ -275,14 +296,11 @@ export class LeaderTask {
 
   async #check(manifest: Manifest): Promise<void> {
     const { hosted, writer, shared } = this.#led;
-    const { logStartOffset, logEndOffset } = hosted.log;
+    const { logStartOffset } = hosted.log;
     if (relationTo(manifest, hosted.log) !== "continues" && this.mode !== "disabled") {
       // A downloaded log is shorter than its copy if the copy ends with offsets without batches.
       if (this.mode === "copy" && (this.#hasCaughtUp || !isCopyAhead(manifest, hosted.log))) return this.#replaceCopy();
-      throw new Error(
-        `the log, which ends at ${logEndOffset}, does not continue the remote segments, which end at ` +
-          `${manifest.endOffset}; to keep the remote records, stop the partition's brokers and remove its directories`,
-      );
+      this.#stopPartition(manifest);
     }
     if (this.mode === "tiered" && manifest.revision === 1 && logStartOffset > 0) {
       const message =
@@ -300,6 +318,17 @@ export class LeaderTask {
       shared.context.telemetry.log.warn(facts, message);
     }
     await writer.commit((current) => emptied(current, Math.max(logStartOffset, current.logStartOffset)));
+  }
+
+  #stopPartition(manifest: Manifest): never {
+    const { logEndOffset } = this.hosted.log;
+    if (!this.isStopped) this.#state = "outdated";
+    this.#onOutdated?.();
+    throw new Error(
+      `the partition is stopped, because its log, which ends at ${logEndOffset}, does not continue the remote segments, ` +
+        `which end at ${manifest.endOffset}; to continue from the bucket, stop its brokers and move its directories away, ` +
+        "but keep them: records that were written since the restart are only there (see moldau log dump)",
+    );
   }
 
   async #replaceCopy(): Promise<void> {
@@ -321,7 +350,7 @@ export class LeaderTask {
     });
     if (readsLocal) this.#verifyDueMs = this.#nextVerificationMs();
     // An unlisted object may be the last copy of lost records.
-    if (!this.hasLosses) await this.#expiry.deleteOrphans(inventory);
+    if (!this.hasLosses && this.remote.gap === undefined) await this.#expiry.deleteOrphans(inventory);
     if (this.mode === "disabled") void this.stop();
   }
 

@@ -115,7 +115,7 @@ export class ManifestWriter {
     const written = this.#hasWritten ? this.#manifest : undefined;
     const isOutdated = stored.manifest && written && isEarlier(stored.manifest, { written });
     const trusted = isOutdated ? undefined : stored.manifest;
-    if (trusted && (written || !this.#owner.mayLackSuccessors(trusted))) return stored;
+    if (trusted && !this.#owner.mayLackSuccessors(trusted)) return stored;
     // A missing manifest means that the partition has no remote records, but only in the cluster's own bucket.
     if (!trusted) await this.#shared.requireOwnBucket();
     const reader = await this.#objects.reader(this.#shared.fetchQuota);
@@ -149,7 +149,10 @@ export class ManifestWriter {
 }
 
 /** A leader that continued from an earlier manifest would hide the later segments, and then delete them as orphans. */
-function isEarlier({ claim, revision }: Manifest, { written }: { written: Manifest }): boolean {
+function isEarlier({ claim, revision, mode, endOffset }: Manifest, { written }: { written: Manifest }): boolean {
   const order = claim.generation - written.claim.generation || claim.leaderEpoch - written.claim.leaderEpoch;
-  return order <= 0 && claim.number <= written.claim.number && revision < written.revision;
+  if (order !== 0) return order < 0;
+  // The counters alone are not enough, because they go back when a manifest is rebuilt.
+  if (mode === "tiered" && written.mode === "tiered" && endOffset < written.endOffset) return true;
+  return (claim.number - written.claim.number || revision - written.revision) < 0;
 }

@@ -4,6 +4,7 @@ import {
   bucketClaimOf,
   isActive,
   isRetainedTopic,
+  LeaderRecoveryState,
   type PartitionImage,
   SHARE_GROUP_STATE_TOPIC,
   TRANSACTION_STATE_TOPIC,
@@ -30,7 +31,7 @@ const TICK_MS = 1_000;
 const STARTUP_CHECK_MS = 10_000;
 /** A follower cannot change its role while it reads from the store. */
 const FOLLOWER_TIMEOUT_MS = 10_000;
-/** A new topic with the name of a deleted one waits for this upload. */
+/** A new topic with the name of a deleted one waits at most this long for the last upload. */
 const DELETED_TOPIC_UPLOAD_MS = 20_000;
 const HANDOVER_POLL_MS = 10;
 const HANDOVER_WAIT_MS = 500;
@@ -43,6 +44,9 @@ export class Tiering {
   readonly #context: RoleContext;
   readonly #partitions: Partitions;
   readonly #isEnabled: boolean;
+  readonly #wasKilled: boolean;
+  /** The replicas that have led or followed since the start. */
+  readonly #hadLeader = new WeakSet<HostedPartition>();
   readonly #abort = new AbortController();
   readonly #shared: SharedTiering;
   readonly #sweep: BucketSweep;
@@ -56,7 +60,8 @@ export class Tiering {
   #handedOver: Set<HostedPartition> | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(context: RoleContext, partitions: Partitions, options: TieringOptions) {
+  constructor(context: RoleContext, partitions: Partitions, options: TieringOptions & { wasKilled: boolean }) {
+    this.#wasKilled = options.wasKilled;
     this.#context = context;
     this.#partitions = partitions;
     this.#isEnabled = context.config.boolean("remote.log.storage.system.enable");
@@ -162,18 +167,25 @@ export class Tiering {
     const { leader, leaderEpoch } = image;
     const before = this.#tasks.get(hosted);
     const mode = leader === this.#context.nodeId ? (this.#modeOf(hosted) ?? (before && "disabled")) : undefined;
-    if (before && before.mode === mode && before.leaderEpoch === leaderEpoch) return !before.isCatchingUp;
+    if (before && before.mode === mode && before.leaderEpoch === leaderEpoch) return before.mayLead;
     void this.#end(hosted);
+    const mayBeSnapshot = this.#wasKilled && !this.#hadLeader.has(hosted);
+    if (leader !== NO_NODE) this.#hadLeader.add(hosted);
     if (mode === undefined || this.#abort.signal.aborted) return true;
     // No other broker can have led the partition in between.
     const continuesToLead = hosted.replica.isLeader && hosted.replica.leaderEpoch >= leaderEpoch - 1;
     const usesBucket = mode !== "disabled" && bucketClaimOf(this.#context.observer.image) !== undefined;
-    const need = usesBucket && !continuesToLead ? catchUpOf(hosted, image) : "none";
+    const need = usesBucket && !continuesToLead ? catchUpOf(hosted, image, { mayBeSnapshot }) : "none";
     const catchUp =
       need === "none"
         ? undefined
-        : { isOptional: need === "optional", isOnlyReplica: image.replicas.length === 1, onDone: assignAgain };
-    this.#begin(hosted, { mode, leaderEpoch, catchUp });
+        : {
+            isOptional: need === "optional",
+            isOnlyReplica: image.replicas.length === 1,
+            isUnclean: image.leaderRecoveryState === LeaderRecoveryState.RECOVERING,
+            onDone: assignAgain,
+          };
+    this.#begin(hosted, { mode, leaderEpoch, catchUp, onOutdated: assignAgain });
     return !catchUp;
   }
 
@@ -194,11 +206,15 @@ export class Tiering {
   forget(hosted: HostedPartition): Promise<void> | undefined {
     const led = this.#tasks.get(hosted);
     const isRetained = isRetainedTopic(this.#context.observer.image, hosted.topicId);
-    const task = led && !led.isCatchingUp && isRetained ? this.#lastTask(hosted, led.leaderEpoch) : undefined;
+    const task = led?.mayLead && isRetained ? this.#lastTask(hosted, led.leaderEpoch) : undefined;
     void this.#end(hosted);
     if (!task) return undefined;
     const options = {
       timeoutMs: DELETED_TOPIC_UPLOAD_MS,
+      mayContinue: () => {
+        const { image } = this.#context.observer;
+        return isRetainedTopic(image, hosted.topicId) && !image.topicsByName.has(hosted.topic);
+      },
       consequence: "moldau topic undelete will not bring them back",
     };
     const upload = uploadLast(this.#shared, [task], options).finally(() => this.#deletedTopicUploads.delete(upload));
@@ -278,7 +294,8 @@ export class Tiering {
     void this.#end(hosted);
     if (!this.#isUploaded(hosted) || hosted.log.logEndOffset === 0 || hosted.replica.state.role === "offline")
       return undefined;
-    const last = { uploadedEndOffset: this.#uploadedEnds.get(hosted) ?? 0 };
+    const isDeleted = isRetainedTopic(this.#context.observer.image, hosted.topicId);
+    const last = { isDeleted, uploadedEndOffset: this.#uploadedEnds.get(hosted) ?? 0 };
     return new LeaderTask(this.#shared, { hosted, mode: this.#modeOf(hosted)!, leaderEpoch, last });
   }
 

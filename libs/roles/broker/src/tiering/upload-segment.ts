@@ -1,6 +1,6 @@
 import type { Piece } from "@moldau/base";
 import type { Inspector, ObjectStore, ThreadedStore } from "@moldau/object-store";
-import type { ProducerSnapshotEntry } from "@moldau/partition";
+import type { AbortedTransaction, ProducerSnapshotEntry } from "@moldau/partition";
 import {
   encodeIndex,
   type IndexedSegment,
@@ -29,6 +29,8 @@ export interface SegmentUpload {
   readonly to: number;
   /** The state of the producers at `from`. */
   readonly producers: readonly ProducerSnapshotEntry[];
+  /** Transactions that count as aborted, although the log has no markers for them. */
+  readonly abandoned?: readonly AbortedTransaction[];
 }
 
 /** Uploads the batches in [from, to) and their index, and verifies both. */
@@ -40,7 +42,10 @@ export async function uploadSegment(shared: SharedTiering, upload: SegmentUpload
   // A power failure must not leave the log shorter than the bucket.
   await hosted.log.flushUpTo(to);
   // This is read first, because compaction removes an entry only together with its records.
-  const aborted = await hosted.log.abortedTransactions({ from, to });
+  const aborted = [
+    ...(await hosted.log.abortedTransactions({ from, to })),
+    ...(upload.abandoned ?? []).filter(({ firstOffset }) => firstOffset < to),
+  ];
   const inspection: SegmentInspection = {
     name,
     path: hosted.log.path,

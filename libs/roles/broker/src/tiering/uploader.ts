@@ -1,8 +1,10 @@
 import type { ProducerSnapshotEntry } from "@moldau/partition";
 import {
+  asAborted,
   emptied,
   encodePage,
   type IndexedSegment,
+  type LocalLog,
   type Manifest,
   nextRange,
   nextUpload,
@@ -20,12 +22,21 @@ import { uploadSegment } from "./upload-segment";
 export class Uploader {
   readonly #led: LedPartition;
   readonly #repairs: Repairs;
+  readonly #abortsOpen: boolean;
   /** The state of the producers at the end of the last upload. */
   #last: { name: string; producers: readonly ProducerSnapshotEntry[] } | undefined;
 
-  constructor(led: LedPartition, repairs: Repairs) {
+  /** With `abortsOpen`, open transactions count as aborted. The partition of a deleted topic never gets their markers. */
+  constructor(led: LedPartition, repairs: Repairs, { abortsOpen }: { abortsOpen: boolean }) {
+    this.#abortsOpen = abortsOpen;
     this.#repairs = repairs;
     this.#led = led;
+  }
+
+  /** No upload passes this offset. */
+  get decidedOffset(): number {
+    const { replica } = this.#led.hosted;
+    return this.#abortsOpen ? replica.highWatermark : replica.lastStableOffset;
   }
 
   /** Performs the upload that is due, and returns its kind. */
@@ -39,7 +50,7 @@ export class Uploader {
     const { shared, hosted, writer } = this.#led;
     const manifest = await writer.claim();
     const circumstances = { urgentOffset, settings: hosted.settings.tier, nowMs: shared.context.clock.nowMs() };
-    const log = await localLogOf(hosted);
+    const log = await this.#localLog();
     const isOutdated =
       manifest.mode === "copy" &&
       isPruned(hosted) &&
@@ -72,10 +83,10 @@ export class Uploader {
   async recopy(): Promise<void> {
     const { hosted, writer, shared } = this.#led;
     const before = await writer.claim();
-    const { logStartOffset, lastStableOffset, cleanOffset } = await localLogOf(hosted);
+    const { logStartOffset, lastStableOffset, cleanOffset } = await this.#localLog();
     let copy: Manifest = { ...emptied(before, logStartOffset), cleanOffset, uploadedMs: shared.context.clock.nowMs() };
     for (;;) {
-      const log = await localLogOf(hosted);
+      const log = await this.#localLog();
       // If compaction has continued meanwhile, a key's only remaining record may be beyond the earlier end.
       const isComplete = copy.endOffset >= Math.max(lastStableOffset, log.cleanOffset);
       const range = isComplete ? undefined : nextRange(copy, log);
@@ -92,10 +103,16 @@ export class Uploader {
     this.#led.needsSweep();
   }
 
+  async #localLog(): Promise<LocalLog> {
+    const log = await localLogOf(this.#led.hosted);
+    return this.#abortsOpen ? { ...log, lastStableOffset: log.highWatermark } : log;
+  }
+
   async #upload(manifest: Manifest, { from, to }: { from: number; to: number }): Promise<IndexedSegment> {
     const { shared, hosted, objects } = this.#led;
     const producers = await this.#producersAtEnd(manifest);
-    const upload = { hosted, objects, before: manifest, from, to, producers };
+    const abandoned = this.#abortsOpen ? asAborted(hosted.replica.exportProducers(), hosted.log.logEndOffset) : [];
+    const upload = { hosted, objects, before: manifest, from, to, producers, abandoned };
     const uploaded = await shared.uploads.run(() => uploadSegment(shared, upload));
     shared.counters.of(hosted.topic).copiedBytes.value += uploaded.segment.sizeBytes;
     this.#last = { name: uploaded.segment.name, producers: uploaded.index.producers };

@@ -116,3 +116,28 @@ it("does not lead with a part of a compacted log whose download was interrupted"
   await cluster.startBroker(2);
   await eventually(async () => expect(await cluster.offset(2, topicId, -1)).toBe(10));
 });
+
+it.each([
+  ["tiered", { "remote.storage.enable": "true" }],
+  ["compacted", { "cleanup.policy": "compact" }],
+])("stops a %s partition whose log turns out to be older than the bucket", async (_, configs) => {
+  const topicId = cluster.createTopic("t", 1, [1, 2], { ...configs, "moldau.remote.upload.interval.ms": "0" });
+  await cluster.startBroker(2);
+  await cluster.produce(1, topicId, 0, 2);
+  await cluster.stopBroker(2);
+  cluster.elect(topicId, 0, 1, [1]);
+  await cluster.produce(1, topicId, 2, 4);
+  await eventually(async () => expect((await cluster.manifest(topicId))?.endOffset).toBe(4));
+  await cluster.stopBroker(1);
+  const segments = await cluster.keys("segments/");
+
+  cluster.intercept = down;
+  cluster.elect(topicId, 0, 2, [2]);
+  await cluster.startBroker(2);
+  await untilProblem(topicId, "the store is down", 2);
+  await cluster.produce(2, topicId, 2, 6);
+  cluster.intercept = () => undefined;
+  await untilProblem(topicId, "the partition is stopped", 2);
+  expect(await cluster.offset(2, topicId, -1)).toBe("NOT_LEADER_OR_FOLLOWER");
+  expect(await cluster.keys("segments/")).toEqual(segments);
+});

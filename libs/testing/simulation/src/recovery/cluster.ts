@@ -135,6 +135,18 @@ export class Cluster {
     return this.kill();
   }
 
+  /** Copies the disks of the running nodes at one instant. */
+  snapshot(): Disks {
+    return new Map(
+      this.#nodes.map(({ nodeId, disk }) => {
+        const { failing } = disk;
+        const copy = disk.crash("process");
+        disk.failing = failing;
+        return [nodeId, copy];
+      }),
+    );
+  }
+
   async kill(): Promise<Disks> {
     for (const node of this.#nodes) node.crash("process");
     this.admin.client.kill();

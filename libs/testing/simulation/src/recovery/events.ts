@@ -14,6 +14,7 @@ const PROCEDURES = [
   "disaster",
   "older-disks",
   "older-brokers",
+  "snapshot",
   "second-cluster",
   "failing-store",
   "undelete",
@@ -48,7 +49,7 @@ export function drawEvents(seed: number): RecoveryEvent[] {
 }
 
 function objectsFor(kind: Procedure, objects: readonly Damage["object"][]): Damage["object"][] {
-  if (kind === "failing-store") return [];
+  if (kind === "failing-store" || kind === "snapshot") return [];
   const mayLoseRecords = ["upload", "offload", "repair", "restore"].includes(kind);
   return objects
     .filter((object) => object !== "log" || mayLoseRecords)

@@ -135,6 +135,18 @@ const procedures: Record<Procedure, Run> = {
     });
   },
 
+  async snapshot(scene) {
+    const { cluster, logs } = scene;
+    // The metadata comes to rest, so that only the logs of the snapshot are older.
+    await cluster.sleep(1_100);
+    const [disks, localEnd] = [cluster.snapshot(), logs.local.endOffset];
+    await scene.write();
+    await scene.upload();
+    await cluster.kill();
+    logs.local.drop(localEnd);
+    await scene.start({ disks });
+  },
+
   async "second-cluster"(scene, damage) {
     damage();
     const restores = scene.random.chance(0.3);
@@ -162,13 +174,18 @@ const procedures: Record<Procedure, Run> = {
 
   async undelete(scene, damage) {
     const { cluster, random } = scene;
-    const name = random.pick(["transactional", "compacted"]);
+    const name = random.pick(["transactional", "compacted"] as const);
+    const isOpen = random.chance(0.3);
+    if (isOpen) await scene.writeAfterOpenTransaction(name);
     await configure(cluster, { name: GRACE_KEY, value: "3600000" });
+    scene.site.store.failure = random.chance(0.3) ? "down" : undefined;
     await deleteTopic(cluster, name);
     await cluster.sleep(random.pick([0, 2_000]));
+    scene.site.store.failure = undefined;
     if (random.chance(0.5)) {
       const disks = await scene.stop();
-      damage();
+      // Only the last index would have the outcome of that transaction.
+      if (!isOpen) damage();
       await scene.start({ disks });
     }
     await scene.cluster.admin.createTopics([

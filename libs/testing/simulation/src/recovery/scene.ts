@@ -100,6 +100,12 @@ export class Scene {
     await commitOffset(this.cluster, this.commits.at(-1)!);
   }
 
+  /** Leaves a transaction open, which holds back the uploads of the record after it. */
+  async writeAfterOpenTransaction(topic: Topic): Promise<void> {
+    await this.#append(topic, { producerId: ++this.#serial, baseSequence: 0 });
+    this.logs[topic].entries.push(...(await this.#append(topic)));
+  }
+
   async compare(topics: readonly Topic[] = TOPICS): Promise<void> {
     for (const topic of topics) {
       const read = await readAll(this.cluster, topic, this.logs[topic].startOffset);
