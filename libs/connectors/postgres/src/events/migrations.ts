@@ -2,6 +2,7 @@
 // version of a table with the previous one, which it keeps in its state.
 import { isDeepStrictEqual } from "node:util";
 import { qualifiedName, staleRowsWarning, type TableId } from "@moldau/connectors-change-capture";
+import type { Lsn } from "../lsn";
 import { parseArray } from "../types/literals";
 import type { CapturedTable, MappedColumn } from "./captured-table";
 import type { TableScope } from "./task-scope";
@@ -15,6 +16,8 @@ interface KnownTable {
   readonly columns: readonly KnownColumn[];
   /** Copies keep a dropped column, and its values. */
   readonly dropped: readonly string[];
+  /** The transaction in which the stream showed this version. */
+  readonly commitLsn: Lsn | undefined;
 }
 
 /** By OID: from smallint to integer and bigint, from integer to bigint, and between varchar and text. */
@@ -22,10 +25,16 @@ const SAME_VALUES = new Set(["21>23", "21>20", "23>20", "1043>25", "25>1043", "1
 const DROPPED_MAX = 100;
 
 /** Call it before the first record of each version. With `isReadAgain`, all rows follow, so there is nothing to report. */
-export function noteVersion({ context }: TableScope, captured: CapturedTable, { isReadAgain = false } = {}): void {
+export function noteVersion(
+  { context }: TableScope,
+  captured: CapturedTable,
+  { isReadAgain = false, commitLsn }: { isReadAgain?: boolean; commitLsn?: Lsn } = {},
+): void {
   const { table } = captured;
   const name = qualifiedName(table);
   const known = knownTable(context, table.oid);
+  // After a crash, the server repeats older versions, which would look like migrations in reverse.
+  if (commitLsn !== undefined && commitLsn < (known?.commitLsn ?? 0)) return;
   const columns = captured.columns.map(({ name, index }): KnownColumn => {
     const { typeOid, typeModifier } = table.columns[index]!;
     const number = table.current.columns.find((each) => each.name === name)?.number;
@@ -35,6 +44,7 @@ export function noteVersion({ context }: TableScope, captured: CapturedTable, { 
   const now: KnownTable = {
     name,
     columns,
+    commitLsn,
     key: captured.keyIndexes.map((index) => table.columns[index]!.name).join(", "),
     fileNumber: table.current.location?.fileNumber,
     dropped: earlier.filter((each) => !columns.some(([name]) => name === each)).slice(-DROPPED_MAX),

@@ -1,4 +1,5 @@
 import { setTimeout } from "node:timers/promises";
+import { timerMs } from "@moldau/base";
 import { Connection } from "../connection/connection";
 import type { TableScope } from "../events/task-scope";
 
@@ -37,7 +38,7 @@ export class SideConnection {
         await this.open()
       ).query("SELECT FROM pg_locks WHERE transactionid = ANY ($1::xid[])", [this.txIds]);
       if (locks.length === 0) this.txIds = [];
-      else await setTimeout(pauseMs, undefined, { signal: this.context.signal });
+      else await setTimeout(timerMs(pauseMs), undefined, { signal: this.context.signal });
     }
     return this.txIds.length === 0;
   }

@@ -11,6 +11,7 @@ import type { SideConnection } from "./side-connection";
 
 export class StreamTables {
   private readonly tables = new WeakMap<Relation, CapturedTable | null>();
+  private commitLsn = 0;
 
   constructor(
     private readonly scope: TaskScope,
@@ -33,8 +34,10 @@ export class StreamTables {
           ? this.of(message.relation)
           : await this.describe(message.relation);
         if (table && needsLookup(this.scope, table, message)) incomplete.push(message);
-      } else if (message.kind === "BEGIN") this.side.received(message.txId);
-      else if (message.kind === "TRUNCATE")
+      } else if (message.kind === "BEGIN") {
+        this.side.received(message.txId);
+        this.commitLsn = message.commitLsn;
+      } else if (message.kind === "TRUNCATE")
         for (const relation of message.relations) if (!this.tables.has(relation)) await this.describe(relation);
     }
     const messages = waiting.splice(0, count);
@@ -72,7 +75,7 @@ export class StreamTables {
         relation.columns.map(({ typeOid }) => typeOid),
       );
       table = tableOfRelation(scope, relation, await describeTable(scope, connection, relation.oid), types);
-      noteVersion(scope, table);
+      noteVersion(scope, table, { commitLsn: this.commitLsn });
     } else noteUncaptured(scope, relation);
     this.tables.set(relation, table);
     return table;
