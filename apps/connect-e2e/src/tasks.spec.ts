@@ -212,7 +212,8 @@ describe("a sink", () => {
     await eventually(() =>
       expect(fixture.logs.filter((line) => line.includes("The disk is full.")).length).toBeGreaterThan(1),
     );
-    expect(await committed("isolate")).toBeUndefined();
+    // The task commits its start position if its first poll is empty.
+    expect((await committed("isolate")) ?? 0).toBe(0);
     rmSync(`${properties.file}.down`);
     await eventually(async () => expect(await committed("isolate")).toBe(22));
     await task.stop();

@@ -19,7 +19,7 @@ export const shareGroupMutants: readonly Mutant[] = [
     name: "share-expires-all-locks-together",
     ...inSimulation,
     file: `${CORE}/window.ts`,
-    find: "filter(({ dueMs }) => dueMs <= now.monotonicMs)",
+    find: "filter(({ dueMs }) => dueMs <= nowMs)",
     replace: "slice()",
     breaks: ["share-two-holders"],
     why: "the one timer fires for the earliest lock only",

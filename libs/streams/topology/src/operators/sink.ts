@@ -37,8 +37,8 @@ function serialize(serde: BuiltInSerde<unknown>, value: unknown, context: SerdeC
 }
 
 /** A closure in `serialize` would cost every record an allocation. */
-async function keptLater(serde: BuiltInSerde<unknown>, data: PromiseLike<Data>): Promise<Data> {
-  return kept(serde, await data);
+function keptLater(serde: BuiltInSerde<unknown>, data: PromiseLike<Data>): Promise<Data> {
+  return Promise.resolve(data).then((bytes) => kept(serde, bytes));
 }
 
 function checkedData(data: Data): Data {
