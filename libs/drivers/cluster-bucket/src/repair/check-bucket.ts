@@ -4,7 +4,7 @@ import { bucketPartitionOf, remoteSizeOf } from "@moldau/tiering";
 import { forEachAtOnce } from "../at-once";
 import { BucketError } from "../bucket-error";
 import { type Owner, OWNER_KEY, swapOwner } from "../owner";
-import { readProgress } from "../restore/former-progress";
+import { readProgress } from "../read-progress";
 import { putState, readState, readStateCopy, spareKeyOf, STATE_PREFIX } from "../state/state-document";
 import { checkPartition } from "./check-partition";
 import { findOwner } from "./find-owner";

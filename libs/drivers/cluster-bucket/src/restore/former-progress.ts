@@ -1,7 +1,6 @@
 // Compares the restored partitions with the last progress reports of the former brokers.
 import { ConfigResourceType, GROUP_METADATA_TOPIC, type MetadataImage, type TopicImage } from "@moldau/metadata";
-import type { CallOptions, ObjectStore } from "@moldau/object-store";
-import { decodeProgress, type PartitionProgress, progressPrefix, type ProgressReport } from "@moldau/tiering";
+import type { PartitionProgress, ProgressReport } from "@moldau/tiering";
 import {
   ALWAYS,
   isRepartitionTopic,
@@ -14,21 +13,6 @@ import {
 } from "@moldau/workloads";
 import type { ClosedPartitions } from "./close-partitions";
 import type { Commit } from "./group-corrections";
-
-/** What a corrupt report proves. */
-const NO_PROGRESS: ProgressReport = { atMs: 0, isFinal: false, partitions: [] };
-
-export async function readProgress(
-  store: ObjectStore,
-  { generation, signal }: CallOptions & { generation: number },
-): Promise<ProgressReport[]> {
-  const reports: ProgressReport[] = [];
-  for await (const { key } of store.list(progressPrefix(generation), { signal })) {
-    const decoded = decodeProgress((await store.get(key, { signal })) ?? new Uint8Array());
-    reports.push(decoded.ok ? decoded.value : NO_PROGRESS);
-  }
-  return reports;
-}
 
 /** No I/O. Nothing is known about a partition without a report, as in the bucket of an earlier release. */
 export function compareWithProgress(

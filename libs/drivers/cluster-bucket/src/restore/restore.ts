@@ -20,7 +20,7 @@ import { lostEndFinder } from "../repair/lost-ends";
 import { type BucketSettings, ENCRYPTION_KEY, OVERLAY_KEY } from "../settings";
 import { closePartitions } from "./close-partitions";
 import { type FormerCluster, readFormerCluster } from "./former-cluster";
-import { readProgress } from "./former-progress";
+import { readProgress } from "../read-progress";
 import { requireStopped } from "./liveness";
 import { readReport, type RestoreReport, saveReport } from "./report";
 import { restoredMetadata } from "./restored-metadata";

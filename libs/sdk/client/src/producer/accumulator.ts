@@ -1,19 +1,8 @@
 // Records by partition, in batches, in the order they were sent. No clock and no I/O.
-import type { RecordDraft } from "@moldau/record-batch";
 import { PackedRecords } from "./packed-records";
+import type { PendingRecord } from "./pending-record";
 
-export interface PendingRecord {
-  draft: RecordDraft;
-  /** Bytes counted against the limits. */
-  bytes: number;
-  /** When `send` has to have ended, by the sender's clock. */
-  deadlineMs: number;
-  /** The trace that it was sent in. */
-  traceparent?: string | undefined;
-  /** Either is called at least once; only the first call counts. */
-  resolve(at: { partition: number; offset: number }): void;
-  reject(error: Error): void;
-}
+export type { PendingRecord };
 
 /** Identifies the producer of a batch, so that the broker detects duplicates (KIP-98). */
 export interface ProducerIdentity {

@@ -11,7 +11,7 @@ import {
   writeVarint,
 } from "@moldau/record-batch";
 import type { DeliveryListener, Header, RecordPlace } from "../api";
-import type { PendingRecord } from "./accumulator";
+import type { PendingRecord } from "./pending-record";
 import type { BatchMemory } from "./batch-memory";
 
 type Data = Uint8Array | string | null;

@@ -1,16 +1,23 @@
 // Finds where the tasks of a topology start to read, so that input is neither skipped nor applied twice.
 import type { Admin, CommittedOffset, TopicPartitionName } from "@moldau/client";
-import type { TaskPosition } from "@moldau/topology";
+import type { StateDirectory } from "@moldau/state-store";
+import type { TaskPosition, TopologyPlan } from "@moldau/topology";
+import type { TopologyOptions } from "../api/options";
+import type { StreamsWarning } from "../api/status";
 import { StreamsRuntimeError } from "../errors";
+import type { OffsetLookup } from "../reading/offset-lookup";
 import { type InputHistory, presenceIn, type Suspect } from "../topics/input-history";
+import type { Topics } from "../topics/prepare-topics";
 import { resetAdvice } from "../topics/state-fit";
 import { inputStart } from "./start-offsets";
-import type { TaskContext } from "./task-context";
 
-export interface InputServices extends Pick<
-  TaskContext,
-  "plan" | "options" | "topics" | "directory" | "offsets" | "warn"
-> {
+export interface InputServices {
+  readonly plan: TopologyPlan;
+  readonly options: TopologyOptions;
+  readonly topics: Topics;
+  readonly directory: StateDirectory | undefined;
+  readonly offsets: OffsetLookup;
+  readonly warn: (code: StreamsWarning["code"], message: string) => void;
   readonly admin: Admin;
   /** The partitions that have a committed record. */
   withRecords(partitions: readonly TopicPartitionName[]): Promise<TopicPartitionName[]>;

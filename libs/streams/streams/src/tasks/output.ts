@@ -15,11 +15,11 @@ import {
   type TransactionalProducer,
 } from "@moldau/client";
 import type { OutputRecord } from "@moldau/topology";
+import type { StreamsWarning } from "../api/status";
 import { asError } from "../errors";
 import type { Timeouts } from "../runtime/timeouts";
 import type { RuntimeSettings } from "../settings";
 import { RecordSpool } from "./record-spool";
-import type { TaskContext } from "./task-context";
 
 /** A commit sends all batches anyway, and with exactly-once no record is visible earlier. */
 const LINGER_MS = { exactlyOnce: 100, atLeastOnce: 10 };
@@ -42,7 +42,7 @@ export interface OutputServices {
   readonly directory: string;
   /** Whether no other instance can own this instance's tasks. */
   mayWrite(): boolean;
-  readonly warn: TaskContext["warn"];
+  readonly warn: (code: StreamsWarning["code"], message: string) => void;
 }
 
 export class Output {
