@@ -11,7 +11,16 @@ function completing(line: string) {
 }
 
 it("completes commands and arguments at any position", () => {
-  expect(completing("topic ").words).toEqual(["create", "list", "describe", "alter", "reassign", "redrive", "delete"]);
+  expect(completing("topic ").words).toEqual([
+    "create",
+    "list",
+    "describe",
+    "alter",
+    "reassign",
+    "redrive",
+    "delete",
+    "undelete",
+  ]);
   expect(completing("--bootstrap a:1 topic ").words).toContain("create");
   expect(completing("--bootstrap=a:1 topic describe ")).toMatchObject({
     source: "topics",
