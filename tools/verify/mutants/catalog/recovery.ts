@@ -36,11 +36,11 @@ export const recoveryMutants: readonly Mutant[] = [
   {
     name: "no-upload-at-shutdown",
     ...recovery,
-    file: `${broker}/last-uploads.ts`,
-    find: "(isr[0] ?? lastKnownElr[0])",
-    replace: "(isr[0] ?? lastKnownElr[1])",
+    file: "libs/roles/broker/src/broker-role.ts",
+    find: "  await parts.tiering.uploadBeforeStop();\n",
+    replace: "",
     breaks: ["wrong-records"],
-    why: "the last replica has already left the ISR when it stops",
+    why: "a restore after a clean stop would lack the records of the last upload interval",
   },
   {
     name: "outdated-manifest-trusted",

@@ -46,7 +46,8 @@ export class LogAppends {
     };
     const nowMs = environment.clock.nowMs();
     const reason = rollReason(active.rollState(config.segmentIndexBytes), candidate, rollLimits(config), nowMs);
-    if (reason) active = this.roll(baseOffset, reason);
+    // The batches of a compacted log arrive with gaps. Recovery would take a gap between two segments for a lost write.
+    if (reason) active = this.roll(candidate.offsetFits ? bounds.logEndOffset : baseOffset, reason);
     if (part.leaderEpoch > (log.epochs.latest()?.epoch ?? -1)) log.epochFile.assign(part.leaderEpoch, baseOffset);
     const position = active.accept(part, config.indexIntervalBytes);
     active.modifiedMs = nowMs;

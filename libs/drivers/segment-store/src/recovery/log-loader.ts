@@ -249,8 +249,7 @@ async function recover(
     const next = segments[i + 1];
     if (!next) break;
     // A power failure may lose the end of a segment and keep the next one. The log then ends at the loss, so that it has no gap; Kafka
-    // keeps the later segment. Below the cleaner's checkpoint, gaps come from compaction. Only a follower's log with a gap between two
-    // unflushed segments is truncated without need, and fetched again.
+    // keeps the later segment. Below the cleaner's checkpoint, gaps come from compaction.
     const isGap = next.baseOffset > Math.max(end.nextOffset, request.cleanOffset ?? 0);
     if (!end.truncated && !isGap) continue;
     const reason = end.truncated ? "behindCorruption" : "behindGap";

@@ -278,6 +278,17 @@ it("recovers a follower's log that begins with a gap", async () => {
   await opened.store.close();
 });
 
+it("keeps a copied compacted log that has rolled at a gap", async () => {
+  const { store, disk } = await openStore();
+  const log = await createLog(store);
+  log.config = { ...log.config, segmentBytes: batch({ baseOffset: 0 }).length };
+  for (const baseOffset of [0, 5, 9]) await log.append(partsOf(batch({ baseOffset })));
+  expect(log.files()).toHaveLength(3);
+  const opened = await reopened(killed(disk));
+  expect(opened.logEndOffset).toBe(10);
+  await opened.store.close();
+});
+
 it("deletes producer snapshots beyond the recovered end", async () => {
   const { store, disk } = await openStore();
   const log = await createLog(store);

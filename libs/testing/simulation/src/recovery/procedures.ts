@@ -144,7 +144,14 @@ const procedures: Record<Procedure, Run> = {
     await scene.upload();
     await cluster.kill();
     logs.local.drop(localEnd);
-    await scene.start({ disks });
+    if (scene.site.brokers.length === 1) return scene.start({ disks });
+    // A leader with in-sync followers does not continue from the bucket. It must stop its partition, and name the remedy.
+    const restarted = (scene.cluster = new Cluster(scene.site, { disks }));
+    await restarted.sleep(10_000);
+    if (!(await remoteLogs(restarted)).some(({ remoteError }) => remoteError?.includes("the partition is stopped")))
+      return;
+    await restarted.kill();
+    await restore(scene);
   },
 
   async "second-cluster"(scene, damage) {
