@@ -118,7 +118,10 @@ class TypeWalk {
     if (oldMain !== before || newMain !== now) return this.compare(oldMain, newMain, direction, path);
     // Each method of a type such as KStream<K, V> returns a new instance of it, so its members are compared only once.
     if (isInstance(before) && isInstance(now) && (before !== before.target || now !== now.target)) {
-      if (before.symbol.name !== now.symbol.name) return [`${path} was ${before.symbol.name}, is ${now.symbol.name}`];
+      const members = this.membersOf(now);
+      const lacksMember = [...this.membersOf(before).keys()].some((name) => !members.has(name));
+      if (before.symbol.name !== now.symbol.name && lacksMember)
+        return [`${path} was ${before.symbol.name}, is ${now.symbol.name}`];
       const newTypes = [now.target, ...checker.getTypeArguments(now)];
       const oldTypes = [
         before.target,
