@@ -26,14 +26,18 @@ const {
 } = KafkaError;
 const versions = [0, 1, 2, 3, 4, 5];
 
-function commitAt(at: FakeCoordinator, version: number, options: { offset?: number; groupId?: string } = {}) {
+function commitAt(
+  at: FakeCoordinator,
+  version: number,
+  options: { offset?: number; groupId?: string; producerEpoch?: number } = {},
+) {
   const api = {
     key: ApiKey.TxnOffsetCommit,
     version,
     write: writeTxnOffsetCommitRequest,
     read: readTxnOffsetCommitResponse,
   };
-  const { offset = 5, groupId = "g" } = options;
+  const { offset = 5, groupId = "g", producerEpoch = 1 } = options;
   const partitions = [
     { partitionIndex: 0, committedOffset: offset },
     { partitionIndex: 9, committedOffset: offset },
@@ -42,7 +46,7 @@ function commitAt(at: FakeCoordinator, version: number, options: { offset?: numb
     transactionalId: "t",
     groupId,
     producerId: 7,
-    producerEpoch: 1,
+    producerEpoch,
     topics: [{ name: "orders", partitions }],
   };
   return at
@@ -134,6 +138,17 @@ describe("TxnOffsetCommit", () => {
     await commitAt(one, 3);
     await end(false);
     expect(await committed(one, true)).toEqual([-1, NONE]);
+  });
+
+  it("succeeds if a fenced predecessor commits during verification", async () => {
+    let predecessor: number | undefined;
+    cluster.verify = async ({ producerEpoch }) => {
+      if (producerEpoch === 0) return PRODUCER_FENCED;
+      [predecessor] = await commitAt(one, 5, { producerEpoch: 0 });
+      return NONE;
+    };
+    expect((await commitAt(one, 5))[0]).toBe(NONE);
+    expect(predecessor).toBe(INVALID_PRODUCER_EPOCH);
   });
 
   it("is refused if the transaction ended during verification", async () => {

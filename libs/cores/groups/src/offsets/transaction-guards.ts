@@ -2,7 +2,6 @@ import { type Timeline, TimelineMap } from "@moldau/timeline";
 
 interface Guard {
   readonly id: string;
-  readonly producerEpoch: number;
   readonly sinceMs: number;
 }
 
@@ -23,21 +22,20 @@ export class TransactionGuards {
     this.guards = new TimelineMap(timeline);
   }
 
-  /** Returns the producer's guard; concurrent callers get the same one. */
-  take(producerId: number, producerEpoch: number, nowMs: number): string {
+  /** Concurrent callers get the same guard, whatever their epochs, so that a fenced producer cannot invalidate its successor's. */
+  take(producerId: number, nowMs: number): string {
     const present = this.guards.get(producerId);
-    if (present !== undefined && present.producerEpoch === producerEpoch) {
+    if (present !== undefined) {
       this.guards.set(producerId, { ...present, sinceMs: nowMs });
       return present.id;
     }
-    const guard = { id: `${nowMs}/${++this.drawn}`, producerEpoch, sinceMs: nowMs };
+    const guard = { id: `${nowMs}/${++this.drawn}`, sinceMs: nowMs };
     this.guards.set(producerId, guard);
     return guard.id;
   }
 
-  holds(producerId: number, producerEpoch: number, id: string): boolean {
-    const guard = this.guards.get(producerId);
-    return guard !== undefined && guard.id === id && guard.producerEpoch === producerEpoch;
+  holds(producerId: number, id: string): boolean {
+    return this.guards.get(producerId)?.id === id;
   }
 
   drop(producerId: number): void {

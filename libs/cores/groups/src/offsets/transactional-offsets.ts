@@ -21,7 +21,7 @@ export function guardTransaction(
   step: Step,
 ): void {
   const ongoing = state.pending.epochOf(producerId) === producerEpoch;
-  const guard = ongoing ? "" : state.guards.take(producerId, producerEpoch, step.nowMs);
+  const guard = ongoing ? "" : state.guards.take(producerId, step.nowMs);
   step.answer("guardTransaction", call, { ongoing, guard });
 }
 
@@ -66,7 +66,7 @@ function checkTransaction(state: GroupState, producerId: number, producerEpoch: 
   if (openEpoch === producerEpoch) return KafkaError.NONE;
   if (openEpoch !== undefined && openEpoch > producerEpoch) return KafkaError.INVALID_PRODUCER_EPOCH;
   // Without a valid guard, the marker was written during the verification.
-  return state.guards.holds(producerId, producerEpoch, guard) ? KafkaError.NONE : KafkaError.INVALID_TXN_STATE;
+  return state.guards.holds(producerId, guard) ? KafkaError.NONE : KafkaError.INVALID_TXN_STATE;
 }
 
 /**
