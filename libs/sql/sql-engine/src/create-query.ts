@@ -67,6 +67,7 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
     keyFormat,
     valueFormat,
     readOnly: false,
+    keyPartitions: found ? existing?.keyPartitions : shape.partitions,
     statement: text,
   };
   const sink = defineSource(parts, clause, properties, at);

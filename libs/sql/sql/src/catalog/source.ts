@@ -1,5 +1,5 @@
 // Streams and tables. These types are stored as JSON in the command topic, so they may only gain optional fields.
-import { type Field, type RowFormat, Types } from "@moldau/rows";
+import { type Field, formatTraits, type RowFormat, Types } from "@moldau/rows";
 import type { SourceKind } from "../syntax";
 
 export interface Column extends Field {
@@ -38,7 +38,25 @@ export interface Source {
   readonly readOnly: boolean;
   /** It was derived from a topic for one query, and is not in the catalog. */
   readonly isInferred?: boolean | undefined;
+  /**
+   * Set if a query has created the topic as its sink: the number of partitions among which our own serializer and partitioner have
+   * spread the keys. Nothing is known about the place of a key in any other topic.
+   */
+  readonly keyPartitions?: number | undefined;
   readonly statement: string;
+}
+
+/** Names the bytes that we write for a key. Undefined if they hold a schema id, which differs between topics and over time. */
+export function keyEncodingOf({ keyFormat: { name, delimiter = ",", nullable } }: Source): string | undefined {
+  return formatTraits[name].schemaType === undefined ? `${name} ${delimiter} ${nullable ?? ""}` : undefined;
+}
+
+/**
+ * Whether each record is in the partition that murmur2 gives for our bytes of its key, without its window. `partitions` is the current
+ * number, because added partitions move keys.
+ */
+export function hasPlacedKeys(source: Source, partitions: number): boolean {
+  return source.keyPartitions === partitions && keyEncodingOf(source) !== undefined;
 }
 
 export const PSEUDO_COLUMNS: readonly Field[] = [

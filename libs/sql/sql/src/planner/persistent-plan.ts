@@ -164,7 +164,7 @@ function write({ context, steps }: Planning, results: Stream, sink: Source): voi
 function materializationOf(flow: Flow, table: Source, values: readonly Column[]): Materialization | undefined {
   if (!flow.table || !flow.stored) return undefined;
   const { store, rowOf } = flow.stored;
-  const { window, encoding } = flow.keying;
+  const { window, encoding, partitions } = flow.keying;
   // A stored row has no position in the table's topic.
   const sourceRowOf = recordReader(
     rowFieldsOf(table).map(({ name }) =>
@@ -174,7 +174,7 @@ function materializationOf(flow: Flow, table: Source, values: readonly Column[])
   return {
     store,
     kind: !window ? "keyValue" : window.type === "SESSION" ? "session" : "window",
-    isKeyRouted: encoding !== undefined,
+    isKeyRouted: encoding !== undefined && partitions === undefined,
     hasPlainKeys: encoding?.startsWith("KAFKA ") ?? false,
     rowOf(keyRow, stored, timestampMs, bounds) {
       const key = bounds ? { key: keyRow, window: bounds } : keyRow;

@@ -1,7 +1,7 @@
 // The first steps of a query: from the records of a topic to rows.
 import { type Field, formatTraits, type Row } from "@moldau/rows";
 import { idOf, type Input } from "../analysis/inputs";
-import { columnsOf, isSystemColumn, isWindowColumn, type Source } from "../catalog";
+import { columnsOf, isSystemColumn, isWindowColumn, keyEncodingOf, type Source } from "../catalog";
 import {
   type Keying,
   keySerdeOf,
@@ -49,7 +49,7 @@ export function readSource(planning: Planning, input: Input, needed: ReadonlySet
   const isInKey = ({ name }: Field) => isWindowColumn(name) || input.keys.some((key) => key.name === name);
   const rowOf = recordReader(fields.map(({ name }) => fieldReader(source, decoded, name)));
   const keyTypes = columnsOf(source, "key").map(({ type }) => type);
-  const encoding = encodingOf(source);
+  const encoding = keyEncodingOf(source);
   const keying: Keying = {
     types: keyTypes,
     ids: input.keys.map((key) => [idOf(key)]),
@@ -83,10 +83,6 @@ function isReadByName({ valueFormat: { name } }: Source): boolean {
 /** A serde without columns would not notice an invalid record. */
 function atLeastOne<T>(chosen: readonly T[], all: readonly T[]): readonly T[] {
   return chosen.length > 0 ? chosen : all.slice(0, 1);
-}
-
-function encodingOf({ keyFormat: { name, delimiter = ",", nullable } }: Source): string | undefined {
-  return formatTraits[name].schemaType === undefined ? `${name} ${delimiter} ${nullable ?? ""}` : undefined;
 }
 
 /** The latest row of each key. Without a store, the table can be neither looked up nor aggregated. */
