@@ -13,5 +13,6 @@ export { conversion, indexOfField } from "./conversion";
 export { typeOfSamples } from "./json/infer-type";
 export { jsonReader, parsedJsonReader, parseExactly } from "./json/read-json";
 export { jsonWriter } from "./json/write-json";
+export type { Misfit, MisfitListener } from "./misfit";
 export { rowCodec } from "./row-codec";
-export { type RowSchema, rowSchema, schemaOfColumns } from "./row-schema";
+export { resolvedRowSchema, type RowSchema, rowSchema, schemaOfColumns } from "./row-schema";

@@ -12,22 +12,28 @@ import { compileSchema } from "@moldau/schema-codecs";
 import { textOf } from "./bytes";
 import { conversion } from "./conversion";
 import { delimitedCodec } from "./delimited";
-import { jsonReader } from "./json/read-json";
+import { type JsonOptions, jsonReader } from "./json/read-json";
 import { jsonScanner } from "./json/scan-json";
 import { jsonWriter } from "./json/write-json";
 import { kafkaCodec } from "./kafka";
+import { type MisfitListener, misfitsOf } from "./misfit";
 import { type RowSchema, rowSchema, schemaOfColumns } from "./row-schema";
 
 /**
  * `schema` is the one that a record names, or that it is to be written with; by default it is `schemaOfColumns`.
- * @throws FormatError
+ * `onMisfit` is called while a record is read. @throws FormatError
  */
-export function rowCodec(format: RowFormat, columns: readonly Field[], schema?: RowSchema): RowCodec {
+export function rowCodec(
+  format: RowFormat,
+  columns: readonly Field[],
+  schema?: RowSchema,
+  onMisfit?: MisfitListener,
+): RowCodec {
   checkColumns(format, columns);
   if (columns.length === 0) return { read: () => [], write: () => null };
   if (format.name === "KAFKA") return kafkaCodec(columns[0]!.type);
   if (format.name === "DELIMITED") return delimitedCodec(columns, format.delimiter);
-  const { read, write } = payloadCodec(format, columns, schema);
+  const { read, write } = payloadCodec(format, columns, schema, onMisfit);
   if (!format.unwrapped || columns.length > 1) return { read: read as RowCodec["read"], write };
   return {
     read(payload): Row | null {
@@ -43,22 +49,32 @@ interface PayloadCodec {
   readonly write: (value: Value) => Uint8Array | string;
 }
 
-function payloadCodec(format: RowFormat, columns: readonly Field[], given: RowSchema | undefined): PayloadCodec {
+function payloadCodec(
+  format: RowFormat,
+  columns: readonly Field[],
+  given: RowSchema | undefined,
+  onMisfit: MisfitListener | undefined,
+): PayloadCodec {
   const type = payloadType(format, columns);
   const isJson = format.name === "JSON" || format.name === "JSON_SR";
-  const readJson = isJson ? jsonPayloadReader(type, format) : undefined;
+  const readJson = isJson ? jsonPayloadReader(type, { ...format, onMisfit }) : undefined;
   if (readJson && !given) return { read: readJson, write: jsonWriter(type) };
   const schema = given ?? generatedSchema(format, columns);
   const [toColumns, toSchema] = [conversion(schema.type, type), conversion(type, schema.type)];
+  const misfits = onMisfit ? misfitsOf(schema.type, type) : [];
+  const read = (payload: Uint8Array) => {
+    for (const misfit of misfits) onMisfit?.(misfit);
+    return toColumns(schema.read(payload));
+  };
   return {
-    read: readJson ?? ((payload) => toColumns(schema.read(payload))),
+    read: readJson ?? read,
     write: (value) => schema.write(toSchema(value)),
   };
 }
 
-function jsonPayloadReader(type: DataType, format: RowFormat): PayloadCodec["read"] {
-  const read = jsonReader(type, format);
-  const scan = type.kind === "STRUCT" ? jsonScanner(type.fields, format) : undefined;
+function jsonPayloadReader(type: DataType, options: JsonOptions): PayloadCodec["read"] {
+  const read = jsonReader(type, options);
+  const scan = type.kind === "STRUCT" ? jsonScanner(type.fields, options) : undefined;
   return (payload) => scan?.(payload) ?? read(textOf(payload));
 }
 

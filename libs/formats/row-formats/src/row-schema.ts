@@ -1,11 +1,12 @@
 import { toBinary } from "@bufbuild/protobuf";
 import type { ReflectMessage } from "@bufbuild/protobuf/reflect";
-import { parseSchema } from "@moldau/avro";
+import { type AvroSchema, parseSchema } from "@moldau/avro";
 import { type DataType, type Field, payloadType, type RowFormat, type Value, ValueError } from "@moldau/rows";
 import { type Codec, descriptorOf, type SchemaSource } from "@moldau/schema-codecs";
 import { avroBinding } from "./avro/avro-binding";
 import { avroSchemaOf, DEFAULT_NAMESPACE } from "./avro/avro-schema";
 import { directAvro } from "./avro/direct-avro";
+import { apply, resolutionOf } from "./avro/resolve-avro";
 import { textOf } from "./bytes";
 import { jsonSchemaOf, typeOfJsonSchema } from "./json/json-schema";
 import { jsonReader } from "./json/read-json";
@@ -24,6 +25,18 @@ export interface RowSchema {
 export function rowSchema(source: SchemaSource, codec: Codec): RowSchema {
   const { type, read, write } = bind(source, codec);
   return { type, read: asValueErrors(read), write: asValueErrors(write) };
+}
+
+/**
+ * For reading records of `source` when the columns come from `reader`. With Avro, the type also has the reader's fields that
+ * have a default or an alias. Other formats have neither. @throws FormatError
+ */
+export function resolvedRowSchema(source: SchemaSource, codec: Codec, reader: SchemaSource | undefined): RowSchema {
+  const own = rowSchema(source, codec);
+  const isAvro = ({ schemaType = "AVRO" }: SchemaSource) => schemaType === "AVRO";
+  if (!reader || !isAvro(source) || !isAvro(reader)) return own;
+  const resolution = resolutionOf(own.type, { writer: parseAvro(source), reader: parseAvro(reader) });
+  return resolution ? { ...own, type: resolution.type, read: (payload) => apply(resolution, own.read(payload)) } : own;
 }
 
 /** The schema to register for these columns; undefined for a format without schemas. @throws FormatError */
@@ -78,8 +91,7 @@ function bind(source: SchemaSource, codec: Codec): RowSchema {
       },
     };
   }
-  const references = source.references?.map(({ schema }) => schema) ?? [];
-  const schema = parseSchema(source.schema, { references });
+  const schema = parseAvro(source);
   const { type, read, write } = avroBinding(schema);
   const direct = directAvro(schema, type);
   return {
@@ -87,6 +99,10 @@ function bind(source: SchemaSource, codec: Codec): RowSchema {
     read: withFallback(direct?.read, (payload) => read(codec.decode(payload, "avro-json"))),
     write: withFallback(direct?.write, (value) => codec.encode(write(value), "avro-json")),
   };
+}
+
+function parseAvro({ schema, references = [] }: SchemaSource): AvroSchema {
+  return parseSchema(schema, { references: references.map((each) => each.schema) });
 }
 
 /** The general function handles, or explains, what the fast one rejects. */

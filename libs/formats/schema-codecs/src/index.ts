@@ -1,3 +1,4 @@
+export { avroDefaultOf } from "./avro/avro-codec";
 export { ByteReader, ByteWriter } from "./bytes";
 export type { Codec, CompiledSchema, Form, MessageIndexes, SchemaSource } from "./codec";
 export { CodecError } from "./codec-error";

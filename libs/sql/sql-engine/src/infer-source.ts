@@ -86,7 +86,10 @@ async function fromRegistry(topic: string, role: Role, { registry }: Ports): Pro
   const use = { topic, role, format: { name }, registry, at: NO_SPAN };
   const bare = columnsOfSchema(schema, use, true);
   const unwrapped = formatTraits[name].canUnwrap && (role === "key" || bare[0]!.type.kind !== "STRUCT");
-  return { format: { name, unwrapped }, columns: inUpperCase(unwrapped ? bare : columnsOfSchema(schema, use, false)) };
+  return {
+    format: { name, unwrapped, schemaId: schema.id },
+    columns: inUpperCase(unwrapped ? bare : columnsOfSchema(schema, use, false)),
+  };
 }
 
 /** Records that are not JSON are left to the processing log, unless they are the majority. */

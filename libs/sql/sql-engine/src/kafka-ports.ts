@@ -1,12 +1,8 @@
 import { type Admin, KafkaClientError, KafkaError, type KafkaErrorCode } from "@moldau/client";
 import { compiledBytes } from "@moldau/schema-codecs";
 import { type RegistryClient, SchemaRegistryError } from "@moldau/serdes";
-import type { Ports, RegistryPort, Sample, TopicPort } from "./ports";
-
-const SAMPLED_PARTITIONS_MAX = 8;
-/** From each end of a partition. */
-const SAMPLES_MAX = 50;
-const SAMPLE_BYTES_MAX = 256 * 1024;
+import type { Ports, RegistryPort, TopicPort } from "./ports";
+import { sampleTopic } from "./sample-topic";
 
 /** The ports of a cluster. Requests have the credentials of the given clients, so their ACLs apply. */
 export function kafkaPorts(admin: Admin, registry?: RegistryClient): Ports {
@@ -40,39 +36,8 @@ function topicPort(admin: Admin): TopicPort {
       return (await describe(name)) ?? { partitions: partitions ?? 1, replicas: replicas ?? 1 };
     },
     delete: (topic) => admin.deleteTopic(topic).catch(unless(KafkaError.UNKNOWN_TOPIC_OR_PARTITION)),
-    sample: async (topic) => sample(admin, topic, (await describe(topic))?.partitions ?? 0),
+    sample: async (topic) => sampleTopic(admin, topic, (await describe(topic))?.partitions ?? 0),
   };
-}
-
-async function sample(admin: Admin, topic: string, partitionCount: number): Promise<Sample[]> {
-  const partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic, partition }));
-  const [starts, ends] = await Promise.all([
-    admin.listOffsets(partitions, "earliest"),
-    admin.listOffsets(partitions, "latest"),
-  ]);
-  const positions = partitions
-    .map(({ partition }) => ({
-      partition,
-      start: starts.get(`${topic}-${partition}`)!,
-      end: ends.get(`${topic}-${partition}`)!,
-    }))
-    .filter(({ start, end }) => start < end)
-    .slice(0, SAMPLED_PARTITIONS_MAX)
-    .flatMap(({ partition, start, end }) =>
-      [...new Set([start, Math.max(start, end - SAMPLES_MAX)])].map((offset) => ({ topic, partition, offset })),
-    );
-  const read = async (position: (typeof positions)[number]) => {
-    const options = { bytesMax: SAMPLE_BYTES_MAX, decompressedBytesMax: 64 * SAMPLE_BYTES_MAX };
-    const fetched = await admin.readRecords(position, options).catch(unless(KafkaError.OFFSET_OUT_OF_RANGE));
-    const samples: Sample[] = [];
-    let bytes = 0;
-    for (const { key, value } of fetched?.records ?? []) {
-      bytes += value?.length ?? 0;
-      if (samples.push({ key, value }) === SAMPLES_MAX || bytes > SAMPLE_BYTES_MAX) break;
-    }
-    return samples;
-  };
-  return (await Promise.all(positions.map(read))).flat();
 }
 
 function unlessMissing(error: unknown): undefined {

@@ -20,7 +20,7 @@ export interface TopicPort {
   create(topic: string, shape: Partial<TopicShape>, configs: Readonly<Record<string, string>>): Promise<TopicShape>;
   /** Succeeds if the topic does not exist. */
   delete(topic: string): Promise<void>;
-  /** A bounded number of the first and the last records. */
+  /** A bounded number of the first and the last committed records. */
   sample(topic: string): Promise<Sample[]>;
 }
 

@@ -1,6 +1,14 @@
 // The keys or values of a source as rows. In a format with a registry, each record names the schema that it was written with.
 import { BoundedMap } from "@moldau/base";
-import { indexOfField, rowCodec, rowSchema, schemaOfColumns } from "@moldau/row-formats";
+import {
+  indexOfField,
+  type Misfit,
+  type MisfitListener,
+  resolvedRowSchema,
+  rowCodec,
+  rowSchema,
+  schemaOfColumns,
+} from "@moldau/row-formats";
 import { type Field, formatTraits, type Row, type RowCodec, ValueError } from "@moldau/rows";
 import {
   type Codec,
@@ -13,7 +21,7 @@ import {
   type SchemaSource,
   writeSchemaId,
 } from "@moldau/schema-codecs";
-import { type DataFormat, type Source, SqlError } from "@moldau/sql";
+import { abbreviate, columnsOf, type DataFormat, type Source, SqlError } from "@moldau/sql";
 import type { Serde, SerdeContext } from "@moldau/topology";
 import { type RegistryPort, subjectOf } from "./ports";
 
@@ -38,19 +46,35 @@ export function codecOf(schema: SchemaSource, { fullName }: Pick<DataFormat, "fu
   return compiled.codec(compiled.hasMessages ? fullName : undefined);
 }
 
-/** `columns` may be a part of the source's columns, if its format matches them by name. */
+/** Whether a serde can skip value columns. */
+export function canSkipColumns({ valueFormat: { name } }: Source): boolean {
+  return name === "JSON" || formatTraits[name].schemaType !== undefined;
+}
+
+/**
+ * `columns` may be a part of the source's columns, if its format matches them by name. `warn` receives a sentence while a record
+ * is read that has a field or a type that inferred columns lack.
+ */
 export function rowSerde(
   source: Source,
   role: Role,
   columns: readonly Field[],
   registry: RegistryPort | undefined,
+  warn?: (message: string) => void,
 ): RowSerde {
   const format = formatOfRole(source, role);
   if (columns.length === 0) return { serialize: () => null, deserialize: () => (role === "key" ? null : []) };
+  const onMisfit = warn && source.isInferred ? misfitListener(source, role, columns, warn) : undefined;
   if (formatTraits[format.name].schemaType !== undefined) {
-    return new RegistrySerde(format, columns, subjectOf(source.topic, role), requireRegistry(registry, format));
+    return new RegistrySerde(
+      format,
+      columns,
+      subjectOf(source.topic, role),
+      requireRegistry(registry, format),
+      onMisfit,
+    );
   }
-  const { read, write } = rowCodec(format, columns);
+  const { read, write } = rowCodec(format, columns, undefined, onMisfit);
   // Queries never change bytes in place, so Streams need not copy them.
   return {
     serialize: write as RowSerde["serialize"],
@@ -59,9 +83,36 @@ export function rowSerde(
   };
 }
 
+function misfitListener(
+  source: Source,
+  role: Role,
+  columns: readonly Field[],
+  warn: (message: string) => void,
+): MisfitListener {
+  // A query that names its columns does not miss another one.
+  const readsAll = columns.length === columnsOf(source, role).length;
+  const isBare = formatOfRole(source, role).unwrapped === true;
+  const messages = new WeakMap<Misfit, string>();
+  return (misfit) => {
+    const { kind, path } = misfit;
+    if (kind === "hidden" && path.length === 1 && !readsAll) return;
+    if (!messages.has(misfit)) {
+      const name = abbreviate([...(isBare ? [columns[0]!.name] : []), ...path].join("->"));
+      const problem =
+        kind === "hidden"
+          ? `Field ${name} is left out, because the columns inferred for topic ${source.topic} lack it.`
+          : `${name} has values that are not strings, but its inferred type is STRING, so they are compared as text.`;
+      messages.set(misfit, `${problem} Declare the columns with CREATE STREAM, or use moldau query.`);
+    }
+    warn(messages.get(misfit)!);
+  };
+}
+
 interface Reader {
   readonly schema: SchemaSource;
   readonly compiled: CompiledSchema;
+  /** The Avro schema whose defaults and aliases apply. */
+  readonly target: SchemaSource | undefined;
   /** One for each Protobuf message. */
   readonly codecs: Map<Codec, RowCodec>;
 }
@@ -76,6 +127,7 @@ class RegistrySerde implements RowSerde {
     private readonly columns: readonly Field[],
     private readonly subject: string,
     private readonly registry: RegistryPort,
+    private readonly onMisfit: MisfitListener | undefined,
   ) {}
 
   async prepare({ use }: { use: string }): Promise<RowSerde> {
@@ -96,10 +148,15 @@ class RegistrySerde implements RowSerde {
 
   deserialize(bytes: Uint8Array | null, context: SerdeContext): Row | null | Promise<Row | null> {
     const { schemaId, open } = asValueError(() => readFrame(bytes!, context));
-    const read = ({ schema, compiled, codecs }: Reader) =>
+    const read = ({ schema, compiled, target, codecs }: Reader) =>
       asValueError(() => {
         const { codec, payload } = open(compiled);
-        if (!codecs.has(codec)) codecs.set(codec, rowCodec(this.format, this.columns, rowSchema(schema, codec)));
+        if (!codecs.has(codec)) {
+          codecs.set(
+            codec,
+            rowCodec(this.format, this.columns, resolvedRowSchema(schema, codec, target), this.onMisfit),
+          );
+        }
         return codecs.get(codec)!.read(payload);
       });
     const reader = this.readers.get(schemaId.guid ?? schemaId.id);
@@ -114,14 +171,22 @@ class RegistrySerde implements RowSerde {
     if (schemaType !== formatTraits[this.format.name].schemaType) {
       throw new ValueError(`schema ${id} is of type ${schemaType}, but the format is ${this.format.name}`);
     }
+    const target = schemaType === "AVRO" && id !== this.format.schemaId ? await this.loadTarget() : undefined;
     // Records that were decoded ahead have waited for the same schema.
     const reader = this.readers.get(id) ?? {
       schema,
+      target,
       compiled: asValueError(() => compileSchema(schema)),
       codecs: new Map(),
     };
     this.readers.set(id, reader);
     return reader;
+  }
+
+  /** A source has no schema id if its columns are not those of a registered schema. */
+  private loadTarget(): Promise<SchemaSource | undefined> {
+    const { format, subject, registry } = this;
+    return format.schemaId === undefined ? registry.latest(subject) : registry.schema({ id: format.schemaId }, subject);
   }
 
   private async loadWriter(): Promise<void> {

@@ -24,6 +24,18 @@ const environment: Environment = {
     (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)).toString(encoding),
 };
 
+const WARNINGS_MAX = 20;
+
+/** Every later record of a topic may repeat a warning. */
+function warnOnce(log: (entry: LogEntry) => void, topic: string): (message: string) => void {
+  const logged = new Set<string>();
+  return (message) => {
+    if (logged.size >= WARNINGS_MAX || logged.has(message)) return;
+    logged.add(message);
+    log({ stage: "deserialization", message, topic, isKept: true });
+  };
+}
+
 export function planContext(
   { functions, log, properties = {} }: Pick<Session, "functions" | "log" | "properties">,
   types: ReadonlyMap<string, DataType>,
@@ -34,7 +46,7 @@ export function planContext(
     log,
     types,
     environment: { ...environment, properties: new Map(Object.entries(properties)) },
-    serdeOf: (source, role, columns) => rowSerde(source, role, columns, registry),
+    serdeOf: (source, role, columns) => rowSerde(source, role, columns, registry, log && warnOnce(log, source.topic)),
   };
 }
 

@@ -1,5 +1,5 @@
 // Records as source rows, for queries that run without a topology.
-import type { Row } from "@moldau/rows";
+import type { Field, Row } from "@moldau/rows";
 import {
   columnsOf,
   fieldReader,
@@ -13,7 +13,7 @@ import {
 } from "@moldau/sql";
 import { type InputRecord, isPromise } from "@moldau/topology";
 import type { RegistryPort } from "./ports";
-import { rowSerde } from "./row-serde";
+import { canSkipColumns, rowSerde } from "./row-serde";
 
 export interface SourceRecord {
   /** In the order of `rowFieldsOf`. */
@@ -21,6 +21,8 @@ export interface SourceRecord {
   readonly key: Row | null;
   /** The record's value is null, and so are its value columns. */
   readonly isTombstone: boolean;
+  /** A warning, if the record has a field or a type that the inferred columns lack. */
+  readonly misfit?: string | undefined;
 }
 
 export interface SourceCodec {
@@ -28,17 +30,21 @@ export interface SourceCodec {
   read(record: InputRecord): SourceRecord | Promise<SourceRecord>;
 }
 
-export function sourceCodec(source: Source, registry?: RegistryPort): SourceCodec {
+/** Value columns that are not in `used` may be NULL, and a value that does not fit them is then no error. */
+export function sourceCodec(source: Source, registry?: RegistryPort, used?: ReadonlySet<string>): SourceCodec {
   const { topic } = source;
-  const columns = columnsOf(source, "value");
-  const keys = withWindow(rowSerde(source, "key", columnsOf(source, "key"), registry), source.window);
-  const values = rowSerde(source, "value", columns, registry);
+  const columns = decodedColumns(source, used);
+  let misfit: string | undefined;
+  const warn = (message: string) => void (misfit ??= message);
+  const keys = withWindow(rowSerde(source, "key", columnsOf(source, "key"), registry, warn), source.window);
+  const values = rowSerde(source, "value", columns, registry, warn);
   const rowOf = recordReader(rowFieldsOf(source).map(({ name }) => fieldReader(source, columns, name)));
   const timestampOf = source.timestamp && timestampReader(source, columns, source.timestamp);
   const combine = (key: Key, value: Row | null, record: InputRecord): SourceRecord => ({
     row: rowOf(key, value, timestampOf ? { ...record, timestampMs: timestampOf(key, value, record) } : record),
     key: keyRowOf(key),
     isTombstone: value === null,
+    misfit,
   });
   const withKey = (key: Key, record: InputRecord) => {
     const value = record.value && values.deserialize(record.value, { topic, isKey: false, headers: record.headers });
@@ -46,8 +52,17 @@ export function sourceCodec(source: Source, registry?: RegistryPort): SourceCode
   };
   return {
     read(record) {
+      misfit = undefined;
       const key = record.key && keys.deserialize(record.key, { topic, isKey: true, headers: record.headers });
       return isPromise(key) ? key.then((decoded) => withKey(decoded, record)) : withKey(key, record);
     },
   };
+}
+
+function decodedColumns(source: Source, used: ReadonlySet<string> | undefined): Field[] {
+  const all = columnsOf(source, "value");
+  if (!used || !canSkipColumns(source)) return all;
+  const chosen = all.filter(({ name }) => used.has(name) || name === source.timestamp?.column);
+  // A serde without columns would not notice an invalid record.
+  return chosen.length > 0 ? chosen : all.slice(0, 1);
 }

@@ -1,8 +1,10 @@
-import { type DataType, Types } from "@moldau/rows";
+import { type DataType, DECIMAL_DIGITS_MAX, Types } from "@moldau/rows";
 import { isArray, isObject, type Json, JsonNumber } from "@moldau/schema-language";
 
 /** An object with more keys than this uses them as data. */
 const FIELDS_MAX = 500;
+/** Holds nearly every 128-bit integer. */
+const LONG_INTEGER_DIGITS = 38;
 
 /** The narrowest type that reads all samples. Where they disagree, or are all null, it is STRING, which reads any JSON. */
 export function typeOfSamples(samples: readonly Json[]): DataType {
@@ -11,7 +13,9 @@ export function typeOfSamples(samples: readonly Json[]): DataType {
   if (present.every((sample) => typeof sample === "boolean")) return Types.BOOLEAN;
   if (present.every((sample) => sample instanceof JsonNumber)) {
     if (!present.every(({ isInteger }) => isInteger)) return Types.DOUBLE;
-    return present.every(({ text }) => BigInt.asIntN(64, BigInt(text)) === BigInt(text)) ? Types.BIGINT : Types.STRING;
+    if (present.every(({ text }) => BigInt.asIntN(64, BigInt(text)) === BigInt(text))) return Types.BIGINT;
+    const digits = present.reduce((most, { text }) => Math.max(most, text.length), LONG_INTEGER_DIGITS);
+    return digits <= DECIMAL_DIGITS_MAX ? Types.decimal(digits, 0) : Types.DOUBLE;
   }
   if (present.every(isArray)) return Types.array(typeOfSamples(present.flatMap((sample) => sample)));
   if (!present.every(isObject)) return Types.STRING;

@@ -13,12 +13,25 @@ import {
 } from "@moldau/rows";
 import { type Json, JsonNumber, parseJson, printJson } from "@moldau/schema-language";
 import { inField } from "../conversion";
+import type { Misfit, MisfitListener } from "../misfit";
 import { checkedInteger, parseScalar } from "../scalars";
 
 /** Takes a result of either parser. */
 type Reader = (json: unknown) => Value;
 
-export type JsonOptions = Pick<RowFormat, "rejectsFractions">;
+export interface JsonOptions extends Pick<RowFormat, "rejectsFractions"> {
+  readonly onMisfit?: MisfitListener | undefined;
+  /** The names of the fields around the value. */
+  readonly path?: readonly string[];
+}
+
+export function optionsOfField(options: JsonOptions, name: string): JsonOptions {
+  return { ...options, path: [...(options.path ?? []), name] };
+}
+
+export function hiddenField({ path = [] }: JsonOptions, name: string): Misfit {
+  return { kind: "hidden", path: [...path, name] };
+}
 
 const NEEDS_DIGITS = new Error("the value must be parsed exactly");
 
@@ -53,8 +66,14 @@ export function parseExactly(text: string): Json {
 
 function readerOf(type: DataType, options: JsonOptions): Reader {
   switch (type.kind) {
-    case "STRING":
-      return (json) => (json === null || typeof json === "string" ? json : textOfOther(json));
+    case "STRING": {
+      const misfit: Misfit = { kind: "text", path: options.path ?? [] };
+      return (json) => {
+        if (json === null || typeof json === "string") return json;
+        options.onMisfit?.(misfit);
+        return textOfOther(json);
+      };
+    }
     case "BOOLEAN":
       return (json) => (json === null || typeof json === "boolean" ? json : fromText(type, json));
     case "DOUBLE":
@@ -91,11 +110,12 @@ function readerOf(type: DataType, options: JsonOptions): Reader {
 }
 
 function structReader(type: DataType, fields: readonly Field[], options: JsonOptions): Reader {
-  const readers = fields.map((field) => readerOf(field.type, options));
+  const readers = fields.map((field) => readerOf(field.type, optionsOfField(options, field.name)));
   const indexes = new Map(fields.map(({ name }, index) => [name, index]));
   // Records of a topic nearly always have the same keys in the same order, so the last record's matches are kept by position.
   let keys: readonly string[] = [];
   let sources = fields.map(() => -1);
+  let hidden: readonly Misfit[] = [];
   const match = (found: readonly string[]) => {
     keys = found;
     sources = fields.map(() => -1);
@@ -104,6 +124,9 @@ function structReader(type: DataType, fields: readonly Field[], options: JsonOpt
       const index = exact ?? indexes.get(key.toUpperCase());
       if (index !== undefined && (exact !== undefined || sources[index] === -1)) sources[index] = position;
     });
+    if (!options.onMisfit) return;
+    const taken = new Set(sources);
+    hidden = found.flatMap((key, position) => (taken.has(position) ? [] : [hiddenField(options, key)]));
   };
   return (json) => {
     if (json === null) return null;
@@ -111,6 +134,7 @@ function structReader(type: DataType, fields: readonly Field[], options: JsonOpt
     const found = json instanceof Map ? [...(json.keys() as Iterable<string>)] : Object.keys(json);
     const values: unknown[] = json instanceof Map ? [...json.values()] : Object.values(json);
     if (!sameKeys(found, keys)) match(found);
+    for (const misfit of hidden) options.onMisfit?.(misfit);
     const row = new Array<Value>(readers.length);
     let index = 0;
     try {

@@ -3,7 +3,8 @@
 import { isUtf8 } from "node:buffer";
 import { type DataType, type Field, type Row, type Value, ValueError } from "@moldau/rows";
 import { bufferOf } from "../bytes";
-import { type JsonOptions, jsonReader } from "./read-json";
+import type { Misfit } from "../misfit";
+import { hiddenField, type JsonOptions, jsonReader, optionsOfField } from "./read-json";
 
 const [QUOTE, COMMA, MINUS, DOT, ZERO, NINE, COLON, BACKSLASH] = [0x22, 0x2c, 0x2d, 0x2e, 0x30, 0x39, 0x3a, 0x5c];
 const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d];
@@ -177,19 +178,26 @@ function scanOf(type: DataType, options: JsonOptions): Scan {
 }
 
 function structScan(fields: readonly Field[], options: JsonOptions): (scanner: Scanner) => Row {
-  const scans = fields.map(({ type }) => scanOf(type, options));
+  const scans = fields.map(({ name, type }) => scanOf(type, optionsOfField(options, name)));
   const indexes = new Map(fields.map(({ name }, index) => [name, index]));
   // The records of a topic nearly always have the same names in the same order. A name is remembered with its quotes.
-  const remembered: ({ readonly name: Uint8Array; readonly index: number } | undefined)[] = [];
+  const remembered: (
+    { readonly name: Uint8Array; readonly index: number; readonly misfit: Misfit | undefined } | undefined
+  )[] = [];
   const indexOfName = (scanner: Scanner, position: number): number => {
     scanner.peek();
     const last = remembered[position];
-    if (last && scanner.acceptAll(last.name)) return last.index;
+    if (last && scanner.acceptAll(last.name)) {
+      if (last.misfit) options.onMisfit?.(last.misfit);
+      return last.index;
+    }
     const start = scanner.at;
     const name = scanner.string();
     const index = indexes.get(name) ?? indexes.get(name.toUpperCase()) ?? -1;
+    const misfit = index < 0 && options.onMisfit ? hiddenField(options, name) : undefined;
+    if (misfit) options.onMisfit?.(misfit);
     if (position < REMEMBERED_NAMES_MAX && scanner.at - start <= REMEMBERED_NAME_BYTES_MAX && !scanner.hasNonAscii) {
-      remembered[position] = { name: new Uint8Array(scanner.bytes.subarray(start, scanner.at)), index };
+      remembered[position] = { name: new Uint8Array(scanner.bytes.subarray(start, scanner.at)), index, misfit };
     }
     return index;
   };

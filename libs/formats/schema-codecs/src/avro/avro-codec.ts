@@ -1,12 +1,20 @@
-import { type AvroSchema, fullName, isNamed, parseSchema } from "@moldau/avro";
+import { type AvroSchema, type Field, fullName, isNamed, parseSchema } from "@moldau/avro";
 import { ByteReader, ByteWriter } from "../bytes";
 import type { Codec, Form, SchemaSource } from "../codec";
 import { blaming } from "../codec-error";
 import { AvroReader } from "./read-avro";
-import { writeAvro } from "./write-avro";
+import { writeAvro, writeDefault } from "./write-avro";
 
 export function parseAvro({ schema, references = [] }: SchemaSource): AvroSchema {
   return parseSchema(schema, { references: references.map((each) => each.schema) });
+}
+
+/** The default of a field, in the form `avro-json`. @throws CodecError if it has no valid one */
+export function avroDefaultOf(field: Field): unknown {
+  const { schema } = field;
+  return blaming("schema", () =>
+    new AvroReader(Uint8Array.from(writeDefault(field)), "avro-json").read(schema, schema, 0),
+  );
 }
 
 export class AvroCodec implements Codec {

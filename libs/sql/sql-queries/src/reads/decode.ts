@@ -26,8 +26,10 @@ export function decoding(
   const entryOf = (message: string, { topic, partition, offset }: IncomingRecord) =>
     ({ stage: "deserialization", message, topic, partition, offset }) as const;
   const lacksKey = ({ key }: SourceRecord) => key === null && source.kind === "TABLE";
-  const visitRow = (decoded: SourceRecord, record: IncomingRecord) =>
-    lacksKey(decoded) ? errors.count(entryOf(NO_KEY, record)) : visit(decoded, record);
+  const visitRow = (decoded: SourceRecord, record: IncomingRecord) => {
+    if (decoded.misfit !== undefined) errors.note(decoded.misfit);
+    return lacksKey(decoded) ? errors.count(entryOf(NO_KEY, record)) : visit(decoded, record);
+  };
   const accept = (decoded: SourceRecord, record: IncomingRecord) => {
     recent?.set(record, definition, decoded);
     if (lacksKey(decoded)) host.onRecordError(entryOf(NO_KEY, record), [record.topic]);

@@ -1,12 +1,15 @@
 import type { LogEntry } from "@moldau/sql";
 
 const REASON_LENGTH_MAX = 300;
+const NOTES_MAX = 3;
 
 /** The errors in the records of one query. Without a warning, its caller would take the result for complete. */
 export class RecordErrors {
   private total = 0;
   private first: string | undefined;
   private reported = 0;
+  private readonly notes = new Set<string>();
+  private readonly unreportedNotes: string[] = [];
   /** Called at the first error. */
   onFirst: (() => void) | undefined;
 
@@ -19,14 +22,27 @@ export class RecordErrors {
 
   /** For an error that is already in the processing log. */
   readonly count = (entry: LogEntry): void => {
+    if (entry.isKept) return this.note(entry.message);
     this.total++;
     if (this.first !== undefined) return;
     this.first = describe(entry);
     this.onFirst?.();
   };
 
-  /** Undefined if there has been no error since the last call. */
+  /** A warning about the result that concerns no skipped record. Repetitions are ignored. */
+  note(message: string): void {
+    if (this.notes.size >= NOTES_MAX || this.notes.has(message)) return;
+    this.notes.add(message);
+    this.unreportedNotes.push(message);
+    this.onFirst?.();
+  }
+
+  /** Undefined if there has been no error or note since the last call. */
   takeWarning(): string | undefined {
+    return [this.takeErrors() ?? [], this.unreportedNotes.splice(0)].flat().join(" ") || undefined;
+  }
+
+  private takeErrors(): string | undefined {
     const { total, first } = this;
     if (total === this.reported) return undefined;
     this.reported = total;

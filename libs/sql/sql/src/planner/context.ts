@@ -11,6 +11,8 @@ export interface LogEntry {
   readonly topic?: string | undefined;
   readonly partition?: number | undefined;
   readonly offset?: number | undefined;
+  /** A warning about a record that was not skipped. */
+  readonly isKept?: boolean | undefined;
 }
 
 export interface QueryContext {
